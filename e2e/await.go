@@ -21,7 +21,7 @@ func Await(ctx context.Context, within time.Duration, what string, check func(co
 	if err := poll(ctx, within, what, check); err != nil {
 		ginkgo.Fail(fmt.Sprintf("not within %s: %s\nstill: %v", within, what, err))
 	}
-	tell("%s (%s)", what, time.Since(began).Round(100*time.Millisecond))
+	logf("%s (%s)", what, time.Since(began).Round(100*time.Millisecond))
 }
 
 // Hold checks that something stays as it is for a time.
@@ -38,7 +38,7 @@ func Hold(ctx context.Context, length time.Duration, what string, check func(con
 		ginkgo.Fail(fmt.Sprintf("held for %s only, not %s: %s\nbroken: %v",
 			time.Since(began).Round(time.Second/10), length, what, check(ctx)))
 	}
-	tell("%s, for %s", what, length)
+	logf("%s, for %s", what, length)
 }
 
 var errHolds = errors.New("it holds")
@@ -55,7 +55,7 @@ func poll(ctx context.Context, within time.Duration, what string, check func(con
 			return nil
 		}
 		if now := err.Error(); what != "" && now != said {
-			tell("waiting: %s: %s", what, now)
+			logf("waiting: %s: %s", what, now)
 			said = now
 		}
 		select {
@@ -68,7 +68,7 @@ func poll(ctx context.Context, within time.Duration, what string, check func(con
 	}
 }
 
-// tell prints a line of progress with its time.
-func tell(format string, args ...any) {
+// logf prints a line of progress with its time.
+func logf(format string, args ...any) {
 	ginkgo.GinkgoWriter.Printf("%s  %s\n", time.Now().UTC().Format("15:04:05.0"), fmt.Sprintf(format, args...))
 }

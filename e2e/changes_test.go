@@ -138,10 +138,10 @@ func (p *planner) eviction() plannedChange {
 		}
 		switch {
 		case apierrors.IsTooManyRequests(err):
-			tell("the budget refused the eviction of %s", name)
+			logf("the budget refused the eviction of %s", name)
 			return nil
 		case apierrors.IsNotFound(err), apierrors.IsConflict(err):
-			tell("%s was being replaced already", name)
+			logf("%s was being replaced already", name)
 			return nil
 		}
 		return err

@@ -63,7 +63,7 @@ func (e *Ensemble) kubectl(ctx context.Context, line string) {
 	command := exec.CommandContext(ctx, words[0], words[1:]...)
 	command.Env = os.Environ()
 	out, err := command.CombinedOutput()
-	tell("%s: %s", line, strings.TrimSpace(string(out)))
+	logf("%s: %s", line, strings.TrimSpace(string(out)))
 	Expect(err).NotTo(HaveOccurred(), "%s: %s", line, out)
 }
 

@@ -50,7 +50,7 @@ func (e *Ensemble) dump(ctx context.Context, dir string) {
 
 func tellError(err error) {
 	if err != nil {
-		tell("dump: %v", err)
+		logf("dump: %v", err)
 	}
 }
 

@@ -62,7 +62,7 @@ var _ = Describe("An ensemble among hostile clients and neighbours", Ordered, Co
 		}
 		for _, flood := range floods {
 			for _, tide := range zk.awaitFlood(ctx, flood.name) {
-				tell("%+v", tide)
+				logf("%+v", tide)
 				// Only the ports for clients and metrics are open on a network that enforces policies.
 				if flood.port == v1alpha1.ClientPort || flood.port == v1alpha1.MetricsPort || tide.Opened > 0 {
 					Expect(tide.Opened).To(BeNumerically(">=", flood.each), "connections to %s", tide.Address)

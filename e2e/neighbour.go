@@ -37,10 +37,10 @@ func (c *Cluster) createNamespaceOf(ctx context.Context, name string) error {
 func NewNamespace(ctx context.Context, name string) string {
 	ginkgo.GinkgoHelper()
 	namespace := got(cluster.createNamespace(ctx, name))
-	tell("namespace %s", namespace)
+	logf("namespace %s", namespace)
 	ginkgo.DeferCleanup(func(ctx ginkgo.SpecContext) {
 		if keep && ginkgo.CurrentSpecReport().Failed() {
-			tell("namespace %s is kept", namespace)
+			logf("namespace %s is kept", namespace)
 			return
 		}
 		err := cluster.Kube.CoreV1().Namespaces().Delete(ctx, namespace, metav1.DeleteOptions{})

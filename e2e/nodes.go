@@ -65,7 +65,7 @@ func (c *Cluster) PowerOff(ctx context.Context, node string) (on func()) {
 			c.PowerOn(ctx, node)
 		}
 	}, ginkgo.NodeTimeout(nodeTimeout))
-	tell("power off %s", node)
+	logf("power off %s", node)
 	c.node(ctx, "stop", node)
 	return func() {
 		ginkgo.GinkgoHelper()
@@ -77,7 +77,7 @@ func (c *Cluster) PowerOff(ctx context.Context, node string) (on func()) {
 // PowerOn switches a node on and waits until it is ready.
 func (c *Cluster) PowerOn(ctx context.Context, node string) {
 	ginkgo.GinkgoHelper()
-	tell("power on %s", node)
+	logf("power on %s", node)
 	c.node(ctx, "start", node)
 	c.AwaitNode(ctx, node, true)
 }

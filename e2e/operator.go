@@ -92,7 +92,7 @@ func (c *Cluster) KillOperator(ctx context.Context) {
 		}
 		must(client.IgnoreNotFound(c.Client.Delete(ctx, &pods[i], client.GracePeriodSeconds(0))))
 	}
-	tell("the operator was killed")
+	logf("the operator was killed")
 }
 
 // AwaitOperator waits until the operator is ready in another Pod than those.

@@ -98,7 +98,7 @@ func helm(ctx context.Context, args ...string) {
 	GinkgoHelper()
 	program := strings.TrimSpace(got(script(ctx, "lib/tool.sh", nil, "helm")))
 	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
-	tell("helm %s: %s", args[0], out)
+	logf("helm %s: %s", args[0], out)
 	Expect(err).NotTo(HaveOccurred(), "helm %v: %s", args, out)
 }
 

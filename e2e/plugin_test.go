@@ -181,6 +181,6 @@ func (e *Ensemble) kubectlWith(ctx context.Context, folder, input string, argume
 	command.Stderr = GinkgoWriter
 	out, err := command.Output()
 	Expect(err).NotTo(HaveOccurred(), "kubectl %s: %s", strings.Join(arguments, " "), out)
-	tell("kubectl %s:\n%s", strings.Join(arguments, " "), out)
+	logf("kubectl %s:\n%s", strings.Join(arguments, " "), out)
 	return string(out)
 }

@@ -79,7 +79,7 @@ func newRandomRun(zk *Ensemble) *randomRun {
 
 func (r *randomRun) write(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
-	tell("%s", line)
+	logf("%s", line)
 	_ = got(fmt.Fprintln(r.log, line))
 }
 

@@ -38,7 +38,7 @@ func (r *recorder) record(ctx context.Context) {
 	for {
 		for _, look := range []func(context.Context) error{r.lookAtStatus, r.lookAtPods, r.lookAtBudget} {
 			if err := look(ctx); err != nil && ctx.Err() == nil {
-				tell("recorder: %v", err)
+				logf("recorder: %v", err)
 			}
 		}
 		select {

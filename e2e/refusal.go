@@ -47,7 +47,7 @@ func (c *Cluster) Refuse(ctx context.Context, namespace string, refusals ...Refu
 			must(client.IgnoreNotFound(admission.ValidatingAdmissionPolicyBindings().Delete(ctx, name, metav1.DeleteOptions{})))
 			must(client.IgnoreNotFound(admission.ValidatingAdmissionPolicies().Delete(ctx, name, metav1.DeleteOptions{})))
 		}
-		tell("the API server refuses no more in %s", namespace)
+		logf("the API server refuses no more in %s", namespace)
 	}
 	ginkgo.DeferCleanup(func(ctx ginkgo.SpecContext) { lift(ctx) })
 	for _, r := range refusals {

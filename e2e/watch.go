@@ -92,7 +92,7 @@ func got[T any](value T, err error) T {
 func (e *Ensemble) begin(ctx ginkgo.SpecContext) {
 	e.cluster = cluster
 	e.Namespace = got(e.cluster.createNamespace(ctx, e.Name))
-	tell("ensemble %s in namespace %s", e.Name, e.Namespace)
+	logf("ensemble %s in namespace %s", e.Name, e.Namespace)
 	must(e.watch.auditLog.begin(ctx, e.cluster))
 	must(e.startProbe(ctx))
 
@@ -131,7 +131,7 @@ func (e *Ensemble) disturb(what string, names []string) (over func()) {
 	what = fmt.Sprintf("%s #%d", what, len(e.watch.faults)+1)
 	e.watch.faults = append(e.watch.faults, what)
 	e.Log.Add(history.Entry{Kind: history.Fault, Text: what, Members: names})
-	tell("disturb %s: %s", strings.Join(names, ", "), what)
+	logf("disturb %s: %s", strings.Join(names, ", "), what)
 	return func() { e.Log.Add(history.Entry{Kind: history.Healed, Text: what}) }
 }
 
@@ -143,7 +143,7 @@ func (e *Ensemble) settle(ctx ginkgo.SpecContext) {
 	}
 	if ginkgo.CurrentSpecReport().Failed() {
 		if err := e.audit(ctx); err != nil {
-			tell("after the failure: %v", err)
+			logf("after the failure: %v", err)
 		}
 		return
 	}
@@ -195,7 +195,7 @@ func (e *Ensemble) judge(ctx ginkgo.SpecContext) {
 	e.watch.judged = now
 	entries := e.Log.Entries()
 	var broken []string
-	for _, v := range history.Judge(entries, now) {
+	for _, v := range history.Check(entries, now) {
 		if !v.At.Before(from) {
 			broken = append(broken, v.String())
 		}
@@ -208,7 +208,7 @@ func (e *Ensemble) judge(ctx ginkgo.SpecContext) {
 	if report.Failed() || len(broken) > 0 {
 		e.watch.failed = true
 		e.dump(ctx, dir)
-		tell("everything that could be dumped is in %s", dir)
+		logf("everything that could be dumped is in %s", dir)
 	}
 	if len(broken) > 0 {
 		ginkgo.Fail("the history shows broken promises:\n" + strings.Join(broken, "\n"))
@@ -250,7 +250,7 @@ func (e *Ensemble) operatorGone(ctx context.Context) []string {
 func (e *Ensemble) end(ctx ginkgo.SpecContext) {
 	e.unwatch()
 	if e.watch.failed && keep {
-		tell("namespace %s is kept", e.Namespace)
+		logf("namespace %s is kept", e.Namespace)
 		return
 	}
 	must(e.cluster.Kube.CoreV1().Namespaces().Delete(ctx, e.Namespace, metav1.DeleteOptions{}))

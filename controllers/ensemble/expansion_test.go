@@ -112,7 +112,7 @@ func TestVolumesThatMayNotChangeKeepNoCanaryWaiting(t *testing.T) {
 	h.untilRefused(e, "PersistentVolumeClaim")
 	h.changeTemplate(e)
 	h.eventually("the canary runs the newest revision", func() bool { return h.with(h.newest()) == 1 && len(h.servers.absent()) == 0 })
-	h.rests()
+	h.awaitNoWrites()
 	h.permit()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 0 })
 	h.awaitSettled(e)
@@ -135,13 +135,13 @@ func TestDataGrowsWhereLogsMayNot(t *testing.T) {
 	})
 	h.eventually("all volumes for data grow", func() bool { return h.asked() == 3 })
 	h.untilRefused(e, "PersistentVolumeClaim")
-	h.rests()
+	h.awaitNoWrites()
 	h.permit()
 	h.awaitSettled(e)
 }
 
-// rests waits until nothing is written any more but the status and what is refused, or fails.
-func (h *harness) rests() {
+// awaitNoWrites waits until nothing is written any more but the status and what is refused, or fails.
+func (h *harness) awaitNoWrites() {
 	h.Helper()
 	sets := func() (versions [2]string) {
 		for i, name := range []string{"zk", "zk-observers"} {

@@ -116,9 +116,9 @@ func (h *harness) settings() Settings {
 	return Settings{AgentImage: h.agentImage, ClusterDomain: h.clusterDomain, Namespace: "operators", Release: "first"}
 }
 
-// storyDeadline is the patience of a scenario; each waits for conditions and not
+// scenarioDeadline is the patience of a scenario; each waits for conditions and not
 // for time.
-const storyDeadline = 60 * time.Second
+const scenarioDeadline = 60 * time.Second
 
 // idle is the time between two turns of a stepped harness, in which the cache learns of the
 // one before.
@@ -127,12 +127,12 @@ const idle = 5 * time.Millisecond
 // eventually lets everything go on until the condition holds.
 func (h *harness) eventually(what string, holds func() bool) {
 	h.Helper()
-	deadline := time.After(storyDeadline)
+	deadline := time.After(scenarioDeadline)
 	for h.turns = 0; !holds(); h.turns++ {
 		h.turn()
 		select {
 		case <-deadline:
-			h.Fatalf("waited %v in vain until %s\n%s", storyDeadline, what, h.dump())
+			h.Fatalf("waited %v in vain until %s\n%s", scenarioDeadline, what, h.dump())
 		case <-time.After(idle):
 		}
 	}

@@ -24,7 +24,7 @@ func health(m *observedMember, majorityServes, patience time.Duration, followed 
 	r := &m.report
 	switch {
 	case r.Serving:
-		return serving(r)
+		return servingHealth(r)
 	case r.NotServing && min(majorityServes, conditionFor(m.pod, corev1.ConditionFalse), m.runningFor(), m.seenFor) > patience:
 		return plan.Down
 	case r.NotServing || starting(m):
@@ -56,7 +56,7 @@ func (m *observedMember) answers() bool {
 	return m.report.Serving || m.report.NotServing || starting(m)
 }
 
-func serving(r *zkclient.Report) plan.Health {
+func servingHealth(r *zkclient.Report) plan.Health {
 	switch {
 	case r.Role == zkclient.Leader:
 		return plan.Leading

@@ -329,7 +329,7 @@ func TestObserversWithoutANodeAreLeftInPeace(t *testing.T) {
 	}
 	h.changeTemplate(e)
 	h.eventually("all voters are updated", func() bool { return h.seen("zk", e) && e.Status.UpdatedReplicas == 3 })
-	h.rests()
+	h.awaitNoWrites()
 	for _, observer := range observers {
 		h.kubelet.strand(observer, false)
 		h.drop(observer, &corev1.Pod{})
@@ -348,7 +348,7 @@ func TestAPodThatNobodyMayEvictOpensNothing(t *testing.T) {
 	h.untilRefused(e, "Pod")
 	h.drop("zk-"+strconv.Itoa(int(h.servers.Leader()-1)), &corev1.Pod{})
 	h.eventually("all members serve again", func() bool { return len(h.pods()) == 3 && len(h.servers.absent()) == 0 })
-	h.rests()
+	h.awaitNoWrites()
 	if h.with(ran) != 3 {
 		t.Errorf("%d of 3 members run what all ran before", h.with(ran))
 	}
@@ -369,7 +369,7 @@ func TestAPodThatNobodyMayDeleteKeepsNoOtherWaiting(t *testing.T) {
 	h.changeTemplate(e)
 	h.eventually("all voters are updated", func() bool { return h.seen("zk", e) && e.Status.UpdatedReplicas == 3 })
 	h.untilRefused(e, "Pod")
-	h.rests()
+	h.awaitNoWrites()
 	h.permit()
 	h.kubelet.strand(observer, false)
 	h.drop(observer, &corev1.Pod{})
@@ -400,7 +400,7 @@ func TestAVoterWithoutANodeKeepsWhatAllRan(t *testing.T) {
 			t.Errorf("%s got a revision for which there is no node", lost)
 		}
 	})
-	h.rests()
+	h.awaitNoWrites()
 	h.kubelet.strand(lost, false)
 	h.drop(lost, &corev1.Pod{})
 	h.eventually("the quorum is back", func() bool { return len(h.servers.absent()) == 1 })

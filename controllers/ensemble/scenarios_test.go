@@ -17,8 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// scenarios are told in every way by [TestStories].
-var stories = []scenario{
+// scenarios are run in every way by [TestScenarios].
+var scenarios = []scenario{
 	{name: "formed on blank volumes", replicas: 3, elections: -1, cycle: formed},
 	{name: "scaled before it was ever Ready", replicas: 3, elections: -1, cycle: scaledWhileForming},
 	{name: "created again on kept volumes, some of them departed", replicas: 3, elections: -1, cycle: createdAgain},
@@ -35,7 +35,7 @@ var stories = []scenario{
 		e.Spec.Update.Canary = 1
 	}},
 	{name: "a paused update, which scales and repairs all the same", replicas: 3, elections: -1, cycle: pausedUpdate},
-	{name: "a handover whose reply is lost", replicas: 3, elections: 1, cycle: handedOverStory, spec: func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) {
+	{name: "a handover whose reply is lost", replicas: 3, elections: 1, cycle: handedOverScenario, spec: func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Update.LeaderHandover = v1alpha1.LeaderHandoverQuorumPort
 	}},
 
@@ -67,9 +67,9 @@ var stories = []scenario{
 
 // Every write may fail, the operator may die after every write, and its cache
 // may lag behind: each scenario comes to the same end and breaks no rule.
-func TestStories(t *testing.T) {
+func TestScenarios(t *testing.T) {
 	t.Parallel()
-	for _, s := range stories {
+	for _, s := range scenarios {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			s.run(t)
@@ -203,7 +203,7 @@ func pausedUpdate(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = false })
 }
 
-func handedOverStory(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+func handedOverScenario(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	reconfigs, want := h.servers.Reconfigs(), 0
 	leader, _ := h.servers.Membership().Server(h.servers.Leader())

@@ -199,7 +199,7 @@ func (h *setHarness) apply() {
 // until waits for what should be there, and that it stays so.
 func (h *setHarness) until(step, want string, before map[types.UID]bool) {
 	h.Helper()
-	deadline := time.After(storyDeadline)
+	deadline := time.After(scenarioDeadline)
 	got := ""
 	for stays := 0; stays < h.turns; {
 		if h.turn != nil {

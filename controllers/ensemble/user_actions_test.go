@@ -55,7 +55,7 @@ func (h *harness) drop(name string, o client.Object) {
 		h.Fatal(err)
 	}
 	now := was.DeepCopyObject().(client.Object)
-	for deadline := time.After(storyDeadline); h.seen(name, now) && now.GetUID() == was.GetUID() && now.GetDeletionTimestamp() == nil; {
+	for deadline := time.After(scenarioDeadline); h.seen(name, now) && now.GetUID() == was.GetUID() && now.GetDeletionTimestamp() == nil; {
 		select {
 		case <-deadline:
 			h.Fatalf("the cache never learns that %s is deleted", name)

@@ -63,7 +63,7 @@ func TestWhoIsLostInTheWindowIsPutBack(t *testing.T) {
 	taken, other := h.taken()
 	h.drop(other, &corev1.Pod{})
 	// No operator makes a pass meanwhile.
-	deadline := time.After(storyDeadline)
+	deadline := time.After(scenarioDeadline)
 	for bad := h.newest(); h.with(bad) != 2; {
 		if err := h.kubelet.pass(t.Context()); err != nil {
 			t.Fatal(err)

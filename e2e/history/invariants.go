@@ -40,12 +40,12 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s %s: %s", v.At.UTC().Format("15:04:05.000"), v.Rule, v.What)
 }
 
-// Judge returns every broken promise of a history that ends at the given time,
+// Check returns every broken promise of a history that ends at the given time,
 // oldest first. Entries must be in the order of their times.
-func Judge(entries []Entry, end time.Time) []Violation {
+func Check(entries []Entry, end time.Time) []Violation {
 	var all []Violation
 	for _, rule := range []func([]Entry, time.Time) []Violation{
-		judgeWrites, judgeAudits, judgeVoters, judgeMembers, judgeStatus, judgeSilence, judgeWatch,
+		checkWrites, checkAudits, checkVoters, checkMembers, checkStatus, checkSilence, checkWatch,
 	} {
 		all = append(all, rule(entries, end)...)
 	}
@@ -53,9 +53,9 @@ func Judge(entries []Entry, end time.Time) []Violation {
 	return all
 }
 
-// judgeWrites holds that no acknowledged write is ever missed, neither by the
+// checkWrites holds that no acknowledged write is ever missed, neither by the
 // continuous readers nor by a reading of every record.
-func judgeWrites(entries []Entry, _ time.Time) []Violation {
+func checkWrites(entries []Entry, _ time.Time) []Violation {
 	var out []Violation
 	var acked int64
 	for _, e := range entries {
@@ -84,11 +84,11 @@ func judgeWrites(entries []Entry, _ time.Time) []Violation {
 	return out
 }
 
-// judgeAudits holds that every member was read record by record before a spec
+// checkAudits holds that every member was read record by record before a spec
 // ended, so that a check that did not run is never taken for one that passed.
-func judgeAudits(entries []Entry, _ time.Time) []Violation {
+func checkAudits(entries []Entry, _ time.Time) []Violation {
 	var out []Violation
-	now := newScene()
+	now := newEnsembleState()
 	var acks []Entry
 	audits := map[string]Entry{}
 	for _, e := range entries {
@@ -137,8 +137,8 @@ func auditFault(audit *Audit, acked int64) string {
 	return ""
 }
 
-// judgeWatch holds that somebody watched all the time.
-func judgeWatch(entries []Entry, end time.Time) []Violation {
+// checkWatch holds that somebody watched all the time.
+func checkWatch(entries []Entry, end time.Time) []Violation {
 	var out []Violation
 	for _, kind := range []Kind{Saw, Status} {
 		var last time.Time

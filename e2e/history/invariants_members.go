@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// judgeMembers holds that a spec ends with a committed configuration that names
+// checkMembers holds that a spec ends with a committed configuration that names
 // exactly the Pods: every Pod of a server votes, every Pod of an observer
 // observes, and nobody else is counted on.
-func judgeMembers(entries []Entry, _ time.Time) []Violation {
+func checkMembers(entries []Entry, _ time.Time) []Violation {
 	var out []Violation
-	now := newScene()
+	now := newEnsembleState()
 	for _, e := range entries {
 		now.see(e)
 		if e.Kind != End || now.absent() || len(now.pods) == 0 {
@@ -25,7 +25,7 @@ func judgeMembers(entries []Entry, _ time.Time) []Violation {
 	return out
 }
 
-func (s *scene) wrongMembers() string {
+func (s *ensembleState) wrongMembers() string {
 	if s.config == nil {
 		return "no committed configuration was seen"
 	}

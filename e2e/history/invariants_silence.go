@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// judgeSilence holds that the operator sends no write request while the
+// checkSilence holds that the operator sends no write request while the
 // ensemble is settled: every member serves, the status says Ready, and nothing
 // has happened for SettleTime.
-func judgeSilence(entries []Entry, _ time.Time) []Violation {
+func checkSilence(entries []Entry, _ time.Time) []Violation {
 	unrest := unrestTimes(entries)
 	var out []Violation
 	for _, e := range entries {
@@ -36,7 +36,7 @@ func settledAt(unrest []time.Time, at time.Time) bool {
 // should be, in order. Silence is judged only between them.
 func unrestTimes(entries []Entry) []time.Time {
 	var out []time.Time
-	now := newScene()
+	now := newEnsembleState()
 	for _, e := range entries {
 		changed := false
 		switch e.Kind {

@@ -11,11 +11,11 @@ import (
 // to count as committing.
 const ackFresh = 5 * time.Second
 
-// judgeStatus holds that no statement of the status differs from what the
+// checkStatus holds that no statement of the status differs from what the
 // servers show for longer than StatusLag.
-func judgeStatus(entries []Entry, end time.Time) []Violation {
+func checkStatus(entries []Entry, end time.Time) []Violation {
 	var out []Violation
-	watch := statusWatch{newScene()}
+	watch := statusWatch{newEnsembleState()}
 	wrongSince := map[string]time.Time{}
 	weigh := func(at time.Time) {
 		wrong := watch.wrong(at)
@@ -44,7 +44,7 @@ func judgeStatus(entries []Entry, end time.Time) []Violation {
 	return out
 }
 
-type statusWatch struct{ *scene }
+type statusWatch struct{ *ensembleState }
 
 // wrong lists the statements of the status that the servers contradict.
 func (w *statusWatch) wrong(at time.Time) []string {

@@ -6,27 +6,27 @@ import (
 )
 
 func TestLostWritesAreFound(t *testing.T) {
-	audit := func(a Audit) func(*story) {
-		return func(s *story) { s.add(Entry{Kind: Checked, Member: "zk-1", Audit: &a}) }
+	audit := func(a Audit) func(*scenario) {
+		return func(s *scenario) { s.add(Entry{Kind: Checked, Member: "zk-1", Audit: &a}) }
 	}
 	tests := []struct {
 		name  string
-		event func(*story)
+		event func(*scenario)
 		rules []string
 	}{
 		{name: "a whole reading", event: audit(Audit{UpTo: 10, Present: 10})},
-		{name: "a reader misses a record", event: func(s *story) {
+		{name: "a reader misses a record", event: func(s *scenario) {
 			s.add(Entry{Kind: Lost, Member: "zk-1", N: 7, Text: "not there"})
 		}, rules: []string{"acknowledged writes"}},
 		{name: "a record is missing at the end", event: audit(Audit{UpTo: 10, Present: 9, Missing: []int64{4}}), rules: []string{"acknowledged writes"}},
 		{name: "a record changed its value", event: audit(Audit{UpTo: 10, Present: 10, Wrong: []int64{4}}), rules: []string{"acknowledged writes"}},
 		{name: "a record overtook another", event: audit(Audit{UpTo: 10, Present: 10, Unordered: []int64{4}}), rules: []string{"acknowledged writes"}},
-		{name: "a record acknowledged twice", event: func(s *story) { s.add(Entry{Kind: Acked, N: s.n}) }, rules: []string{"acknowledged writes"}},
-		{name: "a record acknowledged before its predecessor", event: func(s *story) { s.n++; s.ack() }, rules: []string{"acknowledged writes"}},
+		{name: "a record acknowledged twice", event: func(s *scenario) { s.add(Entry{Kind: Acked, N: s.n}) }, rules: []string{"acknowledged writes"}},
+		{name: "a record acknowledged before its predecessor", event: func(s *scenario) { s.n++; s.ack() }, rules: []string{"acknowledged writes"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newStory().calm(10, healthy(), nil)
+			s := newScenario().calm(10, healthy(), nil)
 			tt.event(s)
 			s.calm(3, healthy(), nil).wants(t, tt.rules...)
 		})
@@ -56,7 +56,7 @@ func TestAMemberThatWasNotCheckedIsFound(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newStory().add(Entry{Kind: Begin}).calm(5, healthy(), nil).dark(6, healthy(), nil)
+			s := newScenario().add(Entry{Kind: Begin}).calm(5, healthy(), nil).dark(6, healthy(), nil)
 			for name, audit := range tt.audits {
 				s.add(Entry{Kind: Checked, Member: name, Audit: &audit})
 			}
@@ -66,7 +66,7 @@ func TestAMemberThatWasNotCheckedIsFound(t *testing.T) {
 }
 
 func TestAnAuditMayTakeItsTime(t *testing.T) {
-	s := newStory().add(Entry{Kind: Begin}).calm(20, healthy(), nil)
+	s := newScenario().add(Entry{Kind: Begin}).calm(20, healthy(), nil)
 	for _, name := range members {
 		s.add(Entry{Kind: Checked, Member: name, Took: 10 * time.Second, Audit: &Audit{UpTo: 6, Present: 6}})
 	}
@@ -74,7 +74,7 @@ func TestAnAuditMayTakeItsTime(t *testing.T) {
 }
 
 func TestAnAuditOfAnEarlierSpecDoesNotCount(t *testing.T) {
-	s := newStory().add(Entry{Kind: Begin}).calm(2, healthy(), nil)
+	s := newScenario().add(Entry{Kind: Begin}).calm(2, healthy(), nil)
 	for _, name := range members {
 		s.add(Entry{Kind: Checked, Member: name, Audit: &Audit{UpTo: 2, Present: 2}})
 	}
@@ -83,51 +83,51 @@ func TestAnAuditOfAnEarlierSpecDoesNotCount(t *testing.T) {
 }
 
 func TestABlindWatcherIsFound(t *testing.T) {
-	newStory().calm(5, healthy(), nil).pass(30).calm(5, healthy(), nil).
+	newScenario().calm(5, healthy(), nil).pass(30).calm(5, healthy(), nil).
 		wants(t, "watched throughout", "watched throughout")
-	newStory().add(Entry{Kind: Begin}).pass(30).calm(1, healthy(), nil).
+	newScenario().add(Entry{Kind: Begin}).pass(30).calm(1, healthy(), nil).
 		wants(t, "watched throughout", "watched throughout")
-	newStory().calm(5, healthy(), nil).pass(30).
+	newScenario().calm(5, healthy(), nil).pass(30).
 		wants(t, "watched throughout", "watched throughout")
 }
 
 func TestTroubleOfTheHarnessIsABrokenWatch(t *testing.T) {
-	newStory().calm(5, healthy(), nil).add(Entry{Kind: Trouble, Text: "the probe died"}).wants(t, "watched throughout")
+	newScenario().calm(5, healthy(), nil).add(Entry{Kind: Trouble, Text: "the probe died"}).wants(t, "watched throughout")
 }
 
 func TestSecondVoterIsFound(t *testing.T) {
 	const rule = "one voter at a time"
 	one, two := viewOf(Gone, Following, Leading), viewOf(Gone, Gone, Leading)
-	terminating := func(s *story, name string) *story {
+	terminating := func(s *scenario, name string) *scenario {
 		return s.add(Entry{Kind: Pod, Member: name, PodState: &PodState{Terminating: true}})
 	}
-	fault := func(s *story, names ...string) *story {
+	fault := func(s *scenario, names ...string) *scenario {
 		return s.add(Entry{Kind: Fault, Text: "test", Members: names})
 	}
 	tests := []struct {
-		name  string
-		story *story
-		rules []string
+		name     string
+		scenario *scenario
+		rules    []string
 	}{
-		{"one voter is away", newStory().calm(2, healthy(), nil).calm(3, one, unready("zk-0")), nil},
-		{"two voters are away", newStory().calm(2, healthy(), nil).calm(3, two, nil), []string{rule}},
-		{"two voters are away twice", newStory().calm(2, healthy(), nil).calm(3, two, nil).calm(1, one, nil).calm(3, two, nil), []string{rule, rule}},
-		{"the Pod of a second voter terminates", terminating(newStory().calm(2, healthy(), nil).calm(1, one, nil), "zk-2"), []string{rule}},
-		{"the test takes two", fault(newStory().calm(2, healthy(), nil), "zk-0", "zk-1").calm(3, two, nil), nil},
-		{"the test takes one and somebody another", fault(newStory().calm(2, healthy(), nil), "zk-0").calm(3, two, nil), []string{rule}},
+		{"one voter is away", newScenario().calm(2, healthy(), nil).calm(3, one, unready("zk-0")), nil},
+		{"two voters are away", newScenario().calm(2, healthy(), nil).calm(3, two, nil), []string{rule}},
+		{"two voters are away twice", newScenario().calm(2, healthy(), nil).calm(3, two, nil).calm(1, one, nil).calm(3, two, nil), []string{rule, rule}},
+		{"the Pod of a second voter terminates", terminating(newScenario().calm(2, healthy(), nil).calm(1, one, nil), "zk-2"), []string{rule}},
+		{"the test takes two", fault(newScenario().calm(2, healthy(), nil), "zk-0", "zk-1").calm(3, two, nil), nil},
+		{"the test takes one and somebody another", fault(newScenario().calm(2, healthy(), nil), "zk-0").calm(3, two, nil), []string{rule}},
 		{
 			"the test's fault is over",
-			fault(newStory().calm(2, healthy(), nil), "zk-0", "zk-1").add(Entry{Kind: Healed, Text: "test"}).calm(3, two, nil),
+			fault(newScenario().calm(2, healthy(), nil), "zk-0", "zk-1").add(Entry{Kind: Healed, Text: "test"}).calm(3, two, nil),
 			[]string{rule},
 		},
-		{"members come up one by one", newStory().dark(3, two, unavailable).dark(3, one, unavailable).calm(3, healthy(), nil), nil},
-		{"the ensemble is deleted", newStory().calm(2, healthy(), nil).
+		{"members come up one by one", newScenario().dark(3, two, unavailable).dark(3, one, unavailable).calm(3, healthy(), nil), nil},
+		{"the ensemble is deleted", newScenario().calm(2, healthy(), nil).
 			calm(2, healthy(), func(r *Resource) { r.Absent = true }).
 			dark(3, two, func(r *Resource) { r.Absent = true }).
 			dark(3, two, unavailable), nil},
-		{"two voters are silent", newStory().calm(2, healthy(), nil).calm(3, viewOf(Silent, Silent, Leading), nil), nil},
+		{"two voters are silent", newScenario().calm(2, healthy(), nil).calm(3, viewOf(Silent, Silent, Leading), nil), nil},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) { tt.story.wants(t, tt.rules...) })
+		t.Run(tt.name, func(t *testing.T) { tt.scenario.wants(t, tt.rules...) })
 	}
 }

@@ -19,16 +19,16 @@ const (
 
 const oneAtATime = "one voter at a time"
 
-// judgeVoters holds that nobody but the test ever takes a voter away while
+// checkVoters holds that nobody but the test ever takes a voter away while
 // another one is away. A voter is away when its process is gone or its Pod
 // terminates; one that is merely silent is not known to be, unless the test
 // silenced it. Nor may the Pod of a serving voter be taken while another voter
 // does not serve. The time before every member served for the first time is
 // not judged. Members are looked at twice a second, and one that has just come
 // back may be seen first by the kubelet, which finds its Pod ready.
-func judgeVoters(entries []Entry, _ time.Time) []Violation {
+func checkVoters(entries []Entry, _ time.Time) []Violation {
 	var out []Violation
-	watch := voterWatch{scene: newScene(), leaving: leavers(entries), idleSince: map[string]time.Time{}, back: map[string]bool{}}
+	watch := voterWatch{ensembleState: newEnsembleState(), leaving: leavers(entries), idleSince: map[string]time.Time{}, back: map[string]bool{}}
 	var reported string
 	for _, e := range entries {
 		if what := watch.takes(e); what != "" {
@@ -54,7 +54,7 @@ func judgeVoters(entries []Entry, _ time.Time) []Violation {
 
 // voterWatch keeps what is known of every voter at one moment.
 type voterWatch struct {
-	*scene
+	*ensembleState
 	formed    bool
 	leaving   func(name string, at time.Time) bool
 	idleSince map[string]time.Time // since when a member does not serve
@@ -63,7 +63,7 @@ type voterWatch struct {
 
 func (w *voterWatch) see(e Entry) {
 	before := w.pods[e.Member]
-	w.scene.see(e)
+	w.ensembleState.see(e)
 	switch e.Kind {
 	case Pod:
 		if now := e.PodState; now.Ready && (!before.Ready || before.UID != now.UID) {
@@ -145,7 +145,7 @@ func (w *voterWatch) idleFor(name string, at time.Time) time.Duration {
 // configuration within ConfigLag.
 func leavers(entries []Entry) func(name string, at time.Time) bool {
 	var configs []Entry
-	all := newScene()
+	all := newEnsembleState()
 	for _, e := range entries {
 		before := all.config
 		all.see(e)

@@ -17,7 +17,7 @@ type Log struct {
 	lastSeq int64
 	acked   int64
 	last    map[Kind]Entry
-	now     *scene
+	now     *ensembleState
 }
 
 // Add appends an entry of the suite, at the present time if it has none.
@@ -57,7 +57,7 @@ func (l *Log) append(e Entry) {
 		l.acked = max(l.acked, e.N)
 	}
 	if l.last == nil {
-		l.last, l.now = map[Kind]Entry{}, newScene()
+		l.last, l.now = map[Kind]Entry{}, newEnsembleState()
 	}
 	l.last[e.Kind] = e
 	l.now.see(e)

@@ -63,7 +63,7 @@ func TestLogKnowsTheNewestConfiguration(t *testing.T) {
 }
 
 func TestBetweenKeepsTheStateBeforeTheWindow(t *testing.T) {
-	s := newStory().ack().sees(healthy()).pass(1).ack().sees(viewOf(Leading, Following, Gone)).pass(1)
+	s := newScenario().ack().sees(healthy()).pass(1).ack().sees(viewOf(Leading, Following, Gone)).pass(1)
 	from := s.at
 	s.ack().pass(1)
 	to := s.at
@@ -76,7 +76,7 @@ func TestBetweenKeepsTheStateBeforeTheWindow(t *testing.T) {
 }
 
 func TestEntriesSurviveTheirJSON(t *testing.T) {
-	s := newStory().ack().sees(healthy()).says(nil)
+	s := newScenario().ack().sees(healthy()).says(nil)
 	var out bytes.Buffer
 	if err := Write(&out, s.entries); err != nil {
 		t.Fatal(err)

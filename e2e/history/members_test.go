@@ -8,20 +8,20 @@ import (
 )
 
 // commits tells a committed configuration of a higher version than the last.
-func (s *story) commits(voters []string, observers ...string) *story {
+func (s *scenario) commits(voters []string, observers ...string) *scenario {
 	s.version++
 	return s.add(Entry{Kind: Committed, Config: &Config{Version: s.version, Voters: voters, Observers: observers}})
 }
 
 // podded tells that each of the members has a running Pod of its own.
-func (s *story) podded(names ...string) *story {
+func (s *scenario) podded(names ...string) *scenario {
 	for _, name := range names {
 		s.add(Entry{Kind: Pod, Member: name, PodState: &PodState{UID: name, Phase: "Running"}})
 	}
 	return s
 }
 
-func (s *story) pod(name string, state PodState) *story {
+func (s *scenario) pod(name string, state PodState) *scenario {
 	return s.add(Entry{Kind: Pod, Member: name, PodState: &state})
 }
 
@@ -41,19 +41,19 @@ func serving(names ...string) func(*Resource) {
 }
 
 func TestMembersThatAreYetToComeAreNotMissed(t *testing.T) {
-	newStory().commits(members).podded(members...).add(Entry{Kind: Begin}).calm(30, five(Gone), nil).wants(t)
+	newScenario().commits(members).podded(members...).add(Entry{Kind: Begin}).calm(30, five(Gone), nil).wants(t)
 }
 
 func TestAMemberWithAPodIsMissedEvenBeforeItVotes(t *testing.T) {
 	const rule = "a true status"
-	newStory().commits(members).podded(members...).calm(5, five(Gone), nil).
+	newScenario().commits(members).podded(members...).calm(5, five(Gone), nil).
 		podded("zk-3").calm(30, five(Gone), nil).wants(t, rule)
 }
 
 func TestAMemberThatLeavesIsNoVoterTakenAway(t *testing.T) {
 	all := []string{"zk-0", "zk-1", "zk-2", "zk-3", "zk-4"}
-	leaves := func(early int) *story {
-		s := newStory().commits(all).podded(all...)
+	leaves := func(early int) *scenario {
+		s := newScenario().commits(all).podded(all...)
 		s.calm(20, five(Following), serving("zk-3", "zk-4"))
 		if early > 0 {
 			s.pod("zk-3", PodState{UID: "zk-3", Terminating: true}).pod("zk-4", PodState{UID: "zk-4", Terminating: true})
@@ -69,7 +69,7 @@ func TestAMemberThatLeavesIsNoVoterTakenAway(t *testing.T) {
 }
 
 func TestJoinersAreNoVoters(t *testing.T) {
-	newStory().commits(members).podded(members...).calm(5, five(Gone), nil).
+	newScenario().commits(members).podded(members...).calm(5, five(Gone), nil).
 		podded("zk-3", "zk-4").calm(5, five(Gone), nil).
 		calm(5, five(Following), serving("zk-3", "zk-4")).
 		pod("zk-3", PodState{UID: "zk-3", Terminating: true}).pod("zk-4", PodState{UID: "zk-4", Terminating: true}).
@@ -82,25 +82,27 @@ func TestObserversNeverCount(t *testing.T) {
 		view["zk-observers-0"], view["zk-observers-1"] = Member{State: state}, Member{State: state}
 		return view
 	}
-	newStory().commits(members, "zk-observers-0", "zk-observers-1").podded(members...).
+	newScenario().commits(members, "zk-observers-0", "zk-observers-1").podded(members...).
 		calm(20, observed(Observing), serving("zk-observers-0", "zk-observers-1")).
 		calm(3, observed(Gone), nil).wants(t)
 }
 
 func TestAVoterTakenBeforeAnotherIsBackIsFound(t *testing.T) {
-	takes := func(s *story) *story { return s.pod("zk-1", PodState{UID: "zk-1", Terminating: true}) }
-	begin := func() *story { return newStory().commits(members).podded(members...).calm(5, healthy(), nil) }
+	takes := func(s *scenario) *scenario { return s.pod("zk-1", PodState{UID: "zk-1", Terminating: true}) }
+	begin := func() *scenario { return newScenario().commits(members).podded(members...).calm(5, healthy(), nil) }
 	backBut := func(name string, state State) View {
 		view := healthy()
 		view[name] = Member{State: state}
 		return view
 	}
-	ready := func(s *story) *story { return s.pod("zk-0", PodState{UID: "zk-0", Phase: "Running", Ready: true}) }
+	ready := func(s *scenario) *scenario {
+		return s.pod("zk-0", PodState{UID: "zk-0", Phase: "Running", Ready: true})
+	}
 	syncing, frozen := viewOf(Syncing, Following, Leading), viewOf(Silent, Following, Leading)
 	tests := []struct {
-		name  string
-		story *story
-		rules []string
+		name     string
+		scenario *scenario
+		rules    []string
 	}{
 		{"all serve", takes(begin()), nil},
 		{"one still syncs", takes(begin().calm(5, syncing, unready("zk-0"))), []string{oneAtATime}},
@@ -133,26 +135,26 @@ func TestAVoterTakenBeforeAnotherIsBackIsFound(t *testing.T) {
 		},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) { tt.story.wants(t, tt.rules...) })
+		t.Run(tt.name, func(t *testing.T) { tt.scenario.wants(t, tt.rules...) })
 	}
 }
 
 func TestAConfigurationThatIsNotThePodsIsFound(t *testing.T) {
 	const rule = "the voters are the Pods"
-	end := func(s *story) *story {
+	end := func(s *scenario) *scenario {
 		for _, name := range append([]string{"zk-3", "zk-observers-0"}, members...) {
 			s.add(Entry{Kind: Checked, Member: name, Audit: &Audit{}})
 		}
 		return s.add(Entry{Kind: End})
 	}
-	begin := func() *story { return newStory().add(Entry{Kind: Begin}).podded(members...).sees(healthy()) }
-	observer := func(s *story) *story {
+	begin := func() *scenario { return newScenario().add(Entry{Kind: Begin}).podded(members...).sees(healthy()) }
+	observer := func(s *scenario) *scenario {
 		return s.pod("zk-observers-0", PodState{UID: "o", Phase: "Running", Observer: true})
 	}
 	tests := []struct {
-		name  string
-		story *story
-		rules []string
+		name     string
+		scenario *scenario
+		rules    []string
 	}{
 		{"they are the same", begin().commits(members), nil},
 		{"no configuration was seen", begin(), []string{rule}},
@@ -174,12 +176,12 @@ func TestAConfigurationThatIsNotThePodsIsFound(t *testing.T) {
 		},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) { end(tt.story).wants(t, tt.rules...) })
+		t.Run(tt.name, func(t *testing.T) { end(tt.scenario).wants(t, tt.rules...) })
 	}
 }
 
 func TestReplaced(t *testing.T) {
-	s := newStory().podded(members...).pass(1)
+	s := newScenario().podded(members...).pass(1)
 	from := s.at
 	s.pod("zk-1", PodState{UID: "zk-1", Terminating: true}).pass(1).
 		pod("zk-1", PodState{Phase: PodAbsent}).pass(1).
@@ -198,15 +200,15 @@ func TestReplaced(t *testing.T) {
 }
 
 func TestCameFirst(t *testing.T) {
-	before := newStory().sees(healthy()).pass(1)
+	before := newScenario().sees(healthy()).pass(1)
 	from := before.at
-	begin := func() *story {
-		return &story{at: from, entries: append([]Entry(nil), before.entries...)}
+	begin := func() *scenario {
+		return &scenario{at: from, entries: append([]Entry(nil), before.entries...)}
 	}
 	tests := []struct {
-		name  string
-		story *story
-		want  bool
+		name     string
+		scenario *scenario
+		want     bool
 	}{
 		{"they served, then another came", begin().sees(viewOf(Gone, Following, Leading)).pass(1).sees(healthy()).podded("zk-3"), true},
 		{"another came before all served", begin().sees(viewOf(Gone, Following, Leading)).podded("zk-3").pass(1).sees(healthy()), false},
@@ -215,7 +217,7 @@ func TestCameFirst(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if err := CameFirst(tt.story.entries, from, members); (err == nil) != tt.want {
+			if err := CameFirst(tt.scenario.entries, from, members); (err == nil) != tt.want {
 				t.Errorf("came first: got %v, want %v", err, tt.want)
 			}
 		})

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// story builds a history second by second; every method adds what it says at
+// scenario builds a history second by second; every method adds what it says at
 // the present second.
-type story struct {
+type scenario struct {
 	at      time.Time
 	entries []Entry
 	n       int64
@@ -17,29 +17,29 @@ type story struct {
 
 var members = []string{"zk-0", "zk-1", "zk-2"}
 
-func newStory() *story {
-	return &story{at: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
+func newScenario() *scenario {
+	return &scenario{at: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
 }
 
-func (s *story) add(e Entry) *story {
+func (s *scenario) add(e Entry) *scenario {
 	e.At = s.at
 	s.entries = append(s.entries, e)
 	return s
 }
 
-func (s *story) pass(seconds int) *story {
+func (s *scenario) pass(seconds int) *scenario {
 	s.at = s.at.Add(time.Duration(seconds) * time.Second)
 	return s
 }
 
-func (s *story) ack() *story {
+func (s *scenario) ack() *scenario {
 	s.n++
 	return s.add(Entry{Kind: Acked, N: s.n})
 }
 
-func (s *story) sees(view View) *story { return s.add(Entry{Kind: Saw, View: view}) }
+func (s *scenario) sees(view View) *scenario { return s.add(Entry{Kind: Saw, View: view}) }
 
-func (s *story) says(change func(*Resource)) *story {
+func (s *scenario) says(change func(*Resource)) *scenario {
 	status := healthyStatus()
 	if change != nil {
 		change(status)
@@ -49,7 +49,7 @@ func (s *story) says(change func(*Resource)) *story {
 
 // calm lets seconds pass in which the same is seen and said, and writes are
 // acknowledged.
-func (s *story) calm(seconds int, view View, change func(*Resource)) *story {
+func (s *scenario) calm(seconds int, view View, change func(*Resource)) *scenario {
 	for range seconds {
 		s.ack().sees(view).says(change).pass(1)
 	}
@@ -57,19 +57,19 @@ func (s *story) calm(seconds int, view View, change func(*Resource)) *story {
 }
 
 // dark is calm without a write.
-func (s *story) dark(seconds int, view View, change func(*Resource)) *story {
+func (s *scenario) dark(seconds int, view View, change func(*Resource)) *scenario {
 	for range seconds {
 		s.sees(view).says(change).pass(1)
 	}
 	return s
 }
 
-func (s *story) judge() []Violation { return Judge(s.entries, s.at) }
+func (s *scenario) check() []Violation { return Check(s.entries, s.at) }
 
-func (s *story) wants(t *testing.T, rules ...string) {
+func (s *scenario) wants(t *testing.T, rules ...string) {
 	t.Helper()
 	var got []string
-	for _, v := range s.judge() {
+	for _, v := range s.check() {
 		t.Log(v)
 		got = append(got, v.Rule)
 	}
@@ -128,5 +128,5 @@ func stopped(r *Resource) {
 }
 
 func TestACalmHistoryBreaksNothing(t *testing.T) {
-	newStory().calm(60, healthy(), nil).wants(t)
+	newScenario().calm(60, healthy(), nil).wants(t)
 }

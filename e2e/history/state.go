@@ -14,8 +14,8 @@ type Config struct {
 	Observers []string `json:"observers,omitempty"`
 }
 
-// scene is what is known of an ensemble at one moment of its history.
-type scene struct {
+// ensembleState is what is known of an ensemble at one moment of its history.
+type ensembleState struct {
 	view    View
 	pods    map[string]PodState
 	status  *Resource
@@ -27,9 +27,11 @@ type scene struct {
 	renewed bool
 }
 
-func newScene() *scene { return &scene{pods: map[string]PodState{}, faults: faults{}} }
+func newEnsembleState() *ensembleState {
+	return &ensembleState{pods: map[string]PodState{}, faults: faults{}}
+}
 
-func (s *scene) see(e Entry) {
+func (s *ensembleState) see(e Entry) {
 	s.faults.see(e)
 	switch e.Kind {
 	case Saw:
@@ -52,7 +54,7 @@ func (s *scene) see(e Entry) {
 // members are those of the view that belong to the ensemble: they are in its
 // committed configuration or have a Pod. The probe also asks for members that
 // are yet to come. Before a configuration is known they all count.
-func (s *scene) members() []string {
+func (s *ensembleState) members() []string {
 	var out []string
 	for name := range s.view {
 		if s.config == nil || slices.Contains(s.config.Voters, name) ||
@@ -66,23 +68,23 @@ func (s *scene) members() []string {
 
 // voters are the committed voters, or everyone in the view before a
 // configuration is known.
-func (s *scene) voters() []string {
+func (s *ensembleState) voters() []string {
 	if s.config == nil {
 		return slices.Sorted(maps.Keys(s.view))
 	}
 	return s.config.Voters
 }
 
-func (s *scene) hasPod(name string) bool {
+func (s *ensembleState) hasPod(name string) bool {
 	pod, known := s.pods[name]
 	return known && pod.Phase != PodAbsent
 }
 
 // absent reports whether the resource does not exist.
-func (s *scene) absent() bool { return s.status != nil && s.status.Absent }
+func (s *ensembleState) absent() bool { return s.status != nil && s.status.Absent }
 
 // whole reports whether every member serves and every voter is in sync.
-func (s *scene) whole() bool { return s.view.Whole(s.members()) }
+func (s *ensembleState) whole() bool { return s.view.Whole(s.members()) }
 
 // faults are the disturbances by the test that are not put right yet, by the
 // text that names each of them.

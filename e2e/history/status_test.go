@@ -54,7 +54,7 @@ func TestWrongStatusIsFound(t *testing.T) {
 				seconds int
 				rules   []string
 			}{{14, nil}, {30, tt.rules}} {
-				s := newStory().calm(5, healthy(), nil)
+				s := newScenario().calm(5, healthy(), nil)
 				if !tt.writes {
 					s.pass(6)
 				}
@@ -70,7 +70,7 @@ func TestWrongStatusIsFound(t *testing.T) {
 }
 
 func TestStatusMayBeWrongAgainAndAgainForAShortTime(t *testing.T) {
-	s := newStory()
+	s := newScenario()
 	for range 5 {
 		s.calm(10, healthy(), unready("zk-1")).calm(2, healthy(), nil)
 	}
@@ -78,7 +78,7 @@ func TestStatusMayBeWrongAgainAndAgainForAShortTime(t *testing.T) {
 }
 
 func TestStatusIsNotJudgedWhileTheOperatorIsDown(t *testing.T) {
-	newStory().calm(5, healthy(), nil).
+	newScenario().calm(5, healthy(), nil).
 		add(Entry{Kind: Fault, Text: "operator killed", Members: []string{Operator}}).
 		calm(30, healthy(), unready("zk-1")).
 		add(Entry{Kind: Healed, Text: "operator killed"}).
@@ -90,24 +90,24 @@ func TestAWriteWhileSettledIsFound(t *testing.T) {
 	const rule = "settled means silent"
 	write := Entry{Kind: Wrote, Text: "patch statefulsets zk"}
 	tests := []struct {
-		name  string
-		story *story
-		rules []string
+		name     string
+		scenario *scenario
+		rules    []string
 	}{
-		{"nothing happened for long", newStory().calm(20, healthy(), nil).add(write).calm(20, healthy(), nil), []string{rule}},
-		{"the ensemble has just become ready", newStory().calm(10, healthy(), nil).add(write).calm(20, healthy(), nil), nil},
-		{"a member is away", newStory().calm(20, viewOf(Following, Gone, Leading), unready("zk-1")).add(write).calm(20, healthy(), nil), nil},
-		{"the status changes with it", newStory().calm(20, healthy(), nil).add(write).calm(20, healthy(), func(r *Resource) { r.Activity = "x" }), nil},
-		{"the test disturbs", newStory().calm(20, healthy(), nil).add(Entry{Kind: Fault, Text: "x"}).pass(1).add(write).calm(9, healthy(), nil), nil},
-		{"a Pod changed before", newStory().calm(20, healthy(), nil).add(Entry{Kind: Pod, Member: "zk-1", PodState: &PodState{}}).calm(5, healthy(), nil).add(write).calm(9, healthy(), nil), nil},
+		{"nothing happened for long", newScenario().calm(20, healthy(), nil).add(write).calm(20, healthy(), nil), []string{rule}},
+		{"the ensemble has just become ready", newScenario().calm(10, healthy(), nil).add(write).calm(20, healthy(), nil), nil},
+		{"a member is away", newScenario().calm(20, viewOf(Following, Gone, Leading), unready("zk-1")).add(write).calm(20, healthy(), nil), nil},
+		{"the status changes with it", newScenario().calm(20, healthy(), nil).add(write).calm(20, healthy(), func(r *Resource) { r.Activity = "x" }), nil},
+		{"the test disturbs", newScenario().calm(20, healthy(), nil).add(Entry{Kind: Fault, Text: "x"}).pass(1).add(write).calm(9, healthy(), nil), nil},
+		{"a Pod changed before", newScenario().calm(20, healthy(), nil).add(Entry{Kind: Pod, Member: "zk-1", PodState: &PodState{}}).calm(5, healthy(), nil).add(write).calm(9, healthy(), nil), nil},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) { tt.story.wants(t, tt.rules...) })
+		t.Run(tt.name, func(t *testing.T) { tt.scenario.wants(t, tt.rules...) })
 	}
 }
 
 func TestSummary(t *testing.T) {
-	s := newStory().calm(5, healthy(), nil)
+	s := newScenario().calm(5, healthy(), nil)
 	from := s.at
 	s.calm(3, healthy(), nil).dark(4, viewOf(Waiting, Waiting, Gone), nil).calm(3, viewOf(Leading, Following, Gone), nil)
 	got := Summarise(s.entries, from, s.at)

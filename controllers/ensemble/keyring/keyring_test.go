@@ -16,9 +16,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
-// world is an ensemble whose members install keys at times of their own. Keys are numbers
+// model is an ensemble whose members install keys at times of their own. Keys are numbers
 // from 1 on, and sets of them bits.
-type world struct {
+type model struct {
 	staged  staged
 	members [2]server
 	made    uint8  // keys until now
@@ -101,8 +101,8 @@ func stagedOf(r Ring) (s staged) {
 	return s
 }
 
-// turn has an operator look at the world and decide.
-func (w *world) turn(old bool) (staged, bool) {
+// turn has an operator look at the model and decide.
+func (w *model) turn(old bool) (staged, bool) {
 	var members []Member
 	for _, s := range w.members {
 		if s.shown != 0 {
@@ -124,7 +124,7 @@ func (w *world) turn(old bool) (staged, bool) {
 }
 
 // strangers names two members that do not accept each other, "" where there are none.
-func (w *world) strangers() string {
+func (w *model) strangers() string {
 	for _, one := range w.members {
 		for _, other := range w.members {
 			if one.shown != 0 && other.shown != 0 && other.accepted&bit(one.shown) == 0 {
@@ -136,7 +136,7 @@ func (w *world) strangers() string {
 }
 
 // follow is everything that can follow.
-func (w world) follow(next func(string, world)) {
+func (w model) follow(next func(string, model)) {
 	for _, old := range []bool{false, true} {
 		if old && w.made >= most {
 			continue
@@ -186,7 +186,7 @@ func (w world) follow(next func(string, world)) {
 }
 
 // settles lets every member install what is staged, and operators go on.
-func (w world) settles() world {
+func (w model) settles() model {
 	w.waits, w.late = false, staged{}
 	for range 10 {
 		for i, s := range w.members {
@@ -208,8 +208,8 @@ func (w world) settles() world {
 // lost, and operators are late; and in the end there is one key.
 func TestMembersAlwaysAcceptEachOther(t *testing.T) {
 	t.Parallel()
-	first := world{}
-	came, queue := map[world]string{first: "in the beginning"}, []world{first}
+	first := model{}
+	came, queue := map[model]string{first: "in the beginning"}, []model{first}
 	for len(queue) > 0 {
 		w := queue[0]
 		queue = queue[1:]
@@ -221,7 +221,7 @@ func TestMembersAlwaysAcceptEachOther(t *testing.T) {
 		if want := (server{one.shown, one.accepted}); one.shown == 0 || end.staged != one || end.members != [2]server{want, want} {
 			t.Fatalf("%+v ends as %+v", w, end)
 		}
-		w.follow(func(event string, to world) {
+		w.follow(func(event string, to model) {
 			if _, known := came[to]; !known {
 				came[to], queue = came[w]+"\n"+event, append(queue, to)
 			}
@@ -268,7 +268,7 @@ func TestTheWayOutOfALossWaitsForNobodySilent(t *testing.T) {
 // shown once they accept it.
 func TestAnOlderKeyIsTreatedAsANewOne(t *testing.T) {
 	t.Parallel()
-	w := world{made: 3, staged: staged{shown: 1, accepted: 0b10}, members: [2]server{{2, 0b100}, {2, 0b100}}}
+	w := model{made: 3, staged: staged{shown: 1, accepted: 0b10}, members: [2]server{{2, 0b100}, {2, 0b100}}}
 	next, turned := w.turn(false)
 	if want := (staged{next: 1, accepted: 0b110}); !turned || next != want {
 		t.Errorf("turned %t to %+v, want %+v", turned, next, want)

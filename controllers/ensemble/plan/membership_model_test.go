@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// seats is how many servers there can be in an ensemble that changes.
-const seats = 5
+// maxServers is how many servers there can be in an ensemble that changes.
+const maxServers = 5
 
 // revision of a Pod or of the template.
 type revision uint8
@@ -86,7 +86,7 @@ const remembered = 6
 // membershipModel is the truth about a formed ensemble. It is a value and comparable, and
 // all of it is bytes, since millions are hashed and kept.
 type membershipModel struct {
-	nodes     [seats]node
+	nodes     [maxServers]node
 	configs   [remembered]configuration // the last may be pending
 	count     int8                      // of configurations
 	committed int8                      // index of the committed one

@@ -75,7 +75,7 @@ func (s *diskDir) judgeCrash(t *testing.T, before map[string]string, change stri
 	files := look(t, s.root)
 	fail := func(promise string) {
 		t.Helper()
-		t.Fatalf("broken: %s\nscene: %v\ndied before: %s\nfiles: %v", promise, s, change, files)
+		t.Fatalf("broken: %s\ncase: %v\ndied before: %s\nfiles: %v", promise, s, change, files)
 	}
 	for path, content := range before {
 		aside := strings.Replace(path, dataVersion, asidePrefix+"1", 1)
@@ -110,7 +110,7 @@ func (s *diskDir) restart(t *testing.T, change string, want Result, wantErr erro
 		got, err = Run(t.Context(), s.options())
 	}
 	if !sameOutcome(want, wantErr, got, err) {
-		t.Fatalf("a crash leads elsewhere\nscene: %v\ndied before: %s\nwant: %+v, %v\ngot:  %+v, %v",
+		t.Fatalf("a crash leads elsewhere\ncase: %v\ndied before: %s\nwant: %+v, %v\ngot:  %+v, %v",
 			s, change, want, wantErr, got, err)
 	}
 	fail := failure(t, s, got, err)

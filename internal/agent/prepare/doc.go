@@ -14,7 +14,7 @@
 // The marker is written on a grant. A grant needs all of:
 //   - the formation record is mounted, open, and lists this server as a
 //     participant; there is no members record yet,
-//   - the disk is virgin: version-2 holds no file on either volume, and there
+//   - the disk is pristine: version-2 holds no file on either volume, and there
 //     is neither data that was moved aside nor a server list from an earlier
 //     configuration,
 //   - no other server of the list serves already,
@@ -39,7 +39,7 @@
 // and is then put right, which replaces every Pod), nobody would be left to
 // form the ensemble.
 //
-// A marker on any other disk, or one of a foreign hand, is removed. A virgin
+// A marker on any other disk, or one of a foreign hand, is removed. A pristine
 // disk without its marker, in a Pod with either note, is ambiguous: the server
 // died between eating the marker and saving its snapshot, or somebody wiped the
 // disk of a running Pod. It is never granted again in this Pod; while the record

@@ -16,7 +16,7 @@ func (m *preparation) grant(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if m.virgin && past.marked {
+	if m.pristine && past.marked {
 		return true, m.note()
 	}
 	// Any other marker would let a disk vote that must not.
@@ -24,7 +24,7 @@ func (m *preparation) grant(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	switch {
-	case !m.virgin:
+	case !m.pristine:
 		// A disk with data needs no marker. Whether a grant brought it here
 		// matters only to the operator, while the record is open.
 		return !m.blank && (past.granted || m.formation.open && m.formation.list.Voter(m.id)), nil
@@ -78,7 +78,7 @@ func (m *preparation) note() error {
 }
 
 // startedPath is the note that a server was started in this Pod, with a grant
-// or without: a virgin disk found later in the same Pod may be one that was
+// or without: a pristine disk found later in the same Pod may be one that was
 // wiped.
 func (m *preparation) startedPath() string { return filepath.Join(m.StateDir, "started") }
 

@@ -11,25 +11,25 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// TestEveryScene prepares every combination of what a start can find and holds
+// TestEveryDiskCase prepares every combination of what a start can find and holds
 // the promises of the package comment against what it did.
-func TestEveryScene(t *testing.T) {
+func TestEveryDiskCase(t *testing.T) {
 	t.Parallel()
 	for name, all := range map[string]choices{"one volume": oneVolume, "two volumes": pairs, "an observer": observing, "copies": copies} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			root, scenes := scratch(t), 0
+			root, cases := scratch(t), 0
 			all.each(func(sc diskCase) {
 				serving := []bool{false}
 				if sc.formation == "open" || sc.formation == "moved" {
 					serving = []bool{false, true}
 				}
 				for _, sc.serving = range serving {
-					scenes++
+					cases++
 					judge(t, root, sc)
 				}
 			})
-			t.Logf("%d scenes", scenes)
+			t.Logf("%d cases", cases)
 		})
 	}
 }
@@ -88,7 +88,7 @@ func failure(t *testing.T, s *diskDir, result Result, err error) func(string) {
 	t.Helper()
 	return func(promise string) {
 		t.Helper()
-		t.Fatalf("broken: %s\nscene:  %v\nresult: %+v\nerror:  %v\nfiles:  %v", promise, s, result, err, look(t, s.root))
+		t.Fatalf("broken: %s\ncase:   %v\nresult: %+v\nerror:  %v\nfiles:  %v", promise, s, result, err, look(t, s.root))
 	}
 }
 

@@ -66,7 +66,7 @@ func TestAMovedFormation(t *testing.T) {
 	t.Parallel()
 	sc := founder
 	sc.formation = "moved"
-	s, got, err := prepareScene(t, sc, nil)
+	s, got, err := prepareCase(t, sc, nil)
 	if err != nil || !got.Granted || got.Joiner {
 		t.Fatalf("%+v, %v", got, err)
 	}

@@ -116,8 +116,8 @@ type preparation struct {
 
 	// blank means that no snapshot and no transaction is there.
 	blank bool
-	// virgin means that nothing ever was there.
-	virgin bool
+	// pristine means that nothing ever was there.
+	pristine bool
 	// movedAside are paths of data that no longer fits.
 	movedAside []string
 	// dynamic are the names of the committed server lists on the volume.

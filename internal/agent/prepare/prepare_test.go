@@ -16,8 +16,8 @@ import (
 
 var founder = diskCase{data: absent, log: absent, ids: "none", formation: "open", members: absent, list: absent, marker: absent}
 
-// prepareScene builds a case, changes it, and runs.
-func prepareScene(t *testing.T, sc diskCase, change map[string]string) (*diskDir, Result, error) {
+// prepareCase builds a case, changes it, and runs.
+func prepareCase(t *testing.T, sc diskCase, change map[string]string) (*diskDir, Result, error) {
 	t.Helper()
 	s := build(t, filepath.Join(scratch(t), "member"), sc)
 	for path, content := range change {
@@ -34,7 +34,7 @@ func prepareScene(t *testing.T, sc diskCase, change map[string]string) (*diskDir
 
 func TestFirstStart(t *testing.T) {
 	t.Parallel()
-	s, got, err := prepareScene(t, founder, nil)
+	s, got, err := prepareCase(t, founder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ tickTime=2000
 // mode of its own, so the directory must be closed too.
 func TestSecretIsClosedToOthers(t *testing.T) {
 	t.Parallel()
-	s, _, err := prepareScene(t, founder, nil)
+	s, _, err := prepareCase(t, founder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func TestWrongVolume(t *testing.T) {
 	for name, myid := range map[string]string{"of another server": "3\n", "unreadable": "three\n", "empty": ""} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, _, err := prepareScene(t, founder, map[string]string{"data/myid": myid})
+			s, _, err := prepareCase(t, founder, map[string]string{"data/myid": myid})
 			if err == nil || !strings.Contains(err.Error(), s.path("data/myid")) {
 				t.Errorf("got %v", err)
 			}
@@ -111,7 +111,7 @@ func TestWaits(t *testing.T) {
 	keptAlone.data, keptAlone.list = kept, "torn"
 	for _, c := range []struct {
 		name   string
-		scene  diskCase
+		given  diskCase
 		change map[string]string
 		want   string
 	}{
@@ -126,11 +126,11 @@ func TestWaits(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s, result, err := prepareScene(t, c.scene, c.change)
+			s, result, err := prepareCase(t, c.given, c.change)
 			if wait, ok := errors.AsType[*WaitError](err); !ok || !strings.Contains(wait.Reason, c.want) {
 				t.Errorf("got %v, want to wait because %q", err, c.want)
 			}
-			if result.ID != 2 || result.Blank != (c.scene.data == absent) {
+			if result.ID != 2 || result.Blank != (c.given.data == absent) {
 				t.Errorf("what is known is told: %+v", result)
 			}
 			if files := look(t, s.root); files["data/conf/zoo.cfg"] != "" || files["data/initialize"] != "" {
@@ -160,7 +160,7 @@ func TestGrantNeedsAPlaceInTheList(t *testing.T) {
 	for name, servers := range map[string]string{"not listed": first + third, "an observer": first + observer + third} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, got, err := prepareScene(t, founder, map[string]string{"formation/servers": servers})
+			s, got, err := prepareCase(t, founder, map[string]string{"formation/servers": servers})
 			if err != nil || got.Granted || !got.Joiner {
 				t.Errorf("%+v, %v", got, err)
 			}
@@ -174,7 +174,7 @@ func TestGrantNeedsAPlaceInTheList(t *testing.T) {
 func TestUnknownWordIsClosed(t *testing.T) {
 	t.Parallel()
 	for _, word := range []string{"", "OPEN", "opened", "true"} {
-		if _, got, err := prepareScene(t, founder, map[string]string{"formation/state": word}); err != nil || got.Granted {
+		if _, got, err := prepareCase(t, founder, map[string]string{"formation/state": word}); err != nil || got.Granted {
 			t.Errorf("%q: %+v, %v", word, got, err)
 		}
 	}
@@ -187,7 +187,7 @@ func TestLostDiskOfFounder(t *testing.T) {
 	t.Parallel()
 	lost := founder
 	lost.serving = true
-	_, got, err := prepareScene(t, lost, nil)
+	_, got, err := prepareCase(t, lost, nil)
 	if err != nil || got.Granted || !got.Joiner {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -197,7 +197,7 @@ func TestLostDiskOfFounder(t *testing.T) {
 // record is closed because a majority is granted, and every Pod is replaced.
 func TestGrantSurvivesThePod(t *testing.T) {
 	t.Parallel()
-	s, _, err := prepareScene(t, founder, nil)
+	s, _, err := prepareCase(t, founder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -221,7 +221,7 @@ func TestPruning(t *testing.T) {
 	}
 	lists["data/conf/zoo.cfg.dynamic.next"] = first + self + third + "version=300000000\n"
 	lists["data/conf/zoo.cfg.bak"] = "tickTime=1\n"
-	s, got, err := prepareScene(t, sc, lists)
+	s, got, err := prepareCase(t, sc, lists)
 	if err != nil || got.List != member.FromVolume {
 		t.Fatalf("%+v, %v", got, err)
 	}
@@ -243,7 +243,7 @@ func TestMovedAsideTwice(t *testing.T) {
 	t.Parallel()
 	sc := founder
 	sc.twoVolumes, sc.data, sc.ids, sc.members = true, kept, "different", me
-	s, got, err := prepareScene(t, sc, map[string]string{"data/version-2.unpaired-1/snapshot.0": "older"})
+	s, got, err := prepareCase(t, sc, map[string]string{"data/version-2.unpaired-1/snapshot.0": "older"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -260,7 +260,7 @@ func TestMovedAsideTwice(t *testing.T) {
 // is not taken for a new one, although the record is open.
 func TestMovedAsideIsAPast(t *testing.T) {
 	t.Parallel()
-	_, got, err := prepareScene(t, founder, map[string]string{"data/version-2.unpaired-1/snapshot.0": "older"})
+	_, got, err := prepareCase(t, founder, map[string]string{"data/version-2.unpaired-1/snapshot.0": "older"})
 	if err != nil || got.Granted || !got.Joiner {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -272,7 +272,7 @@ func TestOwnLineIsKept(t *testing.T) {
 	sc := founder
 	sc.members = me
 	moved := "server.2=zk-1.zk-servers.ns.svc:2889:3888:participant;0.0.0.0:2181\n"
-	s, got, err := prepareScene(t, sc, map[string]string{"members/membership": first + moved + third + "version=5\n"})
+	s, got, err := prepareCase(t, sc, map[string]string{"members/membership": first + moved + third + "version=5\n"})
 	if err != nil || !got.Joiner {
 		t.Fatalf("%+v, %v", got, err)
 	}
@@ -354,7 +354,7 @@ func TestWipedUnderARunningPod(t *testing.T) {
 	t.Parallel()
 	withData := founder
 	withData.data, withData.log = kept, kept
-	s, result, err := prepareScene(t, withData, nil)
+	s, result, err := prepareCase(t, withData, nil)
 	if err != nil || result.Blank {
 		t.Fatalf("a founder with data starts: %+v, %v", result, err)
 	}

@@ -93,7 +93,7 @@ func moveAside(d disk, volume string) error {
 
 // lookAtVolumes finds out what a server that starts now would find.
 func (m *preparation) lookAtVolumes() error {
-	m.blank, m.virgin, m.movedAside = true, true, nil
+	m.blank, m.pristine, m.movedAside = true, true, nil
 	for _, volume := range m.volumes() {
 		snapshots, transactions, err := content(volume)
 		if err != nil {
@@ -109,12 +109,12 @@ func (m *preparation) lookAtVolumes() error {
 		}
 		m.movedAside = append(m.movedAside, aside...)
 		m.blank = m.blank && snapshots+transactions == 0
-		m.virgin = m.virgin && len(names)+len(aside) == 0
+		m.pristine = m.pristine && len(names)+len(aside) == 0
 	}
 	if err := m.findDynamic(); err != nil {
 		return err
 	}
-	m.virgin = m.virgin && len(m.dynamic) == 0
+	m.pristine = m.pristine && len(m.dynamic) == 0
 	return nil
 }
 
