@@ -100,8 +100,8 @@ func PropertiesOf(values map[string]string) Properties {
 }
 
 // Characters that need a backslash besides controls and non-ASCII: anywhere in
-// a key, and nowhere in a value. What starts a line or a value is a case of its
-// own in writeEscaped.
+// a key, and nowhere in a value. The first character of a line or a value is a case of
+// its own in writeEscaped.
 const (
 	keyEscapes   = "\\ =:#!"
 	valueEscapes = "\\"

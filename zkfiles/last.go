@@ -49,7 +49,7 @@ func FindLast(data, logs fs.FS, upTo Zxid) (Last, error) {
 // PlanLast plans a cut at the last transaction that can be read, with [PlanCut] or [PlanHistory].
 //
 // Damage in an older log keeps every snapshot from leading there, as it keeps the server from
-// starting. What is left then is the newest snapshot after the damage that ends with its name,
+// starting. The result then is the newest snapshot after the damage that ends with its name,
 // or else the last transaction before the damage; Damage says which it is.
 func PlanLast(data, logs fs.FS, plan func(data, logs fs.FS, at Zxid) (*Cut, error)) (*Cut, Last, error) {
 	last, err := FindLast(data, logs, math.MaxInt64)

@@ -73,8 +73,8 @@ func (r *Reconciler) noteOrphan(ctx context.Context, seen *observed, o client.Ob
 }
 
 // checkSuperuser says why a Secret is not the super user of the ensemble's members.
-// Whoever may create Secrets could else make a super user of his own, and one that
-// the members do not know would have all of them restarted.
+// An account that may create Secrets could otherwise make a super user of its own, and
+// one that the members do not know would have all of them restarted.
 func (r *Reconciler) checkSuperuser(ctx context.Context, seen *observed, secret *corev1.Secret) (why, err error) {
 	digest := string(secret.Data[member.Digest])
 	if (workload.Superuser{Password: string(secret.Data[workload.SuperuserPasswordKey])}).Digest() != digest {
@@ -104,8 +104,8 @@ func (seen *observed) runs(pod *corev1.Pod) bool {
 
 // mayOwn reads the ensemble from the API server itself before anything becomes its own
 // that has no owner. An operator may see an ensemble for a while that was deleted and
-// let go of all that it had. What is given to it then is deleted with it, volumes
-// included. And it may be another operator's by now.
+// let go of all that it had. An object that is given to it then is deleted with it,
+// volumes included. And it may be another operator's by now.
 func (r *Reconciler) mayOwn(ctx context.Context, seen *observed) error {
 	gains := slices.ContainsFunc(seen.claims, func(c claim) bool { return c.isToBeOwned(seen.ensemble) })
 	if len(seen.orphans) == 0 && !gains {

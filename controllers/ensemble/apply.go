@@ -98,7 +98,7 @@ func (r *Reconciler) createSuperuser(ctx context.Context, seen *observed) error 
 
 // desiredAnnotation keeps on a StatefulSet how many members are specified. It
 // changes the resource version whenever that does, and before anybody joins or
-// leaves for it, so that a size that was decided for an earlier wish and is late
+// leaves for it, so that a size that was decided for an earlier spec and is late
 // to arrive is refused.
 const desiredAnnotation = "zkensemble.dev/desired-replicas"
 

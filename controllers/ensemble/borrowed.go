@@ -20,9 +20,9 @@ func (seen *observed) mounts(c *claim) bool { return c.ordinal < seen.facts.Grou
 // back the formation of an ensemble that would mount it, for it may be what remains
 // of an earlier one, and later on the start of the member of its ordinal.
 //
-// What a member has mounted already holds its data, and is watched like the claims of
-// the ensemble. One of an earlier ensemble, with which Kubernetes deletes it, stays as
-// long as the Pod that was restored with it, and so holds nothing back.
+// A claim that a member has mounted already holds its data, and is watched like the
+// claims of the ensemble. One of an earlier ensemble, with which Kubernetes deletes it,
+// stays as long as the Pod that was restored with it, and so holds nothing back.
 func (seen *observed) noteForeign(c *claim) {
 	f, mounted := &seen.facts, seen.mounts(c)
 	if mounted {

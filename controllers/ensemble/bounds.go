@@ -12,7 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// What the schema of the status accepts. The status is one write: one field over
+// The limits of the schema of the status. The status is one write: one field over
 // its bound would freeze all of it at what it said last.
 const (
 	maxName       = 253
@@ -28,7 +28,7 @@ const (
 )
 
 // bounded brings a status within what its schema accepts, whatever it was made
-// from. What is within it already stays as it is.
+// from. A value that is within it already stays as it is.
 func bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatus {
 	s.Activity = kube.Line(s.Activity)
 	s.Selector = kube.Line(s.Selector)

@@ -36,7 +36,7 @@ type claim struct {
 type claims []claim
 
 // departed reports whether the member of an ordinal left for good: it has claims,
-// and all of them carry the label of those that left. A Pod whose claims are not
+// and all of them carry the label of departed members. A Pod whose claims are not
 // known yet has some.
 func (all claims) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	known := false
@@ -231,8 +231,7 @@ func worse(a, b plan.Volumes) plan.Volumes {
 	return plan.VolumesFit
 }
 
-// sizeOf compares a claim with the size that is specified. What is not bound has
-// no size yet.
+// sizeOf compares a claim with the size that is specified. An unbound claim has no size yet.
 func sizeOf(e *v1alpha1.ZooKeeperEnsemble, c *claim) plan.Volumes {
 	if c.Status.Phase != corev1.ClaimBound || c.DeletionTimestamp != nil {
 		return plan.VolumesFit
@@ -376,7 +375,7 @@ func (r *Reconciler) changeClaims(ctx context.Context, seen *observed, d plan.De
 	})
 }
 
-// eachClaim does something with each claim of a member. What is refused of one keeps it from none.
+// eachClaim does something with each claim of a member. A refusal for one claim does not stop the others.
 func (seen *observed) eachClaim(d plan.Decision, do func(claim) (changes bool, err error)) error {
 	some, refused := false, []error(nil)
 	for _, c := range seen.claims {

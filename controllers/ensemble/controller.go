@@ -157,9 +157,9 @@ func lookAgain(err error) bool {
 		apierrors.IsTooManyRequests(err)
 }
 
-// SetupWithManager registers the reconciler and everything that wakes it. What
-// fails is tried again no later than a settled ensemble is looked at: the members
-// are asked in the same pass, whatever is refused in it.
+// SetupWithManager registers the reconciler and everything that wakes it. A pass that
+// fails is tried again no later than a settled ensemble is looked at: the members are
+// asked in the same pass, whatever is refused in it.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	wake := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 	return ctrl.NewControllerManagedBy(mgr).

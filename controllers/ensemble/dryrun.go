@@ -23,8 +23,8 @@ type dryRunResult struct {
 // checkTemplates asks the API server whether it would take the StatefulSets, where their
 // template is another one than they have. Only the API server knows all of what
 // makes a Pod template valid, and a specification that it finds invalid must
-// change nothing, not even the objects that would be written before. What it
-// refuses for another reason than the template is told by the write itself.
+// change nothing, not even the objects that would be written before. A refusal for
+// another reason than the template is told by the write itself.
 func (r *Reconciler) checkTemplates(ctx context.Context, seen *observed) (invalid error) {
 	if seen.facts.Paused {
 		return nil

@@ -82,8 +82,8 @@ func (r *Reconciler) podsUnchanged(ctx context.Context, seen *observed) error {
 }
 
 // changes reports whether a StatefulSet differs from what it should be in more
-// than its size and in how it makes Pods anew. What admission changes of the template
-// that was written is what every write would bring again.
+// than its size and in how it makes Pods anew. A change that admission made to the
+// written template would come again with every write.
 func changes(live *appsv1.StatefulSet, wanted *appsv1ac.StatefulSetApplyConfiguration) (bool, error) {
 	as := variantOf(wanted)
 	as.Spec.Replicas, as.Spec.UpdateStrategy = live.Spec.Replicas, workload.UpdateStrategy(live, workload.IsOpen(live))

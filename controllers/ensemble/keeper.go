@@ -65,7 +65,7 @@ func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (w
 
 // closeRestored closes a formation record that was restored open, although it names
 // another operator: that one may never come, and blank volumes could be given a vote
-// meanwhile. Whoever sees such a record would do no less with it. It is the only write
+// meanwhile. Any operator that sees such a record would do no less with it. It is the only write
 // of an operator that stands back, and leaves the record to be adopted by the other one.
 func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k keeper) error {
 	for _, o := range k.namers {
@@ -80,8 +80,8 @@ func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEns
 	return nil
 }
 
-// keeperOf finds out which operator keeps an ensemble. What names nobody overrules
-// nothing that does.
+// keeperOf finds out which operator keeps an ensemble. An object that names no operator
+// never overrules one that does.
 func (r *Reconciler) keeperOf(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (keeper, error) {
 	namers, err := namers(ctx, e, r.Find)
 	k := keeper{namers: namers, by: firstNaming(namers)}
@@ -110,8 +110,8 @@ func operatorOf(o client.Object) string { return o.GetAnnotations()[v1alpha1.Ann
 
 // namers are the objects of an ensemble that may name its operator, as far as they
 // exist: the StatefulSet, and the formation record, which is there before it and
-// follows it afterwards. What a backup brought back without its owner comes last: it
-// tells who kept the ensemble when it was saved.
+// follows it afterwards. An object that a backup brought back without its owner comes
+// last: it tells who kept the ensemble when it was saved.
 func namers(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, look reading) ([]client.Object, error) {
 	set, record := &appsv1.StatefulSet{}, &corev1.ConfigMap{}
 	var owned, orphans []client.Object
@@ -137,7 +137,7 @@ func namers(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, look reading) ([
 type reading func(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error)
 
 // claim has each object that does not name this operator do so, and reports whether
-// one of them does from now on. What has no owner is claimed before it is adopted. A
+// one of them does from now on. An object without an owner is claimed before it is adopted. A
 // claim is refused where anybody has changed the object since it was read, so that of
 // several operators one gets an ensemble that none keeps.
 func (r *Reconciler) claim(ctx context.Context, k keeper) (claimed bool, err error) {

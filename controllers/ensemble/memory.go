@@ -8,8 +8,7 @@ import (
 )
 
 // memory remembers one thing of each ensemble. Nothing that permits a step rests on it: a
-// restarted operator has forgotten all of it. What is remembered of an ensemble goes with
-// the ensemble.
+// restarted operator has forgotten all of it. The memory of an ensemble goes with the ensemble.
 type memory[T any] struct{ of sync.Map } // UID of the ensemble → T
 
 // recall returns what is remembered of an ensemble, and whether anything is.

@@ -60,8 +60,8 @@ type tally struct {
 	committed, failed int           // proofs
 }
 
-// tallies remembers the tally of each ensemble. Whoever reads one while it changes has
-// the numbers of before.
+// tallies remembers the tally of each ensemble. A caller that reads one while it changes
+// has the numbers of before.
 type tallies struct {
 	memory[tally]
 

@@ -113,7 +113,7 @@ func (r *Reconciler) observeObjects(ctx context.Context, seen *observed) error {
 }
 
 // findObservers finds the StatefulSet of the observers. An ensemble that wants
-// none does not mind who has its name.
+// none ignores a foreign object of that name.
 func (r *Reconciler) findObservers(ctx context.Context, seen *observed) (*appsv1.StatefulSet, error) {
 	name := workload.ObserversName(seen.ensemble.Name)
 	if seen.ensemble.Spec.Observers.Replicas > 0 {

@@ -27,8 +27,8 @@ func (done *outcome) note(err error) bool {
 	return err == nil
 }
 
-// noteOptional notes what came of writes without which the ensemble can do. What an admission
-// policy undid of them is left to it, with a warning.
+// noteOptional notes what came of writes without which the ensemble can do. Any part of them
+// that an admission policy undid is left to it, with a warning.
 func (done *outcome) noteOptional(err error) {
 	for _, err := range kube.Each(err) {
 		if by, is := errors.AsType[*kube.Reverted](err); is {

@@ -34,9 +34,9 @@ func (r *Reconciler) report(ctx context.Context, seen *observed, d plan.Decision
 // may be used up by the very write that the status tells of.
 const statusDeadline = 5 * time.Second
 
-// reportBlind says that the observation failed. What was true of the members
-// stays in the status; whether clients are served, and what the quorum would outlive,
-// is no longer known.
+// reportBlind says that the observation failed. The last facts about the members stay in
+// the status; whether clients are served, and what the quorum would outlive, is no longer
+// known.
 func (r *Reconciler) reportBlind(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, failed error) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return nil // it is the operator that ends

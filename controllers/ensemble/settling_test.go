@@ -26,7 +26,7 @@ func TestTheNextMemberWaitsUntilTheLastHasSettled(t *testing.T) {
 	h.awaitSettled(e)
 }
 
-// A wish that is withdrawn is not carried out by an operator that has yet to
+// A change of the spec that is withdrawn is not carried out by an operator that has yet to
 // hear of it.
 func TestAWithdrawnWishIsNotCarriedOut(t *testing.T) {
 	t.Parallel()

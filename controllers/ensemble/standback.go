@@ -70,9 +70,9 @@ func (r *Reconciler) standsBack(e *v1alpha1.ZooKeeperEnsemble, k keeper) string 
 		e.Namespace, strings.ToLower(kube.KindOf(by)), by.GetName(), v1alpha1.AnnotationOperator, us))
 }
 
-// unkept says that nobody looks after an ensemble. What was true of the members
-// stays in the status; whether clients are served, and what the quorum would outlive,
-// is no longer known.
+// unkept says that nobody looks after an ensemble. The last facts about the members stay
+// in the status; whether clients are served, and what the quorum would outlive, is no
+// longer known.
 func unkept(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, words string) {
 	s.ObservedGeneration, s.Activity = generation, words
 	for _, c := range []metav1.Condition{

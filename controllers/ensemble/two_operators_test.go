@@ -67,7 +67,7 @@ func TestTwoOperatorsAndADrain(t *testing.T) {
 	}
 }
 
-// A size that was decided for an earlier wish arrives after the members are back
+// A size that was decided for an earlier spec arrives after the members are back
 // that it would take away.
 func TestASizeThatArrivesLateIsRefused(t *testing.T) {
 	t.Parallel()

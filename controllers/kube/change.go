@@ -15,8 +15,8 @@ import (
 )
 
 // Change makes an object what a copy of it says, where the two differ, unless somebody
-// else has changed it since it was read. What an admission policy reverted is not written
-// again on the version that it left, and told as [Reverted] each time.
+// else has changed it since it was read. A change that an admission policy reverted is
+// not written again on the version that it left, and told as [Reverted] each time.
 func (c *Client) Change(ctx context.Context, was, is client.Object) error {
 	if equality.Semantic.DeepEqual(was, is) {
 		return nil

@@ -65,8 +65,8 @@ func copyOf[E any, T Configuration[E, T]](of T) (T, error) {
 // more.
 const AppliedAnnotation = "zkensemble.dev/applied-hash"
 
-// mark has an object carry the hash of what is wanted of it. What is immutable in a
-// StatefulSet is taken from the live one, so it is no part of the hash.
+// mark has an object carry the hash of what is wanted of it. A field that is immutable in
+// a StatefulSet is taken from the live one, so it is no part of the hash.
 func (d *Draft) mark() (string, error) {
 	d.annotate(AppliedAnnotation, "")
 	text, err := json.Marshal(d.desired)

@@ -39,7 +39,7 @@ func (w *futileWrites) contains(o client.Object, hash string) bool {
 }
 
 // note notes what came of a write on an object as it was: the version that it left, and
-// whether it changed nothing. What changed nothing before does not now either.
+// whether it changed nothing. A write that changed nothing before does not now either.
 func (w *futileWrites) note(was client.Object, hash, version string, changedNothing bool) {
 	now := w.on(was)
 	now.version = version

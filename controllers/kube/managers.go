@@ -36,8 +36,8 @@ func ManagerOf(o metav1.Object, field string) string {
 
 // ControllerManagerOf is the field manager of the cluster's own controllers, that of
 // StatefulSets among them. It is the name of their program, which is another one where
-// several programs are one. What they keep in every namespace tells it; an edit of that
-// is put right by them.
+// several programs are one. The ConfigMap that they keep in every namespace tells it; an
+// edit of that is put right by them.
 func (c *Client) ControllerManagerOf(ctx context.Context, namespace string) (string, error) {
 	kept := &corev1.ConfigMap{}
 	err := c.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: RootCertificates}, kept)

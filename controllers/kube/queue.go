@@ -14,9 +14,9 @@ import (
 
 // fairQueue gives the next free worker to the ensemble whose passes took least time
 // lately. Ensembles whose servers answer as late as they can share what the others
-// leave, however many they are, and nobody waits while a worker is free. What wakes an
-// ensemble makes no difference: its owner could have its Pods change all the time.
-// Forgetting all of it, as a restarted operator does, makes them equal.
+// leave, however many they are, and nobody waits while a worker is free. The event that
+// wakes an ensemble makes no difference: its owner could have its Pods change all the
+// time. Forgetting all of it, as a restarted operator does, makes them equal.
 type fairQueue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 	now func() time.Time

@@ -252,6 +252,6 @@ func (s *settings) receiveBackup(w http.ResponseWriter, r *http.Request) {
 	}
 	logf("the data of a backup is here, up to %s", received.At)
 	w.Header().Set("Content-Type", "application/json")
-	// Who asked is gone if this fails; there is nobody to tell.
+	// The client is gone if this fails; there is nobody to tell.
 	_ = json.NewEncoder(w).Encode(member.BackupTaken{Zxid: received.At.String()})
 }

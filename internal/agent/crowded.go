@@ -10,9 +10,9 @@ import (
 // server's container.
 const visitors = 512
 
-// crowded is a listener that keeps a number of connections. Who comes when there
-// are as many takes the place of the oldest one of the address that has most of them:
-// a flood drowns itself, and the kubelet's question waits for its answer meanwhile.
+// crowded is a listener that keeps a number of connections. A connection that comes when
+// there are as many takes the place of the oldest one of the address that has most of
+// them: a flood drowns itself, and the kubelet's question waits for its answer meanwhile.
 type crowded struct {
 	net.Listener
 	most int

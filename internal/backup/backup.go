@@ -48,8 +48,8 @@ const (
 )
 
 // Write writes the files of a cut as a backup. Format, Zxid and Files of the manifest
-// follow from the cut. What was written before an error is no backup, and is not read as
-// one.
+// follow from the cut. Output that was written before an error is no backup, and is not
+// read as one.
 func Write(w io.Writer, m Manifest, cut *zkfiles.Cut) error {
 	m.Format, m.Zxid, m.Files = format, cut.At, nil
 	sizes := map[string]int64{}

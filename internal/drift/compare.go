@@ -67,8 +67,8 @@ func (c *comparison) walk(path fieldpath.Path, ref schema.TypeRef, live, desired
 }
 
 // whole reports whether all that is desired inside an atomic field holds. Such a
-// field is owned, and differs, as a whole. Whoever adds something to it, which could be
-// a default of the server by its looks, takes the ownership away.
+// field is owned, and differs, as a whole. A field manager that adds something to it,
+// which could be a default of the server by its looks, takes the ownership away.
 func (c *comparison) whole(path fieldpath.Path, walk func(*comparison)) bool {
 	inside := &comparison{schema: c.schema}
 	walk(inside)

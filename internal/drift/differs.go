@@ -31,9 +31,9 @@ var converter = sync.OnceValue(func() managedfields.TypeConverter {
 type Difference struct {
 	// Fields are those that are not as desired, in the notation of managed fields.
 	Fields []string
-	// Kept says that each of them is still owned as it was applied. Whoever changes a
-	// field in a request of its own takes the ownership away. What is changed and kept
-	// was changed inside a request of the owner, by admission.
+	// Kept says that each of them is still owned as it was applied. A field manager that
+	// changes a field in a request of its own takes the ownership away. A field that is
+	// changed and kept was changed inside a request of the owner, by admission.
 	Kept bool
 	// Other says that the owner owns fields that are not desired, or owns nothing by
 	// an apply.

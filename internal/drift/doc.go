@@ -6,7 +6,7 @@
 // field that is desired is missing or differs. A field that we own by an
 // earlier apply is no longer desired. Or we never applied the object.
 //
-// What the server adds, defaults and the fields of others, is not drift. The
+// The server's additions, defaults and the fields of others, are not drift. The
 // schema of the API says which lists are merged by key, where the items of
 // others are left alone, and which are replaced as a whole, where one item too
 // many is drift.

@@ -9,9 +9,9 @@ import (
 )
 
 // TakeOver gives owner the fields of an object that others wrote, but for its
-// metadata, as if owner had applied them. Who restores an object writes all of it, and
-// what owner then no longer wants would stay permanently as the wish of somebody else.
-// Where owner has applied something already it is left as it is.
+// metadata, as if owner had applied them. A tool that restores an object writes all of
+// it, and a field that owner then no longer wants would stay permanently as that of
+// another manager. Where owner has applied something already it is left as it is.
 func TakeOver(o metav1.Object, owner string) error {
 	if owned, err := ownedBy(o, owner); err != nil || !owned.Empty() {
 		return err

@@ -117,8 +117,8 @@ const listLimit = 16
 // certificateLimit is the longest certificate that is taken from an agent, in bytes.
 const certificateLimit = 4 << 10
 
-// Parse reads an answer to GET /state. What is in it may reach people, so it
-// comes out plain and bounded, whoever answered.
+// Parse reads an answer to GET /state. Its content may reach people, so it comes out
+// plain and bounded, whoever answered.
 func Parse(answer []byte) (*State, error) {
 	var s State
 	if err := json.Unmarshal(answer, &s); err != nil {

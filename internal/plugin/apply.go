@@ -44,7 +44,8 @@ func manifestsIn(text string) ([]*unstructured.Unstructured, error) {
 		if manifest.GetName() == "" {
 			return nil, errors.New("metadata.name is missing")
 		}
-		// What the API server writes itself is in the way, as in the output of "kubectl get -o yaml".
+		// The fields that the API server writes itself are in the way, as in the output of "kubectl
+		// get -o yaml".
 		for _, field := range [][]string{{"status"}, {"metadata", "resourceVersion"}, {"metadata", "uid"}, {"metadata", "managedFields"}} {
 			unstructured.RemoveNestedField(manifest.Object, field...)
 		}

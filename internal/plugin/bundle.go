@@ -153,8 +153,8 @@ func (b *bundle) list(ctx context.Context, name string, list client.ObjectList, 
 	b.object(name, list)
 }
 
-// configMaps adds those of the ensemble. What others put into one with its label may be
-// anything, and is left out.
+// configMaps adds those of the ensemble. Data that others put into one with its label may
+// be anything, and is left out.
 func (b *bundle) configMaps(ctx context.Context, options ...client.ListOption) {
 	var list corev1.ConfigMapList
 	if err := b.List(ctx, &list, options...); err != nil {

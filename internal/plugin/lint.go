@@ -125,7 +125,7 @@ func checkOutput(format string) error {
 	return nil
 }
 
-// read parses the text of zoo.cfg and reads the membership file. What is no
+// read parses the text of zoo.cfg and reads the membership file. A text that is no
 // properties file is a finding, not a failure.
 func (o lintOptions) read(static, name string) (map[lint.File]source, lint.Config, []lint.Finding, error) {
 	var config lint.Config

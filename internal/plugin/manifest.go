@@ -243,8 +243,8 @@ func (m *manifestEnsemble) checkReplicas() {
 	}
 }
 
-// checkAsOperator adds what the operator says of the rest of the spec. What both
-// of them say about properties is said already.
+// checkAsOperator adds what the operator says of the rest of the spec. Findings about
+// properties that both of them make are reported already.
 func (m *manifestEnsemble) checkAsOperator(config *workload.Config) {
 	const properties = "spec.config"
 	if all, wrong := errors.AsType[utilerrors.Aggregate](config.Check()); wrong {

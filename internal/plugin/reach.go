@@ -51,7 +51,8 @@ func (s apiServer) forward(ctx context.Context, pod client.ObjectKey, port int32
 	if err != nil {
 		return "", err
 	}
-	// The library prints what goes wrong with a connection. Whoever uses it says so too.
+	// The library prints what goes wrong with a connection. The code that uses the
+	// connection reports it too.
 	ctx = logr.NewContext(ctx, logr.Discard())
 	ready, ended := make(chan struct{}), make(chan error, 1)
 	forwarder, err := portforward.NewOnAddressesForStreamingWithContext(ctx, dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf(":%d", port)}, ready, nil, nil)

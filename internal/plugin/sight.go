@@ -113,8 +113,8 @@ func (c *cluster) lookAtClaims(ctx context.Context, s *sight) error {
 	return nil
 }
 
-// isFixed reports whether a storage class cannot expand volumes. Who may not read classes is
-// told what happens where they can.
+// isFixed reports whether a storage class cannot expand volumes. A user who is not allowed
+// to read classes is told what happens where they can.
 func (c *cluster) isFixed(ctx context.Context, name string) (bool, error) {
 	class := &storagev1.StorageClass{}
 	exists, err := c.find(ctx, "", name, class)

@@ -267,8 +267,8 @@ func restartsOf(pod *corev1.Pod) int32 {
 	return n
 }
 
-// wrapped breaks a text between words, so that no line is longer than the terminal. What
-// follows the first line is indented.
+// wrapped breaks a text between words, so that no line is longer than the terminal. Every
+// line after the first is indented.
 func (s streams) wrapped(text, indent string) string {
 	width := cmp.Or(s.width, standardWidth)
 	var b strings.Builder

@@ -7,7 +7,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// What a server can answer to a request. Everything else is a connection that
+// The errors with which a server can answer a request. Everything else is a connection that
 // was lost, which says nothing about whether the request was carried out.
 var (
 	// ErrNoSession means that the server was not reached, or gave no session.

@@ -9,8 +9,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Change is an incremental reconfiguration: who leaves, who joins, and what the
-// configuration was when this was decided.
+// Change is an incremental reconfiguration: the servers that leave, the servers that
+// join, and the configuration as it was when this was decided.
 type Change struct {
 	// Version is that of the configuration that the change was decided on. The
 	// servers refuse the change if another one was committed since.
@@ -27,9 +27,9 @@ type Change struct {
 //
 // Nothing is tried twice. [ErrUnknownOutcome] means that the change may have
 // been committed and may still be: a change that moves the leadership ends the
-// connection that asks for it about as often as not. Whoever gets it looks at
-// [Client.Membership] again. After every other error that this package names,
-// the change was not made.
+// connection that asks for it about as often as not. A caller that gets it looks at
+// [Client.Membership] again. After every other error that this package names, the change
+// was not made.
 func (c *Client) Reconfig(ctx context.Context, addr, password string, change Change) (zkconfig.Membership, error) {
 	// A negative version would mean any.
 	if change.Version > math.MaxInt64 {

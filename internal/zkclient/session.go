@@ -14,7 +14,7 @@ import (
 // session is a new ZooKeeper session through one server. The ensemble has
 // committed its creation once a first request was answered.
 //
-// It never moves to another server and never connects twice: who asks one
+// It never moves to another server and never connects twice: a caller that asks one
 // member must not get the answer of another, and a lost connection must show.
 type session struct {
 	conn *zk.Conn

@@ -11,7 +11,7 @@ import (
 // Validate reads a configuration as the server of that version does and
 // returns what is wrong with it, in the order of the files.
 //
-// What is not given is not judged: without the membership file nothing is said
+// An input that is not given is not judged: without the membership file nothing is said
 // about the members, and without myid nothing about the own server line.
 //
 // A file that is a template, or of another encoding, has that one finding: what

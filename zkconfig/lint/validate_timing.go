@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// What people run with success. Outside of it a warning is due, and beyond the
-// second value the ensemble fails its users.
+// The range of settings that are run with success. Outside of it a warning is due,
+// and beyond the second value the ensemble fails its users.
 const (
 	shortTick, longTick  = 200, 10_000
 	shortSync            = 2 * time.Second

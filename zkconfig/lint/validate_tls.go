@@ -49,8 +49,8 @@ func (c checker) checkStores(prefix, key string) {
 	}
 }
 
-// checkUnusedStores looks for certificates that nobody is shown: whoever set them may believe
-// that the traffic is encrypted.
+// checkUnusedStores looks for certificates that nobody is shown: the user who set them may
+// believe that the traffic is encrypted.
 func (c checker) checkUnusedStores() {
 	s := &c.settings
 	admin := func() bool { return c.adminServer() && (c.on("admin.portUnification") || c.on("admin.forceHttps")) }

@@ -83,7 +83,7 @@ func (r Ring) Turn(members []Member, now time.Time, newKey func(time.Time) (*Key
 		}
 		return next, err == nil, err
 	case len(unknown) > 0 && len(r.Accepted)+len(unknown) <= mostAccepted:
-		// Somebody put an older state back. What it holds is new to the members.
+		// Somebody put an older state back. Its keys are new to the members.
 		return Ring{Next: cmp.Or(r.Next, r.Shown), Accepted: slices.Concat(r.Accepted, unknown)}, true, nil
 	case slices.ContainsFunc(members, r.Delays):
 		return r, false, nil

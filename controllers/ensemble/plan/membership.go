@@ -111,7 +111,7 @@ func (o *Observation) change(kind Action, reason Reason, g Group, members Set) D
 	}
 }
 
-// shrink lets the Pods go of those that left. It leaves a Pod to every member of
+// shrink lets the Pods of departed members go. It leaves a Pod to every member of
 // the committed configuration, which was read in this pass. Their volumes are
 // labelled before, so that an ensemble that is created again on what was kept
 // starts without them. While the data of the voters goes with their Pods, a Pod

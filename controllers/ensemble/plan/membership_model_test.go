@@ -103,7 +103,7 @@ type membershipModel struct {
 	handover  bool
 	loses     bool // the super user may be lost, and be made anew
 	ranAlien  bool // what all members ran last has another super user than the Secret
-	deletes   bool // volumes of those that left are not retained
+	deletes   bool // volumes of departed members are not retained
 	attacked  bool // somebody deletes volume claims of members that run
 	late      intent
 	faults    int8 // how many more faults may happen

@@ -18,21 +18,21 @@ type judgement func(*Observation) (Decision, bool)
 // rules in the order in which they are tried; the first that decides wins. Their names
 // are those of docs/architecture.md.
 //
-// What forbids everything comes first, but for the closing of a formation record: an
+// Rules that forbid everything come first, but for the closing of a formation record: an
 // object of somebody else may stand in the way of all other steps for as long as it
 // likes, and while the record is open a disk that was lost could be given a vote. The
 // record comes before every object that could start a server, because a server that
 // starts without it could be given a vote that the record would have refused. Repair
 // comes before the quorum, since it is the way out where there is none, and so do
-// volumes, since a full disk can be what ails. The quorum comes before the members
-// record, since only a quorum can say what is committed. A server that is none of
-// the ensemble's is never recorded, so it comes before. The record comes before
-// everything that rests on who is a member.
+// volumes, since a full disk can be the cause of the failure. The quorum comes before the members
+// record, since only a quorum can say what is committed. A server that is none of the
+// ensemble's is never recorded, so it comes before. The record comes before everything
+// that depends on the membership.
 //
 // Voters that are certainly down may leave before all others are well; everything
 // else waits for full health, and for a proof of it where a member is taken. Membership comes before the roll, because new Pods
 // are of the newest revision anyway; where the servers would refuse to change it, it
-// comes after the roll, which ends that. Waiting for what never counts for the
+// comes after the roll, which ends that. Waiting for members that never count for the
 // quorum comes last, so that it never hides that an ensemble is unwell and never
 // keeps a voter from being cared for.
 var rules = []rule{
@@ -244,7 +244,7 @@ func membersRecord(o *Observation) (Decision, bool) {
 	}
 	if o.Committed != nil && o.Committed.Version < o.Record.Version {
 		if o.recordIsLost() {
-			// Whoever is on record only is not to be started for it.
+			// A server that is on record only is not to be started for it.
 			return Decision{Action: RecordMembers, Reason: RecordAhead}, true
 		}
 		return o.stalled(RecordAhead), true
@@ -263,8 +263,8 @@ func (o *Observation) recordIsLost() bool {
 	return (voters & o.Committed.Voters & voting).Len() >= zkconfig.Majority(voters.Len())
 }
 
-// podTerminating lets no step begin while the last one is not over. The Pods of those
-// that left are nobody's concern any more, and those of observers only that of other observers.
+// podTerminating lets no step begin while the last one is not over. The Pods of departed
+// members hold back no step, and the Pods of observers only steps for other observers.
 func podTerminating(o *Observation) (Decision, bool) {
 	return o.decide(Wait, PodTerminating), o.count(o.leaves) > 0
 }
@@ -274,8 +274,8 @@ func membersMissing(o *Observation) (Decision, bool) {
 	return o.late(MembersNotServing), !o.healthyBut(0)
 }
 
-// othersMissing waits for those that do not count for the quorum, and for the
-// Pods of those that left.
+// othersMissing waits for the members that do not count for the quorum, and for the
+// Pods of departed members.
 func othersMissing(o *Observation) (Decision, bool) {
 	if o.count(func(m *Member) bool { return m.Pod != NoPod && !o.Wanted(m) || o.terminating(m) }) > 0 {
 		return o.decide(Wait, PodTerminating), true

@@ -17,8 +17,8 @@ const (
 	// more than a closed one.
 	Unreadable
 	// Ownerless means that there is a record which nobody owns and which is not
-	// closed, as one that was restored from a backup. What it permits was permitted
-	// at an earlier time, so it permits no more than a closed one.
+	// closed, as one that was restored from a backup. Its permissions were given at an
+	// earlier time, so it permits no more than a closed one.
 	Ownerless
 )
 
@@ -130,8 +130,7 @@ type Member struct {
 	// Refused says that the API server refused the member's Pod when it was last to
 	// be created.
 	Refused bool
-	// Departed says that no volume claim of the member lacks the label of those
-	// that left.
+	// Departed says that no volume claim of the member lacks the label of departed members.
 	Departed bool
 }
 
@@ -208,7 +207,7 @@ type Observation struct {
 	// BackupAwaited says that the first server waits for it.
 	BackupAwaited bool
 	// VolumeSpan is the highest ordinal that has a data volume claim without the
-	// label of those that left, plus one.
+	// label of departed members, plus one.
 	VolumeSpan int32
 
 	// Unbound says that no volume claim was ever bound and that one of them cannot
@@ -272,15 +271,15 @@ type GroupState struct {
 	// uses it.
 	Terminating Set
 	// ToDelete are the ordinals with volume claims to delete, once it is certain that no
-	// server of that ordinal is a member: they carry the label of those that left, no Pod
+	// server of that ordinal is a member: they carry the label of departed members, no Pod
 	// uses them, and the spec does not retain them.
 	ToDelete Set
 	// Hold is how the StatefulSet makes Pods anew.
 	Hold Hold
 }
 
-// membership is the newest one that is known, nil when none is. What a server
-// gives can be older than the record, when it lags behind.
+// membership is the newest one that is known, nil when none is. A server's answer can be
+// older than the record, when it lags behind.
 func (o *Observation) membership() *Membership {
 	if o.Record == nil || o.Committed != nil && o.Committed.Version > o.Record.Version {
 		return o.Committed

@@ -117,7 +117,7 @@ func (o *Observation) lost() bool {
 func (o *Observation) served() bool { return o.Record != nil || o.Unreadable }
 
 // newestFails reports whether a server of the newest revision does not run, as
-// far as is known. What has no Pod may be created with that revision.
+// far as is known. A member without a Pod may get one of that revision.
 func (o *Observation) newestFails() bool {
 	due := UpTo(o.replicas()) & (UpTo(o.Groups[Voters].Desired) | o.Voters())
 	return due&^o.set(func(m *Member) bool {

@@ -3,7 +3,7 @@ package plan
 import "github.com/zkensemble/zookeeper-operator/zkconfig"
 
 // volumeTooSmall expands the volumes of one member at a time, whatever the
-// health of the ensemble: a full disk may be what ails it, and a volume is
+// health of the ensemble: a full disk may be the cause of its failure, and a volume is
 // expanded while it is used.
 func volumeTooSmall(o *Observation) (Decision, bool) {
 	small := o.highest(func(m *Member) bool { return m.Volumes == VolumesTooSmall })

@@ -14,7 +14,7 @@ import (
 
 // CheckAdoption says what of a StatefulSet is not as the ensemble's own would be,
 // of all that Kubernetes never changes: which Pods it has, how they are named, and
-// on which volumes they run. What else differs is put right once it is the ensemble's.
+// on which volumes they run. Any other difference is put right once it is the ensemble's.
 // Sizes of volumes may differ, since volumes grow claim by claim.
 func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) error {
 	g := voters(e.Name)

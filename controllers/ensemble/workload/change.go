@@ -13,8 +13,7 @@ import (
 )
 
 // CheckVersion refuses a version that servers of one of the given versions cannot
-// be replaced by, one at a time. What a server says that is no version says
-// nothing.
+// be replaced by, one at a time. A server's answer that is no version is ignored.
 func CheckVersion(from []string, to string) error {
 	target, err := zkconfig.ParseVersion(to)
 	if err != nil {

@@ -41,7 +41,7 @@ func (c *Config) Check() error {
 		checkStorage(spec.Child("storage"), e.Spec.Storage),
 		checkClientTLS(spec.Child("tls", "client"), e),
 	)
-	// What is told in another order each time is another status each time.
+	// Errors in another order each time would be another status each time.
 	slices.SortStableFunc(found, func(a, b *field.Error) int { return cmp.Compare(a.Error(), b.Error()) })
 	return found.ToAggregate()
 }

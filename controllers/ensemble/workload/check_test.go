@@ -305,7 +305,7 @@ func TestOperatorPropertiesAreOwned(t *testing.T) {
 	}
 }
 
-// Several mistakes are told in the same words each time: the status would change for ever.
+// Several mistakes are told in the same words each time: the status would change indefinitely.
 func TestMistakesAreToldInOneOrder(t *testing.T) {
 	t.Parallel()
 	in := input(func(s *v1alpha1.ZooKeeperEnsembleSpec) {

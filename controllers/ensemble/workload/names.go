@@ -101,7 +101,7 @@ func ParseClaimName(ensemble, name string) (ClaimName, bool) {
 	return ClaimName{}, false
 }
 
-// What is added to the ordinal of a voter or an observer to give its server id.
+// The offsets that are added to the ordinal of a voter or an observer to give its server id.
 const (
 	voterIDOffset    = 1
 	observerIDOffset = 101

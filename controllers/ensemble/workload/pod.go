@@ -70,8 +70,8 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 	return spec, errors.Join(addVolumes(spec, e), surround(spec, &e.Spec.Pod), place(spec, e, g))
 }
 
-// surround gives a Pod what the spec says of what its containers find around them. What
-// it does not say is left out, so that the template stays as it is.
+// surround gives a Pod what the spec says of what its containers find around them. A
+// field that the spec does not set is left out, so that the template stays as it is.
 func surround(spec *corev1ac.PodSpecApplyConfiguration, pod *v1alpha1.PodTemplate) error {
 	for _, secret := range pod.ImagePullSecrets {
 		spec.WithImagePullSecrets(corev1ac.LocalObjectReference().WithName(secret.Name))

@@ -10,7 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// What the agent and the operator need of a server that is to be asked.
+// The room that the agent and the operator need of a server that is to be asked.
 const (
 	// ownConnections are those that the agent, for two probes, and the operator,
 	// for a question, a session and its predecessor, may have at one server; as
@@ -49,8 +49,8 @@ var numbersWithout = numbers{
 
 const defaultClientConnections = 60
 
-// numbersOf reads the numbers of properties. What is no number is somebody else's
-// to refuse.
+// numbersOf reads the numbers of properties. A value that is no number is left for
+// another check to refuse.
 func numbersOf(properties map[string]string) numbers {
 	n := maps.Clone(numbersWithout)
 	for key, value := range properties {

@@ -31,8 +31,8 @@ func WantedQuorumTLS(e *v1alpha1.ZooKeeperEnsemble) zkconfig.QuorumTLS {
 	return zkconfig.QuorumPlain
 }
 
-// QuorumTLSOf is how the server of a Pod speaks with the others. What cannot be read is plain
-// text: no agent starts a server with it.
+// QuorumTLSOf is how the server of a Pod speaks with the others. An unreadable setting counts
+// as plain text: no agent starts a server with it.
 func QuorumTLSOf(pod *corev1.PodSpec) (way zkconfig.QuorumTLS) {
 	if err := way.UnmarshalText([]byte(argument(pod, member.FlagQuorumTLS))); err != nil {
 		return zkconfig.QuorumPlain

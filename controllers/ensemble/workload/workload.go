@@ -29,7 +29,7 @@ type Input struct {
 	// decision: the spec alone never shrinks a StatefulSet.
 	Replicas, ObserverReplicas int32
 	// Live and LiveObservers are the StatefulSets as they are, nil where there is
-	// none. What cannot change in a StatefulSet is taken from them.
+	// none. The immutable fields of a StatefulSet are taken from them.
 	Live, LiveObservers *appsv1.StatefulSet
 	// Complete says that there are members, and that every one of them serves with the
 	// template of its live StatefulSet.

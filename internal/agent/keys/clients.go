@@ -135,7 +135,7 @@ func (c *Clients) remind() {
 }
 
 // install gives the server each file that it can use of what is mounted, and says why it cannot
-// use all. What others may show comes before what is shown.
+// use all. The trusted certificates come before the server's own.
 func (c *Clients) install() error {
 	var authorities []byte
 	var unfit error

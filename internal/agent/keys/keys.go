@@ -85,9 +85,9 @@ const interval = 5 * time.Second
 // handshakeTimeout bounds a handshake, which keeps others from the election port.
 const handshakeTimeout = 2 * time.Second
 
-// Install copies what is staged and differs, and reports whether anything did. What others
-// may show comes before what is shown. A file that is staged no more stays: after a loss of
-// the Secret the server goes on with its key until all accept the next one.
+// Install copies what is staged and differs, and reports whether anything did. The trusted
+// certificates come before the server's own. A file that is staged no more stays: after a
+// loss of the Secret the server goes on with its key until all accept the next one.
 func (k *Keys) Install() (changed bool, err error) {
 	dir := mounted.Dir(k.Staged)
 	for _, name := range []string{member.QuorumTrust, member.QuorumPair} {
@@ -170,8 +170,7 @@ func (k *Keys) read() (pair tls.Certificate, trust []*x509.Certificate, err erro
 	return pair, trust, err
 }
 
-// certificatesIn are those of a text in PEM. What is damaged is not passed over, as the decoder
-// does.
+// certificatesIn are those of a text in PEM. A damaged block is not passed over, as the decoder does.
 func certificatesIn(text []byte) (found []*x509.Certificate, err error) {
 	begun, read := bytes.Count(text, []byte("-----BEGIN ")), 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {

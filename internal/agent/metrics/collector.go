@@ -47,7 +47,7 @@ func Descriptions() []*prometheus.Desc {
 	return all
 }
 
-// What a member does, beside the phases in which its server does not run yet.
+// The states of a member, beside the phases in which its server does not run yet.
 const (
 	leading    = "leading"
 	following  = "following"

@@ -127,8 +127,8 @@ func (r *Received) keep(m backup.Manifest, cut *zkfiles.Cut) error {
 	return durable.Truncate(r.path(last.String()), last.Size)
 }
 
-// Install makes a backup the data of a disk that is still blank. What else is in version-2
-// is moved aside.
+// Install makes a backup the data of a disk that is still blank. Any other content of
+// version-2 is moved aside.
 //
 // The log's volume comes first. If the power is lost before the other one has its part,
 // the next start finds logs without a snapshot, moves them aside, and waits for the backup

@@ -27,21 +27,20 @@
 //
 // # A grant belongs to the disk
 //
-// The server eats the marker the moment it first loads its data, before it can
+// The server deletes the marker the moment it first loads its data, before it can
 // vote or acknowledge anything, and saves a snapshot before it joins an
 // election. So a marker that is still there proves that no server has ever run
-// on this disk since it was granted, and that what was true when it was written
-// still is: this disk is the first one of this server, and it has promised
-// nothing. It therefore stays valid when the record is closed, when the
-// container restarts and when the Pod is replaced. Taking it away would be
-// wrong: the operator closes the record because a majority holds grants, and if
-// these could be lost afterwards (say the first specification starts no server
-// and is then put right, which replaces every Pod), nobody would be left to
-// form the ensemble.
+// on this disk since it was granted, and that two facts of that time still hold:
+// this disk is the first one of this server, and it has promised nothing. It therefore
+// stays valid when the record is closed, when the container restarts and when the Pod is
+// replaced. Taking it away would be wrong: the operator closes the record because a
+// majority holds grants, and if these could be lost afterwards (say the first
+// specification starts no server and is then put right, which replaces every Pod), nobody
+// would be left to form the ensemble.
 //
-// A marker on any other disk, or one of a foreign hand, is removed. A pristine
+// A marker on any other disk, or one that the agent did not write, is removed. A pristine
 // disk without its marker, in a Pod with either note, is ambiguous: the server
-// died between eating the marker and saving its snapshot, or somebody wiped the
+// died between deleting the marker and saving its snapshot, or somebody wiped the
 // disk of a running Pod. It is never granted again in this Pod; while the record
 // is open the agent asks for a new Pod ([ErrNeedsNewPod]).
 //

@@ -51,7 +51,7 @@ func NewMember(clientAddr, podUID string, look func(*member.State)) *Member {
 	m := &Member{clientAddr: clientAddr, state: member.State{PodUID: podUID, Phase: member.Preparing}}
 	m.monitored = shared.Answer[monitored]{Ask: within(readyTimeout, m.monitor), Keep: fresh}
 	m.responds = shared.Answer[error]{Ask: within(liveTimeout, m.respond), Keep: fresh}
-	// What the volumes say is never older than the question.
+	// The reading of the volumes is never older than the question.
 	m.looked = shared.Answer[member.State]{Ask: func() member.State {
 		state := m.told()
 		look(&state)

@@ -28,8 +28,8 @@ var ErrUnexpected = errors.New("the answer is not that of a ZooKeeper server")
 // answerLimit bounds the answer to a word that is answered in a few.
 const answerLimit = 4 << 10
 
-// What a server that is part of no quorum says, and what the refusal of a word
-// holds, in every version.
+// The answer of a server that is part of no quorum, and the text that the refusal of a
+// word holds, in every version.
 const (
 	notServing = "This ZooKeeper instance is not currently serving requests"
 	notAllowed = "not in the whitelist"

@@ -13,8 +13,8 @@ func (e *encoder) buffer(b []byte) {
 	e.bytes = append(e.bytes, b...)
 }
 
-// decoder reads it. What is missing reads as zero, so that a short packet
-// leads to an answer and not to a panic.
+// decoder reads it. A missing field reads as zero, so that a short packet leads to an
+// answer and not to a panic.
 type decoder struct{ rest []byte }
 
 func (d *decoder) take(n int) []byte {

@@ -2,7 +2,8 @@ package zkclienttest
 
 import "strings"
 
-// Lies are what a member says instead of the truth. What is left out is true.
+// Lies are what a member says instead of the truth. A field that is left out is answered
+// truthfully.
 type Lies struct {
 	// Connect is sent instead of the answer to a connect request, with its length.
 	Connect []byte
