@@ -105,7 +105,10 @@ func (e *Ensemble) lasting(ctx context.Context) (map[string]string, error) {
 		add("ControllerRevision", &revisions.Items[i], revisions.Items[i].Revision)
 	}
 	for i := range configs.Items {
-		add("ConfigMap", &configs.Items[i], configs.Items[i].Data, configs.Items[i].BinaryData)
+		// The earlier operator makes no ConfigMap for applications, and no member mounts it.
+		if config := &configs.Items[i]; config.Name != e.Name+"-discovery" {
+			add("ConfigMap", config, config.Data, config.BinaryData)
+		}
 	}
 	for i := range secrets.Items {
 		add("Secret", &secrets.Items[i], secrets.Items[i].Data)
