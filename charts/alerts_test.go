@@ -142,7 +142,7 @@ func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 	if named < 50 {
 		t.Errorf("only %d names found", named)
 	}
-	reasons := regexp.MustCompile(`(?m)^\tReason[A-Za-z]+ += "([A-Za-z]+)"$`).FindAllStringSubmatch(readFile(t, "../api/v1alpha1/reasons.go"), -1)
+	reasons := regexp.MustCompile(`(?m)^\tReason[A-Za-z]+ += "([A-Za-z]+)"$`).FindAllStringSubmatch(readFile(t, "../api/v1alpha1/zookeeperensemble_reasons.go"), -1)
 	selections := regexp.MustCompile(`reason[=!~]+"([A-Za-z|]+)"`).FindAllStringSubmatch(texts[alertsFile], -1)
 	if len(selections) == 0 {
 		t.Errorf("%s selects no reason", alertsFile)

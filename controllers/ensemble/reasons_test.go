@@ -16,7 +16,7 @@ import (
 // page of reasons explains.
 func TestEveryReasonIsAConstantThatIsDocumented(t *testing.T) {
 	t.Parallel()
-	constants := matches(t, "../../api/v1alpha1/reasons.go", `(?m)^\tReason[A-Za-z]+ += "([A-Za-z]+)"$`)
+	constants := matches(t, "../../api/v1alpha1/zookeeperensemble_reasons.go", `(?m)^\tReason[A-Za-z]+ += "([A-Za-z]+)"$`)
 	documented := matches(t, "../../docs/operations/steps.md", "(?m)^####? `([A-Za-z]+)`$")
 	if diff := cmp.Diff(constants, documented); diff != "" {
 		t.Errorf("the API's reasons and those of docs/operations/steps.md differ:\n%s", diff)
