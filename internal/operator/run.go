@@ -1,7 +1,9 @@
-package main
+// Package operator is the operator's process: its flags, and the manager that runs the controllers.
+package operator
 
 import (
 	"context"
+	"flag"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
+	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
@@ -20,8 +23,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// run works until ctx ends.
-func run(ctx context.Context, o options) error {
+// Run reads the command line of the process and works until ctx ends. Its error names the flag
+// that is wrong, or tells why the manager stopped.
+func Run(ctx context.Context) error {
+	o, logging := defaults(), zap.Options{}
+	o.bind(flag.CommandLine)
+	logging.BindFlags(flag.CommandLine)
+	flag.Parse()
+	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&logging)))
 	if err := o.check(); err != nil {
 		return err
 	}
