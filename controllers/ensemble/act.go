@@ -99,12 +99,12 @@ func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decisio
 	var denied []error
 	for err := r.rehearse(ctx, seen, d); err != nil; err = r.rehearse(ctx, seen, d) {
 		denied = append(denied, err)
-		without, is := seen.without(d, errors.Is(err, errNoAnswer) || strings.Contains(err.Error(), "failed calling webhook"))
-		if !is {
-			d = without.facts.Without(d)
+		if d.Action == plan.RestartMember {
+			d = seen.facts.Without(d) // a roll keeps its order
 			break
 		}
-		seen, d = without, r.decide(ctx, without)
+		seen = seen.withRefusal(d, errors.Is(err, errNoAnswer) || strings.Contains(err.Error(), "failed calling webhook"))
+		d = r.decide(ctx, seen)
 	}
 	done := r.act(ctx, seen, d)
 	for _, err := range denied {
@@ -153,31 +153,34 @@ func isRefused(err error) bool {
 	}
 }
 
-// without is the same observation without the wish that a step fulfils, if others need not
-// wait for it. All members are passed over where the refusal is about none of them, as that of a
-// webhook that fails: each of them would be asked in vain.
-func (seen *observed) without(d plan.Decision, all bool) (without *observed, is bool) {
+// withRefusal is a copy of the observation with one more fact: the API server refuses a step.
+// A refusal that is about no member in particular, as that of a failing webhook, holds for all
+// of them: each would be asked in vain.
+func (seen *observed) withRefusal(d plan.Decision, all bool) *observed {
+	var refused [2]plan.Set
+	refused[d.Group] = plan.SetOf(d.Ordinal)
+	if all {
+		refused = [2]plan.Set{plan.Voters: plan.UpTo(v1alpha1.MaxReplicas), plan.Observers: plan.UpTo(v1alpha1.MaxObservers)}
+	}
 	other := *seen
-	other.facts.Members = slices.Clone(seen.facts.Members)
-	for i := range other.facts.Members {
-		switch m := &other.facts.Members[i]; {
-		case !all && (m.Group != d.Group || m.Ordinal != d.Ordinal):
-		case d.Action == plan.ReplacePod:
-			m.Kept = true
-		case d.Action == plan.ExpandVolumes && m.Volumes == plan.VolumesTooSmall:
-			m.Volumes = plan.VolumesFit
+	f := &other.facts
+	switch d.Action {
+	case plan.ExpandVolumes:
+		for g := range f.Groups {
+			f.Groups[g].ExpansionRefused |= refused[g]
+		}
+	case plan.DeleteVolumes:
+		for g := range f.Groups {
+			f.Groups[g].DeletionRefused |= refused[g]
+		}
+	default:
+		f.Members = slices.Clone(f.Members)
+		for i := range f.Members {
+			m := &f.Members[i]
+			m.Kept = m.Kept || refused[m.Group].Has(m.Ordinal)
 		}
 	}
-	if d.Action == plan.DeleteVolumes {
-		for g := range other.facts.Groups {
-			if refused := &other.facts.Groups[g].ToDelete; all {
-				*refused = 0
-			} else if plan.Group(g) == d.Group {
-				*refused &^= plan.SetOf(d.Ordinal)
-			}
-		}
-	}
-	return &other, d.Action != plan.RestartMember
+	return &other
 }
 
 func (r *Reconciler) step(ctx context.Context, seen *observed, d plan.Decision) error {

@@ -7,7 +7,7 @@ var volumePromises = []promise{
 			if d.Action != DeleteVolumes {
 				return true
 			}
-			leftover := t.Groups[d.Group].ToDelete
+			leftover := t.deletable(d.Group)
 			return t.certain && leftover.Has(d.Ordinal) && !t.wanted[d.Group].Has(d.Ordinal) &&
 				d.Ordinal >= t.asks(d.Group) && t.healthy()
 		},
@@ -72,13 +72,13 @@ var volumePromises = []promise{
 		func(t *derived, d Decision) bool {
 			m, found := t.target(d)
 			growing := t.any(func(m Member) bool { return m.Volumes == VolumesGrowing })
-			return d.Action != ExpandVolumes || found && m.Volumes == VolumesTooSmall && !growing
+			return d.Action != ExpandVolumes || found && t.expandable(m) && !growing
 		},
 	},
 	{
 		"volumes that can be expanded are, however unwell the ensemble is",
 		func(t *derived, d Decision) bool {
-			small := t.any(func(m Member) bool { return m.Volumes == VolumesTooSmall })
+			small := t.any(t.expandable)
 			growing := t.any(func(m Member) bool { return m.Volumes == VolumesGrowing })
 			return !small || growing || t.forbids() || urgent(d)
 		},
@@ -118,13 +118,21 @@ func (t *derived) dataGoes(voters Set) bool {
 	return t.Formation != Open && going > 0 && 2*(voters.Len()-going) <= voters.Len()
 }
 
-// asSpecified reports whether an ensemble lacks nothing at all.
+// expandable reports whether the volumes of a member are too small, and the API server lets them grow.
+func (t *derived) expandable(m Member) bool {
+	return m.Volumes == VolumesTooSmall && !t.Groups[m.Group].ExpansionRefused.Has(m.Ordinal)
+}
+
+// deletable are the ordinals whose volumes are to go, and the API server lets them.
+func (t *derived) deletable(g Group) Set { return t.Groups[g].ToDelete &^ t.Groups[g].DeletionRefused }
+
+// asSpecified reports whether an ensemble lacks nothing but changes of volumes that the API server refuses.
 func (t *derived) asSpecified() bool {
 	fit := !t.any(func(m Member) bool {
-		return m.Volumes != VolumesFit || t.wants(m) && m.Revision != Current || !t.wants(m) && m.Pod != NoPod
+		return t.expandable(m) || m.Volumes == VolumesGrowing || m.Volumes == VolumesFixed || t.wants(m) && m.Revision != Current || !t.wants(m) && m.Pod != NoPod
 	})
 	known := t.Record != nil && !t.newer && !t.ahead() && (!t.RecordSuspect || t.certain)
-	unwanted := t.Groups[Voters].ToDelete&^t.wanted[Voters]&from(t.Groups[Voters].Live) | t.Groups[Observers].ToDelete&^t.wanted[Observers]&from(t.Groups[Observers].Live)
+	unwanted := t.deletable(Voters)&^t.wanted[Voters]&from(t.Groups[Voters].Live) | t.deletable(Observers)&^t.wanted[Observers]&from(t.Groups[Observers].Live)
 	return !t.stranger() && !t.forbids() && !t.FromBackup && (t.Formation == Closed || t.Formation == Open && !t.anyone) && known && fit && t.healthy() &&
 		t.complete() && t.sizesFit() && unwanted == 0 && t.Unproved&t.listed[Voters] == 0 && !t.Update.Withheld && !t.Update.WrongVersion &&
 		t.armed(Voters) && t.armed(Observers)

@@ -274,6 +274,10 @@ type GroupState struct {
 	// server of that ordinal is a member: they carry the label of departed members, no Pod
 	// uses them, and the spec does not retain them.
 	ToDelete Set
+	// ExpansionRefused and DeletionRefused are the ordinals whose volume claims the API server
+	// refused to expand, or to delete, in a dry run of this pass. The rules pass them over, so
+	// that other members do not wait for them; the controller reports the refusal.
+	ExpansionRefused, DeletionRefused Set
 	// Hold is how the StatefulSet makes Pods anew.
 	Hold Hold
 }

@@ -86,6 +86,11 @@ func (r *draw) observation() Observation {
 	if r.IntN(4) == 0 {
 		o.Groups[Voters].Terminating, o.Groups[Observers].Terminating = Set(r.IntN(64)), Set(r.IntN(4))
 	}
+	if r.IntN(4) == 0 {
+		for g := range o.Groups {
+			o.Groups[g].ExpansionRefused, o.Groups[g].DeletionRefused = Set(r.IntN(32)), Set(r.IntN(32))
+		}
+	}
 	o.Update = r.update()
 	o.Members = r.members(o.Groups[Voters].Live, Voters)
 	o.Members = append(o.Members, r.members(o.Groups[Observers].Live, Observers)...)

@@ -196,6 +196,7 @@ func (s *transcript) sets() map[string]*Set {
 		"proved": &s.proved, "unproved": &s.unproved,
 		"blocked": &s.o.Groups[Voters].Blocked, "blocked-observers": &s.o.Groups[Observers].Blocked,
 		"terminating": &s.o.Groups[Voters].Terminating, "terminating-observers": &s.o.Groups[Observers].Terminating,
+		"expansion-refused": &s.o.Groups[Voters].ExpansionRefused, "deletion-refused": &s.o.Groups[Voters].DeletionRefused,
 		"leftover": &s.o.Groups[Voters].ToDelete, "leftover-observers": &s.o.Groups[Observers].ToDelete,
 	}
 }

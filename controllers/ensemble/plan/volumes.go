@@ -6,7 +6,9 @@ import "github.com/zkensemble/zookeeper-operator/zkconfig"
 // health of the ensemble: a full disk may be the cause of its failure, and a volume is
 // expanded while it is used.
 func volumeTooSmall(o *Observation) (Decision, bool) {
-	small := o.highest(func(m *Member) bool { return m.Volumes == VolumesTooSmall })
+	small := o.highest(func(m *Member) bool {
+		return m.Volumes == VolumesTooSmall && !o.Groups[m.Group].ExpansionRefused.Has(m.Ordinal)
+	})
 	if small == nil || o.count(func(m *Member) bool { return m.Volumes == VolumesGrowing }) > 0 {
 		return Decision{}, false
 	}
@@ -28,7 +30,7 @@ func volumesSmall(o *Observation) (Decision, bool) {
 // not retain them. That it left was read from the servers in this pass.
 func volumesUnwanted(o *Observation) (Decision, bool) {
 	for _, g := range []Group{Voters, Observers} {
-		gone := o.Groups[g].ToDelete & from(max(o.Groups[g].Desired, o.Groups[g].Live)) &^ o.Listed(g)
+		gone := o.Groups[g].ToDelete & from(max(o.Groups[g].Desired, o.Groups[g].Live)) &^ o.Listed(g) &^ o.Groups[g].DeletionRefused
 		if gone == 0 {
 			continue
 		}
