@@ -174,6 +174,8 @@ func (s *transcript) flags() map[string]*bool {
 	return map[string]*bool{
 		"paused": &o.Paused, "stop": &o.Stop, "invalid": &o.Invalid, "name-conflict": &o.NameConflict,
 		"remains": &o.EarlierEnsemble, "unbound": &o.Unbound, "unreadable": &o.Unreadable, "doubted": &o.RecordSuspect,
+		"from-backup": &o.FromBackup, "backup-awaited": &o.BackupAwaited,
+		"encryption-changes": &o.EncryptionChanges, "certificate-invalid": &o.CertificateInvalid,
 		"superuser-unknown": &o.SuperuserUnknown,
 		"update-paused":     &u.Paused, "withheld": &u.Withheld, "approved": &u.Approved, "handover": &u.Handover,
 		"handover-tried": &u.HandoverTried,
