@@ -6,10 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os/exec"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
@@ -29,23 +32,9 @@ var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFail
 
 	for _, change := range unproved {
 		It("runs on one member only, whoever deletes Pods: "+change.name, Label("C2", "rollout"), func(ctx SpecContext) {
-			proved, from := zk.pods(ctx), time.Now()
-			must(zk.Change(ctx, change.bad))
-			Await(ctx, 2*time.Minute, "one member has the new revision and does not come up", func(context.Context) error {
-				if n := len(zk.Replaced(from)); n != 1 {
-					return fmt.Errorf("%d members were replaced", n)
-				}
-				return zk.revisionsAre(ctx, 1)
-			})
-
+			proved := zk.pods(ctx)
 			// The other two, one of them the leader, at once.
-			victim := zk.ordinal(zk.Replaced(from)[0])
-			var others []int
-			for _, ordinal := range zk.Ordinals() {
-				if ordinal != victim {
-					others = append(others, ordinal)
-				}
-			}
+			others := zk.allBut(zk.breakOne(ctx, change.bad))
 			over := zk.Disturb("delete two Pods", zk.Ordinals()...)
 			for _, ordinal := range others {
 				must(zk.DeletePod(ctx, ordinal))
@@ -80,6 +69,60 @@ var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFail
 		zk.AwaitHealthy(ctx, rollTimeout)
 	}, NodeTimeout(8*time.Minute))
 })
+
+var _ = Describe("A bad revision that stands at its first member", Ordered, Serial, full, func() {
+	KeepNamesServed()
+	zk := Running("standing", StorageClass("shared"))
+
+	It("is spread neither by kubectl rollout, nor by a drain, nor by a lost node", Label("C2", "node-failure"), func(ctx SpecContext) {
+		proved := zk.pods(ctx)
+		failed := zk.breakOne(ctx, Image(nowhere))
+		others := zk.allBut(failed)
+		for _, command := range []string{"undo", "restart"} {
+			out, err := exec.CommandContext(ctx, "kubectl", "rollout", command, "statefulset/"+zk.Name, "--namespace", zk.Namespace).CombinedOutput()
+			Expect(err).NotTo(HaveOccurred(), "%s", out)
+			Hold(ctx, 10*time.Second, "the others are left alone after rollout "+command, zk.allUntouched(proved, zk.Member(failed)))
+		}
+		for _, ordinal := range others {
+			Expect(zk.Evict(ctx, ordinal)).To(MatchError(apierrors.IsTooManyRequests, "refused by the budget"))
+		}
+
+		// The operator would be away for minutes if its own node went.
+		lost := got(zk.Pod(ctx, others[0]))
+		if lost.Spec.NodeName == got(zk.cluster.Operator(ctx)).Spec.NodeName {
+			lost = got(zk.Pod(ctx, others[1]))
+		}
+		node := lost.Spec.NodeName
+		over := zk.Disturb("power off the node of a second member", zk.Ordinals()...)
+		on := zk.cluster.PowerOff(ctx, node)
+		zk.cluster.AwaitNode(ctx, node, false)
+		zk.cluster.DeclareDead(ctx, node)
+		zk.AwaitNewPod(ctx, lost, 3*time.Minute)
+		Await(ctx, 3*time.Minute, "the quorum is back by itself, and commits", func(ctx context.Context) error {
+			return errors.Join(zk.says(ctx, v1alpha1.ConditionAvailable, "True"), zk.writesLately(ctx), zk.revisionsAre(ctx, 1))
+		})
+		on()
+		must(zk.cluster.DeclareAlive(ctx, node))
+		must(zk.Change(ctx, Image("")))
+		zk.AwaitHealthy(ctx, rollTimeout)
+		over()
+	}, NodeTimeout(12*time.Minute))
+})
+
+// breakOne makes a change with which no server comes up, and returns the ordinal of the one
+// member that gets it.
+func (e *Ensemble) breakOne(ctx context.Context, bad Change) int {
+	GinkgoHelper()
+	from := time.Now()
+	must(e.Change(ctx, bad))
+	Await(ctx, 2*time.Minute, "one member has the new revision and does not come up", func(ctx context.Context) error {
+		if n := len(e.Replaced(from)); n != 1 {
+			return fmt.Errorf("%d members were replaced", n)
+		}
+		return e.revisionsAre(ctx, 1)
+	})
+	return e.ordinal(e.Replaced(from)[0])
+}
 
 // allGone finds nothing when none of the Pods that there were of some members is
 // there any more.

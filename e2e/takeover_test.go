@@ -190,6 +190,21 @@ var _ = Describe("An operator that is upgraded", Ordered, Serial, full, func() {
 		over()
 		Hold(ctx, 30*time.Second, "no Pod is restarted", zk.allUntouched(after))
 	}, NodeTimeout(10*time.Minute))
+
+	It("replaces only the failed member when a bad spec of before is put back", Label("B16", "upgrade"), func(ctx SpecContext) {
+		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-held"})))
+		before := zk.pods(ctx)
+		failed := zk.breakOne(ctx, Image(nowhere))
+
+		over := zk.DisturbOperator("upgrade the operator")
+		old := zk.cluster.InstallOperator(ctx, next)
+		DeferCleanup(func(ctx SpecContext) { zk.cluster.InstallOperator(ctx, old) })
+		must(zk.Change(ctx, Image("")))
+		zk.AwaitHealthy(ctx, 2*time.Minute)
+		over()
+		must(zk.allUntouched(before, zk.Member(failed))(ctx))
+		Expect(agentImage(got(zk.Pod(ctx, failed)))).To(Equal(agentImage(&before[0])), "the agent of the member that failed")
+	}, NodeTimeout(8*time.Minute))
 })
 
 // agentImage is the image that brings the agent into a member's Pod.
