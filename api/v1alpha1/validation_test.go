@@ -47,6 +47,10 @@ func observers(n int32) func(*v1alpha1.ZooKeeperEnsemble) {
 	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Observers.Replicas = n })
 }
 
+func firstID(id int32) func(*v1alpha1.ZooKeeperEnsemble) {
+	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.FirstServerID = id })
+}
+
 func flags(flags ...string) func(*v1alpha1.ZooKeeperEnsemble) {
 	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.JVM.Flags = flags })
 }
@@ -336,6 +340,9 @@ func TestUpdate(t *testing.T) {
 		{"a balancer without its class", ensemble(serves(balancer("a"))), ensemble(serves(balancer(""))), "loadBalancerClass cannot change"},
 		{"a balancer and its class at once", ensemble(), ensemble(serves(balancer("a"))), ""},
 		{"a balancer taken away", ensemble(serves(balancer("a"))), ensemble(), ""},
+		{"another first id", ensemble(), ensemble(firstID(11)), "firstServerID cannot change"},
+		{"the first id left out", ensemble(firstID(11)), ensemble(), "firstServerID cannot change"},
+		{"the default first id written out", ensemble(), ensemble(firstID(1)), ""},
 		{"observers added", ensemble(), ensemble(observers(3)), ""},
 		{"the default access mode written out", ensemble(), ensemble(access("ReadWriteOnce", "")), ""},
 		{"the default access mode left out again", ensemble(access("ReadWriteOnce", "")), ensemble(), ""},

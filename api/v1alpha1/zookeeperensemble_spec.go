@@ -18,6 +18,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode) ? self.storage.data.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.accessMode) ? oldSelf.storage.data.accessMode : 'ReadWriteOnce')",message="storage.data.accessMode cannot change: a volume keeps the access mode that it was made with; put the old one back"
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.accessMode) ? self.storage.log.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.accessMode) ? oldSelf.storage.log.accessMode : 'ReadWriteOnce')",message="storage.log.accessMode cannot change: a volume keeps the access mode that it was made with; put the old one back"
 // +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from == 'Backup') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from) && oldSelf.bootstrap.from == 'Backup')",message="bootstrap.from cannot become Backup: this ensemble began with a tree of its own; create another one for the backup"
+// +kubebuilder:validation:XValidation:rule="(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID) ? oldSelf.firstServerID : 1)",message="firstServerID cannot change: each volume and the committed configuration hold the ids; put the old one back"
 type ZooKeeperEnsembleSpec struct {
 	// version is the ZooKeeper version that the servers run, such as 3.9.5.
 	// Versions 3.7, 3.8 and 3.9 are supported. From 3.9.4 on, no acknowledged
@@ -45,6 +46,14 @@ type ZooKeeperEnsembleSpec struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=15
 	Replicas int32 `json:"replicas,omitempty"`
+
+	// firstServerID is the server id of the first voter. The other voters count
+	// up from it, and the observers from 100 more. It cannot change. Defaults
+	// to 1.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=100
+	FirstServerID int32 `json:"firstServerID,omitempty"`
 
 	// observers are members that serve clients and never vote: they add reads,
 	// and neither cost nor save a majority.

@@ -98,8 +98,8 @@ type ZooKeeperEnsembleStatus struct {
 
 // MemberStatus is what the operator last saw of one member.
 type MemberStatus struct {
-	// id is the server id, the content of the file myid: the ordinal plus 1 for
-	// a voter, and plus 101 for an observer.
+	// id is the server id, the content of the file myid: the ordinal plus
+	// spec.firstServerID for a voter, and 100 more for an observer.
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=255

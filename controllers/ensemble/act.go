@@ -377,10 +377,10 @@ func (r *Reconciler) reconfigure(ctx context.Context, seen *observed, d plan.Dec
 		change.Joining = workload.JoiningServers(r.input(seen), d.Group == plan.Observers, ordinals)
 	case plan.RemoveMembers:
 		for _, ordinal := range ordinals {
-			change.Leaving = append(change.Leaving, idOf(d.Group, ordinal))
+			change.Leaving = append(change.Leaving, idOf(seen.ensemble, d.Group, ordinal))
 		}
 	default:
-		change.Joining = []zkconfig.Server{handedOver(seen.committed, idOf(d.Group, d.Ordinal))}
+		change.Joining = []zkconfig.Server{handedOver(seen.committed, idOf(seen.ensemble, d.Group, d.Ordinal))}
 	}
 	if seen.superuser == nil {
 		return errNoSuperuser

@@ -1,6 +1,7 @@
 package ensemble
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -15,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
@@ -72,10 +72,8 @@ func (s *servers) forget() {
 // serverID is the id of a Pod's server.
 func serverID(pod *corev1.Pod) int64 {
 	ordinal, _ := workload.Ordinal(pod.Name, pod.Name[:strings.LastIndex(pod.Name, "-")])
-	if pod.Labels[v1alpha1.LabelComponent] == v1alpha1.ComponentObserver {
-		return workload.ObserverID(ordinal)
-	}
-	return workload.VoterID(ordinal)
+	offset, _ := strconv.ParseInt(cmp.Or(flagOf(pod, member.FlagIDOffset), "1"), 10, 64)
+	return offset + int64(ordinal)
 }
 
 // badFlag is a JVM flag with which no server comes up.
@@ -197,10 +195,13 @@ func (s *servers) form(ctx context.Context, pod *corev1.Pod) (bool, error) {
 }
 
 // suffixOf is what follows the name of a Pod in the host name of its server.
-func suffixOf(pod *corev1.Pod) string {
+func suffixOf(pod *corev1.Pod) string { return flagOf(pod, member.FlagHostSuffix) }
+
+// flagOf is the value of a flag of a Pod's agent, "" where it has none.
+func flagOf(pod *corev1.Pod, flag string) string {
 	for _, argument := range pod.Spec.Containers[0].Command {
-		if suffix, ok := strings.CutPrefix(argument, "--host-suffix="); ok {
-			return suffix
+		if value, ok := strings.CutPrefix(argument, "--"+flag+"="); ok {
+			return value
 		}
 	}
 	return ""

@@ -43,7 +43,7 @@ func memberOf(e *v1alpha1.ZooKeeperEnsemble, domain string, s zkconfig.Server) (
 	if s.Role == zkconfig.Observer {
 		g = plan.Observers
 	}
-	at := s.ID - idOf(g, 0)
+	at := s.ID - idOf(e, g, 0)
 	if at < 0 || at >= int64(workload.MaxReplicas(g == plan.Observers)) || len(s.Addresses) == 0 {
 		return g, 0, false
 	}

@@ -180,7 +180,7 @@ func (j *invariants) pod(meant *corev1.Pod, evicts bool) string {
 		return ""
 	}
 	id, group := serverID(pod), plan.Voters
-	if id >= workload.ObserverID(0) {
+	if pod.Labels[v1alpha1.LabelComponent] == v1alpha1.ComponentObserver {
 		group = plan.Observers
 	}
 	serves := j.w.servers.serves(id, pod.UID)
@@ -228,7 +228,7 @@ func (j *invariants) claim(meant *corev1.PersistentVolumeClaim) string {
 	}
 	e := j.spec()
 	c, _ := claimNamed(e, &claim)
-	id := idOf(c.group, c.ordinal)
+	id := idOf(e, c.group, c.ordinal)
 	_, member := j.w.servers.Membership().Server(id)
 	switch {
 	case e.Spec.Storage.Retention != v1alpha1.RetentionDelete:
@@ -282,7 +282,7 @@ func (j *invariants) sized(set *appsv1ac.StatefulSetApplyConfiguration, do func(
 	}
 	for _, s := range truth.Servers {
 		ours := strings.Contains(s.Addresses[0].Host, "."+workload.ServersServiceName("zk")+".")
-		if ours && isOf(group, s.ID) && s.ID >= idOf(group, size) {
+		if ours && isOf(e, group, s.ID) && s.ID >= idOf(e, group, size) {
 			j.violated("%s has %d replicas, too few for server %d, which is a member", *set.Name, size, s.ID)
 		}
 	}
@@ -314,8 +314,8 @@ func (j *invariants) held(set *appsv1ac.StatefulSetApplyConfiguration) {
 	}
 }
 
-func isOf(g plan.Group, id int64) bool {
-	return (id >= workload.ObserverID(0)) == (g == plan.Observers)
+func isOf(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, id int64) bool {
+	return (id >= workload.ObserverID(e, 0)) == (g == plan.Observers)
 }
 
 // leave checks that the members of a group from an ordinal on lose their Pods. A claim of
@@ -436,7 +436,7 @@ func (j *invariants) asSpecified(e *v1alpha1.ZooKeeperEnsemble) string {
 		}
 		for ordinal := range g.size {
 			pod := pods[podName(e, g.group, ordinal)]
-			id := idOf(g.group, ordinal)
+			id := idOf(e, g.group, ordinal)
 			server, member := truth.Server(id)
 			switch {
 			case pod == nil || pod.DeletionTimestamp != nil:

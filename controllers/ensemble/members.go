@@ -94,7 +94,7 @@ func (seen *observed) addMembers(g plan.Group, set *appsv1.StatefulSet, size int
 		size = max(size, ordinal+1)
 	}
 	for ordinal := range size {
-		m := observedMember{id: idOf(g, ordinal), pod: byOrdinal[ordinal]}
+		m := observedMember{id: idOf(seen.ensemble, g, ordinal), pod: byOrdinal[ordinal]}
 		m.Group, m.Ordinal = g, ordinal
 		m.Revision = revision(set, m.pod)
 		m.Ran = m.pod != nil && set.Status.CurrentRevision == m.pod.Labels[appsv1.ControllerRevisionHashLabelKey]
@@ -120,11 +120,11 @@ func podName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) string 
 }
 
 // idOf is the server id of a member.
-func idOf(g plan.Group, ordinal int32) int64 {
+func idOf(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) int64 {
 	if g == plan.Observers {
-		return workload.ObserverID(ordinal)
+		return workload.ObserverID(e, ordinal)
 	}
-	return workload.VoterID(ordinal)
+	return workload.VoterID(e, ordinal)
 }
 
 // revision compares a Pod with the newest template of its StatefulSet. A Pod that

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // CheckAdoption says what of a StatefulSet is not as the ensemble's own would be,
@@ -21,7 +22,7 @@ func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) erro
 	if live.Name == ObserversName(e.Name) {
 		g = observers(e.Name)
 	}
-	differs := ""
+	differs, firstID := "", argument(&live.Spec.Template.Spec, member.FlagIDOffset)
 	switch {
 	case !equality.Semantic.DeepEqual(live.Spec.Selector, &metav1.LabelSelector{MatchLabels: g.selection()}):
 		differs = "spec.selector"
@@ -34,6 +35,9 @@ func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) erro
 	case live.Spec.Ordinals != nil && live.Spec.Ordinals.Start != 0:
 		return fmt.Errorf("StatefulSet %s has no owner, and its spec.ordinals.start is %d, while the first member of an ensemble is %s-0: "+
 			"remove it, which keeps its volume claims unless its own spec says otherwise", live.Name, live.Spec.Ordinals.Start, live.Name)
+	case firstID != "" && firstID != fmt.Sprint(g.id(e, 0)):
+		return fmt.Errorf("StatefulSet %s has no owner, and its first server has the id %s, not %d: "+
+			"create the ensemble again with the spec.firstServerID that it had", live.Name, firstID, g.id(e, 0))
 	default:
 		return nil
 	}

@@ -52,12 +52,12 @@ const lastTTLServerID = 127
 // checkObservers refuses more observers than there are server ids.
 func checkObservers(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	n := e.Spec.Observers.Replicas
-	if n == 0 || ObserverID(n-1) <= lastTTLServerID || !strings.EqualFold(strings.TrimFunc(e.Spec.Config["emulate353TTLNodes"], zkconfig.IsJavaBlank), "true") {
+	if n == 0 || ObserverID(e, n-1) <= lastTTLServerID || !strings.EqualFold(strings.TrimFunc(e.Spec.Config["emulate353TTLNodes"], zkconfig.IsJavaBlank), "true") {
 		return nil
 	}
 	return field.ErrorList{field.Invalid(path.Child("replicas"), n, fmt.Sprintf(
 		"gives server ids up to %d, and emulate353TTLNodes allows none above %d; use %d observers at most, or take the property out",
-		ObserverID(n-1), lastTTLServerID, lastTTLServerID-ObserverID(0)+1))}
+		ObserverID(e, n-1), lastTTLServerID, max(0, lastTTLServerID-ObserverID(e, 0)+1)))}
 }
 
 func checkMemory(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {

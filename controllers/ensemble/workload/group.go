@@ -17,19 +17,26 @@ type group struct {
 	ensemble  string
 	name      string // of the StatefulSet and the budget
 	component string // the value of the component label
-	idOffset  int64  // what is added to an ordinal to give the server id
 	role      zkconfig.Role
 }
 
 func voters(ensemble string) group {
-	return group{ensemble, ensemble, v1alpha1.ComponentServer, voterIDOffset, zkconfig.Participant}
+	return group{ensemble, ensemble, v1alpha1.ComponentServer, zkconfig.Participant}
 }
 
 func observers(ensemble string) group {
-	return group{ensemble, ObserversName(ensemble), v1alpha1.ComponentObserver, observerIDOffset, zkconfig.Observer}
+	return group{ensemble, ObserversName(ensemble), v1alpha1.ComponentObserver, zkconfig.Observer}
 }
 
 func (g group) podName(ordinal int32) string { return fmt.Sprintf("%s-%d", g.name, ordinal) }
+
+// id is the server id of a member of the group.
+func (g group) id(e *v1alpha1.ZooKeeperEnsemble, ordinal int32) int64 {
+	if g.role == zkconfig.Observer {
+		return ObserverID(e, ordinal)
+	}
+	return VoterID(e, ordinal)
+}
 
 // selection selects the Pods and volume claims of the group.
 func (g group) selection() map[string]string {

@@ -39,7 +39,7 @@ func TestNames(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("names changed (-want +got):\n%s", diff)
 	}
-	if voter, observer := workload.VoterID(v1alpha1.MaxReplicas-1), workload.ObserverID(0); voter >= observer || observer != 101 {
+	if voter, observer := workload.VoterID(input().Ensemble, v1alpha1.MaxReplicas-1), workload.ObserverID(input().Ensemble, 0); voter >= observer || observer != 101 {
 		t.Errorf("the last voter has id %d and the first observer %d", voter, observer)
 	}
 }

@@ -34,7 +34,7 @@ func JoiningServers(in Input, observer bool, ordinals []int32) []zkconfig.Server
 
 func server(in Input, g group, ordinal int32) zkconfig.Server {
 	return zkconfig.Server{
-		ID: int64(ordinal) + g.idOffset,
+		ID: g.id(in.Ensemble, ordinal),
 		Addresses: []zkconfig.Address{{
 			Host:         g.podName(ordinal) + "." + HostSuffix(in),
 			QuorumPort:   member.QuorumPort,

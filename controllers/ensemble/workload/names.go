@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -101,17 +102,19 @@ func ParseClaimName(ensemble, name string) (ClaimName, bool) {
 	return ClaimName{}, false
 }
 
-// The offsets that are added to the ordinal of a voter or an observer to give its server id.
-const (
-	voterIDOffset    = 1
-	observerIDOffset = 101
-)
+// observerIDOffset is by how much the id of an observer is above that of the voter with the same
+// ordinal.
+const observerIDOffset = 100
 
 // VoterID is the server id of the voter with an ordinal.
-func VoterID(ordinal int32) int64 { return int64(ordinal) + voterIDOffset }
+func VoterID(e *v1alpha1.ZooKeeperEnsemble, ordinal int32) int64 {
+	return int64(cmp.Or(e.Spec.FirstServerID, 1)) + int64(ordinal)
+}
 
 // ObserverID is the server id of the observer with an ordinal.
-func ObserverID(ordinal int32) int64 { return int64(ordinal) + observerIDOffset }
+func ObserverID(e *v1alpha1.ZooKeeperEnsemble, ordinal int32) int64 {
+	return VoterID(e, ordinal) + observerIDOffset
+}
 
 // HostSuffix is what follows the Pod's name in the host name of a member.
 func HostSuffix(in Input) string {

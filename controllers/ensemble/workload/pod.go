@@ -148,7 +148,7 @@ func serverContainer(in Input, g group, resources *corev1ac.ResourceRequirements
 		WithName(ServerContainer).
 		WithImage(image(e)).
 		WithCommand(member.ProgramDir+"/"+member.Program, member.Run,
-			fmt.Sprintf("--%s=%d", member.FlagIDOffset, g.idOffset),
+			fmt.Sprintf("--%s=%d", member.FlagIDOffset, g.id(e, 0)),
 			"--"+member.FlagHostSuffix+"="+HostSuffix(in),
 			"--"+member.FlagDataDir+"="+member.DataDir,
 			"--"+member.FlagLogDir+"="+logDir(e)).
