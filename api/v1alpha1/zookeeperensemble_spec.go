@@ -83,6 +83,10 @@ type ZooKeeperEnsembleSpec struct {
 	// +optional
 	JVM JVM `json:"jvm,omitzero"`
 
+	// logging says what the servers log. Defaults to what their image says.
+	// +optional
+	Logging Logging `json:"logging,omitzero"`
+
 	// storage describes the volumes of the members.
 	// +optional
 	Storage Storage `json:"storage,omitzero"`

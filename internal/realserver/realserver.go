@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -28,8 +29,9 @@ type Server struct {
 	output bytes.Buffer
 }
 
-// Launch writes the files of a server and starts it. It ends with the test.
-func Launch(t *testing.T, jars, folder, config string, id int) *Server {
+// Launch writes the files of a server and starts it, with further flags for the JVM. It ends
+// with the test.
+func Launch(t *testing.T, jars, folder, config string, id int, flags ...string) *Server {
 	t.Helper()
 	for name, text := range map[string]string{"data/myid": strconv.Itoa(id) + "\n", "log/.keep": "", "conf/zoo.cfg": config} {
 		path := filepath.Join(folder, name)
@@ -41,9 +43,9 @@ func Launch(t *testing.T, jars, folder, config string, id int) *Server {
 		}
 	}
 	server := &Server{Done: make(chan struct{})}
-	server.Command = exec.CommandContext(t.Context(), "java",
-		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true", "-Dlogback.configurationFile="+filepath.Join(root(), "hack/lib/zookeeper/conf/logback.xml"),
-		"-cp", jars+"/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(folder, "conf/zoo.cfg"))
+	server.Command = exec.CommandContext(t.Context(), "java", slices.Concat([]string{
+		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true", "-Dlogback.configurationFile=" + filepath.Join(root(), "hack/lib/zookeeper/conf/logback.xml"),
+	}, flags, []string{"-cp", jars + "/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(folder, "conf/zoo.cfg")})...)
 	server.Command.Dir = folder
 	server.Command.Stdout, server.Command.Stderr = server, server
 	if err := server.Command.Start(); err != nil {

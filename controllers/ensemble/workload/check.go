@@ -33,6 +33,7 @@ func (c *Config) Check() error {
 		checkObservers(spec.Child("observers"), e),
 		checkMemory(spec, e),
 		checkFlags(spec.Child("jvm", "flags"), e.Spec.JVM.Flags),
+		checkLogging(spec, e),
 		checkPod(spec.Child("pod"), e.Spec.Pod),
 		checkAliases(spec.Child("pod", "hostAliases"), e),
 		checkPlacement(spec.Child("placement"), e.Spec.Placement),

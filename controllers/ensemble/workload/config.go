@@ -26,7 +26,7 @@ const javaSecurity = "networkaddress.cache.ttl=1\nnetworkaddress.cache.negative.
 // by its content and never changes, so that a member restarted during a roll
 // gets the properties of its own revision.
 func configMap(in Input) *corev1ac.ConfigMapApplyConfiguration {
-	data := configData(in.Config.Properties)
+	data := in.Config.files()
 	return ConfigMapWith(in.Ensemble, ConfigName(in.Ensemble.Name, hashOf(data)), data)
 }
 
@@ -39,12 +39,14 @@ func ConfigMapWith(e *v1alpha1.ZooKeeperEnsemble, name string, data map[string]s
 		WithData(data)
 }
 
-// configData is what the ConfigMap of some properties holds.
-func configData(properties zkconfig.Properties) map[string]string {
-	return map[string]string{
-		member.ZooCfg:       properties.Render(),
+// files are the content of the ConfigMap.
+func (c *Config) files() map[string]string {
+	files := map[string]string{
+		member.ZooCfg:       c.Properties.Render(),
 		member.JavaSecurity: javaSecurity,
 	}
+	maps.Copy(files, loggingFiles(c.ensemble))
+	return files
 }
 
 // mostConfig is how many bytes the API server lets the values of a ConfigMap have.
@@ -52,15 +54,15 @@ const mostConfig = corev1.MaxSecretSize
 
 // checkSize refuses properties that no ConfigMap holds. They would be refused when it
 // is written, after other objects were.
-func checkSize(path *field.Path, properties zkconfig.Properties) field.ErrorList {
+func (c *Config) checkSize(path *field.Path) field.ErrorList {
 	size := 0
-	for _, text := range configData(properties) {
+	for _, text := range c.files() {
 		size += len(text)
 	}
 	if size <= mostConfig {
 		return nil
 	}
-	longest := slices.MaxFunc(properties, func(a, b zkconfig.Property) int {
+	longest := slices.MaxFunc(c.Properties, func(a, b zkconfig.Property) int {
 		return cmp.Compare(len(zkconfig.Properties{a}.Render()), len(zkconfig.Properties{b}.Render()))
 	})
 	return field.ErrorList{field.Invalid(path, fmt.Sprintf("%d bytes", size), fmt.Sprintf(

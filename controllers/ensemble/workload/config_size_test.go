@@ -18,7 +18,7 @@ func TestPropertiesFitIntoAConfigMap(t *testing.T) {
 	path := field.NewPath("spec", "config")
 	room := func() int {
 		room := mostConfig
-		for _, text := range configData(ConfigOf(ensembleWith(properties)).Properties) {
+		for _, text := range ConfigOf(ensembleWith(properties)).files() {
 			room -= len(text)
 		}
 		return room

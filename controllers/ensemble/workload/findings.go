@@ -37,7 +37,7 @@ func (c *Config) check(path *field.Path) field.ErrorList {
 			found = append(found, field.Invalid(where, c.shown(finding.Key), text))
 		}
 	}
-	return append(found, checkSize(path, c.Properties)...)
+	return append(found, c.checkSize(path)...)
 }
 
 // shown is the value of a property for a status and a log, which many read.

@@ -182,10 +182,10 @@ const jmxDisable = "JMXDISABLE"
 // environment is what the agent and zkServer.sh read, and after it what the
 // spec adds.
 func environment(e *v1alpha1.ZooKeeperEnsemble) ([]*corev1ac.EnvVarApplyConfiguration, error) {
-	flags := append([]string{
+	flags := slices.Concat([]string{
 		"-XX:+ExitOnOutOfMemoryError",
 		"-Djava.security.properties=" + member.ConfigDir + "/" + member.JavaSecurity,
-	}, append(bufferFlags(e), e.Spec.JVM.Flags...)...)
+	}, bufferFlags(e), loggingFlags(e), e.Spec.JVM.Flags)
 	env := []*corev1ac.EnvVarApplyConfiguration{
 		fieldVar(member.EnvPodName, "metadata.name"),
 		fieldVar(member.EnvPodUID, "metadata.uid"),

@@ -1,0 +1,116 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// logLibrary is the library through which a release of ZooKeeper logs.
+type logLibrary struct {
+	file   string // its configuration, beside zoo.cfg
+	flag   string // of the JVM, followed by the URL of that file
+	render func(v1alpha1.Logging) string
+}
+
+// logLibraryOf is the library to configure, nil where the spec leaves logging to the image.
+// ZooKeeper 3.8 replaced log4j by logback (ZOOKEEPER-4427).
+func logLibraryOf(e *v1alpha1.ZooKeeperEnsemble) *logLibrary {
+	switch l := &e.Spec.Logging; {
+	case l.Level == "" && l.Format == "" && len(l.Loggers) == 0:
+		return nil
+	case strings.HasPrefix(e.Spec.Version, "3.7."):
+		return &logLibrary{"log4j.properties", "-Dlog4j.configuration=", renderLog4j}
+	default:
+		return &logLibrary{"logback.xml", "-Dlogback.configurationFile=", renderLogback}
+	}
+}
+
+// loggingFiles are the files that spec.logging adds to the ConfigMap. The order of the loggers
+// means nothing, so it restarts nobody.
+func loggingFiles(e *v1alpha1.ZooKeeperEnsemble) map[string]string {
+	library := logLibraryOf(e)
+	if library == nil {
+		return nil
+	}
+	l := e.Spec.Logging
+	l.Level = cmp.Or(l.Level, "INFO")
+	l.Loggers = slices.SortedFunc(slices.Values(l.Loggers), func(a, b v1alpha1.Logger) int { return cmp.Compare(a.Name, b.Name) })
+	return map[string]string{library.file: library.render(l)}
+}
+
+// loggingFlags lead the JVM to these files.
+func loggingFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
+	library := logLibraryOf(e)
+	if library == nil {
+		return nil
+	}
+	return []string{library.flag + "file:" + member.ConfigDir + "/" + library.file}
+}
+
+// logPattern gives the lines of the official image, in both libraries.
+const logPattern = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
+
+// renderLogback escapes nothing: the schema allows no character that means something in XML.
+func renderLogback(l v1alpha1.Logging) string {
+	encoder := "<encoder><pattern>" + logPattern + "</pattern></encoder>"
+	if l.Format == v1alpha1.LogFormatJSON {
+		encoder = `<encoder class="ch.qos.logback.classic.encoder.JsonEncoder"/>`
+	}
+	var loggers strings.Builder
+	for _, logger := range l.Loggers {
+		fmt.Fprintf(&loggers, "\n  <logger name=%q level=%q/>", logger.Name, logger.Level)
+	}
+	return fmt.Sprintf(`<configuration>
+  <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
+    %s
+  </appender>%s
+  <root level=%q><appender-ref ref="CONSOLE"/></root>
+</configuration>
+`, encoder, loggers.String(), l.Level)
+}
+
+func renderLog4j(l v1alpha1.Logging) string {
+	values := map[string]string{
+		"log4j.rootLogger":                                string(l.Level) + ", CONSOLE",
+		"log4j.appender.CONSOLE":                          "org.apache.log4j.ConsoleAppender",
+		"log4j.appender.CONSOLE.layout":                   "org.apache.log4j.PatternLayout",
+		"log4j.appender.CONSOLE.layout.ConversionPattern": logPattern,
+	}
+	for _, logger := range l.Loggers {
+		values["log4j.logger."+logger.Name] = string(logger.Level)
+	}
+	return zkconfig.PropertiesOf(values).Render()
+}
+
+// checkLogging refuses settings with which a server would start, and log nothing or something else.
+func checkLogging(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
+	library := logLibraryOf(e)
+	if library == nil {
+		return nil
+	}
+	var found field.ErrorList
+	if format := e.Spec.Logging.Format; format == v1alpha1.LogFormatJSON && !logsJSON(e.Spec.Version) {
+		found = append(found, field.Invalid(spec.Child("logging", "format"), format,
+			"ZooKeeper "+e.Spec.Version+" has no library that writes it; use Text, or 3.8.5, 3.9.4 or a later release of these lines"))
+	}
+	for i, flag := range e.Spec.JVM.Flags {
+		if strings.HasPrefix(flag, library.flag) {
+			found = append(found, field.Invalid(spec.Child("jvm", "flags").Index(i), flag, "would overrule spec.logging; remove one of the two"))
+		}
+	}
+	return found
+}
+
+// logsJSON reports whether a release comes with logback 1.3, the first with an encoder for JSON.
+func logsJSON(release string) bool {
+	v, err := zkconfig.ParseVersion(release)
+	return err == nil && (v.Minor == 8 && v.Patch >= 5 || v.Compare(zkconfig.Version{Major: 3, Minor: 9, Patch: 4}) >= 0)
+}
