@@ -56,6 +56,20 @@ type Volume struct {
 	// support that. It cannot change. Defaults to ReadWriteOnce.
 	// +optional
 	AccessMode AccessMode `json:"accessMode,omitempty"`
+
+	// labels are added to the volume claims once these exist. A change restarts
+	// nobody.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=64
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/') || k in ['app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'])",message="zkensemble.dev/* and app.kubernetes.io/managed-by are the operator's, and Argo CD deletes claims by app.kubernetes.io/instance; use another label"
+	Labels map[string]string `json:"labels,omitempty"`
+
+	// annotations are added to the volume claims once these exist. A change
+	// restarts nobody.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=64
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/') || k.startsWith('pv.kubernetes.io/') || k.startsWith('volume.kubernetes.io/') || k.startsWith('volume.beta.kubernetes.io/'))",message="zkensemble.dev/* is the operator's, and Kubernetes binds claims by pv.kubernetes.io/*, volume.kubernetes.io/* and volume.beta.kubernetes.io/*; use another annotation"
+	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
 // AccessMode says who may mount a volume at the same time.

@@ -291,6 +291,10 @@ func (r *Reconciler) syncClaims(ctx context.Context, seen *observed) (refused []
 		}
 		syncOwner(seen.ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
+		if equality.Semantic.DeepEqual(&c.ObjectMeta, &changed.ObjectMeta) {
+			// This is a write of its own: a policy that refuses a label must not refuse the above.
+			workload.SetClaimMetadata(seen.ensemble, c.volume, &changed.ObjectMeta)
+		}
 		if err := r.Change(ctx, c.PersistentVolumeClaim, changed); err != nil {
 			refused = append(refused, err)
 		}

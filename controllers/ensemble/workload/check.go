@@ -39,7 +39,7 @@ func (c *Config) Check() error {
 		checkPlacement(spec.Child("placement"), e.Spec.Placement),
 		checkClients(spec.Child("network", "clients"), e.Spec.Network.Clients),
 		checkClientService(spec.Child("services", "client"), &e.Spec.Services.Client),
-		checkStorage(spec.Child("storage"), e.Spec.Storage),
+		checkStorage(spec.Child("storage"), e),
 		checkClientTLS(spec.Child("tls", "client"), e),
 	)
 	// Errors in another order each time would be another status each time.
@@ -102,8 +102,7 @@ func checkFlags(path *field.Path, flags []string) field.ErrorList {
 }
 
 func checkPod(path *field.Path, pod v1alpha1.PodTemplate) field.ErrorList {
-	found := metav1validation.ValidateLabels(pod.Labels, path.Child("labels"))
-	found = append(found, apivalidation.ValidateAnnotations(pod.Annotations, path.Child("annotations"))...)
+	found := checkMetadata(path, pod.Labels, pod.Annotations)
 	found = append(found, checkName(path.Child("serviceAccountName"), pod.ServiceAccountName)...)
 	found = append(found, checkName(path.Child("runtimeClassName"), pod.RuntimeClassName)...)
 	found = append(found, checkVolumes(path.Child("volumes"), pod.Volumes)...)
@@ -245,15 +244,20 @@ func checkBlock(path *field.Path, block *networkingv1.IPBlock) field.ErrorList {
 	return found
 }
 
-func checkStorage(path *field.Path, s v1alpha1.Storage) field.ErrorList {
+func checkStorage(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	var found field.ErrorList
-	if name := s.Data.StorageClassName; name != nil {
-		found = append(found, checkName(path.Child("data", "storageClassName"), *name)...)
-	}
-	if s.Log != nil && s.Log.StorageClassName != nil {
-		found = append(found, checkName(path.Child("log", "storageClassName"), *s.Log.StorageClassName)...)
+	for _, name := range []string{DataVolume, LogVolume} {
+		volume := specOfVolume(e, name)
+		found = append(found, checkMetadata(path.Child(name), volume.Labels, volume.Annotations)...)
+		if class := volume.StorageClassName; class != nil {
+			found = append(found, checkName(path.Child(name, "storageClassName"), *class)...)
+		}
 	}
 	return found
+}
+
+func checkMetadata(path *field.Path, labels, annotations map[string]string) field.ErrorList {
+	return append(metav1validation.ValidateLabels(labels, path.Child("labels")), apivalidation.ValidateAnnotations(annotations, path.Child("annotations"))...)
 }
 
 // checkName checks the name of another object, which may be left out.

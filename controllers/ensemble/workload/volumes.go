@@ -1,6 +1,8 @@
 package workload
 
 import (
+	"cmp"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -40,16 +42,18 @@ func logDir(e *v1alpha1.ZooKeeperEnsemble) string {
 	return member.LogDir
 }
 
+// specOfVolume is the part of the spec about a volume, data or log; empty where there is none.
+func specOfVolume(e *v1alpha1.ZooKeeperEnsemble, volume string) *v1alpha1.Volume {
+	if volume == LogVolume {
+		return cmp.Or(e.Spec.Storage.Log, &v1alpha1.Volume{})
+	}
+	return &e.Spec.Storage.Data
+}
+
 // ClaimSize is the size that the claims of a volume, data or log, should have. It
 // is the default for a volume that the spec does not mention.
 func ClaimSize(e *v1alpha1.ZooKeeperEnsemble, volume string) resource.Quantity {
-	size := e.Spec.Storage.Data.Size
-	if volume == LogVolume {
-		size = resource.Quantity{}
-		if log := e.Spec.Storage.Log; log != nil {
-			size = log.Size
-		}
-	}
+	size := specOfVolume(e, volume).Size
 	if size.IsZero() {
 		return resource.MustParse(DefaultVolumeSize)
 	}
