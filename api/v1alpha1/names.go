@@ -11,6 +11,8 @@ const (
 	ComponentServer = "server"
 	// ComponentObserver is the value of LabelComponent for the observers.
 	ComponentObserver = "observer"
+	// LabelMember carries the name of a member's Pod on the Service that leads to it.
+	LabelMember = "zkensemble.dev/member"
 	// LabelDeparted is "true" on the volume claims of a member that left the
 	// ensemble: what they hold is old.
 	LabelDeparted = "zkensemble.dev/departed"

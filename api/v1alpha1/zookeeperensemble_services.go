@@ -10,9 +10,15 @@ type Services struct {
 	// the ensemble's name.
 	// +optional
 	Client ClientService `json:"client,omitzero"`
+
+	// members gives each member a Service of its own, with the name of its Pod and
+	// an address that outlives the Pod. It is made when the member has joined, and
+	// deleted when the member has left. Defaults to none.
+	// +optional
+	Members *ClientService `json:"members,omitempty"`
 }
 
-// ClientService is the Service for clients.
+// ClientService is a Service for clients.
 //
 // +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)",message="a LoadBalancer opens the ensemble to others than the cluster, and nothing else takes loadBalancerSourceRanges: name who may connect, 0.0.0.0/0 for everybody, or remove the field"
 // +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'LoadBalancer') || !(has(self.loadBalancerClass) || has(self.externalTrafficPolicy))",message="loadBalancerClass and externalTrafficPolicy are for the type LoadBalancer; remove them, or write that type"
@@ -23,6 +29,12 @@ type ClientService struct {
 	// +optional
 	// +kubebuilder:validation:Enum=ClusterIP;LoadBalancer
 	Type corev1.ServiceType `json:"type,omitempty"`
+
+	// labels are added to the Service.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=64
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'])",message="zkensemble.dev/* and app.kubernetes.io/name, instance and managed-by are the operator's; use another label"
+	Labels map[string]string `json:"labels,omitempty"`
 
 	// annotations are added to the Service. Load balancers and DNS controllers
 	// take their settings from them.

@@ -68,7 +68,7 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 	seen := &observed{ensemble: e, config: workload.ConfigOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
-		r.observeEncryption, r.observeWanted, r.observeVolumes, r.observeUpdate, r.explain,
+		r.observeEncryption, r.observeWanted, r.observeMemberServices, r.observeVolumes, r.observeUpdate, r.explain,
 	} {
 		if err := look(ctx, seen); err != nil {
 			return nil, err

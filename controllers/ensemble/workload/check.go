@@ -39,6 +39,7 @@ func (c *Config) Check() error {
 		checkPlacement(spec.Child("placement"), e.Spec.Placement),
 		checkClients(spec.Child("network", "clients"), e.Spec.Network.Clients),
 		checkClientService(spec.Child("services", "client"), &e.Spec.Services.Client),
+		checkClientService(spec.Child("services", "members"), cmp.Or(e.Spec.Services.Members, &v1alpha1.ClientService{})),
 		checkStorage(spec.Child("storage"), e),
 		checkClientTLS(spec.Child("tls", "client"), e),
 	)
@@ -212,7 +213,7 @@ func networkOf(text string) (network netip.Prefix, ok bool) {
 }
 
 func checkClientService(path *field.Path, service *v1alpha1.ClientService) field.ErrorList {
-	found := apivalidation.ValidateAnnotations(service.Annotations, path.Child("annotations"))
+	found := checkMetadata(path, service.Labels, service.Annotations)
 	for i, text := range service.LoadBalancerSourceRanges {
 		if _, ok := networkOf(text); !ok {
 			found = append(found, field.Invalid(path.Child("loadBalancerSourceRanges").Index(i), text, notNetwork))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -44,8 +45,19 @@ func offerTLS(in Input, service *corev1ac.ServiceApplyConfiguration) {
 
 // clientService leads clients to the members that serve.
 func clientService(in Input) *corev1ac.ServiceApplyConfiguration {
-	asked := &in.Ensemble.Spec.Services.Client
-	service := service(in, in.Ensemble.Name, servicePort(clientPort, v1alpha1.ClientPort))
+	return serviceForClients(in, in.Ensemble.Name, &in.Ensemble.Spec.Services.Client)
+}
+
+// MemberService leads clients to the member of one Pod while it serves. spec.services.members
+// must be set.
+func MemberService(in Input, pod string) *corev1ac.ServiceApplyConfiguration {
+	service := serviceForClients(in, pod, in.Ensemble.Spec.Services.Members)
+	service.Spec.WithSelector(map[string]string{appsv1.StatefulSetPodNameLabel: pod})
+	return service.WithLabels(map[string]string{v1alpha1.LabelMember: pod})
+}
+
+func serviceForClients(in Input, name string, asked *v1alpha1.ClientService) *corev1ac.ServiceApplyConfiguration {
+	service := service(in, name, servicePort(clientPort, v1alpha1.ClientPort)).WithLabels(asked.Labels)
 	service.Spec.WithType(cmp.Or(asked.Type, corev1.ServiceTypeClusterIP))
 	offerTLS(in, service)
 	if len(asked.Annotations) > 0 {

@@ -1,0 +1,89 @@
+package ensemble
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+)
+
+func withMemberServices(e *v1alpha1.ZooKeeperEnsemble) {
+	e.Spec.Services.Members = &v1alpha1.ClientService{}
+}
+
+// expectServices waits for the ensemble to settle, checks which Services there are beside the two
+// of every ensemble, and returns their UIDs.
+func (h *harness) expectServices(e *v1alpha1.ZooKeeperEnsemble, want ...string) map[string]types.UID {
+	h.Helper()
+	h.awaitSettled(e)
+	var services corev1.ServiceList
+	h.list(&services)
+	found := map[string]types.UID{}
+	for _, s := range services.Items {
+		found[s.Name] = s.UID
+	}
+	if got := slices.Sorted(maps.Keys(found)); !slices.Equal(got, slices.Concat([]string{"zk"}, want, []string{"zk-servers"})) {
+		h.Fatalf("there are the Services %v; of members, want %v", got, want)
+	}
+	return found
+}
+
+func TestServicesFollowTheMembers(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.ensemble(1, withMemberServices)
+	first := h.expectServices(e, "zk-0")
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Observers.Replicas = 3, 1 })
+	all := h.expectServices(e, "zk-0", "zk-1", "zk-2", "zk-observers-0")
+
+	h.drop(workload.MembersName("zk"), &corev1.ConfigMap{})
+	if now := h.expectServices(e, "zk-0", "zk-1", "zk-2", "zk-observers-0"); !maps.Equal(now, all) {
+		t.Error("a lost members record must cost no Service its address")
+	}
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Observers.Replicas = 1, 0 })
+	if now := h.expectServices(e, "zk-0"); !maps.Equal(now, first) {
+		t.Error("a member that stays must keep its Service")
+	}
+	pods := h.pods()
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members = nil })
+	h.expectServices(e)
+	h.untouched(pods)
+}
+
+// A Service of somebody else is neither changed nor deleted, and holds no member back.
+func TestAForeignServiceOfAMembersNameIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	copied := workload.Labels("zk")
+	copied[v1alpha1.LabelMember] = "zk-0"
+	versions := map[string]string{}
+	for name, labels := range map[string]map[string]string{"zk-1": nil, "zk-copy": copied} {
+		s := &corev1.Service{
+			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.namespace, Labels: labels},
+			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
+		}
+		if err := h.Create(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+		versions[name] = s.ResourceVersion
+	}
+	e := h.ensemble(3, withMemberServices)
+	h.expectServices(e, "zk-0", "zk-1", "zk-2", "zk-copy")
+	if !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "Service zk-1 exists and is not this ensemble's") {
+		t.Errorf("the status warns of %v", e.Status.Warnings)
+	}
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members = nil })
+	h.expectServices(e, "zk-1", "zk-copy")
+	for name, version := range versions {
+		if s := new(corev1.Service); !h.get(name, s) || s.ResourceVersion != version {
+			t.Errorf("%s was changed", name)
+		}
+	}
+}
