@@ -1,0 +1,60 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"net"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+var _ = Describe("An ensemble with ids, a log, labels and Services of its own", Ordered, ContinueOnFailure, full, func() {
+	zk := Running("fields", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.FirstServerID = 11
+		s.Storage.Data.Labels = map[string]string{"team": "storage"}
+		s.Services.Members = &v1alpha1.ClientService{}
+	}).Knowing(3, 1)
+
+	// addresses are those of the members' Services, by the name of the Pod.
+	addresses := func(ctx SpecContext) map[string]string {
+		var services corev1.ServiceList
+		must(zk.list(ctx, &services))
+		of := map[string]string{}
+		for _, s := range services.Items {
+			if pod, is := s.Labels[v1alpha1.LabelMember]; is {
+				of[pod] = net.JoinHostPort(s.Spec.ClusterIP, fmt.Sprint(v1alpha1.ClientPort))
+			}
+		}
+		return of
+	}
+
+	It("logs JSON after one roll, which the members' addresses outlive", Label("G1", "fields"), func(ctx SpecContext) {
+		before, written := addresses(ctx), got(zk.CreateZnode(ctx, 0, "/fields", "of its own"))
+		zk.expectRoll(ctx, func() error {
+			return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Logging.Format = v1alpha1.LogFormatJSON })
+		})
+		for _, ordinal := range zk.Ordinals() {
+			Expect(zk.serverLog(ctx, ordinal)).To(ContainSubstring(`"loggerName":"org.apache.zookeeper.`))
+			Expect(zk.Run(ctx, ordinal, "cat /data/myid")).To(Equal(fmt.Sprint(11 + ordinal)))
+			Expect(zk.getZnodeAt(ctx, before[zk.Member(ordinal)], "/fields")).To(Equal(written))
+		}
+	}, NodeTimeout(rollTimeout+time.Minute))
+
+	It("gives them to a member that joins, and deletes its Service when it has left", Label("G1", "fields"), func(ctx SpecContext) {
+		before := addresses(ctx)
+		must(zk.Change(ctx, Observing(1)))
+		zk.AwaitHealthy(ctx, scaleTimeout)
+		Expect(got(zk.getZnodeAt(ctx, addresses(ctx)[zk.Observer(0)], "/zookeeper/config")).Data).To(ContainSubstring("server.111=" + zk.Observer(0)))
+		Expect(zk.claims(ctx)).To(And(HaveLen(4), HaveEach(HaveField("Labels", HaveKeyWithValue("team", "storage")))))
+
+		must(zk.Change(ctx, Observing(0)))
+		zk.AwaitHealthy(ctx, scaleTimeout)
+		Expect(addresses(ctx)).To(Equal(before))
+	}, NodeTimeout(2*scaleTimeout))
+})
