@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
 var _ = Describe("An operator of an earlier commit", Ordered, Serial, full, func() {
@@ -44,17 +45,17 @@ var _ = Describe("An operator of an earlier commit", Ordered, Serial, full, func
 		for _, zk := range []*Ensemble{plain, volumes, canary} {
 			before[zk] = got(zk.lasting(ctx))
 		}
+		reportedAsBefore := func(ctx context.Context) error {
+			return errors.Join(plain.says(ctx, v1alpha1.ConditionReady, "True"), volumes.says(ctx, v1alpha1.ConditionReady, "True"), canary.awaitsApproval(ctx))
+		}
 		unchanged := func(ctx context.Context) error {
-			failed := []error{
-				plain.says(ctx, v1alpha1.ConditionReady, "True"), volumes.says(ctx, v1alpha1.ConditionReady, "True"),
-				canary.awaitsApproval(ctx),
-			}
+			var failed []error
 			for zk, was := range before {
 				now, err := zk.lasting(ctx)
 				if diff := cmp.Diff(was, now); err == nil && diff != "" {
 					err = fmt.Errorf("of %s there is something else (-before +now):\n%s", zk.Name, diff)
 				}
-				failed = append(failed, err)
+				failed = append(failed, err, zk.says(ctx, v1alpha1.ConditionAvailable, "True"))
 			}
 			return errors.Join(failed...)
 		}
@@ -66,7 +67,12 @@ var _ = Describe("An operator of an earlier commit", Ordered, Serial, full, func
 			cluster.InstallCommit(ctx, install.commit)
 			plain.AwaitHealthy(ctx, healTimeout)
 			over()
-			Hold(ctx, 30*time.Second, "nothing is new: "+install.what, unchanged)
+			// The two operators own different fields of a StatefulSet, so each writes it once. Ready
+			// says RevisionUnknown until Kubernetes has seen that write.
+			Hold(ctx, history.SettleTime, "nothing is new: "+install.what, unchanged)
+			Hold(ctx, 20*time.Second, "the status is as before: "+install.what, func(ctx context.Context) error {
+				return errors.Join(unchanged(ctx), reportedAsBefore(ctx))
+			})
 		}
 		tape.Stop(ctx)
 		tape.ExpectAlerts(ctx, unattended)
