@@ -51,7 +51,11 @@ func TestRealServersSpeakTLSWithClients(t *testing.T) {
 			if got := s.shows(tls.Certificate{}); got != "first" {
 				t.Errorf("who has no certificate sees %q", got)
 			}
-			s.keep(s.issue(authorities["servers"], "next"), authorities["servers"], authorities["bob"])
+			// One file at a time: a server may miss the second of two, and no agent reminds it here.
+			next := s.issue(authorities["servers"], "next")
+			s.keep(next, authorities["servers"], authorities["alice"])
+			s.await("the server shows the next certificate", func() bool { return s.shows(clients["alice"]) == "next" })
+			s.keep(next, authorities["servers"], authorities["bob"])
 			s.await("the server shows the next certificate to bob, and not to alice", func() bool {
 				return s.shows(clients["bob"]) == "next" && s.shows(clients["alice"]) == ""
 			})
