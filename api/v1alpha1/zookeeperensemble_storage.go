@@ -16,7 +16,7 @@ type Storage struct {
 	// +optional
 	Log *Volume `json:"log,omitempty"`
 
-	// retention is Retain to keep every volume for ever, or Delete to delete
+	// retention is Retain to keep every volume permanently, or Delete to delete
 	// the volumes of a member once the servers have committed that it left, and
 	// all volumes with the ensemble. Defaults to Retain.
 	// +optional

@@ -8,7 +8,7 @@ import (
 // tree of znodes together.
 //
 // The name is part of every server's address, which ZooKeeper keeps in its
-// committed configuration for ever.
+// committed configuration permanently.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

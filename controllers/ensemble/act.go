@@ -231,7 +231,7 @@ func (r *Reconciler) recheck(ctx context.Context, seen *observed, d plan.Decisio
 }
 
 // specUnchanged reads the specification from the API server itself: members take
-// seconds to answer, and a wish that was withdrawn meanwhile is not carried out.
+// seconds to answer, and a change that was withdrawn meanwhile is not carried out.
 func (r *Reconciler) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(e), now); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // The log of a roll of three members is a scenario that a person reads: who was
 // restarted, and what was waited for meanwhile.
-func TestTheLogOfARollIsAStory(t *testing.T) {
+func TestTheLogOfARollIsShort(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	var lines []string

@@ -50,7 +50,8 @@ func Defaults() zkconfig.Properties {
 type Config struct {
 	// Properties are what the ConfigMap holds: the operator's defaults, the user's own
 	// over them, and over those what no user may set. The server list, the super-user's
-	// digest and the place of the dynamic file are added by the agent inside the Pod.
+	// digest, the place of the dynamic file and TLS among the members are added by the agent
+	// inside the Pod.
 	Properties zkconfig.Properties
 	// Findings are what is wrong or unwise in spec.config, see [findings].
 	Findings []lint.Finding
