@@ -51,6 +51,18 @@ func firstID(id int32) func(*v1alpha1.ZooKeeperEnsemble) {
 	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.FirstServerID = id })
 }
 
+func logger(name string) func(*v1alpha1.ZooKeeperEnsemble) {
+	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Logging.Loggers = []v1alpha1.Logger{{Name: name, Level: "DEBUG"}}
+	})
+}
+
+func onClaims(label, annotation string) func(*v1alpha1.ZooKeeperEnsemble) {
+	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Storage.Data = v1alpha1.Volume{Labels: map[string]string{label: "x"}, Annotations: map[string]string{annotation: "x"}}
+	})
+}
+
 func flags(flags ...string) func(*v1alpha1.ZooKeeperEnsemble) {
 	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.JVM.Flags = flags })
 }
@@ -298,6 +310,20 @@ func TestCreate(t *testing.T) {
 		{"the operator's managed-by label", ensemble(label("app.kubernetes.io/managed-by")), "use another label"},
 		{"own annotations", ensemble(annotation("prometheus.io/scrape")), ""},
 		{"the operator's annotation", ensemble(annotation("zkensemble.dev/superuser-hash")), "use another annotation"},
+
+		{"the highest first id", ensemble(firstID(100)), ""},
+		{"a first id beyond it", ensemble(firstID(101)), "spec.firstServerID"},
+		{"a logger of an inner class", ensemble(logger("org.example.Outer$Inner")), ""},
+		{"a logger that ends its attribute", ensemble(logger(`a"/><include url="b`)), "Java package or class"},
+		{"a logger that is a variable", ensemble(logger("${HOME}")), "Java package or class"},
+		{"own metadata of claims", ensemble(onClaims("team", "example.com/backup")), ""},
+		{"a claim that says that its member left", ensemble(onClaims("zkensemble.dev/departed", "a")), "use another label"},
+		{"a claim that Argo CD would prune", ensemble(onClaims("app.kubernetes.io/instance", "a")), "use another label"},
+		{"a claim that says that it is bound", ensemble(onClaims("a", "pv.kubernetes.io/bind-completed")), "use another annotation"},
+		{"the operator's label on a Service", ensemble(serves(v1alpha1.ClientService{Labels: map[string]string{v1alpha1.LabelMember: "zk"}})), "use another label"},
+		{"members that are open to everybody by accident", ensemble(spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+			s.Services.Members = &v1alpha1.ClientService{Type: corev1.ServiceTypeLoadBalancer}
+		})), "name who may connect"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
