@@ -61,19 +61,30 @@ type machine interface {
 
 func newKubelet(tb testing.TB, namespace string, m machine) *kubelet {
 	tb.Helper()
-	k := &kubelet{
+	cached, live := newClients(tb)
+	return kubeletWith(cached, live, namespace, m)
+}
+
+func kubeletWith(cached, live client.Client, namespace string, m machine) *kubelet {
+	return &kubelet{
+		Client: cached, live: live,
 		namespace: namespace, machine: m, running: map[types.UID]*corev1.Pod{}, lost: map[string]bool{}, stranded: map[string]bool{},
 		ended: map[types.UID]bool{}, expands: true, refused: map[string]int{}, templates: map[string]*corev1.PodTemplateSpec{},
 	}
-	var err error
-	if k.live, err = client.New(apiServer, client.Options{Scheme: testScheme}); err != nil {
-		tb.Fatal(err)
-	}
-	k.Client, err = client.New(apiServer, client.Options{Scheme: testScheme, Cache: &client.CacheOptions{Reader: watched}})
+}
+
+// newClients returns one client that reads from the cache of all tests, and one that does not.
+func newClients(tb testing.TB) (cached, live client.Client) {
+	tb.Helper()
+	live, err := client.New(apiServer, client.Options{Scheme: testScheme})
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return k
+	cached, err = client.New(apiServer, client.Options{Scheme: testScheme, Cache: &client.CacheOptions{Reader: watched}})
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return cached, live
 }
 
 // tick is how often the stand-in looks when it runs by itself.

@@ -33,6 +33,9 @@ import (
 // a namespace of its own.
 var apiServer *rest.Config
 
+// kubeconfig leads other processes to that API server.
+var kubeconfig []byte
+
 // watched is a cache of everything in that API server, for the stand-ins and for
 // the operators that are driven step by step.
 var watched cache.Cache
@@ -94,6 +97,7 @@ func withAPIServer(run func() int) int {
 			fmt.Fprintln(os.Stderr, "stopping the API server:", err)
 		}
 	}()
+	kubeconfig = env.KubeConfig
 	apiServer.QPS, apiServer.Burst = -1, -1
 	debug.SetGCPercent(400) // many small harnesses make much garbage
 	ctx, cancel := context.WithCancel(ctrl.SetupSignalHandler())

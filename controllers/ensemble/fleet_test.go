@@ -1,0 +1,193 @@
+package ensemble
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
+)
+
+var (
+	fleetSize   = flag.Int("fleet.size", 1000, "the most ensembles of BenchmarkFleet: 10, 100 or 1000")
+	fleetQuiet  = flag.Duration("fleet.quiet", 5*time.Minute, "for how long that many settled ensembles are watched")
+	fleetBeside = flag.String("fleet.beside", "", "path of another build of the operator, to measure on the same ensembles")
+)
+
+// BenchmarkFleet measures one operator with 10, 100 and 1,000 ensembles of three, each in a
+// namespace of its own. docs/benchmarks/fleet.md explains the columns. It keeps all ensembles of
+// the API server, so no test may run before it.
+func BenchmarkFleet(b *testing.B) {
+	f, program := &fleet{TB: b}, buildOperator(b)
+	fmt.Fprintln(os.Stdout, "| operator | ensembles | all true again | watched | writes | passes/s | CPU a pass | memory | at most | open files |"+
+		" a change | a lost leader | a change beside hung members |")
+	for size := 10; size <= *fleetSize; size *= 10 {
+		f.grow(program, size)
+		quiet := 3 * whileSettled
+		if size == *fleetSize {
+			if *fleetBeside != "" {
+				f.measure(*fleetBeside, quiet)
+			}
+			quiet = *fleetQuiet
+		}
+		f.measure(program, quiet)
+	}
+}
+
+// fleet is many ensembles whose stand-in kubelets work only while somebody waits for them.
+type fleet struct {
+	testing.TB
+	all []*harness
+}
+
+// Logf drops the line that the fake servers write at each start.
+func (*fleet) Logf(string, ...any) {}
+
+// grow has an operator form ensembles, some at a time, until there are so many.
+func (f *fleet) grow(program string, size int) {
+	f.Helper()
+	defer startProcess(f, program).kill()
+	cached, live := newClients(f)
+	for len(f.all) < size {
+		formed := len(f.all)
+		for range min(50, size-formed) {
+			namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "fleet-"}}
+			if err := live.Create(f.Context(), namespace); err != nil {
+				f.Fatal(err)
+			}
+			h := &harness{TB: f, Client: live, namespace: namespace.Name, servers: newServers(f, live, namespace.Name)}
+			h.kubelet = kubeletWith(cached, live, h.namespace, h.servers)
+			h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"maxClientCnxns": "200"} })
+			f.all = append(f.all, h)
+		}
+		f.await(f.all[formed:], withKubelet(isReady))
+		fmt.Fprintf(os.Stderr, "%d of %d ensembles are formed\n", len(f.all), size)
+	}
+}
+
+// measure prints one line of the table.
+func (f *fleet) measure(program string, quiet time.Duration) {
+	f.Helper()
+	for _, h := range f.all {
+		h.servers.Elect(h.follower()) // so that every status is wrong
+	}
+	p := startProcess(f, program)
+	defer p.kill()
+	restart := f.await(f.all, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool { return namesTheLeader(h, e) && isReady(h, e) })
+
+	passesBefore, writesBefore := p.counts()
+	before := p.usage()
+	<-time.After(quiet)
+	after := p.usage()
+	passes, writes := p.counts()
+	passes, writes = passes-passesBefore, writes-writesBefore
+	if writes > 0 || writesBefore < float64(len(f.all)) {
+		f.Errorf("every status needs one write, and a settled ensemble none: there were %v and %v", writesBefore, writes)
+	}
+
+	change, leader, beside := f.slowest(f.changeSpec), f.slowest(f.killLeader), f.besideHungMembers()
+	fmt.Fprintf(os.Stdout, "| %s | %d | %.1f s | %.0f s | %.0f | %.1f | %.1f ms | %d MiB | %d MiB | %d | %.2f s | %.2f s | %.2f s |\n",
+		filepath.Base(program), len(f.all), restart.Seconds(), quiet.Seconds(), writes, passes/quiet.Seconds(), (after.cpu-before.cpu).Seconds()*1000/passes,
+		after.resident>>20, p.usage().peak>>20, after.files, change.Seconds(), leader.Seconds(), beside.Seconds())
+}
+
+// slowest is the longest time that something takes with five ensembles, one after the other.
+func (f *fleet) slowest(took func(*harness) time.Duration) (longest time.Duration) {
+	for _, h := range f.all[:5] {
+		longest = max(longest, took(h))
+	}
+	return longest
+}
+
+// changeSpec returns the time from a change that restarts nobody until the status is about it.
+func (f *fleet) changeSpec(h *harness) time.Duration {
+	changed := &v1alpha1.ZooKeeperEnsemble{}
+	h.get("zk", changed)
+	h.change(changed, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.ProgressDeadlineSeconds += 600 })
+	return f.await([]*harness{h}, func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
+		return e.Status.ObservedGeneration == changed.Generation
+	})
+}
+
+// killLeader returns the time from the end of the leader's container until the status names the next.
+func (f *fleet) killLeader(h *harness) time.Duration {
+	pod := h.leaderPod()
+	h.kubelet.crash(pod, true)
+	took := f.await([]*harness{h}, withKubelet(func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
+		return e.Status.Leader != pod.Name && namesTheLeader(h, e)
+	}))
+	h.kubelet.crash(pod, false)
+	f.await([]*harness{h}, withKubelet(isReady))
+	return took
+}
+
+// besideHungMembers is the time of a change while one in fifty ensembles has a member that accepts
+// connections and never answers, as after the loss of a node.
+func (f *fleet) besideHungMembers() time.Duration {
+	troubled := f.all[len(f.all)-max(1, len(f.all)/50):]
+	for _, h := range troubled {
+		h.servers.become(h.follower(), zkclienttest.Hung)
+	}
+	f.await(troubled, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool { return !isReady(h, e) })
+	took := f.slowest(func(h *harness) time.Duration {
+		<-time.After(whileChanging) // changes in a row would all meet the one worker that is free
+		return f.changeSpec(h)
+	})
+	for _, h := range troubled {
+		h.servers.become(h.follower(), zkclienttest.Up)
+	}
+	f.await(troubled, isReady)
+	return took
+}
+
+// condition is something to wait for at one ensemble.
+type condition func(*harness, *v1alpha1.ZooKeeperEnsemble) bool
+
+func isReady(_ *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
+	return meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionReady)
+}
+
+func namesTheLeader(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
+	return e.Status.Leader == fmt.Sprintf("zk-%d", h.servers.Leader()-1)
+}
+
+// follower is the id of the server after the leader, among three.
+func (h *harness) follower() int64 { return h.servers.Leader()%3 + 1 }
+
+// withKubelet lets the stand-in kubelet take a turn before each look.
+func withKubelet(holds condition) condition {
+	return func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
+		if err := h.kubelet.pass(h.Context()); err != nil {
+			h.Fatal(err)
+		}
+		return holds(h, e)
+	}
+}
+
+// await returns how long it took until a condition had held at each of some ensembles.
+func (f *fleet) await(some []*harness, holds condition) time.Duration {
+	f.Helper()
+	start, waiting := time.Now(), slices.Clone(some)
+	for {
+		waiting = slices.DeleteFunc(waiting, func(h *harness) bool {
+			e := &v1alpha1.ZooKeeperEnsemble{}
+			return h.seen("zk", e) && holds(h, e)
+		})
+		if len(waiting) == 0 {
+			return time.Since(start)
+		}
+		if time.Since(start) > 5*scenarioDeadline {
+			f.Fatalf("waited in vain for %d ensembles, among them:\n%s", len(waiting), waiting[0].dump())
+		}
+		<-time.After(min(time.Duration(len(waiting))*idle, afterStep)) // a look at many takes a processor from the operator
+	}
+}

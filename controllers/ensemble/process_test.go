@@ -1,0 +1,111 @@
+package ensemble
+
+import (
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/procfs"
+)
+
+// process is the operator's own program, so that its cost is measured apart from the stand-ins'.
+type process struct {
+	testing.TB
+	command *exec.Cmd
+	metrics string // URL
+}
+
+// buildOperator returns the path of the program of this tree.
+func buildOperator(tb testing.TB) string {
+	tb.Helper()
+	path := filepath.Join(tb.TempDir(), "this-tree")
+	build := exec.CommandContext(tb.Context(), "go", "build", "-o", path, "../../cmd/zookeeper-operator")
+	if out, err := build.CombinedOutput(); err != nil {
+		tb.Fatalf("%v\n%s", err, out)
+	}
+	return path
+}
+
+// startProcess runs an operator for all namespaces, with the limit of memory that the chart sets.
+func startProcess(tb testing.TB, program string) *process {
+	tb.Helper()
+	config := filepath.Join(tb.TempDir(), "kubeconfig")
+	if err := os.WriteFile(config, kubeconfig, 0o600); err != nil {
+		tb.Fatal(err)
+	}
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	address := free.Addr().String()
+	_ = free.Close()
+	p := &process{TB: tb, metrics: "http://" + address + "/metrics"}
+	p.command = exec.CommandContext(tb.Context(), program, "--kubeconfig="+config, "--agent-image=agent:1",
+		"--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
+	p.command.Env, p.command.Stderr = []string{"POD_NAMESPACE=operators", "GOMEMLIMIT=256MiB"}, os.Stderr
+	if err := p.command.Start(); err != nil {
+		tb.Fatal(err)
+	}
+	return p
+}
+
+func (p *process) kill() {
+	_ = p.command.Process.Kill()
+	_ = p.command.Wait() // its error is the signal
+}
+
+// usage is what a process has used since its start, and holds now.
+type usage struct {
+	cpu            time.Duration
+	resident, peak uint64 // bytes
+	files          int    // open ones, sockets included
+}
+
+func (p *process) usage() usage {
+	p.Helper()
+	proc, err := procfs.NewProc(p.command.Process.Pid)
+	p.must(err)
+	stat, err := proc.Stat()
+	p.must(err)
+	status, err := proc.NewStatus()
+	p.must(err)
+	files, err := proc.FileDescriptorsLen()
+	p.must(err)
+	return usage{time.Duration(stat.CPUTime() * float64(time.Second)), status.VmRSS, status.VmHWM, files}
+}
+
+// counts asks the process, as Prometheus does, how many passes it has made and how many write
+// requests it has sent.
+func (p *process) counts() (passes, writes float64) {
+	p.Helper()
+	answer, err := http.Get(p.metrics)
+	p.must(err)
+	defer answer.Body.Close()
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(answer.Body)
+	p.must(err)
+	for _, m := range families["controller_runtime_reconcile_total"].GetMetric() {
+		passes += m.GetCounter().GetValue()
+	}
+	for _, m := range families["rest_client_requests_total"].GetMetric() {
+		if !slices.ContainsFunc(m.GetLabel(), func(l *dto.LabelPair) bool { return l.GetValue() == http.MethodGet }) {
+			writes += m.GetCounter().GetValue()
+		}
+	}
+	return passes, writes
+}
+
+func (p *process) must(err error) {
+	p.Helper()
+	if err != nil {
+		p.Fatal(err)
+	}
+}
