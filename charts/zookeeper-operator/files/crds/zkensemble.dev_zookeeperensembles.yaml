@@ -52,7 +52,7 @@ spec:
           tree of znodes together.
 
           The name is part of every server's address, which ZooKeeper keeps in its
-          committed configuration for ever.
+          committed configuration permanently.
         properties:
           apiVersion:
             description: |-
@@ -115,6 +115,15 @@ spec:
                     - None
                     type: string
                 type: object
+              firstServerID:
+                description: |-
+                  firstServerID is the server id of the first voter. The other voters count
+                  up from it, and the observers from 100 more. It cannot change. Defaults
+                  to 1.
+                format: int32
+                maximum: 100
+                minimum: 1
+                type: integer
               image:
                 description: |-
                   image is the container image of the servers. It must have the layout of
@@ -170,6 +179,63 @@ spec:
                     maximum: 1048576
                     minimum: 64
                     type: integer
+                type: object
+              logging:
+                description: logging says what the servers log. Defaults to what their
+                  image says.
+                properties:
+                  format:
+                    description: |-
+                      format is Text, or JSON for one object a line. JSON needs ZooKeeper 3.8.5,
+                      3.9.4 or a later release of these lines. Defaults to Text.
+                    enum:
+                    - Text
+                    - JSON
+                    type: string
+                  level:
+                    description: level is the least severe level that is logged. Defaults
+                      to INFO.
+                    enum:
+                    - TRACE
+                    - DEBUG
+                    - INFO
+                    - WARN
+                    - ERROR
+                    type: string
+                  loggers:
+                    description: loggers have levels of their own.
+                    items:
+                      description: Logger is a Java package or class with a level
+                        of its own.
+                      properties:
+                        level:
+                          description: level is the least severe level that the logger
+                            writes.
+                          enum:
+                          - TRACE
+                          - DEBUG
+                          - INFO
+                          - WARN
+                          - ERROR
+                          type: string
+                        name:
+                          description: name of the package or class, such as org.apache.zookeeper.server.quorum.
+                          maxLength: 256
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: a logger is named by a Java package or class;
+                              write a name such as org.apache.zookeeper.server.quorum
+                            rule: self.matches('^[A-Za-z0-9_$]+([.][A-Za-z0-9_$]+)*$')
+                      required:
+                      - level
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                 type: object
               mode:
                 description: |-
@@ -1776,6 +1842,18 @@ spec:
                         - Cluster
                         - Local
                         type: string
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels are added to the Service.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* and app.kubernetes.io/name, instance
+                            and managed-by are the operator's; use another label
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
+                            || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/instance'',
+                            ''app.kubernetes.io/managed-by''])'
                       loadBalancerClass:
                         description: |-
                           loadBalancerClass names the load balancer that is to serve, where a cluster
@@ -1806,8 +1884,96 @@ spec:
                     x-kubernetes-validations:
                     - message: 'a LoadBalancer opens the ensemble to others than the
                         cluster, and nothing else takes loadBalancerSourceRanges:
-                        name who may connect, 0.0.0.0/0 for everybody, or remove the
-                        field'
+                        name who may connect, 0.0.0.0/0 permanentlyybody, or remove
+                        the field'
+                      rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
+                    - message: loadBalancerClass and externalTrafficPolicy are for
+                        the type LoadBalancer; remove them, or write that type
+                      rule: (has(self.type) && self.type == 'LoadBalancer') || !(has(self.loadBalancerClass)
+                        || has(self.externalTrafficPolicy))
+                    - message: loadBalancerClass cannot change while the type is LoadBalancer;
+                        write the type ClusterIP first, and wait until the Service
+                        has it
+                      rule: '!(has(self.type) && self.type == ''LoadBalancer'' &&
+                        has(oldSelf.type) && oldSelf.type == ''LoadBalancer'') ||
+                        (has(self.loadBalancerClass) ? self.loadBalancerClass : ''(default)'')
+                        == (has(oldSelf.loadBalancerClass) ? oldSelf.loadBalancerClass
+                        : ''(default)'')'
+                  members:
+                    description: |-
+                      members gives each member a Service of its own, with the name of its Pod and
+                      an address that outlives the Pod. It is made when the member has joined, and
+                      deleted when the member has left. Defaults to none.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to the Service. Load balancers and DNS controllers
+                          take their settings from them.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* is the operator's; use another
+                            annotation
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/''))'
+                        - message: who may connect stands in loadBalancerSourceRanges;
+                            use that field
+                          rule: '!(''service.beta.kubernetes.io/load-balancer-source-ranges''
+                            in self)'
+                      externalTrafficPolicy:
+                        description: |-
+                          externalTrafficPolicy is Cluster, or Local to keep the clients' addresses and
+                          to use only members on the node that a connection reaches. Defaults to
+                          Cluster.
+                        enum:
+                        - Cluster
+                        - Local
+                        type: string
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels are added to the Service.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* and app.kubernetes.io/name, instance
+                            and managed-by are the operator's; use another label
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
+                            || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/instance'',
+                            ''app.kubernetes.io/managed-by''])'
+                      loadBalancerClass:
+                        description: |-
+                          loadBalancerClass names the load balancer that is to serve, where a cluster
+                          has several. It cannot change while the type is LoadBalancer.
+                        maxLength: 316
+                        type: string
+                      loadBalancerSourceRanges:
+                        description: |-
+                          loadBalancerSourceRanges are the networks that may connect through the load
+                          balancer, such as 10.20.0.0/16. They say nothing about the port that nodes
+                          have for it, and not every load balancer looks at them.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 64
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      type:
+                        description: |-
+                          type is ClusterIP, or LoadBalancer to be reached from outside of the
+                          cluster as well. Defaults to ClusterIP.
+                        enum:
+                        - ClusterIP
+                        - LoadBalancer
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: 'a LoadBalancer opens the ensemble to others than the
+                        cluster, and nothing else takes loadBalancerSourceRanges:
+                        name who may connect, 0.0.0.0/0 permanentlyybody, or remove
+                        the field'
                       rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
                     - message: loadBalancerClass and externalTrafficPolicy are for
                         the type LoadBalancer; remove them, or write that type
@@ -1839,6 +2005,35 @@ spec:
                         - ReadWriteOnce
                         - ReadWriteOncePod
                         type: string
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to the volume claims once these exist. A change
+                          restarts nobody.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* is the operator's, and Kubernetes
+                            binds claims by pv.kubernetes.io/*, volume.kubernetes.io/*
+                            and volume.beta.kubernetes.io/*; use another annotation
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
+                            || k.startsWith(''pv.kubernetes.io/'') || k.startsWith(''volume.kubernetes.io/'')
+                            || k.startsWith(''volume.beta.kubernetes.io/''))'
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          labels are added to the volume claims once these exist. A change restarts
+                          nobody.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* and app.kubernetes.io/managed-by
+                            are the operator's, and Argo CD deletes claims by app.kubernetes.io/instance;
+                            use another label
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
+                            || k in [''app.kubernetes.io/instance'', ''app.kubernetes.io/managed-by''])'
                       size:
                         anyOf:
                         - type: integer
@@ -1874,6 +2069,35 @@ spec:
                         - ReadWriteOnce
                         - ReadWriteOncePod
                         type: string
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to the volume claims once these exist. A change
+                          restarts nobody.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* is the operator's, and Kubernetes
+                            binds claims by pv.kubernetes.io/*, volume.kubernetes.io/*
+                            and volume.beta.kubernetes.io/*; use another annotation
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
+                            || k.startsWith(''pv.kubernetes.io/'') || k.startsWith(''volume.kubernetes.io/'')
+                            || k.startsWith(''volume.beta.kubernetes.io/''))'
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          labels are added to the volume claims once these exist. A change restarts
+                          nobody.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: zkensemble.dev/* and app.kubernetes.io/managed-by
+                            are the operator's, and Argo CD deletes claims by app.kubernetes.io/instance;
+                            use another label
+                          rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
+                            || k in [''app.kubernetes.io/instance'', ''app.kubernetes.io/managed-by''])'
                       size:
                         anyOf:
                         - type: integer
@@ -1897,7 +2121,7 @@ spec:
                         >= 0'
                   retention:
                     description: |-
-                      retention is Retain to keep every volume for ever, or Delete to delete
+                      retention is Retain to keep every volume permanently, or Delete to delete
                       the volumes of a member once the servers have committed that it left, and
                       all volumes with the ensemble. Defaults to Retain.
                     enum:
@@ -2105,6 +2329,10 @@ spec:
               rule: '!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from
                 == ''Backup'') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from)
                 && oldSelf.bootstrap.from == ''Backup'')'
+            - message: 'firstServerID cannot change: each volume and the committed
+                configuration hold the ids; put the old one back'
+              rule: '(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID)
+                ? oldSelf.firstServerID : 1)'
           status:
             description: status is what the operator last saw of the ensemble.
             properties:
@@ -2203,8 +2431,8 @@ spec:
                       type: string
                     id:
                       description: |-
-                        id is the server id, the content of the file myid: the ordinal plus 1 for
-                        a voter, and plus 101 for an observer.
+                        id is the server id, the content of the file myid: the ordinal plus
+                        spec.firstServerID for a voter, and 100 more for an observer.
                       format: int64
                       maximum: 255
                       minimum: 1
