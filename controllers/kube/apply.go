@@ -2,8 +2,10 @@ package kube
 
 import (
 	"context"
+	"crypto/sha256"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -24,31 +26,58 @@ const nonexistent = "1"
 func (c *Client) Ensure(
 	ctx context.Context, d *Draft, live client.Object, before func(context.Context) error,
 ) (written bool, warning string, err error) {
-	hash, err := d.mark()
+	if live != nil {
+		if _, known := matches.Get(matchOf(d, live)); known {
+			return false, "", nil
+		}
+	}
+	r, err := d.decode()
 	if err != nil {
 		return false, "", err
 	}
-	if settled, warning, err := c.settled(d, live, hash); err != nil || settled {
+	hash, err := r.mark()
+	if err != nil {
+		return false, "", err
+	}
+	if settled, warning, err := c.settled(r, live, hash); err != nil || settled {
+		if settled && warning == "" {
+			matches.Add(matchOf(d, live), nil)
+		}
 		return false, warning, err
 	}
 	if err := before(ctx); err != nil {
 		return false, "", err
 	}
-	return true, "", c.apply(ctx, d, live, hash)
+	return true, "", c.apply(ctx, r, live, hash)
 }
+
+// match says that one version of an object is all that one draft asks for. Neither ever changes,
+// so a match stays true.
+type match struct {
+	object  types.UID
+	version string
+	draft   [sha256.Size]byte
+}
+
+func matchOf(d *Draft, live client.Object) match {
+	return match{live.GetUID(), live.GetResourceVersion(), sha256.Sum256(d.text)}
+}
+
+// matches are the latest ones: enough for the objects of some thousand ensembles.
+var matches = lru.New(1 << 15)
 
 // settled reports whether a write would change nothing of an object, and warns of what an
 // admission policy has made of it.
-func (c *Client) settled(d *Draft, live client.Object, hash string) (settled bool, warning string, err error) {
+func (c *Client) settled(r *request, live client.Object, hash string) (settled bool, warning string, err error) {
 	if live == nil {
 		return false, "", nil
 	}
-	difference, err := drift.Compare(live, d.desired, v1alpha1.FieldOwner)
+	difference, err := drift.Compare(live, r.desired, v1alpha1.FieldOwner)
 	switch {
 	case err != nil, !difference.Any():
 		return err == nil, "", err
 	case difference.Admitted() && live.GetAnnotations()[AppliedAnnotation] == hash, c.futile.contains(live, hash):
-		kind, name := NameOf(d.desired)
+		kind, name := NameOf(r.desired)
 		return true, ChangedByAdmission(kind, name, difference.Fields), nil
 	default:
 		return false, "", nil
@@ -57,27 +86,31 @@ func (c *Client) settled(d *Draft, live client.Object, hash string) (settled boo
 
 // apply creates what is missing and changes what is there, each only if it is still so:
 // nothing is ever taken over that was created or changed meanwhile.
-func (c *Client) apply(ctx context.Context, d *Draft, live client.Object, hash string) error {
-	d.at(live)
-	kind, name := NameOf(d.desired)
-	err := c.Apply(ctx, d.desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
+func (c *Client) apply(ctx context.Context, r *request, live client.Object, hash string) error {
+	r.at(live)
+	kind, name := NameOf(r.desired)
+	err := c.Apply(ctx, r.desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
 	if err != nil || live == nil {
 		return Refused(kind, name, err)
 	}
-	return c.futile.noteApplied(live, hash, d.desired)
+	return c.futile.noteApplied(live, hash, r.desired)
 }
 
-// at lets a draft be applied to one version of an object only, or where there is none.
-func (d *Draft) at(live client.Object) {
+// at lets a request be applied to one version of an object only, or where there is none.
+func (r *request) at(live client.Object) {
 	version, id := nonexistent, types.UID("")
 	if live != nil {
 		version, id = live.GetResourceVersion(), live.GetUID()
 	}
-	d.only(version, id)
+	r.only(version, id)
 }
 
 // DryRun has the API server do everything but store a draft.
 func (c *Client) DryRun(ctx context.Context, d *Draft, live client.Object) error {
-	d.at(live)
-	return c.Apply(ctx, d.desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership, client.DryRunAll)
+	r, err := d.decode()
+	if err != nil {
+		return err
+	}
+	r.at(live)
+	return c.Apply(ctx, r.desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership, client.DryRunAll)
 }

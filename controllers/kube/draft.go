@@ -10,9 +10,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Draft is what is sent to the API server of an object: a copy of what the object should
-// be, completed by what holds for this one write. The answer is read into it.
+// Draft is an object as it should be. It is kept as text, and decoded only where a live object may
+// differ from it.
 type Draft struct {
+	text   []byte
+	decode func() (*request, error)
+}
+
+// request is sent to the API server: a copy of a draft, completed by what holds for this one write.
+// The answer is read into it.
+type request struct {
 	desired  runtime.ApplyConfiguration
 	only     func(version string, id types.UID) // lets it be applied to this object only
 	annotate func(key, value string)
@@ -27,13 +34,21 @@ type Configuration[E, T any] interface {
 	WithAnnotations(annotations map[string]string) T
 }
 
-// DraftOf makes a draft of a copy of a configuration, which stays as it is.
+// DraftOf makes a draft of a configuration, which stays as it is.
 func DraftOf[E any, T Configuration[E, T]](of T) (*Draft, error) {
-	desired, err := copyOf(of)
+	text, err := json.Marshal(of)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("encode %T: %w", of, err)
 	}
-	return &Draft{
+	return &Draft{text, func() (*request, error) { return requestOf[E, T](text) }}, nil
+}
+
+func requestOf[E any, T Configuration[E, T]](text []byte) (*request, error) {
+	desired := T(new(E))
+	if err := json.Unmarshal(text, desired); err != nil {
+		return nil, fmt.Errorf("decode %T: %w", desired, err)
+	}
+	return &request{
 		desired: desired,
 		only: func(version string, id types.UID) {
 			if desired.WithResourceVersion(version); id != "" {
@@ -42,19 +57,6 @@ func DraftOf[E any, T Configuration[E, T]](of T) (*Draft, error) {
 		},
 		annotate: func(key, value string) { desired.WithAnnotations(map[string]string{key: value}) },
 	}, nil
-}
-
-// copyOf copies a configuration, which is nothing but what is written of it.
-func copyOf[E any, T Configuration[E, T]](of T) (T, error) {
-	text, err := json.Marshal(of)
-	if err != nil {
-		return nil, fmt.Errorf("encode %T: %w", of, err)
-	}
-	copied := T(new(E))
-	if err := json.Unmarshal(text, copied); err != nil {
-		return nil, fmt.Errorf("decode %T: %w", of, err)
-	}
-	return copied, nil
 }
 
 // AppliedAnnotation keeps on every object that is applied a hash of what was wanted of
@@ -67,24 +69,24 @@ const AppliedAnnotation = "zkensemble.dev/applied-hash"
 
 // mark has an object carry the hash of what is wanted of it. A field that is immutable in
 // a StatefulSet is taken from the live one, so it is no part of the hash.
-func (d *Draft) mark() (string, error) {
-	d.annotate(AppliedAnnotation, "")
-	text, err := json.Marshal(d.desired)
+func (r *request) mark() (string, error) {
+	r.annotate(AppliedAnnotation, "")
+	text, err := json.Marshal(r.desired)
 	if err != nil {
-		return "", fmt.Errorf("encode %T: %w", d.desired, err)
+		return "", fmt.Errorf("encode %T: %w", r.desired, err)
 	}
 	content := map[string]any{}
 	if err := json.Unmarshal(text, &content); err != nil {
-		return "", fmt.Errorf("decode %T: %w", d.desired, err)
+		return "", fmt.Errorf("decode %T: %w", r.desired, err)
 	}
 	if spec, ok := content["spec"].(map[string]any); ok {
 		delete(spec, "volumeClaimTemplates")
 	}
 	if text, err = json.Marshal(content); err != nil {
-		return "", fmt.Errorf("encode %T: %w", d.desired, err)
+		return "", fmt.Errorf("encode %T: %w", r.desired, err)
 	}
 	hash := hashOf(text)
-	d.annotate(AppliedAnnotation, hash)
+	r.annotate(AppliedAnnotation, hash)
 	return hash, nil
 }
 
