@@ -7,8 +7,10 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
@@ -19,6 +21,20 @@ import (
 type configs struct {
 	memory[map[string]map[string]string]
 } // by name, what it holds
+
+// composed remembers the zoo.cfg of each ensemble, so that a spec is linted once and not in every pass.
+type composed struct{ memory[*workload.Config] }
+
+func (c *composed) configOf(e *v1alpha1.ZooKeeperEnsemble) *workload.Config {
+	config, known := c.recall(e.UID)
+	if !known || !config.IsFor(e) {
+		config = workload.ConfigOf(&v1alpha1.ZooKeeperEnsemble{
+			ObjectMeta: metav1.ObjectMeta{Name: e.Name, Namespace: e.Namespace}, Spec: *e.Spec.DeepCopy(),
+		})
+		c.note(e.UID, config)
+	}
+	return config
+}
 
 // observeConfigs reads the ConfigMaps that members run with or can be given, as far as they
 // exist, and notes those that were lost.

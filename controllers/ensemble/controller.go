@@ -71,6 +71,7 @@ type Reconciler struct {
 	keepers         keepers
 	stances         stances
 	configs         configs
+	composed        composed
 	tallies         tallies
 }
 

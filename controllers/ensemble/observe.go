@@ -65,7 +65,7 @@ type observed struct {
 
 // observe looks at the Kubernetes objects, then asks the members.
 func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*observed, error) {
-	seen := &observed{ensemble: e, config: workload.ConfigOf(e)}
+	seen := &observed{ensemble: e, config: r.composed.configOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
 		r.observeEncryption, r.observeWanted, r.observeMemberServices, r.observeVolumes, r.observeUpdate, r.explain,

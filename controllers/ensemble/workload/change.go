@@ -36,6 +36,9 @@ func CheckVersion(from []string, to string) error {
 // ConfigMap on volumes that hold data, or that servers of before and after could
 // not talk to each other with.
 func (c *Config) CheckChange(live *corev1.ConfigMap) error {
+	if live.Data[member.ZooCfg] == c.Properties.Render() {
+		return nil
+	}
 	version, err := zkconfig.ParseVersion(c.ensemble.Spec.Version)
 	if err != nil {
 		return nil //nolint:nilerr // The API server refuses it.

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"maps"
+	"reflect"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
@@ -64,6 +65,11 @@ func ConfigOf(e *v1alpha1.ZooKeeperEnsemble) *Config {
 	c := &Config{Properties: propertiesWith(e, e.Spec.Config), ensemble: e}
 	c.Findings = c.findings()
 	return c
+}
+
+// IsFor reports whether the zoo.cfg was composed from the spec that its ensemble has now.
+func (c *Config) IsFor(e *v1alpha1.ZooKeeperEnsemble) bool {
+	return reflect.DeepEqual(&c.ensemble.Spec, &e.Spec)
 }
 
 func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string) zkconfig.Properties {
