@@ -25,7 +25,7 @@ type fairQueue struct {
 	began   map[reconcile.Request]time.Time               // those that have a worker, since when
 	later   map[reconcile.Request][]priorityqueue.AddOpts // what is to be added of them
 	took    map[reconcile.Request]cost
-	waiting map[reconcile.Request]int // those that wait, with the priority that they have
+	waiting map[reconcile.Request]int // the requests that wait behind others, with their priority
 }
 
 // cost is how many seconds the longest pass of late took, and when it ended.
@@ -69,7 +69,10 @@ func (q *fairQueue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.R
 }
 
 func (q *fairQueue) add(o priorityqueue.AddOpts, request reconcile.Request, priority int) {
-	q.waiting[request] = priority
+	delete(q.waiting, request)
+	if priority < 0 {
+		q.waiting[request] = priority
+	}
 	o.Priority = &priority
 	q.PriorityQueue.AddWithOpts(o, request)
 }
