@@ -102,12 +102,12 @@ func (v *staleCache) Get(ctx context.Context, key client.ObjectKey, into client.
 		if err := watched.Get(ctx, key, seen, opts...); err != nil || !isCached(seen) {
 			return cmp.Or(err, error(missing))
 		}
-		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(seen).Elem())
+		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(asCached(seen)).Elem())
 		return nil
 	}
 	for _, o := range s.objects {
 		if client.ObjectKeyFromObject(o) == key && isCached(o) {
-			reflect.ValueOf(into).Elem().Set(reflect.ValueOf(o.DeepCopyObject()).Elem())
+			reflect.ValueOf(into).Elem().Set(reflect.ValueOf(asCached(o.DeepCopyObject())).Elem())
 			return nil
 		}
 	}
@@ -122,6 +122,12 @@ func isCached(o client.Object) bool {
 		}
 	}
 	return true
+}
+
+// asCached trims an object as the cache of an operator does, so that a pass which reads more fails here too.
+func asCached(o runtime.Object) runtime.Object {
+	trimmed, _ := trimPod(o)
+	return trimmed.(runtime.Object)
 }
 
 // List reads the objects of a kind as they stand.
@@ -141,7 +147,7 @@ func (v *staleCache) List(ctx context.Context, into client.ObjectList, opts ...c
 	var found []runtime.Object
 	for _, o := range s.objects {
 		if options.LabelSelector.Matches(labels.Set(o.GetLabels())) && isCached(o) {
-			found = append(found, o.DeepCopyObject())
+			found = append(found, asCached(o.DeepCopyObject()))
 		}
 	}
 	return meta.SetList(into, found)
@@ -152,7 +158,7 @@ func onlyCached(list client.ObjectList) error {
 	var found []runtime.Object
 	err := meta.EachListItem(list, func(o runtime.Object) error {
 		if isCached(o.(client.Object)) {
-			found = append(found, o)
+			found = append(found, asCached(o))
 		}
 		return nil
 	})
