@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+
+	"k8s.io/utils/lru"
 )
 
 // MaxLine is how many bytes a line for people has at most, as the API server accepts it in
@@ -13,11 +15,21 @@ const MaxLine = 1024
 // Line makes one line for people of a text, whatever program wrote it. It stays the same
 // for as long as what it says does, so that waiting writes nothing.
 func Line(text string) string {
-	for _, c := range changing {
-		text = c.ReplaceAllString(text, "$1")
+	if _, is := lines.Get(text); is {
+		return text
 	}
-	return Truncated(Printable(text), MaxLine)
+	line := text
+	for _, c := range changing {
+		line = c.ReplaceAllString(line, "$1")
+	}
+	if line = Truncated(Printable(line), MaxLine); line == text {
+		lines.Add(line, nil)
+	}
+	return line
 }
+
+// lines are the latest texts that were such a line already. Most statuses consist of the same few.
+var lines = lru.New(1 << 10)
 
 // anyID is one of a request or an object.
 const anyID = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`
