@@ -45,6 +45,10 @@ import (
 // passDeadline bounds one pass, members that do not answer included.
 const passDeadline = 30 * time.Second
 
+// workers is how many passes run at once. A pass waits for members far longer than it computes, and
+// one lost node can make dozens of ensembles wait together.
+const workers = 32
+
 // Reconciler keeps ensembles. Its fields are set once, before it is started.
 type Reconciler struct {
 	// Client reads and writes the objects.
@@ -174,7 +178,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.Pod{}, wake).
 		Watches(&corev1.PersistentVolumeClaim{}, wake).
 		WithOptions(controller.Options{
-			MaxConcurrentReconciles: 8,
+			MaxConcurrentReconciles: workers,
 			ReconciliationTimeout:   passDeadline,
 			NewQueue:                kube.NewFairQueue,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](afterStep, whileSettled),
