@@ -9,19 +9,7 @@ source "$LIB/engine.sh"
 cd "$ROOT"
 
 "$HACK/cluster.sh" up
-"$LIB/operator.sh"
-use_engine
-ginkgo=$("$LIB/tool.sh" ginkgo)
-"$LIB/tool.sh" promtool >/dev/null # before the specs that use it, whose time is bounded
-PATH=$(dirname "$("$LIB/binaries.sh" kubectl)"):$PATH
-export PATH
-export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
-mkdir -p "$E2E_ARTIFACTS"
-# On two processors a third spec at the side makes elections last for seconds.
-procs=${E2E_PROCS:-$(($(nproc) > 2 ? 3 : 2))}
-log "running the specs${1:+ with the labels $1}; artifacts in $E2E_ARTIFACTS"
-"$ginkgo" --tags=e2e --procs="$procs" --label-filter="${1:-}" --timeout="${E2E_TIMEOUT:-2h}" \
-  --junit-report=e2e.xml --output-dir="$E2E_ARTIFACTS" ./e2e
+# These take minutes and the specs an hour, so they come first.
 if [[ -z ${1:-} ]]; then
   # Whole packages, found by the variable, so that no test that asks for it is left out.
   mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u)
@@ -35,3 +23,16 @@ if [[ -z ${1:-} ]]; then
   export KUBEBUILDER_ASSETS KUBE_CONTROLLER_MANAGER
   go test -timeout 10m -run '^TestTheControllerOfStatefulSets$' ./controllers/ensemble
 fi
+"$LIB/operator.sh"
+use_engine
+ginkgo=$("$LIB/tool.sh" ginkgo)
+"$LIB/tool.sh" promtool >/dev/null # before the specs that use it, whose time is bounded
+PATH=$(dirname "$("$LIB/binaries.sh" kubectl)"):$PATH
+export PATH
+export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
+mkdir -p "$E2E_ARTIFACTS"
+# On two processors a third spec at the side makes elections last for seconds.
+procs=${E2E_PROCS:-$(($(nproc) > 2 ? 3 : 2))}
+log "running the specs${1:+ with the labels $1}; artifacts in $E2E_ARTIFACTS"
+"$ginkgo" --tags=e2e --procs="$procs" --label-filter="${1:-}" --timeout="${E2E_TIMEOUT:-2h}" \
+  --junit-report=e2e.xml --output-dir="$E2E_ARTIFACTS" ./e2e
