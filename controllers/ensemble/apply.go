@@ -54,13 +54,14 @@ func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *out
 		if o.desired == runtime.ApplyConfiguration(seen.wanted.ClientService) && !seen.formed() {
 			continue // clients come when nothing that they write can be lost with one disk
 		}
-		if ok := done.note(r.applyOne(ctx, seen.ensemble, o, done)); !ok && o.needed {
+		switch err := r.applyOne(ctx, seen.ensemble, o, done); {
+		case o.extra:
+			done.noteExtra(err)
+		case !done.note(err) && o.needed:
 			startable = false
 		}
 	}
-	for _, err := range r.syncClaims(ctx, seen) {
-		done.noteOptional(err)
-	}
+	r.syncClaims(ctx, seen, done)
 	return startable
 }
 

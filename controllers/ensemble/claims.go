@@ -280,7 +280,7 @@ func (r *Reconciler) expandable(ctx context.Context, c *claim, classes map[strin
 // with their ensemble, and the operator sees them. The label goes before the member can join, so that a
 // deletion which was decided while it was away, and is late to arrive, finds
 // another resource version.
-func (r *Reconciler) syncClaims(ctx context.Context, seen *observed) (refused []error) {
+func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outcome) {
 	for _, c := range seen.claims {
 		if c.DeletionTimestamp != nil {
 			continue
@@ -291,15 +291,14 @@ func (r *Reconciler) syncClaims(ctx context.Context, seen *observed) (refused []
 		}
 		syncOwner(seen.ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
-		if equality.Semantic.DeepEqual(&c.ObjectMeta, &changed.ObjectMeta) {
-			// This is a write of its own: a policy that refuses a label must not refuse the above.
-			workload.SetClaimMetadata(seen.ensemble, c.volume, &changed.ObjectMeta)
+		if !equality.Semantic.DeepEqual(&c.ObjectMeta, &changed.ObjectMeta) {
+			done.noteOptional(r.Change(ctx, c.PersistentVolumeClaim, changed))
+			continue
 		}
-		if err := r.Change(ctx, c.PersistentVolumeClaim, changed); err != nil {
-			refused = append(refused, err)
-		}
+		// This is a write of its own: a policy that refuses a label must not refuse the above.
+		workload.SetClaimMetadata(seen.ensemble, c.volume, &changed.ObjectMeta)
+		done.noteExtra(r.Change(ctx, c.PersistentVolumeClaim, changed))
 	}
-	return refused
 }
 
 // retain keeps claims from going with the ensemble that are to stay, where nothing else is

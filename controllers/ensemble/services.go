@@ -44,6 +44,7 @@ func (r *Reconciler) findMemberService(ctx context.Context, seen *observed, pod 
 	e, live := seen.ensemble, &corev1.Service{}
 	exists, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: pod}, live)
 	service := optional(workload.MemberService(r.input(seen), pod))
+	service.extra = true
 	switch {
 	case err != nil:
 		return err
@@ -73,7 +74,7 @@ func (r *Reconciler) findUnwantedServices(ctx context.Context, seen *observed, p
 		// A person's copy of such a Service has the label too, and another name.
 		s := &services.Items[i]
 		if s.Labels[v1alpha1.LabelMember] == s.Name && !slices.Contains(pods, s.Name) && isOurs(e, s) && !kube.IsTerminating(s) {
-			seen.managed = append(seen.managed, managed{live: s})
+			seen.managed = append(seen.managed, managed{live: s, extra: true})
 		}
 	}
 	return err

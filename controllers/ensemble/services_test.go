@@ -87,3 +87,20 @@ func TestAForeignServiceOfAMembersNameIsLeftAlone(t *testing.T) {
 		}
 	}
 }
+
+// A quota of load balancers must not keep the member from leaving whose Service exceeds it.
+func TestRefusedExtrasHoldBackNoStep(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	r := h.operators[0].r
+	r.Client.Client = labelPolicy{r.Client.Client}
+	h.invariants.refuses = true
+	h.operators[0].faults.refuses = func(a attempt) bool { return a.kind == "Service" && a.name == "zk-2" }
+	e := h.ensemble(3, withMemberServices)
+	h.untilRefused(e, "Service")
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
+		e.Spec.Replicas, e.Spec.Storage.Data.Labels = 1, map[string]string{"team": "a"}
+	})
+	h.eventually("two members have left", func() bool { return len(h.pods()) == 1 })
+	h.untilRefused(e, "PersistentVolumeClaim")
+}
