@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -30,12 +31,33 @@ func (r *Reconciler) observeMemberServices(ctx context.Context, seen *observed) 
 			}
 		}
 	}
+	pods, err := r.withoutEnsembles(ctx, seen, pods)
+	if err != nil {
+		return err
+	}
 	for _, pod := range pods {
 		if err := r.findMemberService(ctx, seen, pod); err != nil {
 			return err
 		}
 	}
 	return r.findUnwantedServices(ctx, seen, pods)
+}
+
+// withoutEnsembles leaves out the Pods that have the name of an ensemble. The Service of that name
+// belongs to the clients of that ensemble, which must never reach this one.
+func (r *Reconciler) withoutEnsembles(ctx context.Context, seen *observed, pods []string) (free []string, _ error) {
+	for _, pod := range pods {
+		switch err := r.Get(ctx, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: pod}, &v1alpha1.ZooKeeperEnsemble{}); {
+		case apierrors.IsNotFound(err):
+			free = append(free, pod)
+		case err != nil:
+			return nil, err
+		default:
+			seen.warnings = append(seen.warnings, fmt.Sprintf(
+				"spec.services.members: another ensemble is named %s, so that member has no Service. Fix: Put the two in different namespaces.", pod))
+		}
+	}
+	return free, nil
 }
 
 // findMemberService finds the Service of one member. A foreign Service of that name is a warning and

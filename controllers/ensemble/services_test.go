@@ -104,3 +104,17 @@ func TestRefusedExtrasHoldBackNoStep(t *testing.T) {
 	h.eventually("two members have left", func() bool { return len(h.pods()) == 1 })
 	h.untilRefused(e, "PersistentVolumeClaim")
 }
+
+func TestAMemberLeavesItsServiceToAnEnsembleOfThatName(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.ensemble(1, withMemberServices)
+	h.expectServices(e, "zk-0")
+	other := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk-0", Namespace: h.namespace}, Spec: e.Spec}
+	if err := h.Create(t.Context(), other); err != nil {
+		t.Fatal(err)
+	}
+	h.eventually("the name is free, and the status says why", func() bool {
+		return !h.get("zk-0", &corev1.Service{}) && h.seen("zk", e) && strings.Contains(strings.Join(e.Status.Warnings, "\n"), "another ensemble is named zk-0")
+	})
+}
