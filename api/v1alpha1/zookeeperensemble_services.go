@@ -20,7 +20,7 @@ type Services struct {
 
 // ClientService is a Service for clients.
 //
-// +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)",message="a LoadBalancer opens the ensemble to others than the cluster, and nothing else takes loadBalancerSourceRanges: name who may connect, 0.0.0.0/0 permanentlyybody, or remove the field"
+// +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)",message="a LoadBalancer opens the ensemble to others than the cluster, and nothing else takes loadBalancerSourceRanges: name who may connect, 0.0.0.0/0 for everybody, or remove the field"
 // +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'LoadBalancer') || !(has(self.loadBalancerClass) || has(self.externalTrafficPolicy))",message="loadBalancerClass and externalTrafficPolicy are for the type LoadBalancer; remove them, or write that type"
 // +kubebuilder:validation:XValidation:rule="!(has(self.type) && self.type == 'LoadBalancer' && has(oldSelf.type) && oldSelf.type == 'LoadBalancer') || (has(self.loadBalancerClass) ? self.loadBalancerClass : '(default)') == (has(oldSelf.loadBalancerClass) ? oldSelf.loadBalancerClass : '(default)')",message="loadBalancerClass cannot change while the type is LoadBalancer; write the type ClusterIP first, and wait until the Service has it"
 type ClientService struct {
