@@ -242,6 +242,7 @@ func TestTextsWithoutSecrets(t *testing.T) {
 		"GET https://vault/v1/login?user=zk&token=" + secret, "SERVER_JVMFLAGS=-Dzookeeper.ssl.keyStore.password=" + secret,
 		`{"spec":"{\"password\":\"` + secret + `\"}"}`, "-Dserver.ssl.key-store-password=" + secret,
 		`{"password":"` + secret, `{\"password\":\"` + secret,
+		`{"message":"password={}","arguments": ["]` + secret + `"]}`, `{"message":"{}={}","arguments":["x.password","` + secret + `"]}`,
 		"ssl.keyStore.password=" + secret, "-Dmy.token=" + secret + " -Xmx1g", `{"password":"` + secret + `"}`, `{"apiKey": "a \"` + secret + `\" b"}`,
 		"password: '" + secret + " x'", "PWD: " + secret, "credentials=" + secret, "Authorization: Bearer " + secret, "got basic " + secret + " from a client",
 		"connect to https://admin:" + secret + "@store/x", "-----BEGIN EC PRIVATE KEY-----\n" + secret,

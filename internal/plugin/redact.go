@@ -111,6 +111,9 @@ var (
 	login  = regexp.MustCompile(`://[^/\s:@]*:[^/\s@]+@`)
 )
 
+// logArguments are the values of a message in a JSON log, where they stand apart from their keys.
+var logArguments = regexp.MustCompile(`"arguments": *\[(?:"(?:[^"\\]|\\.)*"|[^"\]])+\]`)
+
 // text returns a text without the values of keys that are those of secrets. Where a line
 // begins with such a key, all that follows it is its value.
 func (r *redactor) text(text string) string {
@@ -133,6 +136,10 @@ func (r *redactor) text(text string) string {
 			r.removed++
 			lines[i] = key + "=" + removed
 			continue
+		}
+		if catalogue.NamesSecret(line) && logArguments.MatchString(line) {
+			r.removed++
+			line = logArguments.ReplaceAllLiteralString(line, `"arguments":["`+removed+`"]`)
 		}
 		lines[i] = r.line(line)
 	}
