@@ -82,6 +82,8 @@ var _ = Describe("A bad revision that stands at its first member", Ordered, Seri
 			out, err := exec.CommandContext(ctx, "kubectl", "rollout", command, "statefulset/"+zk.Name, "--namespace", zk.Namespace).CombinedOutput()
 			Expect(err).NotTo(HaveOccurred(), "%s", out)
 			Hold(ctx, 10*time.Second, "the others are left alone after rollout "+command, zk.allUntouched(proved, zk.Member(failed)))
+			// An undo may give the failed member the good revision, until the operator takes it again.
+			Await(ctx, 2*time.Minute, "one member has the bad revision", func(ctx context.Context) error { return zk.revisionsAre(ctx, 1) })
 		}
 		for _, ordinal := range others {
 			Expect(zk.Evict(ctx, ordinal)).To(MatchError(apierrors.IsTooManyRequests, "refused by the budget"))

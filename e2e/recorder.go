@@ -79,20 +79,9 @@ func resourceOf(live *v1alpha1.ZooKeeperEnsemble) *history.Resource {
 		out.Conditions[c.Type], out.Reasons[c.Type] = string(c.Status), c.Reason
 	}
 	for _, m := range status.Members {
-		out.Members[podOf(live.Name, m)] = string(m.Health)
+		out.Members[m.Pod] = string(m.Health)
 	}
 	return out
-}
-
-// observerIDs is the id of the first observer. Ids below it are voters'.
-const observerIDs = 101
-
-// podOf is the name of the Pod of a member.
-func podOf(ensemble string, m v1alpha1.MemberStatus) string {
-	if m.ID >= observerIDs {
-		ensemble += "-observers"
-	}
-	return fmt.Sprintf("%s-%d", ensemble, m.Ordinal)
 }
 
 func (r *recorder) lookAtPods(ctx context.Context) error {
