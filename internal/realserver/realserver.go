@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,7 +43,7 @@ func Launch(t *testing.T, jars, folder, config string, id int, flags ...string) 
 	}
 	server := &Server{Done: make(chan struct{})}
 	server.Command = exec.CommandContext(t.Context(), "java", slices.Concat([]string{
-		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true", "-Dlogback.configurationFile=" + filepath.Join(root(), "hack/lib/zookeeper/conf/logback.xml"),
+		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true", "-Dlogback.configurationFile=" + filepath.Join(root(t), "hack/lib/zookeeper/conf/logback.xml"),
 	}, flags, []string{"-cp", jars + "/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(folder, "conf/zoo.cfg")})...)
 	server.Command.Dir = folder
 	server.Command.Stdout, server.Command.Stderr = server, server
@@ -66,17 +65,22 @@ var Releases = []string{"3.7.2", "3.8.6", "3.9.5"}
 // Jars returns the directory with a release's jars, which it downloads once.
 func Jars(t *testing.T, release string) string {
 	t.Helper()
-	output, err := exec.CommandContext(t.Context(), filepath.Join(root(), "hack/lib/zookeeper-jars.sh"), release).Output()
+	output, err := exec.CommandContext(t.Context(), filepath.Join(root(t), "hack/lib/zookeeper-jars.sh"), release).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return strings.TrimSpace(string(output))
 }
 
-// root is the directory of the module.
-func root() string {
-	_, file, _, _ := runtime.Caller(0)
-	return filepath.Join(filepath.Dir(file), "../..")
+// root is the directory of the module. The go command is asked, since a test that is built with
+// -trimpath does not know where its source is.
+func root(t *testing.T) string {
+	t.Helper()
+	module, err := exec.CommandContext(t.Context(), "go", "env", "GOMOD").Output()
+	if err != nil {
+		t.Fatalf("find the module: %v", err)
+	}
+	return filepath.Dir(string(module))
 }
 
 // Write takes what the server logs.
