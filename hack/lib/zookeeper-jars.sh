@@ -23,7 +23,8 @@ fetch() {
     apt-get update -q >/dev/null && apt-get install -q -y --no-install-recommends maven >/dev/null
   fi
   log "fetching ZooKeeper $version and its libraries from Maven Central"
-  mvn --batch-mode --quiet --file "$LIB/zookeeper/pom.xml" --activate-profiles "$logging" \
+  # Without this property Maven resets the colours of a terminal, also in batch mode.
+  MAVEN_OPTS="${MAVEN_OPTS:-} -Djansi.noreset=true" mvn --batch-mode --quiet --file "$LIB/zookeeper/pom.xml" --activate-profiles "$logging" \
     "-Dzookeeper.version=$version" "-Dprometheus.version=$prometheus" "$plugin:copy-dependencies" \
     -DincludeScope=runtime "-DoutputDirectory=$1/lib" >&2 || die "maven could not fetch ZooKeeper $version"
   [[ -s $1/lib/zookeeper-$version.jar ]] || die "no server among the jars of ZooKeeper $version"
