@@ -1884,8 +1884,8 @@ spec:
                     x-kubernetes-validations:
                     - message: 'a LoadBalancer opens the ensemble to others than the
                         cluster, and nothing else takes loadBalancerSourceRanges:
-                        name who may connect, 0.0.0.0/0 permanentlyybody, or remove
-                        the field'
+                        name who may connect, 0.0.0.0/0 for everybody, or remove the
+                        field'
                       rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
                     - message: loadBalancerClass and externalTrafficPolicy are for
                         the type LoadBalancer; remove them, or write that type
@@ -1972,8 +1972,8 @@ spec:
                     x-kubernetes-validations:
                     - message: 'a LoadBalancer opens the ensemble to others than the
                         cluster, and nothing else takes loadBalancerSourceRanges:
-                        name who may connect, 0.0.0.0/0 permanentlyybody, or remove
-                        the field'
+                        name who may connect, 0.0.0.0/0 for everybody, or remove the
+                        field'
                       rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
                     - message: loadBalancerClass and externalTrafficPolicy are for
                         the type LoadBalancer; remove them, or write that type
@@ -2330,7 +2330,9 @@ spec:
                 == ''Backup'') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from)
                 && oldSelf.bootstrap.from == ''Backup'')'
             - message: 'firstServerID cannot change: each volume and the committed
-                configuration hold the ids; put the old one back'
+                configuration hold the ids; put the old one back, or, if kept volumes
+                have other ids, set storage.retention to Retain before you delete
+                the ensemble and create it again'
               rule: '(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID)
                 ? oldSelf.firstServerID : 1)'
           status:
