@@ -1,2 +1,2 @@
-// Package charts tests the Helm charts of this directory.
+// Package charts holds what programs quote from the Helm chart of this directory, and tests the chart.
 package charts

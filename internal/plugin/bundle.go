@@ -119,7 +119,7 @@ func (b *bundle) overview(ctx context.Context) {
 	plain := b.streams
 	plain.out, plain.colour, plain.width = &text, false, 0
 	pods, refused := b.pods(ctx, b.ensemble)
-	b.keep(plain.writeStatus(b.ensemble, pods, refused))
+	b.keep(plain.writeStatus(b.ensemble, pods, refused, statusOptions{output: "wide"}))
 	text.WriteString("\n")
 	b.keep(plain.explainWait(b.ensemble))
 	b.write("status.txt", b.text(text.String()))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -18,9 +17,9 @@ func newExplainCommand(s streams) *cobra.Command {
 	output := "text"
 	command := &cobra.Command{
 		Use:     "explain KEY",
-		Short:   "Explain a property of zoo.cfg, or a reason of an ensemble's status",
-		Long:    "Explain a property of zoo.cfg, or a reason of an ensemble's status. A misspelled key names the right one and ends with exit status 1.",
-		Example: "  kubectl zk explain syncLimit\n  kubectl zk explain QuorumLost",
+		Short:   "Explain a property of zoo.cfg, a field, or a reason",
+		Long:    "Explain a property of zoo.cfg, a field of ZooKeeperEnsemble, or a reason of its status. A misspelled key names the right one and ends with exit status 1.",
+		Example: "  kubectl zk explain syncLimit\n  kubectl zk explain spec.update.canary\n  kubectl zk explain QuorumLost",
 		Args:    cobra.ExactArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return propertyNames(), cobra.ShellCompDirectiveNoFileComp
@@ -46,6 +45,9 @@ func propertyNames() []string {
 }
 
 func explain(key, output string, s streams) error {
+	if isField(key) {
+		return s.explainField(key, output)
+	}
 	if text, isReason := s.reasonText(key); isReason {
 		_, err := fmt.Fprintf(s.out, "%s\n\n%s\n", painter(s.colour).paint(bold, key), text)
 		return err
@@ -71,7 +73,7 @@ func explain(key, output string, s streams) error {
 			Field string `json:"field,omitempty"`
 		}{definition, workload.FieldOf(definition)})
 	} else {
-		err = writeDefinition(s.out, painter(s.colour), definition)
+		err = s.writeDefinition(definition)
 	}
 	if err == nil && !known {
 		return errFindings
@@ -79,12 +81,12 @@ func explain(key, output string, s streams) error {
 	return err
 }
 
-func writeDefinition(w io.Writer, p painter, d catalogue.Definition) error {
-	fmt.Fprintf(w, "%s\n%s\n\n", p.paint(bold, d.Name), d.Breaks)
-	table := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+func (s streams) writeDefinition(d catalogue.Definition) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s\n%s\n\n", painter(s.colour).paint(bold, d.Name), s.wrapped(d.Breaks, ""))
 	row := func(name, value string) {
 		if value != "" {
-			fmt.Fprintf(table, "%s\t%s\n", name, value)
+			fmt.Fprintln(&b, s.hanging(fmt.Sprintf("%-16s", name), value))
 		}
 	}
 	row("type", strings.TrimSpace(string(d.Type)+" "+unit(d.Unit)))
@@ -103,7 +105,8 @@ func writeDefinition(w io.Writer, p painter, d catalogue.Definition) error {
 	if d.Secret {
 		row("secret", "yes")
 	}
-	return table.Flush()
+	_, err := io.WriteString(s.out, b.String())
+	return err
 }
 
 func unit(name string) string {

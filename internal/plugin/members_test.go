@@ -458,3 +458,15 @@ func TestConvertRefusesWhatItCannotCount(t *testing.T) {
 		}
 	}
 }
+
+// The status may be old. A member that it calls serving, and that does not answer, is a finding.
+func TestVerboseStatusAsksTheMembers(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	d.reaches().metrics[1] = ""
+	got := d.types("", "status zk -v")
+	if got.code != exitFindings {
+		t.Errorf("got %+v", got)
+	}
+	golden.Compare(t, "testdata/status-verbose.txt", got.out+got.err)
+}

@@ -222,11 +222,11 @@ func notice(s plan.Step) string {
 	case s.Action == plan.Shrink && s.Reason == plan.Stopping:
 		return "they are cut off"
 	case s.Action == plan.Shrink:
-		return "their sessions move"
+		return "sessions move"
 	case restarts && s.Group == plan.Voters && s.Voters < 3:
-		return "nobody is served until it is back"
+		return "outage until back"
 	case s.Leader, s.Action == plan.HandOver:
-		return "no writes for about a second"
+		return "writes pause ~1 s"
 	case restarts:
 		return "its sessions move"
 	default:

@@ -180,6 +180,12 @@ func TestExplainNamesTheRightKey(t *testing.T) {
 	}
 }
 
+func TestExplainNamesTheFieldsThatExist(t *testing.T) {
+	if got := runWith("", "explain", "spec.update.canaries"); got.code != exitFindings || got.out != "" || !strings.Contains(got.err, "canary,") {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestExplainJSON(t *testing.T) {
 	got := runWith("", "explain", "ssl.keyStore.passwordPath", "-o", "json")
 	var definition struct {

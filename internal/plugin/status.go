@@ -22,9 +22,26 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
+// statusOptions are the flags of status.
+type statusOptions struct {
+	everywhere, verbose bool
+	output              string
+}
+
+// forPeople reports whether the output is text with tables.
+func (o statusOptions) forPeople() bool { return o.output == "" || o.output == "wide" }
+
+// row writes a line of a table, with further columns for -o wide.
+func (o statusOptions) row(table io.Writer, columns []string, wide ...string) {
+	if o.output == "wide" {
+		columns = append(columns, wide...)
+	}
+	fmt.Fprintln(table, strings.Join(columns, "\t"))
+}
+
 func newStatusCommand(s streams) *cobra.Command {
-	var everywhere, watches bool
-	output := ""
+	var o statusOptions
+	var watches bool
 	command := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show how ensembles are",
@@ -33,17 +50,21 @@ func newStatusCommand(s streams) *cobra.Command {
 		Example: "  kubectl zk status\n  kubectl zk status -A\n  kubectl zk status zk",
 		Args:    cobra.MaximumNArgs(1),
 	}
-	command.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "the ensembles of all namespaces")
-	command.Flags().StringVarP(&output, "output", "o", "", "json, yaml or name; for people when left out")
+	command.Flags().BoolVarP(&o.everywhere, "all-namespaces", "A", false, "the ensembles of all namespaces")
+	command.Flags().StringVarP(&o.output, "output", "o", "", "json, yaml, name or wide")
+	command.Flags().BoolVarP(&o.verbose, "verbose", "v", false, "also ask each member what it does, which needs no operator")
 	command.Flags().BoolVarP(&watches, "watch", "w", false, "show it again whenever it changes, until you press Ctrl-C")
 	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
-		if len(arguments) == 1 && everywhere {
+		if len(arguments) == 1 && o.everywhere {
 			return fmt.Errorf("name an ensemble, or ask for all with -A, not both")
 		}
-		if watches {
-			return s.watch(ctx, refresh, func(s streams) error { return s.status(ctx, c, arguments, everywhere, output) })
+		if o.verbose && (len(arguments) == 0 || !o.forPeople()) {
+			return fmt.Errorf("-v asks the members of one ensemble: name it, and leave out -o")
 		}
-		return s.status(ctx, c, arguments, everywhere, output)
+		if watches {
+			return s.watch(ctx, refresh, func(s streams) error { return s.status(ctx, c, arguments, o) })
+		}
+		return s.status(ctx, c, arguments, o)
 	})
 }
 
@@ -51,19 +72,22 @@ func newStatusCommand(s streams) *cobra.Command {
 const refresh = 2 * time.Second
 
 // status shows one ensemble, or all without a name.
-func (s streams) status(ctx context.Context, c *cluster, arguments []string, everywhere bool, output string) error {
+func (s streams) status(ctx context.Context, c *cluster, arguments []string, o statusOptions) error {
 	if len(arguments) == 0 {
-		return s.statusOfAll(ctx, c, everywhere, output)
+		return s.statusOfAll(ctx, c, o)
 	}
 	e, err := c.ensemble(ctx, arguments[0])
 	if err != nil {
 		return err
 	}
-	if output != "" {
-		err = s.print(e, output)
-	} else {
+	if o.forPeople() {
 		pods, refused := c.pods(ctx, e)
-		err = s.writeStatus(e, pods, refused)
+		err = s.writeStatus(e, pods, refused, o)
+	} else {
+		err = s.print(e, o.output)
+	}
+	if err == nil && o.verbose && len(e.Status.Members) > 0 {
+		err = s.writeStates(askMembers(ctx, c, e, v1alpha1.MetricsPort, scrape))
 	}
 	if err != nil {
 		return err
@@ -72,6 +96,23 @@ func (s streams) status(ctx context.Context, c *cluster, arguments []string, eve
 		return errFindings
 	}
 	return nil
+}
+
+// writeStates writes what each member says of itself.
+func (s streams) writeStates(answers []reply[measures]) error {
+	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(table, "\nMEMBER\tSAYS NOW\tCONNS\tDISK")
+	for _, r := range answers {
+		if m := r.answer; r.err == nil {
+			fmt.Fprintf(table, "%s\t%s\t%.0f\t%.0f%%\n", r.pod, m.state(), m.number("zookeeper_server_connections"), 100*m.fullness())
+		} else {
+			fmt.Fprintf(table, "%s\t-\t-\t-\n", r.pod)
+		}
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return tellSilent(s, answers)
 }
 
 // print prints an object as programs read it.
@@ -84,7 +125,7 @@ func (s streams) print(o client.Object, output string) error {
 		o.SetManagedFields(nil)
 		return encode(s.out, o, output)
 	default:
-		return fmt.Errorf("-o %s: write json, yaml or name", output)
+		return fmt.Errorf("-o %s: write json, yaml, name or wide", output)
 	}
 }
 
@@ -101,40 +142,40 @@ func encode(w io.Writer, value any, output string) error {
 	return err
 }
 
-func (s streams) statusOfAll(ctx context.Context, c *cluster, everywhere bool, output string) error {
+func (s streams) statusOfAll(ctx context.Context, c *cluster, o statusOptions) error {
 	namespace := c.namespace
-	if everywhere {
+	if o.everywhere {
 		namespace = metav1.NamespaceAll
 	}
 	var list v1alpha1.ZooKeeperEnsembleList
 	if err := c.List(ctx, &list, client.InNamespace(namespace)); err != nil {
 		return err
 	}
-	if output == "json" || output == "yaml" {
+	if o.output == "json" || o.output == "yaml" {
 		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind + "List"))
 		for i := range list.Items {
 			list.Items[i].SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 			list.Items[i].SetManagedFields(nil)
 		}
-		return encode(s.out, list, output)
+		return encode(s.out, list, o.output)
 	}
 	if len(list.Items) == 0 {
 		where := "in the namespace " + namespace
-		if everywhere {
+		if o.everywhere {
 			where = "in this cluster"
 		}
 		fmt.Fprintf(s.err, "There is no ZooKeeperEnsemble %s.\n", where)
 		return nil
 	}
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
-	if output == "" {
-		fmt.Fprintln(table, "NAMESPACE\tNAME\tREADY\tSTATUS\tSINCE\tLEADER\tVERSION")
+	if o.forPeople() {
+		o.row(table, []string{"NAMESPACE", "NAME", "READY", "STATUS", "SINCE", "LEADER", "VERSION"}, "AVAILABLE", "ACTIVITY")
 	}
 	ready := 0
 	for i := range list.Items {
 		e := &list.Items[i]
-		if output != "" {
-			if err := s.print(e, output); err != nil {
+		if !o.forPeople() {
+			if err := s.print(e, o.output); err != nil {
 				return err
 			}
 			continue
@@ -143,10 +184,12 @@ func (s streams) statusOfAll(ctx context.Context, c *cluster, everywhere bool, o
 		if c.Status == metav1.ConditionTrue {
 			ready++
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", e.Namespace, e.Name, dash(e.Status.ReadyVoters), dash(c.Reason), s.since(c.LastTransitionTime),
-			dash(e.Status.Leader), dash(cmp.Or(e.Status.Version, e.Spec.Version)))
+		o.row(table, []string{
+			e.Namespace, e.Name, dash(e.Status.ReadyVoters), dash(c.Reason), s.since(c.LastTransitionTime),
+			dash(e.Status.Leader), dash(cmp.Or(e.Status.Version, e.Spec.Version)),
+		}, string(conditionOf(e, v1alpha1.ConditionAvailable).Status), dash(e.Status.Activity))
 	}
-	if err := table.Flush(); err != nil || output != "" {
+	if err := table.Flush(); err != nil || !o.forPeople() {
 		return err
 	}
 	_, err := fmt.Fprintf(s.out, "%s, %d as specified\n", plural(len(list.Items), "ensemble"), ready)
@@ -194,7 +237,7 @@ func (c *cluster) pods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (map[
 	return pods, nil
 }
 
-func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*corev1.Pod, refused error) error {
+func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*corev1.Pod, refused error, o statusOptions) error {
 	p := painter(s.colour)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s   ZooKeeper %s, %s", p.paint(bold, e.Namespace+"/"+e.Name), cmp.Or(e.Status.Version, e.Spec.Version), plural(int(e.Spec.Replicas), "voter"))
@@ -215,7 +258,7 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 	fmt.Fprintf(&b, "\n%s\n", s.wrapped(activity, ""))
 	if len(e.Status.Members) > 0 {
 		fmt.Fprintln(&b)
-		s.writeMembers(&b, e, pods)
+		s.writeMembers(&b, e, pods, o)
 	}
 	for _, warning := range e.Status.Warnings {
 		fmt.Fprintf(&b, "\n%s\n", s.wrapped("! "+warning, "  "))
@@ -233,9 +276,9 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 }
 
 // writeMembers writes a line for each member.
-func (s streams) writeMembers(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble, pods map[string]*corev1.Pod) {
+func (s streams) writeMembers(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble, pods map[string]*corev1.Pod, o statusOptions) {
 	table := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tROLE\tHEALTH\tREVISION\tNODE\tAGE\tRESTARTS")
+	o.row(table, []string{"MEMBER", "ROLE", "HEALTH", "REVISION", "NODE", "AGE", "RESTARTS"}, "ID", "IP")
 	for _, m := range e.Status.Members {
 		role := string(m.Role)
 		if m.Pod == e.Status.Leader {
@@ -250,11 +293,11 @@ func (s streams) writeMembers(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble,
 		case m.Role == v1alpha1.MemberRoleObserver:
 			revision = m.Revision[strings.LastIndex(m.Revision, "-")+1:]
 		}
-		node, age, restarts := "-", "-", "-"
+		node, age, restarts, ip := "-", "-", "-", "-"
 		if pod := pods[m.Pod]; pod != nil {
-			node, age, restarts = dash(pod.Spec.NodeName), s.since(pod.CreationTimestamp), fmt.Sprint(restartsOf(pod))
+			node, age, restarts, ip = dash(pod.Spec.NodeName), s.since(pod.CreationTimestamp), fmt.Sprint(restartsOf(pod)), dash(pod.Status.PodIP)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.Pod, dash(role), m.Health, revision, node, age, restarts)
+		o.row(table, []string{m.Pod, dash(role), string(m.Health), revision, node, age, restarts}, fmt.Sprint(m.ID), ip)
 	}
 	_ = table.Flush() // a builder takes everything
 }
@@ -287,6 +330,12 @@ func (s streams) wrapped(text, indent string) string {
 		at += len([]rune(word))
 	}
 	return b.String()
+}
+
+// hanging is a label with a text to its right, whose lines all begin in the same column.
+func (s streams) hanging(label, text string) string {
+	s.width = max(1, cmp.Or(s.width, standardWidth)-len(label))
+	return label + strings.ReplaceAll(s.wrapped(text, ""), "\n", "\n"+strings.Repeat(" ", len(label)))
 }
 
 // standardWidth is that of a terminal which does not say how wide it is, and of a pipe.
