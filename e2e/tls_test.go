@@ -29,9 +29,13 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 		for _, attempt := range got(zk.AskAsStranger(ctx, zk.Leader())) {
 			Expect(attempt.Refused).To(Equal(strings.Contains(attempt.What, "key")), "before, %s: %s", attempt.What, attempt.Answer)
 		}
+		planned := zk.plan(ctx, buildPlugin(ctx), QuorumTLS(v1alpha1.QuorumTLSRequired)).members("RestartMember")
 		from := time.Now()
 		zk.speakTLS(ctx)
 		zk.expectRolls(from, 3)
+		// No plan knows who wins an election, so the order is certain for the first roll only.
+		Expect(zk.Replaced(from)).To(ConsistOf(planned), "the restarts that kubectl zk plan told")
+		Expect(zk.Replaced(from)[:3]).To(Equal(planned[:3]))
 		for _, attempt := range got(zk.AskAsStranger(ctx, zk.Leader())) {
 			Expect(attempt.Refused).To(BeTrue(), "%s: %s", attempt.What, attempt.Answer)
 		}
