@@ -11,22 +11,19 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
-
-// unattended is for how long nobody looks at what an event left behind: longer than
-// every alert waits that is about more than a hint.
-const unattended = 45 * time.Minute
 
 var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 	zk := Watched("measured").Knowing(5, 0)
+	var prometheus *Prometheus
+
+	BeforeAll(func(ctx SpecContext) { prometheus = zk.StartPrometheus(ctx) }, NodeTimeout(beginTimeout))
 
 	It("has no alert about a new ensemble", Label("E2", "metrics"), func(ctx SpecContext) {
-		tape := zk.Record(ctx)
+		from := time.Now()
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
-		tape.Stop(ctx)
-		tape.ExpectAlerts(ctx, unattended)
+		prometheus.ExpectAlerts(ctx, from)
 	}, NodeTimeout(2*beginTimeout))
 
 	It("is told what is so", Label("E2", "metrics"), func(ctx SpecContext) {
@@ -35,7 +32,7 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 			if ordinal == zk.Leader() {
 				does = "leading"
 			}
-			samples := zk.cluster.metrics(ctx, zk.Namespace, name, fmt.Sprint(v1alpha1.MetricsPort), "")
+			samples := zk.cluster.metrics(ctx, zk.Namespace, name, fmt.Sprint(v1alpha1.MetricsPort))
 			for series, want := range map[string]float64{
 				fmt.Sprintf("zookeeper_member_state{state=%q}", does):              1,
 				fmt.Sprintf("zookeeper_member_info{version=%q}", zookeeperVersion): 1,
@@ -47,7 +44,7 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 			Expect(samples["zookeeper_server_packets_received_total{}"]).To(BeNumerically(">", 0), "%s", name)
 		}
 		operator := got(zk.cluster.Operator(ctx))
-		samples := zk.cluster.metrics(ctx, operator.Namespace, operator.Name, "8080", "")
+		samples := zk.cluster.metrics(ctx, operator.Namespace, operator.Name, "8080")
 		for labels, want := range map[string]float64{
 			"condition=\"Available\",ensemble=%q,namespace=%q,status=\"true\"":  1,
 			"condition=\"Available\",ensemble=%q,namespace=%q,status=\"false\"": 0,
@@ -63,7 +60,6 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 		}
 	}, NodeTimeout(time.Minute))
 
-	tapes := map[string]*Tape{}
 	for _, event := range []struct {
 		name string
 		make func(context.Context)
@@ -81,37 +77,33 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 			Await(ctx, time.Minute, "it is stopped", func(ctx context.Context) error {
 				return zk.saysWhy(ctx, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonStopped)
 			})
-			Hold(ctx, 2*scrapeInterval, "Prometheus sees it", func(context.Context) error { return nil })
+			prometheus.Await(ctx, "Prometheus sees it", `zookeeper_ensemble_condition_timestamp_seconds{namespace="$namespace", reason="Stopped"}`)
 			must(zk.Change(ctx, InMode(v1alpha1.ModeRun)))
 			zk.AwaitHealthy(ctx, scaleTimeout)
 			over()
 		}},
 	} {
 		It("has no alert about "+event.name, Label("E2", "metrics"), func(ctx SpecContext) {
-			tape := zk.Record(ctx)
+			from := time.Now()
 			event.make(ctx)
-			tape.Stop(ctx)
-			tape.ExpectAlerts(ctx, unattended)
-			tapes[event.name] = tape
+			prometheus.ExpectAlerts(ctx, from)
 		}, NodeTimeout(3*scaleTimeout))
 	}
 
 	It("answers each question of the dashboard", Label("E2", "metrics"), func(ctx SpecContext) {
-		Expect(tapes).To(HaveKey("a roll"))
-		tapes["a roll"].ExpectDashboard(ctx)
+		prometheus.ExpectDashboard(ctx)
 	}, NodeTimeout(time.Minute))
 
 	It("has two alerts about a member that stays away", Label("E2", "metrics"), func(ctx SpecContext) {
-		tape, victim := zk.Record(ctx), zk.Follower()
+		from, victim := time.Now(), zk.Follower()
 		over := zk.Disturb("keep a member away", victim)
 		must(zk.RefusePods(ctx))
 		must(zk.DeletePod(ctx, victim))
 		Await(ctx, time.Minute, "the status tells", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMembersNotServing)
 		})
-		Hold(ctx, history.SettleTime, "nobody comes", func(context.Context) error { return nil })
-		tape.Stop(ctx)
-		tape.ExpectAlerts(ctx, unattended, "ZooKeeperEnsembleNotReady", "ZooKeeperMemberNotServing")
+		prometheus.Await(ctx, "the first alert is pending", `ALERTS{alertname="ZooKeeperMemberNotServing", namespace="$namespace"}`)
+		prometheus.ExpectAlerts(ctx, from, "ZooKeeperEnsembleNotReady", "ZooKeeperMemberNotServing")
 		zk.AdmitPods(ctx, zk.Leader(), time.Minute)
 		zk.AwaitHealthy(ctx, healTimeout)
 		over()

@@ -60,7 +60,7 @@ var _ = Describe("The kubectl plugin", Ordered, full, func() {
 		found := zk.plugin(ctx, folder, "", "check", "install")
 		Expect(found).To(And(MatchRegexp(`(?m)^operator +ok .* works$`), MatchRegexp(`(?m)^nodes +ok +3 nodes`)))
 		operator := got(zk.cluster.Operator(ctx))
-		helm := strings.TrimSpace(got(script(ctx, "lib/tool.sh", nil, "helm")))
+		helm := tool(ctx, "helm")
 		said, err := exec.CommandContext(ctx, helm, "test", operator.Labels["app.kubernetes.io/instance"], "--namespace", operator.Namespace, "--timeout", "2m").CombinedOutput()
 		Expect(err).NotTo(HaveOccurred(), "%s", said)
 		Expect(string(said)).To(ContainSubstring("Succeeded"))

@@ -58,7 +58,8 @@ func (e *Ensemble) startProbe(ctx context.Context) error {
 // runs the servers' image, which every node has, and gets the binary by exec: so
 // no image has to be built or loaded.
 func (e *Ensemble) startVisitor(ctx context.Context, name string, args ...string) error {
-	if _, err := e.cluster.Kube.CoreV1().Pods(e.Namespace).Create(ctx, e.visitor(name, args), metav1.CreateOptions{}); err != nil {
+	pod := e.visitor(name, args)
+	if _, err := e.cluster.Kube.CoreV1().Pods(e.Namespace).Create(ctx, pod, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("create the Pod %s: %w", name, err)
 	}
 	if err := poll(ctx, time.Minute, name+" runs", e.cluster.podRuns(e.Namespace, name)); err != nil {
@@ -68,8 +69,13 @@ func (e *Ensemble) startVisitor(ctx context.Context, name string, args ...string
 	if err != nil {
 		return fmt.Errorf("read the probe's binary: %w", err)
 	}
-	const receive = "cat > " + probePath + ".part && chmod 755 " + probePath + ".part && mv " + probePath + ".part " + probePath
-	_, err = e.cluster.Exec(ctx, e.Namespace, name, name, bytes.NewReader(binary), "sh", "-c", receive)
+	return e.cluster.send(ctx, pod, probePath, binary)
+}
+
+// send gives a visitor a file, which appears whole and may be run.
+func (c *Cluster) send(ctx context.Context, pod *corev1.Pod, path string, content []byte) error {
+	const receive = `cat > "$0.part" && chmod 755 "$0.part" && mv "$0.part" "$0"`
+	_, err := c.Exec(ctx, pod.Namespace, pod.Name, pod.Name, bytes.NewReader(content), "sh", "-c", receive, path)
 	return err
 }
 

@@ -59,7 +59,8 @@ var _ = Describe("An operator of an earlier commit", Ordered, Serial, full, func
 			}
 			return errors.Join(failed...)
 		}
-		tape := plain.Record(ctx)
+		prometheus := plain.StartPrometheus(ctx)
+		from := time.Now()
 		for _, install := range []struct{ what, commit string }{
 			{"upgrade the operator", ""}, {"put the earlier operator back", earlier}, {"upgrade it again", ""},
 		} {
@@ -74,8 +75,7 @@ var _ = Describe("An operator of an earlier commit", Ordered, Serial, full, func
 				return errors.Join(unchanged(ctx), reportedAsBefore(ctx))
 			})
 		}
-		tape.Stop(ctx)
-		tape.ExpectAlerts(ctx, unattended)
+		prometheus.ExpectAlerts(ctx, from)
 	}, NodeTimeout(15*time.Minute))
 })
 

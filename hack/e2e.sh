@@ -26,7 +26,11 @@ fi
 "$LIB/operator.sh"
 use_engine
 ginkgo=$("$LIB/tool.sh" ginkgo)
-"$LIB/tool.sh" promtool >/dev/null # before the specs that use it, whose time is bounded
+if [[ ${1:-} != gate ]]; then
+  # Before the specs that use them, whose time is bounded.
+  "$LIB/tool.sh" promtool >/dev/null
+  "$LIB/tool.sh" prometheus >/dev/null
+fi
 PATH=$(dirname "$("$LIB/binaries.sh" kubectl)"):$PATH
 export PATH
 export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}

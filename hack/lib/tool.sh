@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints the path of a development tool, built when it is not in the cache.
 #
-#   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|promtool|shellcheck
+#   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|prometheus|promtool|shellcheck
 #
 # Versions are those of go.tools.mod; golangci-lint, govulncheck, helm and promtool have a
 # module each, for their dependencies conflict with everything. ginkgo is the one that the
@@ -52,10 +52,10 @@ govulncheck)
   tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" golang.org/x/vuln/cmd/govulncheck golang.org/x/vuln
   ;;
 helm) tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" helm.sh/helm/v4/cmd/helm helm.sh/helm/v4 ;;
-promtool)
+prometheus | promtool)
   # Without the clients of thirty clouds in which Prometheus finds what to ask.
-  GOFLAGS=-tags=remove_all_sd tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" \
-    github.com/prometheus/prometheus/cmd/promtool github.com/prometheus/prometheus
+  GOFLAGS=-tags=remove_all_sd,enable_kubernetes_sd tool "$name" "$LIB/tools/promtool" "$LIB/tools/promtool/go.mod" \
+    "github.com/prometheus/prometheus/cmd/$name" github.com/prometheus/prometheus
   ;;
 shellcheck)
   command -v shellcheck || {
@@ -64,5 +64,5 @@ shellcheck)
     command -v shellcheck
   }
   ;;
-*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|promtool|shellcheck" ;;
+*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|prometheus|promtool|shellcheck" ;;
 esac
