@@ -113,3 +113,54 @@ tests:
         exp_samples:
           - {labels: '{alertname="ZooKeeperNoMemberServes", namespace="a"}', value: 1}
           - {labels: '{alertname="ZooKeeperOperatorAbsent"}', value: 1}
+
+  - name: a roll has half an hour after its approval
+    interval: 1m
+    input_series:
+      - series: controller_runtime_active_workers{controller="zookeeperensemble"}
+        values: 1x130
+      - series: zookeeper_ensemble_condition_timestamp_seconds{namespace="a", ensemble="zk", condition="Ready", reason="ApprovalNeeded"}
+        values: 0x60 stale
+      - series: zookeeper_ensemble_condition_timestamp_seconds{namespace="a", ensemble="zk", condition="Ready", reason="RestartingMember"}
+        values: _x61 0x60
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 80m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - {labels: '{alertname="ZooKeeperEnsembleNotReady"}', value: 1}
+
+  - name: a member with a new address is still one member
+    interval: 1m
+    input_series:
+      - series: controller_runtime_active_workers{controller="zookeeperensemble"}
+        values: 1x130
+      - series: zookeeper_server_elections_total{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.1:7000"}
+        values: 1x110 2 stale
+      - series: zookeeper_server_elections_total{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.2:7000"}
+        values: _x113 1 2x8
+      - series: zookeeper_server_unrecoverable_errors_total{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.2:7000"}
+        values: _x113 0 1x8
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="ZooKeeperUnrecoverableError"}', value: 1}
+
+  - name: a volume keeps its history when the member gets a new address
+    interval: 1m
+    input_series:
+      - series: controller_runtime_active_workers{controller="zookeeperensemble"}
+        values: 1x130
+      - series: zookeeper_member_volume_available_bytes{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.1:7000"}
+        values: 390000x99 stale
+      - series: zookeeper_member_volume_available_bytes{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.2:7000"}
+        values: _x100 390000-400x20
+      - series: zookeeper_member_volume_capacity_bytes{namespace="a", ensemble="zk", pod="zk-0", instance="10.0.0.2:7000"}
+        values: _x100 1000000x20
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples: []

@@ -67,11 +67,15 @@ groups:
           description: "{{ $labels.namespace }}/{{ $labels.ensemble }} goes on only once a person helps; its status says how."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperensemblestalled
       - alert: ZooKeeperEnsembleNotReady
-        # Without what a person has decided, what waits for a person, and what another alert tells.
+        # Without what a person has decided, what waits for a person, and what another alert tells. Ready
+        # stays false when a person lets an update go on, so the half hour begins anew then.
         expr: |
           time() - max by (namespace, ensemble, reason) (
             zookeeper_ensemble_condition_timestamp_seconds{condition="Ready", reason!~"AsSpecified|Paused|Stopped|UpdatePaused|ApprovalNeeded"}
           ) > 1800
+            unless on (namespace, ensemble) last_over_time(
+              zookeeper_ensemble_condition_timestamp_seconds{condition="Ready", reason=~"Paused|UpdatePaused|ApprovalNeeded"}[30m]
+            )
             unless on (namespace, ensemble) zookeeper_ensemble_condition{condition="Stalled", status="true"} == 1
         labels:
           severity: warning
@@ -124,7 +128,9 @@ groups:
         # of a leader cannot be told from a restart: another one leads by then.
         expr: |
           increase(zookeeper_server_unrecoverable_errors_total[15m]) > 0
-            unless on (namespace, ensemble) count by (namespace, ensemble) (increase(zookeeper_server_elections_total[15m]) > 0) > 1
+            unless on (namespace, ensemble) count by (namespace, ensemble) (
+              max by (namespace, ensemble, pod) (increase(zookeeper_server_elections_total[15m])) > 0
+            ) > 1
         for: 1m
         labels:
           severity: critical
@@ -145,7 +151,7 @@ groups:
         expr: |
           (
             zookeeper_member_volume_available_bytes / zookeeper_member_volume_capacity_bytes < 0.4
-              and predict_linear(zookeeper_member_volume_available_bytes[6h], 24 * 3600) < 0
+              and ignoring (instance) predict_linear(min without (instance) (zookeeper_member_volume_available_bytes)[6h:1m], 24 * 3600) < 0
             or zookeeper_member_volume_available_bytes / zookeeper_member_volume_capacity_bytes < 0.15
           ) unless zookeeper_member_volume_available_bytes / zookeeper_member_volume_capacity_bytes < 0.03
         for: 15m
