@@ -70,7 +70,7 @@ func TestAlertsOfServers(t *testing.T) {
 	promtool(t, "test", "rules", alertsTests)
 	tests := readFile(t, alertsTests)
 	for _, a := range alerts(t) {
-		if a.group == "zookeeper-servers" && !strings.Contains(tests, `alertname="`+a.Alert+`"`) {
+		if a.group != "zookeeper-ensembles" && !strings.Contains(tests, `alertname="`+a.Alert+`"`) {
 			t.Errorf("%s is never raised in %s", a.Alert, alertsTests)
 		}
 	}

@@ -55,7 +55,7 @@ func (p *Prometheus) alerts(ctx context.Context, state string, from, to time.Tim
 func (p *Prometheus) replay(ctx context.Context, from, to time.Time, want []string) {
 	ginkgo.GinkgoHelper()
 	var input, alerts []map[string]any
-	for _, selector := range []string{`{__name__=~"zookeeper_.+", namespace="$namespace", ensemble="$ensemble"}`, `controller_runtime_active_workers`} {
+	for _, selector := range []string{`{__name__=~"up|zookeeper_.+", namespace="$namespace", ensemble="$ensemble"}`, `controller_runtime_active_workers`} {
 		for _, series := range p.between(ctx, selector, from, to) {
 			input = append(input, map[string]any{"series": series.Metric.String(), "values": continued(series, from, to)})
 		}

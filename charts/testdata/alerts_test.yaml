@@ -164,3 +164,41 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2h
         exp_samples: []
+
+  - name: each limit is met in the first hour, and exceeded in the second
+    interval: 1m
+    input_series:
+      - series: controller_runtime_active_workers{controller="zookeeperensemble"}
+        values: 1x130
+      - series: up{namespace="a", ensemble="zk", pod="zk-0"}
+        values: 1x60 0x69
+      - series: up{namespace="b", ensemble="zk", pod="zk-0"}
+        values: 0x130
+      - series: zookeeper_ensemble_members{namespace="b", ensemble="zk", health="Down"}
+        values: 1x130
+      - series: zookeeper_server_outstanding_requests{namespace="a", ensemble="zk", pod="zk-1"}
+        values: 100x60 101x69
+      - series: zookeeper_server_open_fds{namespace="a", ensemble="zk", pod="zk-1"}
+        values: 85x60 86x69
+      - series: zookeeper_server_max_fds{namespace="a", ensemble="zk", pod="zk-1"}
+        values: 100x130
+      - series: zookeeper_member_info{namespace="a", ensemble="zk", pod="zk-0", version="3.9.4"}
+        values: 1x130
+      - series: zookeeper_member_info{namespace="a", ensemble="zk", pod="zk-1", version="3.9.3"}
+        values: _x61 1x69
+      - series: controller_runtime_reconcile_errors_total{controller="zookeeperensemble"}
+        values: 0+2x60 126+6x69
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="ZooKeeperMemberNotServing"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 130m
+        exp_samples:
+          - {labels: '{alertname="ZooKeeperMemberNotServing"}', value: 1}
+          - {labels: '{alertname="ZooKeeperMemberNotScraped"}', value: 1}
+          - {labels: '{alertname="ZooKeeperRequestsWaiting"}', value: 1}
+          - {labels: '{alertname="ZooKeeperFileDescriptorsLow"}', value: 1}
+          - {labels: '{alertname="ZooKeeperVersionLosesWrites"}', value: 1}
+          - {labels: '{alertname="ZooKeeperOperatorErrors"}', value: 1}

@@ -198,3 +198,53 @@ groups:
           summary: The ensemble looked for a leader more than five times in an hour.
           description: "{{ $labels.namespace }}/{{ $labels.ensemble }} looked for a leader {{ $value | humanize }} times in an hour."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperelectionsoften
+      - alert: ZooKeeperMemberNotScraped
+        # A member that is down has an alert of its own.
+        expr: |
+          max by (namespace, ensemble, pod) (up{ensemble!=""}) == 0
+            unless on (namespace, ensemble) zookeeper_ensemble_members{health!="Serving"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus does not reach a member.
+          description: "No alert about the server in {{ $labels.namespace }}/{{ $labels.pod }} can be raised."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepermembernotscraped
+      - alert: ZooKeeperRequestsWaiting
+        expr: zookeeper_server_outstanding_requests > 100
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Requests come faster than a server answers them.
+          description: "{{ $value }} requests wait in {{ $labels.namespace }}/{{ $labels.pod }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperrequestswaiting
+      - alert: ZooKeeperFileDescriptorsLow
+        expr: zookeeper_server_open_fds / zookeeper_server_max_fds > 0.85
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A server has few file descriptors left.
+          description: "{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperfiledescriptorslow
+      - alert: ZooKeeperVersionLosesWrites
+        expr: max by (namespace, ensemble, version) (zookeeper_member_info{version=~"3[.][78][.].+|3[.]9[.][0-3]"})
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: The servers run a version with known bugs that lose data.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} runs ZooKeeper {{ $labels.version }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperversionloseswrites
+  - name: zookeeper-operator
+    rules:
+      - alert: ZooKeeperOperatorErrors
+        expr: sum(rate(controller_runtime_reconcile_errors_total{controller="zookeeperensemble"}[5m])) > 0.05
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Passes of the operator keep failing.
+          description: "{{ $value | humanize }} passes fail per second."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperoperatorerrors
