@@ -120,7 +120,7 @@ func (p *Prometheus) ExpectDashboard(ctx context.Context) {
 	for _, match := range regexp.MustCompile(`"expr": (".+")`).FindAllSubmatch(got(os.ReadFile(chartFile("dashboard.json"))), -1) {
 		var query string
 		must(json.Unmarshal(match[1], &query))
-		if results[query] = p.between(ctx, "("+query+") < Inf", p.began, now); len(results[query]) == 0 {
+		if results[query] = p.between(ctx, "("+query+") < Inf" /* which NaN is not */, p.began, now); len(results[query]) == 0 {
 			ginkgo.Fail("Prometheus has no number for " + query)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -46,9 +47,10 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithVariable(chosen("namespace", "Namespace", `label_values(zookeeper_ensemble_info, namespace)`)).
 		WithVariable(chosen("ensemble", "Ensemble", `label_values(zookeeper_ensemble_info{namespace="$namespace"}, ensemble)`)).
 		Annotation(steps()).
+		Annotation(leaders()).
 		WithRow(dashboard.NewRowBuilder("Now")).
 		WithPanel(tile(4, "Serves clients", "Whether a majority of the voters serves and commits.",
-			query("", truth("Available"))).
+			query("{{condition}}", truth("Available"))).
 			Mappings(truths("green", "red")).ColorMode(common.BigValueColorModeBackground).TextMode(common.BigValueTextModeValue)).
 		WithPanel(tile(7, "Ready", "The reason that the status gives, and since when. The page about steps explains each.",
 			query("{{reason}}", `zookeeper_ensemble_condition_timestamp_seconds{OURS, condition="Ready"} * 1000`)).
@@ -111,9 +113,20 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithPanel(graph("short", "Wrong data, dead threads", "Anything but 0 needs a person; the alerts say what to do.",
 			query("{{pod}} differs from the leader", `zookeeper_server_digest_mismatches_total{OURS}`),
 			query("{{pod}} lost a thread", `zookeeper_server_unrecoverable_errors_total{OURS}`))).
-		WithPanel(graph("short", "The operator", "Steps that it took for this ensemble, and its failed passes over all, in the last 10 minutes.",
-			query("{{step}}", `increase(zookeeper_ensemble_steps_total{OURS}[10m])`),
-			query("failed passes", `sum(increase(controller_runtime_reconcile_errors_total{controller="zookeeperensemble"}[10m]))`)))
+		WithPanel(graph("short", "Members in sync", "Those that the leader counts, beside itself.",
+			query("followers", `max(zookeeper_server_synced_followers{OURS})`),
+			query("observers", `max(zookeeper_server_synced_observers{OURS})`))).
+		WithRow(dashboard.NewRowBuilder("Operator")).
+		WithPanel(graph("short", "Steps", "Those that the operator took for this ensemble in the last 10 minutes.",
+			query("{{step}}", `increase(zookeeper_ensemble_steps_total{OURS}[10m]) > 0`)).NoValue("none")).
+		WithPanel(graph("s", "Asking the members", "Mean time until all members of this ensemble have answered, or are given up.",
+			query("mean", `sum(rate(zookeeper_ensemble_asking_duration_seconds_sum{OURS}[5m])) / sum(rate(zookeeper_ensemble_asking_duration_seconds_count{OURS}[5m]))`))).
+		WithPanel(graph("s", "Passes", "Mean time of a pass, over all ensembles.",
+			query("mean", `sum(rate(controller_runtime_reconcile_time_seconds_sum{controller="zookeeperensemble"}[5m])) / `+
+				`sum(rate(controller_runtime_reconcile_time_seconds_count{controller="zookeeperensemble"}[5m]))`))).
+		WithPanel(graph("short", "Queue and errors", "Ensembles that wait for a worker, and passes that failed in the last 10 minutes.",
+			query("waiting", `sum(workqueue_depth{name="zookeeperensemble"})`),
+			query("failed", `sum(increase(controller_runtime_reconcile_errors_total{controller="zookeeperensemble"}[10m]))`)))
 }
 
 // source is the Prometheus that is chosen at the top.
@@ -132,7 +145,16 @@ func narrow(expression string) string {
 	return strings.ReplaceAll(expression, "OURS", `namespace="$namespace", ensemble="$ensemble"`)
 }
 
+// query has one line for each value of the labels in its legend. A new Pod of a member or of the
+// operator begins new series, which would otherwise be further lines of the same name.
 func query(legend, expression string) *prometheus.DataqueryBuilder {
+	var labels []string
+	for _, match := range regexp.MustCompile(`{{(\w+)}}`).FindAllStringSubmatch(legend, -1) {
+		labels = append(labels, match[1])
+	}
+	if len(labels) > 0 {
+		expression = fmt.Sprintf("max by (%s) (%s)", strings.Join(labels, ", "), expression)
+	}
 	return prometheus.NewDataqueryBuilder().Datasource(source()).Expr(narrow(expression)).LegendFormat(legend)
 }
 
@@ -150,7 +172,13 @@ func mean(duration string) *prometheus.DataqueryBuilder {
 // steps marks in all panels what the operator did.
 func steps() *dashboard.AnnotationQueryBuilder {
 	return dashboard.NewAnnotationQueryBuilder().Name("Steps of the operator").Datasource(source()).Enable(true).IconColor("blue").
-		Expr(narrow(`increase(zookeeper_ensemble_steps_total{OURS}[1m]) > 0`)).Step("1m").TitleFormat("{{step}}")
+		Expr(narrow(`sum by (step) (increase(zookeeper_ensemble_steps_total{OURS}[1m])) > 0`)).Step("1m").TitleFormat("{{step}}")
+}
+
+// leaders marks in all panels when a member began to lead.
+func leaders() *dashboard.AnnotationQueryBuilder {
+	return dashboard.NewAnnotationQueryBuilder().Name("New leaders").Datasource(source()).Enable(true).IconColor("orange").
+		Expr(narrow(`min by (pod) (zookeeper_server_leader_uptime_seconds{OURS}) < 60`)).Step("1m").TitleFormat("{{pod}} leads")
 }
 
 // tile shows what is so at the end of the chosen time.
@@ -187,8 +215,8 @@ func named(queries []*prometheus.DataqueryBuilder) []cog.Builder[variants.Dataqu
 // truth is 2 for a condition that is true, 1 for one that is unknown, and 0 for one that
 // is false.
 func truth(condition string) string {
-	return fmt.Sprintf(`sum by (condition) (zookeeper_ensemble_condition{OURS, condition=~"%[1]s", status="true"} * 2 or `+
-		`zookeeper_ensemble_condition{OURS, condition=~"%[1]s", status="unknown"})`, condition)
+	return fmt.Sprintf(`zookeeper_ensemble_condition{OURS, condition=~"%[1]s", status="true"} * 2 or `+
+		`zookeeper_ensemble_condition{OURS, condition=~"%[1]s", status="unknown"}`, condition)
 }
 
 func truths(ifTrue, ifFalse string) []dashboard.ValueMapping {
@@ -214,7 +242,7 @@ func doing() string {
 	for index, state := range states {
 		each = append(each, fmt.Sprintf(`zookeeper_member_state{OURS, state=~"%s"} * %d`, state.pattern, index))
 	}
-	return "max by (pod) (" + strings.Join(each, " or ") + ")"
+	return strings.Join(each, " or ")
 }
 
 func does() []dashboard.ValueMapping {
