@@ -51,6 +51,7 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 		} {
 			Expect(samples).To(HaveKeyWithValue("zookeeper_ensemble_condition{"+fmt.Sprintf(labels, zk.Name, zk.Namespace)+"}", want))
 		}
+		prometheus.Await(ctx, "the operator tells its build", `go_build_info{path=~".+/zookeeper-operator"}`)
 		// It asked the members and saw writes committed, or it would not say Available.
 		for _, did := range []string{
 			"zookeeper_ensemble_asking_duration_seconds_count{ensemble=%q,namespace=%q}",
