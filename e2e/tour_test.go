@@ -42,6 +42,8 @@ var _ = Describe("A tour of the kubectl plugin", Ordered, full, Label("E1", "plu
 		t.run(ctx, "shell zk -- ls /zookeeper", `\[config, quota\]`)
 		t.run(ctx, "bundle zk -o zk.zip", `zk\.zip`)
 		t.run(ctx, "backup zk -o zk.tar.gz", `zk\.tar\.gz`)
+		must(os.Symlink("kubectl-zk", filepath.Join(t.folder, "kubectl_complete-zk")))
+		Expect(t.kubectl(ctx, "__complete zk status z")).To(HavePrefix("zk\n"), "what a shell completes")
 
 		t.section("Check a configuration")
 		t.file("zoo.cfg", "tickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=2181\nsnapCount=50000\n")
@@ -110,12 +112,18 @@ func (t *terminal) file(name, text string) {
 // run fails unless a command succeeds and prints something that matches a pattern.
 func (t *terminal) run(ctx context.Context, arguments, pattern string) {
 	GinkgoHelper()
-	command := exec.CommandContext(ctx, "kubectl", strings.Fields("zk "+arguments)...)
+	out := t.kubectl(ctx, "zk "+arguments)
+	Expect(out).To(MatchRegexp(pattern))
+	t.screen("kubectl zk "+arguments, out)
+}
+
+func (t *terminal) kubectl(ctx context.Context, arguments string) string {
+	GinkgoHelper()
+	command := exec.CommandContext(ctx, "kubectl", strings.Fields(arguments)...)
 	command.Dir = t.folder
 	command.Env = append(os.Environ(), "KUBECONFIG=kubeconfig", "PATH="+t.folder+string(os.PathListSeparator)+os.Getenv("PATH"))
 	out, err := command.CombinedOutput()
-	logf("kubectl zk %s:\n%s", arguments, out)
+	logf("kubectl %s:\n%s", arguments, out)
 	Expect(err).NotTo(HaveOccurred())
-	Expect(string(out)).To(MatchRegexp(pattern))
-	t.screen("kubectl zk "+arguments, string(out))
+	return string(out)
 }

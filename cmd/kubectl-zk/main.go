@@ -9,5 +9,5 @@ import (
 )
 
 func main() {
-	os.Exit(plugin.Run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	os.Exit(plugin.Run(plugin.Arguments(os.Args), os.Stdin, os.Stdout, os.Stderr))
 }

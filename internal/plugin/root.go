@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,6 +47,15 @@ func Run(arguments []string, in io.Reader, out, err io.Writer) int {
 	return run(arguments, streams{
 		in: in, out: out, err: err, colour: wantsColour(out), width: terminalWidth(out), dial: connect, now: time.Now,
 	})
+}
+
+// Arguments returns what [Run] takes of a whole command line. kubectl completes a plugin by running
+// kubectl_complete-zk, so a link of that name to this program asks for completions.
+func Arguments(line []string) []string {
+	if strings.HasPrefix(filepath.Base(line[0]), "kubectl_complete-") {
+		return append([]string{cobra.ShellCompRequestCmd}, line[1:]...)
+	}
+	return line[1:]
 }
 
 // wantsColour follows no-color.org, and leaves files and pipes plain.
@@ -95,7 +106,7 @@ func run(arguments []string, s streams) int {
 	add("cluster", newSteeringCommands(s)...)
 	add("cluster", newBackupCommand(s), newRestoreCommand(s))
 	add("files", newLintCommand(s), newConvertCommand(s), newExplainCommand(s), newTxlogCommand(s))
-	root.SetArgs(arguments)
+	root.SetArgs(append([]string{}, arguments...)) // for nil, cobra takes those of the process
 	root.SetIn(s.in)
 	root.SetOut(s.out)
 	root.SetErr(s.err)
