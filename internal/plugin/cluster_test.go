@@ -286,6 +286,7 @@ func TestSteering(t *testing.T) {
 		d.must(d.Get(t.Context(), client.ObjectKeyFromObject(e), e))
 		return e
 	}
+	var screens strings.Builder
 	for _, c := range []struct {
 		answer, line string
 		says         string
@@ -310,10 +311,13 @@ func TestSteering(t *testing.T) {
 		{"", "approve zk", "does not wait for an approval", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Annotations[v1alpha1.AnnotationApprove] == "" }},
 		{"", "pause zk --dry-run=maybe", "write none, client or server", func(e *v1alpha1.ZooKeeperEnsemble) bool { return !e.Spec.Update.Paused }},
 	} {
-		if got := d.types(c.answer, c.line); !strings.Contains(got.out+got.err, c.says) || !c.is(now()) {
+		got := d.types(c.answer, c.line)
+		fmt.Fprintf(&screens, "$ kubectl zk %s\n%s\n", c.line, strings.TrimSpace(got.err+got.out))
+		if !strings.Contains(got.out+got.err, c.says) || !c.is(now()) {
 			t.Errorf("%s: it says %q and %q, want %q; the specification is %+v", c.line, got.out, got.err, c.says, e.Spec)
 		}
 	}
+	golden.Compare(t, "testdata/steering.txt", screens.String())
 	e.Spec.Mode = v1alpha1.ModePause
 	d.must(d.Update(t.Context(), e))
 	if got := d.types("", "start zk"); got.code != exitFailed || !strings.Contains(got.err, "not stopped but paused") || now().Spec.Mode != v1alpha1.ModePause {

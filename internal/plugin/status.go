@@ -101,12 +101,12 @@ func (s streams) status(ctx context.Context, c *cluster, arguments []string, o s
 // writeStates writes what each member says of itself.
 func (s streams) writeStates(answers []reply[measures]) error {
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(table, "\nMEMBER\tSAYS NOW\tCONNS\tDISK")
+	fmt.Fprintln(table, "\nMEMBER\tSAYS NOW\tDISK")
 	for _, r := range answers {
 		if m := r.answer; r.err == nil {
-			fmt.Fprintf(table, "%s\t%s\t%.0f\t%.0f%%\n", r.pod, m.state(), m.number("zookeeper_server_connections"), 100*m.fullness())
+			fmt.Fprintf(table, "%s\t%s\t%.0f%%\n", r.pod, m.state(), 100*m.fullness())
 		} else {
-			fmt.Fprintf(table, "%s\t-\t-\t-\n", r.pod)
+			fmt.Fprintf(table, "%s\t-\t-\n", r.pod)
 		}
 	}
 	if err := table.Flush(); err != nil {
