@@ -21,6 +21,7 @@ type options struct {
 	leaderElect     bool
 	metricsAddress  string
 	probeAddress    string
+	pprofAddress    string
 }
 
 func defaults() options {
@@ -42,6 +43,7 @@ func (o *options) bind(flags *flag.FlagSet) {
 	flags.BoolVar(&o.leaderElect, "leader-elect", o.leaderElect, "let one of several Pods of this installation work at a time")
 	flags.StringVar(&o.metricsAddress, "metrics-bind-address", o.metricsAddress, "address of the metrics, 0 for none")
 	flags.StringVar(&o.probeAddress, "health-probe-bind-address", o.probeAddress, "address of the health probes")
+	flags.StringVar(&o.pprofAddress, "pprof-bind-address", o.pprofAddress, "address of Go's profiles, such as localhost:6060; none when empty")
 }
 
 // longestRelease is the length of the longest name that Helm gives a release.

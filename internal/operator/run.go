@@ -82,6 +82,7 @@ func managerOptions(o options) ctrl.Options {
 		Scheme:                        scheme(),
 		Metrics:                       server.Options{BindAddress: o.metricsAddress},
 		HealthProbeBindAddress:        o.probeAddress,
+		PprofBindAddress:              o.pprofAddress,
 		LeaderElection:                o.leaderElect,
 		LeaderElectionID:              o.release + ".zkensemble.dev",
 		LeaderElectionNamespace:       o.namespace,
