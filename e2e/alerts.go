@@ -19,6 +19,10 @@ import (
 // every alert waits that is about more than a hint.
 const unattended = 45 * time.Minute
 
+// judged leaves out the one alert that tells of the machine: the volumes of a kind cluster are folders
+// on its disk, which anything else may fill.
+const judged = `alertname!="ZooKeeperVolumeFilling"`
+
 // ExpectAlerts fails unless exactly the wanted alerts have fired since a moment, or would fire if
 // everything stayed as it is now. No spec can wait for that, so promtool evaluates the rules over
 // what the server has scraped, with the last samples repeated.
@@ -45,7 +49,7 @@ func (p *Prometheus) ExpectAlerts(ctx context.Context, from time.Time, want ...s
 
 // alerts are the names of the alerts about the ensemble or the operator that were in a state between two moments.
 func (p *Prometheus) alerts(ctx context.Context, state string, from, to time.Time) (names []string) {
-	for _, series := range p.between(ctx, fmt.Sprintf(`count by (alertname) (ALERTS{alertstate=%q, namespace=~"$namespace|", ensemble=~"$ensemble|"})`, state), from, to) {
+	for _, series := range p.between(ctx, fmt.Sprintf(`count by (alertname) (ALERTS{%s, alertstate=%q, namespace=~"$namespace|", ensemble=~"$ensemble|"})`, judged, state), from, to) {
 		names = append(names, string(series.Metric[model.AlertNameLabel]))
 	}
 	return names
@@ -68,7 +72,7 @@ func (p *Prometheus) replay(ctx context.Context, from, to time.Time, want []stri
 		"rule_files":          []string{chartFile("alerts.yaml")},
 		"evaluation_interval": scrapeInterval.String(),
 		"tests": []map[string]any{{"interval": scrapeInterval.String(), "input_series": input, "promql_expr_test": []map[string]any{{
-			"expr":      `max by (alertname) (max_over_time(ALERTS{alertstate="firing"}[` + length + `]))`,
+			"expr":      `max by (alertname) (max_over_time(ALERTS{` + judged + `, alertstate="firing"}[` + length + `]))`,
 			"eval_time": length, "exp_samples": alerts,
 		}}}},
 	}))

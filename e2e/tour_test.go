@@ -43,7 +43,7 @@ var _ = Describe("A tour of the kubectl plugin", Ordered, full, Label("E1", "plu
 		t.run(ctx, "bundle zk -o zk.zip", `zk\.zip`)
 		t.run(ctx, "backup zk -o zk.tar.gz", `zk\.tar\.gz`)
 		must(os.Symlink("kubectl-zk", filepath.Join(t.folder, "kubectl_complete-zk")))
-		Expect(t.kubectl(ctx, "__complete zk status z")).To(HavePrefix("zk\n"), "what a shell completes")
+		Expect(t.kubectl(ctx, "__complete zk status z")).To(MatchRegexp(`(?m)^zk$`), "what a shell completes")
 
 		t.section("Check a configuration")
 		t.file("zoo.cfg", "tickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=2181\nsnapCount=50000\n")
