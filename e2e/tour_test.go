@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -100,7 +101,11 @@ func newTerminal(ctx context.Context, namespace string) *terminal {
 
 func (t *terminal) section(title string) { fmt.Fprintf(&t.page, "\n## %s\n", title) }
 
+// clientLog are the lines that zkCli.sh logs around its answer.
+var clientLog = regexp.MustCompile(`(?m)(^\d{4}-.* INFO .*\n)+`)
+
 func (t *terminal) screen(typed, printed string) {
+	printed = clientLog.ReplaceAllString(printed, "...\n")
 	fmt.Fprintf(&t.page, "\n```console\n$ %s\n%s\n```\n", typed, strings.TrimRight(printed, "\n"))
 }
 
