@@ -23,23 +23,27 @@ var (
 	fleetBeside = flag.String("fleet.beside", "", "path of another build of the operator, to measure on the same ensembles")
 )
 
+// The values of GOMEMLIMIT: the chart's default, and one that trades processor time for memory.
+const usualMemory, littleMemory = "256MiB", "160MiB"
+
 // BenchmarkFleet measures one operator with 10, 100 and 1,000 ensembles of three, each in a
 // namespace of its own. docs/benchmarks/fleet.md explains the columns. It keeps all ensembles of
 // the API server, so no test may run before it.
 func BenchmarkFleet(b *testing.B) {
 	f, program := &fleet{TB: b}, buildOperator(b)
-	fmt.Fprintln(os.Stdout, "| operator | ensembles | all true again | watched | writes | passes/s | CPU a pass | memory | at most | open files |"+
+	fmt.Fprintln(os.Stdout, "| operator | GOMEMLIMIT | ensembles | all true again | watched | writes | passes/s | CPU a pass | memory | at most | open files |"+
 		" a change | a lost leader | a change beside hung members |")
 	for size := 10; size <= *fleetSize; size *= 10 {
 		f.grow(program, size)
 		quiet := 3 * whileSettled
 		if size == *fleetSize {
 			if *fleetBeside != "" {
-				f.measure(*fleetBeside, quiet)
+				f.measure(*fleetBeside, usualMemory, quiet)
 			}
+			f.measure(program, littleMemory, quiet)
 			quiet = *fleetQuiet
 		}
-		f.measure(program, quiet)
+		f.measure(program, usualMemory, quiet)
 	}
 }
 
@@ -55,7 +59,7 @@ func (*fleet) Logf(string, ...any) {}
 // grow has an operator form ensembles, some at a time, until there are so many.
 func (f *fleet) grow(program string, size int) {
 	f.Helper()
-	defer startProcess(f, program).kill()
+	defer startProcess(f, program, usualMemory).kill()
 	cached, live := newClients(f)
 	for len(f.all) < size {
 		formed := len(f.all)
@@ -75,12 +79,12 @@ func (f *fleet) grow(program string, size int) {
 }
 
 // measure prints one line of the table.
-func (f *fleet) measure(program string, quiet time.Duration) {
+func (f *fleet) measure(program, memory string, quiet time.Duration) {
 	f.Helper()
 	for _, h := range f.all {
 		h.servers.Elect(h.follower()) // so that every status is wrong
 	}
-	p := startProcess(f, program)
+	p := startProcess(f, program, memory)
 	defer p.kill()
 	restart := f.await(f.all, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool { return namesTheLeader(h, e) && isReady(h, e) })
 
@@ -95,8 +99,8 @@ func (f *fleet) measure(program string, quiet time.Duration) {
 	}
 
 	change, leader, beside := f.slowest(f.changeSpec), f.slowest(f.killLeader), f.besideHungMembers()
-	fmt.Fprintf(os.Stdout, "| %s | %d | %.1f s | %.0f s | %.0f | %.1f | %.1f ms | %d MiB | %d MiB | %d | %.2f s | %.2f s | %.2f s |\n",
-		filepath.Base(program), len(f.all), restart.Seconds(), quiet.Seconds(), writes, passes/quiet.Seconds(), (after.cpu-before.cpu).Seconds()*1000/passes,
+	fmt.Fprintf(os.Stdout, "| %s | %s | %d | %.1f s | %.0f s | %.0f | %.1f | %.1f ms | %d MiB | %d MiB | %d | %.2f s | %.2f s | %.2f s |\n",
+		filepath.Base(program), memory, len(f.all), restart.Seconds(), quiet.Seconds(), writes, passes/quiet.Seconds(), (after.cpu-before.cpu).Seconds()*1000/passes,
 		after.resident>>20, p.usage().peak>>20, after.files, change.Seconds(), leader.Seconds(), beside.Seconds())
 }
 

@@ -34,8 +34,8 @@ func buildOperator(tb testing.TB) string {
 	return path
 }
 
-// startProcess runs an operator for all namespaces, with the limit of memory that the chart sets.
-func startProcess(tb testing.TB, program string) *process {
+// startProcess runs an operator for all namespaces, with a GOMEMLIMIT.
+func startProcess(tb testing.TB, program, memory string) *process {
 	tb.Helper()
 	config := filepath.Join(tb.TempDir(), "kubeconfig")
 	if err := os.WriteFile(config, kubeconfig, 0o600); err != nil {
@@ -50,7 +50,7 @@ func startProcess(tb testing.TB, program string) *process {
 	p := &process{TB: tb, metrics: "http://" + address + "/metrics"}
 	p.command = exec.CommandContext(tb.Context(), program, "--kubeconfig="+config, "--agent-image=agent:1",
 		"--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
-	p.command.Env, p.command.Stderr = []string{"POD_NAMESPACE=operators", "GOMEMLIMIT=256MiB"}, os.Stderr
+	p.command.Env, p.command.Stderr = []string{"POD_NAMESPACE=operators", "GOMEMLIMIT=" + memory}, os.Stderr
 	if err := p.command.Start(); err != nil {
 		tb.Fatal(err)
 	}
