@@ -109,14 +109,13 @@ func readState(ctx context.Context, addr string) (*member.State, error) {
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("it answers with the status %d", response.StatusCode)
 	}
-	body := make([]byte, stateLimit)
-	switch n, err := io.ReadFull(response.Body, body); {
-	case err == nil:
+	switch body, err := io.ReadAll(io.LimitReader(response.Body, stateLimit)); {
+	case len(body) == stateLimit:
 		return nil, fmt.Errorf("its answer is not shorter than %d bytes", stateLimit)
-	case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
+	case err != nil:
 		return nil, err
 	default:
-		return member.Parse(body[:n])
+		return member.Parse(body)
 	}
 }
 

@@ -26,7 +26,9 @@ const minimumHeapMiB = 64
 
 // Check finds what the API server's schema cannot find in the whole specification, so that a
 // wrong spec changes nothing at all instead of some of the objects.
-func (c *Config) Check() error {
+func (c *Config) Check() error { return c.checked() }
+
+func (c *Config) checkSpec() error {
 	e, spec := c.ensemble, field.NewPath("spec")
 	found := slices.Concat(
 		c.check(spec.Child("config")),

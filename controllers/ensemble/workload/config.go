@@ -26,7 +26,7 @@ const javaSecurity = "networkaddress.cache.ttl=1\nnetworkaddress.cache.negative.
 // by its content and never changes, so that a member restarted during a roll
 // gets the properties of its own revision.
 func configMap(in Input) *corev1ac.ConfigMapApplyConfiguration {
-	data := in.Config.files()
+	data := in.Config.rendered()
 	return ConfigMapWith(in.Ensemble, ConfigName(in.Ensemble.Name, hashOf(data)), data)
 }
 
@@ -56,7 +56,7 @@ const mostConfig = corev1.MaxSecretSize
 // is written, after other objects were.
 func (c *Config) checkSize(path *field.Path) field.ErrorList {
 	size := 0
-	for _, text := range c.files() {
+	for _, text := range c.rendered() {
 		size += len(text)
 	}
 	if size <= mostConfig {

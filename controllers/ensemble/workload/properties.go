@@ -3,6 +3,7 @@ package workload
 import (
 	"maps"
 	"reflect"
+	"sync"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
@@ -58,12 +59,16 @@ type Config struct {
 	Findings []lint.Finding
 
 	ensemble *v1alpha1.ZooKeeperEnsemble
+	// These are computed once, since the loop keeps a Config for as long as its spec.
+	checked  func() error
+	rendered func() map[string]string
 }
 
 // ConfigOf composes the zoo.cfg of an ensemble.
 func ConfigOf(e *v1alpha1.ZooKeeperEnsemble) *Config {
 	c := &Config{Properties: propertiesWith(e, e.Spec.Config), ensemble: e}
 	c.Findings = c.findings()
+	c.checked, c.rendered = sync.OnceValue(c.checkSpec), sync.OnceValue(c.files)
 	return c
 }
 
