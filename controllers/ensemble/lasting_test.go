@@ -274,12 +274,12 @@ func mayNeverCome(t *testing.T, away func(h *harness, pod string), flags []strin
 	h := newSteppedHarness(t)
 	e := h.ensemble(3)
 	h.awaitSettled(e)
-	broken := h.broken(e)
+	broken, _ := workload.Ordinal(h.broken(e), "zk")
 	lost := "zk-" + strconv.Itoa(int(h.servers.Leader()-1))
 	away(h, lost)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = flags })
 	h.eventually("a majority serves again", func() bool {
-		return h.servers.isUp(serverID(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: broken}})) && h.servers.Leader() != 0
+		return h.servers.isUp(int64(broken)+1) && h.servers.Leader() != 0
 	})
 	h.kubelet.lose(lost, false)
 	h.kubelet.strand(lost, false)

@@ -112,7 +112,8 @@ var (
 	}
 	// refusedElsewhere have a test of their own.
 	refusedElsewhere = map[string]attempt{
-		"repair": {"delete", "Pod", ""}, // TestNobodyIsReplacedWhileTheStatefulSetIsRefused
+		"repair":                  {"delete", "Pod", ""},     // TestNobodyIsReplacedWhileTheStatefulSetIsRefused
+		"the Service of a member": {"delete", "Service", ""}, // TestRefusedExtrasHoldBackNoStep
 	}
 )
 

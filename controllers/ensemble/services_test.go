@@ -95,13 +95,15 @@ func TestRefusedExtrasHoldBackNoStep(t *testing.T) {
 	r := h.operators[0].r
 	r.Client.Client = labelPolicy{r.Client.Client}
 	h.invariants.refuses = true
-	h.operators[0].faults.refuses = func(a attempt) bool { return a.kind == "Service" && a.name == "zk-2" }
+	h.operators[0].faults.refuses = func(a attempt) bool { return a.kind == "Service" && (a.name == "zk-2" || a.verb == "delete") }
 	e := h.ensemble(3, withMemberServices)
 	h.untilRefused(e, "Service")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Replicas, e.Spec.Storage.Data.Labels = 1, map[string]string{"team": "a"}
 	})
 	h.eventually("two members have left", func() bool { return len(h.pods()) == 1 })
+	h.untilRefused(e, "Service")
+	h.permit()
 	h.untilRefused(e, "PersistentVolumeClaim")
 }
 
