@@ -47,7 +47,7 @@ verify: ## Generate again and want no difference; check modules, licences, vulne
 fuzz: ## Fuzz every parser for FUZZTIME each.
 	@hack/lib/fuzz.sh "$(FUZZTIME)"
 
-bench: ## Run the benchmarks, and roll ensembles on the cluster under writers (20 minutes).
+bench: ## Run the benchmarks, and roll ensembles on the cluster under writers (35 minutes).
 	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -run '^$$' -bench . -benchmem ./...
 	@hack/lib/rollbench.sh
 
