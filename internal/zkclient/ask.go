@@ -109,13 +109,14 @@ func readState(ctx context.Context, addr string) (*member.State, error) {
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("it answers with the status %d", response.StatusCode)
 	}
-	switch body, err := io.ReadAll(io.LimitReader(response.Body, stateLimit)); {
-	case len(body) == stateLimit:
+	body := make([]byte, stateLimit)
+	switch n, err := io.ReadFull(response.Body, body); {
+	case err == nil:
 		return nil, fmt.Errorf("its answer is not shorter than %d bytes", stateLimit)
-	case err != nil:
+	case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, err
 	default:
-		return member.Parse(body)
+		return member.Parse(body[:n])
 	}
 }
 
