@@ -30,7 +30,7 @@ import (
 // act brings the ordinary objects up to date, then takes the one step that was
 // decided. What makes things safer waits for none of them: an object that the API
 // server refuses for good must not keep a formation open, or a member down. Every
-// other step waits until all is as it should be.
+// other step waits until all is as it should be, but for the extras of [outcome.noteExtra].
 func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *outcome {
 	done := &outcome{}
 	if !done.note(r.recheck(ctx, seen, d)) || seen.closes(d) && !done.note(r.podsUnchanged(ctx, seen)) {

@@ -45,7 +45,9 @@ func (done *outcome) noteOptional(err error) {
 func (done *outcome) noteExtra(err error) {
 	before := len(done.refused)
 	done.noteOptional(err)
-	done.extras += len(done.refused) - before
+	if !errors.Is(err, errChanged) { // which is about the whole decision, as after a hand-over
+		done.extras += len(done.refused) - before
+	}
 }
 
 // warn adds a warning, once, where there is one.
