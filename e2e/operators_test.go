@@ -96,7 +96,7 @@ func (e *Ensemble) addOperator(ctx context.Context, namespace string) {
 // helm runs a command of Helm.
 func helm(ctx context.Context, args ...string) {
 	GinkgoHelper()
-	program := strings.TrimSpace(got(script(ctx, "lib/tool.sh", nil, "helm")))
+	program := tool(ctx, "helm")
 	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
 	logf("helm %s: %s", args[0], out)
 	Expect(err).NotTo(HaveOccurred(), "helm %v: %s", args, out)

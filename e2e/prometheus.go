@@ -67,7 +67,7 @@ func (e *Ensemble) StartPrometheus(ctx context.Context) *Prometheus {
 	return p
 }
 
-// scrapeConfig is that of the documents, limited to two namespaces: other specs count who asks their members.
+// scrapeConfig is that of the documents, limited to two namespaces: the members of other specs are left alone.
 func (e *Ensemble) scrapeConfig() []byte {
 	page := got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs/operations/monitoring.md")))
 	jobs := regexp.MustCompile("(?m)^scrape_configs:[^`]+").Find(page)

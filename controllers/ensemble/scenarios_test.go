@@ -319,6 +319,6 @@ func deletedStatefulSet(h *harness, _ *v1alpha1.ZooKeeperEnsemble) {
 
 func deletedPod(h *harness, _ *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
-	follower := h.servers.Leader()%3 + 1
+	follower := h.follower()
 	h.deletePod("zk-" + strconv.Itoa(int(follower-1)))
 }

@@ -36,7 +36,7 @@ func CheckVersion(from []string, to string) error {
 // ConfigMap on volumes that hold data, or that servers of before and after could
 // not talk to each other with.
 func (c *Config) CheckChange(live *corev1.ConfigMap) error {
-	if live.Data[member.ZooCfg] == c.Properties.Render() {
+	if live.Data[member.ZooCfg] == c.rendered()[member.ZooCfg] {
 		return nil
 	}
 	version, err := zkconfig.ParseVersion(c.ensemble.Spec.Version)

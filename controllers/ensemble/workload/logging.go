@@ -112,5 +112,5 @@ func checkLogging(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorLi
 // logsJSON reports whether a release comes with logback 1.3, the first with an encoder for JSON.
 func logsJSON(release string) bool {
 	v, err := zkconfig.ParseVersion(release)
-	return err == nil && (v.Minor == 8 && v.Patch >= 5 || v.Compare(zkconfig.Version{Major: 3, Minor: 9, Patch: 4}) >= 0)
+	return err == nil && v.HasSince([]zkconfig.Version{{Major: 3, Minor: 8, Patch: 5}, {Major: 3, Minor: 9, Patch: 4}})
 }

@@ -46,8 +46,8 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus")).
 		WithVariable(chosen("namespace", "Namespace", `label_values(zookeeper_ensemble_info, namespace)`)).
 		WithVariable(chosen("ensemble", "Ensemble", `label_values(zookeeper_ensemble_info{namespace="$namespace"}, ensemble)`)).
-		Annotation(steps()).
-		Annotation(leaders()).
+		Annotation(marks("Steps of the operator", "blue", "{{step}}", `sum by (step) (increase(zookeeper_ensemble_steps_total{OURS}[1m])) > 0`)).
+		Annotation(marks("New leaders", "orange", "{{pod}} leads", `min by (pod) (zookeeper_server_leader_uptime_seconds{OURS}) < 60`)).
 		WithRow(dashboard.NewRowBuilder("Now")).
 		WithPanel(tile(4, "Serves clients", "Whether a majority of the voters serves and commits.",
 			query("{{condition}}", truth("Available"))).
@@ -169,16 +169,10 @@ func mean(duration string) *prometheus.DataqueryBuilder {
 	return query("{{pod}}", fmt.Sprintf(`rate(%[1]s_sum{OURS}[$__rate_interval]) / rate(%[1]s_count{OURS}[$__rate_interval])`, duration))
 }
 
-// steps marks in all panels what the operator did.
-func steps() *dashboard.AnnotationQueryBuilder {
-	return dashboard.NewAnnotationQueryBuilder().Name("Steps of the operator").Datasource(source()).Enable(true).IconColor("blue").
-		Expr(narrow(`sum by (step) (increase(zookeeper_ensemble_steps_total{OURS}[1m])) > 0`)).Step("1m").TitleFormat("{{step}}")
-}
-
-// leaders marks in all panels when a member began to lead.
-func leaders() *dashboard.AnnotationQueryBuilder {
-	return dashboard.NewAnnotationQueryBuilder().Name("New leaders").Datasource(source()).Enable(true).IconColor("orange").
-		Expr(narrow(`min by (pod) (zookeeper_server_leader_uptime_seconds{OURS}) < 60`)).Step("1m").TitleFormat("{{pod}} leads")
+// marks are drawn in all panels, in each minute in which an expression has a result.
+func marks(name, colour, title, expression string) *dashboard.AnnotationQueryBuilder {
+	return dashboard.NewAnnotationQueryBuilder().Name(name).Datasource(source()).Enable(true).IconColor(colour).
+		Expr(narrow(expression)).Step("1m").TitleFormat(title)
 }
 
 // tile shows what is so at the end of the chosen time.
