@@ -11,7 +11,7 @@ type Services struct {
 	// +optional
 	Client ClientService `json:"client,omitzero"`
 
-	// members gives each member a Service of its own, with the name of its Pod and
+	// members gives each member a Service of its own, named like zk-0-client, with
 	// an address that outlives the Pod. It is made when the member has joined, and
 	// deleted when the member has left. Defaults to none.
 	// +optional

@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -39,16 +41,16 @@ func TestServicesFollowTheMembers(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.ensemble(1, withMemberServices)
-	first := h.expectServices(e, "zk-0")
+	first := h.expectServices(e, "zk-0-client")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Observers.Replicas = 3, 1 })
-	all := h.expectServices(e, "zk-0", "zk-1", "zk-2", "zk-observers-0")
+	all := h.expectServices(e, "zk-0-client", "zk-1-client", "zk-2-client", "zk-observers-0-client")
 
 	h.drop(workload.MembersName("zk"), &corev1.ConfigMap{})
-	if now := h.expectServices(e, "zk-0", "zk-1", "zk-2", "zk-observers-0"); !maps.Equal(now, all) {
+	if now := h.expectServices(e, "zk-0-client", "zk-1-client", "zk-2-client", "zk-observers-0-client"); !maps.Equal(now, all) {
 		t.Error("a lost members record must cost no Service its address")
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Observers.Replicas = 1, 0 })
-	if now := h.expectServices(e, "zk-0"); !maps.Equal(now, first) {
+	if now := h.expectServices(e, "zk-0-client"); !maps.Equal(now, first) {
 		t.Error("a member that stays must keep its Service")
 	}
 	pods := h.pods()
@@ -64,7 +66,7 @@ func TestAForeignServiceOfAMembersNameIsLeftAlone(t *testing.T) {
 	copied := workload.Labels("zk")
 	copied[v1alpha1.LabelMember] = "zk-0"
 	versions := map[string]string{}
-	for name, labels := range map[string]map[string]string{"zk-1": nil, "zk-copy": copied} {
+	for name, labels := range map[string]map[string]string{"zk-1-client": nil, "zk-copy": copied} {
 		s := &corev1.Service{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.namespace, Labels: labels},
 			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
@@ -75,12 +77,12 @@ func TestAForeignServiceOfAMembersNameIsLeftAlone(t *testing.T) {
 		versions[name] = s.ResourceVersion
 	}
 	e := h.ensemble(3, withMemberServices)
-	h.expectServices(e, "zk-0", "zk-1", "zk-2", "zk-copy")
-	if !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "Service zk-1 exists and is not this ensemble's") {
+	h.expectServices(e, "zk-0-client", "zk-1-client", "zk-2-client", "zk-copy")
+	if !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "Service zk-1-client exists and is not this ensemble's") {
 		t.Errorf("the status warns of %v", e.Status.Warnings)
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members = nil })
-	h.expectServices(e, "zk-1", "zk-copy")
+	h.expectServices(e, "zk-1-client", "zk-copy")
 	for name, version := range versions {
 		if s := new(corev1.Service); !h.get(name, s) || s.ResourceVersion != version {
 			t.Errorf("%s was changed", name)
@@ -95,7 +97,7 @@ func TestRefusedExtrasHoldBackNoStep(t *testing.T) {
 	r := h.operators[0].r
 	r.Client.Client = labelPolicy{r.Client.Client}
 	h.invariants.refuses = true
-	h.operators[0].faults.refuses = func(a attempt) bool { return a.kind == "Service" && (a.name == "zk-2" || a.verb == "delete") }
+	h.operators[0].faults.refuses = func(a attempt) bool { return a.kind == "Service" && (a.name == "zk-2-client" || a.verb == "delete") }
 	e := h.ensemble(3, withMemberServices)
 	h.untilRefused(e, "Service")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
@@ -107,16 +109,23 @@ func TestRefusedExtrasHoldBackNoStep(t *testing.T) {
 	h.untilRefused(e, "PersistentVolumeClaim")
 }
 
-func TestAMemberLeavesItsServiceToAnEnsembleOfThatName(t *testing.T) {
+// A client that knows the name of a member's Service must never reach another ensemble by it.
+func TestNoEnsembleCanHaveTheNameOfAnothersService(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.ensemble(1, withMemberServices)
-	h.expectServices(e, "zk-0")
-	other := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk-0", Namespace: h.namespace}, Spec: e.Spec}
-	if err := h.Create(t.Context(), other); err != nil {
-		t.Fatal(err)
+	e := h.ensemble(3, withMemberServices, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
+	create := func(name string) error {
+		other := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.namespace}, Spec: e.Spec}
+		return h.Create(t.Context(), other, client.DryRunAll)
 	}
-	h.eventually("the name is free, and the status says why", func() bool {
-		return !h.get("zk-0", &corev1.Service{}) && h.seen("zk", e) && strings.Contains(strings.Join(e.Status.Warnings, "\n"), "another ensemble is named zk-0")
-	})
+	for name := range h.expectServices(e, "zk-0-client", "zk-1-client", "zk-2-client", "zk-observers-0-client") {
+		if err := create(name); !apierrors.IsInvalid(err) && !apierrors.IsAlreadyExists(err) {
+			t.Errorf("an ensemble named %s: %v", name, err)
+		}
+	}
+	for _, name := range []string{"zk-1", "zk-client"} {
+		if err := create(name); err != nil {
+			t.Error(err)
+		}
+	}
 }

@@ -48,10 +48,14 @@ func clientService(in Input) *corev1ac.ServiceApplyConfiguration {
 	return serviceForClients(in, in.Ensemble.Name, &in.Ensemble.Spec.Services.Client)
 }
 
+// MemberServiceName is the name of the Service of one Pod. The API refuses it as the name of an
+// ensemble, so it never leads to another one.
+func MemberServiceName(pod string) string { return pod + "-client" }
+
 // MemberService leads clients to the member of one Pod while it serves. spec.services.members
 // must be set.
 func MemberService(in Input, pod string) *corev1ac.ServiceApplyConfiguration {
-	service := serviceForClients(in, pod, in.Ensemble.Spec.Services.Members)
+	service := serviceForClients(in, MemberServiceName(pod), in.Ensemble.Spec.Services.Members)
 	service.Spec.WithSelector(map[string]string{appsv1.StatefulSetPodNameLabel: pod})
 	return service.WithLabels(map[string]string{v1alpha1.LabelMember: pod})
 }

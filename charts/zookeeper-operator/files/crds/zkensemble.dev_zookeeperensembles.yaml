@@ -1901,7 +1901,7 @@ spec:
                         : ''(default)'')'
                   members:
                     description: |-
-                      members gives each member a Service of its own, with the name of its Pod and
+                      members gives each member a Service of its own, named like zk-0-client, with
                       an address that outlives the Pod. It is made when the member has joined, and
                       deleted when the member has left. Defaults to none.
                     properties:
@@ -2572,6 +2572,10 @@ spec:
           optionalOldSelf: true
           rule: oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers')
             || self.metadata.name.endsWith('-servers'))
+        - message: 'metadata.name ends with a number and -client: the Services of
+            single members have such names; use another name'
+          optionalOldSelf: true
+          rule: oldSelf.hasValue() || !self.metadata.name.matches('-[0-9]+-client$')
     served: true
     storage: true
     subresources:
