@@ -30,7 +30,7 @@ import (
 // act brings the ordinary objects up to date, then takes the one step that was
 // decided. What makes things safer waits for none of them: an object that the API
 // server refuses for good must not keep a formation open, or a member down. Every
-// other step waits until all is as it should be, but for the extras of [outcome.noteExtra].
+// other step waits until all is as it should be. The extras come last.
 func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *outcome {
 	done := &outcome{}
 	if !done.note(r.recheck(ctx, seen, d)) || seen.closes(d) && !done.note(r.podsUnchanged(ctx, seen)) {
@@ -52,6 +52,7 @@ func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *
 	if d.Apply && done.all() && d.Action != plan.Done {
 		done.noteOptional(r.pruneConfigs(ctx, seen, spareConfigs))
 	}
+	r.applyExtras(ctx, seen, d, done)
 	return done
 }
 
@@ -121,12 +122,10 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 	default:
 		return nil
 	}
-	limited, cancel := context.WithTimeout(ctx, rehearsalTimeout)
-	defer cancel()
 	dry := &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}}
-	err := dry.step(log.IntoContext(limited, logr.Discard()), seen, d)
-	if err != nil && limited.Err() != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w within %s, as where a webhook hangs: %w", errNoAnswer, rehearsalTimeout, err)
+	err := promptly(log.IntoContext(ctx, logr.Discard()), func(ctx context.Context) error { return dry.step(ctx, seen, d) })
+	if errors.Is(err, errNoAnswer) {
+		return err
 	}
 	if _, some := errors.AsType[partly](err); some || !isRefused(err) {
 		return nil
@@ -134,10 +133,21 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 	return err
 }
 
-// rehearsalTimeout leaves the pass time for what others need.
-const rehearsalTimeout = 3 * time.Second
+// answerTimeout bounds a request that the pass can do without.
+const answerTimeout = 3 * time.Second
 
 var errNoAnswer = errors.New("the API server gives no answer")
+
+// promptly makes a request, and fails with errNoAnswer where it takes too long.
+func promptly(ctx context.Context, request func(context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, answerTimeout)
+	defer cancel()
+	err := request(limited)
+	if err != nil && limited.Err() != nil && ctx.Err() == nil {
+		return fmt.Errorf("%w within %s, as where a webhook hangs: %w", errNoAnswer, answerTimeout, err)
+	}
+	return err
+}
 
 // isRefused reports whether the API server or a policy answers that it does not make a change, and
 // would say so again.

@@ -111,10 +111,15 @@ func (r *Reconciler) mayOwn(ctx context.Context, seen *observed) error {
 	if len(seen.orphans) == 0 && !gains {
 		return nil
 	}
-	if err := r.specUnchanged(ctx, seen.ensemble); err != nil {
+	return r.stillKept(ctx, seen.ensemble)
+}
+
+// stillKept fails where the API server has another spec of the ensemble, none, or another operator.
+func (r *Reconciler) stillKept(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
+	if err := r.specUnchanged(ctx, e); err != nil {
 		return err
 	}
-	return r.keeperUnchanged(ctx, seen.ensemble)
+	return r.keeperUnchanged(ctx, e)
 }
 
 // adopt makes each object the ensemble's own that has its labels and no owner, unless
@@ -122,16 +127,11 @@ func (r *Reconciler) mayOwn(ctx context.Context, seen *observed) error {
 // from what is specified is put right in the next pass.
 func (r *Reconciler) adopt(ctx context.Context, seen *observed, done *outcome) {
 	for _, was := range seen.orphans {
-		if done.note(r.adoptOne(ctx, seen.ensemble, was)) {
-			done.adopted = append(done.adopted, kube.KindOf(was)+" "+was.GetName())
-		}
-	}
-	if len(done.adopted) > 0 {
-		log.FromContext(ctx).Info("Adopted objects without an owner", "objects", done.adopted)
+		done.note(r.adoptOne(ctx, seen.ensemble, was, done))
 	}
 }
 
-func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, was client.Object) error {
+func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, was client.Object, done *outcome) error {
 	is, ok := was.DeepCopyObject().(client.Object)
 	if !ok {
 		return fmt.Errorf("%T is no object", was)
@@ -143,7 +143,12 @@ func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	if err := drift.TakeOver(is, v1alpha1.FieldOwner); err != nil {
 		return err
 	}
-	return r.Change(ctx, was, is)
+	if err := r.Change(ctx, was, is); err != nil {
+		return err
+	}
+	log.FromContext(ctx).Info("Adopted an object without an owner", "object", was.GetName(), "type", kube.KindOf(was))
+	done.adopted = append(done.adopted, kube.KindOf(was)+" "+was.GetName())
+	return nil
 }
 
 // setOwner makes the ensemble the owner of an object that has none.

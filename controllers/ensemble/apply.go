@@ -54,10 +54,7 @@ func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *out
 		if o.desired == runtime.ApplyConfiguration(seen.wanted.ClientService) && !seen.formed() {
 			continue // clients come when nothing that they write can be lost with one disk
 		}
-		switch err := r.applyOne(ctx, seen.ensemble, o, done); {
-		case o.extra:
-			done.noteExtra(err)
-		case !done.note(err) && o.needed:
+		if !done.note(r.applyOne(ctx, seen.ensemble, o, done)) && o.needed {
 			startable = false
 		}
 	}

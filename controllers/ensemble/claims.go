@@ -291,14 +291,17 @@ func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outco
 		}
 		syncOwner(seen.ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
-		if !equality.Semantic.DeepEqual(&c.ObjectMeta, &changed.ObjectMeta) {
+		if differsInMetadata(c.PersistentVolumeClaim, changed) {
 			done.noteOptional(r.Change(ctx, c.PersistentVolumeClaim, changed))
-			continue
 		}
-		// This is a write of its own: a policy that refuses a label must not refuse the above.
-		workload.SetClaimMetadata(seen.ensemble, c.volume, &changed.ObjectMeta)
-		done.noteExtra(r.Change(ctx, c.PersistentVolumeClaim, changed))
 	}
+}
+
+// differsInMetadata compares what the operator keeps on every claim in every pass. A comparison of
+// whole claims would cost far more.
+func differsInMetadata(a, b *corev1.PersistentVolumeClaim) bool {
+	return !maps.Equal(a.Labels, b.Labels) || !maps.Equal(a.Annotations, b.Annotations) ||
+		!slices.EqualFunc(a.OwnerReferences, b.OwnerReferences, func(a, b metav1.OwnerReference) bool { return a.UID == b.UID })
 }
 
 // retain keeps claims from going with the ensemble that are to stay, where nothing else is

@@ -44,6 +44,7 @@ type observed struct {
 
 	wanted             workload.Objects       // what the objects should be, empty while the specification is invalid
 	managed            []managed              // all of them but the StatefulSets, beside what they are
+	memberServices     []managed              // those of single members, which are extras
 	invalid            error                  // why the specification cannot be carried out
 	warnings           []string               // what is unwise in the specification
 	nameConflict       error                  // which object belongs to something else

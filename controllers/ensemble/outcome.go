@@ -16,7 +16,6 @@ type outcome struct {
 	adopted  []string // objects that had no owner
 	warnings []string // what admission policies change of the objects
 	refused  []error  // what did not come about
-	extras   int      // how many of refused hold back no step
 	sets     [2]bool  // by group, the StatefulSets that are as decided
 }
 
@@ -40,16 +39,6 @@ func (done *outcome) noteOptional(err error) {
 	}
 }
 
-// noteExtra notes what came of a write that no member depends on, such as a label for accounting.
-// A refusal is reported and holds back no step.
-func (done *outcome) noteExtra(err error) {
-	before := len(done.refused)
-	done.noteOptional(err)
-	if !errors.Is(err, errChanged) { // which is about the whole decision, as after a hand-over
-		done.extras += len(done.refused) - before
-	}
-}
-
 // warn adds a warning, once, where there is one.
 func (done *outcome) warn(warning string) {
 	if warning != "" && !slices.Contains(done.warnings, warning) {
@@ -64,7 +53,7 @@ func (done *outcome) step(d plan.Decision) bool {
 
 // all reports whether every object that a step may depend on is as it should be.
 func (done *outcome) all() bool {
-	return len(done.refused) == done.extras && done.sets == [2]bool{true, true}
+	return len(done.refused) == 0 && done.sets == [2]bool{true, true}
 }
 
 func (done *outcome) err() error { return kube.Join(done.refused...) }

@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// observeMemberServices adds the Services of single members to the managed objects. They follow the
+// observeMemberServices finds the Services of single members. They follow the
 // members record. While that is lost they stay as they are, since a deleted Service loses its address.
 func (r *Reconciler) observeMemberServices(ctx context.Context, seen *observed) error {
 	e, f := seen.ensemble, &seen.facts
@@ -44,7 +44,6 @@ func (r *Reconciler) findMemberService(ctx context.Context, seen *observed, pod 
 	e, name, live := seen.ensemble, workload.MemberServiceName(pod), &corev1.Service{}
 	exists, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: name}, live)
 	service := optional(workload.MemberService(r.input(seen), pod))
-	service.extra = true
 	switch {
 	case err != nil:
 		return err
@@ -57,11 +56,9 @@ func (r *Reconciler) findMemberService(ctx context.Context, seen *observed, pod 
 		seen.warnings = append(seen.warnings, fmt.Sprintf("spec.services.members: Service %s is being deleted, and is made again once it is gone.", name))
 		return nil
 	default:
-		if service.live = live; isOrphan(e, live) {
-			seen.orphans = append(seen.orphans, live)
-		}
+		service.live = live
 	}
-	seen.managed = append(seen.managed, service)
+	seen.memberServices = append(seen.memberServices, service)
 	return nil
 }
 
@@ -75,8 +72,19 @@ func (r *Reconciler) findUnwantedServices(ctx context.Context, seen *observed, p
 		s := &services.Items[i]
 		pod := s.Labels[v1alpha1.LabelMember]
 		if s.Name == workload.MemberServiceName(pod) && !slices.Contains(pods, pod) && isOurs(e, s) && !kube.IsTerminating(s) {
-			seen.managed = append(seen.managed, managed{live: s, extra: true})
+			seen.memberServices = append(seen.memberServices, managed{live: s})
 		}
 	}
 	return err
+}
+
+// applyMemberService makes, adopts, changes or deletes the Service of a member.
+func (r *Reconciler) applyMemberService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service managed, done *outcome) error {
+	if service.desired == nil || service.live == nil || !isOrphan(e, service.live) {
+		return r.applyOne(ctx, e, service, done)
+	}
+	if err := r.stillKept(ctx, e); err != nil {
+		return err
+	}
+	return r.adoptOne(ctx, e, service.live, done)
 }

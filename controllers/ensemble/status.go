@@ -117,7 +117,7 @@ func commonVersion(seen *observed) string {
 // conditionsOf judges an observation, a decision and what was refused of it.
 func conditionsOf(seen *observed, d plan.Decision, refused error) []metav1.Condition {
 	words := activity(seen, d)
-	ready := kube.Condition(v1alpha1.ConditionReady, d.Action == plan.Done || d.Reason == plan.Stopped, string(d.Reason), words)
+	ready := kube.Condition(v1alpha1.ConditionReady, isAsSpecified(d), string(d.Reason), words)
 	if was := meta.FindStatusCondition(seen.ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && was != nil {
 		ready.Status, ready.ObservedGeneration = was.Status, was.ObservedGeneration // the last truth
 	}
@@ -131,6 +131,9 @@ func conditionsOf(seen *observed, d plan.Decision, refused error) []metav1.Condi
 	}
 	return []metav1.Condition{available(seen), ready, reconciling, stalled}
 }
+
+// isAsSpecified reports whether the planner has nothing left to do.
+func isAsSpecified(d plan.Decision) bool { return d.Action == plan.Done || d.Reason == plan.Stopped }
 
 // refusal says who refused a step: the servers, or the API server. Where something
 // only has to be gone first, nobody did.

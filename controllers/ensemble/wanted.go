@@ -26,7 +26,6 @@ type managed struct {
 	desired runtime.ApplyConfiguration  // nil when there should be none
 	live    client.Object               // nil when there is none
 	needed  bool                        // no Pod can start without it
-	extra   bool                        // no step waits for it
 	draft   func() (*kube.Draft, error) // a copy of desired, to be sent
 }
 

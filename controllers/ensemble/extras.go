@@ -1,0 +1,47 @@
+package ensemble
+
+import (
+	"context"
+	"errors"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// applyExtras writes what no member depends on: the Services of single members, and the labels and
+// annotations of claims. They come after the step, so they cannot hold it back.
+//
+// A refusal is a warning while Ready has something else to say, such as that an approval is needed.
+func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
+	if err := done.err(); !d.Apply || len(done.adopted) > 0 || errors.Is(err, errChanged) || errors.Is(err, kube.ErrNamespaceTerminating) {
+		return
+	}
+	for _, write := range r.extrasOf(seen, done) {
+		err := promptly(ctx, write)
+		switch {
+		case isAsSpecified(d):
+			done.noteOptional(err)
+		case err != nil && !lookAgain(err):
+			done.warn(err.Error())
+		}
+		if errors.Is(err, errNoAnswer) || errors.Is(err, errChanged) || ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+// extrasOf returns one function for each object, which writes it where it differs.
+func (r *Reconciler) extrasOf(seen *observed, done *outcome) (writes []func(context.Context) error) {
+	for _, service := range seen.memberServices {
+		writes = append(writes, func(ctx context.Context) error { return r.applyMemberService(ctx, seen.ensemble, service, done) })
+	}
+	for _, c := range seen.claims {
+		changed := c.DeepCopy()
+		workload.SetClaimMetadata(seen.ensemble, c.volume, &changed.ObjectMeta)
+		if !kube.IsTerminating(changed) && differsInMetadata(c.PersistentVolumeClaim, changed) {
+			writes = append(writes, func(ctx context.Context) error { return r.Change(ctx, c.PersistentVolumeClaim, changed) })
+		}
+	}
+	return writes
+}
