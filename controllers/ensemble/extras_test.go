@@ -1,0 +1,103 @@
+package ensemble
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+func withClaimLabel(e *v1alpha1.ZooKeeperEnsemble) {
+	e.Spec.Storage.Data.Labels = map[string]string{"team": "a"}
+}
+
+// Whichever write of an extra is refused, a canary waits for its approval and says so, the update
+// ends, and the refusal is told all along.
+func TestNoRefusedExtraHoldsBackAnUpdateOrHidesItsReason(t *testing.T) {
+	t.Parallel()
+	const service = "zk-1-client"
+	for name, c := range map[string]struct {
+		kind  string
+		cause func(*harness, *v1alpha1.ZooKeeperEnsemble)
+	}{
+		"creation": {"Service", func(h *harness, _ *v1alpha1.ZooKeeperEnsemble) { h.drop(service, &corev1.Service{}) }},
+		"change": {"Service", func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members.Labels = map[string]string{"a": "b"} })
+		}},
+		"deletion": {"Service", func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members = nil })
+		}},
+		"adoption": {"Service", func(h *harness, _ *v1alpha1.ZooKeeperEnsemble) {
+			s := &corev1.Service{}
+			h.get(service, s)
+			s.OwnerReferences = nil
+			if err := h.Update(h.Context(), s); err != nil {
+				h.Fatal(err)
+			}
+		}},
+		"label": {"PersistentVolumeClaim", func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.change(e, withClaimLabel) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newSteppedHarness(t)
+			e := h.settled(3, withMemberServices, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
+			h.invariants.refuses = true
+			h.operators[0].faults.refuses = func(a attempt) bool { return a.kind == c.kind }
+			c.cause(h, e)
+			h.untilRefused(e, c.kind)
+
+			h.changeTemplate(e)
+			h.untilWaits(e, v1alpha1.ReasonApprovalNeeded)
+			if !strings.Contains(strings.Join(e.Status.Warnings, "\n"), errPolicy.Error()) {
+				t.Errorf("the status warns of %v", e.Status.Warnings)
+			}
+			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
+				metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationApprove, e.Status.UpdateRevision)
+			})
+			h.untilRefused(e, c.kind)
+			if e.Status.UpdatedReplicas != 3 {
+				t.Errorf("%d members are updated", e.Status.UpdatedReplicas)
+			}
+			h.permit()
+			h.awaitSettled(e)
+		})
+	}
+}
+
+// hungWebhook answers no patch of a claim, and counts them.
+type hungWebhook struct {
+	client.Client
+	calls int
+}
+
+func (w *hungWebhook) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+	if _, is := o.(*corev1.PersistentVolumeClaim); !is {
+		return w.Client.Patch(ctx, o, patch, options...)
+	}
+	w.calls++
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func TestExtrasThatHangCostAPassOneTimeout(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	r := h.operators[0].r
+	webhook := &hungWebhook{Client: r.Client.Client}
+	r.Client.Client = webhook
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
+		withClaimLabel(e)
+		e.Spec.Replicas = 5
+	})
+	h.eventually("the webhook is called", func() bool { return webhook.calls > 0 })
+	h.get("zk", e)
+	if webhook.calls != 1 || !h.asksFor(5) || !strings.Contains(strings.Join(e.Status.Warnings, "\n"), errNoAnswer.Error()) {
+		t.Errorf("after %d calls:\n%s", webhook.calls, h.dump())
+	}
+}
