@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -67,12 +66,7 @@ func (c *Cluster) Operator(ctx context.Context) (*corev1.Pod, error) {
 func (c *Cluster) operatorMemory(ctx context.Context) (used, limit int64) {
 	ginkgo.GinkgoHelper()
 	pod := got(c.Operator(ctx))
-	text := got(c.Kube.CoreV1().Pods(pod.Namespace).ProxyGet("http", pod.Name, "8080", "metrics", nil).DoRaw(ctx))
-	for line := range strings.Lines(string(text)) {
-		if value, ok := strings.CutPrefix(line, "process_resident_memory_bytes "); ok {
-			used = int64(got(strconv.ParseFloat(strings.TrimSpace(value), 64)))
-		}
-	}
+	used = int64(c.metrics(ctx, pod.Namespace, pod.Name, "8080")["process_resident_memory_bytes{}"])
 	if used == 0 {
 		ginkgo.Fail("the operator does not tell its memory")
 	}
