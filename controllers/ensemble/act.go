@@ -434,7 +434,9 @@ const spareConfigs = 3
 // the newest. One that is wanted again is made anew from the specification.
 func (r *Reconciler) pruneConfigs(ctx context.Context, seen *observed, spare int) error {
 	used := seen.usedConfigs()
-	used[*seen.wanted.ConfigMap.Name] = true
+	if newest := seen.wanted.ConfigMap; newest != nil { // else the StatefulSet has it
+		used[*newest.Name] = true
+	}
 	configs := &corev1.ConfigMapList{}
 	err := r.List(ctx, configs, client.InNamespace(seen.ensemble.Namespace),
 		client.MatchingLabels(workload.Labels(seen.ensemble.Name)))

@@ -131,6 +131,7 @@ func (r *Reconciler) applySet(ctx context.Context, seen *observed, g plan.Group,
 func (r *Reconciler) applyOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, o managed, done *outcome) error {
 	if o.desired == nil {
 		log.FromContext(ctx).Info("Deleting object that is not wanted any more", "object", o.live.GetName(), "type", kube.KindOf(o.live))
+		done.applied = true
 		err := r.Delete(ctx, o.live, client.Preconditions{UID: new(o.live.GetUID())})
 		return kube.Refused(kube.KindOf(o.live), o.live.GetName(), client.IgnoreNotFound(err))
 	}
@@ -149,5 +150,6 @@ func (r *Reconciler) ensure(
 ) (written bool, err error) {
 	written, warning, err := r.Ensure(ctx, o, live, func(ctx context.Context) error { return r.keeperUnchanged(ctx, e) })
 	done.warn(warning)
+	done.applied = done.applied || written
 	return written, err
 }

@@ -10,31 +10,41 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// Cached are the kinds of which a cache needs to hold only what bears the operator's label,
-// however large the cluster. Of disruption budgets it holds all: they are few, and one that
-// is not ours but selects our Pods matters too.
-func Cached() map[client.Object]cache.ByObject {
+// CacheOptions have a cache hold only what bears the operator's label, however large the cluster.
+// Of disruption budgets it holds all: they are few, and one that is not ours but selects our Pods
+// matters too.
+func CacheOptions() cache.Options {
 	ours := cache.ByObject{Label: labels.SelectorFromSet(workload.ManagedLabels())}
-	return map[client.Object]cache.ByObject{
+	return cache.Options{DefaultTransform: trim, ByObject: map[client.Object]cache.ByObject{
 		&appsv1.StatefulSet{}:           ours,
 		&corev1.Service{}:               ours,
 		&corev1.ConfigMap{}:             ours,
-		&corev1.Pod{}:                   {Label: ours.Label, Transform: trimPod},
+		&corev1.Pod{}:                   ours,
 		&corev1.PersistentVolumeClaim{}: ours,
 		&networkingv1.NetworkPolicy{}:   ours,
+	}}
+}
+
+// trim drops the parts of an object that no pass reads from the cache.
+func trim(o any) (any, error) {
+	switch o := o.(type) {
+	case *corev1.Pod:
+		trimPod(o)
+	case *corev1.PersistentVolumeClaim:
+		o.ManagedFields = nil // they count before the formation, when claims are read live
+	case *v1alpha1.ZooKeeperEnsemble:
+		o.ManagedFields = nil
 	}
+	return o, nil
 }
 
 // trimPod drops the parts of a Pod that no pass reads. Whole Pods would be most of the operator's
 // memory. Nothing is lost by it, since the operator never writes a Pod.
-func trimPod(o any) (any, error) {
-	pod, is := o.(*corev1.Pod)
-	if !is {
-		return o, nil
-	}
+func trimPod(pod *corev1.Pod) {
 	pod.ManagedFields = nil
 	pod.Spec = corev1.PodSpec{
 		NodeName: pod.Spec.NodeName, InitContainers: pod.Spec.InitContainers, Containers: pod.Spec.Containers,
@@ -50,7 +60,6 @@ func trimPod(o any) (any, error) {
 			statuses[i].VolumeMounts, statuses[i].Resources, statuses[i].AllocatedResources = nil, nil, nil
 		}
 	}
-	return pod, nil
 }
 
 // isSeen reports whether an object bears the label by which a cache holds it.

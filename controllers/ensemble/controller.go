@@ -76,6 +76,7 @@ type Reconciler struct {
 	stances         stances
 	configs         configs
 	composed        composed
+	comparisons     comparisons
 	tallies         tallies
 }
 
@@ -116,11 +117,14 @@ func (r *Reconciler) begin(
 	if err == nil {
 		seen, err = r.observe(ctx, e)
 	}
+	if err == nil {
+		d, err = r.decideOnObjects(ctx, seen)
+	}
 	if err != nil {
 		return nil, d, 0, errors.Join(err, r.reportBlind(ctx, e, err))
 	}
 	seen.claimRefused = unclaimed
-	return seen, r.decide(ctx, seen), 0, nil
+	return seen, d, 0, nil
 }
 
 // carryOut acts on a decision and reports what came of it, both on what was observed
@@ -131,6 +135,7 @@ func (r *Reconciler) carryOut(ctx context.Context, seen *observed, decision plan
 		r.tallies.countStep(seen.ensemble.UID, decision.Action)
 	}
 	done.noteOptional(seen.claimRefused)
+	r.noteComparison(seen, decision, done)
 	if decision.Action == plan.Done && done.changed() {
 		decision = plan.Decision{Reason: plan.RevisionUnknown} // what was as specified is so no longer
 	}

@@ -42,8 +42,11 @@ type observed struct {
 	members        []observedMember                        // the servers by ordinal, then the observers
 	asked          time.Time                               // when they were asked
 
-	wanted             workload.Objects       // what the objects should be, empty while the specification is invalid
+	input              workload.Input         // what the objects are built from
+	wanted             workload.Objects       // what the objects should be, empty while the specification is invalid or all is unchanged
 	managed            []managed              // all of them but the StatefulSets, beside what they are
+	versions           []objectVersion        // of all that was looked for among them
+	unchanged          *comparison            // that of the last pass, where it stands in for them
 	memberServices     []managed              // those of single members, which are extras
 	invalid            error                  // why the specification cannot be carried out
 	warnings           []string               // what is unwise in the specification

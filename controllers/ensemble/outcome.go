@@ -13,6 +13,7 @@ import (
 type outcome struct {
 	took     bool     // the step that was decided was taken
 	wrote    bool     // a StatefulSet was written, so that it is no longer as it was observed
+	applied  bool     // an object of any kind was applied or deleted
 	adopted  []string // objects that had no owner
 	warnings []string // what admission policies change of the objects
 	refused  []error  // what did not come about

@@ -43,7 +43,7 @@ func (r *Reconciler) observeMemberServices(ctx context.Context, seen *observed) 
 func (r *Reconciler) findMemberService(ctx context.Context, seen *observed, pod string) error {
 	e, name, live := seen.ensemble, workload.MemberServiceName(pod), &corev1.Service{}
 	exists, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: name}, live)
-	service := optional(workload.MemberService(r.input(seen), pod))
+	service := optional(workload.MemberService(seen.input, pod))
 	switch {
 	case err != nil:
 		return err

@@ -116,7 +116,7 @@ func (v *staleCache) Get(ctx context.Context, key client.ObjectKey, into client.
 
 // isCached reports whether the cache of an operator would hold an object.
 func isCached(o client.Object) bool {
-	for kind := range Cached() {
+	for kind := range CacheOptions().ByObject {
 		if kindOf(kind) == kindOf(o) {
 			return isSeen(o)
 		}
@@ -126,7 +126,7 @@ func isCached(o client.Object) bool {
 
 // asCached trims an object as the cache of an operator does, so that a pass which reads more fails here too.
 func asCached(o runtime.Object) runtime.Object {
-	trimmed, _ := trimPod(o)
+	trimmed, _ := trim(o)
 	return trimmed.(runtime.Object)
 }
 

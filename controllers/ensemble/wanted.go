@@ -102,13 +102,22 @@ func (r *Reconciler) domainWarning(seen *observed) []string {
 		kept, r.Settings.ClusterDomain)}
 }
 
-// observeWanted builds the ordinary objects and finds what they are now. The
-// size of the StatefulSets is set when it is decided.
+// observeWanted finds what the ordinary objects should be, unless nothing has changed since they were so.
 func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
 	seen.warnings = slices.Concat(seen.warnings, seen.config.Warnings(), r.domainWarning(seen))
+	seen.input = r.input(seen)
+	if last := r.lastComparison(ctx, seen); last != nil && seen.nameConflict == nil && checkChange(seen, seen.configsInUse()) == nil {
+		seen.unchanged = last
+		return seen.observeHolds()
+	}
+	return r.buildWanted(ctx, seen)
+}
+
+// buildWanted builds the ordinary objects and finds what they are now. The size of the
+// StatefulSets is set when it is decided.
+func (r *Reconciler) buildWanted(ctx context.Context, seen *observed) (err error) {
 	defer func() { seen.facts.NameConflict = seen.nameConflict != nil }()
-	var err error
-	if seen.wanted, seen.invalid, err = r.build(seen); err != nil {
+	if seen.wanted, seen.invalid, err = seen.build(); err != nil {
 		return err
 	}
 	if seen.invalid == nil {
@@ -120,10 +129,16 @@ func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
 	if err := seen.observeHolds(); err != nil {
 		return err
 	}
+	return r.findManaged(ctx, seen)
+}
+
+// findManaged finds the objects that were built, and those that are no longer wanted.
+func (r *Reconciler) findManaged(ctx context.Context, seen *observed) (err error) {
 	o, e := &seen.wanted, seen.ensemble
 	add := func(name string, wanted managed, live client.Object) {
 		if err == nil {
 			wanted.live, err = find(ctx, r, seen, name, live)
+			seen.noteVersion(name, live)
 			seen.managed = append(seen.managed, wanted)
 		}
 	}
@@ -163,13 +178,11 @@ func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
 }
 
 // build makes the objects. The first error is about the specification.
-func (r *Reconciler) build(seen *observed) (o workload.Objects, invalid, err error) {
-	used := seen.usedConfigs()
-	running := slices.DeleteFunc(slices.Clone(seen.runningConfigs), func(c *corev1.ConfigMap) bool { return !used[c.Name] })
-	if invalid = checkChange(seen, running); invalid != nil {
+func (seen *observed) build() (o workload.Objects, invalid, err error) {
+	if invalid = checkChange(seen, seen.configsInUse()); invalid != nil {
 		return o, invalid, nil
 	}
-	in := r.input(seen)
+	in := seen.input
 	o, invalid = workload.Build(in)
 	switch {
 	case invalid != nil:
@@ -180,6 +193,12 @@ func (r *Reconciler) build(seen *observed) (o workload.Objects, invalid, err err
 		_, err = withhold(seen, &o) // what all run is to be what they come back with, before it has a successor
 	}
 	return o, nil, err
+}
+
+// configsInUse are the ConfigMaps that members run with or can be given, by what they have answered.
+func (seen *observed) configsInUse() []*corev1.ConfigMap {
+	used := seen.usedConfigs()
+	return slices.DeleteFunc(slices.Clone(seen.runningConfigs), func(c *corev1.ConfigMap) bool { return !used[c.Name] })
 }
 
 // checkChange finds what cannot be changed from what runs or may come back. Before
@@ -223,6 +242,7 @@ func withhold(seen *observed, o *workload.Objects) (withheld bool, err error) {
 // findUnwanted notes an object of ours that the specification no longer wants.
 func (r *Reconciler) findUnwanted(ctx context.Context, seen *observed, name string, into client.Object) error {
 	err := r.Get(ctx, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}, into)
+	seen.noteVersion(name, into)
 	if err == nil && isOurs(seen.ensemble, into) && !kube.IsTerminating(into) {
 		seen.managed = append(seen.managed, managed{live: into})
 	}

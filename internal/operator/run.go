@@ -98,7 +98,7 @@ func managerOptions(o options) ctrl.Options {
 
 // cacheOptions keep only our own objects in memory, however large the cluster.
 func cacheOptions(o options) cache.Options {
-	options := cache.Options{ByObject: ensemble.Cached()}
+	options := ensemble.CacheOptions()
 	if namespaces := o.namespaces(); len(namespaces) > 0 {
 		options.DefaultNamespaces = map[string]cache.Config{}
 		for _, namespace := range namespaces {

@@ -87,6 +87,9 @@ var agentHTTP = &http.Client{
 // stateLimit bounds the answer of an agent, which has a few hundred bytes.
 const stateLimit = 16 << 10
 
+// stateBuffers are used again, since every member is asked in every pass.
+var stateBuffers = sync.Pool{New: func() any { return new([stateLimit]byte) }}
+
 func askAgent(ctx context.Context, addr string) (*member.State, error) {
 	state, err := readState(ctx, addr)
 	if err != nil {
@@ -109,8 +112,9 @@ func readState(ctx context.Context, addr string) (*member.State, error) {
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("it answers with the status %d", response.StatusCode)
 	}
-	body := make([]byte, stateLimit)
-	switch n, err := io.ReadFull(response.Body, body); {
+	body, _ := stateBuffers.Get().(*[stateLimit]byte)
+	defer stateBuffers.Put(body)
+	switch n, err := io.ReadFull(response.Body, body[:]); {
 	case err == nil:
 		return nil, fmt.Errorf("its answer is not shorter than %d bytes", stateLimit)
 	case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
