@@ -8,7 +8,7 @@ cd "$ROOT"
 # Each is named, so that one which moves away fails instead of being left out.
 CONCURRENT=(
   ./controllers/kube
-  ./internal/agent ./internal/agent/keys ./internal/agent/probe ./internal/agent/resolve ./internal/agent/supervise
+  ./internal/agent ./internal/agent/keys ./internal/agent/metrics ./internal/agent/probe ./internal/agent/resolve ./internal/agent/supervise
   ./internal/zkclient ./internal/zkclient/fourletter ./internal/zkclient/zkclienttest
 )
 
