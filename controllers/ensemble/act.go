@@ -123,7 +123,9 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 		return nil
 	}
 	dry := &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}}
-	err := promptly(log.IntoContext(ctx, logr.Discard()), func(ctx context.Context) error { return dry.step(ctx, seen, d) })
+	err := answeredBy(ctx, time.Now().Add(answerTimeout), func(ctx context.Context) error {
+		return dry.step(log.IntoContext(ctx, logr.Discard()), seen, d)
+	})
 	if errors.Is(err, errNoAnswer) {
 		return err
 	}
@@ -133,18 +135,18 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 	return err
 }
 
-// answerTimeout bounds a request that the pass can do without.
+// answerTimeout bounds requests that the pass can do without.
 const answerTimeout = 3 * time.Second
 
 var errNoAnswer = errors.New("the API server gives no answer")
 
-// promptly makes a request, and fails with errNoAnswer where it takes too long.
-func promptly(ctx context.Context, request func(context.Context) error) error {
-	limited, cancel := context.WithTimeout(ctx, answerTimeout)
+// answeredBy makes a request, and fails with errNoAnswer where it takes too long.
+func answeredBy(ctx context.Context, deadline time.Time, request func(context.Context) error) error {
+	limited, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	err := request(limited)
 	if err != nil && limited.Err() != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w within %s, as where a webhook hangs: %w", errNoAnswer, answerTimeout, err)
+		return fmt.Errorf("%w in time, as where a webhook hangs: %w", errNoAnswer, err)
 	}
 	return err
 }
@@ -257,7 +259,7 @@ func (r *Reconciler) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEns
 // and names the server that is given a backup. It is only ever created, so of two operators
 // one fails here.
 func (r *Reconciler) openFormation(ctx context.Context, seen *observed) error {
-	in := r.input(seen)
+	in := seen.input
 	if seen.facts.FromBackup {
 		return r.createFormation(ctx, workload.BackupRecord(in))
 	}

@@ -3,6 +3,7 @@ package ensemble
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -17,8 +18,13 @@ func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Dec
 	if err := done.err(); !d.Apply || len(done.adopted) > 0 || errors.Is(err, errChanged) || errors.Is(err, kube.ErrNamespaceTerminating) {
 		return
 	}
+	timeout := answerTimeout
+	if isAsSpecified(d) {
+		timeout = webhookTimeout
+	}
+	deadline := time.Now().Add(timeout)
 	for _, write := range r.extrasOf(seen, done) {
-		err := promptly(ctx, write)
+		err := answeredBy(ctx, deadline, write)
 		switch {
 		case isAsSpecified(d):
 			done.noteOptional(err)
@@ -31,6 +37,10 @@ func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Dec
 	}
 }
 
+// webhookTimeout is the time of all extras where no step follows. It outlasts the 10 s after which
+// the API server goes on without a webhook that it may ignore.
+const webhookTimeout = 12 * time.Second
+
 // extrasOf returns one function for each object, which writes it where it differs.
 func (r *Reconciler) extrasOf(seen *observed, done *outcome) (writes []func(context.Context) error) {
 	for _, service := range seen.memberServices {
@@ -40,7 +50,12 @@ func (r *Reconciler) extrasOf(seen *observed, done *outcome) (writes []func(cont
 		changed := c.DeepCopy()
 		workload.SetClaimMetadata(seen.ensemble, c.volume, &changed.ObjectMeta)
 		if !kube.IsTerminating(changed) && differsInMetadata(c.PersistentVolumeClaim, changed) {
-			writes = append(writes, func(ctx context.Context) error { return r.Change(ctx, c.PersistentVolumeClaim, changed) })
+			writes = append(writes, func(ctx context.Context) error {
+				if err := r.stillKept(ctx, seen.ensemble); err != nil {
+					return err
+				}
+				return r.Change(ctx, c.PersistentVolumeClaim, changed)
+			})
 		}
 	}
 	return writes

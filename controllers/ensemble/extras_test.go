@@ -2,8 +2,10 @@ package ensemble
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -69,35 +71,81 @@ func TestNoRefusedExtraHoldsBackAnUpdateOrHidesItsReason(t *testing.T) {
 	}
 }
 
-// hungWebhook answers no patch of a claim, and counts them.
-type hungWebhook struct {
+// slowWebhook delays each patch of a claim, and may refuse it then.
+type slowWebhook struct {
 	client.Client
-	calls int
+	takes   time.Duration
+	refuses bool
+	calls   int
 }
 
-func (w *hungWebhook) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
-	if _, is := o.(*corev1.PersistentVolumeClaim); !is {
-		return w.Client.Patch(ctx, o, patch, options...)
+func (w *slowWebhook) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+	if _, is := o.(*corev1.PersistentVolumeClaim); is {
+		w.calls++
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(w.takes):
+		}
+		if w.refuses {
+			return errPolicy
+		}
 	}
-	w.calls++
-	<-ctx.Done()
-	return ctx.Err()
+	return w.Client.Patch(ctx, o, patch, options...)
 }
 
-func TestExtrasThatHangCostAPassOneTimeout(t *testing.T) {
+func (h *harness) installWebhook(w *slowWebhook) *slowWebhook {
+	r := h.operators[0].r
+	w.Client, r.Client.Client = r.Client.Client, w
+	return w
+}
+
+func TestSlowExtrasCostAStepOneTimeoutInAll(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
-	r := h.operators[0].r
-	webhook := &hungWebhook{Client: r.Client.Client}
-	r.Client.Client = webhook
+	webhook := h.installWebhook(&slowWebhook{takes: answerTimeout * 2 / 3, refuses: true})
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		withClaimLabel(e)
 		e.Spec.Replicas = 5
 	})
 	h.eventually("the webhook is called", func() bool { return webhook.calls > 0 })
 	h.get("zk", e)
-	if webhook.calls != 1 || !h.asksFor(5) || !strings.Contains(strings.Join(e.Status.Warnings, "\n"), errNoAnswer.Error()) {
-		t.Errorf("after %d calls:\n%s", webhook.calls, h.dump())
+	if webhook.calls > 2 || !h.asksFor(5) || !strings.Contains(strings.Join(e.Status.Warnings, " "), errNoAnswer.Error()) {
+		t.Errorf("after %d calls: %s", webhook.calls, h.dump())
+	}
+}
+
+func TestASlowExtraIsWrittenWhereNoStepFollows(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(1)
+	webhook := h.installWebhook(&slowWebhook{takes: answerTimeout + time.Second})
+	h.change(e, withClaimLabel)
+	h.eventually("the webhook is called", func() bool { return webhook.calls > 0 })
+	if claim := new(corev1.PersistentVolumeClaim); !h.get("data-zk-0", claim) || claim.Labels["team"] != "a" {
+		t.Errorf("the claim has the labels %v", claim.Labels)
+	}
+}
+
+func TestNoExtraIsWrittenAfterAHandOver(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*v1alpha1.ZooKeeperEnsemble){
+		"label":    withClaimLabel,
+		"change":   func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members.Labels = map[string]string{"a": "b"} },
+		"deletion": func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members = nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newSteppedHarness(t)
+			e := h.settled(1, withMemberServices)
+			h.change(e, change)
+			seen, d := h.begin(e)
+			h.handOver("operators/another")
+			before := h.writes()
+			if done := h.operators[0].r.act(t.Context(), seen, d); !errors.Is(done.err(), errChanged) || h.writes() != before {
+				t.Errorf("%v, after the writes %v", done.err(), h.operators[0].faults.done[before:])
+			}
+		})
 	}
 }

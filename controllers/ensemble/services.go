@@ -80,11 +80,15 @@ func (r *Reconciler) findUnwantedServices(ctx context.Context, seen *observed, p
 
 // applyMemberService makes, adopts, changes or deletes the Service of a member.
 func (r *Reconciler) applyMemberService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service managed, done *outcome) error {
-	if service.desired == nil || service.live == nil || !isOrphan(e, service.live) {
-		return r.applyOne(ctx, e, service, done)
+	wanted := service.desired != nil
+	adopts := wanted && service.live != nil && isOrphan(e, service.live)
+	if adopts || !wanted { // a deleted Service does not get its address back
+		if err := r.stillKept(ctx, e); err != nil {
+			return err
+		}
 	}
-	if err := r.stillKept(ctx, e); err != nil {
-		return err
+	if adopts {
+		return r.adoptOne(ctx, e, service.live, done)
 	}
-	return r.adoptOne(ctx, e, service.live, done)
+	return r.applyOne(ctx, e, service, done)
 }
