@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -76,6 +77,7 @@ func (r *Report) askServer(ctx context.Context) {
 // be another Pod's the next time.
 var agentHTTP = &http.Client{
 	Transport: &http.Transport{
+		DialContext:       (&net.Dialer{KeepAlive: -1}).DialContext,
 		DisableKeepAlives: true, DisableCompression: true, Proxy: nil,
 		MaxResponseHeaderBytes: 4 << 10, ReadBufferSize: 2 << 10, WriteBufferSize: 1 << 10,
 	},

@@ -124,7 +124,7 @@ func (r *reply) leave() {
 }
 
 func send(ctx context.Context, addr, word string) (*reply, error) {
-	var dialer net.Dialer
+	dialer := net.Dialer{KeepAlive: -1} // four system calls, for a connection of a moment
 	conn, err := dialer.DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err
