@@ -36,7 +36,7 @@ var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, gate, fun
 	It("restart a frozen server within 70 seconds", Label("A11", "liveness"), func(ctx SpecContext) {
 		victim := zk.Follower()
 		before := got(zk.Pod(ctx, victim))
-		over := zk.Disturb("freeze a follower for good", victim)
+		over := zk.Disturb("freeze a follower permanently", victim)
 		must(zk.Signal(ctx, victim, "STOP"))
 		Await(ctx, 70*time.Second, "it is restarted", func(ctx context.Context) error {
 			return zk.compare(ctx, before, restartedOnce)

@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-var _ = Describe("An ensemble of whose objects the API server refuses some for good", Ordered, full, func() {
+var _ = Describe("An ensemble of whose objects the API server refuses some permanently", Ordered, full, func() {
 	zk := Watched("refused", LogVolume(), Retention(v1alpha1.RetentionDelete))
 
 	It("forms, is recorded and is repaired all the same, and says who refuses what", Label("C4", "refused"), func(ctx SpecContext) {

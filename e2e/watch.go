@@ -54,7 +54,7 @@ func Watched(name string, changes ...Change) *Ensemble {
 	ginkgo.BeforeAll(e.begin, ginkgo.NodeTimeout(beginTimeout))
 	ginkgo.BeforeEach(e.beginSpec)
 	ginkgo.JustAfterEach(e.settle, ginkgo.NodeTimeout(endTimeout))
-	ginkgo.AfterEach(e.judge, ginkgo.NodeTimeout(endTimeout))
+	ginkgo.AfterEach(e.checkInvariants, ginkgo.NodeTimeout(endTimeout))
 	ginkgo.AfterAll(e.end)
 	return e
 }
@@ -162,7 +162,7 @@ func (e *Ensemble) settle(ctx ginkgo.SpecContext) {
 func (e *Ensemble) Retire(ctx ginkgo.SpecContext) {
 	ginkgo.GinkgoHelper()
 	e.settle(ctx)
-	e.judge(ctx)
+	e.checkInvariants(ctx)
 	e.unwatch()
 }
 
@@ -175,8 +175,8 @@ func (e *Ensemble) unwatch() {
 	e.watch.cancel = nil
 }
 
-// judge ends a spec: it fails on every promise that the history shows broken.
-func (e *Ensemble) judge(ctx ginkgo.SpecContext) {
+// checkInvariants ends a spec: it fails on every promise that the history shows broken.
+func (e *Ensemble) checkInvariants(ctx ginkgo.SpecContext) {
 	report := ginkgo.CurrentSpecReport()
 	e.watch.failed = e.watch.failed || report.Failed()
 	if e.watch.cancel == nil {

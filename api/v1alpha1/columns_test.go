@@ -28,7 +28,7 @@ func TestPrintColumns(t *testing.T) {
 			{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonQuorumServes, LastTransitionTime: metav1.Now()},
 		},
 	}
-	judge(t, server.Status().Update(t.Context(), e), "")
+	expectRefusal(t, server.Status().Update(t.Context(), e), "")
 	normal, wide := columns(t, e.Name)
 	if want := "Name=columns Ready=2/3 Status=MemberDown Up-to-date=3 Available=True"; normal != want {
 		t.Errorf("kubectl get shows\n%s\nwant\n%s", normal, want)

@@ -35,7 +35,7 @@ func TestDocumentsAreValid(t *testing.T) {
 		t.Run(where, func(t *testing.T) {
 			e := manifest(t, text)
 			e.SetNamespace("default")
-			judge(t, server.Create(t.Context(), e, client.DryRunAll, client.FieldValidation("Strict")), "")
+			expectRefusal(t, server.Create(t.Context(), e, client.DryRunAll, client.FieldValidation("Strict")), "")
 		})
 	}
 }
@@ -54,7 +54,7 @@ func TestManifestsOfDocumentsAreValid(t *testing.T) {
 			if object.GetKind() != "ClusterRole" {
 				object.SetNamespace("default")
 			}
-			judge(t, server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), "")
+			expectRefusal(t, server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), "")
 		})
 	}
 	if offered < 4 {
@@ -106,7 +106,7 @@ func TestTheClientOfTheQuickstartMayRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			object.SetNamespace(namespace.GetName())
-			judge(t, server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), change.refused)
+			expectRefusal(t, server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), change.refused)
 		})
 	}
 }

@@ -27,7 +27,7 @@ func TestNamesOfAnothersObjects(t *testing.T) {
 		"zk-superuser": "", "zk-formation": "", "zk-members": "", "zk-config": "", "zk-config-0123456789": "", "zk-0": "", "data-zk": "", "log-zk-0": "",
 	} {
 		t.Run(name, func(t *testing.T) {
-			judge(t, server.Create(t.Context(), ensemble(named(name)), client.DryRunAll), refused)
+			expectRefusal(t, server.Create(t.Context(), ensemble(named(name)), client.DryRunAll), refused)
 		})
 	}
 }
@@ -51,16 +51,16 @@ func TestNamesOfBeforeKeepWorking(t *testing.T) {
 	judgedBy(t, crd, rules, reservedName)
 
 	e.Status.Activity = "As specified"
-	judge(t, server.Status().Update(t.Context(), e), "")
+	expectRefusal(t, server.Status().Update(t.Context(), e), "")
 	patched := e.DeepCopy()
 	patched.Status.Activity = "Waiting"
-	judge(t, server.Status().Patch(t.Context(), patched, client.MergeFrom(e)), "")
+	expectRefusal(t, server.Status().Patch(t.Context(), patched, client.MergeFrom(e)), "")
 	patched.Spec.Replicas = 5
-	judge(t, server.Update(t.Context(), patched), "")
+	expectRefusal(t, server.Update(t.Context(), patched), "")
 	patched.Labels = map[string]string{"team": "storage"}
-	judge(t, server.Update(t.Context(), patched), "")
-	judge(t, server.Delete(t.Context(), patched), "")
-	judge(t, server.Create(t.Context(), ensemble(named("zk-observers")), client.DryRunAll), reservedName)
+	expectRefusal(t, server.Update(t.Context(), patched), "")
+	expectRefusal(t, server.Delete(t.Context(), patched), "")
+	expectRefusal(t, server.Create(t.Context(), ensemble(named("zk-observers")), client.DryRunAll), reservedName)
 }
 
 // rulesPath is where a version of the CRD has the rules about the whole object.

@@ -327,7 +327,7 @@ func TestCreate(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			judge(t, server.Create(t.Context(), c.ensemble, client.DryRunAll), c.refused)
+			expectRefusal(t, server.Create(t.Context(), c.ensemble, client.DryRunAll), c.refused)
 		})
 	}
 }
@@ -388,7 +388,7 @@ func TestUpdate(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.new.Name, c.new.ResourceVersion = c.old.Name, c.old.ResourceVersion
-			judge(t, server.Update(t.Context(), c.new, client.DryRunAll), c.refused)
+			expectRefusal(t, server.Update(t.Context(), c.new, client.DryRunAll), c.refused)
 		})
 	}
 }
@@ -403,7 +403,7 @@ func TestNumbersAsSizes(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			judge(t, server.Create(t.Context(), manifest(t, `
+			expectRefusal(t, server.Create(t.Context(), manifest(t, `
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata: {name: sizes, namespace: default}
@@ -441,7 +441,7 @@ func TestScale(t *testing.T) {
 		scale := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"replicas": c.replicas}}}
 		scale.SetAPIVersion("autoscaling/v1")
 		scale.SetKind("Scale")
-		judge(t, server.SubResource("scale").Update(t.Context(), e, client.WithSubResourceBody(scale)), c.refused)
+		expectRefusal(t, server.SubResource("scale").Update(t.Context(), e, client.WithSubResourceBody(scale)), c.refused)
 	}
 	if err := server.Get(t.Context(), client.ObjectKeyFromObject(e), e); err != nil {
 		t.Fatal(err)
@@ -468,18 +468,18 @@ func TestStatus(t *testing.T) {
 		},
 	}
 	want := marshal(t, e.Status)
-	judge(t, server.Status().Update(t.Context(), e), "")
+	expectRefusal(t, server.Status().Update(t.Context(), e), "")
 	if got := marshal(t, e.Status); got != want {
 		t.Errorf("the status came back as\n%swant\n%s", got, want)
 	}
 	e.Status.Members[1].ID = 1
-	judge(t, server.Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Duplicate value")
+	expectRefusal(t, server.Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Duplicate value")
 	e.Status.Members = []v1alpha1.MemberStatus{{ID: 1, Health: "Fine"}}
-	judge(t, server.Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Unsupported value")
+	expectRefusal(t, server.Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Unsupported value")
 }
 
-// judge compares the API server's answer with the expected one.
-func judge(t *testing.T, err error, refused string) {
+// expectRefusal compares the API server's answer with the expected one.
+func expectRefusal(t *testing.T, err error, refused string) {
 	t.Helper()
 	switch {
 	case refused == "" && err != nil:

@@ -29,7 +29,7 @@ import (
 
 // act brings the ordinary objects up to date, then takes the one step that was
 // decided. What makes things safer waits for none of them: an object that the API
-// server refuses for good must not keep a formation open, or a member down. Every
+// server refuses permanently must not keep a formation open, or a member down. Every
 // other step waits until all is as it should be. The extras come last.
 func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *outcome {
 	done := &outcome{}
@@ -92,7 +92,7 @@ func (r *Reconciler) take(ctx context.Context, seen *observed, d plan.Decision, 
 	done.took = done.note(r.step(ctx, seen, d))
 }
 
-// actPast acts on a decision, unless a dry run shows that the API server refuses its step for good,
+// actPast acts on a decision, unless a dry run shows that the API server refuses its step permanently,
 // as by a quota or a policy. Then it acts on what is decided without that step, so that one
 // volume or Pod blocks no other. The dry run comes before any write: no StatefulSet is opened
 // for a Pod that cannot be replaced.
@@ -114,7 +114,7 @@ func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decisio
 	return seen, d, done
 }
 
-// rehearse returns why the API server refuses for good to have a Pod or a volume changed, or that
+// rehearse returns why the API server refuses permanently to have a Pod or a volume changed, or that
 // it gives no answer in time. Whatever else is wrong shows when the step is taken.
 func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decision) error {
 	switch d.Action {

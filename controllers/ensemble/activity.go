@@ -85,20 +85,20 @@ func (seen *observed) list(is func(*observedMember) bool) string {
 		if b.Len() > 0 {
 			b.WriteString(", ")
 		}
-		fmt.Fprintf(&b, "%s (%s)", podName(seen.ensemble, m.Group, m.Ordinal), m.condition())
+		fmt.Fprintf(&b, "%s (%s)", podName(seen.ensemble, m.Group, m.Ordinal), m.describe())
 	}
 	return b.String()
 }
 
-// condition is a member's health in words, with the reason where one is known.
-func (m *observedMember) condition() string {
+// describe is a member's health in words, with the reason where one is known.
+func (m *observedMember) describe() string {
 	switch agent := m.report.Agent; {
 	case m.pod == nil:
 		return "no Pod" + m.why
 	case m.Health.Serves():
 		return m.Health.String() + whyGoing(m.pod)
 	case m.node == nodeLost:
-		return fmt.Sprintf("its node %[1]s does not answer; if that is off for good: kubectl taint nodes %[1]s %[2]s=nodeshutdown:NoExecute, "+
+		return fmt.Sprintf("its node %[1]s does not answer; if that is permanently off: kubectl taint nodes %[1]s %[2]s=nodeshutdown:NoExecute, "+
 			"and the same with - at its end before the node is used again", m.pod.Spec.NodeName, corev1.TaintNodeOutOfService)
 	case agent != nil && agent.Waiting != "":
 		return agent.Waiting

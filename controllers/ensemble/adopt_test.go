@@ -384,7 +384,7 @@ func TestOnlyMembersVouchForASuperuser(t *testing.T) {
 	}
 }
 
-// An adoption that the API server refuses for good holds back only what rests on it,
+// An adoption that the API server refuses permanently holds back only what rests on it,
 // and is named.
 func TestAnAdoptionThatIsRefusedHoldsBackNothingElse(t *testing.T) {
 	t.Parallel()

@@ -81,7 +81,7 @@ func fresh(seen *observed) {
 	f.Groups[plan.Voters].Live, f.Groups[plan.Voters].Hold = 0, plan.Hold{}
 }
 
-func stoppedForGood(seen *observed) {
+func stoppedPermanently(seen *observed) {
 	seen.noPods()
 	seen.facts.Stop, seen.facts.Groups[plan.Voters].Live = true, 0
 }
@@ -153,13 +153,13 @@ func TestAlerts(t *testing.T) {
 			seen.facts.Paused = true
 			seen.all(plan.Unknown)
 		}, nil, none, []string{notKnown, memberAway, personAway}},
-		"stopped": {stoppedForGood, nil, none, nil},
+		"stopped": {stoppedPermanently, nil, none, nil},
 		"stopped, and a write is refused": {
-			stoppedForGood, kube.Refused("Service", "zk", errors.New("a policy")), none,
+			stoppedPermanently, kube.Refused("Service", "zk", errors.New("a policy")), none,
 			[]string{notAsSpecified},
 		},
 		"stopped, with a wrong specification": {func(seen *observed) {
-			stoppedForGood(seen)
+			stoppedPermanently(seen)
 			wrongSpec(seen)
 		}, nil, none, []string{needsHelp}},
 		"an update waits for approval": {func(seen *observed) {

@@ -35,7 +35,7 @@ type claim struct {
 // claims are the volume claims of all members that an ensemble ever had.
 type claims []claim
 
-// departed reports whether the member of an ordinal left for good: it has claims,
+// departed reports whether the member of an ordinal left permanently: it has claims,
 // and all of them carry the label of departed members. A Pod whose claims are not
 // known yet has some.
 func (all claims) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
@@ -50,7 +50,7 @@ func (all claims) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	return known || pod == nil
 }
 
-// departed reports whether the member of an ordinal left for good, see [claims.departed].
+// departed reports whether the member of an ordinal left permanently, see [claims.departed].
 // One that runs on claims of somebody else alone has none that could say so.
 func (seen *observed) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	return seen.claims.departed(g, ordinal, pod) || !seen.claims.has(g, ordinal) && seen.borrowed.has(g, ordinal)

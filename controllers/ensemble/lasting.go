@@ -36,7 +36,7 @@ func lasting(m *observedMember, patience time.Duration) bool {
 	return min(stoppedFor(pod, status), m.seenFor) > patience
 }
 
-// isOver reports whether a Pod has ended for good.
+// isOver reports whether a Pod has ended permanently.
 func isOver(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }

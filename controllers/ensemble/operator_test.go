@@ -68,7 +68,7 @@ func (f faults) String() string {
 	return fmt.Sprintf("write %d of every %d fails, deadly: %t", f.at, f.every, f.deadly)
 }
 
-// errPolicy is why a write is refused for good.
+// errPolicy is why a write is permanently refused.
 var errPolicy = errors.New("the policy of the house forbids it")
 
 // write makes a write, or has it fail.

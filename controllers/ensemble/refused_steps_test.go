@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
-// refuses has the API server refuse the budget for good, which is missing.
+// refuses has the API server refuse the budget permanently, which is missing.
 func (h *harness) refuses() {
 	h.Helper()
 	h.forbid("apply", "PodDisruptionBudget", "")
@@ -170,7 +170,7 @@ func (h *harness) asksFor(replicas int32) bool {
 	return h.get("zk", set) && *set.Spec.Replicas == replicas
 }
 
-// While an ordinary object is refused for good, each step that makes the ensemble safer
+// While an ordinary object is permanently refused, each step that makes the ensemble safer
 // is taken, and none that takes or changes a member that serves: every one of the steps
 // that write anything.
 func TestEveryStepUnderALastingRefusal(t *testing.T) {

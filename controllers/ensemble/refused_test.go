@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
-// forbid has the API server refuse, for good, every write of that verb and kind,
+// forbid has the API server refuse, permanently, every write of that verb and kind,
 // of one object where a name is given.
 func (h *harness) forbid(verb, kind, name string) {
 	h.invariants.refuses = true
@@ -75,7 +75,7 @@ func (h *harness) replaced(was *corev1.Pod) bool {
 	return now != nil && now.UID != was.UID
 }
 
-// repairsAllTheSame holds that a member which is down for good gets a Pod of a new
+// repairsAllTheSame holds that a member which is permanently down gets a Pod of a new
 // specification although something is refused, and that all is as specified once
 // nothing is any more.
 func (h *harness) repairsAllTheSame(e *v1alpha1.ZooKeeperEnsemble) {
@@ -88,7 +88,7 @@ func (h *harness) repairsAllTheSame(e *v1alpha1.ZooKeeperEnsemble) {
 	h.awaitSettled(e)
 }
 
-// refusedBeside are writes that may be refused for good while an ensemble forms and a
+// refusedBeside are writes that may be permanently refused while an ensemble forms and a
 // member is repaired, and refusedBefore those that Pods cannot start without.
 var (
 	refusedBeside = map[string]attempt{
@@ -117,7 +117,7 @@ var (
 	}
 )
 
-// Whatever the operator is allowed to write may be refused for good, and is in one of
+// Whatever the operator is allowed to write may be permanently refused, and is in one of
 // these tests.
 func TestEveryWriteIsRefusedOnce(t *testing.T) {
 	t.Parallel()
@@ -192,7 +192,7 @@ func TestAFormationIsClosedWhateverIsRefused(t *testing.T) {
 	}
 }
 
-// What is refused for good is told once, in the same words at each pass: the cache
+// What is permanently refused is told once, in the same words at each pass: the cache
 // lists objects in another order each time.
 func TestALastingRefusalIsToldOnce(t *testing.T) {
 	t.Parallel()

@@ -86,7 +86,7 @@ var setDeeds = map[string]func(h *setHarness, of string){
 		h.must(h.Delete(h.Context(), h.pod(of)))
 	},
 	"gone": func(h *setHarness, of string) { delete(h.lingering, of) },
-	// A Pod that ends for good, as on a node that runs out of memory.
+	// A Pod that ends permanently, as on a node that runs out of memory.
 	"fail": func(h *setHarness, of string) {
 		pod := h.pod(of)
 		pod.Status.Phase = corev1.PodFailed

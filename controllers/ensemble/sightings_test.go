@@ -13,7 +13,7 @@ import (
 
 // A clock that jumped, of a node or of the operator, makes every time that
 // Kubernetes gives one of long ago. A server that was started a moment ago is not
-// down for that, and a container that ended once is not down for good.
+// down for that, and a container that ended once is not permanently down.
 func TestWhatLeadsToADeletionIsWitnessed(t *testing.T) {
 	t.Parallel()
 	const patience = time.Minute
@@ -59,7 +59,7 @@ func TestWhatLeadsToADeletionIsWitnessed(t *testing.T) {
 		look(patience + time.Second)
 		got := health(&m, 100*time.Hour, patience, false) == plan.Down && lasting(&m, patience)
 		if got != c.down {
-			t.Errorf("%s: down for good is %t, witnessed for %v", name, got, m.seenFor)
+			t.Errorf("%s: permanently down is %t, witnessed for %v", name, got, m.seenFor)
 		}
 	}
 }
@@ -120,7 +120,7 @@ func TestOldRestartsAreNoEvidence(t *testing.T) {
 			m = all[0]
 		}
 		if got := lasting(&m, time.Hour); got != c.want {
-			t.Errorf("%s: down for good is %t, after %d restarts", name, got, m.recentRestarts)
+			t.Errorf("%s: permanently down is %t, after %d restarts", name, got, m.recentRestarts)
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (seen *observed) complete() bool {
 
 // mayComeBack reports whether a member can still be given the template that all of them
 // ran last, beside the newest, or its volume holds what it left there: the StatefulSet
-// remembers it, and not all run the newest for good.
+// remembers it, and not all run the newest permanently.
 func (seen *observed) mayComeBack(set *appsv1.StatefulSet) bool {
 	return set != nil && (!seen.complete() || !rolledOut(set))
 }

@@ -112,13 +112,13 @@ func TestWhatIsSaidOfAMember(t *testing.T) {
 	t.Parallel()
 	again := podThat(endsWith("Completed", 0), running, endsWith("OOMKilled", 137))
 	m := observedMember{pod: again}
-	if got, want := m.condition(), "unreachable, after it ended: out of memory (OOMKilled)"; got != want {
+	if got, want := m.describe(), "unreachable, after it ended: out of memory (OOMKilled)"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	m.pod = podThat(endsWith("Completed", 0), running, corev1.ContainerState{})
 	m.pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: "PreemptionByScheduler"}}
 	m.Pod = 1
-	if got, want := m.condition(), "unreachable, PreemptionByScheduler, on node worker-1"; got != want {
+	if got, want := m.describe(), "unreachable, PreemptionByScheduler, on node worker-1"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

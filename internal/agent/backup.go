@@ -69,16 +69,16 @@ func (s *settings) serveBackups(ctx context.Context) error {
 			return
 		}
 		defer s.moving.Unlock()
-		patient := &patience{ResponseWriter: w, ReadCloser: r.Body, control: http.NewResponseController(w)}
+		patient := &idleGuard{ResponseWriter: w, ReadCloser: r.Body, control: http.NewResponseController(w)}
 		asked := r.WithContext(r.Context()) // a copy: the server looks at the body of its own request before it hangs up
 		asked.Body = patient
 		mux.ServeHTTP(patient, asked)
 	}))})
 }
 
-// patience ends a request whose other side has done nothing for a minute. Backups take as long
+// idleGuard ends a request whose other side has done nothing for a minute. Backups take as long
 // as they take, so there is no other deadline.
-type patience struct {
+type idleGuard struct {
 	http.ResponseWriter
 	io.ReadCloser
 
@@ -88,7 +88,7 @@ type patience struct {
 const idleTimeout = time.Minute
 
 // Read reads from the request.
-func (p *patience) Read(buffer []byte) (int, error) {
+func (p *idleGuard) Read(buffer []byte) (int, error) {
 	if err := p.control.SetReadDeadline(time.Now().Add(idleTimeout)); err != nil {
 		return 0, err
 	}
@@ -96,7 +96,7 @@ func (p *patience) Read(buffer []byte) (int, error) {
 }
 
 // Write writes the answer.
-func (p *patience) Write(text []byte) (int, error) {
+func (p *idleGuard) Write(text []byte) (int, error) {
 	if err := p.control.SetWriteDeadline(time.Now().Add(idleTimeout)); err != nil {
 		return 0, err
 	}

@@ -159,7 +159,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	}
 	d.ensembleOf("zk")
 	old := d.ensembleOf("old")
-	d.waits(old, v1alpha1.ReasonMembersNotServing, "Waiting for members to serve in sync: old-1 (its node worker-2 does not answer; if that is off for good: kubectl taint nodes worker-2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute)", 1)
+	d.waits(old, v1alpha1.ReasonMembersNotServing, "Waiting for members to serve in sync: old-1 (its node worker-2 does not answer; if that is permanently off: kubectl taint nodes worker-2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute)", 1)
 	for name, c := range map[string]struct {
 		line string
 		code int

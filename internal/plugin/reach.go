@@ -92,8 +92,8 @@ func (s apiServer) dialer(pod client.ObjectKey) (httpstream.Dialer, error) {
 	}), nil
 }
 
-// patience bounds the answer of a member. One that is well answers in milliseconds.
-const patience = 10 * time.Second
+// answerTimeout bounds the answer of a member. One that is well answers in milliseconds.
+const answerTimeout = 10 * time.Second
 
 // reply is what a member answered, or why it did not.
 type reply[T any] struct {
@@ -105,7 +105,7 @@ type reply[T any] struct {
 // askMembers asks all members of an ensemble at once, each at one of its ports, and returns
 // their replies in the order of the status.
 func askMembers[T any](ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, port int32, question func(ctx context.Context, addr string) (T, error)) []reply[T] {
-	ctx, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("no answer within %s", patience))
+	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("no answer within %s", answerTimeout))
 	defer cancel()
 	replies := make([]reply[T], len(e.Status.Members))
 	var asked sync.WaitGroup

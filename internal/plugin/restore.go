@@ -203,8 +203,8 @@ func fits(m backup.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
 }
 
 // awaitsBackup waits until the first member of an ensemble waits for a backup.
-func (s streams) awaitsBackup(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, patience time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (s streams) awaitsBackup(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, answerTimeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	said := ""
 	for {
@@ -226,7 +226,7 @@ func (s streams) awaitsBackup(ctx context.Context, c *cluster, e *v1alpha1.ZooKe
 			fmt.Fprintln(s.err, s.wrapped(said, ""))
 		}
 		if pause(ctx, time.Second) != nil {
-			return fmt.Errorf("the first member of %s/%s did not start within %s: %s", e.Namespace, e.Name, patience, said)
+			return fmt.Errorf("the first member of %s/%s did not start within %s: %s", e.Namespace, e.Name, answerTimeout, said)
 		}
 	}
 }

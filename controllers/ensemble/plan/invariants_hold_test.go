@@ -78,7 +78,7 @@ var holdPromises = []promise{
 		},
 	},
 	{
-		"of several members with a revision that none proved, one keeps it and all others that are down for good are put back, but those that keep a volume which is needed",
+		"of several members with a revision that none proved, one keeps it and all others that are permanently down are put back, but those that keep a volume which is needed",
 		func(t *derived, d Decision) bool {
 			return t.forbids() || t.going || d.Action == CloseFormation || d.Action == ReplacePod || !t.any(t.extra)
 		},
@@ -137,7 +137,7 @@ func (t *derived) making(g Group) bool {
 	return away == 1
 }
 
-// failed reports whether a member that is down for good has a revision that none
+// failed reports whether a member that is permanently down has a revision that none
 // proved, in an ensemble that has served.
 func (t *derived) failed(m Member) bool {
 	h := t.Groups[m.Group].Hold
@@ -157,7 +157,7 @@ func (t *derived) needed(m Member) bool {
 }
 
 // extra reports whether a member has a revision that none proved, beside another
-// one that keeps it, and is down for good, so that a new Pod costs nothing.
+// one that keeps it, and is permanently down, so that a new Pod costs nothing.
 func (t *derived) extra(m Member) bool {
 	return t.failed(m) && !m.Kept && (!m.Stranded || t.viable(m)) && !t.needed(m) && t.any(func(other Member) bool {
 		return other.Group == m.Group && t.tries(other) && (other.Ordinal > m.Ordinal || t.needed(other))

@@ -115,7 +115,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"no Pod goes for good before the volumes of its member say that it left, unless everything is stopped",
+		"no Pod goes permanently before the volumes of its member say that it left, unless everything is stopped",
 		func(t *derived, d Decision) bool {
 			return d.Action != Shrink || t.Stop || !t.any(func(m Member) bool {
 				return m.Group == d.Group && m.Ordinal >= d.Size && !m.Departed

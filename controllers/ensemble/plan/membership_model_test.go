@@ -335,7 +335,7 @@ const (
 	twoQuorums   = "two quorums served at one time"
 	secondAway   = "a serving voter was taken away while another one was away"
 	servingGone  = "the Pod of a serving member was deleted without asking the budget"
-	memberCut    = "a voter lost its Pod for good"
+	memberCut    = "a voter lost its Pod permanently"
 	volumeGone   = "the volume of a voter was deleted"
 	lastData     = "the Pods that kept the last of the data were ended"
 	badMajority  = "a revision with which no server starts was given to a majority"

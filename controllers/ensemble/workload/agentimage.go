@@ -43,7 +43,7 @@ func agentImage(live *appsv1.StatefulSet, hash, own string) string {
 }
 
 // held tells of the template that all members ran last, for as long as it is not the
-// newest for good: its agent, its ConfigMap and its version. A change of the template
+// newest permanently: its agent, its ConfigMap and its version. A change of the template
 // has it remember the one before, unless that was never run by all: then what is
 // remembered stays. Once all run the newest it is forgotten.
 func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {

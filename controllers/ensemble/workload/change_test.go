@@ -34,7 +34,7 @@ func TestCheckVersion(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			judge(t, workload.CheckVersion(c.from, c.to), c.refused)
+			expectRefusal(t, workload.CheckVersion(c.from, c.to), c.refused)
 		})
 	}
 }
@@ -67,14 +67,14 @@ func TestCheckConfigChange(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			judge(t, workload.ConfigOf(input(c.after).Ensemble).CheckChange(configMap(t, input(c.before))), c.refused)
+			expectRefusal(t, workload.ConfigOf(input(c.after).Ensemble).CheckChange(configMap(t, input(c.before))), c.refused)
 		})
 	}
 	t.Run("properties that cannot be read", func(t *testing.T) {
 		t.Parallel()
 		broken := &corev1.ConfigMap{Data: map[string]string{"zoo.cfg": `a=\u12`}}
 		broken.Name = "zk-config-x"
-		judge(t, workload.ConfigOf(input().Ensemble).CheckChange(broken), "ConfigMap zk-config-x")
+		expectRefusal(t, workload.ConfigOf(input().Ensemble).CheckChange(broken), "ConfigMap zk-config-x")
 	})
 }
 
@@ -90,9 +90,9 @@ func configMap(t *testing.T, in workload.Input) *corev1.ConfigMap {
 	return config
 }
 
-// judge compares an error with what it should say; empty when there should be
+// expectRefusal compares an error with what it should say; empty when there should be
 // none.
-func judge(t *testing.T, err error, want string) {
+func expectRefusal(t *testing.T, err error, want string) {
 	t.Helper()
 	switch {
 	case want == "" && err != nil:

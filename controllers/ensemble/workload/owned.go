@@ -51,7 +51,7 @@ func (c *Config) findings() []lint.Finding {
 		}
 		accepted[key] = e.Spec.Config[key]
 	}
-	findings = append(findings, judge(e, accepted, version)...)
+	findings = append(findings, validateProperties(e, accepted, version)...)
 	findings = append(findings, checkRoom(accepted)...)
 	slices.SortStableFunc(findings, func(a, b lint.Finding) int { return strings.Compare(a.Key, b.Key) })
 	return findings
@@ -99,9 +99,9 @@ func prefixed(key string) bool {
 	return is && known
 }
 
-// judge validates properties on top of the operator's own and returns what is
+// validateProperties validates properties on top of the operator's own and returns what is
 // due to them.
-func judge(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, version zkconfig.Version) []lint.Finding {
+func validateProperties(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, version zkconfig.Version) []lint.Finding {
 	already := map[lint.Finding]bool{}
 	for _, finding := range lint.Validate(withServers(e, propertiesWith(e, nil)), version) {
 		already[finding] = true

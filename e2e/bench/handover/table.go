@@ -88,7 +88,7 @@ func printSummary(out io.Writer, runs []run) {
 			fmt.Fprintln(out, " | |")
 			continue
 		}
-		v := judge(runs, m.of)
+		v := verdictOf(runs, m.of)
 		fmt.Fprintf(out, " %d of %d | %d of %d |\n", v.worse, v.handovers, v.lostPairs, v.pairs)
 	}
 }
@@ -126,7 +126,7 @@ type verdict struct {
 	pairs, lostPairs int
 }
 
-func judge(runs []run, of func(run) float64) verdict {
+func verdictOf(runs []run, of func(run) float64) verdict {
 	stops, handovers := ofWay(runs, plain), ofWay(runs, handover)
 	worst := spread(stops, of).maximum
 	v := verdict{handovers: len(handovers)}

@@ -26,10 +26,10 @@ func total(r run) float64 { return milliseconds(r.Total) }
 func TestJudge(t *testing.T) {
 	t.Parallel()
 	want := verdict{handovers: 4, worse: 1, pairs: 3, lostPairs: 1}
-	if got := judge(measurements, total); got != want {
+	if got := verdictOf(measurements, total); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
-	if got := judge(measurements[:1], total); got != (verdict{}) {
+	if got := verdictOf(measurements[:1], total); got != (verdict{}) {
 		t.Errorf("without a handover: %+v", got)
 	}
 }

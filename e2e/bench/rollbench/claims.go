@@ -20,7 +20,7 @@ const (
 // claim says whether what is promised of a roll was seen, and fails when it was
 // not.
 func claim(out io.Writer, rolls []roll) error {
-	broken := judge(rolls)
+	broken := checkClaims(rolls)
 	if err := errors.Join(broken...); err != nil {
 		return fmt.Errorf("the claims do not hold: %w", err)
 	}
@@ -29,8 +29,8 @@ func claim(out io.Writer, rolls []roll) error {
 	return nil
 }
 
-// judge returns what the rolls break of the claims.
-func judge(rolls []roll) (broken []error) {
+// checkClaims returns what the rolls break of the claims.
+func checkClaims(rolls []roll) (broken []error) {
 	theirs, own := rollsOf(rolls, plain), rollsOf(rolls, ours)
 	if len(theirs) < fewest || len(own) < fewest {
 		return []error{fmt.Errorf("%d rolls of the plain StatefulSet and %d of ours are too few to claim anything", len(theirs), len(own))}

@@ -64,10 +64,10 @@ var (
 
 // Install gives the server what is mounted, in the forms that it reads, and returns what clients
 // are shown.
-func (c *Clients) Install() member.ClientCertificate { return c.tell(c.install()) }
+func (c *Clients) Install() member.ClientCertificate { return c.status(c.install()) }
 
-// tell says what clients are shown.
-func (c *Clients) tell(problem error) (told member.ClientCertificate) {
+// status says what clients are shown.
+func (c *Clients) status(problem error) (told member.ClientCertificate) {
 	if c.shown != nil && c.shown.NotAfter.After(c.shown.NotBefore) { // or it is nobody's
 		told.From, told.Until = c.shown.NotBefore, c.shown.NotAfter
 	}
@@ -99,7 +99,7 @@ func (c *Clients) next(ctx context.Context) member.ClientCertificate {
 	if known := errors.Is(c.behind, errNotReloaded); !c.settled && c.leaf != nil && (!known || time.Since(c.looked) > reloadWithin) {
 		c.look(ctx)
 	}
-	return c.tell(problem)
+	return c.status(problem)
 }
 
 // look asks the server what it shows.

@@ -26,7 +26,7 @@ func TestEveryDiskCase(t *testing.T) {
 				}
 				for _, sc.serving = range serving {
 					cases++
-					judge(t, root, sc)
+					checkInvariants(t, root, sc)
 				}
 			})
 			t.Logf("%d cases", cases)
@@ -34,7 +34,7 @@ func TestEveryDiskCase(t *testing.T) {
 	}
 }
 
-func judge(t *testing.T, root string, sc diskCase) {
+func checkInvariants(t *testing.T, root string, sc diskCase) {
 	t.Helper()
 	s := build(t, root, sc)
 	before := look(t, root)

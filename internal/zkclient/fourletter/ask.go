@@ -71,7 +71,7 @@ func refusal(line string) error {
 func exchange(ctx context.Context, addr, word string, read func(io.Reader) error) error {
 	answer, err := send(ctx, addr, word)
 	if err == nil {
-		if err = answer.judge(read(answer)); err == nil {
+		if err = answer.classify(read(answer)); err == nil {
 			answer.leave()
 		} else {
 			answer.hangUp()
@@ -150,8 +150,8 @@ func (r *reply) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// judge says what became of an answer that was read with err.
-func (r *reply) judge(err error) error {
+// classify says what became of an answer that was read with err.
+func (r *reply) classify(err error) error {
 	switch {
 	case err == nil || r.err == nil:
 		return err
