@@ -30,6 +30,7 @@ type desk struct {
 	*cluster
 	now   time.Time
 	clock func() time.Time // now stands still without one
+	width int              // of the terminal, which has colours; 0 for a pipe
 }
 
 func newDesk(t *testing.T) *desk {
@@ -66,11 +67,27 @@ func (d *desk) types(answer, line string) result {
 		clock = func() time.Time { return d.now }
 	}
 	code := run(strings.Fields(line), streams{
-		in: strings.NewReader(answer), out: &out, err: &err, asks: answer != "",
+		in: strings.NewReader(answer), out: &out, err: &err, asks: answer != "", width: d.width, colour: d.width > 0,
 		dial: func(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil },
 		now:  clock,
 	})
 	return result{code, out.String(), err.String()}
+}
+
+// shows compares what a command prints with a golden file: in a pipe, and but for its colours at a
+// terminal of 80 columns.
+func (d *desk) shows(t *testing.T, name, line string, code int) {
+	t.Helper()
+	got := d.types("", line)
+	if got.code != code || got.err != "" {
+		t.Errorf("%s: exit status %d, want %d: %s", line, got.code, code, got.err)
+	}
+	golden.Compare(t, "testdata/"+name+".txt", got.out)
+	terminal := *d
+	terminal.width = standardWidth
+	if screen := colours.ReplaceAllString(terminal.types("", line).out, ""); screen != got.out {
+		t.Errorf("%s shows something else at a terminal:\n%s", line, screen)
+	}
 }
 
 // ensembleOf makes an ensemble of three members, as it is while everything is well.
@@ -189,11 +206,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := d.types("", c.line)
-			if got.code != c.code || got.err != "" {
-				t.Errorf("%s: exit status %d, want %d: %s", c.line, got.code, c.code, got.err)
-			}
-			golden.Compare(t, "testdata/"+name+".txt", got.out)
+			d.shows(t, name, c.line, c.code)
 		})
 	}
 	for line, want := range map[string]string{

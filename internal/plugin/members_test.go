@@ -131,11 +131,7 @@ func TestCommandsOnMembers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := d.types("", line)
-			if got.code != exitOK || got.err != "" {
-				t.Errorf("%s: exit status %d: %s", line, got.code, got.err)
-			}
-			golden.Compare(t, "testdata/"+name+".txt", got.out)
+			d.shows(t, name, line, exitOK)
 		})
 	}
 	for line, want := range map[string]string{
@@ -158,14 +154,10 @@ func TestTop(t *testing.T) {
 		looks++
 		return d.now.Add(time.Duration(looks) * 2 * time.Second)
 	}
-	got := d.types("", "top zk --interval=1ms")
-	if got.code != exitOK || got.err != "" {
-		t.Errorf("exit status %d: %s", got.code, got.err)
-	}
-	golden.Compare(t, "testdata/top.txt", got.out)
+	d.shows(t, "top", "top zk --interval=1ms", exitOK)
 
 	pods.metrics[1] = ""
-	got = d.types("", "top zk --interval=1ms")
+	got := d.types("", "top zk --interval=1ms")
 	if got.code != exitFindings || !strings.Contains(got.err, "zk-1: the Pod is not running") || !strings.Contains(got.out, "zk-2    leading") {
 		t.Errorf("with a member away: %+v", got)
 	}
@@ -213,6 +205,7 @@ func TestBundle(t *testing.T) {
 	if got.code != exitOK || got.err != "" || !strings.Contains(got.out, "left out: metrics of zk-1: the Pod is not running") {
 		t.Errorf("exit status %d: %s\n%s", got.code, got.err, got.out)
 	}
+	golden.Compare(t, "testdata/bundle.txt", strings.ReplaceAll(got.out, file, "zk.zip"))
 	files := unzip(t, file)
 	for name, want := range map[string]string{
 		"README.txt": "- log of zk-1: it has no log", "status.txt": "default/zk   ZooKeeper 3.9.5", "objects/ensemble.yaml": `maxClientCnxns: "77"`,
@@ -315,11 +308,7 @@ func TestCheckInstall(t *testing.T) {
 		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("pod_1"), RenewTime: &metav1.MicroTime{Time: d.now}},
 	}
 	d.must(d.Create(t.Context(), lease))
-	got := d.types("", "check install")
-	if got.code != exitOK || got.err != "" {
-		t.Errorf("exit status %d: %s", got.code, got.err)
-	}
-	golden.Compare(t, "testdata/check.txt", got.out)
+	d.shows(t, "check", "check install", exitOK)
 
 	d.now = d.now.Add(5 * time.Minute)
 	if got := d.types("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has not said for 5m that it works") {

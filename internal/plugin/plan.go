@@ -309,7 +309,7 @@ func (s streams) writeSteps(b *strings.Builder, f *forecast) {
 	case string(plan.ApprovalNeeded):
 		fmt.Fprintf(b, "Then it waits for you: kubectl zk approve %s\n", f.Name)
 	default:
-		fmt.Fprintf(b, "Then: %s. What that means: kubectl zk explain %s\n", f.Ends, f.Ends)
+		fmt.Fprintf(b, "Then: %s.\nWhat that means: kubectl zk explain %s\n", f.Ends, f.Ends)
 	}
 }
 

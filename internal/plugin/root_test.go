@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/zkensemble/zookeeper-operator/internal/golden"
 )
 
 const mistakes = `dataDir=/data
@@ -34,6 +36,15 @@ server.1=a:2888:3888
 server.2=b:2888:3888
 server.3=c:2888:3888
 `
+
+func TestLintScreen(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	if code := Run([]string{"lint", "-f", "-"}, strings.NewReader(mistakes), &out, &out); code != exitFindings {
+		t.Errorf("exit status %d", code)
+	}
+	golden.Compare(t, "testdata/lint.txt", out.String())
+}
 
 // result is what a run of the command leaves behind.
 type result struct {

@@ -317,9 +317,10 @@ func (s streams) wrapped(text, indent string) string {
 	var b strings.Builder
 	at := 0
 	for i, word := range strings.Fields(text) {
+		columns := len([]rune(colours.ReplaceAllString(word, "")))
 		switch {
 		case i == 0:
-		case at+1+len([]rune(word)) > width:
+		case at+1+columns > width:
 			b.WriteString("\n" + indent)
 			at = len(indent)
 		default:
@@ -327,7 +328,7 @@ func (s streams) wrapped(text, indent string) string {
 			at++
 		}
 		b.WriteString(word)
-		at += len([]rune(word))
+		at += columns
 	}
 	return b.String()
 }

@@ -3,6 +3,7 @@ package plugin
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -91,3 +92,6 @@ func printable(text string) string {
 	}
 	return text
 }
+
+// colours matches what [painter.paint] adds, which takes no column.
+var colours = regexp.MustCompile("\x1b\\[[0-9;]*m")

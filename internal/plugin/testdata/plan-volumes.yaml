@@ -1,0 +1,10 @@
+apiVersion: zkensemble.dev/v1alpha1
+kind: ZooKeeperEnsemble
+metadata:
+  name: zk
+spec:
+  version: 3.9.5
+  replicas: 3
+  storage:
+    data:
+      size: 20Gi
