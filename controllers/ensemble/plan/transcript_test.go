@@ -255,6 +255,7 @@ var memberWords = map[string]func(*Member){
 	"lasting":       func(m *Member) { m.Lasting = true },
 	"never-served":  func(m *Member) { m.NeverServed = true },
 	"ran":           func(m *Member) { m.Ran = true },
+	"crashes":       func(m *Member) { m.Crashes = true },
 	"stranded":      func(m *Member) { m.Stranded = true },
 	"refused":       func(m *Member) { m.Refused = true },
 	"departed":      func(m *Member) { m.Departed = true },
