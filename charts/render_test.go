@@ -360,6 +360,10 @@ func TestMemoryHasALimit(t *testing.T) {
 	if got := limit(); got == nil || got.ResourceFieldRef == nil || got.ResourceFieldRef.Resource != "limits.memory" {
 		t.Errorf("the process is told %v", got)
 	}
+	env := deployment(t, "goMemoryLimit=160MiB").Spec.Template.Spec.Containers[0].Env
+	if !slices.Contains(env, corev1.EnvVar{Name: "GOMEMLIMIT", Value: "160MiB"}) {
+		t.Errorf("with goMemoryLimit the process is told %v", env)
+	}
 	for _, unlimited := range []string{"resources=null", "resources.limits=null", "resources.limits.memory=null"} {
 		if got := limit(unlimited); got != nil {
 			t.Errorf("with %s the process is told %v", unlimited, got)

@@ -99,6 +99,9 @@ resources:
   limits:
     memory: 256Mi
 
+# -- GOMEMLIMIT of the operator, such as 160MiB. A lower one saves memory with many ensembles, and costs processor time. Defaults to the limit of the container.
+goMemoryLimit: ""
+
 # -- Labels of all objects of the chart but the custom resource definition.
 commonLabels: {}
 

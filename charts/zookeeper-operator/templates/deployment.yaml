@@ -68,7 +68,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            {{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
+            {{- if .Values.goMemoryLimit }}
+            - name: GOMEMLIMIT
+              value: {{ .Values.goMemoryLimit | quote }}
+            {{- else if dig "limits" "memory" "" (.Values.resources | default dict) }}
             # Garbage is collected before the limit ends the process.
             - name: GOMEMLIMIT
               valueFrom:
