@@ -87,7 +87,8 @@ func TestNoStepRestsOnTheLastComparison(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.ensemble(3)
 	h.awaitNoBuilding(e)
-	h.drop(workload.MembersName("zk"), &corev1.ConfigMap{})
+	h.editRecord(workload.MembersName("zk"), nil) // from which no object is built
+	h.caughtUp()
 	if seen, d := h.begin(e); d.Action != plan.RecordMembers || seen.wanted.StatefulSet == nil {
 		t.Errorf("%+v is decided with the objects %+v", d, seen.wanted)
 	}
