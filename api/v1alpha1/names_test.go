@@ -3,6 +3,9 @@ package v1alpha1_test
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +25,7 @@ func TestNamesOfAnothersObjects(t *testing.T) {
 		"zk-observers": reservedName,
 		"zk-servers":   reservedName,
 		"a-b-servers":  reservedName,
+		"zk-0-client":  "ends with a number and -client",
 
 		"observers": "", "servers": "", "zkobservers": "", "zk-observers-0": "", "zk-servers-1": "", "zk-observer": "", "zk-server": "",
 		"zk-superuser": "", "zk-formation": "", "zk-members": "", "zk-config": "", "zk-config-0123456789": "", "zk-0": "", "data-zk": "", "log-zk-0": "",
@@ -43,7 +47,7 @@ func TestNamesOfBeforeKeepWorking(t *testing.T) {
 		t.Fatal(err)
 	}
 	rules := rootRules(t, crd)
-	judgedBy(t, crd, rules[:len(rules)-1], "")
+	judgedBy(t, crd, slices.DeleteFunc(slices.Clone(rules), func(rule any) bool { return strings.Contains(fmt.Sprint(rule), reservedName) }), "")
 	e := ensemble(named("zk-observers"))
 	if err := server.Create(t.Context(), e); err != nil {
 		t.Fatal(err)
@@ -75,7 +79,7 @@ func versionOf(t *testing.T, crd *unstructured.Unstructured) map[string]any {
 	return versions[0].(map[string]any)
 }
 
-// rootRules are the rules about the whole object; the last is that about names.
+// rootRules are the rules about the whole object.
 func rootRules(t *testing.T, crd *unstructured.Unstructured) []any {
 	t.Helper()
 	rules, _, err := unstructured.NestedSlice(versionOf(t, crd), rulesPath...)
