@@ -212,6 +212,7 @@ func TestCameFirst(t *testing.T) {
 	}{
 		{"they served, then another came", begin().sees(viewOf(Gone, Following, Leading)).pass(1).sees(healthy()).podded("zk-3"), true},
 		{"another came before all served", begin().sees(viewOf(Gone, Following, Leading)).podded("zk-3").pass(1).sees(healthy()), false},
+		{"another came between two looks", begin().sees(viewOf(Gone, Following, Leading)).podded("zk-3").sees(healthy()), true},
 		{"they did not all serve", begin().sees(viewOf(Gone, Following, Leading)), false},
 		{"another one's Pod goes", begin().pod("zk-3", PodState{Phase: PodAbsent}).sees(healthy()), true},
 	}

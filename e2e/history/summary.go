@@ -89,17 +89,22 @@ func Replaced(entries []Entry, from, to time.Time) []string {
 	return out
 }
 
+// viewDelay is how much later than the operator the watcher may see that members serve. It looks
+// twice a second, and a look takes time.
+const viewDelay = time.Second
+
 // CameFirst finds nothing when all of the members served together, after a
-// moment, before any other one had a Pod.
+// moment, before any other one had a Pod. It cannot tell the order within a second.
 func CameFirst(entries []Entry, from time.Time, members []string) error {
-	for _, e := range entries {
-		switch {
-		case e.At.Before(from):
-		case e.Kind == Pod && e.PodState.Phase != PodAbsent && !slices.Contains(members, e.Member):
-			return fmt.Errorf("%s had a Pod before all of %v served", e.Member, members)
-		case e.Kind == Saw && e.View.Whole(members):
-			return nil
+	served := slices.IndexFunc(entries, func(e Entry) bool { return !e.At.Before(from) && e.Kind == Saw && e.View.Whole(members) })
+	if served < 0 {
+		return fmt.Errorf("%v were never seen to serve together", members)
+	}
+	for _, e := range entries[:served] {
+		another := !e.At.Before(from) && e.Kind == Pod && e.PodState.Phase != PodAbsent && !slices.Contains(members, e.Member)
+		if early := entries[served].At.Sub(e.At); another && early >= viewDelay {
+			return fmt.Errorf("%s had a Pod %s before all of %v served", e.Member, early, members)
 		}
 	}
-	return fmt.Errorf("%v were never seen to serve together", members)
+	return nil
 }
