@@ -4,7 +4,10 @@ package e2e
 
 import (
 	"context"
+	"crypto/x509"
+	"encoding/base64"
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/authority"
 )
 
 // threeRolls is how long a change of how the members speak with one another may take.
@@ -43,7 +47,7 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 		Expect(zk.rogueCopies(ctx)).To(BeFalse(), "a server that no list names is sent the tree")
 	}, NodeTimeout(threeRolls))
 
-	It("gets another key twice without a restart, and elects with it", Label("D2", "tls"), full, func(ctx SpecContext) {
+	It("gets another key and then that of a user without a restart, and elects with it", Label("D2", "tls"), full, func(ctx SpecContext) {
 		zk.speakTLS(ctx)
 		var last string
 		Await(ctx, time.Minute, "every member shows the key", func(ctx context.Context) (err error) {
@@ -51,8 +55,17 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 			return err
 		})
 		before := zk.pods(ctx)
-		for range 2 {
-			must(zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, zk.Name+"-tls-staged", metav1.DeleteOptions{}))
+		given := got(got(authority.New("company")).Issue("zookeeper", 2*time.Hour))
+		must(zk.keepCertificate(ctx, given))
+		for _, replace := range []func() error{
+			func() error {
+				return zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, zk.Name+"-tls-staged", metav1.DeleteOptions{})
+			},
+			func() error {
+				return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum.SecretName = certificateSecret })
+			},
+		} {
+			must(replace())
 			Await(ctx, 9*time.Minute, "every member shows another key, and accepts no other", func(ctx context.Context) error {
 				key, err := zk.quorumKey(ctx)
 				if err == nil && key == last {
@@ -63,6 +76,8 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 			last = got(zk.quorumKey(ctx))
 		}
 		must(zk.allUntouched(before)(ctx))
+		block, _ := pem.Decode(given.Certificate)
+		Expect(last).To(Equal(base64.StdEncoding.EncodeToString(block.Bytes)), "what the members show")
 
 		leader := zk.Leader()
 		over := zk.Disturb("kill the leader", leader)
@@ -147,6 +162,20 @@ func (e *Ensemble) expectRolls(from time.Time, rolls int) {
 	AddReportEntry("rolls", summary.String(), ReportEntryVisibilityAlways)
 }
 
+// namesFor is how many subjects a server names that accepts a certificate alone, given in base64:
+// that of a user comes with its issuer and a mark. It is -1 for what is no certificate.
+func namesFor(shown string) int {
+	der, _ := base64.StdEncoding.DecodeString(shown)
+	switch certificate, err := x509.ParseCertificate(der); {
+	case err != nil:
+		return -1
+	case certificate.Subject.CommonName == "zookeeper-quorum":
+		return 1
+	default:
+		return 3
+	}
+}
+
 // quorumKey is the certificate that every member shows to the others, and alone accepts.
 func (e *Ensemble) quorumKey(ctx context.Context) (string, error) {
 	var pods corev1.PodList
@@ -169,8 +198,9 @@ func (e *Ensemble) quorumKey(ctx context.Context) (string, error) {
 		if err := json.Unmarshal(answer, &state); err != nil {
 			return "", err
 		}
-		switch shown := state.Quorum.Shown; {
-		case shown == "" || len(state.Quorum.Accepted) != 1:
+		shown := state.Quorum.Shown
+		switch {
+		case len(state.Quorum.Accepted) != namesFor(shown):
 			return "", fmt.Errorf("%s shows %.20s… and accepts %v", pod.Name, shown, state.Quorum.Accepted)
 		case key != "" && key != shown:
 			return "", fmt.Errorf("%s shows another one than the others", pod.Name)

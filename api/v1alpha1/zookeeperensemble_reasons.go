@@ -144,8 +144,9 @@ const (
 	// it is restarted.
 	ReasonRestartNeeded = "RestartNeeded"
 	// ReasonCertificateInvalid says that members cannot show clients the certificate of
-	// spec.tls.client.secretName, or do not know whose certificates clients may have. The
-	// message says why, and they go on to use what they had.
+	// spec.tls.client.secretName, or do not know whose certificates clients may have, or cannot
+	// use the key of spec.tls.quorum.secretName. The message says why, and they go on to use
+	// what they had.
 	ReasonCertificateInvalid = "CertificateInvalid"
 	// ReasonVersionDiffers says that a member of the newest revision reports
 	// another ZooKeeper version than spec.version: the image holds another one.

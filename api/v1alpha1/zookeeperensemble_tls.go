@@ -16,11 +16,21 @@ type TLS struct {
 // QuorumTLS is about the members among themselves.
 type QuorumTLS struct {
 	// mode is Required when members speak nothing but TLS with one another, or
-	// Disabled when they speak plain text. The operator makes their key, which nobody
-	// else has, and renews it without a restart. A change takes three rolling updates,
+	// Disabled when they speak plain text. A change takes three rolling updates,
 	// so that all members understand each other on the way.
 	// +required
 	Mode QuorumTLSMode `json:"mode,omitempty"`
+
+	// secretName names a Secret with the key of all members, as cert-manager writes it:
+	// tls.crt with a certificate for server auth and client auth, and tls.key, RSA or
+	// ECDSA. Members accept that one certificate, and no other of its authority. They take
+	// another content without a restart. By default the operator makes a key, which nobody
+	// else has, and renews it.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9][-.a-z0-9]*$`
+	SecretName string `json:"secretName,omitempty"`
 }
 
 // QuorumTLSMode says whether members speak TLS with one another.

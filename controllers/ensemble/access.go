@@ -34,7 +34,7 @@ func (r *Reconciler) servers(seen *observed) *zkclient.Client {
 func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 	a, e := &seen.access, &seen.encryption
 	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(seen.ensemble), seen.recorded.ListsClientPorts(), e.Forming
-	a.Settled = e.Settled && seen.facts.Record != nil && !seen.facts.CertificateInvalid // or clients have no other way in
+	a.Settled = e.Settled && seen.facts.Record != nil && len(seen.certificate.problems) == 0 // or clients have no other way in
 	for _, set := range seen.sets() {
 		if set.live != nil {
 			a.Present = append(a.Present, workload.AccessOf(&set.live.Spec.Template.Spec))

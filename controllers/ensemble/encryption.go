@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
@@ -29,6 +30,8 @@ type encryption struct {
 	ring    keyring.Ring     // what it holds
 	holders []keyring.Member // whose server may run and speak TLS
 	slow    string           // members that were not seen to use what is staged
+	wish    keyring.Wish     // which key they are to show
+	unfit   error            // why they cannot show that of the user
 }
 
 // String says how far the members are.
@@ -97,8 +100,26 @@ func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) erro
 		return nil
 	}
 	err := r.observeKeys(ctx, seen)
-	seen.facts.EncryptionChanges = !e.Reached() || !e.ring.IsSettled() || e.slow != ""
+	seen.facts.EncryptionChanges = !e.Reached() || !e.ring.Meets(e.wish, time.Now()) || e.slow != ""
+	seen.facts.CertificateInvalid = seen.facts.CertificateInvalid || e.unfit != nil
 	return err
+}
+
+// observeGivenKey reads the Secret of spec.tls.quorum.secretName. One that is unfit keeps no member
+// from serving: they go on with their key, or begin with one of the operator.
+func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error {
+	e, name := &seen.encryption, workload.QuorumSecretName(seen.ensemble)
+	if e.wish.Given = name != ""; !e.wish.Given {
+		return nil
+	}
+	secret := &corev1.Secret{}
+	if _, err := r.FindLive(ctx, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}, secret); err != nil {
+		return err
+	}
+	if e.wish.Key, e.unfit = keyring.ReadGiven(secret.Data, time.Now()); e.unfit != nil {
+		e.unfit = fmt.Errorf("the Secret %s of spec.tls.quorum.secretName: %w", name, e.unfit)
+	}
+	return nil
 }
 
 // countOrphans counts the Pods that run although somebody deleted their StatefulSet, which is
@@ -120,6 +141,9 @@ func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
 // observeKeys reads the keys that are staged, and who uses them.
 func (r *Reconciler) observeKeys(ctx context.Context, seen *observed) (err error) {
 	e := &seen.encryption
+	if err := r.observeGivenKey(ctx, seen); err != nil {
+		return err
+	}
 	if e.staged, err = find(ctx, r, seen, workload.StagedTLSName(seen.ensemble.Name), &corev1.Secret{}); err != nil {
 		return err
 	}
@@ -174,8 +198,7 @@ func (seen *observed) warnSlowKeys() {
 	young := seen.any(func(m *observedMember) bool {
 		return m.pod != nil && m.report.Agent != nil && m.report.Agent.Quorum == nil && m.runningFor() < within
 	})
-	newest := cmp.Or(e.ring.Next, e.ring.Shown)
-	if newest == nil || e.slow == "" || young || time.Since(newest.Since()) < within {
+	if cmp.Or(e.ring.Next, e.ring.Shown) == nil || e.slow == "" || young || time.Since(kube.LastWritten(e.staged)) < within {
 		return
 	}
 	seen.warnings = append(seen.warnings, fmt.Sprintf("Some members do not use the key that is staged for TLS among them: %s. "+
@@ -204,7 +227,7 @@ func (r *Reconciler) stageKeys(ctx context.Context, seen *observed) error {
 	if !e.inUse() {
 		holders = nil // as long as nobody speaks TLS, nobody has to be waited for
 	}
-	next, turned, err := e.ring.Turn(holders, time.Now(), keyring.NewKey)
+	next, turned, err := e.ring.Turn(holders, e.wish, time.Now(), keyring.NewKey)
 	switch {
 	case err != nil:
 		return err

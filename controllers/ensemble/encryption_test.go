@@ -2,6 +2,7 @@ package ensemble
 
 import (
 	"bytes"
+	"encoding/pem"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/authority"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -96,6 +98,45 @@ func TestALostKeyIsReplaced(t *testing.T) {
 		return now.Shown != nil && !bytes.Equal(now.Shown.Certificate, last.Certificate) && len(now.Accepted) == 1
 	})
 	h.awaitSettled(e)
+	h.untouched(before)
+}
+
+// Members take the key of a user and its renewal, go on beside garbage, and come back to a key of the
+// operator. None is restarted for any of it.
+func TestMembersShowTheKeyOfAUser(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	company, err := authority.New("company")
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := h.ensemble(3, speaking(v1alpha1.QuorumTLSRequired), func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Quorum.SecretName = "ours" })
+	h.untilWaits(e, v1alpha1.ReasonCertificateInvalid)
+	if h.reason(e, v1alpha1.ConditionAvailable, metav1.ConditionTrue) == "" || !strings.Contains(e.Status.Activity, "Secret ours") {
+		t.Errorf("without the Secret: %+v", e.Status)
+	}
+	before := h.pods()
+	var given []byte
+	showsGiven := func() bool { return bytes.Equal(h.servers.Agent(1).Quorum.Shown, given) }
+	for range 2 {
+		pair, err := company.Issue("zookeeper", time.Hour)
+		if err != nil {
+			t.Fatal(err)
+		}
+		block, _ := pem.Decode(pair.Certificate)
+		given = block.Bytes
+		h.keepSecret("ours", map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key})
+		h.eventually("members show it", showsGiven)
+		h.awaitSettled(e)
+	}
+	h.keepSecret("ours", map[string][]byte{corev1.TLSCertKey: []byte("garbage"), corev1.TLSPrivateKeyKey: []byte("hunter2")})
+	if h.untilWaits(e, v1alpha1.ReasonCertificateInvalid); !showsGiven() || strings.Contains(e.Status.Activity, "hunter2") {
+		t.Errorf("beside garbage: %s", e.Status.Activity)
+	}
+	h.change(e, speaking(v1alpha1.QuorumTLSRequired))
+	if h.awaitSettled(e); showsGiven() || len(h.ring().Accepted) != 1 {
+		t.Error("the key of the user is still shown or accepted")
+	}
 	h.untouched(before)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"slices"
 	"strconv"
@@ -266,8 +267,8 @@ func (s *servers) takeKeys(ctx context.Context) {
 		if ring.Shown != nil {
 			uses.Shown = ring.Shown.Certificate
 		}
-		for _, der := range ring.Accepted {
-			if accepted, err := x509.ParseCertificate(der); err == nil {
+		for block, rest := pem.Decode(secret.Data[member.QuorumTrust]); block != nil; block, rest = pem.Decode(rest) {
+			if accepted, err := x509.ParseCertificate(block.Bytes); err == nil {
 				uses.Accepted = append(uses.Accepted, member.Fingerprint(accepted.RawSubject))
 			}
 		}

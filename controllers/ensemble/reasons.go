@@ -155,6 +155,9 @@ var reasons = map[plan.Reason]row{
 			seen.list(needsRestart)
 	}},
 	plan.CertificateInvalid: {requeue: whileSettled, message: func(seen *observed, _ plan.Decision) string {
+		if unfit := seen.encryption.unfit; unfit != nil && len(seen.certificate.problems) == 0 {
+			return "Members go on with the key that they have, since they cannot use " + unfit.Error()
+		}
 		line := "Members do not show clients what spec.tls.client asks for: " + seen.certificate.String()
 		if seen.facts.Update.Uncertified {
 			line += "; the others are not restarted before that is put right, since they have a certificate"

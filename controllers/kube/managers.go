@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -32,6 +33,17 @@ func ManagerOf(o metav1.Object, field string) string {
 		manager = f.Manager
 	}
 	return manager
+}
+
+// LastWritten is when somebody last wrote an object, to the second.
+func LastWritten(o metav1.Object) time.Time {
+	last := o.GetCreationTimestamp().Time
+	for _, f := range o.GetManagedFields() {
+		if f.Time != nil && f.Time.After(last) {
+			last = f.Time.Time
+		}
+	}
+	return last
 }
 
 // ControllerManagerOf is the field manager of the cluster's own controllers, that of

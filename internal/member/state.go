@@ -121,8 +121,8 @@ const textLimit = 900
 // listLimit is the longest list that is taken from an agent.
 const listLimit = 16
 
-// certificateLimit is the longest certificate that is taken from an agent, in bytes.
-const certificateLimit = 4 << 10
+// CertificateLimit is the longest certificate that is taken from an agent, in bytes.
+const CertificateLimit = 4 << 10
 
 // Parse reads an answer to GET /state. Its content may reach people, so it comes out
 // plain and bounded, whoever answered.
@@ -138,7 +138,7 @@ func Parse(answer []byte) (*State, error) {
 	for i, path := range s.MovedAside {
 		s.MovedAside[i] = Plain(path)
 	}
-	if q := s.Quorum; q != nil && len(q.Shown) > certificateLimit {
+	if q := s.Quorum; q != nil && len(q.Shown) > CertificateLimit {
 		s.Quorum = nil
 	} else if q != nil {
 		q.Accepted = slices.Clone(q.Accepted[:min(len(q.Accepted), listLimit)])

@@ -16,12 +16,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
-// Key is a private key with the certificate that it signed itself.
+// Key is a private key with its certificate.
 type Key struct {
 	// Certificate is in DER.
 	Certificate []byte
 	private     []byte // PKCS #8: the one form that ZooKeeper reads
-	from, until time.Time
+	leaf        *x509.Certificate
 }
 
 // life is for how long a certificate says that it is valid. Servers accept one that they know
@@ -31,7 +31,7 @@ const life = 365 * 24 * time.Hour
 // clocks is by how much clocks may differ: a certificate begins so long before it is made.
 const clocks = 24 * time.Hour
 
-// NewKey makes a key.
+// NewKey makes a key, with a certificate that it signs itself.
 func NewKey(now time.Time) (*Key, error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -39,7 +39,7 @@ func NewKey(now time.Time) (*Key, error) {
 	}
 	template := &x509.Certificate{
 		// ZooKeeper knows the certificates of a file by their subjects, so each has its own.
-		Subject:   pkix.Name{CommonName: "zookeeper-quorum", SerialNumber: rand.Text()},
+		Subject:   pkix.Name{CommonName: ourName, SerialNumber: rand.Text()},
 		NotBefore: now.Add(-clocks),
 		NotAfter:  now.Add(life),
 		KeyUsage:  x509.KeyUsageDigitalSignature,
@@ -50,18 +50,17 @@ func NewKey(now time.Time) (*Key, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate: %w", err)
 	}
-	encoded, err := x509.MarshalPKCS8PrivateKey(private)
+	leaf, err := x509.ParseCertificate(certificate)
 	if err != nil {
-		return nil, fmt.Errorf("encode a key: %w", err)
+		return nil, fmt.Errorf("read a certificate: %w", err)
 	}
-	return &Key{Certificate: certificate, private: encoded, from: template.NotBefore, until: template.NotAfter}, nil
+	return keyOfPair(tls.Certificate{PrivateKey: private, Leaf: leaf})
 }
 
 // isOld reports whether two thirds of the life of a key are over.
-func (k *Key) isOld(now time.Time) bool { return now.After(k.from.Add(k.until.Sub(k.from) / 3 * 2)) }
-
-// Since is when a key was made.
-func (k *Key) Since() time.Time { return k.from.Add(clocks) }
+func (k *Key) isOld(now time.Time) bool {
+	return now.After(k.leaf.NotBefore.Add(k.leaf.NotAfter.Sub(k.leaf.NotBefore) / 3 * 2))
+}
 
 // nextKey is the key of the Secret that no member mounts.
 const nextKey = "quorum-next.pem"
@@ -88,7 +87,7 @@ func (r Ring) Data(others map[string][]byte) map[string][]byte {
 			data[name] = append(encode(privateBlock, key.private), encode(certificateBlock, key.Certificate)...)
 		}
 	}
-	for _, certificate := range r.Accepted {
+	for _, certificate := range r.trusted() {
 		data[member.QuorumTrust] = append(data[member.QuorumTrust], encode(certificateBlock, certificate)...)
 	}
 	return data
@@ -107,7 +106,9 @@ func Read(data map[string][]byte) Ring {
 		if block, rest = pem.Decode(rest); block == nil {
 			break
 		}
-		r.Accepted = append(r.Accepted, block.Bytes)
+		if !isSign(block.Bytes) {
+			r.Accepted = append(r.Accepted, block.Bytes)
+		}
 	}
 	r.Shown, r.Next = readKey(data[member.QuorumPair]), readKey(data[nextKey])
 	for _, key := range []*Key{r.Shown, r.Next} {
@@ -122,24 +123,20 @@ func Read(data map[string][]byte) Ring {
 	return r
 }
 
-// subjectOf is the fingerprint of the subject of a certificate, "" where it cannot be read.
-func subjectOf(der []byte) string {
-	certificate, err := x509.ParseCertificate(der)
-	if err != nil {
-		return ""
-	}
-	return member.Fingerprint(certificate.RawSubject)
-}
-
 // readKey reads a key, nil where there is none.
 func readKey(text []byte) *Key {
 	pair, err := tls.X509KeyPair(text, text)
-	if err != nil || pair.Leaf == nil {
-		return nil
-	}
-	private, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
 	if err != nil {
 		return nil
 	}
-	return &Key{Certificate: pair.Leaf.Raw, private: private, from: pair.Leaf.NotBefore, until: pair.Leaf.NotAfter}
+	key, _ := keyOfPair(pair)
+	return key
+}
+
+func keyOfPair(pair tls.Certificate) (*Key, error) {
+	private, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
+	if err != nil {
+		return nil, fmt.Errorf("encode a key: %w", err)
+	}
+	return &Key{Certificate: pair.Leaf.Raw, private: private, leaf: pair.Leaf}, nil
 }

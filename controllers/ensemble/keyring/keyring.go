@@ -2,7 +2,8 @@
 // speak TLS, and which they accept.
 //
 // All members show the same key, which nobody else has, and accept nothing but its
-// certificate. So whoever speaks with them is a member, whatever other authorities there are.
+// certificate. So whoever speaks with them is a member, whatever other authorities there are,
+// also where a user gives the key and an authority has signed it.
 //
 // A key is replaced without a restart. Each member installs what is staged at a time of its
 // own, so there are three steps, and each begins when the servers themselves were seen to
@@ -13,6 +14,7 @@ package keyring
 import (
 	"bytes"
 	"cmp"
+	"crypto/x509"
 	"slices"
 	"time"
 
@@ -38,7 +40,7 @@ const mostAccepted = 8
 type Member struct{ *member.Certificates }
 
 func (m Member) accepts(k *Key) bool {
-	return m.Certificates != nil && slices.Contains(m.Accepted, subjectOf(k.Certificate))
+	return m.Certificates != nil && slices.Contains(m.Accepted, member.Fingerprint(markOf(k.leaf)))
 }
 
 func (m Member) shows(k *Key) bool {
@@ -47,6 +49,11 @@ func (m Member) shows(k *Key) bool {
 
 // IsSettled reports whether all members have the key, and accept no other.
 func (r Ring) IsSettled() bool { return r.Shown != nil && r.Next == nil && len(r.Accepted) == 1 }
+
+// Meets reports whether the ring is settled, with a key that a wish leaves it.
+func (r Ring) Meets(wish Wish, now time.Time) bool {
+	return r.IsSettled() && wish.isMetBy(r.Shown, now)
+}
 
 // IsUsedBy reports whether a member was seen to show the key, and to accept it.
 func (r Ring) IsUsedBy(m Member) bool {
@@ -64,27 +71,34 @@ func (r Ring) Delays(m Member) bool {
 	case r.Shown != nil && len(r.Accepted) > 1:
 		return !m.shows(r.Shown)
 	default:
-		return r.Shown != nil && m.Certificates != nil && (!m.shows(r.Shown) || len(m.Accepted) > 1)
+		return r.Shown != nil && m.Certificates != nil && (!m.shows(r.Shown) || len(m.Accepted) > 1+len(r.signs()))
 	}
 }
 
-// Turn is the ring that follows, and whether it is another one. It makes a new key where there
-// is none, and where two thirds of the life of the last one are over.
-func (r Ring) Turn(members []Member, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
+// Turn is the ring that follows on the way to a wish, and whether it is another one.
+func (r Ring) Turn(members []Member, wish Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
 	lost := r.Shown == nil && r.Next == nil
 	unknown := r.unknownOf(members, lost)
 	switch {
-	case lost && len(unknown) == 0 && len(members) > 0:
+	case lost && len(members) == 0:
+		next, err = r.renewed(nil, wish.Key, now, newKey)
+		next.Shown, next.Next = next.Next, nil
+		return next, err == nil, err
+	case lost && len(unknown) == 0:
 		return r, false, nil // nobody has said yet which key it was
-	case lost, r.Next == nil && r.Shown.isOld(now):
-		next, err = r.renewed(unknown, now, newKey)
-		if lost && len(members) == 0 {
-			next.Shown, next.Next = next.Next, nil
-		}
+	case lost:
+		next, err = r.renewed(unknown, nil, now, newKey) // no member can start meanwhile, so with a key that surely works
 		return next, err == nil, err
 	case len(unknown) > 0 && len(r.Accepted)+len(unknown) <= mostAccepted:
 		// Somebody put an older state back. Its keys are new to the members.
 		return Ring{Next: cmp.Or(r.Next, r.Shown), Accepted: slices.Concat(r.Accepted, unknown)}, true, nil
+	case r.Shown != nil && r.Next != nil && !isOurs(r.Next.leaf) && !wish.isMetBy(r.Next, now):
+		// Nobody shows it yet, and perhaps no server can read it.
+		isNext := func(der []byte) bool { return bytes.Equal(der, r.Next.Certificate) }
+		return Ring{Shown: r.Shown, Accepted: slices.DeleteFunc(slices.Clone(r.Accepted), isNext)}, true, nil
+	case r.IsSettled() && !wish.isMetBy(r.Shown, now):
+		next, err = r.renewed(nil, wish.Key, now, newKey)
+		return next, err == nil, err
 	case slices.ContainsFunc(members, r.Delays):
 		return r, false, nil
 	case r.Next != nil:
@@ -96,13 +110,16 @@ func (r Ring) Turn(members []Member, now time.Time, newKey func(time.Time) (*Key
 	}
 }
 
-// renewed is the ring with a new key that is yet to be accepted.
-func (r Ring) renewed(unknown [][]byte, now time.Time, newKey func(time.Time) (*Key, error)) (Ring, error) {
-	key, err := newKey(now)
-	if err != nil {
-		return r, err
+// renewed is the ring with a key that is yet to be accepted: the given one, or else a new one. A
+// server cannot accept two certificates of one subject, so a new key comes between those too.
+func (r Ring) renewed(unknown [][]byte, key *Key, now time.Time, newKey func(time.Time) (*Key, error)) (_ Ring, err error) {
+	accepted := slices.Concat(r.Accepted, unknown)
+	if key == nil || isTaken(accepted, key.leaf) {
+		if key, err = newKey(now); err != nil {
+			return r, err
+		}
 	}
-	return Ring{Shown: r.Shown, Next: key, Accepted: slices.Concat(r.Accepted, unknown, [][]byte{key.Certificate})}, nil
+	return Ring{Shown: r.Shown, Next: key, Accepted: append(accepted, key.Certificate)}, nil
 }
 
 // unknownOf are the certificates that members show and the ring does not have. After a loss
@@ -119,9 +136,8 @@ func (r Ring) unknownOf(members []Member, lost bool) (unknown [][]byte) {
 				same++
 			}
 		}
-		subject := subjectOf(m.Shown)
-		taken := slices.ContainsFunc(slices.Concat(r.Accepted, unknown), func(der []byte) bool { return subjectOf(der) == subject })
-		if (lost || same > len(members)/2) && subject != "" && !taken {
+		shown, err := x509.ParseCertificate(m.Shown)
+		if (lost || same > len(members)/2) && err == nil && !isSign(m.Shown) && !isTaken(slices.Concat(r.Accepted, unknown), shown) {
 			unknown = append(unknown, m.Shown)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/authority"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
@@ -24,6 +25,7 @@ type model struct {
 	made    uint8  // keys until now
 	late    staged // what an operator decided, and has yet to write
 	waits   bool   // there is such a thing
+	given   uint8  // the key of a user that is wished for, or 0
 }
 
 type staged struct {
@@ -37,19 +39,29 @@ type server struct {
 	accepted uint16
 }
 
-// most is how many keys are made before nothing more is lost or grows old.
-const most = 4
+// Two keys are a user's, of one name and one issuer. The operator never makes that many.
+const firstGiven, secondGiven = 12, 13
 
 func bit(key uint8) uint16 { return 1 << key }
 
 // someKeys are made once, since that takes longer than all else.
-var someKeys = sync.OnceValue(func() (made [12]*Key) {
-	for i := range made {
+var someKeys = sync.OnceValue(func() (made [14]*Key) {
+	for i := range firstGiven {
 		key, err := NewKey(time.Now())
 		if err != nil {
 			panic(err)
 		}
 		made[i] = key
+	}
+	company, err := authority.New("company")
+	for i := firstGiven; i <= secondGiven && err == nil; i++ {
+		var pair authority.Pair
+		if pair, err = company.Issue("zookeeper", time.Hour); err == nil {
+			made[i], err = ReadGiven(map[string][]byte{member.Certificate: pair.Certificate, member.PrivateKey: pair.Key}, time.Now())
+		}
+	}
+	if err != nil {
+		panic(err)
 	}
 	return made
 })
@@ -75,12 +87,20 @@ func numberOf(certificate []byte) uint8 {
 	return uint8(slices.IndexFunc(made[:], func(k *Key) bool { return bytes.Equal(k.Certificate, certificate) }))
 }
 
+// said keeps what servers say, since signs take long to make.
+var said sync.Map
+
 // says is what the agent of a server tells of it.
 func (s server) says() Member {
-	m := Member{&member.Certificates{Shown: keyOf(s.shown).Certificate}}
-	for _, der := range certificatesOf(s.accepted) {
-		m.Accepted = append(m.Accepted, subjectOf(der))
+	known, _ := said.Load(s)
+	if m, is := known.(Member); is {
+		return m
 	}
+	m := Member{&member.Certificates{Shown: keyOf(s.shown).Certificate}}
+	for _, c := range parse(Ring{Accepted: certificatesOf(s.accepted)}.trusted()) {
+		m.Accepted = append(m.Accepted, member.Fingerprint(c.RawSubject))
+	}
+	said.Store(s, m)
 	return m
 }
 
@@ -101,6 +121,8 @@ func stagedOf(r Ring) (s staged) {
 	return s
 }
 
+func (w *model) wish() Wish { return Wish{Given: w.given != 0, Key: keyOf(w.given)} }
+
 // turn has an operator look at the model and decide.
 func (w *model) turn(old bool) (staged, bool) {
 	var members []Member
@@ -113,7 +135,7 @@ func (w *model) turn(old bool) (staged, bool) {
 	if old {
 		now = now.Add(life)
 	}
-	next, turned, err := w.staged.ring().Turn(members, now, func(time.Time) (*Key, error) {
+	next, turned, err := w.staged.ring().Turn(members, w.wish(), now, func(time.Time) (*Key, error) {
 		w.made++
 		return keyOf(w.made), nil
 	})
@@ -125,6 +147,9 @@ func (w *model) turn(old bool) (staged, bool) {
 
 // strangers names two members that do not accept each other, "" where there are none.
 func (w *model) strangers() string {
+	if both := bit(firstGiven) | bit(secondGiven); w.staged.accepted&both == both {
+		return "of two certificates with one name a server knows the last alone"
+	}
 	for _, one := range w.members {
 		for _, other := range w.members {
 			if one.shown != 0 && other.shown != 0 && other.accepted&bit(one.shown) == 0 {
@@ -135,8 +160,15 @@ func (w *model) strangers() string {
 	return ""
 }
 
-// follow is everything that can follow.
-func (w model) follow(next func(string, model)) {
+// follow is everything that can follow. Once most keys are made nothing more is lost, grows old
+// or is wished for.
+func (w model) follow(most uint8, wishes []uint8, next func(string, model)) {
+	for _, given := range wishes {
+		if wished := w; w.made < most {
+			wished.given = given
+			next(fmt.Sprintf("key %d is wished for", given), wished)
+		}
+	}
 	for _, old := range []bool{false, true} {
 		if old && w.made >= most {
 			continue
@@ -188,7 +220,7 @@ func (w model) follow(next func(string, model)) {
 // settles lets every member install what is staged, and operators go on.
 func (w model) settles() model {
 	w.waits, w.late = false, staged{}
-	for range 10 {
+	for range 16 {
 		for i, s := range w.members {
 			if w.staged.accepted != 0 && s.shown != 0 {
 				w.members[i].accepted = w.staged.accepted
@@ -208,6 +240,17 @@ func (w model) settles() model {
 // lost, and operators are late; and in the end there is one key.
 func TestMembersAlwaysAcceptEachOther(t *testing.T) {
 	t.Parallel()
+	explore(t, 4, nil)
+}
+
+// The same holds whenever a user gives a key, renews it or takes it back, and the members end with it.
+func TestMembersAcceptEachOtherWithGivenKeys(t *testing.T) {
+	t.Parallel()
+	explore(t, 2, []uint8{0, firstGiven, secondGiven})
+}
+
+func explore(t *testing.T, most uint8, wishes []uint8) {
+	t.Helper()
 	first := model{}
 	came, queue := map[model]string{first: "in the beginning"}, []model{first}
 	for len(queue) > 0 {
@@ -218,10 +261,10 @@ func TestMembersAlwaysAcceptEachOther(t *testing.T) {
 		}
 		end := w.settles()
 		one := staged{shown: end.staged.shown, accepted: bit(end.staged.shown)}
-		if want := (server{one.shown, one.accepted}); one.shown == 0 || end.staged != one || end.members != [2]server{want, want} {
+		if want := (server{one.shown, one.accepted}); one.shown == 0 || !end.staged.ring().Meets(w.wish(), time.Now()) || end.staged != one || end.members != [2]server{want, want} {
 			t.Fatalf("%+v ends as %+v", w, end)
 		}
-		w.follow(func(event string, to model) {
+		w.follow(most, wishes, func(event string, to model) {
 			if _, known := came[to]; !known {
 				came[to], queue = came[w]+"\n"+event, append(queue, to)
 			}
@@ -242,11 +285,11 @@ func TestWhoSaysNothingDelays(t *testing.T) {
 		"to show it":             {shown: 2, accepted: 0b110},
 	} {
 		r := ring.ring()
-		if _, turned, err := r.Turn(silent, time.Now(), never); turned || err != nil || !r.Delays(silent[0]) {
+		if _, turned, err := r.Turn(silent, Wish{}, time.Now(), never); turned || err != nil || !r.Delays(silent[0]) {
 			t.Errorf("%s: turned %t, %v", name, turned, err)
 		}
 	}
-	if _, turned, err := (Ring{}).Turn(silent, time.Now(), never); turned || err != nil {
+	if _, turned, err := (Ring{}).Turn(silent, Wish{}, time.Now(), never); turned || err != nil {
 		t.Errorf("after a loss: turned %t, %v", turned, err)
 	}
 }
@@ -257,7 +300,7 @@ func TestTheWayOutOfALossWaitsForNobodySilent(t *testing.T) {
 	t.Parallel()
 	lost := staged{next: 2, accepted: 0b110}
 	for _, accepted := range []uint16{0b10, 0b110} {
-		next, turned, err := lost.ring().Turn([]Member{{}, server{1, accepted}.says()}, time.Now(), NewKey)
+		next, turned, err := lost.ring().Turn([]Member{{}, server{1, accepted}.says()}, Wish{}, time.Now(), NewKey)
 		if want := accepted == 0b110; err != nil || turned != want || turned && stagedOf(next) != (staged{shown: 2, accepted: 0b110}) {
 			t.Errorf("with %b accepted: turned %t to %+v, %v", accepted, turned, stagedOf(next), err)
 		}
@@ -277,11 +320,11 @@ func TestAnOlderKeyIsTreatedAsANewOne(t *testing.T) {
 		t.Errorf("it ends as %+v", end)
 	}
 	full := staged{shown: 1, accepted: 0b111111110}
-	if _, turned, _ := full.ring().Turn([]Member{server{10, 0b10}.says()}, time.Now(), NewKey); turned {
+	if _, turned, _ := full.ring().Turn([]Member{server{10, 0b10}.says()}, Wish{}, time.Now(), NewKey); turned {
 		t.Error("members that always show another key make others accept any number")
 	}
 	one := staged{shown: 1, accepted: 0b10}
-	if _, turned, _ := one.ring().Turn([]Member{server{2, 0b10}.says(), server{1, 0b10}.says()}, time.Now(), NewKey); turned {
+	if _, turned, _ := one.ring().Turn([]Member{server{2, 0b10}.says(), server{1, 0b10}.says()}, Wish{}, time.Now(), NewKey); turned {
 		t.Error("a key that one member alone shows is accepted by the others")
 	}
 }
@@ -300,8 +343,8 @@ func TestARingIsReadAsItWasWritten(t *testing.T) {
 		if diff := cmp.Diff(ring.Data(nil), Read(ring.Data(nil)).Data(nil)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step, diff)
 		}
-		if key.isOld(now.Add(life/2)) || !key.isOld(now.Add(life/4*3)) || key.Since().Sub(now).Abs() > time.Second {
-			t.Errorf("the key is from %v until %v, since %v", key.from, key.until, key.Since())
+		if key.isOld(now.Add(life/2)) || !key.isOld(now.Add(life/4*3)) {
+			t.Errorf("the key is from %v until %v", key.leaf.NotBefore, key.leaf.NotAfter)
 		}
 	}
 	for name, change := range map[string]func(map[string][]byte){

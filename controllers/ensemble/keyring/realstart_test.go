@@ -1,15 +1,21 @@
 package keyring
 
 import (
+	"crypto/elliptic"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"fmt"
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/internal/realserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -22,7 +28,7 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 	}
 	for _, release := range realserver.Releases {
 		t.Run(release, func(t *testing.T) {
-			ring, _, err := Ring{}.Turn(nil, time.Now(), NewKey)
+			ring, _, err := Ring{}.Turn(nil, Wish{}, time.Now(), NewKey)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -30,7 +36,7 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 			first := ring.Shown.Certificate
 			now := time.Now().Add(life) // so the key is old
 			s.await("all have the next key, and accept no other", func() bool {
-				next, turned, err := ring.Turn(s.look(), now, NewKey)
+				next, turned, err := ring.Turn(s.look(), Wish{}, now, NewKey)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -49,6 +55,81 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 	}
 }
 
+// TestRealServersSpeakWithGivenKeys takes real servers through each kind of key that [ReadGiven]
+// accepts, and has them elect with it. Another certificate of the same authority is refused.
+func TestRealServersSpeakWithGivenKeys(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	byECDSA, byRSA := issuerWith(t, ecdsaKey(t, elliptic.P521())), issuerWith(t, rsaKey(t, 2048))
+	signed := func(algorithm x509.SignatureAlgorithm) func(*x509.Certificate) {
+		return func(c *x509.Certificate) { c.SignatureAlgorithm = algorithm }
+	}
+	nameless := func(c *x509.Certificate) { c.Subject, c.DNSNames = pkix.Name{}, []string{"zk"} }
+	given := []*Key{
+		byECDSA.key(rsaKey(t, 2048)),
+		byECDSA.key(ecdsaKey(t, elliptic.P256()), signed(x509.ECDSAWithSHA256)), // a renewal: the names are the same
+		byRSA.key(ecdsaKey(t, elliptic.P384()), nameless, signed(x509.SHA384WithRSA)),
+		issuer{T: t}.key(rsaKey(t, 4096), signed(x509.SHA512WithRSA)),
+	}
+	for _, release := range realserver.Releases {
+		t.Run(release, func(t *testing.T) {
+			ring := Ring{Shown: given[0], Accepted: [][]byte{given[0].Certificate}}
+			s := start(t, release, ring)
+			if !s.admits(given[0]) || s.admits(given[1]) {
+				t.Error("the servers do not tell their certificate from another one of its authority and name")
+			}
+			for i, key := range given[1:] {
+				wish := Wish{Given: true, Key: key}
+				s.await(fmt.Sprintf("all have key %d, and accept no other", i+1), func() bool {
+					members := s.look()
+					next, _, err := ring.Turn(members, wish, time.Now(), NewKey)
+					if err != nil {
+						t.Fatal(err)
+					}
+					ring = next
+					s.stage(ring)
+					return ring.Meets(wish, time.Now()) && !slices.ContainsFunc(members, ring.Delays)
+				})
+				if s.admits(given[i]) {
+					t.Errorf("key %d is still accepted", i)
+				}
+				s.restartOne(i)
+			}
+		})
+	}
+}
+
+// admits reports whether the first server completes a handshake with somebody who has a key.
+func (s *encrypted) admits(key *Key) bool {
+	s.Helper()
+	text := Ring{Shown: key}.Data(nil)[member.QuorumPair]
+	pair, err := tls.X509KeyPair(text, text)
+	if err != nil {
+		s.Fatal(err)
+	}
+	dialer := tls.Dialer{Config: &tls.Config{
+		InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12, // in which a refusal ends the handshake
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil },
+	}}
+	conn, err := dialer.DialContext(s.Context(), "tcp", s.keys[0].Election)
+	if err == nil {
+		_ = conn.Close()
+	}
+	return err == nil
+}
+
+// restartOne has a server start anew and find the others, with what is installed now.
+func (s *encrypted) restartOne(i int) {
+	s.Helper()
+	if err := s.running[i].Command.Process.Kill(); err != nil {
+		s.Fatal(err)
+	}
+	<-s.running[i].Done
+	s.running[i] = s.launch[i]()
+	s.await("all serve again", func() bool { return s.serves(0) && s.serves(1) && s.serves(2) })
+}
+
 // encrypted are three servers that speak TLS with one another.
 type encrypted struct {
 	*testing.T
@@ -56,6 +137,7 @@ type encrypted struct {
 	keys    []*keys.Keys
 	ports   []realserver.Ports
 	running []*realserver.Server
+	launch  []func() *realserver.Server
 }
 
 func start(t *testing.T, release string, ring Ring) *encrypted {
@@ -79,7 +161,8 @@ func start(t *testing.T, release string, ring Ring) *encrypted {
 		folder := t.TempDir()
 		config := "tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=" + filepath.Join(folder, "data") + "\n" +
 			k.Properties(zkconfig.QuorumOnly, keys.Watchable(true, false)).Render() + list
-		s.running = append(s.running, realserver.Launch(t, jars, folder, config, id+1))
+		s.launch = append(s.launch, func() *realserver.Server { return realserver.Launch(t, jars, folder, config, id+1) })
+		s.running = append(s.running, s.launch[id]())
 	}
 	s.await("all serve", func() bool { return s.serves(0) && s.serves(1) && s.serves(2) })
 	return s

@@ -250,8 +250,8 @@ type Observation struct {
 	// EncryptionChanges says that the members do not speak with one another yet as is
 	// wanted, or do not have the key for it.
 	EncryptionChanges bool
-	// CertificateInvalid says that members cannot show clients the certificate that is
-	// specified.
+	// CertificateInvalid says that members cannot show a certificate that is specified, to
+	// clients or to one another.
 	CertificateInvalid bool
 	// UnlistsPorts is [Access.UnlistsPorts].
 	UnlistsPorts bool

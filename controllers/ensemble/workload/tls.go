@@ -31,6 +31,15 @@ func WantedQuorumTLS(e *v1alpha1.ZooKeeperEnsemble) zkconfig.QuorumTLS {
 	return zkconfig.QuorumPlain
 }
 
+// QuorumSecretName names the Secret of a user with the key of the members, "" where the operator
+// makes the key.
+func QuorumSecretName(e *v1alpha1.ZooKeeperEnsemble) string {
+	if WantedQuorumTLS(e) == zkconfig.QuorumPlain {
+		return ""
+	}
+	return e.Spec.TLS.Quorum.SecretName
+}
+
 // QuorumTLSOf is how the server of a Pod speaks with the others. An unreadable setting counts
 // as plain text: no agent starts a server with it.
 func QuorumTLSOf(pod *corev1.PodSpec) (way zkconfig.QuorumTLS) {

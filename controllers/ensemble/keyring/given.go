@@ -1,0 +1,96 @@
+package keyring
+
+import (
+	"cmp"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rsa"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+// Wish says which key the members are to show. The zero value asks for one that the operator
+// makes and renews.
+type Wish struct {
+	// Given says that a user gives the key.
+	Given bool
+	// Key is the user's. Where it is nil, the members keep the one that they have.
+	Key *Key
+}
+
+// isMetBy reports whether the members may keep a key.
+func (w Wish) isMetBy(k *Key, now time.Time) bool {
+	if w.Given {
+		return w.Key == nil || w.Key.leaf.Equal(k.leaf)
+	}
+	return isOurs(k.leaf) && !k.isOld(now)
+}
+
+// ReadGiven reads the key of a user, from tls.crt and tls.key of a Secret of the type
+// kubernetes.io/tls. The error says why members cannot use it, and quotes nothing secret.
+//
+// All members change to a key within minutes, and no roll stops at the first of them. So
+// nothing passes but what real servers were seen to speak with.
+func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
+	if len(data[member.Certificate]) == 0 || len(data[member.PrivateKey]) == 0 {
+		return nil, fmt.Errorf("it is missing, or lacks %s or %s", member.Certificate, member.PrivateKey)
+	}
+	pair, err := tls.X509KeyPair(data[member.Certificate], data[member.PrivateKey])
+	if err != nil {
+		return nil, fmt.Errorf("%s and %s are no certificate with its key, in PEM and without a password", member.Certificate, member.PrivateKey)
+	}
+	if err := cmp.Or(checkAlgorithms(pair.Leaf), checkUse(pair.Leaf, now)); err != nil {
+		return nil, err
+	}
+	return keyOfPair(pair)
+}
+
+// signatures are those that every supported Java accepts in every version of TLS.
+var signatures = []x509.SignatureAlgorithm{
+	x509.SHA256WithRSA, x509.SHA384WithRSA, x509.SHA512WithRSA, x509.ECDSAWithSHA256, x509.ECDSAWithSHA384, x509.ECDSAWithSHA512,
+}
+
+func checkAlgorithms(leaf *x509.Certificate) error {
+	fits := false
+	switch key := leaf.PublicKey.(type) {
+	case *rsa.PublicKey:
+		fits = key.N.BitLen() >= 2048 && key.N.BitLen() <= 4096
+	case *ecdsa.PublicKey:
+		fits = key.Curve == elliptic.P256() || key.Curve == elliptic.P384()
+	}
+	switch {
+	case !fits:
+		return errors.New("the key must be RSA of 2048 to 4096 bits, or ECDSA on P-256 or P-384")
+	case !slices.Contains(signatures, leaf.SignatureAlgorithm):
+		return fmt.Errorf("the certificate is signed with %s, and must be with RSA or ECDSA, and SHA-2", leaf.SignatureAlgorithm)
+	}
+	return nil
+}
+
+func checkUse(leaf *x509.Certificate, now time.Time) error {
+	goodFor := func(usage x509.ExtKeyUsage) bool {
+		return len(leaf.ExtKeyUsage)+len(leaf.UnknownExtKeyUsage) == 0 || slices.Contains(leaf.ExtKeyUsage, usage)
+	}
+	signs := leaf.KeyUsage == 0 || leaf.KeyUsage&x509.KeyUsageDigitalSignature != 0
+	switch {
+	case !signs || !goodFor(x509.ExtKeyUsageServerAuth) || !goodFor(x509.ExtKeyUsageClientAuth):
+		return errors.New("the certificate needs the usages digital signature, server auth and client auth")
+	case leaf.IsCA:
+		return errors.New("the certificate is that of an authority, and all that it signed would be a member")
+	case leaf.Issuer.CommonName == signName || leaf.Subject.CommonName == signName || leaf.Subject.CommonName == ourName:
+		return fmt.Errorf("the common names %s and %s are the operator's", ourName, signName)
+	case len(leaf.Raw) > member.CertificateLimit:
+		return fmt.Errorf("the certificate is longer than %d bytes; it needs no names", member.CertificateLimit)
+	case now.Before(leaf.NotBefore):
+		return fmt.Errorf("the certificate begins at %s", leaf.NotBefore.UTC().Format(time.RFC3339))
+	case now.After(leaf.NotAfter):
+		return fmt.Errorf("the certificate ended at %s", leaf.NotAfter.UTC().Format(time.RFC3339))
+	}
+	return nil
+}

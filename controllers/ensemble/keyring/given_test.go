@@ -1,0 +1,137 @@
+package keyring
+
+import (
+	"bytes"
+	"cmp"
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/ed25519"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+func rsaKey(t *testing.T, bits int) crypto.Signer {
+	t.Helper()
+	key, err := rsa.GenerateKey(rand.Reader, bits)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
+}
+
+func ecdsaKey(t *testing.T, curve elliptic.Curve) crypto.Signer {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(curve, rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
+}
+
+// issuer signs certificates. Without a key it lets each sign itself.
+type issuer struct {
+	*testing.T
+	certificate *x509.Certificate
+	signer      crypto.Signer
+}
+
+func issuerWith(t *testing.T, key crypto.Signer) issuer {
+	t.Helper()
+	return issuer{t, &x509.Certificate{Subject: pkix.Name{CommonName: "company"}}, key}
+}
+
+// secret is the content of a user's Secret.
+func (i issuer) secret(key crypto.Signer, changes ...func(*x509.Certificate)) map[string][]byte {
+	i.Helper()
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: "zookeeper"}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	}
+	for _, change := range changes {
+		change(template)
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, cmp.Or(i.certificate, template), key.Public(), cmp.Or(i.signer, key))
+	if err != nil {
+		i.Fatal(err)
+	}
+	private, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		i.Fatal(err)
+	}
+	return map[string][]byte{member.Certificate: encode(certificateBlock, der), member.PrivateKey: encode(privateBlock, private)}
+}
+
+func (i issuer) key(private crypto.Signer, changes ...func(*x509.Certificate)) *Key {
+	i.Helper()
+	key, err := ReadGiven(i.secret(private, changes...), time.Now())
+	if err != nil {
+		i.Fatal(err)
+	}
+	return key
+}
+
+func TestUnfitKeysAreRefused(t *testing.T) {
+	t.Parallel()
+	good, edwards := ecdsaKey(t, elliptic.P256()), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	company := issuerWith(t, good)
+	mixed := company.secret(good)
+	mixed[member.PrivateKey] = company.secret(ecdsaKey(t, elliptic.P256()))[member.PrivateKey]
+	for i, c := range []struct {
+		secret map[string][]byte
+		says   string
+	}{
+		{nil, "it is missing"},
+		{mixed, "no certificate with its key"},
+		{company.secret(edwards), "the key must be"},
+		{company.secret(rsaKey(t, 1024)), "the key must be"},
+		{company.secret(ecdsaKey(t, elliptic.P224())), "the key must be"},
+		{issuerWith(t, edwards).secret(good), "signed with Ed25519"},
+		{company.secret(good, func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }), "client auth"},
+		{company.secret(good, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), "digital signature"},
+		{company.secret(good, func(c *x509.Certificate) { c.IsCA, c.BasicConstraintsValid = true, true }), "of an authority"},
+		{company.secret(good, func(c *x509.Certificate) { c.DNSNames = slices.Repeat([]string{"zk.example.org"}, 300) }), "longer than"},
+		{company.secret(good, func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) }), "begins at"},
+		{company.secret(good, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) }), "ended at"},
+		{company.secret(good, func(c *x509.Certificate) { c.Subject.CommonName = ourName }), "are the operator's"},
+	} {
+		if key, err := ReadGiven(c.secret, time.Now()); key != nil || !strings.Contains(fmt.Sprint(err), c.says) {
+			t.Errorf("case %d: want %q, got %v", i, c.says, err)
+		}
+	}
+}
+
+// A ring that were written otherwise the next time would count as lost in every pass.
+func TestAGivenKeyIsReadAsItWasWritten(t *testing.T) {
+	t.Parallel()
+	ring := staged{shown: firstGiven, next: 1, accepted: bit(firstGiven) | bit(1)}
+	data := ring.ring().Data(nil)
+	if read := Read(data); stagedOf(read) != ring || !maps.EqualFunc(read.Data(nil), data, bytes.Equal) {
+		t.Errorf("it is read as %+v", stagedOf(read))
+	}
+	for _, sign := range parse(ring.ring().trusted())[:2] {
+		if !bytes.Equal(sign.RawSubjectPublicKeyInfo, keyOf(firstGiven).leaf.RawSubjectPublicKeyInfo) {
+			t.Errorf("the sign %s has a key that is not the members'", sign.Subject)
+		}
+	}
+}
+
+// No server may be able to read a key, so that none ever accepts it.
+func TestAKeyThatIsTakenBackIsNotWaitedFor(t *testing.T) {
+	t.Parallel()
+	ring := staged{shown: 1, next: firstGiven, accepted: bit(1) | bit(firstGiven)}.ring()
+	next, _, err := ring.Turn([]Member{server{1, bit(1)}.says()}, Wish{}, time.Now(), NewKey)
+	if want := (staged{shown: 1, accepted: bit(1)}); err != nil || stagedOf(next) != want {
+		t.Errorf("turned to %+v, %v", stagedOf(next), err)
+	}
+}
