@@ -48,6 +48,9 @@ type Dialer func(context.Context, Purpose) (net.Conn, error)
 // Secret was made anew.
 var ErrStranger = errors.New("the agent does not know the super user of the Secret")
 
+// ErrNoPassword means that there is no super user. Anybody could pose as the agent of an empty password.
+var ErrNoPassword = errors.New("the Secret of the super user is missing")
+
 func keyOf(digest string) ed25519.PrivateKey {
 	seed := hmac.New(sha256.New, []byte(digest))
 	seed.Write([]byte("zookeeper-agent tunnel"))
@@ -57,6 +60,9 @@ func keyOf(digest string) ed25519.PrivateKey {
 // Dial connects to a server through the agent at addr. The error is [syscall.ECONNREFUSED] where
 // either does not listen. The context bounds the call, not the connection.
 func Dial(ctx context.Context, addr, password string, purpose Purpose) (net.Conn, error) {
+	if password == "" {
+		return nil, ErrNoPassword
+	}
 	known, _ := keyOf(member.SuperuserDigest(password)).Public().(ed25519.PublicKey)
 	dialer := tls.Dialer{NetDialer: &net.Dialer{KeepAlive: -1}, Config: &tls.Config{
 		MinVersion:         tls.VersionTLS13,

@@ -111,3 +111,11 @@ func TestWhyThereIsNoConnection(t *testing.T) {
 		})
 	}
 }
+
+func TestNobodyIsBelievedWithoutAPassword(t *testing.T) {
+	t.Parallel()
+	impostor := agent(t, member.SuperuserDigest(""), echo)
+	if _, err := Dial(t.Context(), impostor, "", Word); !errors.Is(err, ErrNoPassword) {
+		t.Errorf("got %v", err)
+	}
+}
