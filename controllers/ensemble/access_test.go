@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -122,6 +123,33 @@ func TestNoChangeListsAClientPortAgain(t *testing.T) {
 		h.awaitSettled(e)
 	}
 }
+
+// A Pod with the label of the ensemble is no member, and how it lets clients in is no example.
+func TestAStrangersPodOpensNothing(t *testing.T) {
+	t.Parallel()
+	h := certified(t)
+	e := h.settled(1, requiresTLS)
+	h.change(e, stopped)
+	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 })
+	for _, name := range []string{"zk-client", "zk-7"} {
+		stranger := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: name, Labels: workload.EnsembleSelector("zk")},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}},
+		}
+		if err := h.Create(t.Context(), stranger); err != nil {
+			t.Fatal(err)
+		}
+	}
+	set := &appsv1.StatefulSet{}
+	h.drop("zk", set)
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeRun })
+	h.eventually("the StatefulSet is made anew", func() bool { return h.get("zk", set) })
+	if got := workload.AccessOf(&set.Spec.Template.Spec); got != closedAccess {
+		t.Errorf("it lets clients in as %+v", got)
+	}
+}
+
+func stopped(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop }
 
 func TestNothingIsClosedWhileClientsHaveNoOtherWayIn(t *testing.T) {
 	t.Parallel()

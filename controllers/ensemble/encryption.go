@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -122,20 +123,38 @@ func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error 
 	return nil
 }
 
-// countOrphans counts the Pods that run although somebody deleted their StatefulSet, which is
-// made anew for them.
+// countOrphans counts the Pods of members that run although somebody deleted their StatefulSet,
+// which is made anew for them. A Pod that is only labelled like one says nothing.
 func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
-	if seen.statefulSet != nil || seen.mayForm() && !seen.facts.EarlierEnsemble {
+	var missing []string
+	if seen.statefulSet == nil {
+		missing = append(missing, seen.ensemble.Name)
+	}
+	if seen.observers == nil && seen.ensemble.Spec.Observers.Replicas > 0 {
+		missing = append(missing, workload.ObserversName(seen.ensemble.Name))
+	}
+	if missing == nil || seen.mayForm() && !seen.facts.EarlierEnsemble {
 		return nil // or nothing was ever started
 	}
 	pods, err := r.livePods(ctx, seen.ensemble)
 	for i := range pods {
-		seen.access.Present = append(seen.access.Present, workload.AccessOf(&pods[i].Spec))
-		if _, ok := workload.Ordinal(pods[i].Name, seen.ensemble.Name); ok && seen.encryption.add(&pods[i], false) != zkconfig.QuorumPlain {
+		pod := &pods[i]
+		if !slices.ContainsFunc(missing, func(set string) bool { return wasMadeBy(set, pod) }) {
+			continue
+		}
+		seen.access.Present = append(seen.access.Present, workload.AccessOf(&pod.Spec))
+		if seen.encryption.add(pod, false) != zkconfig.QuorumPlain {
 			seen.encryption.holders = append(seen.encryption.holders, keyring.Member{}) // nothing is known of it
 		}
 	}
 	return err
+}
+
+// wasMadeBy reports whether a StatefulSet of a name made a Pod, as far as the Pod tells.
+func wasMadeBy(set string, pod *corev1.Pod) bool {
+	_, named := workload.Ordinal(pod.Name, set)
+	owner := metav1.GetControllerOf(pod)
+	return named && workload.ConfigMapOfPod(pod) != "" && (owner == nil || owner.Kind == "StatefulSet" && owner.Name == set)
 }
 
 // observeKeys reads the keys that are staged, and who uses them.
