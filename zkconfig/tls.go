@@ -65,6 +65,8 @@ type ClientAccess struct {
 	TLS bool
 	// TLSOnly says that its clientPort is on the loopback alone.
 	TLSOnly bool
+	// Unadvertised says that its clientPort is on the network yet, but clients are not led there.
+	Unadvertised bool
 	// Authenticated says that it refuses clients without credentials: enforce.auth.enabled.
 	Authenticated bool
 }

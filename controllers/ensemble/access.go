@@ -35,9 +35,16 @@ func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 	a, e := &seen.access, &seen.encryption
 	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(seen.ensemble), seen.recorded.ListsClientPorts(), e.Forming
 	a.Settled = e.Settled && seen.facts.Record != nil && len(seen.certificate.problems) == 0 // or clients have no other way in
+	a.Certificates = workload.WantsCertificates(seen.ensemble)
+	a.Stopped = len(a.Present) == 0 && !seen.any(func(m *observedMember) bool { return m.pod != nil })
 	for _, set := range seen.sets() {
-		if set.live != nil {
-			a.Present = append(a.Present, workload.AccessOf(&set.live.Spec.Template.Spec))
+		if set.live == nil {
+			continue
+		}
+		a.Stopped = a.Stopped && *set.live.Spec.Replicas == 0
+		a.Present = append(a.Present, workload.AccessOf(&set.live.Spec.Template.Spec))
+		if access, held := workload.HeldAccessOf(set.live); held && seen.mayComeBack(set.live) {
+			a.Held = append(a.Held, access)
 		}
 	}
 	for i := range seen.members {

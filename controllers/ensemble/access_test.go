@@ -149,6 +149,41 @@ func TestAStrangersPodOpensNothing(t *testing.T) {
 	}
 }
 
+// Who stops an ensemble to lock it finds no Pod of it open, and no Service that leads to port 2181.
+func TestAnEnsembleThatIsLockedWhileStoppedStartsLocked(t *testing.T) {
+	t.Parallel()
+	h := certified(t)
+	e := h.settled(3)
+	h.change(e, stopped)
+	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 })
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { requiresTLS(e); e.Spec.Mode = v1alpha1.ModeRun })
+	h.eventually("all is closed", func() bool {
+		for name, pod := range h.pods() {
+			if a := workload.AccessOf(&pod.Spec); !a.Authenticated || !a.TLSOnly && !a.Unadvertised {
+				t.Fatalf("%s lets clients in as %+v", name, a)
+			}
+		}
+		return len(h.pods()) == 3 && h.allAdmit(closedAccess)
+	})
+	h.awaitSettled(e)
+}
+
+// While Pods may come back with port 2181, the Service leads there.
+func TestAStopInTheClosingRollTakesNoPortFromTheService(t *testing.T) {
+	t.Parallel()
+	h := certified(t)
+	e, set, service := h.settled(3), &appsv1.StatefulSet{}, &corev1.Service{}
+	h.change(e, requiresTLS)
+	h.eventually("the closing roll begins", func() bool { return h.get("zk", set) && workload.AccessOf(&set.Spec.Template.Spec).TLSOnly })
+	h.change(e, stopped)
+	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 })
+	h.still(func() {
+		if h.get("zk", service); service.Spec.Ports[0].Port != v1alpha1.ClientPort {
+			t.Errorf("the Service has the ports %+v", service.Spec.Ports)
+		}
+	})
+}
+
 func stopped(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop }
 
 func TestNothingIsClosedWhileClientsHaveNoOtherWayIn(t *testing.T) {

@@ -54,7 +54,7 @@ func (r *Reconciler) input(seen *observed) workload.Input {
 		QuorumTLS:         seen.encryption.Next(),
 		ClientTLS:         seen.certificate.offered > 0,
 		Access:            seen.access.Next(),
-		PlaintextClosed:   seen.access.Least().TLSOnly,
+		PlaintextClosed:   seen.access.Least().Unadvertised,
 		CredentialsHash:   seen.credentials.hash,
 		Spreads:           seen.formation != nil && seen.facts.FromBackup,
 		Live:              seen.statefulSet,

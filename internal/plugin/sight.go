@@ -309,7 +309,7 @@ func (s *sight) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 		return []stage{wanted}
 	}
 	at := stage{workload.QuorumTLSOf(&set.Spec.Template.Spec), workload.AccessOf(&set.Spec.Template.Spec)}
-	clients := plan.Access{Wanted: wanted.clients, PortsListed: s.portsListed, Settled: true}
+	clients := plan.Access{Wanted: wanted.clients, Certificates: workload.WantsCertificates(e), PortsListed: s.portsListed, Settled: true}
 	for all == nil || at != wanted {
 		clients.Present = []zkconfig.ClientAccess{at.clients}
 		quorum := plan.Encryption{Wanted: wanted.quorum, Settled: !clients.UnlistsPorts()}

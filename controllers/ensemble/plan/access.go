@@ -1,28 +1,43 @@
 package plan
 
-import "github.com/zkensemble/zookeeper-operator/zkconfig"
+import (
+	"slices"
+
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
 
 // Access is what decides how the next template lets clients in.
 //
-// No way in is closed before every member offers TLS and was reached by it. What is closed stays
-// so while it is wanted, whatever becomes of the members. What is to open opens at once.
+// No way in is closed to clients before every member offers TLS and was reached by it. What is
+// closed stays so while it is wanted, whatever becomes of the members. What is to open opens at
+// once. No template on the way lets in a stranger whom both the last and the wanted one refuse.
 type Access struct {
 	// Wanted is what the specification asks for.
 	Wanted zkconfig.ClientAccess
+	// Certificates says that it asks for a certificate of each client that speaks TLS. Without
+	// plain text that keeps strangers out too.
+	Certificates bool
 	// Present is that of each Pod, and of the newest template of each StatefulSet.
 	Present []zkconfig.ClientAccess
+	// Held is that of each older template with which a Pod can still be made.
+	Held []zkconfig.ClientAccess
 	// PortsListed says that the members record names client ports. A server opens these to the network.
 	PortsListed bool
+	// Stopped says that there is no Pod and none is asked for, so that no client can be cut off.
+	Stopped bool
 	// Forming and Settled are as in [Encryption].
 	Forming, Settled bool
 }
 
-// span is what holds of every Pod and template, and what holds of one at least.
-func (a *Access) span() (all, some zkconfig.ClientAccess) {
-	all = zkconfig.ClientAccess{TLS: true, TLSOnly: true, Authenticated: true}
-	for _, p := range a.Present {
+// spanOf is what holds of every way to let clients in, and what holds of one at least. A port
+// that is closed counts as unadvertised.
+func spanOf(accesses []zkconfig.ClientAccess) (all, some zkconfig.ClientAccess) {
+	all = zkconfig.ClientAccess{TLS: true, TLSOnly: true, Unadvertised: true, Authenticated: true}
+	for _, p := range accesses {
+		p.Unadvertised = p.Unadvertised || p.TLSOnly
 		all.TLS, some.TLS = all.TLS && p.TLS, some.TLS || p.TLS
 		all.TLSOnly, some.TLSOnly = all.TLSOnly && p.TLSOnly, some.TLSOnly || p.TLSOnly
+		all.Unadvertised, some.Unadvertised = all.Unadvertised && p.Unadvertised, some.Unadvertised || p.Unadvertised
 		all.Authenticated, some.Authenticated = all.Authenticated && p.Authenticated, some.Authenticated || p.Authenticated
 	}
 	return all, some
@@ -30,18 +45,24 @@ func (a *Access) span() (all, some zkconfig.ClientAccess) {
 
 // Next is how the next template lets clients in.
 func (a *Access) Next() zkconfig.ClientAccess {
-	all, some := a.span()
-	mayClose := a.Forming || len(a.Present) == 0 || a.Settled && all.TLS
+	all, some := spanOf(a.Present)
+	onlyByTLS := a.Forming || a.Stopped || len(a.Present) == 0 || some.Unadvertised // clients come, if there are any
+	reached := a.Settled && all.TLS
 	next := a.Wanted
-	next.TLSOnly = next.TLSOnly && !a.PortsListed && (some.TLSOnly || mayClose)
-	together := next.TLSOnly == a.Wanted.TLSOnly || len(a.Present) == 0 // one roll does both
-	next.Authenticated = next.Authenticated && (some.Authenticated || mayClose && together)
+	next.TLSOnly = next.TLSOnly && !a.PortsListed && (onlyByTLS || reached)
+	lags := a.Wanted.TLSOnly && !next.TLSOnly
+	next.Unadvertised = lags && onlyByTLS
+	if onlyByTLS || some.Authenticated {
+		next.Authenticated = next.Authenticated || lags && a.Certificates // in place of the closed port
+	} else {
+		next.Authenticated = next.Authenticated && reached && !lags // one roll does both
+	}
 	return next
 }
 
-// Least is what holds of every Pod, and of all that are made from now on.
+// Least is what holds of every Pod, and of all that can be made from now on.
 func (a *Access) Least() zkconfig.ClientAccess {
-	all, _ := (&Access{Present: append([]zkconfig.ClientAccess{a.Next()}, a.Present...)}).span()
+	all, _ := spanOf(slices.Concat([]zkconfig.ClientAccess{a.Next()}, a.Present, a.Held))
 	return all
 }
 
@@ -49,7 +70,7 @@ func (a *Access) Least() zkconfig.ClientAccess {
 // configuration. A server closes its port only when it starts, so that must be before it gets the
 // template that says so.
 func (a *Access) UnlistsPorts() bool {
-	all, some := a.span()
+	all, some := spanOf(a.Present)
 	return a.Wanted.TLSOnly && a.PortsListed && a.Settled && all.TLS && !some.TLSOnly
 }
 

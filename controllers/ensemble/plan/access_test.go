@@ -17,6 +17,8 @@ type doors struct {
 	pods                   [2]zkconfig.ClientAccess
 	open                   [2]bool // port 2181, in truth
 	listed, recorded       bool    // client ports, in the committed configuration and on record
+	certificates           bool    // are wanted of clients
+	asks                   bool    // the template does so
 }
 
 func (d doors) settled() bool {
@@ -24,8 +26,19 @@ func (d doors) settled() bool {
 }
 
 func (d doors) access(well bool) *Access {
-	return &Access{Wanted: d.wanted, Present: []zkconfig.ClientAccess{d.template, d.pods[0], d.pods[1]}, PortsListed: d.recorded, Settled: well && d.settled()}
+	return &Access{
+		Wanted: d.wanted, Certificates: d.certificates, Present: []zkconfig.ClientAccess{d.template, d.pods[0], d.pods[1]},
+		Held: []zkconfig.ClientAccess{d.held}, PortsListed: d.recorded, Settled: well && d.settled(),
+	}
 }
+
+// refusesStrangers reports whether nobody gets in without credentials.
+func refusesStrangers(a zkconfig.ClientAccess, certificates bool) bool {
+	return a.Authenticated || a.TLSOnly && certificates
+}
+
+// advertises reports whether clients are led to port 2181.
+func advertises(a zkconfig.ClientAccess) bool { return !a.TLSOnly && !a.Unadvertised }
 
 // restart is what the agent makes of a template.
 func (d doors) restart(pod int, with zkconfig.ClientAccess) doors {
@@ -39,7 +52,7 @@ func (d doors) step() doors {
 	case d.recorded != d.listed:
 		d.recorded = d.listed
 	case a.Next() != d.template:
-		d.template = a.Next()
+		d.template, d.asks = a.Next(), d.certificates
 	case outdated >= 0:
 		return d.restart(outdated, d.template)
 	case a.UnlistsPorts():
@@ -84,30 +97,42 @@ func TestEveryWayBetweenAccesses(t *testing.T) {
 		}
 		for _, well := range []bool{true, false} {
 			written := d
-			written.template = d.access(well).Next()
+			written.template, written.asks = d.access(well).Next(), d.certificates
 			d.checkTemplate(t, written.template, well)
 			queue = append(queue, written)
 		}
 		queue = append(queue, d.step(), d.restart(0, d.held), d.restart(1, d.held), d.restart(1, d.template))
 		for _, d.wanted = range accesses {
-			queue = append(queue, d)
+			for _, d.certificates = range []bool{false, d.wanted.TLS} {
+				queue = append(queue, d)
+			}
 		}
 	}
 }
 
 func (d doors) checkTemplate(t *testing.T, next zkconfig.ClientAccess, well bool) {
 	t.Helper()
+	a := d.access(well)
+	// Clients have had their time to turn to TLS, or some member takes nothing else already.
+	offered := well && d.settled() && d.template.TLS || slices.ContainsFunc(a.Present, func(p zkconfig.ClientAccess) bool { return !advertises(p) })
 	for door, closed := range map[string]func(zkconfig.ClientAccess) bool{
-		"plain text": func(a zkconfig.ClientAccess) bool { return a.TLSOnly && !d.recorded },
-		"anonymity":  func(a zkconfig.ClientAccess) bool { return a.Authenticated },
+		"plain text":            func(a zkconfig.ClientAccess) bool { return a.TLSOnly && !d.recorded },
+		"the way to plain text": func(a zkconfig.ClientAccess) bool { return !advertises(a) },
+		"anonymity":             func(a zkconfig.ClientAccess) bool { return refusesStrangers(a, d.certificates) },
 	} {
-		was := slices.ContainsFunc(d.access(well).Present, closed)
-		switch offered := well && d.settled() && d.template.TLS; {
+		was := slices.ContainsFunc(a.Present, closed)
+		switch {
 		case closed(next) && !closed(d.wanted), closed(next) && !was && !offered:
 			t.Errorf("%s ends in %+v, well: %t", door, d, well)
 		case !closed(next) && closed(d.wanted) && was:
 			t.Errorf("%s comes back in %+v, well: %t", door, d, well)
 		}
+	}
+	if refusesStrangers(d.template, d.asks) && refusesStrangers(d.wanted, d.certificates) && !refusesStrangers(next, d.certificates) {
+		t.Errorf("strangers are let in on the way from %+v, well: %t", d, well)
+	}
+	if a.Least().Unadvertised && slices.ContainsFunc([]zkconfig.ClientAccess{next, d.held, d.pods[0], d.pods[1]}, advertises) {
+		t.Errorf("Services lose port 2181 before the members in %+v", d)
 	}
 }
 
@@ -117,6 +142,19 @@ func TestANewEnsembleIsNeverOpen(t *testing.T) {
 		for _, a := range []Access{{Wanted: wanted}, {Wanted: wanted, Forming: true, Present: accesses[:1]}} {
 			if got := a.Next(); got != wanted {
 				t.Errorf("%+v begins as %+v", a, got)
+			}
+		}
+	}
+}
+
+// Whoever stops an ensemble to lock it finds it locked at its start, although its disks list port 2181.
+func TestAStoppedEnsembleStartsWithoutStrangers(t *testing.T) {
+	t.Parallel()
+	for _, wanted := range accesses[1:] {
+		for _, certificates := range []bool{false, true} {
+			a := Access{Wanted: wanted, Certificates: certificates, Present: accesses[:1], PortsListed: true, Stopped: true}
+			if got := a.Next(); refusesStrangers(got, certificates) != refusesStrangers(wanted, certificates) || advertises(got) != advertises(wanted) {
+				t.Errorf("%+v starts as %+v", a, got)
 			}
 		}
 	}

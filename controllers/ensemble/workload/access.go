@@ -35,11 +35,21 @@ func WantedAccess(e *v1alpha1.ZooKeeperEnsemble) zkconfig.ClientAccess {
 
 // AccessOf is how the server of a Pod lets clients in. With TLS its agent has a tunnel for the operator.
 func AccessOf(pod *corev1.PodSpec) zkconfig.ClientAccess {
-	return zkconfig.ClientAccess{
+	access := zkconfig.ClientAccess{
 		TLS:           argument(pod, member.FlagTunnel) != "",
 		TLSOnly:       argument(pod, member.FlagTLSOnly) == "true",
 		Authenticated: argument(pod, member.FlagRequire) != "",
 	}
+	access.Unadvertised = access.TLS && !access.TLSOnly && !slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == clientPort })
+	})
+	return access
+}
+
+// WantsCertificates reports whether members are to complete no handshake with a client that has no certificate.
+func WantsCertificates(e *v1alpha1.ZooKeeperEnsemble) bool {
+	clients := secureClients(e)
+	return clients != nil && clients.ClientCertificates == v1alpha1.ClientCertificatesRequired
 }
 
 // ClientPort is the port of clients that are not told which one to take.
@@ -74,6 +84,8 @@ func addAccess(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	}
 	if in.Access.TLSOnly {
 		addFlag(server, member.FlagTLSOnly, "true")
+	}
+	if in.Access.TLSOnly || in.Access.Unadvertised { // Services and the network policy know the port by its name
 		server.Ports = slices.DeleteFunc(server.Ports, func(p corev1ac.ContainerPortApplyConfiguration) bool { return *p.Name == clientPort })
 	}
 	if in.Access.Authenticated {

@@ -19,6 +19,7 @@ const (
 	heldHashAnnotation    = "zkensemble.dev/held-template-hash"
 	heldImageAnnotation   = "zkensemble.dev/held-agent-image"
 	heldConfigAnnotation  = "zkensemble.dev/held-config"
+	heldAccessAnnotation  = "zkensemble.dev/held-access"
 	heldVersionAnnotation = "zkensemble.dev/held-version"
 )
 
@@ -43,8 +44,8 @@ func agentImage(live *appsv1.StatefulSet, hash, own string) string {
 }
 
 // held tells of the template that all members ran last, for as long as it is not the
-// newest permanently: its agent, its ConfigMap and its version. A change of the template
-// has it remember the one before, unless that was never run by all: then what is
+// newest permanently: its agent, its ConfigMap, its version and whom it lets in. A change
+// of the template has it remember the one before, unless that was never run by all: then what is
 // remembered stays. Once all run the newest it is forgotten.
 func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 	if live == nil {
@@ -56,15 +57,19 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 	case newest == hash && in.Complete && rolledOut(live):
 		return nil
 	case newest != hash && newest != "" && was[agentImageAnnotation] != "" && (in.Complete || in.Served && !remembers):
-		return map[string]string{
+		last := map[string]string{
 			heldHashAnnotation: newest, heldImageAnnotation: was[agentImageAnnotation],
 			heldConfigAnnotation: ConfigMapOf(live), heldVersionAnnotation: was[versionAnnotation],
 		}
+		if access := AccessOf(&live.Spec.Template.Spec); access.TLS {
+			last[heldAccessAnnotation] = fmt.Sprintf(accessFormat, access.TLSOnly, access.Unadvertised, access.Authenticated)
+		}
+		return last
 	case !remembers:
 		return nil
 	}
 	kept := map[string]string{}
-	for _, key := range []string{heldHashAnnotation, heldImageAnnotation, heldConfigAnnotation, heldVersionAnnotation} {
+	for _, key := range []string{heldHashAnnotation, heldImageAnnotation, heldConfigAnnotation, heldVersionAnnotation, heldAccessAnnotation} {
 		if value, ok := was[key]; ok {
 			kept[key] = value
 		}

@@ -8,6 +8,7 @@ import (
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // VersionOf is the ZooKeeper version for which a StatefulSet's template was made,
@@ -34,6 +35,17 @@ func HeldConfigMapOf(live *appsv1.StatefulSet) string {
 		return ""
 	}
 	return live.Annotations[heldConfigAnnotation]
+}
+
+// accessFormat is how an annotation tells whom a template with TLS lets in.
+const accessFormat = "tls-only=%t unadvertised=%t authenticated=%t"
+
+// HeldAccessOf is how that template lets clients in, and whether there is one. What cannot be
+// read counts as open.
+func HeldAccessOf(live *appsv1.StatefulSet) (access zkconfig.ClientAccess, held bool) {
+	_, err := fmt.Sscanf(live.Annotations[heldAccessAnnotation], accessFormat, &access.TLSOnly, &access.Unadvertised, &access.Authenticated)
+	access.TLS = err == nil
+	return access, live.Annotations[heldHashAnnotation] != ""
 }
 
 // ConfigMapOf names the ConfigMap from which new Pods of a StatefulSet get their

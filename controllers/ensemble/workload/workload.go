@@ -47,7 +47,7 @@ type Input struct {
 	ClientTLS bool
 	// Access is how the members let clients in. It is the caller's decision, like QuorumTLS.
 	Access zkconfig.ClientAccess
-	// PlaintextClosed says that no member takes plain text from clients, or may come back so.
+	// PlaintextClosed says that no member is to get clients in plain text, or may come back so.
 	PlaintextClosed bool
 	// CredentialsHash tells one content of the objects in spec.authentication.sasl from the next.
 	CredentialsHash string
