@@ -52,11 +52,22 @@ func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 			a.Present = append(a.Present, workload.AccessOf(&pod.Spec))
 		}
 	}
+	if a.Settled && slices.ContainsFunc(a.Present, func(p zkconfig.ClientAccess) bool { return p != a.Wanted }) {
+		seen.awaitHandshakes()
+	}
 	if seen.facts.UnlistsPorts = a.UnlistsPorts(); seen.facts.UnlistsPorts {
 		e.Settled = false // the next roll takes the steps of both
 	}
 	seen.facts.RestartNeeded = seen.any(needsRestart)
 	return nil
+}
+
+// awaitHandshakes holds the next template back until every server was reached by TLS.
+func (seen *observed) awaitHandshakes() {
+	e := &seen.encryption
+	if e.untried = seen.list(awaitsHandshake); e.untried != "" {
+		seen.access.Settled, e.Settled, seen.facts.EncryptionChanges = false, false, true
+	}
 }
 
 // needsRestart reports whether a server lets in other clients than its Pod says.

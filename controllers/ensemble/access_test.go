@@ -219,6 +219,31 @@ func TestARollTakesNoAuthorityFromClients(t *testing.T) {
 	h.awaitSettled(e)
 }
 
+// A server can be well and have its certificate, and yet complete no handshake, as by wrong ciphers.
+func TestNothingRestsOnATLSPortThatNobodyHasReached(t *testing.T) {
+	t.Parallel()
+	h := certified(t)
+	e := h.settled(3)
+	broken := func(e *v1alpha1.ZooKeeperEnsemble) { requiresTLS(e); e.Spec.Pod.Env = []corev1.EnvVar{noHandshake} }
+	h.change(e, broken)
+	h.untilWaits(e, v1alpha1.ReasonEncryptionChanging)
+	h.still(func() {
+		if !h.allAdmit(zkconfig.ClientAccess{TLS: true}) || h.servers.Reconfigs() > 0 {
+			t.Error("port 2181 is being closed")
+		}
+	})
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Pod.Env = nil })
+	h.awaitSettled(e)
+
+	h.change(e, broken)
+	h.untilWaits(e, v1alpha1.ReasonSettling)
+	h.still(func() {
+		if h.get("zk", e); e.Status.UpdatedReplicas != 1 {
+			t.Errorf("%d members let no client in", e.Status.UpdatedReplicas)
+		}
+	})
+}
+
 func TestSecureNamesWhatIsOpen(t *testing.T) {
 	t.Parallel()
 	h := certified(t)

@@ -99,10 +99,20 @@ func (seen *observed) takesCertificate() bool {
 	return seen.any(func(m *observedMember) bool {
 		shown := m.shown()
 		return m.Revision == plan.Current && shown != nil && shown.Problem != "" && (shown.Until.IsZero() || shown.NoAuthority)
-	}) && seen.any(func(m *observedMember) bool {
-		shown := m.shown()
-		return m.Revision == plan.Outdated && shown != nil && time.Now().Before(shown.Until) && !shown.NoAuthority
-	})
+	}) && seen.any(isOutdatedWithCertificate)
+}
+
+func isOutdatedWithCertificate(m *observedMember) bool {
+	shown := m.shown()
+	return m.Revision == plan.Outdated && shown != nil && time.Now().Before(shown.Until) && !shown.NoAuthority
+}
+
+// awaitsHandshake reports whether a member serves with the newest revision, and nothing tells yet
+// whether clients can speak TLS with it. Its agent calls that a problem only after a minute.
+func awaitsHandshake(m *observedMember) bool {
+	shown := m.shown()
+	return m.Revision == plan.Current && m.Health.Serves() && workload.HasClientTLS(&m.pod.Spec) &&
+		(shown == nil || shown.Problem == "" && shown.Until.IsZero())
 }
 
 // soonest is the longest time before the end of a certificate in which somebody is warned.

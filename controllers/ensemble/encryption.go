@@ -31,12 +31,16 @@ type encryption struct {
 	ring    keyring.Ring     // what it holds
 	holders []keyring.Member // whose server may run and speak TLS
 	slow    string           // members that were not seen to use what is staged
+	untried string           // members whose port for clients has to complete a handshake before the next step
 	wish    keyring.Wish     // which key they are to show
 	unfit   error            // why they cannot show that of the user
 }
 
 // String says how far the members are.
 func (e *encryption) String() string {
+	if e.untried != "" {
+		return "No way in is closed to clients before a TLS handshake with each member has worked; waiting for " + e.untried
+	}
 	line := "The members get another key with which they speak TLS to one another, and forget the last one"
 	if !e.Reached() {
 		line = e.progress()

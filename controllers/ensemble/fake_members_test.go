@@ -303,10 +303,16 @@ func (s *servers) takeCertificates(ctx context.Context) {
 		if slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return strings.Contains(v.Projected.String(), noBundle) }) {
 			shown.Problem, shown.NoAuthority = "clientCAs is missing", true
 		}
+		if slices.Contains(pod.Spec.Containers[0].Env, noHandshake) {
+			shown = member.ClientCertificate{}
+		}
 		state.Client = &shown
 		s.SetAgent(id, &state)
 	}
 }
+
+// noHandshake makes a server complete no handshake with clients. Its agent has yet to call that a problem.
+var noHandshake = corev1.EnvVar{Name: "NO_HANDSHAKE", Value: "true"}
 
 // noBundle names authorities of clients that do not exist.
 const noBundle = "mistyped"

@@ -179,6 +179,9 @@ var reasons = map[plan.Reason]row{
 			seen.statefulSet.Status.UpdateRevision, approveCommand(seen), seen.outdated())
 	}},
 	plan.Settling: {requeue: whileChanging, message: func(seen *observed, _ plan.Decision) string {
+		if untried := seen.list(awaitsHandshake); untried != "" {
+			return "Waiting for a TLS handshake before the next member, with " + untried + "; outdated: " + seen.outdated()
+		}
 		return "Waiting spec.update.settleSeconds before the next member; outdated: " + seen.outdated()
 	}},
 	plan.SecondBudget: {requeue: whileSettled, message: func(seen *observed, _ plan.Decision) string {

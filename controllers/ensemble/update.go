@@ -43,6 +43,7 @@ func (r *Reconciler) observeUpdate(ctx context.Context, seen *observed) error {
 		u.Overdue = u.Overdue || unreadyFor(m.pod) > deadline && seen.isLate(m)
 		u.WrongVersion = u.WrongVersion || seen.wrongVersion(m)
 	}
+	u.Settling = u.Settling || seen.any(awaitsHandshake) && seen.any(isOutdatedWithCertificate)
 	u.Uncertified = seen.takesCertificate()
 	return r.observeBudgets(ctx, seen)
 }

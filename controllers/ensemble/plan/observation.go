@@ -164,7 +164,8 @@ type Update struct {
 	// the last one failed, or was of an earlier roll. It is not tried again, so that
 	// every roll comes to its end.
 	HandoverTried bool
-	// Settling says that a member came back more recently than the spec wants.
+	// Settling says that a member came back more recently than the spec wants, or has yet to
+	// show that it speaks TLS with clients as the others do.
 	Settling bool
 	// Overdue says that a member of the newest revision has not come up in the
 	// time that the spec gives it.
