@@ -22,10 +22,13 @@ var (
 	errNoCertificates = errors.New("spec.tls.client.issuerRef needs the right to Certificates of cert-manager: set certManager.enabled in the operator's chart")
 )
 
-// awaitsIssuer reports whether members are to get their first certificate, so that steps rest on the
-// Certificate. Later it is an extra: members have its Secret, and a roll stops where they have not.
+// awaitsIssuer reports whether members are yet to get the Secret of the Certificate, so that steps rest
+// on it. Later it is an extra: members have its Secret, and a roll stops where they have not.
 func (seen *observed) awaitsIssuer() bool {
-	return seen.certificate.offered == 0 || seen.certificate.others > 0
+	return seen.certificate.offered == 0 || seen.certificate.others > 0 ||
+		seen.any(func(m *observedMember) bool {
+			return m.pod != nil && !workload.MountsCertificate(seen.ensemble, &m.pod.Spec)
+		})
 }
 
 // askIssuerFirst asks for the first certificate, and reports whether Pods may be made: a new ensemble

@@ -71,4 +71,13 @@ func TestAnIssuerIsAsked(t *testing.T) {
 	refused("needs cert-manager")
 	h.resize(e, 3)
 	h.eventually("members join while cert-manager is gone", func() bool { return len(h.servers.Membership().Voters()) == 3 })
+
+	// Members that have a certificate are not restarted for one that cannot be asked for.
+	issued := e.Spec.TLS.Client.DeepCopy()
+	h.change(e, offersTLS)
+	h.awaitSettled(e)
+	before = h.pods()
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Client = issued })
+	refused("needs cert-manager")
+	h.still(func() { h.untouched(before) })
 }

@@ -3,6 +3,7 @@ package workload
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -117,6 +118,14 @@ func WantsClientTLS(e *v1alpha1.ZooKeeperEnsemble) bool { return secureClients(e
 
 // HasClientTLS reports whether the server of a Pod speaks TLS with clients.
 func HasClientTLS(pod *corev1.PodSpec) bool { return argument(pod, member.FlagClientTLS) == "true" }
+
+// MountsCertificate reports whether a Pod gets its certificate for clients from the Secret that is specified.
+func MountsCertificate(e *v1alpha1.ZooKeeperEnsemble, pod *corev1.PodSpec) bool {
+	return WantsClientTLS(e) && slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
+		return v.Name == clientTLSVolume && v.Projected != nil && len(v.Projected.Sources) > 0 &&
+			v.Projected.Sources[0].Secret != nil && v.Projected.Sources[0].Secret.Name == CertificateSecretName(e)
+	})
+}
 
 // clientTLSSources are the certificate that members show to clients and the authorities of
 // theirs, in one mount. A Pod is started also while they are missing.
