@@ -11,11 +11,8 @@ cd "$ROOT"
 "$HACK/cluster.sh" up
 # These take minutes and the specs an hour, so they come first.
 if [[ -z ${1:-} ]]; then
-  if [[ ! -x /usr/sbin/krb5kdc || ! -x /usr/sbin/kadmin.local ]]; then
-    log "installing the Debian packages krb5-kdc and krb5-admin-server"
-    apt-get update -q >/dev/null
-    DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends krb5-kdc krb5-admin-server >/dev/null
-  fi
+  "$LIB/tool.sh" krb5kdc >/dev/null
+  "$LIB/tool.sh" kadmin.local >/dev/null
   # Whole packages, found by the variable, so that no test that asks for it is left out.
   mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u)
   log "starting real servers with settings of all kinds, for ${packages[*]}"

@@ -2,7 +2,7 @@
 # Prints the path of a development tool, built when it is not in the cache.
 #
 #   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck
-#   hack/lib/tool.sh goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64
+#   hack/lib/tool.sh goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local
 #
 # Versions are those of go.tools.mod; golangci-lint, goreleaser, govulncheck, helm, kube-router and promtool have a
 # module each, for their dependencies conflict with everything. ginkgo is the one that the
@@ -39,9 +39,11 @@ release_tool() { tool "$1" "$LIB/tools/release" "$LIB/tools/release/go.mod" "$2/
 
 # debian_tool NAME PACKAGE prints the path of a program, installed when it is missing.
 debian_tool() {
+  PATH=$PATH:/usr/sbin
   command -v "$1" || {
     log "installing the Debian package $2"
-    apt-get install -q -y --no-install-recommends "$2" >/dev/null
+    apt-get update -q >/dev/null
+    DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$2" >/dev/null
     command -v "$1"
   }
 }
@@ -80,6 +82,8 @@ crane) release_tool "$name" github.com/google/go-containerregistry ;;
 cyclonedx-gomod) release_tool "$name" github.com/CycloneDX/cyclonedx-gomod ;;
 kubeconform) release_tool "$name" github.com/yannh/kubeconform ;;
 qemu-aarch64) debian_tool "$name" qemu-user ;;
+krb5kdc) debian_tool "$name" krb5-kdc ;;
+kadmin.local) debian_tool "$name" krb5-admin-server ;;
 ipset | shellcheck) debian_tool "$name" "$name" ;;
-*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64" ;;
+*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local" ;;
 esac
