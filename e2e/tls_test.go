@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/base64"
@@ -109,7 +110,10 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 
 // QuorumTLS sets whether members speak TLS with one another.
 func QuorumTLS(mode v1alpha1.QuorumTLSMode) Change {
-	return func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: mode} }
+	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.TLS.Quorum = cmp.Or(s.TLS.Quorum, &v1alpha1.QuorumTLS{})
+		s.TLS.Quorum.Mode = mode
+	}
 }
 
 // rogueCopies starts a real server beside the ensemble, and reports whether it comes to serve the

@@ -114,9 +114,11 @@ func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) erro
 // from serving: they go on with their key, or begin with one of the operator.
 func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error {
 	e, name := &seen.encryption, workload.QuorumSecretName(seen.ensemble)
-	if e.wish.Given = name != ""; !e.wish.Given {
+	if name == "" {
+		e.wish.Given = e.Wanted == zkconfig.QuorumPlain // on the way to plain text the members keep their key
 		return nil
 	}
+	e.wish.Given = true
 	secret := &corev1.Secret{}
 	if _, err := r.FindLive(ctx, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}, secret); err != nil {
 		return err
@@ -247,8 +249,8 @@ func (r *Reconciler) stageKeys(ctx context.Context, seen *observed) error {
 			kube.KindOf(e.staged), e.staged.Name)
 	}
 	holders := e.holders
-	if !e.inUse() {
-		holders = nil // as long as nobody speaks TLS, nobody has to be waited for
+	if !e.inUse() || e.Forming {
+		holders = nil // as long as nobody speaks TLS or has served with it, nobody has to be waited for
 	}
 	next, turned, err := e.ring.Turn(holders, e.wish, time.Now(), keyring.NewKey)
 	switch {

@@ -7,6 +7,8 @@ import (
 	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/asn1"
 	"errors"
 	"fmt"
 	"slices"
@@ -45,7 +47,7 @@ func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s and %s are no certificate with its key, in PEM and without a password", member.Certificate, member.PrivateKey)
 	}
-	if err := cmp.Or(checkAlgorithms(pair.Leaf), checkUse(pair.Leaf, now)); err != nil {
+	if err := cmp.Or(checkAlgorithms(pair.Leaf), checkNames(pair.Leaf), checkUse(pair.Leaf, now)); err != nil {
 		return nil, err
 	}
 	return keyOfPair(pair)
@@ -73,6 +75,20 @@ func checkAlgorithms(leaf *x509.Certificate) error {
 	return nil
 }
 
+// checkNames refuses, among others, what Go reads and Java does not: one such certificate spoils a whole file.
+func checkNames(leaf *x509.Certificate) error {
+	isCriticalNames := func(e pkix.Extension) bool { return e.Critical && e.Id.Equal(subjectAltName) }
+	switch {
+	case len(leaf.Issuer.Names) == 0, len(leaf.Subject.Names) == 0 && !slices.ContainsFunc(leaf.Extensions, isCriticalNames):
+		return errors.New("the certificate has an empty subject or issuer, which Java refuses; give it a common name")
+	case leaf.Issuer.CommonName == signName, leaf.Subject.CommonName == signName, leaf.Subject.CommonName == ourName:
+		return fmt.Errorf("the common names %s and %s are the operator's", ourName, signName)
+	}
+	return nil
+}
+
+var subjectAltName = asn1.ObjectIdentifier{2, 5, 29, 17}
+
 func checkUse(leaf *x509.Certificate, now time.Time) error {
 	goodFor := func(usage x509.ExtKeyUsage) bool {
 		return len(leaf.ExtKeyUsage)+len(leaf.UnknownExtKeyUsage) == 0 || slices.Contains(leaf.ExtKeyUsage, usage)
@@ -83,8 +99,6 @@ func checkUse(leaf *x509.Certificate, now time.Time) error {
 		return errors.New("the certificate needs the usages digital signature, server auth and client auth")
 	case leaf.IsCA:
 		return errors.New("the certificate is that of an authority, and all that it signed would be a member")
-	case leaf.Issuer.CommonName == signName || leaf.Subject.CommonName == signName || leaf.Subject.CommonName == ourName:
-		return fmt.Errorf("the common names %s and %s are the operator's", ourName, signName)
 	case len(leaf.Raw) > member.CertificateLimit:
 		return fmt.Errorf("the certificate is longer than %d bytes; it needs no names", member.CertificateLimit)
 	case now.Before(leaf.NotBefore):

@@ -81,6 +81,9 @@ func (i issuer) key(private crypto.Signer, changes ...func(*x509.Certificate)) *
 	return key
 }
 
+// nameless is what cert-manager makes of nothing but dnsNames.
+func nameless(c *x509.Certificate) { c.Subject, c.DNSNames = pkix.Name{}, []string{"zk"} }
+
 func TestUnfitKeysAreRefused(t *testing.T) {
 	t.Parallel()
 	good, edwards := ecdsaKey(t, elliptic.P256()), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
@@ -99,6 +102,8 @@ func TestUnfitKeysAreRefused(t *testing.T) {
 		{issuerWith(t, edwards).secret(good), "signed with Ed25519"},
 		{company.secret(good, func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }), "client auth"},
 		{company.secret(good, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), "digital signature"},
+		{issuer{T: t}.secret(good, nameless), "empty subject or issuer"},
+		{company.secret(good, func(c *x509.Certificate) { c.Subject = pkix.Name{} }), "empty subject or issuer"},
 		{company.secret(good, func(c *x509.Certificate) { c.IsCA, c.BasicConstraintsValid = true, true }), "of an authority"},
 		{company.secret(good, func(c *x509.Certificate) { c.DNSNames = slices.Repeat([]string{"zk.example.org"}, 300) }), "longer than"},
 		{company.secret(good, func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) }), "begins at"},
@@ -130,8 +135,10 @@ func TestAGivenKeyIsReadAsItWasWritten(t *testing.T) {
 func TestAKeyThatIsTakenBackIsNotWaitedFor(t *testing.T) {
 	t.Parallel()
 	ring := staged{shown: 1, next: firstGiven, accepted: bit(1) | bit(firstGiven)}.ring()
-	next, _, err := ring.Turn([]Member{server{1, bit(1)}.says()}, Wish{}, time.Now(), NewKey)
-	if want := (staged{shown: 1, accepted: bit(1)}); err != nil || stagedOf(next) != want {
-		t.Errorf("turned to %+v, %v", stagedOf(next), err)
+	for _, wish := range []Wish{{}, {Given: true}, {Given: true, Key: keyOf(secondGiven)}} {
+		next, _, err := ring.Turn([]Member{server{1, bit(1)}.says()}, wish, time.Now(), NewKey)
+		if want := (staged{shown: 1, accepted: bit(1)}); err != nil || stagedOf(next) != want {
+			t.Errorf("turned to %+v, %v", stagedOf(next), err)
+		}
 	}
 }

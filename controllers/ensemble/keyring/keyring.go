@@ -92,7 +92,7 @@ func (r Ring) Turn(members []Member, wish Wish, now time.Time, newKey func(time.
 	case len(unknown) > 0 && len(r.Accepted)+len(unknown) <= mostAccepted:
 		// Somebody put an older state back. Its keys are new to the members.
 		return Ring{Next: cmp.Or(r.Next, r.Shown), Accepted: slices.Concat(r.Accepted, unknown)}, true, nil
-	case r.Shown != nil && r.Next != nil && !isOurs(r.Next.leaf) && !wish.isMetBy(r.Next, now):
+	case r.Shown != nil && r.Next != nil && !isOurs(r.Next.leaf) && (wish.Key == nil || !wish.isMetBy(r.Next, now)):
 		// Nobody shows it yet, and perhaps no server can read it.
 		isNext := func(der []byte) bool { return bytes.Equal(der, r.Next.Certificate) }
 		return Ring{Shown: r.Shown, Accepted: slices.DeleteFunc(slices.Clone(r.Accepted), isNext)}, true, nil

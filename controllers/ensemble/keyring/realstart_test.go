@@ -4,7 +4,6 @@ import (
 	"crypto/elliptic"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
 	"fmt"
 	"net"
 	"os"
@@ -65,7 +64,6 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 	signed := func(algorithm x509.SignatureAlgorithm) func(*x509.Certificate) {
 		return func(c *x509.Certificate) { c.SignatureAlgorithm = algorithm }
 	}
-	nameless := func(c *x509.Certificate) { c.Subject, c.DNSNames = pkix.Name{}, []string{"zk"} }
 	given := []*Key{
 		byECDSA.key(rsaKey(t, 2048)),
 		byECDSA.key(ecdsaKey(t, elliptic.P256()), signed(x509.ECDSAWithSHA256)), // a renewal: the names are the same
