@@ -35,22 +35,11 @@ func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 	a, e := &seen.access, &seen.encryption
 	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(seen.ensemble), seen.recorded.ListsClientPorts(), e.Forming
 	a.Settled = e.Settled && seen.facts.Record != nil && len(seen.certificate.problems) == 0 // or clients have no other way in
+	a.PortsUnknown = seen.facts.Record == nil && len(seen.claims) > 0 && !e.Forming
 	a.Certificates = workload.WantsCertificates(seen.ensemble)
-	a.Stopped = len(a.Present) == 0 && !seen.any(func(m *observedMember) bool { return m.pod != nil })
-	for _, set := range seen.sets() {
-		if set.live == nil {
-			continue
-		}
-		a.Stopped = a.Stopped && *set.live.Spec.Replicas == 0
-		a.Present = append(a.Present, workload.AccessOf(&set.live.Spec.Template.Spec))
-		if access, held := workload.HeldAccessOf(set.live); held && seen.mayComeBack(set.live) {
-			a.Held = append(a.Held, access)
-		}
-	}
-	for i := range seen.members {
-		if pod := seen.members[i].pod; pod != nil {
-			a.Present = append(a.Present, workload.AccessOf(&pod.Spec))
-		}
+	seen.collectAccesses()
+	if set := seen.statefulSet; set != nil && a.LocksStopped() && !seen.ensemble.Spec.Update.Paused {
+		seen.facts.AwaitsLock = workload.AccessOf(&set.Spec.Template.Spec) != a.Next() || !rolledOut(set)
 	}
 	if a.Settled && slices.ContainsFunc(a.Present, func(p zkconfig.ClientAccess) bool { return p != a.Wanted }) {
 		seen.awaitHandshakes()
@@ -60,6 +49,27 @@ func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 	}
 	seen.facts.RestartNeeded = seen.any(needsRestart)
 	return nil
+}
+
+// collectAccesses notes how each Pod and template lets clients in, beside those without a StatefulSet.
+func (seen *observed) collectAccesses() {
+	a := &seen.access
+	a.Stopped = len(a.Present) == 0 && !seen.any(func(m *observedMember) bool { return m.pod != nil })
+	for _, set := range seen.sets() {
+		if set.live == nil {
+			continue
+		}
+		a.Stopped = a.Stopped && *set.live.Spec.Replicas == 0
+		a.Present = append(a.Present, workload.AccessOf(&set.live.Spec.Template.Spec))
+		if access, held := workload.HeldAccessOf(set.live); held && !rolledOut(set.live) {
+			a.Held = append(a.Held, access)
+		}
+	}
+	for i := range seen.members {
+		if pod := seen.members[i].pod; pod != nil {
+			a.Present = append(a.Present, workload.AccessOf(&pod.Spec))
+		}
+	}
 }
 
 // awaitHandshakes holds the next template back until every server was reached by TLS.

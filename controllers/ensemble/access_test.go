@@ -168,19 +168,22 @@ func TestAnEnsembleThatIsLockedWhileStoppedStartsLocked(t *testing.T) {
 	h.awaitSettled(e)
 }
 
-// While Pods may come back with port 2181, the Service leads there.
-func TestAStopInTheClosingRollTakesNoPortFromTheService(t *testing.T) {
+// While a Pod may come back with port 2181, the Service leads there.
+func TestTheHeldRevisionKeepsItsPortInTheService(t *testing.T) {
 	t.Parallel()
 	h := certified(t)
 	e, set, service := h.settled(3), &appsv1.StatefulSet{}, &corev1.Service{}
 	h.change(e, requiresTLS)
-	h.eventually("the closing roll begins", func() bool { return h.get("zk", set) && workload.AccessOf(&set.Spec.Template.Spec).TLSOnly })
-	h.change(e, stopped)
-	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 })
-	h.still(func() {
-		if h.get("zk", service); service.Spec.Ports[0].Port != v1alpha1.ClientPort {
-			t.Errorf("the Service has the ports %+v", service.Spec.Ports)
+	h.eventually("the Service loses port 2181", func() bool { return h.get("zk", service) && service.Spec.Ports[0].Port != v1alpha1.ClientPort })
+	if h.get("zk", set); !rolledOut(set) {
+		t.Error("a Pod that is deleted comes back with it")
+	}
+	h.changeTemplate(e)
+	h.eventually("a later roll is over", func() bool {
+		if h.get("zk", service); service.Spec.Ports[0].Port == v1alpha1.ClientPort {
+			t.Fatal("the port is back")
 		}
+		return h.reason(e, v1alpha1.ConditionReady, metav1.ConditionTrue) != "" && e.Status.ObservedGeneration == e.Generation
 	})
 }
 

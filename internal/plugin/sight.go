@@ -309,13 +309,16 @@ func (s *sight) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 		return []stage{wanted}
 	}
 	at := stage{workload.QuorumTLSOf(&set.Spec.Template.Spec), workload.AccessOf(&set.Spec.Template.Spec)}
-	clients := plan.Access{Wanted: wanted.clients, Certificates: workload.WantsCertificates(e), PortsListed: s.portsListed, Settled: true}
+	clients := plan.Access{
+		Wanted: wanted.clients, Certificates: workload.WantsCertificates(e), PortsListed: s.portsListed,
+		Stopped: *set.Spec.Replicas == 0, Settled: true,
+	}
 	for all == nil || at != wanted {
 		clients.Present = []zkconfig.ClientAccess{at.clients}
 		quorum := plan.Encryption{Wanted: wanted.quorum, Settled: !clients.UnlistsPorts()}
 		quorum.Pods[at.quorum] = 1
 		at = stage{quorum.Next(), clients.Next()}
-		all, clients.PortsListed = append(all, at), false // they go before the second
+		all, clients.PortsListed, clients.Stopped = append(all, at), false, false // ports go before the second
 	}
 	return all
 }

@@ -23,6 +23,8 @@ type Access struct {
 	Held []zkconfig.ClientAccess
 	// PortsListed says that the members record names client ports. A server opens these to the network.
 	PortsListed bool
+	// PortsUnknown says that there are volumes of before, and no record of what they list.
+	PortsUnknown bool
 	// Stopped says that there is no Pod and none is asked for, so that no client can be cut off.
 	Stopped bool
 	// Forming and Settled are as in [Encryption].
@@ -46,14 +48,16 @@ func spanOf(accesses []zkconfig.ClientAccess) (all, some zkconfig.ClientAccess) 
 // Next is how the next template lets clients in.
 func (a *Access) Next() zkconfig.ClientAccess {
 	all, some := spanOf(a.Present)
-	onlyByTLS := a.Forming || a.Stopped || len(a.Present) == 0 || some.Unadvertised // clients come, if there are any
+	unused := a.Stopped || len(a.Present) == 0
+	onlyByTLS := a.Forming || unused || some.Unadvertised // clients come, if there are any
 	reached := a.Settled && all.TLS
 	next := a.Wanted
 	next.TLSOnly = next.TLSOnly && !a.PortsListed && (onlyByTLS || reached)
 	lags := a.Wanted.TLSOnly && !next.TLSOnly
 	next.Unadvertised = lags && onlyByTLS
 	if onlyByTLS || some.Authenticated {
-		next.Authenticated = next.Authenticated || lags && a.Certificates // in place of the closed port
+		mayBeOpen := lags || next.TLSOnly && a.PortsUnknown && (unused || some.Authenticated)
+		next.Authenticated = next.Authenticated || mayBeOpen && a.Certificates // in place of the closed port
 	} else {
 		next.Authenticated = next.Authenticated && reached && !lags // one roll does both
 	}
@@ -64,6 +68,12 @@ func (a *Access) Next() zkconfig.ClientAccess {
 func (a *Access) Least() zkconfig.ClientAccess {
 	all, _ := spanOf(slices.Concat([]zkconfig.ClientAccess{a.Next()}, a.Present, a.Held))
 	return all
+}
+
+// LocksStopped reports whether the next template of a stopped ensemble keeps somebody out.
+func (a *Access) LocksStopped() bool {
+	next := a.Next()
+	return a.Stopped && (next.TLSOnly || next.Unadvertised || next.Authenticated)
 }
 
 // UnlistsPorts reports whether it is time to take the client ports out of the committed

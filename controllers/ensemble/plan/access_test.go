@@ -160,6 +160,18 @@ func TestAStoppedEnsembleStartsWithoutStrangers(t *testing.T) {
 	}
 }
 
+// Volumes of before may list port 2181, and nothing tells until a quorum does.
+func TestKeptVolumesStartWithoutStrangers(t *testing.T) {
+	t.Parallel()
+	a := Access{Wanted: accesses[3], Certificates: true, PortsUnknown: true}
+	if a.Present = []zkconfig.ClientAccess{a.Next()}; !a.Present[0].Authenticated || !a.Next().Authenticated {
+		t.Errorf("it starts as %+v, and goes on as %+v", a.Present[0], a.Next())
+	}
+	if a.Present = accesses[3:4]; a.Next() != a.Wanted {
+		t.Errorf("members that run get %+v because their record is lost", a.Next())
+	}
+}
+
 // closing are observations in which it is time to take the client ports off the list.
 func closing(n int32) (all []Observation) {
 	for _, change := range []func(*Observation){

@@ -118,7 +118,7 @@ func (o *Observation) first(rules []rule) (Decision, string) {
 // decide makes a decision that lets the ordinary objects be applied.
 func (o *Observation) decide(kind Action, reason Reason) Decision {
 	d := Decision{Action: kind, Reason: reason, Apply: !o.Invalid && !o.NameConflict, Replicas: o.unblocked(Voters, o.replicas()), ObserverReplicas: o.Groups[Observers].Live}
-	if o.Stop {
+	if o.Stop || o.AwaitsLock {
 		d.Replicas = o.Groups[Voters].Live
 	}
 	return d

@@ -254,6 +254,9 @@ type Observation struct {
 	// CertificateInvalid says that members cannot show a certificate that is specified, to
 	// clients or to one another.
 	CertificateInvalid bool
+	// AwaitsLock says that a stopped ensemble would start with a template that lets in other
+	// clients than the next. A StatefulSet makes Pods from a new one only once it has seen it without any.
+	AwaitsLock bool
 	// UnlistsPorts is [Access.UnlistsPorts].
 	UnlistsPorts bool
 	// RestartNeeded says that a server lets in other clients than its Pod says, by what it read at its start.

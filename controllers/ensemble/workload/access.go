@@ -158,10 +158,10 @@ func checkSASL(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList 
 // checkAgentsTLS refuses properties with which the agent might complete no handshake with its
 // server. Where credentials are required the operator would have no session, not even to put them right.
 func checkAgentsTLS(config *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found field.ErrorList) {
-	if !WantedAccess(e).Authenticated {
+	if wanted := WantedAccess(e); !wanted.Authenticated && (!wanted.TLSOnly || !WantsCertificates(e)) {
 		return nil
 	}
-	const why = "with spec.authentication.requireAnyOf the operator comes by TLS 1.3; "
+	const why = "where clients need credentials the operator comes by TLS 1.3; "
 	for key, needed := range map[string]string{"ssl.enabledProtocols": "TLSv1.3", "ssl.ciphersuites": "TLS_AES_256_GCM_SHA384"} {
 		if value, set := e.Spec.Config[key]; set && !slices.Contains(strings.Split(value, ","), needed) {
 			found = append(found, field.Invalid(config.Key(key), value, why+"add "+needed))
