@@ -3370,12 +3370,22 @@ spec:
                       mode:
                         description: |-
                           mode is Required when members speak nothing but TLS with one another, or
-                          Disabled when they speak plain text. The operator makes their key, which nobody
-                          else has, and renews it without a restart. A change takes three rolling updates,
+                          Disabled when they speak plain text. A change takes three rolling updates,
                           so that all members understand each other on the way.
                         enum:
                         - Disabled
                         - Required
+                        type: string
+                      secretName:
+                        description: |-
+                          secretName names a Secret with the key of all members, as cert-manager writes it:
+                          tls.crt with a certificate for server auth and client auth, and tls.key, RSA or
+                          ECDSA. Members accept that one certificate, and no other of its authority. They take
+                          another content without a restart. By default the operator makes a key, which nobody
+                          else has, and renews it.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9][-.a-z0-9]*$
                         type: string
                     required:
                     - mode
