@@ -277,7 +277,8 @@ func (j *invariants) sized(set *appsv1ac.StatefulSetApplyConfiguration, do func(
 	if *set.Name == workload.ObserversName("zk") {
 		group = plan.Observers
 	}
-	if e.Spec.Mode == v1alpha1.ModeStop {
+	locksFirst := existed && *before.Spec.Replicas == 0 && size == 0 && workload.WantsClientTLS(e)
+	if e.Spec.Mode == v1alpha1.ModeStop || locksFirst {
 		return nil
 	}
 	for _, s := range truth.Servers {
