@@ -48,11 +48,12 @@ func trimPod(pod *corev1.Pod) {
 	pod.ManagedFields = nil
 	pod.Spec = corev1.PodSpec{
 		NodeName: pod.Spec.NodeName, InitContainers: pod.Spec.InitContainers, Containers: pod.Spec.Containers,
-		Volumes: slices.Clone(slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap == nil })),
+		Volumes: only(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil || v.Projected != nil }),
 	}
 	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for i, c := range containers {
-			containers[i] = corev1.Container{Name: c.Name, Image: c.Image, Command: c.Command}
+			ports := only(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == v1alpha1.ClientPort })
+			containers[i] = corev1.Container{Name: c.Name, Image: c.Image, Command: c.Command, Ports: ports}
 		}
 	}
 	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
@@ -60,6 +61,11 @@ func trimPod(pod *corev1.Pod) {
 			statuses[i].VolumeMounts, statuses[i].Resources, statuses[i].AllocatedResources = nil, nil, nil
 		}
 	}
+}
+
+// only is what is kept of a list, in memory of its own size.
+func only[T any](all []T, keep func(T) bool) []T {
+	return slices.Clone(slices.DeleteFunc(all, func(one T) bool { return !keep(one) }))
 }
 
 // isSeen reports whether an object bears the label by which a cache holds it.

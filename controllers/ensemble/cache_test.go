@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
 // unlabel takes the label away by which an operator's cache holds an object.
@@ -20,6 +21,24 @@ func (h *harness) unlabel(name string, o client.Object) {
 	o.SetLabels(labels)
 	if err := h.Patch(h.Context(), o, client.MergeFrom(before)); err != nil {
 		h.Fatal(err)
+	}
+}
+
+// The cache holds parts of Pods. What is read off a Pod is the same with them.
+func TestATrimmedPodTellsWhatTheWholeOneDoes(t *testing.T) {
+	t.Parallel()
+	h := certified(t)
+	e := h.settled(1, offersTLS, speaking(v1alpha1.QuorumTLSRequired))
+	tells := func(pod *corev1.Pod) [5]any {
+		return [5]any{
+			workload.AccessOf(&pod.Spec), workload.QuorumTLSOf(&pod.Spec), workload.HasClientTLS(&pod.Spec),
+			workload.MountsCertificate(e, &pod.Spec), workload.ConfigMapOfPod(pod),
+		}
+	}
+	pod := h.pods()["zk-0"]
+	want := tells(pod)
+	if trimPod(pod); tells(pod) != want {
+		t.Errorf("it tells %v, and the whole one %v", tells(pod), want)
 	}
 }
 
