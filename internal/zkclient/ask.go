@@ -1,11 +1,11 @@
 package zkclient
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -74,27 +74,21 @@ func (r *Report) askServer(ctx context.Context, dial fourletter.Dialer) {
 	r.LeaderUptime = monitor.LeaderUptime
 }
 
-// agentHTTP keeps no connection: a member is asked seldom, and its address may
-// be another Pod's the next time.
-var agentHTTP = &http.Client{
-	Transport: &http.Transport{
-		DialContext:       (&net.Dialer{KeepAlive: -1}).DialContext,
-		DisableKeepAlives: true, DisableCompression: true, Proxy: nil,
-		MaxResponseHeaderBytes: 4 << 10, ReadBufferSize: 2 << 10, WriteBufferSize: 1 << 10,
-	},
-	CheckRedirect: func(*http.Request, []*http.Request) error {
-		return http.ErrUseLastResponse
-	},
-}
-
-// stateLimit bounds the answer of an agent, which has a few hundred bytes.
-const stateLimit = 16 << 10
+// headLimit and stateLimit bound the head and the body of an agent's answer, which has a few hundred bytes.
+const (
+	headLimit  = 4 << 10
+	stateLimit = 16 << 10
+)
 
 // stateBuffers are used again, since every member is asked in every pass.
 var stateBuffers = sync.Pool{New: func() any { return new([stateLimit]byte) }}
 
 func askAgent(ctx context.Context, addr string) (*member.State, error) {
-	state, err := readState(ctx, addr)
+	var state *member.State
+	err := get(ctx, addr, member.StatePath, func(body io.Reader) (err error) {
+		state, err = readState(body)
+		return err
+	})
 	if err != nil {
 		// An error may quote what the agent said.
 		return nil, fmt.Errorf("ask the agent at %s: %w", addr, agentError{err})
@@ -104,34 +98,43 @@ func askAgent(ctx context.Context, addr string) (*member.State, error) {
 
 // IsReady reports whether the agent at addr says that its server serves.
 func IsReady(ctx context.Context, addr string) bool {
-	response, err := get(ctx, addr, member.ReadyPath)
-	if err != nil {
-		return false
-	}
-	defer response.Body.Close()
-	return response.StatusCode == http.StatusOK
+	return get(ctx, addr, member.ReadyPath, func(io.Reader) error { return nil }) == nil
 }
 
-func get(ctx context.Context, addr, path string) (*http.Response, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+path, nil)
+// get asks an agent, and has read take the body of a good answer. It keeps no connection: a member is
+// asked seldom, and its address may be another Pod's the next time. For one question an [http.Client]
+// would only add three goroutines.
+func get(ctx context.Context, addr, path string, read func(body io.Reader) error) (err error) {
+	defer func() {
+		if err != nil && ctx.Err() != nil {
+			err = context.Cause(ctx)
+		}
+	}()
+	conn, err := fourletter.Direct(ctx, addr)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return agentHTTP.Do(request)
-}
-
-func readState(ctx context.Context, addr string) (*member.State, error) {
-	response, err := get(ctx, addr, member.StatePath)
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	if _, err := fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n", path, addr); err != nil {
+		return err
+	}
+	answer := &io.LimitedReader{R: conn, N: headLimit}
+	response, err := http.ReadResponse(bufio.NewReaderSize(answer, 1<<10), nil) //nolint:bodyclose // That would read it to its end.
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("it answers with the status %d", response.StatusCode)
+		return fmt.Errorf("it answers with the status %d", response.StatusCode)
 	}
+	answer.N = 2 * stateLimit // chunks have heads of their own
+	return read(response.Body)
+}
+
+func readState(answer io.Reader) (*member.State, error) {
 	body, _ := stateBuffers.Get().(*[stateLimit]byte)
 	defer stateBuffers.Put(body)
-	switch n, err := io.ReadFull(response.Body, body[:]); {
+	switch n, err := io.ReadFull(answer, body[:]); {
 	case err == nil:
 		return nil, fmt.Errorf("its answer is not shorter than %d bytes", stateLimit)
 	case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):

@@ -1,9 +1,11 @@
 package zkclient_test
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
@@ -286,6 +288,42 @@ func TestLeaderIsLostDuringSession(t *testing.T) {
 	e.OnRequest(func() { e.Stop(3) })
 	if err := quick.ProveCommit(t.Context(), e.ClientAddr(3)); !errors.Is(err, zkclient.ErrUnknownOutcome) {
 		t.Errorf("got %v", err)
+	}
+}
+
+// An agent is heard in every way in which HTTP tells the end of an answer, and is not waited for beyond the time-out.
+func TestTheEndOfAnAgentsAnswer(t *testing.T) {
+	t.Parallel()
+	const ok, state = "HTTP/1.1 200 OK\r\n", `{"podUID":"own"}`
+	long := strings.Repeat(" ", 0x3000) + state
+	for name, c := range map[string]struct {
+		says         string
+		stays, heard bool
+	}{
+		"by its length":    {ok + "Content-Length: 16\r\n\r\n" + state, true, true},
+		"by chunks":        {ok + "Transfer-Encoding: chunked\r\n\r\n3010\r\n" + long + "\r\n0\r\n\r\n", true, true},
+		"by hanging up":    {ok + "\r\n" + long, false, true},
+		"no head":          {"", true, false},
+		"half of the body": {ok + "Content-Length: 32\r\n\r\n" + state, true, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			target := targets(zkclienttest.New(t, 1), 1)
+			target[0].AgentAddr = serve(t, func(conn net.Conn) {
+				request, err := http.ReadRequest(bufio.NewReader(conn))
+				if err != nil || request.URL.Path != member.StatePath || !request.Close {
+					t.Errorf("the request is %+v: %v", request, err)
+				}
+				if _, _ = io.WriteString(conn, c.says); c.stays {
+					_, _ = io.Copy(io.Discard, conn)
+				}
+			})
+			report := quick.Ask(t.Context(), target)[0]
+			heard := report.Agent != nil && report.Agent.PodUID == "own"
+			if heard != c.heard || errors.Is(report.Err, context.DeadlineExceeded) == c.heard {
+				t.Errorf("the agent says %+v: %v", report.Agent, report.Err)
+			}
+		})
 	}
 }
 
