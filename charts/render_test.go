@@ -352,7 +352,7 @@ func TestMemoryHasALimit(t *testing.T) {
 	t.Parallel()
 	limit := func(values ...string) *corev1.EnvVarSource {
 		for _, v := range deployment(t, values...).Spec.Template.Spec.Containers[0].Env {
-			if v.Name == "GOMEMLIMIT" {
+			if v.Name == "MEMORY_LIMIT" {
 				return v.ValueFrom
 			}
 		}

@@ -136,7 +136,7 @@ resources:
   limits:
     memory: 256Mi
 
-# -- GOMEMLIMIT of the operator, such as 160MiB. A lower one saves memory with many ensembles, and costs processor time. Defaults to the limit of the container.
+# -- GOMEMLIMIT of the operator, such as 160MiB. A lower one saves memory with many ensembles, and costs processor time. Defaults to two thirds of the limit of the container.
 goMemoryLimit: ""
 
 # -- Labels of all objects of the chart but the custom resource definition.

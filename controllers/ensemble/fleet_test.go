@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,32 +20,34 @@ import (
 )
 
 var (
-	fleetSize   = flag.Int("fleet.size", 1000, "the most ensembles of BenchmarkFleet: 10, 100 or 1000")
-	fleetQuiet  = flag.Duration("fleet.quiet", 5*time.Minute, "for how long that many settled ensembles are watched")
-	fleetBeside = flag.String("fleet.beside", "", "path of another build of the operator, to measure on the same ensembles")
+	fleetSizes    = flag.String("fleet.sizes", "10,100,1000", "the numbers of ensembles of BenchmarkFleet, rising from 10 or more")
+	fleetQuiet    = flag.Duration("fleet.quiet", 5*time.Minute, "for how long the last number of settled ensembles is watched")
+	fleetProfiles = flag.String("fleet.profiles", "", "directory for Go's profiles of the quiet time; to take them costs processor time and memory")
+	fleetBeside   = flag.String("fleet.beside", "", "path of another build of the operator, to measure on the same ensembles")
 )
-
-// The values of GOMEMLIMIT: the chart's default, and one that trades processor time for memory.
-const usualMemory, littleMemory = "256MiB", "160MiB"
 
 // BenchmarkFleet measures one operator with 10, 100 and 1,000 ensembles of three, each in a
 // namespace of its own. docs/benchmarks/fleet.md explains the columns. It keeps all ensembles of
 // the API server, so no test may run before it.
 func BenchmarkFleet(b *testing.B) {
 	f, program := &fleet{TB: b}, buildOperator(b)
-	fmt.Fprintln(os.Stdout, "| operator | GOMEMLIMIT | ensembles | all true again | watched | writes | passes/s | CPU a pass | memory | at most | open files |"+
+	fmt.Fprintln(os.Stdout, "| operator | ensembles | all true again | watched | writes | passes/s | CPU a pass | memory | at most | open files |"+
 		" a change | a lost leader | a change beside hung members |")
-	for size := 10; size <= *fleetSize; size *= 10 {
+	sizes := strings.Split(*fleetSizes, ",")
+	for i, text := range sizes {
+		size, err := strconv.Atoi(text)
+		if err != nil || size < max(10, len(f.all)) {
+			b.Fatalf("-fleet.sizes has %q: name rising numbers from 10 on", text)
+		}
 		f.grow(program, size)
 		quiet := 3 * whileSettled
-		if size == *fleetSize {
+		if i == len(sizes)-1 {
 			if *fleetBeside != "" {
-				f.measure(*fleetBeside, usualMemory, quiet)
+				f.measure(*fleetBeside, quiet)
 			}
-			f.measure(program, littleMemory, quiet)
 			quiet = *fleetQuiet
 		}
-		f.measure(program, usualMemory, quiet)
+		f.measure(program, quiet)
 	}
 }
 
@@ -59,7 +63,7 @@ func (*fleet) Logf(string, ...any) {}
 // grow has an operator form ensembles, some at a time, until there are so many.
 func (f *fleet) grow(program string, size int) {
 	f.Helper()
-	defer startProcess(f, program, usualMemory).kill()
+	defer startProcess(f, program).kill()
 	cached, live := newClients(f)
 	for len(f.all) < size {
 		formed := len(f.all)
@@ -79,12 +83,12 @@ func (f *fleet) grow(program string, size int) {
 }
 
 // measure prints one line of the table.
-func (f *fleet) measure(program, memory string, quiet time.Duration) {
+func (f *fleet) measure(program string, quiet time.Duration) {
 	f.Helper()
 	for _, h := range f.all {
 		h.servers.Elect(h.follower()) // so that every status is wrong
 	}
-	p := startProcess(f, program, memory)
+	p := startProcess(f, program)
 	defer p.kill()
 	restart := f.await(f.all, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool { return namesTheLeader(h, e) && isReady(h, e) })
 
@@ -94,7 +98,11 @@ func (f *fleet) measure(program, memory string, quiet time.Duration) {
 	})
 	passesBefore, writesBefore := p.counts()
 	before := p.usage()
-	<-time.After(quiet)
+	if *fleetProfiles == "" {
+		<-time.After(quiet)
+	} else {
+		p.profile(*fleetProfiles, quiet)
+	}
 	after := p.usage()
 	passes, writes := p.counts()
 	passes, writes = passes-passesBefore, writes-writesBefore
@@ -103,8 +111,8 @@ func (f *fleet) measure(program, memory string, quiet time.Duration) {
 	}
 
 	change, leader, beside := f.slowest(f.changeSpec), f.slowest(f.killLeader), f.besideHungMembers()
-	fmt.Fprintf(os.Stdout, "| %s | %s | %d | %.1f s | %.0f s | %.0f | %.1f | %.1f ms | %d MiB | %d MiB | %d | %.2f s | %.2f s | %.2f s |\n",
-		filepath.Base(program), memory, len(f.all), restart.Seconds(), quiet.Seconds(), writes, passes/quiet.Seconds(), (after.cpu-before.cpu).Seconds()*1000/passes,
+	fmt.Fprintf(os.Stdout, "| %s | %d | %.1f s | %.0f s | %.0f | %.1f | %.2f ms | %d MiB | %d MiB | %d | %.2f s | %.2f s | %.2f s |\n",
+		filepath.Base(program), len(f.all), restart.Seconds(), quiet.Seconds(), writes, passes/quiet.Seconds(), (after.cpu-before.cpu).Seconds()*1000/passes,
 		after.resident>>20, p.usage().peak>>20, after.files, change.Seconds(), leader.Seconds(), beside.Seconds())
 }
 

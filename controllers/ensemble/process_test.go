@@ -1,12 +1,15 @@
 package ensemble
 
 import (
+	"errors"
+	"io"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -19,8 +22,8 @@ import (
 // process is the operator's own program, so that its cost is measured apart from the stand-ins'.
 type process struct {
 	testing.TB
-	command *exec.Cmd
-	metrics string // URL
+	command           *exec.Cmd
+	metrics, profiles string // addresses
 }
 
 // buildOperator returns the path of the program of this tree.
@@ -34,23 +37,34 @@ func buildOperator(tb testing.TB) string {
 	return path
 }
 
-// startProcess runs an operator for all namespaces, with a GOMEMLIMIT.
-func startProcess(tb testing.TB, program, memory string) *process {
+// chartMemory is the container's limit in the chart's default values.
+const chartMemory = 256 << 20
+
+// freeAddress is one at which nobody listens.
+func freeAddress(tb testing.TB) string {
+	tb.Helper()
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	defer free.Close()
+	return free.Addr().String()
+}
+
+// startProcess runs an operator for all namespaces, as the chart does by default.
+func startProcess(tb testing.TB, program string) *process {
 	tb.Helper()
 	config := filepath.Join(tb.TempDir(), "kubeconfig")
 	if err := os.WriteFile(config, kubeconfig, 0o600); err != nil {
 		tb.Fatal(err)
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		tb.Fatal(err)
+	p := &process{TB: tb, metrics: freeAddress(tb)}
+	if *fleetProfiles != "" {
+		p.profiles = freeAddress(tb)
 	}
-	address := free.Addr().String()
-	_ = free.Close()
-	p := &process{TB: tb, metrics: "http://" + address + "/metrics"}
 	p.command = exec.CommandContext(tb.Context(), program, "--kubeconfig="+config, "--agent-image=agent:1",
-		"--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
-	p.command.Env, p.command.Stderr = []string{"POD_NAMESPACE=operators", "GOMEMLIMIT=" + memory}, os.Stderr
+		"--metrics-bind-address="+p.metrics, "--pprof-bind-address="+p.profiles, "--health-probe-bind-address=0", "--zap-log-level=error")
+	p.command.Env, p.command.Stderr = []string{"POD_NAMESPACE=operators", "MEMORY_LIMIT=" + strconv.Itoa(chartMemory)}, os.Stderr
 	if err := p.command.Start(); err != nil {
 		tb.Fatal(err)
 	}
@@ -86,7 +100,7 @@ func (p *process) usage() usage {
 // requests it has sent.
 func (p *process) counts() (passes, writes float64) {
 	p.Helper()
-	answer, err := http.Get(p.metrics)
+	answer, err := http.Get("http://" + p.metrics + "/metrics")
 	p.must(err)
 	defer answer.Body.Close()
 	parser := expfmt.NewTextParser(model.UTF8Validation)
@@ -101,6 +115,20 @@ func (p *process) counts() (passes, writes float64) {
 		}
 	}
 	return passes, writes
+}
+
+// profile watches the process for a time, and leaves in a directory where it computed and allocated
+// meanwhile, and what it holds then.
+func (p *process) profile(dir string, watched time.Duration) {
+	p.Helper()
+	half := "?seconds=" + strconv.Itoa(int(watched.Seconds()/2))
+	for _, profile := range [][2]string{{"profile", half}, {"allocs", half}, {"heap", "?gc=1"}} {
+		answer, err := http.Get("http://" + p.profiles + "/debug/pprof/" + profile[0] + profile[1])
+		p.must(err)
+		content, err := io.ReadAll(answer.Body)
+		p.must(errors.Join(err, answer.Body.Close()))
+		p.must(os.WriteFile(filepath.Join(dir, filepath.Base(p.command.Path)+"."+profile[0]), content, 0o600))
+	}
 }
 
 func (p *process) must(err error) {

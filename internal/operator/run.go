@@ -34,6 +34,9 @@ func Run(ctx context.Context) error {
 	if err := o.check(); err != nil {
 		return err
 	}
+	if err := limitMemory(); err != nil {
+		return err
+	}
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return err

@@ -105,8 +105,8 @@ spec:
             - name: GOMEMLIMIT
               value: {{ .Values.goMemoryLimit | quote }}
             {{- else if dig "limits" "memory" "" (.Values.resources | default dict) }}
-            # Garbage is collected before the limit ends the process.
-            - name: GOMEMLIMIT
+            # Garbage is collected well before the limit ends the process.
+            - name: MEMORY_LIMIT
               valueFrom:
                 resourceFieldRef:
                   resource: limits.memory
