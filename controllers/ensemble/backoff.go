@@ -28,7 +28,7 @@ const (
 
 // after is when to look at an ensemble again.
 func (r *backoffs) after(ensemble types.UID, d plan.Decision, now time.Time) time.Duration {
-	wait := requeueAfter(d)
+	wait := requeueAfter(d, now)
 	last, ok := r.recall(ensemble)
 	lasts := ok && now.Before(last.until.Add(relapse))
 	switch {

@@ -15,12 +15,17 @@ const (
 	whileSettled  = 10 * time.Second       // nothing is expected to change
 )
 
-// requeueAfter is when to look again. Settled ensembles are spread by up to a
+// beat is the time between the moments at which settled passes begin. To wake a sleeping process costs
+// much of what a pass does, and passes that begin together share it.
+const beat = 250 * time.Millisecond
+
+// requeueAfter is when to look again. Settled ensembles are spread over the beats of the last
 // tenth, so that many of them are not asked all at once.
-func requeueAfter(d plan.Decision) time.Duration {
+func requeueAfter(d plan.Decision, now time.Time) time.Duration {
 	after := reasons[d.Reason].requeue
 	if after == whileSettled {
-		after -= rand.N(whileSettled / 10) //nolint:gosec // It spreads work, it keeps no secret.
+		after -= rand.N(whileSettled/10/beat) * beat //nolint:gosec // It spreads work, it keeps no secret.
+		after -= now.Sub(now.Truncate(beat))
 	}
 	return after
 }

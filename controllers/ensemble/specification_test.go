@@ -122,7 +122,7 @@ func TestKeptVolumesAreNeverFormedAnew(t *testing.T) {
 func TestEveryReasonHasAnAlarmClockAndWords(t *testing.T) {
 	t.Parallel()
 	for _, reason := range plan.Reasons() {
-		after := requeueAfter(plan.Decision{Reason: reason})
+		after := requeueAfter(plan.Decision{Reason: reason}, time.Now())
 		if after <= 0 || after > 15*time.Second {
 			t.Errorf("%s is looked at again after %v; the status may lag by 15 s at most", reason, after)
 		}
