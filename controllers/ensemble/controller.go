@@ -120,8 +120,16 @@ func (r *Reconciler) begin(
 	if err == nil {
 		d, err = r.decideOnObjects(ctx, seen)
 	}
+	outdated := false
+	if err == nil {
+		outdated, err = r.superuserOutdated(ctx, seen)
+	}
 	if err != nil {
+		r.comparisons.forget(e.UID) // nobody knows for how long it cannot look
 		return nil, d, 0, errors.Join(err, r.reportBlind(ctx, e, err))
+	}
+	if outdated {
+		return r.begin(ctx, e) // and recalls nothing this time
 	}
 	seen.claimRefused = unclaimed
 	return seen, d, 0, nil

@@ -35,6 +35,7 @@ type observed struct {
 	clientsCame    bool                                    // the client Service is there, looked for where a backup's record is lost
 	record         *corev1.ConfigMap                       // members record, nil when there is none
 	superuser      *corev1.Secret                          // nil when there is none
+	recalls        int                                     // how many passes ago it was read
 	encryption     encryption                              // of what the members say to one another
 	certificate    certificate                             // that they show to clients
 	access         plan.Access                             // of clients
@@ -103,8 +104,7 @@ func (r *Reconciler) observeObjects(ctx context.Context, seen *observed) error {
 	if seen.record, err = find(ctx, r, seen, workload.MembersName(e.Name), &corev1.ConfigMap{}); err != nil {
 		return err
 	}
-	// Secrets are never cached, so this one is read live.
-	if seen.superuser, err = find(ctx, r, seen, workload.SuperuserName(e.Name), &corev1.Secret{}); err != nil {
+	if err = r.findSuperuser(ctx, seen); err != nil {
 		return err
 	}
 	f.Paused = e.Spec.Mode == v1alpha1.ModePause

@@ -216,7 +216,8 @@ func TestAnObservationThatFailsIsReported(t *testing.T) {
 	all := &readRecorder{read: map[string]bool{}}
 	o := h.operators[0]
 	o.r.Client.Client, o.r.Live = deniedReader{o.r.Client.Client, all}, deniedReader{h.Client, all}
-	h.awaitSettled(e)
+	h.untilSuperuserIsDue(e)
+	h.turn()
 	delete(all.read, v1alpha1.Kind) // read by the queue, and before a step
 	for _, want := range []string{"StatefulSet", "ConfigMap", "Secret", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget", "Service", "NetworkPolicy"} {
 		if !all.read[want] {
@@ -224,6 +225,7 @@ func TestAnObservationThatFailsIsReported(t *testing.T) {
 		}
 	}
 	for _, what := range slices.Sorted(maps.Keys(all.read)) {
+		h.untilSuperuserIsDue(e)
 		members := slices.Clone(e.Status.Members)
 		all.closed = what
 		o.pass()

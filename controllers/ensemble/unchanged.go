@@ -18,9 +18,10 @@ type comparisons struct{ memory[comparison] }
 
 // comparison is what a pass without a write rested on.
 type comparison struct {
-	sources  sources
-	objects  []objectVersion
-	decision plan.Decision
+	sources   sources
+	objects   []objectVersion
+	decision  plan.Decision
+	superuser superuserReading
 }
 
 // sources are all that the objects are built from.
@@ -53,14 +54,18 @@ func (seen *observed) sources() sources {
 	return s
 }
 
-// noteComparison remembers a pass that has built and compared the objects, and had nothing to write.
+// noteComparison remembers a pass that has found all as specified, and had nothing to write.
 func (r *Reconciler) noteComparison(seen *observed, d plan.Decision, done *outcome) {
-	switch {
-	case d.Action != plan.Done || done.applied || done.changed() || len(done.warnings) > 0:
+	if d.Action != plan.Done || done.applied || done.changed() || len(done.warnings) > 0 || seen.superuser == nil {
 		r.comparisons.forget(seen.ensemble.UID)
-	case seen.unchanged == nil:
-		r.comparisons.note(seen.ensemble.UID, comparison{seen.sources(), seen.versions, d})
+		return
 	}
+	objects := seen.versions
+	if seen.unchanged != nil {
+		objects = seen.unchanged.objects
+	}
+	superuser := superuserReading{seen.superuser.ResourceVersion, seen.superuser.Data, seen.recalls}
+	r.comparisons.note(seen.ensemble.UID, comparison{seen.sources(), objects, d, superuser})
 }
 
 // lastComparison returns that of the last pass where it still holds, and else nil.
