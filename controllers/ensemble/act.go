@@ -445,7 +445,7 @@ func (r *Reconciler) pruneConfigs(ctx context.Context, seen *observed, spare int
 	}
 	configs := &corev1.ConfigMapList{}
 	err := r.List(ctx, configs, client.InNamespace(seen.ensemble.Namespace),
-		client.MatchingLabels(workload.Labels(seen.ensemble.Name)))
+		client.MatchingLabels(workload.Labels(seen.ensemble.Name)), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return err
 	}

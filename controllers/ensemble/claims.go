@@ -112,16 +112,17 @@ func (seen *observed) mayForm() bool {
 func (r *Reconciler) listClaims(ctx context.Context, seen *observed) ([]corev1.PersistentVolumeClaim, error) {
 	f := &seen.facts
 	voters, observers := &f.Groups[plan.Voters], &f.Groups[plan.Observers]
-	list := &corev1.PersistentVolumeClaimList{}
 	if seen.formation != nil && (!f.Stop || voters.Live == 0) && voters.Live == voters.Desired && observers.Live == observers.Desired {
-		if err := r.List(ctx, list, client.InNamespace(seen.ensemble.Namespace)); err != nil {
+		cached := &corev1.PersistentVolumeClaimList{}
+		if err := r.List(ctx, cached, client.InNamespace(seen.ensemble.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 			return nil, err
 		}
-		if !seen.lacksClaims(list.Items) && !seen.grows(list.Items) {
-			kube.SortByName(list.Items)
-			return list.Items, nil
+		if !seen.lacksClaims(cached.Items) && !seen.grows(cached.Items) {
+			kube.SortByName(cached.Items)
+			return cached.Items, nil
 		}
 	}
+	list := &corev1.PersistentVolumeClaimList{}
 	err := r.Live.List(ctx, list, client.InNamespace(seen.ensemble.Namespace))
 	kube.SortByName(list.Items)
 	return list.Items, err

@@ -42,7 +42,7 @@ func (r *Reconciler) observePods(ctx context.Context, seen *observed) error {
 func (r *Reconciler) findPods(ctx context.Context, seen *observed) ([]corev1.Pod, error) {
 	cached := &corev1.PodList{}
 	err := r.List(ctx, cached, client.InNamespace(seen.ensemble.Namespace),
-		client.MatchingLabels(workload.EnsembleSelector(seen.ensemble.Name)))
+		client.MatchingLabels(workload.EnsembleSelector(seen.ensemble.Name)), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, err
 	}

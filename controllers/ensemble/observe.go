@@ -21,7 +21,7 @@ import (
 
 // observed is everything that one pass saw. Decision, actions, conditions and
 // events all rest on this one observation. Once it is decided nothing is changed in
-// it, see [outcome].
+// it, see [outcome]. Its objects share memory with the cache, and are never changed at all.
 type observed struct {
 	ensemble     *v1alpha1.ZooKeeperEnsemble
 	config       *workload.Config // the zoo.cfg that is specified

@@ -171,6 +171,9 @@ func (o *operator) pass() {
 	o.w.invariants.begins(o)
 	result, err := o.reconcile(log.IntoContext(o.w.Context(), o.w.logger), e)
 	o.last = err
+	if names := o.cache.spoiled(); len(names) > 0 {
+		o.w.invariants.violated("a pass changed what it shares with the cache: %v", names)
+	}
 	if err == nil && result.RequeueAfter <= 0 && e.DeletionTimestamp == nil {
 		o.w.Error("a pass must end with an error or an alarm clock")
 	}

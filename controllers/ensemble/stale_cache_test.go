@@ -7,16 +7,20 @@ import (
 	"math"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"strings"
+	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -29,6 +33,32 @@ type staleCache struct {
 	namespace string
 	chance    *rand.Rand
 	kinds     map[string]*standing
+
+	mu   sync.Mutex
+	lent [][2]runtime.Object // what a real cache would share with its reader, and a copy of it
+}
+
+// lend notes an object that was read without a copy. A real cache leaves the kind of such a one empty.
+func (v *staleCache) lend(o runtime.Object) {
+	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	shared := reflect.New(reflect.TypeOf(o).Elem())
+	shared.Elem().Set(reflect.ValueOf(o).Elem())
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.lent = append(v.lent, [2]runtime.Object{shared.Interface().(runtime.Object), o.DeepCopyObject()})
+}
+
+// spoiled names what a reader has changed of the objects that were lent since the last call.
+func (v *staleCache) spoiled() (names []string) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for _, o := range v.lent {
+		if !equality.Semantic.DeepEqual(o[0], o[1]) {
+			names = append(names, kindOf(o[1])+" "+o[1].(client.Object).GetName())
+		}
+	}
+	v.lent = nil
+	return names
 }
 
 // standing is one kind of object as it was some turns ago.
@@ -96,10 +126,18 @@ func kindOf(o runtime.Object) string { return strings.TrimSuffix(fmt.Sprintf("%T
 
 // Get reads an object as it stands.
 func (v *staleCache) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
+	err := v.get(ctx, key, into)
+	if err == nil && slices.Contains(opts, client.GetOption(client.UnsafeDisableDeepCopy)) {
+		v.lend(into)
+	}
+	return err
+}
+
+func (v *staleCache) get(ctx context.Context, key client.ObjectKey, into client.Object) error {
 	s, missing := v.kinds[kindOf(into)], apierrors.NewNotFound(schema.GroupResource{Resource: kindOf(into)}, key.Name)
 	if s == nil {
 		seen := into.DeepCopyObject().(client.Object)
-		if err := watched.Get(ctx, key, seen, opts...); err != nil || !isCached(seen) {
+		if err := watched.Get(ctx, key, seen); err != nil || !isCached(seen) {
 			return cmp.Or(err, error(missing))
 		}
 		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(asCached(seen)).Elem())
@@ -132,15 +170,23 @@ func asCached(o runtime.Object) runtime.Object {
 
 // List reads the objects of a kind as they stand.
 func (v *staleCache) List(ctx context.Context, into client.ObjectList, opts ...client.ListOption) error {
+	options := (&client.ListOptions{}).ApplyOptions(opts)
+	shares := ptr.Deref(options.UnsafeDisableDeepCopy, false)
+	options.UnsafeDisableDeepCopy = nil // the cache of all tests is trimmed for nobody
+	if err := v.list(ctx, into, options); err != nil || !shares {
+		return err
+	}
+	return eachItem(into, func(o client.Object) { v.lend(o) })
+}
+
+func (v *staleCache) list(ctx context.Context, into client.ObjectList, options *client.ListOptions) error {
 	s := v.kinds[kindOf(into)]
 	if s == nil {
-		if err := watched.List(ctx, into, opts...); err != nil {
+		if err := watched.List(ctx, into, options); err != nil {
 			return err
 		}
 		return onlyCached(into)
 	}
-	options := client.ListOptions{LabelSelector: labels.Everything()}
-	options.ApplyOptions(opts)
 	if options.LabelSelector == nil {
 		options.LabelSelector = labels.Everything()
 	}

@@ -109,7 +109,7 @@ func readiness(pod *corev1.Pod) (corev1.PodCondition, bool) {
 func (r *Reconciler) observeBudgets(ctx context.Context, seen *observed) error {
 	e, u := seen.ensemble, &seen.facts.Update
 	budgets := &policyv1.PodDisruptionBudgetList{}
-	if err := r.List(ctx, budgets, client.InNamespace(e.Namespace)); err != nil {
+	if err := r.List(ctx, budgets, client.InNamespace(e.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return err
 	}
 	kube.SortByName(budgets.Items)

@@ -21,9 +21,10 @@ type Client struct {
 	futile futileWrites
 }
 
-// Find reads an object, from the cache or else live, and reports whether it exists.
+// Find reads an object, from the cache or else live, and reports whether it exists. The object shares
+// its maps and slices with the cache, so only a deep copy of it may be changed or read into.
 func (c *Client) Find(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
-	err := c.Get(ctx, key, into)
+	err := c.Get(ctx, key, into, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
 		return c.FindLive(ctx, key, into)
 	}
