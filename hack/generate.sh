@@ -9,6 +9,12 @@ log "generating deep copies and the CRD"
 "$controller_gen" object paths=./api/...
 go generate ./internal/reference # the CRD takes the rules for spec.config from it
 "$controller_gen" crd paths=./api/... output:crd:dir=charts/zookeeper-operator/files/crds
+# No marker reaches the values of a map of strings. Why they get this schema: docs/decisions/0052.
+# The API server takes == between types for too costly.
+sed -i -E '/^ {14}config:$/,/type: string$/ s/^( +)type: string$/\1x-kubernetes-int-or-string: true\
+\1x-kubernetes-validations:\
+\1- message: write it as a string, with the number in quotes\
+\1  rule: type(self) in [string]/' charts/zookeeper-operator/files/crds/*_zookeeperensembles.yaml
 log "generating the role from the markers in the code"
 "$controller_gen" rbac:roleName=zookeeper-operator paths=./controllers/... output:rbac:dir=charts/zookeeper-operator/files
 if [[ -f charts/zookeeper-operator/README.md.gotmpl ]]; then

@@ -437,6 +437,28 @@ spec:
 	}
 }
 
+// TestPropertiesAreStrings checks that nothing else is stored, which the operator could not read.
+func TestPropertiesAreStrings(t *testing.T) {
+	for value, refused := range map[string]string{
+		`"200"`: "",
+		`200`:   "spec.config[maxClientCnxns]: Invalid value: 200: write it as a string",
+		`200.0`: "write it as a string",
+		`0.5`:   "must be of type integer,string",
+		`true`:  "must be of type integer,string",
+		`[a]`:   "must be of type integer,string",
+	} {
+		t.Run(value, func(t *testing.T) {
+			expectRefusal(t, server.Create(t.Context(), manifest(t, `
+apiVersion: zkensemble.dev/v1alpha1
+kind: ZooKeeperEnsemble
+metadata: {name: properties, namespace: default}
+spec:
+  version: 3.9.5
+  config: {maxClientCnxns: `+value+`}`), client.DryRunAll), refused)
+		})
+	}
+}
+
 // TestDefaults checks that the schema fills in what kubectl scale needs, and
 // nothing else: all other defaults are the operator's.
 func TestDefaults(t *testing.T) {

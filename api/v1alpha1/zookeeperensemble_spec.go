@@ -79,7 +79,7 @@ type ZooKeeperEnsembleSpec struct {
 	// as dataDir, are refused and the message names the field to use.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=128
-	// +kubebuilder:validation:XValidation:rule="self.all(k, size(k) > 0 && size(k) <= 256 && size(self[k]) <= 4096)",message="config keys have 1 to 256 characters and values at most 4096; shorten the property"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, size(k) > 0 && size(k) <= 256 && (type(self[k]) in [int] || size(self[k]) <= 4096))",message="config keys have 1 to 256 characters and values at most 4096; shorten the property"
 	Config Properties `json:"config,omitempty"`
 
 	// jvm tunes the Java virtual machine of the servers.

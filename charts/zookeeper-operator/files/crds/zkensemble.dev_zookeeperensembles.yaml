@@ -164,7 +164,10 @@ spec:
                 type: object
               config:
                 additionalProperties:
-                  type: string
+                  x-kubernetes-int-or-string: true
+                  x-kubernetes-validations:
+                  - message: write it as a string, with the number in quotes
+                    rule: type(self) in [string]
                 description: |-
                   config holds properties of zoo.cfg, such as maxClientCnxns. Values are
                   strings: write "200", not 200. They are checked before anything changes.
@@ -175,8 +178,8 @@ spec:
                 x-kubernetes-validations:
                 - message: config keys have 1 to 256 characters and values at most
                     4096; shorten the property
-                  rule: self.all(k, size(k) > 0 && size(k) <= 256 && size(self[k])
-                    <= 4096)
+                  rule: self.all(k, size(k) > 0 && size(k) <= 256 && (type(self[k])
+                    in [int] || size(self[k]) <= 4096))
                 - message: 4lw.commands.whitelist is the operator's; remove it
                   reason: FieldValueForbidden
                   rule: '!(''4lw.commands.whitelist'' in self)'
