@@ -84,6 +84,14 @@ type ZooKeeperEnsembleStatus struct {
 	// +kubebuilder:validation:MaxLength=4096
 	ConnectString string `json:"connectString,omitempty"`
 
+	// services are the addresses of the members' Services, and of the client
+	// Service where it is a NodePort or a LoadBalancer.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=64
+	Services []ServiceStatus `json:"services,omitempty"`
+
 	// tls says how far TLS has come. It is empty where nobody speaks it, or is to.
 	// +optional
 	TLS TLSStatus `json:"tls,omitzero"`
@@ -94,6 +102,43 @@ type ZooKeeperEnsembleStatus struct {
 	// +listMapKey=id
 	// +kubebuilder:validation:MaxItems=256
 	Members []MemberStatus `json:"members,omitempty"`
+}
+
+// ServiceStatus says where one Service for clients is reached.
+type ServiceStatus struct {
+	// name is the name of the Service.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	Name string `json:"name,omitempty"`
+
+	// cluster are its addresses inside of the cluster, one for each IP family, such
+	// as 10.96.4.7:2181. The port is that of status.connectString.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=259
+	Cluster []string `json:"cluster,omitempty"`
+
+	// loadBalancer are the first addresses or names that its load balancer has
+	// announced, with the same port. It is empty until there is one.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=259
+	LoadBalancer []string `json:"loadBalancer,omitempty"`
+
+	// nodePort is the port of every node that leads to the port for plain text.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	NodePort int32 `json:"nodePort,omitempty"`
+
+	// tlsNodePort is the port of every node that leads to the port for TLS.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	TLSNodePort int32 `json:"tlsNodePort,omitempty"`
 }
 
 // MemberStatus is what the operator last saw of one member.

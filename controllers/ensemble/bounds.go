@@ -3,6 +3,7 @@ package ensemble
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -25,6 +26,9 @@ const (
 	maxServerID   = 255
 	maxOrdinal    = 254
 	maxConnect    = 4096
+	maxServices   = 64
+	maxAddresses  = 8
+	maxAddress    = maxName + len(":65535")
 )
 
 // bounded brings a status within what its schema accepts, whatever it was made
@@ -44,7 +48,30 @@ func bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatu
 	s.Warnings = boundedWarnings(s.Warnings)
 	s.Conditions = kube.BoundedConditions(s.Conditions, maxConditions, v1alpha1.Conditions)
 	s.Members = boundedMembers(s.Members)
+	s.Services = boundedServices(s.Services)
 	return s
+}
+
+// boundedServices sorts by name, and leaves out what no Service can have.
+func boundedServices(services []v1alpha1.ServiceStatus) []v1alpha1.ServiceStatus {
+	var kept []v1alpha1.ServiceStatus
+	for _, s := range services {
+		s.Name = kube.Truncated(kube.Printable(s.Name), maxPod)
+		s.Cluster, s.LoadBalancer = boundedAddresses(s.Cluster), boundedAddresses(s.LoadBalancer)
+		if s.Name != "" && min(s.NodePort, s.TLSNodePort) >= 0 && max(s.NodePort, s.TLSNodePort) <= math.MaxUint16 {
+			kept = append(kept, s)
+		}
+	}
+	slices.SortStableFunc(kept, func(a, b v1alpha1.ServiceStatus) int { return cmp.Compare(a.Name, b.Name) })
+	kept = slices.CompactFunc(kept, func(a, b v1alpha1.ServiceStatus) bool { return a.Name == b.Name })
+	return kept[:min(len(kept), maxServices)]
+}
+
+func boundedAddresses(addresses []string) (kept []string) {
+	for _, address := range addresses[:min(len(addresses), maxAddresses)] {
+		kept = append(kept, kube.Truncated(kube.Printable(address), maxAddress))
+	}
+	return kept
 }
 
 // boundedWarnings says how many there are beyond those that are told.

@@ -45,20 +45,21 @@ type observed struct {
 	members        []observedMember                        // the servers by ordinal, then the observers
 	asked          time.Time                               // when they were asked
 
-	input              workload.Input         // what the objects are built from
-	wanted             workload.Objects       // what the objects should be, empty while the specification is invalid or all is unchanged
-	managed            []managed              // all of them but the StatefulSets, beside what they are
-	versions           []objectVersion        // of all that was looked for among them
-	unchanged          *comparison            // that of the last pass, where it stands in for them
-	memberServices     []managed              // those of single members, which are extras
-	invalid            error                  // why the specification cannot be carried out
-	warnings           []string               // what is unwise in the specification
-	nameConflict       error                  // which object belongs to something else
-	orphans            []client.Object        // what is to be adopted, see [isOrphan]
-	terminatingObjects []client.Object        // what is being deleted of the ensemble's objects
-	claimConflict      error                  // which volume claim of a member that is to start does
-	foreignBudgets     [2]string              // by group, a disruption budget over its Pods that is not ours
-	disruptedPods      map[string]metav1.Time // Pods whose eviction our budget has allowed and not seen yet
+	input              workload.Input           // what the objects are built from
+	wanted             workload.Objects         // what the objects should be, empty while the specification is invalid or all is unchanged
+	managed            []managed                // all of them but the StatefulSets, beside what they are
+	versions           []objectVersion          // of all that was looked for among them
+	unchanged          *comparison              // that of the last pass, where it stands in for them
+	memberServices     []managed                // those of single members, which are extras
+	addresses          []v1alpha1.ServiceStatus // of the Services that the status tells of
+	invalid            error                    // why the specification cannot be carried out
+	warnings           []string                 // what is unwise in the specification
+	nameConflict       error                    // which object belongs to something else
+	orphans            []client.Object          // what is to be adopted, see [isOrphan]
+	terminatingObjects []client.Object          // what is being deleted of the ensemble's objects
+	claimConflict      error                    // which volume claim of a member that is to start does
+	foreignBudgets     [2]string                // by group, a disruption budget over its Pods that is not ours
+	disruptedPods      map[string]metav1.Time   // Pods whose eviction our budget has allowed and not seen yet
 
 	recorded            zkconfig.Membership // of the members record
 	formationUnreadable error               // why the formation record cannot be read
@@ -76,7 +77,7 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
 		r.observeEncryption, r.observeAccess, r.observeCredentials,
-		r.observeWanted, r.observeMemberServices, r.observeVolumes, r.observeUpdate, r.explain,
+		r.observeWanted, r.observeMemberServices, r.observeAddresses, r.observeVolumes, r.observeUpdate, r.explain,
 	} {
 		if err := look(ctx, seen); err != nil {
 			return nil, err

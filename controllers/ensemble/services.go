@@ -78,6 +78,27 @@ func (r *Reconciler) findUnwantedServices(ctx context.Context, seen *observed, p
 	return err
 }
 
+// observeAddresses finds where the Services of members are reached, and the client Service where
+// it leads out of the cluster. It tells of those that exist, whatever is specified by now.
+func (r *Reconciler) observeAddresses(ctx context.Context, seen *observed) error {
+	e, services := seen.ensemble, &corev1.ServiceList{}
+	outward := func(t corev1.ServiceType) bool {
+		return t == corev1.ServiceTypeNodePort || t == corev1.ServiceTypeLoadBalancer
+	}
+	if e.Spec.Services.Members == nil && !outward(e.Spec.Services.Client.Type) && len(e.Status.Services) == 0 {
+		return nil
+	}
+	err := r.List(ctx, services, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name)))
+	for i := range services.Items {
+		s := &services.Items[i]
+		told := s.Name == workload.MemberServiceName(s.Labels[v1alpha1.LabelMember]) || s.Name == e.Name && outward(s.Spec.Type)
+		if told && isOurs(e, s) && !kube.IsTerminating(s) {
+			seen.addresses = append(seen.addresses, workload.ServiceStatus(s))
+		}
+	}
+	return err
+}
+
 // applyMemberService makes, adopts, changes or deletes the Service of a member.
 func (r *Reconciler) applyMemberService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service managed, done *outcome) error {
 	wanted := service.desired != nil

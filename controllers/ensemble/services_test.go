@@ -2,10 +2,12 @@ package ensemble
 
 import (
 	"maps"
+	"net"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -127,5 +129,44 @@ func TestNoEnsembleCanHaveTheNameOfAnothersService(t *testing.T) {
 		if err := create(name); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+func TestTheStatusTellsWhereServicesAreReached(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(1, withMemberServices, func(e *v1alpha1.ZooKeeperEnsemble) {
+		e.Spec.Services.Client = v1alpha1.ClientService{Type: corev1.ServiceTypeLoadBalancer, LoadBalancerSourceRanges: []string{"::/0"}}
+	})
+	all, one := &corev1.Service{}, &corev1.Service{}
+	announce := func(ingress ...corev1.LoadBalancerIngress) {
+		h.get("zk", all)
+		all.Status.LoadBalancer.Ingress = ingress
+		if err := h.Status().Update(t.Context(), all); err != nil {
+			t.Fatal(err)
+		}
+		h.awaitSettled(e)
+	}
+	named, numbered := corev1.LoadBalancerIngress{Hostname: "zk.example"}, corev1.LoadBalancerIngress{IP: "2001:db8::7"}
+	announce(named, numbered)
+	h.get("zk-0-client", one)
+	want := []v1alpha1.ServiceStatus{
+		{
+			Name: "zk", Cluster: []string{net.JoinHostPort(all.Spec.ClusterIP, "2181")},
+			LoadBalancer: []string{"[2001:db8::7]:2181", "zk.example:2181"}, NodePort: all.Spec.Ports[0].NodePort,
+		},
+		{Name: "zk-0-client", Cluster: []string{net.JoinHostPort(one.Spec.ClusterIP, "2181")}},
+	}
+	if diff := cmp.Diff(want, e.Status.Services); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+
+	version := e.ResourceVersion
+	if announce(numbered, named); e.ResourceVersion != version {
+		t.Error("another order of the same addresses must cost no write")
+	}
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services = v1alpha1.Services{} })
+	if h.expectServices(e); len(e.Status.Services) > 0 {
+		t.Errorf("the status still tells of %v", e.Status.Services)
 	}
 }

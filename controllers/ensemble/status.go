@@ -42,6 +42,7 @@ func membersOf(seen *observed) v1alpha1.ZooKeeperEnsembleStatus {
 		Selector:           labels.FormatLabels(workload.Selector(seen.ensemble.Name)),
 		Version:            commonVersion(seen),
 		ConnectString:      workload.ConnectString(seen.ensemble, seen.input.ClientPort()),
+		Services:           seen.addresses,
 	}
 	if seen.statefulSet != nil && !lags(seen.statefulSet) {
 		s.UpdateRevision = seen.statefulSet.Status.UpdateRevision

@@ -3,6 +3,9 @@ package workload
 import (
 	"cmp"
 	"fmt"
+	"net"
+	"slices"
+	"strconv"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -78,6 +81,33 @@ func ConnectString(e *v1alpha1.ZooKeeperEnsemble, port int32) string {
 		hosts = append(hosts, fmt.Sprintf("%s.%s.%s.svc:%d", PodName(e.Name, ordinal), ServersServiceName(e.Name), e.Namespace, port))
 	}
 	return strings.Join(hosts, ",")
+}
+
+// ServiceStatus says where a Service for clients is reached. Its first port is that of [Input.ClientPort].
+func ServiceStatus(service *corev1.Service) v1alpha1.ServiceStatus {
+	s := v1alpha1.ServiceStatus{Name: service.Name}
+	if len(service.Spec.Ports) == 0 {
+		return s
+	}
+	port := strconv.Itoa(int(service.Spec.Ports[0].Port))
+	for _, ip := range service.Spec.ClusterIPs {
+		s.Cluster = append(s.Cluster, net.JoinHostPort(ip, port))
+	}
+	for _, ingress := range service.Status.LoadBalancer.Ingress {
+		if host := cmp.Or(ingress.Hostname, ingress.IP); host != "" {
+			s.LoadBalancer = append(s.LoadBalancer, net.JoinHostPort(host, port))
+		}
+	}
+	slices.Sort(s.LoadBalancer) // another order is no news
+	for _, p := range service.Spec.Ports {
+		switch p.Name {
+		case clientPort:
+			s.NodePort = p.NodePort
+		case securePort:
+			s.TLSNodePort = p.NodePort
+		}
+	}
+	return s
 }
 
 func service(in Input, name string, ports ...*corev1ac.ServicePortApplyConfiguration) *corev1ac.ServiceApplyConfiguration {

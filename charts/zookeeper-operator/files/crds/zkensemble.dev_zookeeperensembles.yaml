@@ -3698,6 +3698,61 @@ spec:
                 description: selector selects the voters' Pods, for the scale subresource.
                 maxLength: 1024
                 type: string
+              services:
+                description: |-
+                  services are the addresses of the members' Services, and of the client
+                  Service where it is a NodePort or a LoadBalancer.
+                items:
+                  description: ServiceStatus says where one Service for clients is
+                    reached.
+                  properties:
+                    cluster:
+                      description: |-
+                        cluster are its addresses inside of the cluster, one for each IP family, such
+                        as 10.96.4.7:2181. The port is that of status.connectString.
+                      items:
+                        maxLength: 259
+                        type: string
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    loadBalancer:
+                      description: |-
+                        loadBalancer are the first addresses or names that its load balancer has
+                        announced, with the same port. It is empty until there is one.
+                      items:
+                        maxLength: 259
+                        type: string
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    name:
+                      description: name is the name of the Service.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    nodePort:
+                      description: nodePort is the port of every node that leads to
+                        the port for plain text.
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    tlsNodePort:
+                      description: tlsNodePort is the port of every node that leads
+                        to the port for TLS.
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                  required:
+                  - name
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               tls:
                 description: tls says how far TLS has come. It is empty where nobody
                   speaks it, or is to.
