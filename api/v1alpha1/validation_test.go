@@ -51,6 +51,10 @@ func firstID(id int32) func(*v1alpha1.ZooKeeperEnsemble) {
 	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.FirstServerID = id })
 }
 
+func family(family corev1.IPFamily) func(*v1alpha1.ZooKeeperEnsemble) {
+	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Network.IPFamily = family })
+}
+
 func logger(name string) func(*v1alpha1.ZooKeeperEnsemble) {
 	return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.Logging.Loggers = []v1alpha1.Logger{{Name: name, Level: "DEBUG"}}
@@ -389,6 +393,10 @@ func TestUpdate(t *testing.T) {
 		{"a balancer without its class", ensemble(serves(balancer("a"))), ensemble(serves(balancer(""))), "loadBalancerClass cannot change"},
 		{"a balancer and its class at once", ensemble(), ensemble(serves(balancer("a"))), ""},
 		{"a balancer taken away", ensemble(serves(balancer("a"))), ensemble(), ""},
+		{"the same IP family", ensemble(family("IPv6")), ensemble(family("IPv6"), observers(1)), ""},
+		{"another IP family", ensemble(family("IPv4")), ensemble(family("IPv6")), "network.ipFamily can neither change"},
+		{"an IP family added", ensemble(), ensemble(family("IPv6")), "network.ipFamily can neither change"},
+		{"the IP family left out", ensemble(family("IPv6")), ensemble(), "network.ipFamily can neither change"},
 		{"another first id", ensemble(), ensemble(firstID(11)), "firstServerID cannot change"},
 		{"the first id left out", ensemble(firstID(11)), ensemble(), "firstServerID cannot change"},
 		{"the default first id written out", ensemble(), ensemble(firstID(1)), ""},

@@ -33,7 +33,8 @@ type ClientService struct {
 
 	// ipFamilyPolicy is PreferDualStack for an IPv4 and an IPv6 address where the
 	// cluster has both, or SingleStack. When it is left out a new Service is
-	// SingleStack, and an existing one keeps its addresses.
+	// SingleStack, and an existing one keeps its addresses unless
+	// spec.network.ipFamily is set.
 	// +optional
 	// +kubebuilder:validation:Enum=SingleStack;PreferDualStack
 	IPFamilyPolicy corev1.IPFamilyPolicy `json:"ipFamilyPolicy,omitempty"`

@@ -20,6 +20,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="!(self.?services.?client.?type.orValue('ClusterIP') == 'NodePort' || self.?services.?members.?type.orValue('ClusterIP') == 'NodePort') || self.?network.?clients.hasValue() || self.?network.?policy.orValue('Enabled') == 'Disabled'",message="a Service of the type NodePort opens the ensemble to all who reach a node; name who may connect in network.clients, with the ipBlock 0.0.0.0/0 for everybody"
 // +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from == 'Backup') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from) && oldSelf.bootstrap.from == 'Backup')",message="bootstrap.from cannot become Backup: this ensemble began with a tree of its own; create another one for the backup"
 // +kubebuilder:validation:XValidation:rule="(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID) ? oldSelf.firstServerID : 1)",message="firstServerID cannot change: each volume and the committed configuration hold the ids; put the old one back, or, if kept volumes have other ids, set storage.retention to Retain before you delete the ensemble and create it again"
+// +kubebuilder:validation:XValidation:rule="(has(self.network) && has(self.network.ipFamily) ? self.network.ipFamily : '(default)') == (has(oldSelf.network) && has(oldSelf.network.ipFamily) ? oldSelf.network.ipFamily : '(default)')",message="network.ipFamily can neither change nor be added or removed: a Service keeps its first family, and members of two families do not find one another; put it back as it was"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || (has(self.tls) && has(self.tls.client) && self.tls.client.mode != 'Disabled')",message="authentication.requireAnyOf needs TLS, by which the operator comes in: set tls.client.mode to Optional or Required"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || ('X509' in self.authentication.requireAnyOf) == (has(self.tls) && has(self.tls.client) && has(self.tls.client.clientCAs))",message="any certificate of tls.client.clientCAs lets a client in, and no other: write clientCAs and X509 in authentication.requireAnyOf together, or neither"
 type ZooKeeperEnsembleSpec struct {
@@ -219,6 +220,13 @@ const (
 // +kubebuilder:validation:XValidation:rule="!(has(self.clients) && has(self.policy) && self.policy == 'Disabled')",message="clients are let in by the operator's network policy, which policy: Disabled takes away; remove one of the two"
 // +kubebuilder:validation:XValidation:rule="!(has(self.metrics) && has(self.policy) && self.policy == 'Disabled')",message="metrics are closed by the operator's network policy, which policy: Disabled takes away; remove one of the two"
 type Network struct {
+	// ipFamily is IPv4 or IPv6, on a cluster that has both: the family in which the
+	// members talk, and the first one of all Services. It cannot change. Defaults
+	// to the first family of the cluster.
+	// +optional
+	// +kubebuilder:validation:Enum=IPv4;IPv6
+	IPFamily corev1.IPFamily `json:"ipFamily,omitempty"`
+
 	// policy is Enabled when the operator keeps a NetworkPolicy: the quorum and
 	// election ports are for the members alone, the agent's port is for the
 	// operator, and the client port is open to clients. Defaults to Enabled.

@@ -37,7 +37,8 @@ type observedMember struct {
 // target is where a member with an address is asked. The address is that of the
 // Pod and not a name. It may have passed to another Pod all the same: see [own].
 func (m *observedMember) target() zkclient.Target {
-	at := func(port int32) string { return net.JoinHostPort(m.pod.Status.PodIP, strconv.Itoa(int(port))) }
+	host := workload.AddressOf(m.pod)
+	at := func(port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }
 	server := v1alpha1.ClientPort
 	if workload.AccessOf(&m.pod.Spec).TLS {
 		server = v1alpha1.TunnelPort

@@ -37,11 +37,13 @@ type pod struct {
 	root    string
 	listen  string
 	metrics string
+	family  string
+	ips     string
 }
 
 func newPod(t *testing.T) *pod {
 	t.Helper()
-	p := &pod{t: t, root: t.TempDir(), listen: freeAddress(t), metrics: freeAddress(t)}
+	p := &pod{t: t, root: t.TempDir(), listen: freeAddress(t), metrics: freeAddress(t), ips: "127.0.0.1"}
 	for _, dir := range []string{"data", "config", "members", "formation", "superuser", "state"} {
 		if err := os.Mkdir(p.path(dir), 0o755); err != nil {
 			t.Fatal(err)
@@ -80,11 +82,11 @@ func (p *pod) open() {
 
 func (p *pod) start() *exec.Cmd {
 	p.t.Helper()
-	command := exec.CommandContext(p.t.Context(), os.Args[0], "run", "--host-suffix=zk-servers.ns.svc",
+	command := exec.CommandContext(p.t.Context(), os.Args[0], "run", "--host-suffix=zk-servers.ns.svc", "--ip-family="+p.family,
 		"--data-dir="+p.path("data"), "--config-dir="+p.path("config"), "--members-dir="+p.path("members"),
 		"--formation-dir="+p.path("formation"), "--superuser-dir="+p.path("superuser"), "--state-dir="+p.path("state"),
 		"--listen="+p.listen, "--metrics-listen="+p.metrics, "--client-addr=127.0.0.1:1", "--resolv-conf=", "--server="+p.path("server"))
-	command.Env = append(os.Environ(), asAgent+"=1", "POD_NAME=zk-0", "POD_UID=pod-a", "POD_IP=127.0.0.1")
+	command.Env = append(os.Environ(), asAgent+"=1", "POD_NAME=zk-0", "POD_UID=pod-a", "POD_IP="+p.ips, "SERVER_JVMFLAGS=-Xss1m")
 	log, err := os.Create(p.path("log"))
 	if err != nil {
 		p.t.Fatal(err)
@@ -324,5 +326,28 @@ func TestAnyServes(t *testing.T) {
 	go func() { _ = http.Serve(agent, ready) }()
 	if !anyServes(t.Context(), closed) {
 		t.Error("a server that takes no plain text is not seen")
+	}
+}
+
+// A Pod of two families has both addresses in /etc/hosts, whichever the others dial.
+func TestTheServerPrefersTheFamilyOfItsAddress(t *testing.T) {
+	t.Parallel()
+	const four, six = "-Xss1m\n", "-Xss1m -Djava.net.preferIPv6Addresses=true\n"
+	for _, c := range []struct{ family, ips, want string }{
+		{"", "127.0.0.1", four},
+		{"", "::1", six},
+		{"IPv6", "127.0.0.1,0:0:0:0:0:0:0:1", six},
+		{"IPv4", "::1,127.0.0.1", four},
+		{"IPv6", "127.0.0.1", ""},
+	} {
+		p := newPod(t)
+		p.family, p.ips = c.family, c.ips
+		p.write("flags", "", 0o644)
+		p.write("server", "#!/bin/sh\necho \"$SERVER_JVMFLAGS\" > "+p.path("flags")+"\n", 0o755)
+		p.open()
+		ended := p.start().Wait()
+		if got, err := os.ReadFile(p.path("flags")); err != nil || string(got) != c.want || (ended != nil) != (c.want == "") {
+			t.Errorf("%q of %s: the server got %q, want %q; %v, %v\n%s", c.family, c.ips, got, c.want, err, ended, p.logged())
+		}
 	}
 }

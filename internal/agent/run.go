@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -38,6 +39,7 @@ type settings struct {
 	quorumTLS  zkconfig.QuorumTLS
 	clients    keys.Clients
 	clientTLS  bool
+	family     string
 	podIP      netip.Addr
 	listen     string
 	metrics    string
@@ -63,6 +65,7 @@ func parseSettings(args []string) (*settings, error) {
 	flags.BoolVar(&s.TLSOnly, member.FlagTLSOnly, false, "the server takes plain text on the loopback alone")
 	flags.Int64Var(&s.IDOffset, member.FlagIDOffset, 1, "server id minus Pod ordinal")
 	flags.StringVar(&s.HostSuffix, member.FlagHostSuffix, "", "what follows the Pod's name in its host name")
+	flags.StringVar(&s.family, member.FlagIPFamily, "", "IPv4 or IPv6: which address in POD_IP the others dial (default: the first)")
 	flags.StringVar(&s.DataDir, member.FlagDataDir, member.DataDir, "data volume")
 	flags.StringVar(&s.LogDir, member.FlagLogDir, "", "volume of the transaction log (default: the data volume)")
 	flags.StringVar(&s.ConfigDir, "config-dir", member.ConfigDir, "mount of the checked zoo.cfg")
@@ -95,7 +98,7 @@ func (s *settings) complete() (err error) {
 	if s.PodName == "" || s.PodUID == "" || s.HostSuffix == "" {
 		return fmt.Errorf("%w: POD_NAME, POD_UID and --host-suffix are required", fs.ErrInvalid)
 	}
-	if s.podIP, err = netip.ParseAddr(os.Getenv(member.EnvPodIP)); err != nil {
+	if s.podIP, err = member.AddressOf(s.family, strings.Split(os.Getenv(member.EnvPodIP), ",")); err != nil {
 		return fmt.Errorf("%w: POD_IP: %w", fs.ErrInvalid, err)
 	}
 	s.keys.Election = netip.AddrPortFrom(s.podIP, member.ElectionPort).String()
@@ -163,12 +166,25 @@ func runMember(ctx context.Context, args []string) (int, error) {
 			probed.Update(func(state *member.State) { state.Quorum = &seen })
 		}, func(err error) { logf("install certificates: %v", err) })
 	}
+	if err := s.tellFamily(); err != nil {
+		return 0, err
+	}
 	code, err := supervise.Run([]string{s.server, "start-foreground", configFile}, stop)
 	if err == nil {
 		logf("the server ended with exit code %d", code)
 	}
 	s.letSave(ctx)
 	return code, err
+}
+
+// tellFamily has the server listen where the others dial. It listens at the address of its own name,
+// for which /etc/hosts has all of the Pod's, and of those Java takes IPv4 unless it is told otherwise.
+func (s *settings) tellFamily() error {
+	if !s.podIP.Is6() {
+		return nil
+	}
+	const flags = "SERVER_JVMFLAGS"
+	return os.Setenv(flags, os.Getenv(flags)+" -Djava.net.preferIPv6Addresses=true")
 }
 
 // letSave keeps the agent running until a backup of this disk is sent, or the container is told to

@@ -2,6 +2,7 @@ package drift_test
 
 import (
 	"cmp"
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -39,6 +40,30 @@ func TestAServiceChangesTypeAndFamiliesInPlace(t *testing.T) {
 		}
 		if differs(t, p) || got.ClusterIP != address || len(got.ClusterIPs) != step.addresses || got.Ports[0].NodePort != nodePort {
 			t.Fatalf("%+v gives %+v", step.asked, got)
+		}
+	}
+}
+
+// The API server refuses a list of families that is shorter than the Service's, but for SingleStack.
+func TestAServiceKeepsTheChosenFamilyFirst(t *testing.T) {
+	for _, families := range [][]corev1.IPFamily{{"IPv6", "IPv4"}, {"IPv4", "IPv6"}} {
+		ns := namespace(t)
+		for _, step := range []struct {
+			policy    corev1.IPFamilyPolicy
+			addresses int
+		}{{"PreferDualStack", 2}, {"", 1}, {"PreferDualStack", 2}, {"SingleStack", 1}} {
+			built := build(t, ensembleOf(ns, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+				s.Network.IPFamily, s.Services.Client.IPFamilyPolicy = families[0], step.policy
+			}))
+			clients, servers := &corev1.Service{}, &corev1.Service{}
+			for _, p := range []pair{{built.ClientService, clients}, {built.ServersService, servers}} {
+				if apply(t, p); differs(t, p) {
+					t.Errorf("%v, %q: a Service differs after its write", families, step.policy)
+				}
+			}
+			if !slices.Equal(clients.Spec.IPFamilies, families[:step.addresses]) || !slices.Equal(servers.Spec.IPFamilies, families[:1]) {
+				t.Errorf("%v, %q: clients have %v, servers %v", families, step.policy, clients.Spec.IPFamilies, servers.Spec.IPFamilies)
+			}
 		}
 	}
 }

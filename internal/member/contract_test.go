@@ -48,6 +48,7 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	line("first data %s/%s %s", member.FormationDir, member.FormationDataKey, member.FormationBackup)
 	line("backups %d %s by %s", member.BackupPort, member.BackupPath, member.Superuser)
 	line("asked for with %s %s %s, sent with %s %s", member.BackupHistory, member.BackupUncommitted, member.BackupVersion, member.BackupUntil, member.BackupNow)
+	line("family --%s", member.FlagIPFamily)
 
 	var want []string
 	for text := range strings.Lines(read(t, "layout.txt")) {

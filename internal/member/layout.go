@@ -76,6 +76,7 @@ const (
 	FlagQuorumTLS  = "quorum-tls"  // how the server speaks with the others: Accept, Speak or Only; plain text without it
 	FlagClientTLS  = "client-tls"  // the server speaks TLS with clients as well: true or false
 	FlagClientCAs  = "client-cas"  // it asks them for certificates, of [ClientCAs]: true or false
+	FlagIPFamily   = "ip-family"   // in which the members talk, see [AddressOf]
 	FlagTunnel     = "tunnel"      // address at which the operator is let through to the server
 	FlagTLSOnly    = "tls-only"    // the server takes plain text on the loopback alone: true or false
 	FlagRequire    = "require"     // ZooKeeper's schemes of which a client needs one, with commas
@@ -93,5 +94,5 @@ const (
 const (
 	EnvPodName = "POD_NAME"
 	EnvPodUID  = "POD_UID"
-	EnvPodIP   = "POD_IP"
+	EnvPodIP   = "POD_IP" // with [FlagIPFamily] all addresses, with commas
 )

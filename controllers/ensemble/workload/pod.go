@@ -69,6 +69,9 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 		WithInitContainers(agentContainer(in, resources)).
 		WithContainers(server).
 		WithVolumes(volumes(e, config)...)
+	if family := e.Spec.Network.IPFamily; family != "" {
+		addFlag(&spec.Containers[0], member.FlagIPFamily, string(family))
+	}
 	addTLS(spec, in)
 	addAccess(spec, in)
 	return spec, errors.Join(addVolumes(spec, e), surround(spec, &e.Spec.Pod), place(spec, e, g))
@@ -190,10 +193,14 @@ func environment(e *v1alpha1.ZooKeeperEnsemble) ([]*corev1ac.EnvVarApplyConfigur
 		"-XX:+ExitOnOutOfMemoryError",
 		"-Djava.security.properties=" + member.ConfigDir + "/" + member.JavaSecurity,
 	}, bufferFlags(e), loggingFlags(e), saslFlags(e), e.Spec.JVM.Flags)
+	addresses := "status.podIP"
+	if e.Spec.Network.IPFamily != "" {
+		addresses = "status.podIPs"
+	}
 	env := []*corev1ac.EnvVarApplyConfiguration{
 		fieldVar(member.EnvPodName, "metadata.name"),
 		fieldVar(member.EnvPodUID, "metadata.uid"),
-		fieldVar(member.EnvPodIP, "status.podIP"),
+		fieldVar(member.EnvPodIP, addresses),
 		corev1ac.EnvVar().WithName("SERVER_JVMFLAGS").WithValue(strings.Join(flags, " ")),
 		corev1ac.EnvVar().WithName("ZK_SERVER_HEAP").WithValue(fmt.Sprint(heapMiB(e))),
 		corev1ac.EnvVar().WithName("ZOO_LOG_DIR").WithValue(member.ServerLogDir),
@@ -209,6 +216,19 @@ func environment(e *v1alpha1.ZooKeeperEnsemble) ([]*corev1ac.EnvVarApplyConfigur
 		env = append(env, own)
 	}
 	return env, nil
+}
+
+// AddressOf is the address at which the others dial the member in a Pod. A Pod that has none of
+// the chosen family is asked at its first.
+func AddressOf(pod *corev1.Pod) string {
+	all := make([]string, 0, len(pod.Status.PodIPs))
+	for _, ip := range pod.Status.PodIPs {
+		all = append(all, ip.IP)
+	}
+	if address, err := member.AddressOf(argument(&pod.Spec, member.FlagIPFamily), all); err == nil {
+		return address.String()
+	}
+	return pod.Status.PodIP
 }
 
 func fieldVar(name, path string) *corev1ac.EnvVarApplyConfiguration {

@@ -32,6 +32,7 @@ func serversService(in Input) *corev1ac.ServiceApplyConfiguration {
 	service := service(in, ServersServiceName(in.Ensemble.Name), in.clientPorts()...)
 	service.Spec.WithPorts(servicePort(quorumPort, v1alpha1.QuorumPort), servicePort(electionPort, v1alpha1.ElectionPort))
 	service.Spec.WithClusterIP(corev1.ClusterIPNone).WithPublishNotReadyAddresses(true)
+	chooseFamilies(service.Spec, in.Ensemble.Spec.Network.IPFamily, "") // a server listens at one address of its name
 	return service
 }
 
@@ -64,13 +65,31 @@ func serviceForClients(in Input, name string, asked *v1alpha1.ClientService) *co
 	if len(asked.LoadBalancerSourceRanges) > 0 {
 		service.Spec.WithLoadBalancerSourceRanges(asked.LoadBalancerSourceRanges...)
 	}
-	if asked.IPFamilyPolicy != "" {
-		service.Spec.WithIPFamilyPolicy(asked.IPFamilyPolicy)
-	}
+	chooseFamilies(service.Spec, in.Ensemble.Spec.Network.IPFamily, asked.IPFamilyPolicy)
 	if asked.ExternalTrafficPolicy != "" {
 		service.Spec.WithExternalTrafficPolicy(asked.ExternalTrafficPolicy)
 	}
 	return service
+}
+
+// chooseFamilies sets what is chosen of the first family and the policy. With a first family it
+// names the policy and all families: the API server refuses a list that is shorter than the Service's,
+// but for SingleStack.
+func chooseFamilies(spec *corev1ac.ServiceSpecApplyConfiguration, first corev1.IPFamily, policy corev1.IPFamilyPolicy) {
+	if first != "" {
+		policy = cmp.Or(policy, corev1.IPFamilyPolicySingleStack)
+		spec.WithIPFamilies(first)
+	}
+	if policy != "" {
+		spec.WithIPFamilyPolicy(policy)
+	}
+	switch {
+	case policy != corev1.IPFamilyPolicyPreferDualStack:
+	case first == corev1.IPv4Protocol:
+		spec.WithIPFamilies(corev1.IPv6Protocol)
+	case first == corev1.IPv6Protocol:
+		spec.WithIPFamilies(corev1.IPv4Protocol)
+	}
 }
 
 // ConnectString names the voters that are specified. Their names in the headless Service

@@ -794,6 +794,15 @@ spec:
                     - message: an item has either ipBlock, or podSelector and namespaceSelector,
                         or one of these two; write the others as items of their own
                       rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
+                  ipFamily:
+                    description: |-
+                      ipFamily is IPv4 or IPv6, on a cluster that has both: the family in which the
+                      members talk, and the first one of all Services. It cannot change. Defaults
+                      to the first family of the cluster.
+                    enum:
+                    - IPv4
+                    - IPv6
+                    type: string
                   metrics:
                     description: |-
                       metrics are the Pods and addresses that may read the members' metrics. A
@@ -2933,7 +2942,8 @@ spec:
                         description: |-
                           ipFamilyPolicy is PreferDualStack for an IPv4 and an IPv6 address where the
                           cluster has both, or SingleStack. When it is left out a new Service is
-                          SingleStack, and an existing one keeps its addresses.
+                          SingleStack, and an existing one keeps its addresses unless
+                          spec.network.ipFamily is set.
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -3033,7 +3043,8 @@ spec:
                         description: |-
                           ipFamilyPolicy is PreferDualStack for an IPv4 and an IPv6 address where the
                           cluster has both, or SingleStack. When it is left out a new Service is
-                          SingleStack, and an existing one keeps its addresses.
+                          SingleStack, and an existing one keeps its addresses unless
+                          spec.network.ipFamily is set.
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -3519,6 +3530,12 @@ spec:
                 the ensemble and create it again'
               rule: '(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID)
                 ? oldSelf.firstServerID : 1)'
+            - message: 'network.ipFamily can neither change nor be added or removed:
+                a Service keeps its first family, and members of two families do not
+                find one another; put it back as it was'
+              rule: '(has(self.network) && has(self.network.ipFamily) ? self.network.ipFamily
+                : ''(default)'') == (has(oldSelf.network) && has(oldSelf.network.ipFamily)
+                ? oldSelf.network.ipFamily : ''(default)'')'
             - message: 'authentication.requireAnyOf needs TLS, by which the operator
                 comes in: set tls.client.mode to Optional or Required'
               rule: '!has(self.authentication) || !has(self.authentication.requireAnyOf)
