@@ -61,14 +61,28 @@ repair() {
   retry 60 serves && all_joined && nodes_ready 90s && everywhere connected
 }
 
+# family is dual where the host has IPv6: IPv4 comes first then, and only who
+# asks for IPv6 gets to use it.
+family() {
+  if [[ -n ${CLUSTER_IP_FAMILY:-} ]]; then
+    echo "$CLUSTER_IP_FAMILY"
+  elif grep -qs ' lo$' /proc/net/if_inet6; then
+    echo dual
+  else
+    echo ipv4
+  fi
+}
+
 configuration() {
-  local node
+  local node pods=10.244.0.0/16
+  [[ $(family) == ipv4 ]] || pods+=,fd00:10:244::/56
   cat <<CONFIG
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 networking:
   disableDefaultCNI: $([[ $WAY == built ]] && echo true || echo false)
-  podSubnet: 10.244.0.0/16
+  ipFamily: $(family)
+  podSubnet: $pods
 kubeadmConfigPatches:
   - |
     kind: ClusterConfiguration
@@ -104,17 +118,17 @@ CONFIG
 
 create() {
   local kind image=()
-  if [[ $WAY == built ]]; then
-    image=(--image "$("$OFFLINE/node-image.sh")")
-  elif [[ -n ${NODE_IMAGE:-} ]]; then
+  if [[ -n ${NODE_IMAGE:-} ]]; then
     image=(--image "$NODE_IMAGE")
+  elif [[ $WAY == built ]]; then
+    image=(--image "$("$OFFLINE/node-image.sh")")
   fi
   kind=$("$LIB/binaries.sh" kind)
   mkdir -p "$SHARED_VOLUMES" /lib/modules
   chmod 0777 "$SHARED_VOLUMES"
   cp "$OFFLINE/node/audit-policy.yaml" "$CLUSTER_STATE/"
   echo "$WAY $ENGINE" >"$CLUSTER_STATE/way"
-  log "creating the cluster $CLUSTER with kind: a control plane and ${#WORKERS[@]} workers"
+  log "creating the cluster $CLUSTER with kind: a control plane and ${#WORKERS[@]} workers, IP family $(family)"
   configuration >"$CLUSTER_STATE/kind.yaml"
   "$kind" create cluster --name "$CLUSTER" --config "$CLUSTER_STATE/kind.yaml" --kubeconfig "$KUBECONFIG" \
     --quiet "${image[@]}" >&2
@@ -198,6 +212,7 @@ finish() {
 }
 
 up() {
+  [[ $(family) == @(ipv4|dual) ]] || die "CLUSTER_IP_FAMILY is ipv4 or dual"
   allow_watches
   if use_engine; then
     if [[ -f $CLUSTER_STATE/complete ]] && repair; then

@@ -27,10 +27,10 @@ node=${2:?usage: hack/lib/node.sh stop|start|pause|unpause|cut|heal|mute|unmute|
 
 # The rules go with the node's power, so start heals as well.
 filter() {
-  local rule
+  local rule tools=iptables
+  ! grep -qs 'ipFamily: dual' "$CLUSTER_STATE/kind.yaml" || tools+=' ip6tables'
   while read -r rule; do
-    # shellcheck disable=SC2086 # a rule is several words
-    on "$node" sh -c "iptables -w -D $rule 2>/dev/null; [ $1 = heal ] || iptables -w -I $rule" </dev/null ||
+    on "$node" sh -ec "for tool in $tools; do \$tool -w -D $rule 2>/dev/null || true; [ $1 = heal ] || \$tool -w -I $rule; done" </dev/null ||
       [[ $1 == heal ]]
   done <<'RULES'
 INPUT -i eth0 -j DROP
@@ -40,19 +40,22 @@ FORWARD -o eth0 -j DROP
 RULES
 }
 
+# tables ADDRESS ARGUMENT... calls the packet filter of the address's family.
+tables() { on "$node" "$([[ $1 == *:* ]] && echo ip6tables || echo iptables)" -w "${@:2}"; }
+
 # mute ADDRESS PORT... adds a rule for each port, unless it is there.
 mute() {
   local port rule
   for port in "${@:2}"; do
     rule=(FORWARD --source "$1" --protocol tcp --dport "$port" --jump DROP)
-    on "$node" iptables -w -C "${rule[@]}" 2>/dev/null || on "$node" iptables -w -I "${rule[@]}"
+    tables "$1" -C "${rule[@]}" 2>/dev/null || tables "$1" -I "${rule[@]}"
   done
 }
 
 unmute() {
   local port
   for port in "${@:2}"; do
-    on "$node" iptables -w -D FORWARD --source "$1" --protocol tcp --dport "$port" --jump DROP 2>/dev/null || true
+    tables "$1" -D FORWARD --source "$1" --protocol tcp --dport "$port" --jump DROP 2>/dev/null || true
   done
 }
 
