@@ -248,6 +248,9 @@ func (e *Ensemble) operatorGone(ctx context.Context) []string {
 
 // end stops to watch and takes everything away.
 func (e *Ensemble) end(ctx ginkgo.SpecContext) {
+	if e.Namespace == "" {
+		return // the container was skipped before the watch began
+	}
 	e.unwatch()
 	if e.watch.failed && keep {
 		logf("namespace %s is kept", e.Namespace)
