@@ -16,6 +16,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/authority"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/internal/realserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
@@ -107,6 +108,45 @@ func TestRealServersTakeTickets(t *testing.T) {
 	}
 }
 
+// TestARealServerThatCannotWatchItsFiles runs where no inotify instance is left. The server would end
+// at its start for the key of the members, and would show a certificate of before without a word.
+func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
+	m := newRealMember(t, input().Ensemble.Spec.Version)
+	// The limit holds for a user namespace of its own, so nothing else on the machine suffers.
+	m.within = []string{"unshare", "--map-root-user", "sh", "-c", `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`, "sh"}
+	if out, err := exec.CommandContext(t.Context(), m.within[0], m.within[1:]...).CombinedOutput(); err != nil {
+		t.Skipf("this machine allows no user namespace: %v: %s", err, out)
+	}
+	company, err := authority.New("company")
+	m.must(err)
+	m.write(member.ClientTLSDir+"/"+member.ClientCAs, string(company.PEM))
+	certify := func(life time.Duration) {
+		pair, err := company.Issue("zookeeper", life)
+		m.must(err)
+		m.write(member.ClientTLSDir+"/"+member.Certificate, string(pair.Certificate))
+		m.write(member.ClientTLSDir+"/"+member.PrivateKey, string(pair.Key))
+	}
+	tells := func(what string, is func(*member.ClientCertificate) bool) {
+		t.Helper()
+		realserver.Await(t, 30*time.Second, "the agent tells "+what, func() bool {
+			state := m.ask().Agent
+			return state != nil && state.Client != nil && is(state.Client)
+		})
+	}
+	encrypted := func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		secure(s)
+		s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired}
+	}
+	stageKey(t, m.root+member.StagedTLSDir)
+	certify(time.Hour)
+	m.start(encrypted)
+	tells("of the first certificate", func(c *member.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
+	certify(3 * time.Hour)
+	tells("that a restart is needed", func(c *member.ClientCertificate) bool { return strings.Contains(c.Problem, "until it is restarted") })
+	m.start(encrypted)
+	tells("of the renewed one", func(c *member.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
+}
+
 // realMember is the only member of an ensemble, with the folders of its Pod below a root. It has
 // the ports of a Pod, so no other test may run beside it.
 type realMember struct {
@@ -116,6 +156,7 @@ type realMember struct {
 	operator      *zkclient.Client
 	addr          string // at which the operator asks
 	agent         *exec.Cmd
+	within        []string // a command that runs the agent
 }
 
 const superPassword = "of the super user"
@@ -124,6 +165,7 @@ const superPassword = "of the super user"
 var folders = map[string]string{
 	"data-dir": member.DataDir, "config-dir": member.ConfigDir, "members-dir": member.MembersDir, "formation-dir": member.FormationDir,
 	"superuser-dir": member.SuperuserDir, "state-dir": member.StateDir, "client-tls-dir": member.ClientTLSDir, "tls-dir": member.TLSDir, "sasl-dir": member.SASLDir,
+	"staged-tls-dir": member.StagedTLSDir,
 }
 
 func newRealMember(t *testing.T, release string) *realMember {
@@ -182,6 +224,7 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	m.stop()
 	m.must(errors.Join(os.RemoveAll(m.root+member.TLSDir), os.Mkdir(m.root+member.TLSDir, 0o700)))
 	in := admitting(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = m.release; change(s) })
+	in.QuorumTLS = workload.WantedQuorumTLS(in.Ensemble)
 	objects, err := workload.Build(in)
 	m.must(err)
 	below := strings.NewReplacer("=/", "="+m.root+"/").Replace
@@ -194,7 +237,8 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 		line += " --" + flag + "=" + folder
 	}
 	log := &realserver.Server{}
-	m.agent = exec.Command(m.root+"/agent", strings.Fields(below(line))...)
+	command := slices.Concat(m.within, []string{m.root + "/agent"}, strings.Fields(below(line)))
+	m.agent = exec.Command(command[0], command[1:]...)
 	m.agent.Stdout, m.agent.Stderr, m.agent.Env = log, log, append(os.Environ(), "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1")
 	for _, v := range container.Env {
 		if v.Value != nil {
@@ -206,9 +250,12 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 		m.addr = "127.0.0.2:8077"
 	}
 	realserver.Await(m.T, time.Minute, "the operator sees it lead, and commits", func() bool {
-		report := m.operator.Ask(m.Context(), []zkclient.Target{{ClientAddr: m.addr, AgentAddr: "127.0.0.2:8079"}})[0]
-		return report.Role == zkclient.Leader && m.operator.ProveCommit(m.Context(), m.addr) == nil
+		return m.ask().Role == zkclient.Leader && m.operator.ProveCommit(m.Context(), m.addr) == nil
 	}, log)
+}
+
+func (m *realMember) ask() zkclient.Report {
+	return m.operator.Ask(m.Context(), []zkclient.Target{{ClientAddr: m.addr, AgentAddr: "127.0.0.2:8079"}})[0]
 }
 
 func (m *realMember) unlistPorts() {

@@ -1,0 +1,266 @@
+package workload_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// TestRealServersElectInEveryMixture goes from plain text to TLS alone and back, and kills the leader
+// in each step. Of two servers the higher id keeps its connection, so ids matter: the higher follower
+// takes each step first, which is the one with more TLS on the way up, and with less on the way down.
+func TestRealServersElectInEveryMixture(t *testing.T) {
+	const plain, accept, speak, only = zkconfig.QuorumPlain, zkconfig.QuorumAccept, zkconfig.QuorumSpeak, zkconfig.QuorumOnly
+	q := startQuorum(t, 3, plain, plain, plain)
+	for step, next := range []zkconfig.QuorumTLS{accept, speak, only, speak, accept, plain} {
+		leader := q.leader
+		followers := slices.DeleteFunc(slices.Clone(q.all), func(s *quorumServer) bool { return s == leader })
+		q.replace(followers[1], next)
+		q.lose(leader)
+		q.replace(leader, next)
+		q.replace(followers[0], next)
+		if step < 3 { // once in each way that has TLS
+			q.handOver()
+		}
+	}
+}
+
+// TestFiveRealVotersElectInAMixture leaves a bare majority, in which each vote is needed, and an
+// observer behind it. Half of the servers speak TLS, and the others plain text.
+func TestFiveRealVotersElectInAMixture(t *testing.T) {
+	const accept, speak = zkconfig.QuorumAccept, zkconfig.QuorumSpeak
+	q := startQuorum(t, 5, accept, speak, accept, speak, accept, speak)
+	leader := q.leader
+	unlike := q.all[slices.IndexFunc(q.all, func(s *quorumServer) bool { return s.way != leader.way })]
+	q.lose(unlike, leader)
+}
+
+// realQuorum is an ensemble of real servers with the operator's properties, and a key of the operator's.
+type realQuorum struct {
+	*testing.T
+
+	jars    string
+	keys    keys.Keys
+	ports   realserver.Ports // of every server, at an address of its own
+	list    zkconfig.Membership
+	all     []*quorumServer // by id
+	leader  *quorumServer
+	written []string // the znodes that were acknowledged
+}
+
+type quorumServer struct {
+	id           int64
+	folder, addr string
+	way          zkconfig.QuorumTLS
+	process      *realserver.Server // nil while it does not run
+}
+
+// startQuorum starts a server for each way. Those after the voters observe.
+func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuorum {
+	t.Helper()
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	q := &realQuorum{
+		T: t, jars: realserver.Jars(t, input().Ensemble.Spec.Version), keys: keys.Keys{Installed: t.TempDir()}, ports: realserver.FreePorts(t),
+	}
+	stageKey(t, q.keys.Installed)
+	for i := range ways {
+		host, role := fmt.Sprint("127.0.1.", i+1), zkconfig.Participant
+		if i >= voters {
+			role = zkconfig.Observer
+		}
+		s := &quorumServer{id: int64(i + 1), folder: t.TempDir(), addr: net.JoinHostPort(host, strconv.Itoa(q.ports.Client))}
+		// The marker lets a blank disk vote, as in a formation.
+		q.must(errors.Join(os.Mkdir(s.folder+"/data", 0o700), os.WriteFile(s.folder+"/data/initialize", nil, 0o600)))
+		q.all = append(q.all, s)
+		q.list.Servers = append(q.list.Servers, zkconfig.Server{
+			ID: s.id, Role: role, ClientHost: host, ClientPort: q.ports.Client,
+			Addresses: []zkconfig.Address{{Host: host, QuorumPort: q.ports.Quorum, ElectionPort: q.ports.Election}},
+		})
+	}
+	for i, s := range q.all {
+		q.launch(s, ways[i])
+	}
+	q.serves()
+	return q
+}
+
+// stageKey writes a key for all members, as the operator makes it.
+func stageKey(t *testing.T, dir string) {
+	t.Helper()
+	ring, _, err := keyring.Ring{}.Turn(nil, time.Now(), keyring.NewKey)
+	for name, content := range ring.Data(nil) {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (q *realQuorum) must(err error) {
+	q.Helper()
+	if err != nil {
+		q.Fatal(err)
+	}
+}
+
+// launch starts a server with what the operator and the agent write, but for places and ports.
+func (q *realQuorum) launch(s *quorumServer, way zkconfig.QuorumTLS) {
+	q.Helper()
+	properties := append(workload.Defaults(), zkconfig.PropertiesOf(map[string]string{
+		"dataDir": s.folder + "/data", "DigestAuthenticationProvider.superDigest": member.SuperuserDigest(superPassword),
+	})...)
+	if way != zkconfig.QuorumPlain {
+		properties = append(properties, q.keys.Properties(way, keys.Watchable(true, false))...)
+	}
+	list := q.list.Lines()
+	if s.way = way; q.list.Version != 0 {
+		file := fmt.Sprintf("%s/conf/zoo.cfg.dynamic.%x", s.folder, q.list.Version)
+		q.must(os.WriteFile(file, []byte(list), 0o600))
+		list = "dynamicConfigFile=" + file + "\n"
+	}
+	s.process = realserver.Launch(q.T, q.jars, s.folder, properties.Render()+list, int(s.id))
+}
+
+func (q *realQuorum) kill(s *quorumServer) {
+	q.Helper()
+	if s.process != nil {
+		q.must(s.process.Command.Process.Kill())
+		<-s.process.Done
+		s.process = nil
+	}
+}
+
+// replace starts a server anew with another way, and returns when all serve.
+func (q *realQuorum) replace(s *quorumServer, way zkconfig.QuorumTLS) {
+	q.Helper()
+	q.kill(s)
+	q.launch(s, way)
+	q.serves()
+}
+
+// lose kills servers, and returns when the others serve. These must speak in different ways.
+func (q *realQuorum) lose(servers ...*quorumServer) {
+	q.Helper()
+	for _, s := range servers {
+		q.kill(s)
+	}
+	voters := slices.DeleteFunc(q.running(), func(s *quorumServer) bool { return !q.list.Voter(s.id) })
+	if !slices.ContainsFunc(voters, func(s *quorumServer) bool { return s.way != voters[0].way }) {
+		q.Fatalf("no mixture is left: %s", q)
+	}
+	q.serves()
+	q.Logf("elected: %s", q)
+}
+
+// handOver gives the leader another quorum port, as spec.update.leaderHandover does.
+func (q *realQuorum) handOver() {
+	q.Helper()
+	last, operator := q.leader, zkclient.Client{SessionTimeout: patience}
+	line, _ := q.list.Server(last.id)
+	line.Addresses = slices.Clone(line.Addresses)
+	line.Addresses[0].QuorumPort = q.ports.Quorum + q.ports.Admin - line.Addresses[0].QuorumPort // the other one of the two
+	_, err := operator.Reconfig(q.Context(), last.addr, superPassword, zkclient.Change{Version: q.list.Version, Joining: []zkconfig.Server{line}})
+	if !errors.Is(err, zkclient.ErrUnknownOutcome) {
+		q.must(err)
+	}
+	q.await("another one leads", func() bool { return q.inSync() && q.leader != last })
+	q.serves()
+	q.Logf("handed over: %s", q)
+}
+
+// patience is for what takes a second or two on a machine that has nothing else to do.
+const patience = 90 * time.Second
+
+// serves waits for all servers that run. Each then has every write so far, and takes another one.
+func (q *realQuorum) serves() {
+	q.Helper()
+	q.await("all serve in sync", q.inSync)
+	for _, s := range q.running() {
+		q.must(q.writeAt(s))
+	}
+	var err error
+	q.list, err = (&zkclient.Client{SessionTimeout: patience}).Membership(q.Context(), q.leader.addr)
+	q.must(err)
+}
+
+func (q *realQuorum) writeAt(s *quorumServer) error {
+	conn, _, err := zk.Connect([]string{s.addr}, patience, zk.WithLogger(unheard{}))
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	name := fmt.Sprint("write-", len(q.written))
+	if _, err := conn.Create("/"+name, nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+		return fmt.Errorf("write at server %d of %s: %w", s.id, q, err)
+	}
+	q.written = append(q.written, name)
+	children, _, err := conn.Children("/")
+	if lost := slices.DeleteFunc(slices.Clone(q.written), func(name string) bool { return slices.Contains(children, name) }); len(lost) > 0 {
+		return cmp.Or(err, fmt.Errorf("server %d of %s lacks %v", s.id, q, lost))
+	}
+	return nil
+}
+
+type unheard struct{}
+
+func (unheard) Printf(string, ...any) {}
+
+// inSync reports whether all servers that run serve under one leader, and notes who that is.
+func (q *realQuorum) inSync() bool {
+	var leaders []*quorumServer
+	for _, s := range q.running() {
+		state, err := fourletter.Dialer(fourletter.Direct).Mntr(q.Context(), s.addr)
+		if err != nil || !state.Broadcasting() {
+			return false
+		}
+		if zkclient.Role(state.ServerState) == zkclient.Leader {
+			leaders = append(leaders, s)
+		}
+	}
+	if len(leaders) == 1 {
+		q.leader = leaders[0]
+	}
+	return len(leaders) == 1
+}
+
+func (q *realQuorum) running() []*quorumServer {
+	return slices.DeleteFunc(slices.Clone(q.all), func(s *quorumServer) bool { return s.process == nil })
+}
+
+func (q *realQuorum) await(what string, is func() bool) {
+	q.Helper()
+	processes := make([]*realserver.Server, 0, len(q.all))
+	for _, s := range q.running() {
+		processes = append(processes, s.process)
+	}
+	realserver.Await(q.T, patience, fmt.Sprintf("%s: %s", what, q), is, processes...)
+}
+
+// String names the servers that run, with their ways. The last known leader has a star.
+func (q *realQuorum) String() string {
+	all := make([]string, 0, len(q.all))
+	for _, s := range q.running() {
+		all = append(all, fmt.Sprint(s.id, ":", s.way, map[bool]string{true: "*"}[s == q.leader]))
+	}
+	return fmt.Sprint(all)
+}
