@@ -51,6 +51,7 @@ fuzz: ## Fuzz every parser for FUZZTIME each.
 bench: ## Run the benchmarks, and roll ensembles on the cluster under writers (45 minutes).
 	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -timeout 1h -run '^$$' -bench . -benchmem ./...
 	@hack/lib/cost.sh -of quorum-tls,client-tls,both-tls -pairs 3
+	@hack/lib/cost.sh -of client-tls,client-no-provider -reconnects 1000 -pairs 1
 	@hack/lib/rollbench.sh
 
 image: ## Build the operator's image and load it on the cluster's nodes.

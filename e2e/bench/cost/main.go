@@ -1,7 +1,8 @@
 // Command cost measures what something costs a real ZooKeeper ensemble, by the throughput
 // and the latency of clients that write and read as fast as they can: ZooKeeper's metrics
 // provider, or TLS. Ensembles with each subject and one without any take turns, another one
-// going first in each round, so that all have the same noise.
+// going first in each round, so that all have the same noise. With -reconnects it measures
+// instead how long many clients take that come to one server at the same moment.
 //
 // Three servers run as plain processes, with the operator's own properties. Nothing of
 // the operator takes part.
@@ -31,6 +32,7 @@ type options struct {
 	loopback.Options
 	of             string
 	pairs, clients int
+	reconnects     int
 	warmUp, window time.Duration
 }
 
@@ -43,6 +45,7 @@ func main() {
 	flag.IntVar(&o.HeapMiB, "heap", 614, "heap of a server in `MiB`; 614 is the operator's default, 60 % of 1 GiB")
 	flag.IntVar(&o.pairs, "pairs", 5, "`number` of runs with each subject, and without")
 	flag.IntVar(&o.clients, "clients", 8, "`number` of requests that are under way at each server")
+	flag.IntVar(&o.reconnects, "reconnects", 0, "measure how long this `number` of clients takes to reconnect, and no requests")
 	flag.DurationVar(&o.warmUp, "warm-up", 10*time.Second, "how long the servers work before they are measured")
 	flag.DurationVar(&o.window, "window", 10*time.Second, "how long writes are measured, and reads")
 	flag.Parse()
@@ -58,9 +61,12 @@ func main() {
 func compare(ctx context.Context, out io.Writer, o *options) error {
 	turns := append([]string{nothing}, strings.Split(o.of, ",")...)
 	for _, subject := range turns[1:] {
-		if subjects[subject] == nil {
+		if subjects[subject] == nil || subject == nothing {
 			return fmt.Errorf("-of %q is no subject: see -help", subject)
 		}
+	}
+	if o.reconnects > 0 {
+		return compareReconnects(ctx, out, o, turns)
 	}
 	fmt.Fprintf(out, "Heap of %d MiB, %d requests under way at each server, %v of each kind after %v.\n\n", o.HeapMiB, o.clients, o.window, o.warmUp)
 	printHeader(out)
@@ -86,52 +92,55 @@ func compare(ctx context.Context, out io.Writer, o *options) error {
 	return nil
 }
 
-// measure starts three servers, with or without what is measured, and drives them.
-func measure(ctx context.Context, o *options, subject string) (r run, err error) {
+// withServers starts three servers with what is measured, and ends them after their use. The port
+// is the one for TLS, "" where they have none.
+func withServers(ctx context.Context, o *options, with subject, use func(ctx context.Context, e *loopback.Ensemble, securePort string) error) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	folder, err := os.MkdirTemp("", "cost-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(folder)
 	servers := o.Options
-	if subject != nothing {
-		folder, err := os.MkdirTemp("", "cost-")
-		if err != nil {
-			return r, err
-		}
-		defer os.RemoveAll(folder)
-		if servers.Set, err = subjects[subject](folder); err != nil {
-			return r, err
-		}
+	if servers.Set, err = with(folder); err != nil {
+		return err
 	}
 	e, err := loopback.New(servers)
 	if err != nil {
-		return r, err
+		return err
 	}
 	defer func() { err = errors.Join(err, e.Remove()) }()
 	defer e.KillAll()
 	if err := e.StartAll(ctx); err != nil {
-		return r, err
+		return err
 	}
 	securePort, _ := servers.Set.Get("secureClientPort")
-	clients, err := connect(ctx, e, o.clients, securePort)
-	if err != nil {
-		return r, err
-	}
-	if subject == metrics {
-		go scrape(ctx, e)
-	}
-	for _, phase := range []struct {
-		request func(*client) error
-		length  time.Duration
-		into    *rate
-	}{{(*client).write, o.warmUp / 2, nil}, {(*client).read, o.warmUp / 2, nil}, {(*client).write, o.window, &r.writes}, {(*client).read, o.window, &r.reads}} {
-		got, err := drive(ctx, clients, phase.length, phase.request)
+	return use(ctx, e, securePort)
+}
+
+// measure drives three servers, with or without what is measured.
+func measure(ctx context.Context, o *options, subject string) (r run, err error) {
+	err = withServers(ctx, o, subjects[subject], func(ctx context.Context, e *loopback.Ensemble, securePort string) error {
+		clients, err := connect(ctx, e, o.clients, securePort)
 		if err != nil {
-			return r, err
+			return err
 		}
-		if phase.into != nil {
-			*phase.into = got
+		if subject == metrics {
+			go scrape(ctx, e)
 		}
-	}
-	return r, nil
+		for _, phase := range []struct {
+			request func(*client) error
+			length  time.Duration
+			into    *rate
+		}{{(*client).write, o.warmUp / 2, &rate{}}, {(*client).read, o.warmUp / 2, &rate{}}, {(*client).write, o.window, &r.writes}, {(*client).read, o.window, &r.reads}} {
+			if *phase.into, err = drive(ctx, clients, phase.length, phase.request); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return r, err
 }
 
 // What can be measured.
@@ -144,12 +153,14 @@ const (
 type subject func(folder string) (zkconfig.Properties, error)
 
 var subjects = map[string]subject{
-	metrics:          providerProperties,
-	"quorum-tls":     quorumTLS,
-	"quorum-aes128":  both(quorumTLS, setting("ssl.quorum.ciphersuites", "TLS_AES_128_GCM_SHA256")),
-	"client-tls":     clientTLS,
-	"client-openssl": both(clientTLS, setting("ssl.sslProvider", "OPENSSL")),
-	"both-tls":       both(quorumTLS, clientTLS),
+	nothing:              func(string) (zkconfig.Properties, error) { return nil, nil },
+	metrics:              providerProperties,
+	"quorum-tls":         quorumTLS,
+	"quorum-aes128":      both(quorumTLS, setting("ssl.quorum.ciphersuites", "TLS_AES_128_GCM_SHA256")),
+	"client-tls":         clientTLS,
+	"client-openssl":     both(clientTLS, setting("ssl.sslProvider", "OPENSSL")),
+	"client-no-provider": without(clientTLS, "ssl.authProvider"),
+	"both-tls":           both(quorumTLS, clientTLS),
 }
 
 func both(a, b subject) subject {
@@ -157,6 +168,16 @@ func both(a, b subject) subject {
 		first, firstErr := a(folder)
 		second, secondErr := b(folder)
 		return append(first, second...), errors.Join(firstErr, secondErr)
+	}
+}
+
+func without(all subject, key string) subject {
+	return func(folder string) (zkconfig.Properties, error) {
+		properties, err := all(folder)
+		if _, set := properties.Get(key); err == nil && !set {
+			err = fmt.Errorf("the operator does not set %s", key)
+		}
+		return slices.DeleteFunc(properties, func(p zkconfig.Property) bool { return p.Key == key }), err
 	}
 }
 
