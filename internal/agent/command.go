@@ -17,6 +17,8 @@ import (
 const usage = `usage:
   zookeeper-agent install DIR    copy this program to DIR
   zookeeper-agent run [flags]    prepare and run the server of this Pod
+  zookeeper-agent client [flags] -- PROGRAM...
+                                 run ZooKeeper's own client with the credentials of this Pod
 `
 
 // exitUsage is what a wrong command line ends with, as the flag package does.
@@ -37,6 +39,8 @@ func Command(ctx context.Context, args []string) int {
 			return fail(err)
 		}
 		return code
+	case len(args) > 0 && args[0] == member.Client:
+		return fail(runClient(args[1:]))
 	default:
 		fmt.Fprint(os.Stderr, usage)
 		return exitUsage

@@ -65,6 +65,13 @@ const Program = "zookeeper-agent"
 const (
 	Install = "install" // followed by the directory to copy the agent to
 	Run     = "run"     // followed by flags
+	Client  = "client"  // followed by flags, and by the command of a client
+)
+
+// Flags of the command [Client] that kubectl zk shell gives.
+const (
+	FlagCertificate = "certificate" // make a [ClientPair] of what is in [ClientTLSDir]
+	FlagUser        = "user"        // make a [JAAS] for this user of [SASLDir]
 )
 
 // Flags of the command [Run] that the operator gives.

@@ -16,13 +16,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/spf13/pflag"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -355,7 +353,7 @@ func TestShell(t *testing.T) {
 	set.Spec.Template.Spec.Containers = []corev1.Container{{Name: "other", Image: "other"}, {Name: "zookeeper", Image: "mirror/zookeeper:3.9.5"}}
 	var all []string
 	for _, command := range [][]string{nil, {"ls", "/"}} {
-		run, err := shellRun(&v1alpha1.ZooKeeperEnsemble{}, set, "zk-shell-1", command)
+		run, err := shellRun(&v1alpha1.ZooKeeperEnsemble{ObjectMeta: set.ObjectMeta}, set, "zk-shell-1", identity{}, command)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -367,10 +365,9 @@ func TestShell(t *testing.T) {
 // The shell is one of the cluster that was typed, by whichever of kubectl's flags.
 func TestTheShellIsOfTheSameCluster(t *testing.T) {
 	t.Parallel()
-	flags := pflag.NewFlagSet("shell", pflag.ContinueOnError)
-	genericclioptions.NewConfigFlags(true).AddFlags(flags)
+	flags := newShellCommand(streams{}).Flags()
 	want := []string{"--as=ann", "--as-group=a,b", "--as-group=c", "--context=other", "--server=https://other", "--token=t"}
-	if err := flags.Parse(want); err != nil {
+	if err := flags.Parse(append([]string{"--certificate-secret=ours", "--sasl-user=ours"}, want...)); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(want, sameFlags(flags)); diff != "" {

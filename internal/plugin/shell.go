@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -18,14 +19,19 @@ import (
 )
 
 func newShellCommand(s streams) *cobra.Command {
+	var who identity
 	command := &cobra.Command{
 		Use:   "shell NAME [-- COMMAND...]",
 		Short: "Open ZooKeeper's own shell, in a Pod of its own",
 		Long: "Open ZooKeeper's own shell, zkCli.sh, in a Pod of its own, which is gone when you quit. The Pod has the image of the ensemble and meets " +
-			"the restricted Pod security standard. In a member's Pod the shell would take the server's memory.",
-		Example: "  kubectl zk shell zk\n  kubectl zk shell zk -- ls /",
-		Args:    cobra.MinimumNArgs(1),
+			"the restricted Pod security standard. In a member's Pod the shell would take the server's memory. " +
+			"It speaks TLS where plain text is closed. Credentials come from Secrets in the ensemble's namespace, which only that Pod reads.",
+		Example: "  kubectl zk shell zk\n  kubectl zk shell zk -- ls /\n" +
+			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka",
+		Args: cobra.MinimumNArgs(1),
 	}
+	command.Flags().StringVar(&who.certificate, certificateFlag, "", "Secret with tls.crt and tls.key of a client, which the shell shows")
+	command.Flags().StringVar(&who.user, userFlag, "", "user of spec.authentication.sasl.usersSecretName, as whom the shell logs in")
 	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
@@ -35,7 +41,7 @@ func newShellCommand(s streams) *cobra.Command {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(e), set); err != nil {
 			return err
 		}
-		run, err := shellRun(e, set, fmt.Sprintf("%s-shell-%x", e.Name, s.now().UnixMilli()), arguments[1:])
+		run, err := shellRun(e, set, fmt.Sprintf("%s-shell-%x", e.Name, s.now().UnixMilli()), who, arguments[1:])
 		if err != nil {
 			return err
 		}
@@ -53,6 +59,9 @@ func newShellCommand(s streams) *cobra.Command {
 func sameFlags(flags *pflag.FlagSet) []string {
 	var all []string
 	flags.Visit(func(flag *pflag.Flag) {
+		if flag.Name == certificateFlag || flag.Name == userFlag {
+			return
+		}
 		values := []string{flag.Value.String()}
 		if list, isList := flag.Value.(pflag.SliceValue); isList {
 			values = list.GetSlice()
@@ -65,8 +74,11 @@ func sameFlags(flags *pflag.FlagSet) []string {
 }
 
 // shellRun is what "kubectl run" is told, so that a shell runs beside an ensemble.
-func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name string, command []string) ([]string, error) {
-	spec := corev1.PodSpec{
+func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name string, who identity, command []string) ([]string, error) {
+	if err := who.check(e, &set.Spec.Template.Spec); err != nil {
+		return nil, err
+	}
+	pod := shellPod{PodSpec: corev1.PodSpec{
 		ImagePullSecrets: set.Spec.Template.Spec.ImagePullSecrets,
 		SecurityContext:  set.Spec.Template.Spec.SecurityContext, // the cluster lets the members run with it
 		Containers: []corev1.Container{{
@@ -75,12 +87,9 @@ func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name strin
 				AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 			},
 		}},
-	}
-	port, err := shellAccess(&spec, e, set)
-	if err != nil {
-		return nil, err
-	}
-	overrides, err := json.Marshal(map[string]any{"spec": spec})
+	}}
+	shell := pod.admit(e, &set.Spec.Template.Spec, who)
+	overrides, err := json.Marshal(map[string]any{"spec": pod.PodSpec})
 	if err != nil {
 		return nil, err
 	}
@@ -97,26 +106,5 @@ func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name strin
 	if len(command) == 0 {
 		run = append(run, "--tty")
 	}
-	return append(append(run, "--command", "--", "zkCli.sh", "-server", fmt.Sprintf("%s:%d", set.Name, port)), command...), nil
-}
-
-// shellAccess gives the Pod of a shell what it needs to be let in, and returns the port for it. By
-// TLS the shell trusts the certificates in the members' tls.crt, whatever names they have.
-func shellAccess(spec *corev1.PodSpec, e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet) (port int32, err error) {
-	access := workload.AccessOf(&set.Spec.Template.Spec)
-	byTLS := access.TLSOnly && workload.WantsClientTLS(e)
-	if access.Authenticated || byTLS && e.Spec.TLS.Client.ClientCertificates == v1alpha1.ClientCertificatesRequired {
-		return 0, fmt.Errorf("%s serves no client without credentials, and the shell has none: run zkCli.sh with yours, see docs/operations/authentication.md", e.Name)
-	}
-	if !byTLS {
-		return v1alpha1.ClientPort, nil
-	}
-	spec.Volumes = []corev1.Volume{{Name: "trusted", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-		SecretName: workload.CertificateSecretName(e), Items: []corev1.KeyToPath{{Key: corev1.TLSCertKey, Path: "servers.pem"}},
-	}}}}
-	spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "trusted", MountPath: "/trusted"}}
-	spec.Containers[0].Env = []corev1.EnvVar{{Name: "CLIENT_JVMFLAGS", Value: "-Dzookeeper.client.secure=true " +
-		"-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty " +
-		"-Dzookeeper.ssl.trustStore.location=/trusted/servers.pem -Dzookeeper.ssl.hostnameVerification=false"}}
-	return v1alpha1.SecurePort, nil
+	return slices.Concat(run, []string{"--command", "--"}, shell, command), nil
 }

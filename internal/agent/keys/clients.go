@@ -148,7 +148,7 @@ func (c *Clients) install() error {
 		c.trusts = c.trusts || unfit == nil
 	}
 	problem := c.give(member.ClientTrust, authorities, unfit)
-	pair, unfit := pairIn(dir)
+	pair, unfit := PairIn(dir)
 	problem = cmp.Or(c.give(member.ClientPair, pair, unfit), problem)
 	if path := filepath.Join(c.Installed, member.ClientPair); c.leaf == nil {
 		if installed, err := tls.LoadX509KeyPair(path, path); err == nil {
@@ -182,9 +182,9 @@ func (c *Clients) give(name string, content []byte, unfit error) error {
 	return unfit
 }
 
-// pairIn is the key with its certificates in the one form that the server reads: a single file,
+// PairIn is the key with its certificates in the one form that the server reads: a single file,
 // in which the key is in PKCS #8.
-func pairIn(dir string) ([]byte, error) {
+func PairIn(dir string) ([]byte, error) {
 	certificates, err := readIn(dir, member.Certificate, member.Certificate)
 	if err != nil {
 		return nil, err

@@ -17,6 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
+const digestModule = "org.apache.zookeeper.server.auth.DigestLoginModule"
+
 // Read returns the files of a mount that can be read, by their names.
 func Read(mount string) map[string][]byte {
 	dir, files := mounted.Dir(mount), map[string][]byte{}
@@ -40,18 +42,30 @@ func Users(passwords map[string][]byte) (config string, leftOut error) {
 		}
 		options = append(options, fmt.Sprintf("user_%s=%q", user, passwords[user])) // Java escapes printable ASCII as Go does
 	}
-	return section("org.apache.zookeeper.server.auth.DigestLoginModule", options...), leftOut
+	return section("Server", digestModule, options...), leftOut
+}
+
+// Login is the configuration of a client that logs in as one of some users.
+func Login(user string, passwords map[string][]byte) ([]byte, error) {
+	password, known := passwords[user]
+	if !known {
+		return nil, fmt.Errorf("the Secret of users has no user %s", user)
+	}
+	if err := member.CheckUser(user, string(password)); err != nil {
+		return nil, fmt.Errorf("user %s: %w", user, err)
+	}
+	return []byte(section("Client", digestModule, fmt.Sprintf("username=%q", user), fmt.Sprintf("password=%q", password))), nil
 }
 
 // Kerberos is the configuration for the keytab of a mount. _HOST in the principal stands for the host.
 func Kerberos(mount, principal, host string) string {
-	return section("com.sun.security.auth.module.Krb5LoginModule",
+	return section("Server", "com.sun.security.auth.module.Krb5LoginModule",
 		fmt.Sprintf("principal=%q", strings.Replace(principal, "/_HOST@", "/"+host+"@", 1)),
 		fmt.Sprintf("keyTab=%q", filepath.Join(mount, member.Keytab)),
 		"useKeyTab=true", "storeKey=true", "doNotPrompt=true",
 		"isInitiator=false") // or the server would not start while the KDC is away
 }
 
-func section(module string, options ...string) string {
-	return fmt.Sprintf("Server {\n  %s required\n  %s;\n};\n", module, strings.Join(options, "\n  "))
+func section(name, module string, options ...string) string {
+	return fmt.Sprintf("%s {\n  %s required\n  %s;\n};\n", name, module, strings.Join(options, "\n  "))
 }
