@@ -229,7 +229,7 @@ func (unheard) Printf(string, ...any) {}
 func (q *realQuorum) inSync() bool {
 	var leaders []*quorumServer
 	for _, s := range q.running() {
-		state, err := fourletter.Dialer(fourletter.Direct).Mntr(q.Context(), s.addr)
+		state, err := fourletter.Direct.Mntr(q.Context(), s.addr)
 		if err != nil || !state.Broadcasting() {
 			return false
 		}
