@@ -62,6 +62,7 @@ reference=$repository:$tag
 find "$CACHE/operator" -mindepth 1 -maxdepth 1 -mtime +2 -exec rm -rf {} + 2>/dev/null || true
 [[ $tag != "${VERSION:-}" ]] || rm -rf "$CACHE/operator/$tag"
 keep "$CACHE/operator/$tag" pack "$reference"
+log "the image is in $CACHE/operator/$tag/image.tar"
 if use_engine; then
   "$LIB/load.sh" "$reference" "$CACHE/operator/$tag/image.tar"
 fi

@@ -20,6 +20,25 @@ die() {
   exit 1
 }
 
+# need PROGRAM... fails with the names of all that are missing.
+need() {
+  local name missing=
+  for name; do
+    type -P "$name" >/dev/null || missing+=" $name"
+  done
+  [[ -z $missing ]] || die "install these first:$missing (docs/development.md has the list)"
+}
+
+[[ $OSTYPE == linux* ]] || die "these scripts run on Linux only: use a virtual machine, or make build for the programs alone"
+((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || die "this is bash $BASH_VERSION: install 4.4 or later"
+need go tar flock timeout sha256sum
+
+# without PATTERN COMMAND... runs a command, and drops those lines of its errors that match.
+without() { { "${@:2}" 2>&1 >&3 3>&- | { grep --text --line-buffered -v "$1" || true; } >&2; } 3>&1; }
+
+# The Go command has no flag against its line for each download, of which a first build has hundreds.
+go() { without '^go: downloading ' command go "$@"; }
+
 # key FILE... prints a short hash of the files' contents: the part of a cache
 # entry's name that changes when what it was made from changes.
 key() { cat "$@" | sha256sum | cut -c1-12; }

@@ -10,6 +10,7 @@
 # warning names them.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
+need jq
 cd "$ROOT"
 
 govulncheck=$("$LIB/tool.sh" govulncheck)
