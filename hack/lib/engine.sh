@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Sourced after lib.sh: which container engine holds the cluster, and how.
 #
-# Two ways lead to the same cluster. "published": Docker or podman works and
-# Docker Hub answers, so nodes and ZooKeeper run the published images. "built":
+# Two ways lead to the same cluster. "published": Docker or podman works, so
+# nodes and ZooKeeper run the published images. "built", where Docker Hub is silent:
 # everything is built from Go modules, Debian packages and Maven Central, and
 # podman runs it. CLUSTER_WAY overrides the choice.
 
@@ -16,24 +16,28 @@ export KUBECONFIG=$CACHE/kubeconfig
 [[ $CLUSTER == zookeeper-operator ]] || KUBECONFIG=$CACHE/kubeconfig-$CLUSTER
 
 engine_answers() { timeout 3 "$1" info >/dev/null 2>&1; }
-registry_answers() { curl --silent --output /dev/null --max-time 2 https://registry-1.docker.io/v2/; }
+registry_answers() { curl --silent --output /dev/null --max-time 2 https://registry-1.docker.io/v2/ 2>/dev/null; }
+can_build() { ((EUID == 0)) && [[ -f /etc/debian_version && $(uname -m) == x86_64 ]]; }
 
 choose_way() {
   WAY=${CLUSTER_WAY:-}
-  if [[ -z $WAY ]] && registry_answers; then
+  # An engine may have a mirror or a proxy that curl knows nothing of.
+  if [[ -z $WAY ]] && { ! can_build || registry_answers; }; then
     WAY=published
   fi
   if [[ $WAY == published ]]; then
     for ENGINE in docker podman; do
       if engine_answers "$ENGINE"; then
-        log "$ENGINE works and Docker Hub answers: using the published images"
+        log "$ENGINE works: using the published images"
         return
       fi
     done
   fi
+  [[ ${CLUSTER_WAY:-} != published ]] || die "neither docker nor podman answers: start one of them"
+  can_build || die "start Docker or podman; a cluster without their published images needs root on Debian 12 for amd64"
   WAY=built
   ENGINE=podman
-  log "no container engine with a registry answers: using podman, and images built here"
+  log "using podman, and images built here; CLUSTER_WAY=published takes those of Docker Hub or its mirror"
 }
 
 # use_engine takes the engine of the cluster that exists; it fails without one.
