@@ -68,6 +68,22 @@ func TestHelmPullsTheChart(t *testing.T) {
 	wantText(t, run(t, "helm", "template", "--plain-http", chart+"@"+digest), "ghcr.io/zkensemble/zookeeper-operator:"+version)
 }
 
+func TestPushReplacesNoVersion(t *testing.T) {
+	t.Parallel()
+	version, _ := released(t, "image")
+	path := pushToNewRegistry(t)
+	run(t, "./push.sh", path) // the same bytes again, as after a run that was cut short
+	image := path + "/zookeeper-operator:" + version
+	run(t, "crane", "copy", path+"/charts/zookeeper-operator:"+version, image)
+	other := run(t, "crane", "digest", image)
+	said, err := try(t, "./push.sh", path)
+	if err == nil {
+		t.Error("the push succeeded")
+	}
+	wantText(t, said, "exists with other content")
+	wantText(t, run(t, "crane", "digest", image), other)
+}
+
 // pushToNewRegistry starts a registry on loopback and returns where the release is in it.
 func pushToNewRegistry(t *testing.T) string {
 	t.Helper()
