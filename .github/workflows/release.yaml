@@ -8,7 +8,24 @@ permissions:
   contents: read
 
 jobs:
+  # In seconds, and not after the hours of the tests.
+  version:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: The chart and the changelog name the version of the tag
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          version=${version%%-*}
+          grep -Fx "version: $version" charts/zookeeper-operator/Chart.yaml
+          grep -Fx "appVersion: $version" charts/zookeeper-operator/Chart.yaml
+          [[ $GITHUB_REF_NAME == *-* ]] || grep -E "^## \[?${version//./\\.}\b" CHANGELOG.md
+
   test:
+    needs: version
     uses: ./.github/workflows/test.yaml
 
   release:
