@@ -131,7 +131,7 @@ func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 	texts[alertsFile], texts[dashboardFile] = readFile(t, alertsFile), readFile(t, dashboardFile)
 	named := 0
 	for path, text := range texts {
-		for _, name := range regexp.MustCompile(`\bzookeeper_(?:ensemble|member|server)_[a-z_]+\b`).FindAllString(text, -1) {
+		for _, name := range regexp.MustCompile(`\bzookeeper_(?:ensemble|member|server|jvm)_[a-z_]+\b`).FindAllString(text, -1) {
 			named++
 			name = strings.TrimSuffix(strings.TrimSuffix(name, "_sum"), "_count")
 			if !exported[name] && !strings.HasSuffix(name, "_") {

@@ -14,6 +14,7 @@ import (
 	"os/signal"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -32,8 +33,9 @@ type settings struct {
 	prepare.Options
 	access
 	volumes    volumes
-	moving     sync.Mutex // held while a backup is on its way
-	rescuing   sync.Mutex // held while what no quorum vouches for is sent
+	moving     sync.Mutex   // held while a backup is on its way
+	rescuing   sync.Mutex   // held while what no quorum vouches for is sent
+	pid        atomic.Int64 // of the server, once it runs
 	prove      func(ctx context.Context, addr string) error
 	keys       keys.Keys
 	quorumTLS  zkconfig.QuorumTLS
@@ -169,7 +171,7 @@ func runMember(ctx context.Context, args []string) (int, error) {
 	if err := s.tellFamily(); err != nil {
 		return 0, err
 	}
-	code, err := supervise.Run([]string{s.server, "start-foreground", configFile}, stop)
+	code, err := supervise.Run([]string{s.server, "start-foreground", configFile}, stop, func(pid int) { s.pid.Store(int64(pid)) })
 	if err == nil {
 		logf("the server ended with exit code %d", code)
 	}
@@ -215,7 +217,7 @@ func (s *settings) serveClients(ctx context.Context, probed *probe.Member) {
 
 // measured answers Prometheus.
 func (s *settings) measured(probed *probe.Member) http.Handler {
-	return metrics.Source{Member: probed, DataDir: s.DataDir, LogDir: s.LogDir}.Handler()
+	return metrics.Source{Member: probed, DataDir: s.DataDir, LogDir: s.LogDir, PID: func() int { return int(s.pid.Load()) }}.Handler()
 }
 
 // makeReady returns when the server may be started.

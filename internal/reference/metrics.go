@@ -28,7 +28,8 @@ func metricsPage() string {
 	section(&b, "The operator", "At port 8080, beside the metrics of controller-runtime. All have the labels `namespace` and `ensemble`.",
 		ensemble.Descriptions(), "namespace", "ensemble")
 	section(&b, "The members", "At port 7000 of each. The labels `namespace`, `ensemble` and `pod` are given by the scrape. "+
-		"Those of `zookeeper_server_` are there while the server is part of a quorum.", metrics.Descriptions())
+		"Those of `zookeeper_server_` are there while the server is part of a quorum, and those of `zookeeper_jvm_` while it runs "+
+		"on HotSpot, under a user that has a name in the image, and without `-XX:+PerfDisableSharedMem` or `-XX:-UsePerfData`.", metrics.Descriptions())
 	return b.String()
 }
 

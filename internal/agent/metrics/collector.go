@@ -44,7 +44,7 @@ func Descriptions() []*prometheus.Desc {
 	for _, t := range times {
 		all = append(all, t.desc)
 	}
-	return all
+	return append(all, jvmDescs...)
 }
 
 // The states of a member, beside the phases in which its server does not run yet.
@@ -86,6 +86,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 		tell(infoDesc, 1, monitor.Version)
 		c.collectServer(ch)
 	}
+	c.collectJVM(ch)
 	does := doing(state.Phase, monitor, err)
 	for _, other := range states {
 		tell(stateDesc, oneIf(other == does), other)

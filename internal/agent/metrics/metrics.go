@@ -28,6 +28,8 @@ type Source struct {
 	Member *probe.Member
 	// DataDir and LogDir are the volumes, the same directory if there is one.
 	DataDir, LogDir string
+	// PID returns the process id of the server, 0 before it runs. Without it nothing is told of the JVM.
+	PID func() int
 }
 
 // answer is a text in Prometheus' format, or why there is none.

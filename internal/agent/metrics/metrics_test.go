@@ -251,7 +251,7 @@ func TestEveryMetricIsThere(t *testing.T) {
 			t.Parallel()
 			folder, p := t.TempDir(), realserver.FreePorts(t)
 			data := filepath.Join(folder, "data")
-			realserver.Launch(t, realserver.Jars(t, release), folder, fmt.Sprintf("dataDir=%s\ninitLimit=30\nsyncLimit=5\nstandaloneEnabled=false\n"+
+			server := realserver.Launch(t, realserver.Jars(t, release), folder, fmt.Sprintf("dataDir=%s\ninitLimit=30\nsyncLimit=5\nstandaloneEnabled=false\n"+
 				"reconfigEnabled=true\nadmin.enableServer=false\n4lw.commands.whitelist=mntr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n",
 				data, p.Quorum, p.Election, p.Client), 1)
 			if err := os.Symlink(filepath.Join(folder, "conf"), filepath.Join(data, "conf")); err != nil { // where a member has it
@@ -269,13 +269,33 @@ func TestEveryMetricIsThere(t *testing.T) {
 				case <-time.After(100 * time.Millisecond):
 				}
 			}
-			text := ask(t, metrics.Source{Member: m, DataDir: data, LogDir: data}.Handler())
+			handler := metrics.Source{Member: m, DataDir: data, LogDir: data, PID: func() int { return server.Command.Process.Pid }}.Handler()
+			wantJVM(t, scrape(t, handler))
+			text := ask(t, handler)
 			for _, name := range names() {
 				if !strings.Contains(text, "# TYPE "+name+" ") {
 					t.Errorf("%s is not there", name)
 				}
 			}
 		})
+	}
+}
+
+// wantJVM wants numbers that fit a young server with a heap of 128 MiB.
+func wantJVM(t *testing.T, samples map[string]float64) {
+	t.Helper()
+	const heap = 128 << 20
+	for name, bounds := range map[string][2]float64{
+		`zookeeper_jvm_heap_max_bytes{generation="old"}`: {heap / 2, heap + 8}, // G1 adds a word, so that no size is 0
+		"zookeeper_jvm_threads":                          {10, 500},
+		"zookeeper_jvm_pause_duration_seconds_sum":       {1e-6, 60},
+	} {
+		if got := samples[name]; got < bounds[0] || got > bounds[1] {
+			t.Errorf("%s is %v, want it within %v", name, got, bounds)
+		}
+	}
+	if used := samples[`zookeeper_jvm_heap_used_bytes{generation="young"}`] + samples[`zookeeper_jvm_heap_used_bytes{generation="old"}`]; used < 1<<20 || used > heap {
+		t.Errorf("%v bytes of the heap are in use", used)
 	}
 }
 

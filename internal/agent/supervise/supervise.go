@@ -14,8 +14,8 @@ import (
 // Run starts a command, collects every child that ends, as process 1 must, and
 // returns the exit code once the command itself has ended: its own, or 128 plus
 // the signal that killed it. A signal on stop kills the command and all its
-// descendants in its process group.
-func Run(argv []string, stop <-chan os.Signal) (int, error) {
+// descendants in its process group. started is told the command's process id.
+func Run(argv []string, stop <-chan os.Signal, started func(pid int)) (int, error) {
 	// The process is not known to os/exec, which would wait for it as well.
 	pid, err := syscall.ForkExec(argv[0], argv, &syscall.ProcAttr{
 		Env:   os.Environ(),
@@ -25,6 +25,7 @@ func Run(argv []string, stop <-chan os.Signal) (int, error) {
 	if err != nil {
 		return 0, &os.PathError{Op: "start", Path: argv[0], Err: err}
 	}
+	started(pid)
 	ended := make(chan struct{})
 	defer close(ended)
 	go func() {

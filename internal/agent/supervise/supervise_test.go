@@ -29,7 +29,7 @@ func superviseScript(text string) int {
 	if os.Getenv("STOP") != "" {
 		stop <- syscall.SIGTERM
 	}
-	code, err := supervise.Run([]string{"/bin/sh", "-c", text}, stop)
+	code, err := supervise.Run([]string{"/bin/sh", "-c", text}, stop, func(int) {})
 	if err != nil {
 		return 99
 	}
@@ -108,7 +108,7 @@ func running(pid int) bool {
 
 func TestMissingProgram(t *testing.T) {
 	t.Parallel()
-	if _, err := supervise.Run([]string{"/no/such/program"}, nil); err == nil {
+	if _, err := supervise.Run([]string{"/no/such/program"}, nil, func(pid int) { t.Errorf("process %d was started", pid) }); err == nil {
 		t.Error("a missing program started")
 	}
 }

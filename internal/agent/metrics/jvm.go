@@ -1,0 +1,116 @@
+package metrics
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"strconv"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+func jvmDesc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("zookeeper_jvm_"+name, help, labels, nil)
+}
+
+var (
+	heapUsedDesc = jvmDesc("heap_used_bytes", "Heap in use, garbage included, in the young and the old generation. The tree ends up in the old one.", "generation")
+	heapMaxDesc  = jvmDesc("heap_max_bytes", "Size to which a generation can grow. With the collector G1 each can have the whole heap.", "generation")
+	garbageDesc  = jvmDesc("gc_duration_seconds", "Time for collecting garbage.")
+	pauseDesc    = jvmDesc("pause_duration_seconds", "Time in which all threads stood still, for collecting garbage or another reason.")
+	threadsDesc  = jvmDesc("threads", "Threads of the server.")
+
+	jvmDescs = []*prometheus.Desc{heapUsedDesc, heapMaxDesc, garbageDesc, pauseDesc, threadsDesc}
+)
+
+// collectJVM tells the counters that HotSpot keeps in a file for jstat. To read them costs the
+// server nothing, and works while it hangs. A JVM that keeps no such file has no metrics.
+func (c collector) collectJVM(ch chan<- prometheus.Metric) {
+	if c.PID == nil {
+		return
+	}
+	files, _ := filepath.Glob(filepath.Join(member.TempDir, "hsperfdata_*", strconv.Itoa(c.PID()))) // the pattern is well formed
+	if len(files) == 0 {
+		return
+	}
+	content, err := os.ReadFile(files[0])
+	if err != nil {
+		return // the server has just ended
+	}
+	counters := readCounters(content)
+	ticks := counters["sun.os.hrt.frequency"]
+	if ticks <= 0 {
+		return // it is still starting
+	}
+	for i, name := range []string{"young", "old"} {
+		generation := fmt.Sprint("sun.gc.generation.", i)
+		if most, ok := counters[generation+".maxCapacity"]; ok {
+			ch <- prometheus.MustNewConstMetric(heapMaxDesc, prometheus.GaugeValue, most, name)
+			ch <- prometheus.MustNewConstMetric(heapUsedDesc, prometheus.GaugeValue, counters.sum(generation+".space.*.used"), name)
+		}
+	}
+	ch <- prometheus.MustNewConstSummary(garbageDesc, uint64(counters.sum("sun.gc.collector.*.invocations")), counters.sum("sun.gc.collector.*.time")/ticks, nil)
+	ch <- prometheus.MustNewConstSummary(pauseDesc, uint64(counters["sun.rt.safepoints"]), counters["sun.rt.safepointTime"]/ticks, nil)
+	ch <- prometheus.MustNewConstMetric(threadsDesc, prometheus.GaugeValue, counters["java.threads.live"])
+}
+
+// counters are the numbers of a JVM by their names.
+type counters map[string]float64
+
+// sum adds up those whose names match a pattern.
+func (c counters) sum(pattern string) (sum float64) {
+	for name, value := range c {
+		if matches, _ := path.Match(pattern, name); matches { // the patterns are well formed
+			sum += value
+		}
+	}
+	return sum
+}
+
+// The file is a head and a chain of entries, with numbers in the byte order of the machine.
+type (
+	countersHead struct {
+		Magic          [4]byte
+		_, Major       byte
+		_              [18]byte
+		First, Entries uint32
+	}
+	counterHead struct {
+		Length, Name, Elements uint32 // Name and Value count from the start of the entry
+		Type                   byte
+		_                      [3]byte
+		Value                  uint32
+	}
+)
+
+// readCounters returns the numbers up to the first entry that is not whole: the JVM
+// writes while the file is read.
+func readCounters(content []byte) counters {
+	var head countersHead
+	if _, err := binary.Decode(content, binary.NativeEndian, &head); err != nil || string(head.Magic[:]) != "\xca\xfe\xc0\xc0" || head.Major != 2 {
+		return nil
+	}
+	all, rest := counters{}, from(content, head.First)
+	for range head.Entries {
+		var entry counterHead
+		size, err := binary.Decode(rest, binary.NativeEndian, &entry)
+		if err != nil || int(entry.Length) < size || int(entry.Length) > len(rest) {
+			break
+		}
+		var value int64
+		name, _, _ := bytes.Cut(from(rest[:entry.Length], entry.Name), []byte{0})
+		if _, err := binary.Decode(from(rest[:entry.Length], entry.Value), binary.NativeEndian, &value); err == nil && entry.Type == 'J' && entry.Elements == 0 {
+			all[string(name)] = float64(value)
+		}
+		rest = rest[entry.Length:]
+	}
+	return all
+}
+
+// from is the content from an offset on, and empty where that lies behind its end.
+func from(content []byte, offset uint32) []byte { return content[min(int(offset), len(content)):] }
