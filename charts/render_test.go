@@ -179,7 +179,7 @@ func TestServerAcceptsEverything(t *testing.T) {
 			"nodeSelector.disk=ssd", "tolerations[0].operator=Exists", "priorityClassName=important", "metrics.enabled=false",
 			"image.digest=sha256:" + strings.Repeat("a", 64), "serviceAccount.annotations.note=x", "replicas=2",
 			"commonLabels.team=platform", "deploymentAnnotations.note=x", "rbac.aggregateClusterRoles=true", "podDisruptionBudget.enabled=true",
-			"podDisruptionBudget.maxUnavailable=50%",
+			"podDisruptionBudget.maxUnavailable=50%", "global.imagePullSecrets={all}",
 		},
 	} {
 		for _, o := range render(t, values...) {
@@ -425,7 +425,7 @@ func TestWrongValues(t *testing.T) {
 		{"a misspelled nested value", "image.tagg=a", "tagg"},
 		{"a wrong type", "replicas=many", "replicas"},
 		{"a wrong digest", "image.digest=sha256:1", "digest"},
-		{"metrics on the port of the probes", "metrics.port=8081", "port"},
+		{"metrics on the port of the probes", "metrics.port=8081", "the port of the probes"},
 		{"a budget that blocks every drain", "podDisruptionBudget.maxUnavailable=0", "maxUnavailable"},
 		{"a log level that is none", "log.level=verbose", "log"},
 		{"a log level of nothing", "log.level=0", "log"},

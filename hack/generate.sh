@@ -17,10 +17,10 @@ sed -i -E '/^ {14}config:$/,/type: string$/ s/^( +)type: string$/\1x-kubernetes-
 \1  rule: type(self) in [string]/' charts/zookeeper-operator/files/crds/*_zookeeperensembles.yaml
 log "generating the role from the markers in the code"
 "$controller_gen" rbac:roleName=zookeeper-operator paths=./controllers/... output:rbac:dir=charts/zookeeper-operator/files
-if [[ -f charts/zookeeper-operator/README.md.gotmpl ]]; then
-  log "generating the chart's README"
-  "$("$LIB/tool.sh" helm-docs)" --log-level warning --chart-search-root charts
-fi
+log "generating the chart's README and the schema of its values"
+"$("$LIB/tool.sh" helm-docs)" --log-level warning --chart-search-root charts
+"$("$LIB/tool.sh" helm-schema)" --values charts/zookeeper-operator/values.yaml --use-helm-docs --indent 2 \
+  --schema-root.additional-properties=false --output charts/zookeeper-operator/values.schema.json >/dev/null
 log "generating the dashboard"
 dashboard=$(go -C "$LIB/tools/dashboard" run .)
 echo "$dashboard" >charts/zookeeper-operator/files/dashboard.json

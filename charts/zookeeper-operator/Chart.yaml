@@ -14,6 +14,11 @@ keywords:
 annotations:
   artifacthub.io/category: database
   artifacthub.io/license: Apache-2.0
+  artifacthub.io/links: |
+    - name: Documentation
+      url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/README.md
+    - name: support
+      url: https://github.com/zkensemble/zookeeper-operator/issues
   artifacthub.io/operator: "true"
   artifacthub.io/operatorCapabilities: Full Lifecycle
   artifacthub.io/crds: |

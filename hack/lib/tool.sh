@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints the path of a development tool, built when it is not in the cache.
 #
-#   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck
+#   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck
 #   hack/lib/tool.sh goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local
 #
 # Versions are those of go.tools.mod; golangci-lint, goreleaser, govulncheck, helm, kube-router and promtool have a
@@ -55,6 +55,7 @@ controller-gen)
   ;;
 crd-ref-docs) tool "$name" "$ROOT" "$tools" github.com/elastic/crd-ref-docs github.com/elastic/crd-ref-docs ;;
 helm-docs) tool "$name" "$ROOT" "$tools" github.com/norwoodj/helm-docs/cmd/helm-docs github.com/norwoodj/helm-docs ;;
+helm-schema) tool "$name" "$ROOT" "$tools" github.com/losisin/helm-values-schema-json/v2{,} ;;
 ginkgo)
   tool "$name" "$ROOT" "$ROOT/go.mod" github.com/onsi/ginkgo/v2/ginkgo github.com/onsi/ginkgo/v2
   ;;
@@ -85,5 +86,5 @@ qemu-aarch64) debian_tool "$name" qemu-user ;;
 krb5kdc) debian_tool "$name" krb5-kdc ;;
 kadmin.local) debian_tool "$name" krb5-admin-server ;;
 ipset | shellcheck) debian_tool "$name" "$name" ;;
-*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local" ;;
+*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local" ;;
 esac

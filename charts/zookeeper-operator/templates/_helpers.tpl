@@ -1,6 +1,8 @@
 {{- /* Names are those of the release, so that two releases of different names can live in one cluster. */ -}}
 {{- define "zookeeper-operator.name" -}}
-{{- if contains .Chart.Name .Release.Name -}}
+{{- if .Values.fullnameOverride -}}
+{{- .Values.fullnameOverride -}}
+{{- else if contains .Chart.Name .Release.Name -}}
 {{- .Release.Name | trunc 50 | trimSuffix "-" -}}
 {{- else -}}
 {{- printf "%s-%s" .Release.Name .Chart.Name | trunc 50 | trimSuffix "-" -}}
@@ -13,7 +15,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
 {{- define "zookeeper-operator.labels" -}}
-{{ include "zookeeper-operator.ownLabels" . }}{{ include "zookeeper-operator.otherLabels" .Values.commonLabels }}
+{{ include "zookeeper-operator.ownLabels" . }}{{ include "zookeeper-operator.otherLabels" (merge dict .Values.commonLabels .Values.global.commonLabels) }}
 {{- end -}}
 
 {{- define "zookeeper-operator.ownLabels" -}}
@@ -31,11 +33,25 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{- define "zookeeper-operator.image" -}}
-{{- if .Values.image.digest -}}
-{{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
-{{- else -}}
-{{- printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- $repository := .Values.image.repository -}}
+{{- with .Values.global.imageRegistry -}}
+{{- /* The first part of a name is a registry if it has a dot or a port, or is localhost. */ -}}
+{{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $repository "") -}}
 {{- end -}}
+{{- if .Values.image.digest -}}
+{{- printf "%s@%s" $repository .Values.image.digest -}}
+{{- else -}}
+{{- printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Charts disagree on whether a global pull secret is a name or an object. */ -}}
+{{- define "zookeeper-operator.pullSecrets" -}}
+{{- $secrets := .Values.imagePullSecrets | default list -}}
+{{- range .Values.global.imagePullSecrets -}}
+{{- $secrets = append $secrets (ternary (dict "name" .) . (kindIs "string" .)) -}}
+{{- end -}}
+{{- with $secrets }}{{ toYaml (uniq .) }}{{ end -}}
 {{- end -}}
 
 {{- /* Without a name, every Pod of the namespace that names none would get the operator's rights. */ -}}

@@ -4,6 +4,9 @@
 {{- if and .Values.strategy (ne (dig "type" "" (.Values.strategy | default dict)) "Recreate") (not .Values.leaderElection.enabled) }}
 {{- fail "strategy is not Recreate without leader election: two operators would work at once; remove strategy, or set leaderElection.enabled" }}
 {{- end }}
+{{- if eq (int .Values.metrics.port) 8081 }}
+{{- fail "metrics.port is 8081, which is the port of the probes; choose another one" }}
+{{- end }}
 {{- $tls := .Values.metrics.tls }}
 {{- if and $tls.requireClientCertificate (not $tls.secretName) }}
 {{- fail "metrics.tls.requireClientCertificate needs TLS; set metrics.tls.secretName" }}
@@ -44,7 +47,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- $others := merge dict .Values.podLabels .Values.commonLabels }}
+        {{- $others := merge dict .Values.podLabels .Values.commonLabels .Values.global.commonLabels }}
         {{- print (include "zookeeper-operator.ownLabels" .) (include "zookeeper-operator.otherLabels" $others) | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: operator
@@ -53,9 +56,9 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ include "zookeeper-operator.serviceAccount" . }}
-      {{- with .Values.imagePullSecrets }}
+      {{- with include "zookeeper-operator.pullSecrets" . }}
       imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
+        {{- nindent 8 . }}
       {{- end }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
@@ -70,7 +73,7 @@ spec:
       securityContext:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       containers:
         - name: operator
           image: {{ include "zookeeper-operator.image" . }}
@@ -132,8 +135,9 @@ spec:
             httpGet:
               path: /healthz
               port: probes
-            initialDelaySeconds: 10
-            periodSeconds: 20
+            {{- with .Values.livenessProbe }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           {{- with .Values.resources }}
           resources:
             {{- toYaml . | nindent 12 }}

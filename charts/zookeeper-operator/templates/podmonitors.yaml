@@ -4,13 +4,15 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ include "zookeeper-operator.name" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Values.metrics.podMonitor.namespace | default .Release.Namespace }}
   labels:
     {{- include "zookeeper-operator.labels" . | nindent 4 }}
     {{- with .Values.metrics.podMonitor.labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  namespaceSelector:
+    matchNames: [{{ .Release.Namespace | quote }}]
   selector:
     matchLabels:
       {{- include "zookeeper-operator.selector" . | nindent 6 }}
@@ -41,7 +43,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ include "zookeeper-operator.name" . }}-ensembles
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Values.metrics.podMonitor.namespace | default .Release.Namespace }}
   labels:
     {{- include "zookeeper-operator.labels" . | nindent 4 }}
     {{- with .Values.metrics.podMonitor.labels }}

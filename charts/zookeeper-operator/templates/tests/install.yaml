@@ -1,6 +1,6 @@
 {{- /* "helm test" runs "kubectl zk check install" with the operator's rights, and one more for its own Deployment, without which it would see no operator. */ -}}
 {{- $name := printf "%s-test" (include "zookeeper-operator.name" .) }}
-{{- if .Values.rbac.create }}
+{{- if and .Values.test.enabled .Values.rbac.create }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -48,9 +48,9 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   serviceAccountName: {{ include "zookeeper-operator.serviceAccount" . }}
-  {{- with .Values.imagePullSecrets }}
+  {{- with include "zookeeper-operator.pullSecrets" . }}
   imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
+    {{- nindent 4 . }}
   {{- end }}
   restartPolicy: Never
   {{- with .Values.podSecurityContext }}
