@@ -9,6 +9,7 @@
 source "$(dirname "$0")/lib/lib.sh"
 export LC_ALL=C TZ=UTC
 umask 022
+need git jq
 
 home=https://github.com/zkensemble/zookeeper-operator
 registry=ghcr.io/zkensemble
@@ -21,7 +22,11 @@ commit=$(git rev-parse HEAD)
 version=${VERSION:-$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null ||
   echo "$(sed -n 's/^version: //p' charts/zookeeper-operator/Chart.yaml)-dev.g${commit:0:12}")}
 version=${version#v}
-[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || die "VERSION is $version: write it like 1.2.3 or 1.2.3-rc.1"
+# Go passes over a tag that is not strictly semantic, and the programs would tell another version.
+number='(0|[1-9][0-9]*)'
+word="($number|[0-9]*[A-Za-z-][0-9A-Za-z-]*)"
+[[ $version =~ ^$number\.$number\.$number(-$word(\.$word)*)?$ ]] || die "VERSION is $version: write it like 1.2.3 or 1.2.3-rc.1"
+[[ $version == [01].* ]] || grep -q "^module .*/v${version%%.*}\$" go.mod || die "for $version the module's path must end with /v${version%%.*}"
 git diff --quiet HEAD || die "a release is made from a commit: commit or stash your changes"
 SOURCE_DATE_EPOCH=$(git log -1 --no-show-signature --format=%ct)
 export SOURCE_DATE_EPOCH
@@ -78,6 +83,10 @@ cat charts/zookeeper-operator/files/crds/*.yaml >"$out/crds.yaml"
 for crd in charts/zookeeper-operator/files/crds/*.yaml; do
   "$work/pack" schema "$crd" "$out"
 done
+cp hack/release/kustomization.yaml "$out"
+
+log "collecting the licences"
+"$work/tree/hack/lib/licences.sh" texts >"$out/licences.txt"
 
 cd "$out"
 sha256sum -- * >"$work/checksums.txt"

@@ -1,6 +1,10 @@
 #!/usr/bin/env bash
 # Fails when a module that is linked into what is shipped has no licence that lets
 # anybody use and pass it on, as the text of its licence says.
+#
+#   hack/lib/licences.sh [texts]
+#
+# "texts" prints the licences and notices, which have to go with the programs.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 cd "$ROOT"
@@ -22,8 +26,31 @@ licence() {
   done
 }
 
+# modules prints path and folder of each module that is linked, for any system.
+modules() {
+  local system
+  for system in linux darwin windows; do
+    GOOS=$system CGO_ENABLED=0 go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./cmd/... || return
+  done | LC_ALL=C sort -u
+}
+
+# texts NAME FOLDER prints the licences and notices of a module.
+texts() {
+  local file
+  for file in "$2"/{LICENSE,LICENCE,COPYING,NOTICE,PATENTS}*; do
+    [[ ! -f $file ]] || printf '==== %s: %s\n\n%s\n\n' "$1" "${file##*/}" "$(<"$file")"
+  done
+}
+
+linked=$(modules)
 unknown=()
 while read -r module folder; do
   [[ -n $(licence "$folder") ]] || unknown+=("$module")
-done < <(go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./cmd/... | sort -u)
+done <<<"$linked"
 ((${#unknown[@]} == 0)) || die "read the licences of these modules, which hack/lib/licences.sh does not know: ${unknown[*]}"
+[[ ${1:-} == texts ]] || exit 0
+texts zookeeper-operator "$ROOT"
+texts Go "$(go env GOROOT)"
+while read -r module folder; do
+  texts "$module" "$folder"
+done <<<"$linked"
