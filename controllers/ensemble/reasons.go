@@ -160,7 +160,7 @@ var reasons = map[plan.Reason]row{
 		}
 		line := "Members do not show clients what spec.tls.client asks for: " + seen.certificate.String()
 		if seen.facts.Update.Uncertified {
-			line += "; the others are not restarted before that is put right, since they have a certificate"
+			line += "; the others are not restarted before that is corrected, since they have a certificate"
 		}
 		return line
 	}},

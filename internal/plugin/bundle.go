@@ -34,7 +34,7 @@ func newBundleCommand(s streams) *cobra.Command {
 		Short: "Collect what a bug report needs into one file",
 		Long: "Collect what a bug report needs into one file: the objects of an ensemble, its events, what its members and the operator " +
 			"log and measure. Secrets are not read, nor is any znode, and values that may be secret are removed from everything else. " +
-			"What you may not read is left out, and named in the file's README.txt.",
+			"What you are not allowed to read is left out, and named in the file's README.txt.",
 		Example: "  kubectl zk bundle zk\n  kubectl zk bundle zk -o zk.zip --since=1h",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -25,7 +25,7 @@ func newCheckCommand(s streams) *cobra.Command {
 	install := &cobra.Command{
 		Use:   "install",
 		Short: "Check that an operator works, and that the cluster has what ensembles need",
-		Long: "Check that an operator works, and that the cluster has what ensembles need. What you may not read is left open. " +
+		Long: "Check that an operator works, and that the cluster has what ensembles need. What you are not allowed to read is left open. " +
 			"It ends with exit status 1 where something is missing without which no ensemble is looked after. \"helm test\" does the same.",
 		Example: "  kubectl zk check install",
 		Args:    cobra.NoArgs,
@@ -46,7 +46,7 @@ func newCheckCommand(s streams) *cobra.Command {
 			result, why, err := look.do(ctx, c)
 			switch {
 			case apierrors.IsForbidden(err):
-				result, why = open, "you may not read it"
+				result, why = open, "you are not allowed to read it"
 			case err != nil:
 				return fmt.Errorf("%s: %w", look.at, err)
 			}
@@ -114,7 +114,7 @@ func (s streams) checkOperators(ctx context.Context, c *cluster) (outcome, strin
 	case len(operators) == 0 && all:
 		return missing, "there is none: install the chart", nil
 	case len(operators) == 0:
-		return open, fmt.Sprintf("there is none in the namespace %s, and you may not look into others", c.namespace), nil
+		return open, fmt.Sprintf("there is none in the namespace %s, and you are not allowed to look into others", c.namespace), nil
 	}
 	result, words := fine, make([]string, 0, len(operators))
 	for i := range operators {

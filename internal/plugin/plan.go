@@ -337,7 +337,7 @@ func (s streams) writeSteps(b *strings.Builder, f *forecast) {
 func (f *forecast) shutOut() string {
 	for _, c := range f.Changes {
 		if strings.HasPrefix(c.Field, "spec.network.") || strings.HasPrefix(c.Field, "spec.services.") {
-			return "clients that may not connect any more are cut off"
+			return "clients that are no longer allowed to connect are cut off"
 		}
 	}
 	return "clients notice nothing"

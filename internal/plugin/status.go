@@ -268,7 +268,7 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 		fmt.Fprintf(&b, "\n%s\n", s.wrapped("! "+warning, "  "))
 	}
 	if apierrors.IsForbidden(refused) {
-		fmt.Fprintf(&b, "\n%s\n", s.wrapped("Nodes and restarts are left out: you may not list Pods in the namespace "+e.Namespace+".", ""))
+		fmt.Fprintf(&b, "\n%s\n", s.wrapped("Nodes and restarts are left out: you are not allowed to list Pods in the namespace "+e.Namespace+".", ""))
 	} else if refused != nil {
 		fmt.Fprintf(&b, "\n%s\n", s.wrapped("Nodes and restarts are left out: "+refused.Error(), ""))
 	}
