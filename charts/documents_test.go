@@ -166,7 +166,7 @@ func hasValue(values map[string]any, keys []string) bool {
 	return ok && hasValue(inner, keys[1:])
 }
 
-// The page of what is in scope names the servers that the tests start.
+// The page of supported versions names the servers that the tests start.
 func TestDocumentsNameTheServersOfTheTests(t *testing.T) {
 	t.Parallel()
 	script, err := os.ReadFile("../hack/lib/lib.sh")
@@ -178,8 +178,8 @@ func TestDocumentsNameTheServersOfTheTests(t *testing.T) {
 		t.Fatal("hack/lib/lib.sh has no versions of ZooKeeper")
 	}
 	sentence := "The tests start servers of " + versions[1] + ", " + versions[2] + " and " + versions[3] + ";"
-	if !strings.Contains(documents(t)["../docs/scope.md"], sentence) {
-		t.Errorf("docs/scope.md does not say %q", sentence)
+	if !strings.Contains(documents(t)["../docs/versions.md"], sentence) {
+		t.Errorf("docs/versions.md does not say %q", sentence)
 	}
 }
 
@@ -205,4 +205,30 @@ func documents(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	return texts
+}
+
+// misleading are words that readers take for something else, and what to write instead.
+var misleading = map[string]string{
+	`surely`:                                 "certainly",
+	`may\s+not\s+(?:read|write|list)`:        "is not allowed to",
+	`approves?\s+of\s+(?:the\s+revision|it)`: "approve",
+	`put\s+(?:\w+\s+){0,2}right`:             "correct",
+	`mend(?:s|ed)?`:                          "fix",
+	`had\s+back`:                             "recovered",
+	`for\s+ever`:                             "forever",
+	`by\s+all\s+means`:                       "always",
+}
+
+// Many readers have English as a second or third language.
+func TestDocumentsUsePlainWords(t *testing.T) {
+	t.Parallel()
+	texts := documents(t)
+	for pattern, better := range misleading {
+		words := regexp.MustCompile(`(?i)\b` + pattern + `\b`)
+		for path, text := range texts {
+			if found := words.FindString(text); found != "" {
+				t.Errorf("%s: write %q instead of %q", path, better, found)
+			}
+		}
+	}
 }

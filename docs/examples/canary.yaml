@@ -1,4 +1,4 @@
-# A change reaches one server first, and the others when somebody has approved it:
+# A change reaches one server first, and the others when someone has approved it:
 #   kubectl zk approve zk
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble

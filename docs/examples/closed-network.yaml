@@ -1,5 +1,5 @@
 # Only Pods with the label zookeeper-client=true reach the clients' port, in this namespace and in "apps".
-# It takes a network plugin that enforces policies.
+# It needs a network plugin that enforces policies.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:

@@ -1,5 +1,5 @@
 # TLS among the servers, and for clients at port 2281 with a certificate of cert-manager.
-# Clients without TLS still use port 2181.
+# Clients without TLS still use port 2181. It needs cert-manager, and an Issuer, here "company", in the namespace.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

@@ -1,4 +1,4 @@
-# Three ZooKeeper servers on three nodes. Everything that is not said here has a
+# Three ZooKeeper servers, on three nodes if there are so many. Everything that is not said here has a
 # default that is safe for production, except that small resources are asked for
 # so that it also fits on a laptop.
 apiVersion: zkensemble.dev/v1alpha1

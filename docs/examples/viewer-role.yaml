@@ -10,7 +10,7 @@ rules:
   - apiGroups: [""]
     resources: [pods, pods/log, persistentvolumeclaims, configmaps, services, events]
     verbs: [get, list, watch]
-  # For top, mntr, srvr, ruok and isro. Whoever has it reaches every port of the Pods.
+  # For top, mntr, srvr, ruok and isro. Anyone who has it reaches every port of the Pods.
   - apiGroups: [""]
     resources: [pods/portforward]
     verbs: [get, create]
