@@ -268,6 +268,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/golden
             - github.com/zkensemble/zookeeper-operator/internal/member
+            - github.com/zkensemble/zookeeper-operator/internal/pages
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter
             - github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest
@@ -283,6 +284,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/e2e
             - github.com/zkensemble/zookeeper-operator/internal/authority
+            - github.com/zkensemble/zookeeper-operator/internal/pages
         unit:
           list-mode: lax
           files: ["$test", "!**/e2e/**"]

@@ -74,7 +74,8 @@ func terminalWidth(out io.Writer) int {
 	return 0
 }
 
-func run(arguments []string, s streams) int {
+// newRootCommand has all commands below it.
+func newRootCommand(s streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-zk",
 		Short: "Show and steer ZooKeeper ensembles, and check their configuration",
@@ -106,6 +107,11 @@ func run(arguments []string, s streams) int {
 	add("cluster", newSteeringCommands(s)...)
 	add("cluster", newBackupCommand(s), newRestoreCommand(s))
 	add("files", newLintCommand(s), newConvertCommand(s), newExplainCommand(s), newTxlogCommand(s))
+	return root
+}
+
+func run(arguments []string, s streams) int {
+	root := newRootCommand(s)
 	root.SetArgs(append([]string{}, arguments...)) // for nil, cobra takes those of the process
 	root.SetIn(s.in)
 	root.SetOut(s.out)

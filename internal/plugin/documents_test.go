@@ -1,0 +1,67 @@
+package plugin
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zkensemble/zookeeper-operator/internal/pages"
+)
+
+// Every "kubectl zk" of the documents is a command line that the plugin takes.
+func TestDocumentsCallCommandsThatExist(t *testing.T) {
+	t.Parallel()
+	commands, err := pages.All("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checked := 0
+	for _, c := range commands {
+		for _, call := range c.Calls {
+			if len(call.Words) < 3 || call.Words[0] != "kubectl" || call.Words[1] != "zk" {
+				continue
+			}
+			checked++
+			if err := accepts(call.Words[2:], c.Inline); err != nil {
+				t.Errorf("%s: %s: %v", c.Place(), strings.Join(call.Words, " "), err)
+			}
+		}
+	}
+	if checked < 100 {
+		t.Errorf("only %d calls found in the documents", checked)
+	}
+}
+
+func TestWrongCallsOfThePluginAreFound(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"stats zk", "check instal", "status zk --verbos", "status zk zk", "scale zk --replicas=five", "plan -f"} {
+		if accepts(strings.Fields(line), false) == nil {
+			t.Errorf("kubectl zk %s passes", line)
+		}
+	}
+}
+
+// accepts checks a command line as cobra does before it runs the command. A part of one may lack
+// arguments and values.
+func accepts(arguments []string, partial bool) error {
+	command, rest, err := newRootCommand(streams{}).Find(arguments)
+	if err != nil {
+		return err
+	}
+	command.InitDefaultHelpFlag()
+	err = command.ParseFlags(rest)
+	_, lacksValue := errors.AsType[*pflag.ValueRequiredError](err)
+	switch left := command.Flags().Args(); {
+	case err != nil && (!partial || !lacksValue):
+		return err
+	case !command.Runnable() && len(left) > 0:
+		return fmt.Errorf("%s has no command %s", command.Name(), left[0])
+	case partial:
+		return nil
+	default:
+		return errors.Join(command.ValidateArgs(left), command.ValidateRequiredFlags(), command.ValidateFlagGroups())
+	}
+}
