@@ -198,10 +198,12 @@ func (r *reader) checkUsage(words []string, partial bool) error {
 		at = len(words) - 2
 	}
 	help, err := r.run(words[0], slices.Insert(slices.Clone(words[1:]), at+1, "--help")...)
+	// With a file, apply and create are whole, although they have commands below them.
+	hasFile := slices.Contains(words, "-f") || slices.Contains(words, "-k")
 	switch {
 	case partial && strings.Contains(help, "flag needs an argument"):
 		return nil
-	case err == nil && !partial && strings.Contains(help, "Available Commands:") && !slices.Contains(words, "-f"):
+	case err == nil && !partial && strings.Contains(help, "Available Commands:") && !hasFile:
 		return errors.New("this is no whole command")
 	default:
 		return err
