@@ -109,16 +109,23 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 	}, NodeTimeout(2*threeRolls))
 })
 
-var _ = Describe("An ensemble that requires TLS from its beginning", Ordered, full, Label("tls", "access"), func() {
+var _ = Describe("An ensemble that requires TLS and credentials from its beginning", Ordered, full, Label("tls", "access"), func() {
 	zk := Watched("issued", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.TLS.Client = &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSRequired, IssuerRef: &v1alpha1.IssuerReference{Name: "company"}}
+		s.TLS.Client.ClientCertificates = v1alpha1.ClientCertificatesOptional
+		s.TLS.Client.ClientCAs = &v1alpha1.CertificateBundle{Kind: v1alpha1.BundleSecret, Name: certificateSecret}
+		s.Authentication = v1alpha1.Authentication{
+			RequireAnyOf: []v1alpha1.Scheme{v1alpha1.SchemeX509, v1alpha1.SchemeSASL}, SASL: &v1alpha1.SASL{UsersSecretName: "users"},
+		}
 	})
 
-	It("asks cert-manager for its certificate", Label("D13"), func(ctx SpecContext) {
+	It("asks cert-manager for its certificate, and lets a shell in", Label("D13"), func(ctx SpecContext) {
 		company, plugin, name := zk.trust(ctx), buildPlugin(ctx), zk.Name+"-tls-issued"
 		kubectl := func(line string) string { return zk.kubectlWith(ctx, plugin, "", strings.Fields(line)...) }
 		kubectl("apply --server-side -f " + certificateCRD(ctx))
 		kubectl("wait --for=condition=Established crd/certificates.cert-manager.io")
+		must(zk.keepCertificate(ctx, got(company.Issue("alice", time.Hour)), company.PEM))
+		kubectl("create secret generic users --from-literal=bob=his")
 		must(zk.Create(ctx))
 		Await(ctx, time.Minute, "the status says which right the operator lacks", func(ctx context.Context) error {
 			live, err := zk.Get(ctx)
@@ -139,7 +146,8 @@ var _ = Describe("An ensemble that requires TLS from its beginning", Ordered, fu
 		}, metav1.CreateOptions{}))
 		zk.AwaitHealthy(ctx, mountedWithin)
 		zk.expectPlaintext(ctx, false)
-		Expect(zk.plugin(ctx, plugin, "", "shell", zk.Name, "--", "ls", "/zookeeper")).To(ContainSubstring("[config, quota]"))
+		Expect(kubectl("zk shell " + zk.Name + " --certificate-secret " + certificateSecret + " -- whoami")).To(ContainSubstring("x509: CN=alice"))
+		Expect(kubectl("zk shell " + zk.Name + " --sasl-user bob -- whoami")).To(ContainSubstring("sasl: bob"))
 	}, NodeTimeout(2*mountedWithin))
 })
 
