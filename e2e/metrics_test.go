@@ -41,6 +41,7 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 				Expect(samples).To(HaveKeyWithValue(series, want), "%s", name)
 			}
 			Expect(samples[`zookeeper_member_volume_available_bytes{volume="data"}`]).To(BeNumerically(">", mebibyte), "%s", name)
+			Expect(samples[`zookeeper_jvm_heap_max_bytes{generation="old"}`]).To(BeNumerically(">", mebibyte), "%s", name)
 			Expect(samples["zookeeper_server_packets_received_total{}"]).To(BeNumerically(">", 0), "%s", name)
 		}
 		operator := got(zk.cluster.Operator(ctx))
