@@ -107,7 +107,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 // stageKey writes a key for all members, as the operator makes it.
 func stageKey(t *testing.T, dir string) {
 	t.Helper()
-	ring, _, err := keyring.Ring{}.Turn(nil, time.Now(), keyring.NewKey)
+	ring, _, err := keyring.Ring{}.Turn(nil, keyring.Wish{}, time.Now(), keyring.NewKey)
 	for name, content := range ring.Data(nil) {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}

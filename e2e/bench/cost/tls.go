@@ -18,7 +18,7 @@ import (
 
 // quorumTLS has servers speak nothing but TLS with one another, with a key of the operator's.
 func quorumTLS(folder string) (zkconfig.Properties, error) {
-	ring, _, err := keyring.Ring{}.Turn(nil, time.Now(), keyring.NewKey)
+	ring, _, err := keyring.Ring{}.Turn(nil, keyring.Wish{}, time.Now(), keyring.NewKey)
 	if err != nil {
 		return nil, err
 	}
