@@ -203,6 +203,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube
+            - github.com/zkensemble/zookeeper-operator/internal/authority
             - github.com/zkensemble/zookeeper-operator/internal/drift
             - github.com/zkensemble/zookeeper-operator/internal/golden
             - github.com/zkensemble/zookeeper-operator/internal/member

@@ -59,7 +59,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 		"kind load archive image.tar":                                             "no whole command",
 		"make upp":                                                                "No rule",
 		"make e2e LABLES=A1":                                                      "no script reads",
-		"VERSOIN=1 make image":                                                    "no script reads",
+		"RELEASE_NAME=1 make image":                                               "no script reads",
 		"hack/lib/none.sh":                                                        "no such file",
 	} {
 		wrong, err := pages.Commands("wrong.md", "```sh\n"+line+"\n```\n")

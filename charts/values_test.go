@@ -128,7 +128,7 @@ func TestEverySectionRefusesOtherKeys(t *testing.T) {
 	t.Parallel()
 	var check func(name string, section valueSchema)
 	check = func(name string, section valueSchema) {
-		if closed := section.AdditionalProperties == false; len(section.Properties) > 0 && !closed && name != "global" {
+		if open, said := section.AdditionalProperties.(bool); len(section.Properties) > 0 && (open || !said) && name != "global" {
 			t.Errorf("a misspelled key in %q is accepted", name)
 		}
 		for name, value := range section.Properties {

@@ -106,7 +106,6 @@ func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) erro
 	}
 	err := r.observeKeys(ctx, seen)
 	seen.facts.EncryptionChanges = !e.Reached() || !e.ring.Meets(e.wish, time.Now()) || e.slow != ""
-	seen.facts.CertificateInvalid = seen.facts.CertificateInvalid || e.unfit != nil
 	return err
 }
 
@@ -125,6 +124,7 @@ func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error 
 	}
 	if e.wish.Key, e.unfit = keyring.ReadGiven(secret.Data, time.Now()); e.unfit != nil {
 		e.unfit = fmt.Errorf("the Secret %s of spec.tls.quorum.secretName: %w", name, e.unfit)
+		seen.facts.CertificateInvalid = true
 	}
 	return nil
 }

@@ -37,7 +37,7 @@ func TestDocumentsCallCommandsThatExist(t *testing.T) {
 
 func TestWrongCallsOfThePluginAreFound(t *testing.T) {
 	t.Parallel()
-	for _, line := range []string{"stats zk", "check instal", "status zk --verbos", "status zk zk", "scale zk --replicas=five", "plan -f"} {
+	for _, line := range []string{"stats zk", "check instal", "status zk --verbos", "status zk other", "scale zk --replicas=five", "plan -f"} {
 		if accepts(strings.Fields(line), false) == nil {
 			t.Errorf("kubectl zk %s passes", line)
 		}

@@ -34,6 +34,11 @@ func (w Wish) isMetBy(k *Key, now time.Time) bool {
 	return isOurs(k.leaf) && !k.isOld(now)
 }
 
+// takesBack reports whether a key is one that a user gave, and gives no more.
+func (w Wish) takesBack(k *Key) bool {
+	return k != nil && !isOurs(k.leaf) && (w.Key == nil || !w.Key.leaf.Equal(k.leaf))
+}
+
 // ReadGiven reads the key of a user, from tls.crt and tls.key of a Secret of the type
 // kubernetes.io/tls. The error says why members cannot use it, and quotes nothing secret.
 //

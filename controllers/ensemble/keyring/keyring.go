@@ -77,22 +77,14 @@ func (r Ring) Delays(m Member) bool {
 
 // Turn is the ring that follows on the way to a wish, and whether it is another one.
 func (r Ring) Turn(members []Member, wish Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
-	lost := r.Shown == nil && r.Next == nil
-	unknown := r.unknownOf(members, lost)
-	switch {
-	case lost && len(members) == 0:
-		next, err = r.renewed(nil, wish.Key, now, newKey)
-		next.Shown, next.Next = next.Next, nil
-		return next, err == nil, err
-	case lost && len(unknown) == 0:
-		return r, false, nil // nobody has said yet which key it was
-	case lost:
-		next, err = r.renewed(unknown, nil, now, newKey) // no member can start meanwhile, so with a key that surely works
-		return next, err == nil, err
+	if r.Shown == nil && r.Next == nil {
+		return r.afterLoss(members, wish, now, newKey)
+	}
+	switch unknown := r.unknownOf(members, false); {
 	case len(unknown) > 0 && len(r.Accepted)+len(unknown) <= mostAccepted:
 		// Somebody put an older state back. Its keys are new to the members.
 		return Ring{Next: cmp.Or(r.Next, r.Shown), Accepted: slices.Concat(r.Accepted, unknown)}, true, nil
-	case r.Shown != nil && r.Next != nil && !isOurs(r.Next.leaf) && (wish.Key == nil || !wish.isMetBy(r.Next, now)):
+	case r.Shown != nil && wish.takesBack(r.Next):
 		// Nobody shows it yet, and perhaps no server can read it.
 		isNext := func(der []byte) bool { return bytes.Equal(der, r.Next.Certificate) }
 		return Ring{Shown: r.Shown, Accepted: slices.DeleteFunc(slices.Clone(r.Accepted), isNext)}, true, nil
@@ -108,6 +100,20 @@ func (r Ring) Turn(members []Member, wish Wish, now time.Time, newKey func(time.
 	default:
 		return r, false, nil
 	}
+}
+
+// afterLoss is the turn of a ring without a key, as the first one is too.
+func (r Ring) afterLoss(members []Member, wish Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
+	switch unknown := r.unknownOf(members, true); {
+	case len(members) == 0:
+		next, err = r.renewed(nil, wish.Key, now, newKey)
+		next.Shown, next.Next = next.Next, nil
+	case len(unknown) == 0:
+		return r, false, nil // nobody has said yet which key it was
+	default:
+		next, err = r.renewed(unknown, nil, now, newKey) // no member can start meanwhile, so with a key that is known to work
+	}
+	return next, err == nil, err
 }
 
 // renewed is the ring with a key that is yet to be accepted: the given one, or else a new one. A

@@ -45,23 +45,31 @@ func spanOf(accesses []zkconfig.ClientAccess) (all, some zkconfig.ClientAccess) 
 	return all, some
 }
 
+// unused reports whether no member runs that a client could be using.
+func (a *Access) unused() bool { return a.Stopped || len(a.Present) == 0 }
+
 // Next is how the next template lets clients in.
 func (a *Access) Next() zkconfig.ClientAccess {
 	all, some := spanOf(a.Present)
-	unused := a.Stopped || len(a.Present) == 0
-	onlyByTLS := a.Forming || unused || some.Unadvertised // clients come, if there are any
+	onlyByTLS := a.Forming || a.unused() || some.Unadvertised // clients come, if there are any
 	reached := a.Settled && all.TLS
 	next := a.Wanted
 	next.TLSOnly = next.TLSOnly && !a.PortsListed && (onlyByTLS || reached)
-	lags := a.Wanted.TLSOnly && !next.TLSOnly
+	lags := next.TLSOnly != a.Wanted.TLSOnly
 	next.Unadvertised = lags && onlyByTLS
 	if onlyByTLS || some.Authenticated {
-		mayBeOpen := lags || next.TLSOnly && a.PortsUnknown && (unused || some.Authenticated)
-		next.Authenticated = next.Authenticated || mayBeOpen && a.Certificates // in place of the closed port
+		next.Authenticated = next.Authenticated || a.guardsPort(lags, some.Authenticated)
 	} else {
 		next.Authenticated = next.Authenticated && reached && !lags // one roll does both
 	}
 	return next
+}
+
+// guardsPort reports whether credentials are required in place of a closed port: certificates are
+// to keep strangers out, and port 2181 is open yet or may be.
+func (a *Access) guardsPort(open, guarded bool) bool {
+	mayBeOpen := a.PortsUnknown && (a.unused() || guarded)
+	return a.Wanted.TLSOnly && a.Certificates && (open || mayBeOpen)
 }
 
 // Least is what holds of every Pod, and of all that can be made from now on.

@@ -43,6 +43,19 @@ func agentImage(live *appsv1.StatefulSet, hash, own string) string {
 	return own
 }
 
+// heldAnnotations tell of the newest template of a StatefulSet, for the time when it has a newer one.
+func heldAnnotations(live *appsv1.StatefulSet) map[string]string {
+	was := live.Annotations
+	last := map[string]string{
+		heldHashAnnotation: was[templateHashAnnotation], heldImageAnnotation: was[agentImageAnnotation],
+		heldConfigAnnotation: ConfigMapOf(live), heldVersionAnnotation: was[versionAnnotation],
+	}
+	if access := AccessOf(&live.Spec.Template.Spec); access.TLS {
+		last[heldAccessAnnotation] = fmt.Sprintf(accessFormat, access.TLSOnly, access.Unadvertised, access.Authenticated)
+	}
+	return last
+}
+
 // held tells of the template that all members ran last, for as long as it is not the
 // newest permanently: its agent, its ConfigMap, its version and whom it lets in. A change
 // of the template has it remember the one before, unless that was never run by all: then what is
@@ -57,14 +70,7 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 	case newest == hash && in.Complete && rolledOut(live):
 		return nil
 	case newest != hash && newest != "" && was[agentImageAnnotation] != "" && (in.Complete || in.Served && !remembers):
-		last := map[string]string{
-			heldHashAnnotation: newest, heldImageAnnotation: was[agentImageAnnotation],
-			heldConfigAnnotation: ConfigMapOf(live), heldVersionAnnotation: was[versionAnnotation],
-		}
-		if access := AccessOf(&live.Spec.Template.Spec); access.TLS {
-			last[heldAccessAnnotation] = fmt.Sprintf(accessFormat, access.TLSOnly, access.Unadvertised, access.Authenticated)
-		}
-		return last
+		return heldAnnotations(live)
 	case !remembers:
 		return nil
 	}
