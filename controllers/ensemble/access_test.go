@@ -168,6 +168,20 @@ func TestAnEnsembleThatIsLockedWhileStoppedStartsLocked(t *testing.T) {
 	h.awaitSettled(e)
 }
 
+// A StatefulSet that has never served is open while it is stopped. It gets its Pods again all the same.
+func TestALockedEnsembleThatNeverServedIsStartedAgain(t *testing.T) {
+	t.Parallel()
+	h := certified(t)
+	e, set := h.ensemble(1, requiresTLS, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{badFlag} }), &appsv1.StatefulSet{}
+	h.eventually("there is a Pod", func() bool { return len(h.pods()) == 1 })
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{badFlag, "-Xss512k"} })
+	h.eventually("there is another revision", func() bool { return h.get("zk", set) && !lags(set) && !rolledOut(set) })
+	h.change(e, stopped)
+	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 && h.get("zk", set) && *set.Spec.Replicas == 0 })
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeRun })
+	h.eventually("there is a Pod again", func() bool { return len(h.pods()) == 1 })
+}
+
 // While a Pod may come back with port 2181, the Service leads there.
 func TestTheHeldRevisionKeepsItsPortInTheService(t *testing.T) {
 	t.Parallel()

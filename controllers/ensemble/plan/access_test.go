@@ -172,6 +172,20 @@ func TestKeptVolumesStartWithoutStrangers(t *testing.T) {
 	}
 }
 
+// An open StatefulSet never comes to make its Pods from the newest template, so the wait would not end.
+func TestAStatefulSetThatAwaitsItsLockIsHeldAndEmpty(t *testing.T) {
+	t.Parallel()
+	for _, stop := range []bool{false, true} {
+		o := whole(1)
+		o.Members = []Member{{Pod: NoPod}}
+		o.Stop, o.AwaitsLock = stop, true
+		o.Groups[Voters].Live, o.Groups[Voters].Hold = 0, Hold{Exists: true, Open: true}
+		if d := Next(&o); !d.Apply || d.Open[Voters] || d.Replicas != 0 {
+			t.Errorf("stop: %t: %+v", stop, d)
+		}
+	}
+}
+
 // closing are observations in which it is time to take the client ports off the list.
 func closing(n int32) (all []Observation) {
 	for _, change := range []func(*Observation){

@@ -34,6 +34,8 @@ func (o *Observation) opens(g Group, d Decision) bool {
 	switch {
 	case h.Changes || !h.Exists:
 		return false
+	case g == Voters && o.AwaitsLock: // its controller takes the newest for the one that all ran only while it is held
+		return false
 	case h.Lags:
 		return h.Open
 	case h.RolledOut:
