@@ -39,7 +39,7 @@ func (l identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) 
 		return nil // wherever certificates are asked for, one suffices
 	}
 	access, loginSuffices := workload.AccessOf(members), slices.Contains(asked.RequireAnyOf, v1alpha1.SchemeSASL)
-	needsCertificate := access.TLSOnly && requiresCertificate(e)
+	needsCertificate := hasNoPlaintext(members) && workload.WantsCertificates(e)
 	if !needsCertificate && (!access.Authenticated || loginSuffices && l.user != "") {
 		return nil
 	}
@@ -62,14 +62,16 @@ func refusal(ensemble string, certificate, user bool) error {
 	return fmt.Errorf("%s requires credentials: add %s", ensemble, strings.Join(ways, ", or "))
 }
 
-func requiresCertificate(e *v1alpha1.ZooKeeperEnsemble) bool {
-	return workload.WantsClientTLS(e) && e.Spec.TLS.Client.ClientCertificates == v1alpha1.ClientCertificatesRequired
+// hasNoPlaintext reports whether the Service leads to no port for plain text.
+func hasNoPlaintext(members *corev1.PodSpec) bool {
+	access := workload.AccessOf(members)
+	return access.TLSOnly || access.Unadvertised
 }
 
 // speaksTLS reports whether a shell has to speak TLS, or has a password to protect and can.
 func (l identity) speaksTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
-	protects := l.user != "" && workload.HasClientTLS(members) && !requiresCertificate(e)
-	return workload.WantsClientTLS(e) && (workload.AccessOf(members).TLSOnly || l.certificate != "" || protects)
+	protects := l.user != "" && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
+	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || l.certificate != "" || protects)
 }
 
 // shellPod is the Pod of a shell while it is put together.
