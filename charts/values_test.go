@@ -83,7 +83,7 @@ func TestGlobalRegistryReplacesOnlyARegistry(t *testing.T) {
 func TestEveryValueHasAnEffect(t *testing.T) {
 	t.Parallel()
 	everything := []string{
-		"podDisruptionBudget.enabled=true", "networkPolicy.enabled=true", "metrics.service.enabled=true",
+		"podDisruptionBudget.enabled=true", "networkPolicy.enabled=true", "test.ensemble.enabled=true", "metrics.service.enabled=true",
 		"metrics.podMonitor.enabled=true", "metrics.prometheusRule.enabled=true", "metrics.dashboard.enabled=true", "serviceAccount.name=mine",
 		"metrics.tls.secretName=mine", "metrics.podMonitor.tlsConfig.serverName=mine",
 	}

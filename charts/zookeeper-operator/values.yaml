@@ -240,3 +240,14 @@ volumeMounts: [] # @schema item: object
 test: # @schema additionalProperties: false
   # -- Give the release a test, for helm test.
   enabled: true
+  ensemble: # @schema additionalProperties: false
+    # -- Let the test also create an ensemble, write to it, read from it and delete it. It runs in the first of watchNamespaces, or else in the release's namespace.
+    enabled: false
+    # -- Spec of that ensemble. The client runs its image too, and speaks plain text.
+    spec: # @schema skipProperties: true
+      version: 3.9.5
+      replicas: 1
+      storage:
+        retention: Delete
+        data:
+          size: 256Mi
