@@ -79,18 +79,31 @@ var _ = Describe("A second operator over the namespace of an ensemble", Ordered,
 // and takes it away at the end of the spec. The first operator is then as it was.
 func (e *Ensemble) addOperator(ctx context.Context, namespace string) {
 	GinkgoHelper()
-	image := got(e.cluster.Operator(ctx)).Spec.Containers[0].Image
-	colon := strings.LastIndex(image, ":")
-	root := got(moduleRoot())
+	values := e.cluster.valuesBeside(ctx)
 	DeferCleanup(func(ctx SpecContext) {
 		e.cluster.scaleOperator(ctx, 1)
 		e.cluster.AwaitOperator(ctx)
 		e.cluster.tellToTakeOver(ctx, false)
 		helm(ctx, "uninstall", secondRelease, "--namespace", namespace, "--ignore-not-found", "--wait")
 	})
-	helm(ctx, "install", secondRelease, filepath.Join(root, "charts", "zookeeper-operator"), "--namespace", namespace, "--wait",
-		"--set", "crds.enabled=false", "--set", "rbac.nodes=false", "--set", "watchNamespaces={"+e.Namespace+"}",
-		"--set", "clusterDomain="+clusterDomain, "--set", "image.repository="+image[:colon], "--set-string", "image.tag="+image[colon+1:])
+	helm(ctx, append([]string{"install", secondRelease, chartFolder(), "--namespace", namespace, "--wait", "--set", "watchNamespaces={" + e.Namespace + "}"}, values...)...)
+}
+
+// chartFolder is the chart of this tree.
+func chartFolder() string {
+	GinkgoHelper()
+	return filepath.Join(got(moduleRoot()), "charts", "zookeeper-operator")
+}
+
+// valuesBeside are the flags for Helm of a release beside the first one, with its image.
+func (c *Cluster) valuesBeside(ctx context.Context) []string {
+	GinkgoHelper()
+	image := got(c.Operator(ctx)).Spec.Containers[0].Image
+	colon := strings.LastIndex(image, ":")
+	return []string{
+		"--set", "crds.enabled=false", "--set", "rbac.nodes=false", "--set", "clusterDomain=" + clusterDomain,
+		"--set", "image.repository=" + image[:colon], "--set-string", "image.tag=" + image[colon+1:],
+	}
 }
 
 // helm runs a command of Helm.
