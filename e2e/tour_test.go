@@ -91,12 +91,17 @@ type terminal struct {
 
 func newTerminal(ctx context.Context, namespace string) *terminal {
 	t := &terminal{folder: buildPlugin(ctx)}
-	config := got(clientcmd.NewDefaultClientConfigLoadingRules().Load())
-	config.Contexts[config.CurrentContext].Namespace = namespace
-	must(clientcmd.WriteToFile(*config, filepath.Join(t.folder, "kubeconfig")))
+	writeKubeconfig(filepath.Join(t.folder, "kubeconfig"), namespace)
 	t.page.WriteString("# A tour of kubectl zk\n\nThis is what [the commands](kubectl-zk.md) printed on a kind cluster, while a client wrote to the ensemble.\n" +
 		"`make e2e LABELS=tour` writes this page to `artifacts`.\n")
 	return t
+}
+
+// writeKubeconfig writes the configuration of a person who works in one namespace.
+func writeKubeconfig(file, namespace string) {
+	config := got(clientcmd.NewDefaultClientConfigLoadingRules().Load())
+	config.Contexts[config.CurrentContext].Namespace = namespace
+	must(clientcmd.WriteToFile(*config, file))
 }
 
 func (t *terminal) section(title string) { fmt.Fprintf(&t.page, "\n## %s\n", title) }

@@ -1,0 +1,118 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/pages"
+)
+
+var _ = Describe("The quickstart", full, Label("H1", "documents", "quickstart"), func() {
+	It("works as it is written", func(ctx SpecContext) {
+		root, kubeconfig := got(moduleRoot()), filepath.Join(GinkgoT().TempDir(), "kubeconfig")
+		writeKubeconfig(kubeconfig, NewNamespace(ctx, "quickstart"))
+		commands := got(pages.Commands("quickstart.md", string(got(os.ReadFile(filepath.Join(root, "docs", "quickstart.md"))))))
+		// The cluster has its operator already.
+		commands = slices.DeleteFunc(commands, func(c pages.Command) bool { return c.Inline || c.Heading == "Install the operator" })
+		Expect(len(commands)).To(BeNumerically(">", 15), "commands in the page")
+		for _, c := range commands {
+			shell := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail", "-c", c.Text)
+			shell.Dir, shell.Env = root, append(os.Environ(), "KUBECONFIG="+kubeconfig)
+			out, err := shell.CombinedOutput()
+			logf("$ %s%s", c.Text, clientLog.ReplaceAll(out, nil))
+			Expect(err).NotTo(HaveOccurred(), c.Place())
+			for line := range strings.Lines(c.Output) {
+				Expect(string(out)).To(MatchRegexp(shown(line)), c.Place())
+			}
+		}
+	}, NodeTimeout(10*time.Minute))
+})
+
+// shown is the pattern of a line of output in a page. Columns may be wider, and … stands for any text.
+func shown(line string) string {
+	return "(?m)^" + strings.ReplaceAll(strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +"), "…", ".*") + "$"
+}
+
+// No probe watches these ensembles: some examples would shut it out.
+var _ = Describe("The example", full, Label("H1", "documents", "examples"), func() {
+	// These hold no ensemble. A1, E1 and F1 apply them beside theirs.
+	companions := []string{"client.yaml", "viewer-role.yaml", "backup-cronjob.yaml"}
+	special := map[string]func(context.Context, *Ensemble, string){
+		"encrypted.yaml":        applyWithIssuer,
+		"private-registry.yaml": applyWithRegistry,
+		"production.yaml":       applyWithoutClass,
+	}
+	for _, file := range got(os.ReadDir(filepath.Join(got(moduleRoot()), "docs", "examples"))) {
+		name := file.Name()
+		if filepath.Ext(name) != ".yaml" || slices.Contains(companions, name) {
+			continue
+		}
+		It(name+" becomes what it says", func(ctx SpecContext) {
+			zk := &Ensemble{Name: "zk", Namespace: NewNamespace(ctx, "example"), cluster: cluster}
+			apply, ok := special[name]
+			if !ok {
+				apply = applyUntilReady
+			}
+			apply(ctx, zk, string(got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs", "examples", name)))))
+		}, NodeTimeout(beginTimeout+time.Minute))
+	}
+})
+
+func applyUntilReady(ctx context.Context, zk *Ensemble, manifest string) {
+	zk.kubectlWith(ctx, "", manifest, "apply", "--warnings-as-errors", "-f", "-")
+	Await(ctx, beginTimeout, "it is Ready", func(ctx context.Context) error {
+		return zk.saysWhy(ctx, v1alpha1.ConditionReady, "True", v1alpha1.ReasonAsSpecified)
+	})
+	live := got(zk.Get(ctx))
+	Expect(live.Status.Members).To(HaveLen(int(live.Spec.Replicas + live.Spec.Observers.Replicas)))
+	Expect(live.Status.Members).To(HaveEach(HaveField("Health", BeEquivalentTo("Serving"))))
+}
+
+// applyWithIssuer plays cert-manager: it issues what the example's Certificate asks for.
+func applyWithIssuer(ctx context.Context, zk *Ensemble, manifest string) {
+	kubectl := func(input, line string) string { return zk.kubectlWith(ctx, "", input, strings.Fields(line)...) }
+	manifest = strings.ReplaceAll(manifest, ".default.svc", "."+zk.Namespace+".svc")
+	kubectl("", "apply --server-side -f "+certificateCRD(ctx))
+	kubectl("", "wait --for=condition=Established crd/certificates.cert-manager.io")
+	// The Secret comes first, or the members would wait a minute for the kubelet to mount it.
+	asked := strings.Fields(kubectl(manifest, "apply --dry-run=server -f - -o jsonpath={..dnsNames[*]}"))
+	pair := got(got(authority.New("company")).Issue(zk.Name, 90*24*time.Hour, asked...))
+	got(cluster.Kube.CoreV1().Secrets(zk.Namespace).Create(ctx, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Name: kubectl(manifest, "apply --dry-run=server -f - -o jsonpath={.items[0].spec.secretName}")},
+		Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},
+	}, metav1.CreateOptions{}))
+	applyUntilReady(ctx, zk, manifest)
+}
+
+// applyWithRegistry fills in the registry as a reader would. The nodes have that image, and pull nothing.
+func applyWithRegistry(ctx context.Context, zk *Ensemble, manifest string) {
+	zk.kubectl(ctx, "kubectl create secret docker-registry registry --docker-server=registry.example --docker-username=a --docker-password=b")
+	applyUntilReady(ctx, zk, strings.ReplaceAll(manifest, "registry.example/mirror/", "docker.io/library/"))
+	Expect(got(zk.Pod(ctx, 0)).Spec.ImagePullSecrets).To(ConsistOf(corev1.LocalObjectReference{Name: "registry"}))
+}
+
+// applyWithoutClass is for an example that asks for more than the test cluster has.
+func applyWithoutClass(ctx context.Context, zk *Ensemble, manifest string) {
+	zk.kubectlWith(ctx, "", manifest, "apply", "--warnings-as-errors", "-f", "-")
+	Await(ctx, beginTimeout, "the status says what the cluster lacks", func(ctx context.Context) error {
+		if err := zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonVolumesNotBound); err != nil {
+			return err
+		}
+		return zk.mentions(ctx, "log-zk-0", "there is no StorageClass fast")
+	})
+}
