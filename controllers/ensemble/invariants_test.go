@@ -288,7 +288,8 @@ func (j *invariants) sized(set *appsv1ac.StatefulSetApplyConfiguration, do func(
 		}
 	}
 	var record corev1.ConfigMap
-	if existed && size > *before.Spec.Replicas && (!j.w.get(workload.MembersName("zk"), &record) ||
+	founds := existed && *before.Spec.Replicas == 0 && truth.Voter(nobody) // nothing was ever committed that could be recorded
+	if existed && !founds && size > *before.Spec.Replicas && (!j.w.get(workload.MembersName("zk"), &record) ||
 		record.Data[member.MembershipKey] != truth.String()) {
 		j.violated("%s was raised from %d to %d replicas while the members record says %q and the servers %q",
 			*set.Name, *before.Spec.Replicas, size, record.Data[member.MembershipKey], truth.String())
