@@ -24,9 +24,9 @@ const nowhere = "registry.invalid/zookeeper:none"
 var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("rolling", Updating(v1alpha1.Update{ProgressDeadlineSeconds: 30}))
 	var first string // the revision before any change
+	BeforeAll(func(ctx SpecContext) { first = got(zk.Get(ctx)).Status.UpdateRevision })
 
 	It("changes one member at a time, the leader last, with one leader change", Label("A8", "rollout"), func(ctx SpecContext) {
-		first = got(zk.Get(ctx)).Status.UpdateRevision
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
 		for _, pod := range zk.pods(ctx) {
 			Expect(pod.Spec.Containers[0].Resources.Requests.Cpu().String()).To(Equal("60m"), "what %s requests", pod.Name)
@@ -35,9 +35,11 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
 	}, NodeTimeout(rollTimeout))
 
 	It("is rolled back by putting the spec back", Label("A9", "rollout"), func(ctx SpecContext) {
+		must(zk.Change(ctx, CPU("60m"))) // which is no change after the spec before
+		zk.AwaitHealthy(ctx, rollTimeout)
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("50m")) })
 		Expect(got(zk.Get(ctx)).Status.UpdateRevision).To(Equal(first), "the revision is the old one again")
-	}, NodeTimeout(rollTimeout))
+	}, NodeTimeout(2*rollTimeout))
 
 	It("stops at the first member that does not come up, and heals when the spec is put back", Label("A9", "rollout"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
