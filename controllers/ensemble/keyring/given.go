@@ -43,7 +43,7 @@ func (w Wish) takesBack(k *Key) bool {
 // kubernetes.io/tls. The error says why members cannot use it, and quotes nothing secret.
 //
 // All members change to a key within minutes, and no roll stops at the first of them. So
-// nothing passes but what real servers were seen to speak with.
+// nothing passes but the usual kinds of keys and signatures.
 func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
 	if len(data[member.Certificate]) == 0 || len(data[member.PrivateKey]) == 0 {
 		return nil, fmt.Errorf("it is missing, or lacks %s or %s", member.Certificate, member.PrivateKey)
@@ -58,7 +58,7 @@ func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
 	return keyOfPair(pair)
 }
 
-// signatures are those that every supported Java accepts in every version of TLS.
+// signatures are those of RSA and ECDSA with SHA-2.
 var signatures = []x509.SignatureAlgorithm{
 	x509.SHA256WithRSA, x509.SHA384WithRSA, x509.SHA512WithRSA, x509.ECDSAWithSHA256, x509.ECDSAWithSHA384, x509.ECDSAWithSHA512,
 }

@@ -54,7 +54,7 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 	}
 }
 
-// TestRealServersSpeakWithGivenKeys takes real servers through each kind of key that [ReadGiven]
+// TestRealServersSpeakWithGivenKeys takes real servers through RSA and ECDSA keys that [ReadGiven]
 // accepts, and has them elect with it. Another certificate of the same authority is refused.
 func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
