@@ -148,7 +148,7 @@ func tellSilent[T any](s streams, replies []reply[T]) error {
 		if errors.Is(r.err, fourletter.ErrNotServing) {
 			why = "it runs, and is part of no quorum"
 		}
-		fmt.Fprintln(s.err, s.wrapped(r.pod+": "+why, "  "))
+		fmt.Fprintln(s.err, s.stderr().wrapped(r.pod+": "+why, "  "))
 	}
 	if silent > 0 {
 		return errFindings

@@ -90,12 +90,12 @@ func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alp
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	out := s.out
+	summary := s
 	if path == "-" {
-		out = s.err
+		summary = s.stderr()
 	}
-	fmt.Fprintf(out, "%s: %s, the tree of %s at %s\n", path, byteSize(counted.bytes), m.Zxid, m.Time.Format(time.RFC3339))
-	s.tellFlaws(out, m)
+	fmt.Fprintf(summary.out, "%s: %s, the tree of %s at %s\n", path, byteSize(counted.bytes), m.Zxid, m.Time.Format(time.RFC3339))
+	summary.tellFlaws(m)
 	if o.keep == 0 {
 		return nil
 	}
@@ -122,12 +122,12 @@ func (o backupOptions) place(name string, now time.Time) (string, error) {
 }
 
 // tellFlaws says what a backup may lack.
-func (s streams) tellFlaws(out io.Writer, m backup.Manifest) {
+func (s streams) tellFlaws(m backup.Manifest) {
 	if m.Uncommitted {
-		fmt.Fprintln(out, s.wrapped("It is what "+member.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
+		fmt.Fprintln(s.out, s.wrapped("It is what "+member.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
 	}
 	if m.Damage != "" {
-		fmt.Fprintln(out, s.wrapped("Not all of that disk could be read, and what was written last may be missing: "+member.Plain(m.Damage), ""))
+		fmt.Fprintln(s.out, s.wrapped("Not all of that disk could be read, and what was written last may be missing: "+member.Plain(m.Damage), ""))
 	}
 }
 

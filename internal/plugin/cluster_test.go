@@ -83,6 +83,7 @@ func (d *desk) types(answer, line string) result {
 	}
 	code := run(strings.Fields(line), streams{
 		in: strings.NewReader(answer), out: &out, err: &err, asks: answer != "", width: d.width, colour: d.width > 0 && !d.plain,
+		errWidth: d.width, errColour: d.width > 0 && !d.plain,
 		dial: func(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil },
 		now:  clock,
 	})

@@ -180,7 +180,7 @@ func (s streams) unpack(archive io.Reader, folder *scratchFolder, root string, p
 	if err != nil {
 		return export, err
 	}
-	s.tellFlaws(s.err, m)
+	s.stderr().tellFlaws(m)
 	if export.Zxid, err = point.In(m, files); err != nil {
 		return export, err
 	}

@@ -56,7 +56,7 @@ func (s streams) explainField(path, output string) error {
 	field := &crd.Spec.Versions[0].Schema.OpenAPIV3Schema
 	for name := range strings.SplitSeq(path, ".") {
 		if field.fields()[name] == nil {
-			fmt.Fprintln(s.err, s.wrapped(fmt.Sprintf("ZooKeeperEnsemble has no field %s. Fields in the place of %q: %s", path, name, dash(field.names())), ""))
+			fmt.Fprintln(s.err, s.stderr().wrapped(fmt.Sprintf("ZooKeeperEnsemble has no field %s. Fields in the place of %q: %s", path, name, dash(field.names())), ""))
 			return errFindings
 		}
 		field = field.fields()[name]

@@ -109,7 +109,7 @@ func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v
 	if err != nil {
 		return err
 	}
-	s.tellFlaws(s.err, m)
+	s.stderr().tellFlaws(m)
 	first := workload.PodName(e.Name, 0)
 	sent := &progress{Reader: archive, streams: s, what: "sent", told: s.now()}
 	query := url.Values{member.BackupUntil: {o.to}, member.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
@@ -173,7 +173,7 @@ func (s streams) awaitsBackup(ctx context.Context, c *cluster, e *v1alpha1.ZooKe
 			return fmt.Errorf("%s/%s does not come to wait for a backup: %s", e.Namespace, e.Name, stalled.Message)
 		case ready.Message != said:
 			said = ready.Message
-			fmt.Fprintln(s.err, s.wrapped(said, ""))
+			fmt.Fprintln(s.err, s.stderr().wrapped(said, ""))
 		}
 		if pause(ctx, time.Second) != nil {
 			return fmt.Errorf("the first member of %s/%s did not start within %s: %s", e.Namespace, e.Name, answerTimeout, said)

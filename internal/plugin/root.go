@@ -39,6 +39,16 @@ type streams struct {
 	asks     bool // somebody answers, although this is no terminal
 	dial     dial
 	now      func() time.Time // which tests hold still
+
+	// Standard error may go to a file while the output goes to a terminal, or the reverse.
+	errColour bool
+	errWidth  int
+}
+
+// stderr returns streams whose output is standard error, with its own colour and width.
+func (s streams) stderr() streams {
+	s.out, s.colour, s.width = s.err, s.errColour, s.errWidth
+	return s
 }
 
 // Run runs the plugin with the arguments of a command line, and returns its exit status:
@@ -46,6 +56,7 @@ type streams struct {
 func Run(arguments []string, in io.Reader, out, err io.Writer) int {
 	return run(arguments, streams{
 		in: in, out: out, err: err, colour: wantsColour(out), width: terminalWidth(out), dial: connect, now: time.Now,
+		errColour: wantsColour(err), errWidth: terminalWidth(err),
 	})
 }
 

@@ -314,9 +314,10 @@ func (s streams) writeProblem(folder string, err error) error {
 	if !errors.As(err, &problem) {
 		return err
 	}
+	s = s.stderr()
 	p := painter(s.colour)
 	headline := fmt.Sprintf("%s: %s: offset %d: %s", p.paint(bold, filepath.Join(folder, problem.File)), p.paint(red, "error"), problem.Offset, problem.Detail)
-	_, err = fmt.Fprintf(s.err, "%s\n%s\n", s.fitted(headline), s.fix(problem.Fix))
+	_, err = fmt.Fprintf(s.out, "%s\n%s\n", s.fitted(headline), s.fix(problem.Fix))
 	return err
 }
 
