@@ -40,7 +40,7 @@ type harness struct {
 	turns      int    // for how long the test has waited, in turns
 	invariants *invariants
 	operators  []*operator // of a stepped harness
-	lockstep   bool        // everybody sees in its turn all that was written before
+	lockstep   bool        // the cache catches up in each turn, after the kubelet's pass
 }
 
 // newHarness is a harness in which everything runs by itself.

@@ -103,8 +103,9 @@ func newSteppedHarness(tb testing.TB) *harness {
 	return h
 }
 
-// newLockstepHarness is a stepped harness whose cache never lags, for tests that count steps or
-// compare their order. Elsewhere a pass may see one of two Pods that came or went together.
+// newLockstepHarness is a stepped harness whose cache catches up before the operator's pass, for
+// tests that depend on the number or the order of steps. Elsewhere a pass may see one of two Pods
+// that came or went together. What a pass writes may still be missing from the cache until the next turn.
 func newLockstepHarness(tb testing.TB) *harness {
 	tb.Helper()
 	h := newSteppedHarness(tb)
