@@ -199,9 +199,11 @@ func (h *setHarness) apply() {
 // until waits for what should be there, and that it stays so.
 func (h *setHarness) until(step, want string, before map[types.UID]bool) {
 	h.Helper()
-	deadline := time.After(scenarioDeadline)
-	got := ""
-	for stays := 0; stays < h.turns; {
+	start, got := time.Now(), ""
+	for stays, turns := 0, 0; stays < h.turns; turns++ {
+		if outOfPatience(time.Since(start), turns) {
+			h.Fatalf("%s: got %q, want %q", step, got, want)
+		}
 		if h.turn != nil {
 			if err := h.turn(); err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
 				h.Fatal(err)
@@ -213,11 +215,7 @@ func (h *setHarness) until(step, want string, before map[types.UID]bool) {
 		} else {
 			stays = 0
 		}
-		select {
-		case <-deadline:
-			h.Fatalf("%s: got %q, want %q", step, got, want)
-		case <-time.After(4 * idle):
-		}
+		<-time.After(4 * idle)
 	}
 }
 

@@ -75,16 +75,15 @@ func TestWhoIsLostInTheWindowIsPutBack(t *testing.T) {
 	taken, other := h.taken()
 	h.drop(other, &corev1.Pod{})
 	// No operator makes a pass meanwhile.
-	deadline := time.After(scenarioDeadline)
-	for bad := h.newest(); h.with(bad) != 2; {
+	start := time.Now()
+	for bad, turns := h.newest(), 0; h.with(bad) != 2; turns++ {
+		if outOfPatience(time.Since(start), turns) {
+			t.Fatalf("%s and %s did not both come back with the newest revision\n%s", taken, other, h.dump())
+		}
 		if err := h.kubelet.pass(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		select {
-		case <-deadline:
-			t.Fatalf("%s and %s did not both come back with the newest revision\n%s", taken, other, h.dump())
-		case <-time.After(idle):
-		}
+		<-time.After(idle)
 	}
 	h.eventually("one of the two is put back, and a majority serves", func() bool {
 		return h.with(h.newest()) == 1 && h.servers.Leader() != 0 && len(h.servers.absent()) == 1
@@ -94,7 +93,8 @@ func TestWhoIsLostInTheWindowIsPutBack(t *testing.T) {
 }
 
 // While the Pod that an operator has taken does not go, since its node is lost, what
-// else is lost comes back with what all ran.
+// else is lost comes back with what all ran, if the operator sees the loss before the Pod
+// is made again. [TestWhoIsLostInTheWindowIsPutBack] has the other order.
 func TestALostNodeInTheWindowClosesIt(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t) // the operator has one pass between the end of a Pod and the next one
