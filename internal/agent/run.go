@@ -67,6 +67,10 @@ func parseSettings(args []string) (*settings, error) {
 	flags.BoolVar(&s.TLSOnly, member.FlagTLSOnly, false, "the server takes plain text on the loopback alone")
 	flags.Int64Var(&s.IDOffset, member.FlagIDOffset, 1, "server id minus Pod ordinal")
 	flags.StringVar(&s.HostSuffix, member.FlagHostSuffix, "", "what follows the Pod's name in its host name")
+	flags.Func(member.FlagLife, "the life for which the Pod was made (default: the first)", func(text string) (err error) {
+		s.Life, err = member.ParseLife(text)
+		return err
+	})
 	flags.StringVar(&s.family, member.FlagIPFamily, "", "IPv4 or IPv6: which address in POD_IP the others dial (default: the first)")
 	flags.StringVar(&s.DataDir, member.FlagDataDir, member.DataDir, "data volume")
 	flags.StringVar(&s.LogDir, member.FlagLogDir, "", "volume of the transaction log (default: the data volume)")
@@ -131,10 +135,7 @@ func runMember(ctx context.Context, args []string) (int, error) {
 	if err := s.serveTunnel(ctx); err != nil {
 		return 0, err
 	}
-	//nolint:contextcheck // Answers are shared by all who ask, so no context of one of them ends them.
-	probed := probe.NewMember(s.clientAddr, s.PodUID, func(state *member.State) {
-		state.Saved, state.ConfigVersion = prepare.Saved(s.DataDir), prepare.ConfigVersion(s.DataDir)
-	})
+	probed := s.probed() //nolint:contextcheck // Answers are shared by all who ask, so no context of one of them ends them.
 	if err := serve(ctx, s.listen, probed.Handler()); err != nil {
 		return 0, err
 	}
@@ -177,6 +178,18 @@ func runMember(ctx context.Context, args []string) (int, error) {
 	}
 	s.letSave(ctx)
 	return code, err
+}
+
+// probed is the member as the kubelet and the operator see it.
+func (s *settings) probed() (probed *probe.Member) {
+	disk := &survey{stamp: s.Stamp, read: s.Survey}
+	probed = probe.NewMember(s.clientAddr, s.PodUID, func(state *member.State) {
+		state.Saved, state.ConfigVersion = prepare.Saved(s.DataDir), prepare.ConfigVersion(s.DataDir)
+		if probed.Idle() {
+			state.Disk = disk.tell(time.Now())
+		}
+	})
+	return probed
 }
 
 // tellFamily has the server listen where the others dial. It listens at the address of its own name,

@@ -49,6 +49,7 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	line("backups %d %s by %s", member.BackupPort, member.BackupPath, member.Superuser)
 	line("asked for with %s %s %s, sent with %s %s", member.BackupHistory, member.BackupUncommitted, member.BackupVersion, member.BackupUntil, member.BackupNow)
 	line("family --%s", member.FlagIPFamily)
+	line("life --%s, in records %s, from a disk %s", member.FlagLife, member.LifeKey, member.FormationSurvivorKey)
 	line("a shell %s --%s --%s, from %s to %s", member.Client, member.FlagCertificate, member.FlagUser, member.SASLDir, member.JAAS)
 
 	var want []string
@@ -178,6 +179,7 @@ func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
 	answer := member.State{
 		ID: -1, PodUID: long, Phase: member.Phase(long), Waiting: long, ConfigVersion: long, List: member.Source(long),
 		MovedAside: slices.Repeat([]string{long}, list+1), Client: &member.ClientCertificate{Problem: long}, Credentials: long,
+		Disk: &member.Disk{Last: long, Problem: long, Voters: make([]int64, 1000)},
 	}
 	text, err := json.Marshal(answer)
 	if err != nil {
@@ -191,15 +193,16 @@ func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
 	want := &member.State{
 		ID: -1, PodUID: short, Phase: member.Phase(short), Waiting: short, ConfigVersion: short, List: member.Source(short),
 		MovedAside: slices.Repeat([]string{short}, list), Client: &member.ClientCertificate{Problem: short}, Credentials: short,
+		Disk: &member.Disk{Last: short, Problem: short, Voters: make([]int64, 2*list)},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	texts := func(s *member.State) int {
 		return len(s.PodUID) + len(s.Phase) + len(s.Waiting) + len(s.ConfigVersion) + len(s.List) + len(strings.Join(s.MovedAside, "")) +
-			len(s.Client.Problem) + len(s.Credentials)
+			len(s.Client.Problem) + len(s.Credentials) + len(s.Disk.Last) + len(s.Disk.Problem)
 	}
-	if fields := reflect.TypeFor[member.State]().NumField(); fields != 16 || texts(got) != (7+list)*most {
+	if fields := reflect.TypeFor[member.State]().NumField(); fields != 17 || texts(got) != (9+list)*most {
 		t.Errorf("of %d fields the texts have %d characters: each must be bounded, and be here", fields, texts(got))
 	}
 	for _, garbage := range []string{"", "null and void", `{"id": "one"}`, `{"movedAside": "x"}`, `[]`} {

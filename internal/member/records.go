@@ -17,8 +17,8 @@ const (
 	FormationClosed FormationState = "closed" // no blank disk ever votes again
 )
 
-// FormationBackup says that the first server is given the data of a backup, which a
-// person sends, and that it is not on all voters yet.
+// FormationBackup says that the first server is given the data of a backup, or goes on with
+// that of its own disk ([FormationSurvivorKey]), and that the data is not on all voters yet.
 const FormationBackup = "backup"
 
 // MembershipKey is the key of the members record: the membership as the servers

@@ -70,8 +70,8 @@ type State struct {
 	ConfigVersion string `json:"configVersion,omitempty"`
 	// List is where the server list came from.
 	List Source `json:"list,omitempty"`
-	// MovedAside names directories with data of an earlier life that no longer
-	// fits the other volume. They are kept for a person to look at.
+	// MovedAside names directories with data of an earlier life, or with data that no
+	// longer fits the other volume. They are kept for a person to look at.
 	MovedAside []string `json:"movedAside,omitempty"`
 	// Quorum are the certificates that the server uses towards the other members, as a
 	// handshake with it showed. It is nil until there was one, and where it speaks no TLS
@@ -85,6 +85,8 @@ type State struct {
 	PlaintextOpen bool `json:"plaintextOpen,omitempty"`
 	// Credentials is the [CredentialsHash] of what the server was started with, empty without SASL.
 	Credentials string `json:"credentials,omitempty"`
+	// Disk is what the volumes hold. It is nil while the server serves or starts, and for some seconds after.
+	Disk *Disk `json:"disk,omitempty"`
 }
 
 // ClientCertificate is the one that a server shows to clients.
@@ -148,6 +150,9 @@ func Parse(answer []byte) (*State, error) {
 	}
 	if s.Client != nil {
 		s.Client.Problem = Plain(s.Client.Problem)
+	}
+	if d := s.Disk; d != nil {
+		d.Last, d.Problem, d.Voters = Plain(d.Last), Plain(d.Problem), slices.Clone(d.Voters[:min(len(d.Voters), 2*listLimit)])
 	}
 	return &s, nil
 }

@@ -23,7 +23,7 @@ func (o Options) Files() (data, logs fs.FS) {
 // receivedDir is where a backup is kept on each volume until all of it is there.
 const receivedDir = "received"
 
-// Received is a backup that lies beside the data of a blank disk and was checked.
+// Received is a backup that lies beside the data of a disk and was checked.
 type Received struct {
 	// At is the transaction whose state it is.
 	At zkfiles.Zxid
@@ -34,7 +34,7 @@ type Received struct {
 	disk    disk
 }
 
-// Receive writes a backup beside the data of a blank disk, cuts it at a point, and adds the
+// Receive writes a backup beside the data of a disk, cuts it at a point, and adds the
 // log that ends all sessions. The server knows nothing of it before [Received.Install].
 func Receive(o Options, in io.Reader, to backup.Point, now time.Time) (*Received, error) {
 	return receive(o, disk{}, in, to, now)
@@ -103,7 +103,7 @@ func (r *Received) cut(m backup.Manifest, to backup.Point, now time.Time) error 
 	if err := r.repair(cut); err != nil {
 		return err
 	}
-	first, err := zkfiles.NewLife(m.Zxid, now)
+	first, err := zkfiles.NewLife(max(m.Zxid, zkfiles.Zxid(r.options.Life)<<32), now)
 	if err != nil {
 		return err
 	}
@@ -153,13 +153,16 @@ func (r *Received) keep(m backup.Manifest, cut *zkfiles.Cut) error {
 	return durable.Truncate(r.path(last.String()), last.Size)
 }
 
-// Install makes a backup the data of a disk that is still blank. Any other content of
-// version-2 is moved aside.
+// Install makes a backup the data of a disk that is still blank, or of an earlier life. Any
+// content of version-2 is moved aside.
 //
 // The log's volume comes first. If the power is lost before the other one has its part,
 // the next start finds logs without a snapshot, moves them aside, and waits for the backup
 // again.
 func (r *Received) Install() error {
+	if err := r.options.leaveEarlierLife(r.disk); err != nil {
+		return errors.Join(err, r.Discard())
+	}
 	for _, volume := range r.options.volumes() {
 		snapshots, transactions, err := content(volume)
 		if err == nil && snapshots+transactions > 0 {

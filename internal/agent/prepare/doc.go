@@ -72,6 +72,15 @@
 // the only voter; all others join blank and copy it. The disk of such a server is never
 // granted anything.
 //
+// # Lives
+//
+// A restore in place, or a recovery from a lost majority, begins a new life with one server.
+// Two disks of the life before would elect one another, and truncate the log of that server.
+// So the life is a flag of the Pod, and a file on the disk, and no server is started on a disk of
+// an earlier life. Such a disk stays as it is until the new life is there: the first server moves
+// its data aside once the new data is checked, and any other once a server of this life serves.
+// Until then a person can still go on from any of them.
+//
 // # Crashes
 //
 // [Run] may die between any two of its writes and is simply run again: every

@@ -64,7 +64,7 @@ func (m *preparation) mayBeGranted() bool {
 }
 
 // markerPath is on the log volume, where the server looks for the marker.
-func (m *preparation) markerPath() string { return filepath.Join(m.LogDir, "initialize") }
+func (o Options) markerPath() string { return filepath.Join(o.LogDir, "initialize") }
 
 // marker is what tells our marker from a foreign one; the server does not read it.
 func (m *preparation) marker() string {

@@ -28,7 +28,7 @@ func (m *preparation) chooseList(granted bool) (serverList, error) {
 	case m.recordIsOlder():
 		return serverList{}, &WaitError{m.whyOlder()}
 	case m.awaitsBackup():
-		return serverList{}, &WaitError{"this member waits for the backup that the ensemble begins with"}
+		return serverList{}, &WaitError{whyAwaitsBackup}
 	case m.members.exists:
 		return m.joining(member.FromMembers, m.members.Membership)
 	case len(m.formation.list.Servers) == 0:
@@ -89,10 +89,12 @@ func (m *preparation) holdsOldData() bool {
 	return m.formation.fromBackup && !m.members.exists && listed && version>>32 < manyLeaders
 }
 
+const whyAwaitsBackup = "this member waits for the backup that the ensemble begins with"
+
 // awaitsBackup reports whether this member is the first one of an ensemble that begins with
 // the data of a backup, and does not have it yet.
 func (m *preparation) awaitsBackup() bool {
-	return m.formation.fromBackup && m.formation.list.Voter(m.id) && m.blank && len(m.dynamic) == 0 && !m.members.exists
+	return m.isFounder() && m.blank && len(m.dynamic) == 0
 }
 
 // founding reports whether this server takes part in the formation: its disk

@@ -20,6 +20,8 @@ type Options struct {
 	IDOffset int64
 	// HostSuffix is what the Pod's name lacks to its host name.
 	HostSuffix string
+	// Life is the one for which the Pod was made.
+	Life member.Life
 
 	// DataDir and LogDir are the volumes, the same directory if there is one.
 	DataDir, LogDir string
@@ -99,6 +101,10 @@ func (m *preparation) prepare(ctx context.Context) error {
 	if err := errors.Join(m.readFormation(), m.readMembers()); err != nil {
 		return err
 	}
+	if err := m.enterLife(ctx); err != nil {
+		return err
+	}
+	m.result.Blank, m.result.MovedAside = m.blank, m.movedAside
 	var err error
 	if m.result.Granted, err = m.grant(ctx); err != nil {
 		return err

@@ -14,12 +14,15 @@ import (
 type formation struct {
 	open, fromBackup bool
 	list             zkconfig.Membership
+	life             member.Life
+	survivor         string // the zxid at which the disk of the first server ends, where the life begins with it
 }
 
 // members is the members record: the membership that the operator last read
 // from the ensemble.
 type members struct {
 	exists bool
+	life   member.Life
 	zkconfig.Membership
 }
 
@@ -39,6 +42,14 @@ func (m *preparation) readFormation() error {
 	if err != nil {
 		return err
 	}
+	survivor, _, err := readMounted(dir, member.FormationSurvivorKey)
+	if err != nil {
+		return err
+	}
+	life, err := readLife(dir)
+	if err != nil {
+		return err
+	}
 	list, err := zkconfig.ParseMembership(servers)
 	if err != nil {
 		return &WaitError{fmt.Sprintf("the formation record cannot be read: %v", err)}
@@ -48,9 +59,23 @@ func (m *preparation) readFormation() error {
 		return &WaitError{m.whyElsewhere("the formation record", host)}
 	}
 	m.formation = formation{
-		open: member.FormationState(strings.TrimSpace(state)) == member.FormationOpen, fromBackup: strings.TrimSpace(data) == member.FormationBackup, list: list,
+		open: member.FormationState(strings.TrimSpace(state)) == member.FormationOpen, fromBackup: strings.TrimSpace(data) == member.FormationBackup,
+		list: list, life: life, survivor: strings.TrimSpace(survivor),
 	}
 	return nil
+}
+
+// readLife reads the life of a record.
+func readLife(dir string) (member.Life, error) {
+	text, _, err := readMounted(dir, member.LifeKey)
+	if err != nil {
+		return 0, err
+	}
+	life, err := member.ParseLife(text)
+	if err != nil {
+		return 0, &WaitError{fmt.Sprintf("a record cannot be read: %v", err)}
+	}
+	return life, nil
 }
 
 // readMembers does not take an unreadable record for a missing one: without it
@@ -75,8 +100,9 @@ func (m *preparation) readMembers() error {
 	if host, is := m.elsewhere(membership); is {
 		return &WaitError{m.whyElsewhere("the members record", host)}
 	}
-	m.members = members{exists: true, Membership: membership}
-	return nil
+	life, err := readLife(dir)
+	m.members = members{exists: true, life: life, Membership: membership}
+	return err
 }
 
 // half waits where a mount holds something although it lacks what is looked for.

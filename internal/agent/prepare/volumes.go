@@ -14,6 +14,7 @@ import (
 const (
 	dataVersion   = "version-2"
 	asidePrefix   = dataVersion + ".unpaired-"
+	beforeSuffix  = ".before-" // and the number of a life
 	pairingIDFile = "zookeeper-pairing-id"
 )
 
@@ -78,15 +79,20 @@ func orphanedLog(data, log string) (bool, error) {
 }
 
 func moveAside(d disk, volume string) error {
-	from := filepath.Join(volume, dataVersion)
+	return moveFolder(d, filepath.Join(volume, dataVersion), func(n int) string {
+		return filepath.Join(volume, fmt.Sprintf("%s%d", asidePrefix, n))
+	})
+}
+
+// moveFolder gives a folder that holds anything the first of some names that is free.
+func moveFolder(d disk, from string, name func(n int) string) error {
 	names, err := namesIn(from)
 	if err != nil || len(names) == 0 {
 		return err
 	}
 	for n := 1; ; n++ {
-		to := filepath.Join(volume, fmt.Sprintf("%s%d", asidePrefix, n))
-		if _, err := os.Lstat(to); os.IsNotExist(err) {
-			return d.rename(from, to)
+		if _, err := os.Lstat(name(n)); os.IsNotExist(err) {
+			return d.rename(from, name(n))
 		}
 	}
 }
@@ -107,6 +113,11 @@ func (m *preparation) lookAtVolumes() error {
 		if err != nil {
 			return err
 		}
+		before, err := filepath.Glob(filepath.Join(volume, dataVersion+beforeSuffix+"*"))
+		if err != nil {
+			return err
+		}
+		aside = append(aside, before...)
 		m.movedAside = append(m.movedAside, aside...)
 		m.blank = m.blank && snapshots+transactions == 0
 		m.pristine = m.pristine && len(names)+len(aside) == 0

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -34,6 +35,7 @@ type Member struct {
 	monitored  shared.Answer[monitored]
 	responds   shared.Answer[error]
 	looked     shared.Answer[member.State]
+	electing   atomic.Bool // the server said last that it serves nobody
 
 	mu    sync.Mutex
 	state member.State
@@ -146,8 +148,13 @@ func (m *Member) ready() error {
 
 func (m *Member) monitor(ctx context.Context) monitored {
 	monitor, err := fourletter.Mntr(ctx, m.clientAddr)
+	m.electing.Store(errors.Is(err, fourletter.ErrNotServing))
 	return monitored{monitor, err}
 }
+
+// Idle reports whether the agent waits, or the server told the last probe that it serves nobody.
+// It asks nobody.
+func (m *Member) Idle() bool { return m.told().Phase == member.Waiting || m.electing.Load() }
 
 // live is nil unless the server is certainly frozen: something accepts
 // connections, or should as it listens, but says nothing. A server that does

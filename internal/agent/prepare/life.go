@@ -1,0 +1,234 @@
+package prepare
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// lifeFile says on the data volume of which life the disk is. One of the first life has none.
+const lifeFile = "zookeeper-life"
+
+// enterLife returns nil once records and disk are of the Pod's life. A record of an earlier life is
+// one that the kubelet has not brought up to date, and counts as missing.
+func (m *preparation) enterLife(ctx context.Context) error {
+	if later := max(m.formation.life, m.members.life); later > m.Life {
+		return &WaitError{fmt.Sprintf("the ensemble has begun life %s, and this Pod is of life %s: it starts no server", later, m.Life)}
+	}
+	if m.Life == 0 {
+		return nil
+	}
+	if m.formation.life < m.Life {
+		m.formation = formation{}
+	}
+	if m.members.life < m.Life {
+		m.members = members{}
+	}
+	earlier, err := m.isEarlier()
+	switch {
+	case err != nil:
+		return err
+	case m.awaitsBackup() || earlier && m.isFounder():
+		err = m.found()
+	case earlier:
+		err = m.giveUp(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return m.lookAtVolumes()
+}
+
+// isFounder reports whether the life begins with this server, and has not served yet.
+func (m *preparation) isFounder() bool {
+	return m.formation.fromBackup && m.formation.list.Voter(m.id) && !m.members.exists
+}
+
+// isEarlier reports whether the disk is of an earlier life than the Pod. Both the file and the
+// epochs have to say that it is not: elections can raise the epochs of an old disk, and old data can
+// be copied beside the file.
+func (o Options) isEarlier() (bool, error) {
+	if o.Life == 0 {
+		return false, nil
+	}
+	text, _, err := readOptional(filepath.Join(o.DataDir, lifeFile))
+	if err != nil {
+		return false, err
+	}
+	life, err := member.ParseLife(text)
+	switch {
+	case err != nil:
+		return false, &WaitError{fmt.Sprintf("%s on the data volume cannot be read: %v", lifeFile, err)}
+	case life > o.Life:
+		return false, &WaitError{fmt.Sprintf("its disk is of life %s, which is later than the ensemble's, %s: it starts no server", life, o.Life)}
+	case life < o.Life:
+		return true, nil
+	}
+	newest, found, err := o.newestName()
+	return found && newest.Epoch() < uint32(o.Life), err
+}
+
+// newestName is the highest zxid in the name of a snapshot or a log.
+func (o Options) newestName() (newest zkfiles.Zxid, found bool, err error) {
+	for _, volume := range o.volumes() {
+		names, err := namesIn(filepath.Join(volume, dataVersion))
+		if err != nil {
+			return 0, false, err
+		}
+		for _, name := range names {
+			if parsed, ours := zkfiles.ParseName(name); ours {
+				newest, found = max(newest, parsed.Zxid), true
+			}
+		}
+	}
+	return newest, found, nil
+}
+
+// giveUp moves the data of an earlier life aside once a server of this one serves. Until then it may
+// be the best that is left.
+func (m *preparation) giveUp(ctx context.Context) error {
+	servers := m.formation.list.Servers
+	if m.members.exists {
+		servers = m.members.Servers
+	}
+	servers = slices.DeleteFunc(slices.Clone(servers), func(s zkconfig.Server) bool { return s.ID == m.id })
+	if !m.blank && (m.AnyServes == nil || !m.AnyServes(ctx, servers)) {
+		return &WaitError{"its disk is of an earlier life, and stays as it is until a server of this life serves"}
+	}
+	return m.leaveEarlierLife(m.disk)
+}
+
+// leaveEarlierLife makes a disk of an earlier life a blank one of the Pod's. It deletes no data. The
+// server lists go too, also the proposed one, by which a server would wait for the voters of before.
+// The file comes last, so after a crash all is done again.
+func (o Options) leaveEarlierLife(d disk) error {
+	if earlier, err := o.isEarlier(); err != nil || !earlier {
+		return err
+	}
+	if err := d.remove(o.markerPath()); err != nil {
+		return err
+	}
+	folders := []string{o.confDir()}
+	for _, volume := range slices.Backward(o.volumes()) {
+		folders = append(folders, filepath.Join(volume, dataVersion))
+	}
+	for _, folder := range folders {
+		if err := moveFolder(d, folder, func(n int) string { return o.before(folder, n) }); err != nil {
+			return err
+		}
+	}
+	return d.write(filepath.Join(o.DataDir, lifeFile), []byte(o.Life.String()+"\n"), 0o644)
+}
+
+// before is the nth name under which a folder of an earlier life is kept.
+func (o Options) before(folder string, n int) string {
+	name := folder + beforeSuffix + o.Life.String()
+	if n > 1 {
+		name += fmt.Sprintf("-%d", n)
+	}
+	return name
+}
+
+// found gives the first server of a life its data. A survivor takes a backup of its own disk, so
+// that the last copy is only read.
+func (m *preparation) found() error {
+	if m.formation.survivor == "" {
+		m.result.AwaitsBackup = true
+		return &WaitError{whyAwaitsBackup}
+	}
+	cut, err := m.survivingCut()
+	if err != nil {
+		return err
+	}
+	archive, into := io.Pipe()
+	defer archive.Close()
+	go func() { into.CloseWithError(backup.Write(into, backup.Manifest{}, cut)) }()
+	received, err := receive(m.Options, m.disk, archive, backup.Point{}, time.Now())
+	if err != nil {
+		return fmt.Errorf("copy the data that the new life begins with, which takes as much room once more: %w", err)
+	}
+	return received.Install()
+}
+
+// survivingCut finds the state that a person has named. A crash may have come after some of it was moved aside.
+func (m *preparation) survivingCut() (*zkfiles.Cut, error) {
+	surviving := func(volume string) fs.FS {
+		folder := filepath.Join(volume, dataVersion)
+		if _, err := os.Stat(m.before(folder, 1)); err == nil {
+			folder = m.before(folder, 1)
+		}
+		return os.DirFS(folder)
+	}
+	data, logs := surviving(m.DataDir), surviving(m.LogDir)
+	last, err := zkfiles.FindLast(data, logs, math.MaxInt64)
+	if err != nil {
+		return nil, &WaitError{fmt.Sprintf("the new life is to begin with %s on its disk, which cannot be read: %v", m.formation.survivor, err)}
+	}
+	if last.Zxid.String() != m.formation.survivor {
+		return nil, &WaitError{fmt.Sprintf("the new life is to begin with %s, and its disk ends at %s", m.formation.survivor, last.Zxid)}
+	}
+	return zkfiles.PlanCut(data, logs, last.Zxid)
+}
+
+// Survey reads all that a life would begin with on this disk. No server may write meanwhile.
+func (o Options) Survey() *member.Disk {
+	disk, err := o.survey()
+	if err != nil {
+		return &member.Disk{Problem: err.Error()}
+	}
+	return disk
+}
+
+func (o Options) survey() (*member.Disk, error) {
+	if _, found, err := o.newestName(); err != nil || !found {
+		return &member.Disk{}, err
+	}
+	earlier, err := o.isEarlier()
+	if err != nil {
+		return nil, err
+	}
+	data, logs := o.Files()
+	last, err := zkfiles.FindLast(data, logs, math.MaxInt64)
+	if err == nil && last.Damage != nil {
+		err = last.Damage // later transactions may be behind it
+	}
+	if err == nil {
+		_, err = zkfiles.PlanCut(data, logs, last.Zxid)
+	}
+	disk := &member.Disk{Last: last.Zxid.String(), Time: last.Time.UTC(), Earlier: earlier}
+	list, _ := Committed(o.DataDir)
+	for _, voter := range list.Voters() {
+		disk.Voters = append(disk.Voters, voter.ID)
+	}
+	return disk, err
+}
+
+// Stamp is a text that changes whenever what [Options.Survey] reads does.
+func (o Options) Stamp() string {
+	var stamp strings.Builder
+	stamp.WriteString(ConfigVersion(o.DataDir))
+	for _, volume := range o.volumes() {
+		entries, _ := os.ReadDir(filepath.Join(volume, dataVersion)) // what cannot be listed is a problem of the survey
+		for _, entry := range entries {
+			if _, ours := zkfiles.ParseName(entry.Name()); !ours {
+				continue // the files of the epochs change in every election
+			}
+			if info, err := entry.Info(); err == nil {
+				fmt.Fprintln(&stamp, entry.Name(), info.Size(), info.ModTime().UnixNano())
+			}
+		}
+	}
+	return stamp.String()
+}

@@ -1,0 +1,319 @@
+package prepare
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// thisLife is that of the Pods of these tests.
+const thisLife member.Life = 1 << 20
+
+// lifeCase is what a start in a later life can find.
+type lifeCase struct {
+	twoVolumes bool
+	disk       string // blank, granted, first, raised (of the first life, with epochs of this one), copied (beside this life's file), earlier, this, later
+	formation  string // absent, first, later, or of this life: backup, survivor, moved (another zxid), joins (another founder)
+	members    string // absent, first, this, later
+	serving    bool
+}
+
+// living is a case on real directories, with the files of a real server.
+type living struct {
+	*diskDir
+	lifeCase lifeCase
+}
+
+func (l *living) options() Options {
+	o := l.diskDir.options()
+	o.Life = thisLife
+	return o
+}
+
+// realLast is where the real files end.
+func realLast(t *testing.T) zkfiles.Zxid {
+	t.Helper()
+	last, err := zkfiles.FindLast(os.DirFS(realFiles), os.DirFS(realFiles), 1<<62)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return last.Zxid
+}
+
+func live(t *testing.T, root string, c lifeCase) *living {
+	t.Helper()
+	l := &living{build(t, root, diskCase{twoVolumes: c.twoVolumes, ids: "equal", serving: c.serving}), c}
+	files, life := l.volumes(t), thisLife.String()
+	maps.Copy(files, map[string]map[string]string{
+		"first":    {"formation/state": "open", "formation/servers": first + self + third},
+		"later":    {"formation/state": "closed", "formation/servers": first, "formation/life": (thisLife + 1).String()},
+		"backup":   {"formation/data": "backup", "formation/servers": self, "formation/life": life},
+		"survivor": {"formation/data": "backup", "formation/servers": self, "formation/life": life, "formation/survivor": realLast(t).String()},
+		"moved":    {"formation/data": "backup", "formation/servers": self, "formation/life": life, "formation/survivor": (realLast(t) - 1).String()},
+		"joins":    {"formation/data": "backup", "formation/servers": first, "formation/life": life},
+	}[c.formation])
+	if c.members != absent {
+		files["members/membership"] = first + self + third + "version=200000000\n"
+		files["members/life"] = map[string]string{"this": life, "later": (thisLife + 1).String()}[c.members]
+	}
+	for path, content := range files {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(l.path(path)), 0o755), os.WriteFile(l.path(path), []byte(content), 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return l
+}
+
+func (l *living) volumes(t *testing.T) map[string]string {
+	t.Helper()
+	files := map[string]string{}
+	switch l.lifeCase.disk {
+	case "blank":
+		return files
+	case "granted":
+		return map[string]string{l.logVolume() + "/initialize": ourMarker}
+	case "raised", "this", "later":
+		files[l.logVolume()+"/version-2/"+zkfiles.Name{Kind: zkfiles.Log, Zxid: zkfiles.Zxid(thisLife+1)<<32 | 1}.String()] = ""
+	}
+	if life, has := map[string]member.Life{"copied": thisLife, "earlier": thisLife - 1, "this": thisLife, "later": thisLife + 1}[l.lifeCase.disk]; has {
+		files["data/"+lifeFile] = life.String()
+	}
+	for name, content := range look(t, realFiles) {
+		if parsed, ours := zkfiles.ParseName(name); ours && parsed.Kind == zkfiles.Log {
+			files[l.logVolume()+"/version-2/"+name] = content
+		} else if ours {
+			files["data/version-2/"+name] = content
+		}
+	}
+	files["data/version-2/currentEpoch"] = "2"
+	files["data/conf/zoo.cfg.dynamic.200000000"] = first + self + third
+	if l.lifeCase.disk == "this" {
+		files[fmt.Sprintf("data/conf/zoo.cfg.dynamic.%x00000000", uint32(thisLife+1))] = first + self + third
+	}
+	files["data/conf/"+proposedList] = first + self + third + "version=300000000\n"
+	return files
+}
+
+func eachLifeCase(do func(lifeCase)) {
+	var c lifeCase
+	for _, c.twoVolumes = range []bool{false, true} {
+		for _, c.disk = range []string{"blank", "granted", "first", "raised", "copied", "earlier", "this", "later"} {
+			for _, c.formation = range []string{absent, "first", "later", "backup", "survivor", "moved", "joins"} {
+				for _, c.members = range []string{absent, "first", "this", "later"} {
+					for _, c.serving = range []bool{false, true} {
+						do(c)
+					}
+				}
+			}
+		}
+	}
+}
+
+func (c lifeCase) holdsData() bool { return c.disk != "blank" && c.disk != "granted" }
+
+// outcome is what a start comes to: waits, awaits (a backup), founds, joins or continues.
+func (c lifeCase) outcome() string {
+	founder := c.members != "this" && slices.Contains([]string{"backup", "survivor", "moved"}, c.formation)
+	switch {
+	case c.formation == "later" || c.members == "later" || c.disk == "later":
+		return "waits"
+	case c.disk == "this":
+		return "continues"
+	case founder && c.formation == "backup":
+		return "awaits"
+	case founder && c.formation == "survivor" && c.holdsData():
+		return "founds"
+	case founder || c.holdsData() && !c.serving || c.members != "this" && c.formation != "joins":
+		return "waits"
+	default:
+		return "joins"
+	}
+}
+
+func outcomeOf(result Result, err error) string {
+	_, waits := errors.AsType[*WaitError](err)
+	switch {
+	case waits && result.AwaitsBackup:
+		return "awaits"
+	case waits:
+		return "waits"
+	case err != nil || result.Granted:
+		return fmt.Sprintf("%+v, %v", result, err)
+	case result.Joiner && result.Blank:
+		return "joins"
+	case result.List == member.FromFormation && !result.Joiner && !result.Blank:
+		return "founds"
+	default:
+		return map[bool]string{true: "continues"}[result.List == member.FromVolume]
+	}
+}
+
+// keeps fails unless every file of data is still there, in its place or aside.
+func (l *living) keeps(t *testing.T, before map[string]string) {
+	t.Helper()
+	after := look(t, l.root)
+	for path, content := range before {
+		aside := strings.Replace(path, dataVersion, dataVersion+beforeSuffix+thisLife.String(), 1)
+		if strings.Contains(path, dataVersion) && after[path] != content && after[aside] != content {
+			t.Fatalf("%+v: %s is lost", l.lifeCase, path)
+		}
+	}
+}
+
+// isOfThisLife fails unless a server that starts now finds nothing of before but the state of a transaction, 0 for none.
+func (l *living) isOfThisLife(t *testing.T, at zkfiles.Zxid) {
+	t.Helper()
+	files := look(t, l.root)
+	for _, old := range []string{"data/conf/" + proposedList, "data/conf/zoo.cfg.dynamic.200000000", "data/version-2/currentEpoch", l.logVolume() + "/initialize"} {
+		if _, there := files[old]; there {
+			t.Fatalf("%+v: the server would read %s", l.lifeCase, old)
+		}
+	}
+	disk := l.options().Survey()
+	last, _ := zkfiles.ParseZxid(disk.Last)
+	if files["data/"+lifeFile] != thisLife.String()+"\n" || disk.Earlier || disk.Problem != "" || (last.Epoch() > uint32(thisLife)) != (at > 0) {
+		t.Fatalf("%+v: the disk is not of this life: %+v", l.lifeCase, disk)
+	}
+	if data, logs := l.options().Files(); at > 0 {
+		if before, err := zkfiles.FindLast(data, logs, zkfiles.Zxid(thisLife)<<32); err != nil || before.Zxid != at {
+			t.Fatalf("%+v: the life begins with %s, want %s: %v", l.lifeCase, before.Zxid, at, err)
+		}
+	}
+}
+
+// No server is started on a disk of another life than its Pod's, and no such disk is changed before
+// the new life is there.
+func TestEveryDiskInEveryLife(t *testing.T) {
+	t.Parallel()
+	root := scratch(t)
+	eachLifeCase(func(c lifeCase) {
+		l := live(t, root, c)
+		before := look(t, root)
+		got := outcomeOf(Run(t.Context(), l.options()))
+		if got != c.outcome() {
+			t.Fatalf("%+v: it %s, want: it %s", c, got, c.outcome())
+		}
+		l.keeps(t, before)
+		_, moved := look(t, root)["data/"+dataVersion+beforeSuffix+thisLife.String()+"/currentEpoch"]
+		switch {
+		case got == "founds":
+			l.isOfThisLife(t, realLast(t))
+		case got == "joins":
+			l.isOfThisLife(t, 0)
+		case moved && (got != "waits" || !c.serving):
+			t.Fatalf("%+v: data is moved aside while it %s", c, got)
+		}
+	})
+}
+
+// A Pod of the first life has no flag. It stays out of a life that has begun.
+func TestAPodOfTheFirstLifeStartsNoServerInAnother(t *testing.T) {
+	t.Parallel()
+	for _, c := range []lifeCase{{disk: "first", formation: "joins", members: "first"}, {disk: "first", formation: absent, members: "this"}} {
+		if got := outcomeOf(Run(t.Context(), live(t, scratch(t), c).diskDir.options())); got != "waits" {
+			t.Errorf("%+v: it %s", c, got)
+		}
+	}
+}
+
+func TestALifeBeginsAfterEveryCrash(t *testing.T) {
+	t.Parallel()
+	root := scratch(t)
+	for _, twoVolumes := range []bool{false, true} {
+		for formation, at := range map[string]zkfiles.Zxid{"survivor": realLast(t), "backup": earlier, "joins": 0} {
+			c, crashes := lifeCase{twoVolumes: twoVolumes, disk: "first", formation: formation, members: "first", serving: true}, 0
+			for ; ; crashes++ {
+				l := live(t, root, c)
+				before := look(t, root)
+				if err := l.begin(t, crashes); err == nil {
+					break
+				} else if !errors.Is(err, errCrash) {
+					t.Fatalf("%+v: %v", c, err)
+				}
+				l.keeps(t, before)
+				if err := l.begin(t, -1); err != nil {
+					t.Fatalf("%+v: after a crash before change %d: %v", c, crashes, err)
+				}
+				l.keeps(t, before)
+				l.isOfThisLife(t, at)
+			}
+			if crashes < 6 {
+				t.Errorf("%+v: there are only %d changes", c, crashes)
+			}
+		}
+	}
+}
+
+// begin starts a member, sends a backup where it awaits one, and dies before the nth change.
+func (l *living) begin(t *testing.T, n int) error {
+	t.Helper()
+	d := disk{before: func(string) error {
+		if n--; n == -1 {
+			return errCrash
+		}
+		return nil
+	}}
+	result, err := run(t.Context(), l.options(), d)
+	if !result.AwaitsBackup {
+		return err
+	}
+	received, err := receive(l.options(), d, bytes.NewReader(savedAt(t, savedLast)), backup.Point{Zxid: earlier}, time.Now())
+	if err == nil {
+		err = received.Install()
+	}
+	if err == nil {
+		_, err = run(t.Context(), l.options(), d)
+	}
+	return err
+}
+
+func TestABadBackupLeavesTheDataOfBeforeInPlace(t *testing.T) {
+	t.Parallel()
+	l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", formation: "backup", members: "first"})
+	if got := outcomeOf(Run(t.Context(), l.options())); got != "awaits" {
+		t.Fatalf("it %s", got)
+	}
+	before, archive := look(t, l.root), savedAt(t, savedLast)
+	if _, err := Receive(l.options(), bytes.NewReader(archive[:len(archive)/2]), backup.Point{}, time.Now()); err == nil || !maps.Equal(before, look(t, l.root)) {
+		t.Errorf("half of a backup changes the disk: %v", err)
+	}
+}
+
+func TestASurveyTellsWhatADiskHolds(t *testing.T) {
+	t.Parallel()
+	if disk := live(t, scratch(t), lifeCase{disk: "blank", members: absent}).options().Survey(); disk.Last != "" || disk.Problem != "" {
+		t.Errorf("a blank disk holds %+v", disk)
+	}
+	l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", members: absent})
+	o := l.options()
+	if disk := o.Survey(); disk.Last != realLast(t).String() || !disk.Earlier || disk.Time.IsZero() || !slices.Equal(disk.Voters, []int64{1, 2, 3}) {
+		t.Errorf("the disk holds %+v", disk)
+	}
+	logs, stamp := must(filepath.Glob(l.path("log", dataVersion, "log.*"))), o.Stamp()
+	damaged := must(os.ReadFile(logs[len(logs)-1]))
+	damaged[40]++
+	if err := os.WriteFile(logs[len(logs)-1], append(damaged, 0), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if disk := o.Survey(); disk.Problem == "" || disk.Last != "" || o.Stamp() == stamp {
+		t.Errorf("nobody knows what is behind the damage of a log, and the disk is said to hold %+v", disk)
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
