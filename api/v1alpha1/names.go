@@ -25,6 +25,16 @@ const (
 // operator never writes it.
 const AnnotationApprove = "zkensemble.dev/approve"
 
+// AnnotationRecoverFrom is what a person puts on an ensemble that has lost a majority of its
+// volumes, to go on from one disk. The value is like 0@0x500000007/life-0,lost=1.2: the ordinal of
+// that member, the zxid at which its disk ends, status.life, and the ordinals whose disks are given
+// up. status.activity has it. The operator never writes it, and it does nothing in another life.
+const AnnotationRecoverFrom = "zkensemble.dev/recover-from"
+
+// AnnotationLife carries status.life on the volume claims, where that is not 0. An ensemble
+// that is created again on them goes on in that life.
+const AnnotationLife = "zkensemble.dev/life"
+
 // AnnotationOperator names on a StatefulSet, and on the formation record, the
 // operator that keeps the ensemble, as <namespace>/<release>. No other operator
 // writes anything of it but its status. A person changes it to hand the ensemble

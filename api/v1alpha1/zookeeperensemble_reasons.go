@@ -69,6 +69,12 @@ const (
 	// ReasonBackupAwaited says that the ensemble begins with a backup, and that the first
 	// member waits for a person to send it; the message has the command.
 	ReasonBackupAwaited = "BackupAwaited"
+	// ReasonRestoreBegins says that the members are stopped for a restore in place.
+	ReasonRestoreBegins = "RestoreBegins"
+	// ReasonRecoveryBegins says that the members are stopped to go on from one disk.
+	ReasonRecoveryBegins = "RecoveryBegins"
+	// ReasonLifeEnds says that a restore or a recovery waits for all Pods of before to be gone.
+	ReasonLifeEnds = "LifeEnds"
 	// ReasonPodTerminating says that a Pod is still going away.
 	ReasonPodTerminating = "PodTerminating"
 	// ReasonMemberDown says that the Pod of a member that is certainly down is
@@ -101,6 +107,9 @@ const (
 	ReasonMembersUnreachable = "MembersUnreachable"
 	// ReasonQuorumLost says that certainly fewer than a majority of the voters serve.
 	ReasonQuorumLost = "QuorumLost"
+	// ReasonMajorityLost says that too few voters have data for a quorum, and that a person
+	// has to bring a volume back, recover or restore.
+	ReasonMajorityLost = "MajorityLost"
 	// ReasonNoSingleLeader says that the members do not agree on one leader.
 	ReasonNoSingleLeader = "NoSingleLeader"
 	// ReasonNotCommitting says that there is a leader, but that a new session was

@@ -35,6 +35,12 @@ type ZooKeeperEnsembleStatus struct {
 	// +kubebuilder:validation:items:MaxLength=1024
 	Warnings []string `json:"warnings,omitempty"`
 
+	// life is 0 at first, and a higher number after each restore in place and each
+	// recovery. No server is started on a disk of an earlier life.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	Life int32 `json:"life,omitempty"`
+
 	// replicas is the number of voters' Pods that exist.
 	// +optional
 	// +kubebuilder:validation:Minimum=0

@@ -205,6 +205,8 @@ func (r *Reconciler) step(ctx context.Context, seen *observed, d plan.Decision) 
 		return r.openFormation(ctx, seen)
 	case plan.CloseFormation:
 		return r.closeFormation(ctx, seen)
+	case plan.BeginLife:
+		return r.beginLife(ctx, seen, d)
 	case plan.RecordMembers:
 		return r.recordMembers(ctx, seen)
 	case plan.ReplacePod, plan.RestartMember:
@@ -237,6 +239,8 @@ func (r *Reconciler) recheck(ctx context.Context, seen *observed, d plan.Decisio
 	switch d.Action {
 	case plan.Shrink, plan.RestartMember, plan.ReplacePod:
 		return r.claimsUnchanged(ctx, seen)
+	case plan.BeginLife:
+		return r.wishUnchanged(ctx, seen)
 	default:
 		return nil
 	}
@@ -278,7 +282,7 @@ func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 	case seen.formationUnreadable != nil:
 		closed.Data = r.closedRecord(seen).Data
 	case seen.facts.FromBackup:
-		closed.Data = workload.FormationRecord(seen.ensemble, member.FormationClosed, seen.recorded).Data
+		closed.Data = seen.recordOfMembers().Data
 	}
 	closed.Data[member.FormationStateKey] = string(member.FormationClosed)
 	setOwner(seen.ensemble, closed)
@@ -287,10 +291,20 @@ func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 
 // closedRecord takes the place of a formation record that is lost. No blank disk ever votes by it.
 func (r *Reconciler) closedRecord(seen *observed) *corev1.ConfigMap {
-	if seen.stillRestoring() {
+	record := seen.recordOfMembers()
+	switch {
+	case !seen.stillRestoring():
+	case seen.life == 0:
 		return workload.BackupRecord(r.input(seen))
+	default:
+		record.Data[member.FormationDataKey] = member.FormationBackup
 	}
-	return workload.FormationRecord(seen.ensemble, member.FormationClosed, seen.recorded)
+	return record
+}
+
+// recordOfMembers is a closed formation record whose first servers are those on record.
+func (seen *observed) recordOfMembers() *corev1.ConfigMap {
+	return workload.InLife(workload.FormationRecord(seen.ensemble, member.FormationClosed, seen.recorded), seen.life)
 }
 
 // createFormation creates the formation record, the first object that an ensemble
@@ -302,13 +316,13 @@ func (r *Reconciler) createFormation(ctx context.Context, record *corev1.ConfigM
 
 // recordMembers writes down what the servers committed.
 func (r *Reconciler) recordMembers(ctx context.Context, seen *observed) error {
-	record := workload.MembersRecord(seen.ensemble, seen.committed)
-	if seen.record == nil {
+	record, was := workload.InLife(workload.MembersRecord(seen.ensemble, seen.committed), seen.life), cmp.Or(seen.record, seen.earlierRecord)
+	if was == nil {
 		return r.createRecord(ctx, record)
 	}
-	changed := seen.record.DeepCopy()
+	changed := was.DeepCopy()
 	changed.Data = record.Data
-	return r.Change(ctx, seen.record, changed)
+	return r.Change(ctx, was, changed)
 }
 
 // createRecord creates a record where there is none.

@@ -51,7 +51,7 @@ func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *out
 			startable = startable && !o.needed
 			continue
 		}
-		if o.desired == runtime.ApplyConfiguration(seen.wanted.ClientService) && !seen.formed() {
+		if o.desired == runtime.ApplyConfiguration(seen.wanted.ClientService) && !seen.keepsService(o.live != nil) {
 			continue // clients come when nothing that they write can be lost with one disk
 		}
 		if !done.note(r.applyOne(ctx, seen.ensemble, o, done)) && o.needed {
@@ -76,6 +76,12 @@ func (r *Reconciler) applySets(ctx context.Context, seen *observed, d plan.Decis
 	}
 }
 
+// keepsService reports whether a Service for clients is written. One that is there from an earlier
+// life is written so that it leads nowhere.
+func (seen *observed) keepsService(exists bool) bool {
+	return seen.formed() || exists && seen.input.Spreads
+}
+
 // formed reports whether clients may come: no blank disk can vote any more, and a backup
 // that the ensemble began with is on all voters.
 func (seen *observed) formed() bool {
@@ -86,6 +92,9 @@ func (seen *observed) formed() bool {
 // stillRestoring reports, where the formation record does not say it any more, whether an ensemble still
 // begins with a backup: no client was ever let in, and one disk has the data or waits for it.
 func (seen *observed) stillRestoring() bool {
+	if seen.life > 0 { // only a members record still knows who has the data
+		return len(seen.recorded.Voters()) == 1 && seen.ensemble.Spec.Replicas > 1
+	}
 	one := seen.record == nil && seen.facts.VolumeSpan <= 1 || seen.record != nil && seen.statefulSet != nil && len(seen.recorded.Voters()) <= 1
 	return seen.ensemble.Spec.Bootstrap.From == v1alpha1.BootstrapBackup && !seen.clientsCame && one
 }

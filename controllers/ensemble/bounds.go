@@ -45,6 +45,7 @@ func bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatu
 	s.TLS.ConnectString = kube.Truncated(kube.Printable(s.TLS.ConnectString), maxConnect)
 	s.TLS.CertificateExpires = boundedTime(s.TLS.CertificateExpires)
 	s.TLS.CertificateRenewBy = boundedTime(s.TLS.CertificateRenewBy)
+	s.Life = max(s.Life, 0)
 	s.Warnings = boundedWarnings(s.Warnings)
 	s.Conditions = kube.BoundedConditions(s.Conditions, maxConditions, v1alpha1.Conditions)
 	s.Members = boundedMembers(s.Members)

@@ -281,7 +281,7 @@ func (r *Reconciler) expandable(ctx context.Context, c *claim, classes map[strin
 
 // syncClaims brings the metadata of the claims up to date: a member that came
 // back is no longer one that left, claims that are not to be retained go
-// with their ensemble, and the operator sees them. The label goes before the member can join, so that a
+// with their ensemble, they tell its life, and the operator sees them. The label goes before the member can join, so that a
 // deletion which was decided while it was away, and is late to arrive, finds
 // another resource version.
 func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outcome) {
@@ -295,6 +295,7 @@ func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outco
 		}
 		syncOwner(seen.ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
+		workload.SetLifeOfClaim(&changed.ObjectMeta, seen.life)
 		if differsInMetadata(c.PersistentVolumeClaim, changed) {
 			done.noteOptional(r.Change(ctx, c.PersistentVolumeClaim, changed))
 		}

@@ -40,6 +40,7 @@ type servers struct {
 	refused   bool              // no further server comes up
 	gone      string            // none with this image, "" for any
 	strangers map[int64]bool    // whose address is that of another Pod
+	life      member.Life       // of the newest Pod that was started
 	deaf      int64             // whose server takes no other key, 0 for none
 }
 
@@ -63,6 +64,11 @@ func newServers(tb testing.TB, reader client.Reader, namespace string) *servers 
 func (s *servers) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.life = 0
+	s.unform()
+}
+
+func (s *servers) unform() {
 	m := s.Membership()
 	m.Servers = []zkconfig.Server{{ID: nobody, Role: zkconfig.Participant, ClientPort: zkclienttest.ClientPort, Addresses: []zkconfig.Address{
 		{Host: s.Host(nobody), QuorumPort: 2888, ElectionPort: 3888},
@@ -110,6 +116,9 @@ func (s *servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	id := serverID(pod)
+	if err := s.enter(pod); err != nil {
+		return "", err
+	}
 	grants, err := s.form(ctx, pod)
 	if err != nil {
 		return "", err
@@ -139,8 +148,9 @@ func (s *servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 		})
 	}
 	if s.awaitsBackup(ctx) {
+		sent := s.formationRecord(ctx).Data[member.FormationSurvivorKey] == ""
 		s.mode(id, zkclienttest.Closed)
-		s.SetAgent(id, &member.State{ID: id, PodUID: string(pod.UID), Phase: member.Waiting, Waiting: "it waits for a backup", Blank: true, AwaitsBackup: true})
+		s.SetAgent(id, &member.State{ID: id, PodUID: string(pod.UID), Phase: member.Waiting, Waiting: "it waits for a backup", Blank: true, AwaitsBackup: sent})
 	}
 	s.openTunnel(ctx, id, workload.AccessOf(&pod.Spec))
 	s.pods[id] = pod

@@ -277,6 +277,9 @@ func (j *invariants) sized(set *appsv1ac.StatefulSetApplyConfiguration, do func(
 	if *set.Name == workload.ObserversName("zk") {
 		group = plan.Observers
 	}
+	if j.w.servers.awaitsLife(j.w.Context()) {
+		return nil // the servers judge each Pod that is made then
+	}
 	locksFirst := existed && *before.Spec.Replicas == 0 && size == 0 && workload.WantsClientTLS(e)
 	if e.Spec.Mode == v1alpha1.ModeStop || locksFirst {
 		return nil

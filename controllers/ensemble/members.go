@@ -29,7 +29,7 @@ func (r *Reconciler) observePods(ctx context.Context, seen *observed) error {
 	if f.Record != nil {
 		servers, observers = max(servers, f.Record.Voters.Span()), max(observers, f.Record.Observers.Span())
 	} else {
-		servers = max(servers, f.Founders) // some of them may have left since there is a record
+		servers = max(servers, f.Life.Founder+f.Founders) // some of them may have left since there is a record
 	}
 	seen.addMembers(plan.Voters, seen.statefulSet, servers, pods)
 	seen.addMembers(plan.Observers, seen.observers, observers, pods)

@@ -16,6 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -34,6 +35,8 @@ type observed struct {
 	formation      *corev1.ConfigMap                       // nil when there is none
 	clientsCame    bool                                    // the client Service is there, looked for where a backup's record is lost
 	record         *corev1.ConfigMap                       // members record, nil when there is none
+	earlierRecord  *corev1.ConfigMap                       // stands in its place, and is of an earlier life
+	life           member.Life                             // of the ensemble
 	superuser      *corev1.Secret                          // nil when there is none
 	recalls        int                                     // how many passes ago it was read
 	encryption     encryption                              // of what the members say to one another
@@ -76,7 +79,7 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 	seen := &observed{ensemble: e, config: r.composed.configOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
-		r.observeEncryption, r.observeAccess, r.observeCredentials,
+		r.observeLife, r.observeEncryption, r.observeAccess, r.observeCredentials,
 		r.observeWanted, r.observeServices, r.observeVolumes, r.observeUpdate, r.explain,
 	} {
 		if err := look(ctx, seen); err != nil {
@@ -175,11 +178,11 @@ func conflictWith(e *v1alpha1.ZooKeeperEnsemble, o client.Object) error {
 // remains of an earlier ensemble where there is no formation record.
 func (r *Reconciler) observeRecords(ctx context.Context, seen *observed) error {
 	f := &seen.facts
-	if seen.record != nil {
-		seen.readMembers()
-	}
 	if err := r.findClaims(ctx, seen); err != nil {
 		return err
+	}
+	if seen.findLife(); seen.record != nil {
+		seen.readMembers()
 	}
 	f.VolumeSpan = seen.claims.span()
 	if seen.formation == nil {
@@ -188,7 +191,7 @@ func (r *Reconciler) observeRecords(ctx context.Context, seen *observed) error {
 		if err != nil {
 			return err
 		}
-		f.EarlierEnsemble = remain || seen.statefulSet != nil || seen.record != nil
+		f.EarlierEnsemble = remain || seen.statefulSet != nil || seen.record != nil || seen.life > 0
 	} else {
 		seen.readFormation()
 	}

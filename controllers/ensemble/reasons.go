@@ -45,8 +45,23 @@ var reasons = map[plan.Reason]row{
 		return "Closing the formation record: from now on no blank volume may vote"
 	}},
 	plan.Forming: {requeue: whileChanging, message: func(seen *observed, _ plan.Decision) string {
-		return "Waiting for the first members to serve: " + quorumLine(seen) + "; not serving: " + seen.notServing()
+		return "Waiting for the first members to serve: " + quorumLine(seen) + "; not serving: " + seen.notServing() + seen.wayBack()
 	}},
+	plan.RestoreBegins: {requeue: afterStep, message: func(seen *observed, d plan.Decision) string {
+		return fmt.Sprintf("Ending life %s for a restore: all members are stopped, and %s is given the backup", seen.life, seen.name(d))
+	}},
+	plan.RecoveryBegins: {requeue: afterStep, message: func(seen *observed, d plan.Decision) string {
+		return fmt.Sprintf("Ending life %s for a recovery: all members are stopped, and go on from %s, up to %s",
+			seen.life, seen.name(d), seen.member(d.Group, d.Ordinal).disk().Last)
+	}},
+	plan.LifeEnds: {requeue: whileChanging, message: func(seen *observed, _ plan.Decision) string {
+		line := fmt.Sprintf("Life %s begins when no Pod of an earlier one is left", seen.life)
+		if left := seen.list(func(m *observedMember) bool { return m.pod != nil }); left != "" {
+			line += ": " + left
+		}
+		return line
+	}},
+	plan.MajorityLost: {requeue: 2 * whileChanging, message: func(seen *observed, _ plan.Decision) string { return seen.majorityLostLine() }},
 	plan.PodTerminating: {requeue: whileChanging, message: func(seen *observed, _ plan.Decision) string {
 		return "Waiting for Pods to be gone: " + seen.list(func(m *observedMember) bool {
 			return m.Pod == plan.Terminating || m.Pod == plan.Present && !seen.facts.Wanted(&m.Member)
@@ -114,7 +129,7 @@ var reasons = map[plan.Reason]row{
 	}},
 	plan.BackupAwaited: {requeue: 2 * whileChanging, message: func(seen *observed, _ plan.Decision) string {
 		return fmt.Sprintf("%s waits for the backup that the ensemble begins with: kubectl zk restore %s -f FILE",
-			podName(seen.ensemble, plan.Voters, 0), seen.ensemble.Name)
+			podName(seen.ensemble, plan.Voters, 0), seen.ensemble.Name) + seen.wayBack()
 	}},
 	plan.ScalingDown: {requeue: afterStep, message: func(seen *observed, d plan.Decision) string {
 		return "Taking members out of the ensemble: " + seen.names(d)

@@ -1,11 +1,13 @@
 package ensemble
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
@@ -39,6 +41,9 @@ func (seen *observed) readFounders() {
 		return
 	}
 	switch state := member.FormationState(data[member.FormationStateKey]); {
+	case cmp.Or(data[member.LifeKey], "0") != seen.life.String(), seen.life > 0 && state == member.FormationOpen:
+		seen.noteFormationUnreadable(member.LifeKey, fmt.Errorf("the ensemble is in life %s, in which no blank volume votes", seen.life))
+		return
 	case state == member.FormationOpen && len(founders.Voters()) == 0:
 		seen.noteFormationUnreadable(member.FormationServersKey, errNoVoter)
 		return
@@ -49,6 +54,9 @@ func (seen *observed) readFounders() {
 		return
 	}
 	f.Founders, f.FromBackup = int32(len(founders.Voters())), data[member.FormationDataKey] == member.FormationBackup
+	if f.FromBackup && f.Founders == 1 {
+		f.Life.Founder = int32(min(max(founders.Voters()[0].ID-workload.VoterID(seen.ensemble, 0), 0), v1alpha1.MaxReplicas-1))
+	}
 }
 
 func (seen *observed) noteFormationUnreadable(key string, err error) {

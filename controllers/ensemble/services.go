@@ -43,11 +43,13 @@ func (r *Reconciler) observeExtraServices(ctx context.Context, seen *observed, o
 		return nil
 	}
 	wanted := seen.wantedExtraServices()
-	if seen.formed() {
-		for _, service := range wanted {
-			if err := r.findExtraService(ctx, seen, service); err != nil {
-				return err
-			}
+	for _, service := range wanted {
+		exists := slices.ContainsFunc(ours, func(s *corev1.Service) bool { return s.Name == *service.Name })
+		if !seen.keepsService(exists) {
+			continue
+		}
+		if err := r.findExtraService(ctx, seen, service); err != nil {
+			return err
 		}
 	}
 	membersKnown := e.Spec.Services.Members == nil || f.Record != nil

@@ -25,7 +25,7 @@ func statusOf(seen *observed, d plan.Decision, done *outcome) v1alpha1.ZooKeeper
 	if refused != nil {
 		s.Activity = beside(s.Activity, d, refused)
 	}
-	s.Warnings = slices.Concat(seen.warnings, done.warnings)
+	s.Warnings = slices.Concat(seen.lifeWarnings(d), seen.warnings, done.warnings)
 	for _, c := range append(conditionsOf(seen, d, refused), faultTolerance(seen)) {
 		kube.SetCondition(&s.Conditions, seen.ensemble.Generation, c)
 	}
@@ -43,6 +43,7 @@ func membersOf(seen *observed) v1alpha1.ZooKeeperEnsembleStatus {
 		Version:            commonVersion(seen),
 		ConnectString:      workload.ConnectString(seen.ensemble, seen.input.ClientPort()),
 		Services:           seen.addresses,
+		Life:               int32(seen.life),
 	}
 	if seen.statefulSet != nil && !lags(seen.statefulSet) {
 		s.UpdateRevision = seen.statefulSet.Status.UpdateRevision

@@ -49,9 +49,10 @@ func (r *Reconciler) observeUpdate(ctx context.Context, seen *observed) error {
 }
 
 // isLate reports whether a member should serve by now, if its Pod is old enough. That of the first
-// member of a backup is as old as the wait for the backup was long, and tells nothing.
+// member of a backup is as old as the wait for the backup was long, and tells nothing. In a later life
+// all Pods have waited so.
 func (seen *observed) isLate(m *observedMember) bool {
-	awaitsData := seen.facts.FromBackup && seen.record == nil
+	awaitsData := seen.facts.FromBackup && (seen.record == nil || seen.life > 0)
 	return !m.Health.Serves() && (!awaitsData || m.Crashes)
 }
 

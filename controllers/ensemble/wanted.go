@@ -57,6 +57,7 @@ func (r *Reconciler) input(seen *observed) workload.Input {
 		PlaintextClosed:   seen.access.Least().Unadvertised,
 		CredentialsHash:   seen.credentials.hash,
 		Spreads:           seen.formation != nil && seen.facts.FromBackup,
+		Life:              seen.life,
 		Live:              seen.statefulSet,
 		LiveObservers:     seen.observers,
 	}
@@ -190,6 +191,7 @@ func (seen *observed) build() (o workload.Objects, invalid, err error) {
 	switch {
 	case invalid != nil:
 		return o, invalid, nil
+	case seen.facts.Life.Ends: // nobody is left to be kept from a template
 	case seen.ensemble.Spec.Update.Paused:
 		seen.facts.Update.Withheld, err = withhold(seen, &o)
 	case in.Complete && seen.facts.Record != nil && seen.statefulSet != nil && !rolledOut(seen.statefulSet):

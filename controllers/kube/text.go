@@ -34,6 +34,13 @@ var lines = lru.New(1 << 10)
 // anyID is one of a request or an object.
 const anyID = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`
 
+// anyPointer is an address of a program or of Go's heap. Only the zxids of the epochs from 192 to 65,535
+// look like one, and namedZxid keeps those that a person needs to go on.
+const (
+	anyPointer = `0x(?:[0-9a-f]{6,8}|[c-f][0-9a-f]{9}|[0-9a-f]{11,12})\b`
+	namedZxid  = `((?:@|\b(?:up to|ends at|begin with|zxid) )0x[0-9a-f]+)`
+)
+
 // changing are the parts of other people's messages that change each time they
 // are said, but for a first group that stays. An id in a longer name, such as
 // that of a volume, is none.
@@ -45,7 +52,7 @@ var changing = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)\battempt \d+\b`),            // how often it was tried
 	regexp.MustCompile(` ?\bcurrent time [^ ]+`),         // now, beside when a certificate expired
 	regexp.MustCompile(`\bLastStreamID=\d+,? ?`),         // how much a connection carried
-	regexp.MustCompile(` ?\b0x[0-9a-f]{6,}\b`),           // where something is in memory
+	regexp.MustCompile(namedZxid + `| ?\b` + anyPointer), // where something is in memory
 	regexp.MustCompile(` ?\b(?:\d+m)?\d+\.\d+[mµn]?s\b`), // how long something took
 }
 

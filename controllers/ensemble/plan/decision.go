@@ -18,6 +18,9 @@ const (
 	// CloseFormation closes the formation record permanently, or creates it closed. Where
 	// the ensemble begins with a backup, it notes that this is over.
 	CloseFormation
+	// BeginLife writes a new life into the formation record, with the server of Ordinal as
+	// its first and only voter.
+	BeginLife
 	// RecordMembers writes the members record from the committed configuration.
 	RecordMembers
 	// ReplacePod deletes the Pod of a member that is certainly down, so that its
@@ -55,6 +58,7 @@ var names = [...]string{
 	Prove:             "Prove",
 	OpenFormation:     "OpenFormation",
 	CloseFormation:    "CloseFormation",
+	BeginLife:         "BeginLife",
 	RecordMembers:     "RecordMembers",
 	ReplacePod:        "ReplacePod",
 	RestartMember:     "RestartMember",
@@ -102,6 +106,9 @@ const (
 	Forming                  Reason = "Forming"                  // the first servers are starting
 	VolumesNotBound          Reason = "VolumesNotBound"          // no volume claim was ever bound, and one cannot be
 	BackupAwaited            Reason = "BackupAwaited"            // the first server waits for the backup that the ensemble begins with
+	RestoreBegins            Reason = "RestoreBegins"            // a person asks for a backup in place of the data
+	RecoveryBegins           Reason = "RecoveryBegins"           // a person asks to go on from one disk
+	LifeEnds                 Reason = "LifeEnds"                 // all Pods go before a new life gets its first
 	PodTerminating           Reason = "PodTerminating"           // a Pod is still going away
 	MemberDown               Reason = "MemberDown"               // a member is certainly down and a new Pod may heal it
 	MembersNotServing        Reason = "MembersNotServing"        // a majority serves, but not every member
@@ -113,6 +120,7 @@ const (
 	RecordUnreadable         Reason = "RecordUnreadable"         // a record cannot be read, and is written anew where that is safe
 	MembersUnreachable       Reason = "MembersUnreachable"       // those that cannot be reached may be a quorum, or lead one
 	QuorumLost               Reason = "QuorumLost"               // certainly fewer than a majority of the voters serve
+	MajorityLost             Reason = "MajorityLost"             // certainly fewer than a majority of the voters have data
 	NoSingleLeader           Reason = "NoSingleLeader"           // the members do not agree on one leader
 	NotCommitting            Reason = "NotCommitting"            // there is a leader, but it did not prove that it commits
 	ScalingDown              Reason = "ScalingDown"              // members are no longer wanted
@@ -174,9 +182,10 @@ func Reasons() []Reason {
 	return []Reason{
 		Paused, NameConflict, InvalidSpec, Stopping, Stopped, VolumesTerminating,
 		FormationStarts, RecordRestored, ObjectsAdopted, FormationCompleted, Forming, VolumesNotBound, BackupAwaited,
+		RestoreBegins, RecoveryBegins, LifeEnds,
 		PodTerminating, MemberDown, MembersNotServing, ProgressDeadlineExceeded,
 		MembershipChanged, MembershipUnread, RecordAhead, ForeignMember, RecordUnreadable,
-		MembersUnreachable, QuorumLost, NoSingleLeader, NotCommitting,
+		MembersUnreachable, QuorumLost, MajorityLost, NoSingleLeader, NotCommitting,
 		ScalingDown, DepartedVolumesLabelled, DepartedPodsRemoved, DeletingDepartedVolumes, ScalingUp, JoinersNotReady, PromotingMembers,
 		SuperuserUnknown,
 		RevisionUnknown, EncryptionChanging, ClosingPlaintext, RestartNeeded, CertificateInvalid,

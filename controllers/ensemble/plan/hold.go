@@ -32,7 +32,7 @@ func (o *Observation) opens(g Group, d Decision) bool {
 	h := &o.Groups[g].Hold
 	taken := (d.Action == RestartMember || d.Action == ReplacePod) && d.Group == g
 	switch {
-	case h.Changes || !h.Exists:
+	case h.Changes || !h.Exists || o.Life.Ends:
 		return false
 	case g == Voters && o.AwaitsLock: // its controller takes the newest for the one that all ran only while it is held
 		return false

@@ -22,7 +22,8 @@ type judgement func(*Observation) (Decision, bool)
 // object of somebody else may stand in the way of all other steps for as long as it
 // likes, and while the record is open a disk that was lost could be given a vote. The
 // record comes before every object that could start a server, because a server that
-// starts without it could be given a vote that the record would have refused. Repair
+// starts without it could be given a vote that the record would have refused. A new life comes
+// before repair, since it replaces every Pod anyway. Repair
 // comes before the quorum, since it is the way out where there is none, and so do
 // volumes, since a full disk can be the cause of the failure. The quorum comes before the members
 // record, since only a quorum can say what is committed. A server that is none of the
@@ -43,6 +44,8 @@ var rules = []rule{
 	{"formation missing", formationMissing},
 	{"invalid", invalid},
 	{"stopped", stopped},
+	{"life ends", lifeEnds},
+	{"life begins", lifeBegins},
 	{"put back", putBack},
 	{"member down", memberDown},
 	{"volume too small", volumeTooSmall},
@@ -118,7 +121,7 @@ func (o *Observation) first(rules []rule) (Decision, string) {
 // decide makes a decision that lets the ordinary objects be applied.
 func (o *Observation) decide(kind Action, reason Reason) Decision {
 	d := Decision{Action: kind, Reason: reason, Apply: !o.Invalid && !o.NameConflict, Replicas: o.unblocked(Voters, o.replicas()), ObserverReplicas: o.Groups[Observers].Live}
-	if o.Stop || o.AwaitsLock {
+	if o.Stop || o.AwaitsLock || o.Life.Ends {
 		d.Replicas = o.Groups[Voters].Live
 	}
 	return d
@@ -145,7 +148,7 @@ func (o *Observation) late(reason Reason) Decision {
 // back first, whatever spec.replicas says and whoever scaled the StatefulSet
 // down. Before anything is on record the founders count.
 func (o *Observation) replicas() int32 {
-	known := o.Founders
+	known := o.Life.Founder + o.Founders
 	if m := o.membership(); m != nil {
 		known = m.Voters.Span()
 	}
@@ -211,7 +214,7 @@ func stopped(o *Observation) (Decision, bool) {
 func quorumMissing(o *Observation) (Decision, bool) {
 	missing := o.QuorumMissing()
 	if missing != "" {
-		for _, first := range []judgement{memberBlocked, repairDeletesData} {
+		for _, first := range []judgement{memberBlocked, repairDeletesData, majorityLost} {
 			if d, told := first(o); told {
 				return d, true
 			}

@@ -207,6 +207,8 @@ type Observation struct {
 	FromBackup bool
 	// BackupAwaited says that the first server waits for it.
 	BackupAwaited bool
+	// Life is what a new life rests on.
+	Life Life
 	// VolumeSpan is the highest ordinal that has a data volume claim without the
 	// label of departed members, plus one.
 	VolumeSpan int32
@@ -307,7 +309,7 @@ func (o *Observation) Voters() Set {
 	case m != nil:
 		return m.Voters
 	case o.Founders > 0:
-		return UpTo(o.Founders)
+		return UpTo(o.Founders) << o.Life.Founder
 	default:
 		return UpTo(o.replicas())
 	}

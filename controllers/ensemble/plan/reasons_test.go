@@ -22,6 +22,7 @@ func everything(visit func(*Observation) (goOn bool)) {
 	}{
 		{times(2, tried()), holding(2)},
 		{nil, contexts()},
+		{nil, lives()},
 		{times(1, rollers()), append(rolling(1), unprovedIn(whole(1)))},
 		{append([][]Member{rollers()}, watchers()), watching()},
 		{times(1, kinds()), contexts()},

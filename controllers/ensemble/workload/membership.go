@@ -62,10 +62,7 @@ func FormationRecord(e *v1alpha1.ZooKeeperEnsemble, state member.FormationState,
 // BackupRecord is the formation record of an ensemble that begins with a backup. No blank
 // disk ever votes in it: the first server is given data, and all others copy them.
 func BackupRecord(in Input) *corev1.ConfigMap {
-	in.Replicas = 1
-	record := FormationRecord(in.Ensemble, member.FormationClosed, FormationMembership(in))
-	record.Data[member.FormationDataKey] = member.FormationBackup
-	return record
+	return LifeRecord(in, 0, "")
 }
 
 // MembersRecord keeps the membership as the servers committed it.

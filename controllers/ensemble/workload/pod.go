@@ -72,6 +72,9 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 	if family := e.Spec.Network.IPFamily; family != "" {
 		addFlag(&spec.Containers[0], member.FlagIPFamily, string(family))
 	}
+	if in.Life > 0 {
+		addFlag(&spec.Containers[0], member.FlagLife, in.Life.String())
+	}
 	addTLS(spec, in)
 	addAccess(spec, in)
 	addLogging(spec, e)

@@ -77,8 +77,14 @@ func MemberService(in Input, pod string) *corev1ac.ServiceApplyConfiguration {
 	return service.WithLabels(map[string]string{v1alpha1.LabelMember: pod})
 }
 
+// closedSelector is a label that no Pod has. A Service that selects it keeps its address, and leads nowhere.
+const closedSelector = "zkensemble.dev/closed-to-clients"
+
 func serviceForClients(in Input, name string, asked *v1alpha1.ClientService) *corev1ac.ServiceApplyConfiguration {
 	service := service(in, name, in.clientPorts()...).WithLabels(asked.Labels)
+	if in.Spreads {
+		service.Spec.WithSelector(map[string]string{closedSelector: "true"})
+	}
 	service.Spec.WithType(cmp.Or(asked.Type, corev1.ServiceTypeClusterIP))
 	if len(asked.Annotations) > 0 {
 		service.WithAnnotations(asked.Annotations)

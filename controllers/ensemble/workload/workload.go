@@ -8,6 +8,7 @@ import (
 	policyv1ac "k8s.io/client-go/applyconfigurations/policy/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -54,6 +55,8 @@ type Input struct {
 	// Spreads says that the data with which the ensemble began is on its way to the other
 	// voters. No client is let in meanwhile: what it wrote would be on one disk.
 	Spreads bool
+	// Life is that of the ensemble.
+	Life member.Life
 }
 
 // Objects are the objects of one ensemble. The budgets and NetworkPolicy are nil

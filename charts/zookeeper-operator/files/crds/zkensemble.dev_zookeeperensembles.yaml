@@ -5757,6 +5757,13 @@ spec:
                   leads.
                 maxLength: 253
                 type: string
+              life:
+                description: |-
+                  life is 0 at first, and a higher number after each restore in place and each
+                  recovery. No server is started on a disk of an earlier life.
+                format: int32
+                minimum: 0
+                type: integer
               members:
                 description: members are the voters and observers, by id.
                 items:

@@ -1,0 +1,166 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// Life is what a restore in place, or a recovery from a lost majority, rests on. Both begin a new
+// life: all Pods go, one server is given data, and all others copy them.
+type Life struct {
+	// Ends says that a new life is on record and has not served yet, and that a Pod of an earlier
+	// one exists or could still be made.
+	Ends bool
+	// Founder is the ordinal of the first server in the formation record.
+	Founder int32
+
+	// Told are the members of each group of which it is known what their disks hold now.
+	Told [2]Set
+	// Newest are those of them whose disks end with the highest zxid.
+	Newest [2]Set
+	// Empty are the servers that certainly have no data, and Earlier those that have only data
+	// of an earlier life. Neither votes.
+	Empty, Earlier Set
+	// Lists are the memberships on the disks of the servers that vote by them.
+	Lists []Membership
+
+	// Restore says that a person asks for a backup in place of this life.
+	Restore bool
+	// Recovery is how a person asks to go on without the majority of this life, nil where nobody does.
+	Recovery *Recovery
+}
+
+// Recovery is what a person has named to go on from one disk.
+type Recovery struct {
+	// From is the server with that disk.
+	From int32
+	// Moved says that the disk ends at another zxid than was named.
+	Moved bool
+	// GivenUp are the servers whose disks were named as lost.
+	GivenUp Set
+}
+
+// Obstacle is why no life begins although a person asks for it.
+type Obstacle uint8
+
+// The obstacles.
+const (
+	NoObstacle        Obstacle = iota
+	RecordsNotReady            // the formation record is not closed, or the members record cannot be read
+	TemplateWithheld           // all would start with a template that a person keeps from them
+	VolumesGo                  // a volume would be deleted with its Pod
+	MembersUnknown             // a member cannot be asked, and its Pod may not end
+	FounderCannotRun           // the first server has no node, or no volume of ours
+	MajorityMayReturn          // the disks that are left may be a quorum
+	DisksUnknown               // a disk may hold more than is known
+	DiskNotNewest              // another disk holds more
+	DiskMoved                  // the disk ends elsewhere than was named
+	OthersGivenUp              // other disks are lost than were named
+)
+
+// MajorityLost reports whether there certainly never is a quorum again, unless a disk comes back.
+// Unreachable is never lost: every member has to tell its disk, or certainly have none. Every list on
+// a disk counts, and the members record unless one of them is newer.
+func (o *Observation) MajorityLost() bool {
+	l := &o.Life
+	lost := l.Empty | l.Earlier
+	suffices := func(m Membership) bool {
+		return (m.Voters&^lost).Len()+m.ForeignVoters >= zkconfig.Majority(m.Voters.Len()+m.ForeignVoters)
+	}
+	switch {
+	case lost == 0 || o.Formation != Closed || o.Unreadable || o.count(serves) > 0:
+		return false
+	case o.count(o.Untold) > 0 || slices.ContainsFunc(l.Lists, suffices):
+		return false
+	case o.Record != nil:
+		return !suffices(*o.Record) || slices.ContainsFunc(l.Lists, func(m Membership) bool { return m.Version > o.Record.Version })
+	case len(l.Lists) > 0:
+		return true
+	default: // where no disk has any data, the ensemble may be forming
+		return l.Newest[Voters] != 0 && !suffices(Membership{Voters: o.Voters()})
+	}
+}
+
+// Untold reports whether the disk of a member may hold anything.
+func (o *Observation) Untold(m *Member) bool { return !o.Life.Told[m.Group].Has(m.Ordinal) }
+
+// RecoveryObstacle is why the ensemble does not go on as a recovery asks.
+func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
+	switch l := &o.Life; {
+	case o.count(o.Untold) > 0 && o.count(serves) == 0:
+		return DisksUnknown
+	case !o.MajorityLost():
+		return MajorityMayReturn
+	case !l.Newest[Voters].Has(r.From):
+		return DiskNotNewest
+	case r.Moved:
+		return DiskMoved
+	case r.GivenUp != l.Empty:
+		return OthersGivenUp
+	default:
+		return o.lifeObstacle(r.From)
+	}
+}
+
+// RestoreObstacle is why the members are not stopped for a restore.
+func (o *Observation) RestoreObstacle() Obstacle { return o.lifeObstacle(0) }
+
+// lifeObstacle is why a life could not begin with a server once all were stopped for it.
+func (o *Observation) lifeObstacle(founder int32) Obstacle {
+	voters := &o.Groups[Voters]
+	switch {
+	case o.Formation != Closed || o.Unreadable:
+		return RecordsNotReady
+	case o.Update.Withheld || o.withheld() && voters.Hold.Exists && (voters.Hold.Changes || !voters.Hold.RolledOut):
+		return TemplateWithheld
+	case voters.Terminating|o.Groups[Observers].Terminating != 0:
+		return VolumesGo
+	case o.count(func(m *Member) bool { return m.Pod == Terminating || m.Pod == Present && m.Health == Unknown }) > 0:
+		return MembersUnknown
+	case voters.Blocked&UpTo(founder+1) != 0, o.count(func(m *Member) bool { return m.Group == Voters && m.Ordinal == founder && m.cannotRun() }) > 0:
+		return FounderCannotRun
+	default:
+		return NoObstacle
+	}
+}
+
+func (m *Member) cannotRun() bool { return m.Stranded || m.Pod == NoPod && m.Refused }
+
+// lifeEnds takes all Pods away before a new life gets its first one. The voters go first, by the same
+// write that gives their template the new life.
+func lifeEnds(o *Observation) (Decision, bool) {
+	if !o.Life.Ends {
+		return Decision{}, false
+	}
+	if o.Groups[Voters].Live > 0 && o.dataAtRisk(o.Voters()) {
+		return o.stalled(VolumesTerminating), true
+	}
+	for _, g := range []Group{Voters, Observers} {
+		if o.Groups[g].Live > 0 {
+			d := o.decide(Shrink, LifeEnds)
+			d.Group = g
+			return d, true
+		}
+	}
+	return o.decide(Wait, LifeEnds), true
+}
+
+// lifeBegins records a new life where a person asks for one and nothing stands in its way. A
+// restore comes first: it names all that the life is to have.
+func lifeBegins(o *Observation) (Decision, bool) {
+	switch l := &o.Life; {
+	case l.Restore && o.RestoreObstacle() == NoObstacle:
+		return Decision{Action: BeginLife, Reason: RestoreBegins}, true
+	case l.Recovery != nil && o.RecoveryObstacle(*l.Recovery) == NoObstacle:
+		return Decision{Action: BeginLife, Reason: RecoveryBegins, Ordinal: l.Recovery.From}, true
+	default:
+		return Decision{}, false
+	}
+}
+
+// majorityLost tells that only a person can help. While a life begins, its first server is meant to
+// be without data.
+func majorityLost(o *Observation) (Decision, bool) {
+	return o.stalled(MajorityLost), o.MajorityLost() && (o.Record != nil || !o.FromBackup)
+}

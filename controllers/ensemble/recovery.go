@@ -1,0 +1,169 @@
+package ensemble
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// recoverFrom is the value of [v1alpha1.AnnotationRecoverFrom].
+var recoverFrom = regexp.MustCompile(`^(\d{1,2})@(0x[0-9a-f]{1,16})/life-(\d{1,10})(?:,lost=(\d{1,2}(?:\.\d{1,2}){0,14}))?$`)
+
+// observeRecovery reads from which disk a person asks to go on. What names another life has been done,
+// or was meant for another ensemble.
+func (seen *observed) observeRecovery() {
+	value, asked := seen.ensemble.Annotations[v1alpha1.AnnotationRecoverFrom]
+	if !asked {
+		return
+	}
+	named := recoverFrom.FindStringSubmatch(value)
+	if named == nil {
+		seen.warnings = append(seen.warnings, fmt.Sprintf("The annotation %s is not like 0@0x500000007/life-0,lost=1.2, and does nothing. "+
+			"Fix: Copy it from status.activity, which has it when a majority of the volumes is lost.", v1alpha1.AnnotationRecoverFrom))
+		return
+	}
+	if named[3] != seen.life.String() {
+		return
+	}
+	from, _ := strconv.ParseInt(named[1], 10, 32)
+	recovery := &plan.Recovery{From: int32(from)}
+	for text := range strings.SplitSeq(named[4], ".") {
+		if ordinal, err := strconv.ParseInt(text, 10, 32); err == nil {
+			recovery.GivenUp = recovery.GivenUp.With(int32(ordinal))
+		}
+	}
+	if m := seen.member(plan.Voters, recovery.From); m != nil {
+		last, _ := m.lastZxid()
+		at, err := zkfiles.ParseZxid(named[2])
+		recovery.Moved = err != nil || at != last
+	}
+	seen.facts.Life.Recovery = recovery
+}
+
+// lifeWarnings say why no life begins although a person asks for it.
+func (seen *observed) lifeWarnings(d plan.Decision) (warnings []string) {
+	f := &seen.facts
+	if recovery := f.Life.Recovery; recovery != nil && d.Action != plan.BeginLife {
+		if obstacle := f.RecoveryObstacle(*recovery); obstacle != plan.NoObstacle {
+			warnings = append(warnings, fmt.Sprintf("The annotation %s is refused: %s.", v1alpha1.AnnotationRecoverFrom, seen.tellObstacle(obstacle)))
+		}
+	}
+	return warnings
+}
+
+// tellObstacle says what keeps a life from beginning, and what a person can do.
+func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
+	switch obstacle {
+	case plan.RecordsNotReady:
+		return "the formation record is not closed, or the members record cannot be read"
+	case plan.TemplateWithheld:
+		return "all members would start with a revision that spec.update keeps from them; approve it, end the pause, or put the spec back"
+	case plan.VolumesGo:
+		return "volume claims are being deleted, and would go with the Pods: " + seen.terminating()
+	case plan.MembersUnknown:
+		return "these Pods may not end when they are told to: " + seen.list(func(m *observedMember) bool {
+			return m.Pod == plan.Terminating || m.Pod == plan.Present && m.Health == plan.Unknown
+		})
+	case plan.FounderCannotRun:
+		return "the first member of the new life has no node, or its volume claim is somebody else's"
+	case plan.MajorityMayReturn:
+		return "a majority of the voters has its data"
+	case plan.DisksUnknown:
+		return "a member that does not tell what its disk holds is not lost: " + seen.untoldDisks()
+	case plan.DiskNotNewest:
+		return "the named disk does not have the newest data; that is on " + seen.newestDisks()
+	case plan.DiskMoved:
+		return "it names another zxid than the disk has: " + seen.newestDisks()
+	default:
+		return fmt.Sprintf("it gives up other disks than are lost, which are those of the ordinals %q", ordinalsOf(seen.facts.Life.Empty))
+	}
+}
+
+// untoldDisks names the members whose disks may hold anything.
+func (seen *observed) untoldDisks() string {
+	var untold []string
+	for i := range seen.members {
+		m := &seen.members[i]
+		if !seen.facts.Untold(&m.Member) {
+			continue
+		}
+		why := m.describe()
+		if disk := m.disk(); disk != nil {
+			why = disk.Problem
+		}
+		untold = append(untold, fmt.Sprintf("%s (%s)", podName(seen.ensemble, m.Group, m.Ordinal), why))
+	}
+	return strings.Join(untold, ", ")
+}
+
+// newest is a member with the newest data, a server before an observer, or nil.
+func (seen *observed) newest() *observedMember {
+	at := slices.IndexFunc(seen.members, func(m observedMember) bool { return seen.facts.Life.Newest[m.Group].Has(m.Ordinal) })
+	if at < 0 {
+		return nil
+	}
+	return &seen.members[at]
+}
+
+// newestDisks says where the newest data is, and up to when.
+func (seen *observed) newestDisks() string {
+	m := seen.newest()
+	if m == nil {
+		return "no disk"
+	}
+	line := fmt.Sprintf("%s, up to %s", podName(seen.ensemble, m.Group, m.Ordinal), m.disk().Last)
+	if at := m.disk().Time; !at.IsZero() {
+		line += " of " + at.UTC().Format(time.RFC3339)
+	}
+	return line
+}
+
+// majorityLostLine says what is left, and what a person gives up who goes on.
+func (seen *observed) majorityLostLine() string {
+	l := &seen.facts.Life
+	var lost []string
+	for ordinal := range (l.Empty | l.Earlier).All() {
+		state := "blank"
+		if m := seen.member(plan.Voters, ordinal); l.Earlier.Has(ordinal) {
+			state = "of an earlier life"
+		} else if m != nil && m.report.Agent != nil && len(m.report.Agent.MovedAside) > 0 {
+			state = "blank, with data moved aside"
+		}
+		lost = append(lost, fmt.Sprintf("%s (%s)", podName(seen.ensemble, plan.Voters, ordinal), state))
+	}
+	return "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; bring a volume back if you can. " + seen.howToGoOn()
+}
+
+// howToGoOn tells a person how to begin a life with the newest disk.
+func (seen *observed) howToGoOn() string {
+	l, m, name := &seen.facts.Life, seen.newest(), seen.ensemble.Name
+	switch {
+	case m == nil:
+		return fmt.Sprintf("No disk has any data: kubectl zk restore %s --in-place -f FILE", name)
+	case m.Group == plan.Observers:
+		return fmt.Sprintf("The newest data is on %s. To go on from it and give up all that came after: kubectl zk backup %[2]s --member %[3]s -o last.tar.gz && "+
+			"kubectl zk restore %[2]s --in-place -f last.tar.gz", seen.newestDisks(), name, podName(seen.ensemble, m.Group, m.Ordinal))
+	}
+	value, price := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.disk().Last, seen.life), ""
+	if l.Empty != 0 {
+		value += ",lost=" + ordinalsOf(l.Empty)
+		price = " Later writes are lost, also acknowledged ones, and the nodes that had the lost disks must be off, or two ensembles may serve."
+	}
+	return fmt.Sprintf("The newest data is on %s.%s To go on from it: kubectl annotate zke %s %s=%s --overwrite",
+		seen.newestDisks(), price, name, v1alpha1.AnnotationRecoverFrom, value)
+}
+
+// wayBack tells how to go on from the data of the life before, while the new one has none.
+func (seen *observed) wayBack() string {
+	if f := &seen.facts; !f.FromBackup || f.Life.Earlier == 0 || !f.MajorityLost() {
+		return ""
+	}
+	return ". No disk was changed yet. " + seen.howToGoOn()
+}
