@@ -2,10 +2,10 @@
 # Prints the path of a development tool, built when it is not in the cache.
 #
 #   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck
-#   hack/lib/tool.sh goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local
+#   hack/lib/tool.sh goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local|versitygw
 #
-# Versions are those of go.tools.mod; golangci-lint, goreleaser, govulncheck, helm, kube-router and promtool have a
-# module each, for their dependencies conflict with everything. ginkgo is the one that the
+# Versions are those of go.tools.mod; golangci-lint, goreleaser, govulncheck, helm, kube-router, promtool and
+# versitygw have a module each, for their dependencies conflict with everything. ginkgo is the one that the
 # project's own go.mod requires, for it must match the library. golangci-lint is
 # built with the linter of Kubernetes APIs as a plugin, by the command that comes
 # with the plugin.
@@ -79,6 +79,7 @@ prometheus | promtool)
 goreleaser)
   tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" github.com/goreleaser/goreleaser/v2 github.com/goreleaser/goreleaser/v2
   ;;
+versitygw) tool "$name" "$LIB/tools/$name" "$LIB/tools/$name/go.mod" github.com/versity/versitygw{/cmd/versitygw,} ;;
 crane) release_tool "$name" github.com/google/go-containerregistry ;;
 cyclonedx-gomod) release_tool "$name" github.com/CycloneDX/cyclonedx-gomod ;;
 kubeconform) release_tool "$name" github.com/yannh/kubeconform ;;
@@ -86,5 +87,5 @@ qemu-aarch64) debian_tool "$name" qemu-user ;;
 krb5kdc) debian_tool "$name" krb5-kdc ;;
 kadmin.local) debian_tool "$name" krb5-admin-server ;;
 ipset | shellcheck) debian_tool "$name" "$name" ;;
-*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local" ;;
+*) die "usage: hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local|versitygw" ;;
 esac
