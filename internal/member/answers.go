@@ -16,6 +16,7 @@ const (
 	TunnelPort   = 8077 // the operator's way to a server that speaks TLS with clients
 	MetricsPort  = 7000 // what Prometheus asks the agent
 	BackupPort   = 8078 // backups, on the Pod's loopback alone: "kubectl port-forward" leads there
+	ArchivePort  = 8076 // the archiver and a restore, with [FlagArchive]; mutual TLS
 )
 
 // Paths that the agent answers at [AgentPort].

@@ -50,6 +50,7 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	line("asked for with %s %s %s, sent with %s %s", member.BackupHistory, member.BackupUncommitted, member.BackupVersion, member.BackupUntil, member.BackupNow)
 	line("family --%s", member.FlagIPFamily)
 	line("a shell %s --%s --%s, from %s to %s", member.Client, member.FlagCertificate, member.FlagUser, member.SASLDir, member.JAAS)
+	line("archive %d --%s %s", member.ArchivePort, member.FlagArchive, member.BackupPath)
 
 	var want []string
 	for text := range strings.Lines(read(t, "layout.txt")) {

@@ -89,6 +89,7 @@ const (
 	FlagRequire    = "require"     // ZooKeeper's schemes of which a client needs one, with commas
 	FlagSASL       = "sasl"        // how clients log in
 	FlagPrincipal  = "principal"   // the server's, with [SASLKerberos]
+	FlagArchive    = "archive"     // the agent answers the archiver at [ArchivePort]: true or false
 )
 
 // Values of [FlagSASL].
