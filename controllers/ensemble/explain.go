@@ -3,10 +3,7 @@ package ensemble
 import (
 	"context"
 	"fmt"
-	"regexp"
-	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -30,50 +27,13 @@ func (r *Reconciler) explain(ctx context.Context, seen *observed) error {
 		}
 		if absent || m.pod != nil && m.pod.Spec.NodeName == "" {
 			m.why += r.unboundClaims(ctx, seen, m)
-		} else if hangs(m.pod) {
-			m.why = r.whyHanging(ctx, m.pod)
+		} else if kube.Hangs(m.pod) {
+			m.why = r.WhyHanging(ctx, m.pod)
 		}
 	}
 	seen.facts.Unbound = seen.neverBound()
 	return nil
 }
-
-// startTime is how long a Pod may have a node and no container before somebody is asked why.
-const startTime = 30 * time.Second
-
-// hangs reports whether a Pod has had a node for a while, and no container was ever made.
-func hangs(pod *corev1.Pod) bool {
-	if pod == nil || time.Since(pod.CreationTimestamp.Time) < startTime {
-		return false
-	}
-	return !slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
-		return s.ContainerID != "" || s.State.Running != nil || s.State.Terminated != nil || s.LastTerminationState.Terminated != nil
-	})
-}
-
-// hangingReasons are those of events that tell what keeps a Pod's containers from being
-// made, from the cause to its consequences, and that of the event which ends it.
-var hangingReasons = []struct{ failed, done string }{
-	{"FailedAttachVolume", "SuccessfulAttachVolume"},
-	{"FailedMapVolume", "SuccessfulMountVolume"},
-	{"FailedMount", "SuccessfulMountVolume"},
-	{"FailedCreatePodSandBox", "Pulling"},
-}
-
-// whyHanging is what keeps the containers of a Pod from being made, "" where nobody says so.
-// The names of sandboxes are left out: each try has another one.
-func (r *Reconciler) whyHanging(ctx context.Context, pod *corev1.Pod) string {
-	events := r.Events(ctx, pod)
-	for _, reason := range hangingReasons {
-		newest := kube.Newest(events, func(e *corev1.Event) bool { return e.Reason == reason.failed || e.Reason == reason.done })
-		if newest != nil && newest.Reason == reason.failed {
-			return ": " + sandboxName.ReplaceAllString(newest.Message, "…")
-		}
-	}
-	return ""
-}
-
-var sandboxName = regexp.MustCompile(`[0-9a-f]{64}`)
 
 // refusedPod is why the StatefulSet's controller could not create a Pod, by the
 // newest of its events.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -209,17 +210,17 @@ func TestWhatKeepsAPodFromStarting(t *testing.T) {
 		{"FailedMount", "timed out waiting for the condition", ": Multi-Attach error"},
 	} {
 		happens(step.reason, step.message)
-		if got := h.operators[0].r.whyHanging(t.Context(), pod); got != step.want {
+		if got := h.operators[0].r.WhyHanging(t.Context(), pod); got != step.want {
 			t.Errorf("after %s: %q, want %q", step.reason, got, step.want)
 		}
 	}
 	old := pod.DeepCopy()
-	old.CreationTimestamp = metav1.NewTime(time.Now().Add(-2 * startTime))
-	if hangs(pod) || !hangs(old) {
+	old.CreationTimestamp = metav1.NewTime(time.Now().Add(-2 * kube.StartTime))
+	if kube.Hangs(pod) || !kube.Hangs(old) {
 		t.Error("a Pod hangs that was just made, or one that is old does not")
 	}
 	old.Status.InitContainerStatuses = []corev1.ContainerStatus{{ContainerID: "containerd://x"}}
-	if hangs(old) {
+	if kube.Hangs(old) {
 		t.Error("a Pod hangs that has a container")
 	}
 }
