@@ -41,6 +41,9 @@ linters:
         # A switch with no third position; another type would refuse what is stored.
         text: 'nobools: field Update\.Paused'
       - linters: [kubeapilinter]
+        # The switch that every client of S3 has, by its usual name.
+        text: 'nobools: field S3Store\.PathStyle'
+      - linters: [kubeapilinter]
         # The schema would be the same.
         text: 'defaults: field ZooKeeperEnsembleSpec\.Replicas'
       - linters: [kubeapilinter]

@@ -98,7 +98,7 @@ func newReader(t *testing.T) *reader {
 		r.programs[filepath.Base(path)] = path
 	}
 	r.environment = append(r.environment, "KUBECACHEDIR="+t.TempDir(), "LC_ALL=C")
-	for _, line := range []string{"create -f charts/" + crdFile, "wait --for=condition=Established crd --all"} {
+	for _, line := range []string{"create -f charts/" + crdFolder, "wait --for=condition=Established crd --all"} {
 		if _, err := r.run("kubectl", strings.Fields(line)...); err != nil {
 			t.Fatal(err)
 		}

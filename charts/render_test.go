@@ -22,7 +22,7 @@ import (
 
 const (
 	chart     = "zookeeper-operator"
-	crdFile   = chart + "/files/crds/zkensemble.dev_zookeeperensembles.yaml"
+	crdFolder = chart + "/files/crds"
 	roleFile  = chart + "/files/role.yaml"
 	namespace = "operators"
 )
@@ -114,7 +114,7 @@ func TestLint(t *testing.T) {
 // TestObjects holds what an installation consists of.
 func TestObjects(t *testing.T) {
 	t.Parallel()
-	crd := "CustomResourceDefinition/zookeeperensembles.zkensemble.dev"
+	const crd = "every definition"
 	own := []string{
 		"operators/Pod/zookeeper-operator-test", "operators/Role/zookeeper-operator-test", "operators/RoleBinding/zookeeper-operator-test", // helm test
 		"operators/Deployment/zookeeper-operator",
@@ -154,6 +154,9 @@ func TestObjects(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+			if c.want[0] == crd {
+				c.want = append(c.want[1:], kinds(definitions(t))...)
+			}
 			slices.Sort(c.want)
 			if diff := cmp.Diff(c.want, kinds(render(t, c.values...))); diff != "" {
 				t.Errorf("the objects (-want +got):\n%s", diff)
@@ -265,28 +268,40 @@ func TestRightsStayNarrow(t *testing.T) {
 	}
 }
 
-// TestDefinitionIsUnchanged compares the rendered definition with the generated
-// file, and looks for the policy that keeps it.
-func TestDefinitionIsUnchanged(t *testing.T) {
-	t.Parallel()
-	file, err := os.ReadFile(crdFile)
-	if err != nil {
-		t.Fatal(err)
+// definitions are those that were generated.
+func definitions(t *testing.T) (all []*unstructured.Unstructured) {
+	t.Helper()
+	files, err := os.ReadDir(crdFolder)
+	if err != nil || len(files) < 2 {
+		t.Fatalf("%d definitions: %v", len(files), err)
 	}
-	want := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal(file, &want.Object); err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []struct{ value, policy string }{{"crds.keep=true", "keep"}, {"crds.keep=false", ""}} {
-		got := find[unstructured.Unstructured](t, render(t, c.value), "CustomResourceDefinition", want.GetName())
-		if policy := got.GetAnnotations()["helm.sh/resource-policy"]; policy != c.policy {
-			t.Errorf("%s gives the resource policy %q, want %q", c.value, policy, c.policy)
+	for _, file := range files {
+		definition := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(readFile(t, crdFolder+"/"+file.Name())), &definition.Object); err != nil {
+			t.Fatal(err)
 		}
-		annotations := got.GetAnnotations()
-		delete(annotations, "helm.sh/resource-policy")
-		got.SetAnnotations(annotations)
-		if diff := cmp.Diff(text(t, want), text(t, got)); diff != "" {
-			t.Errorf("the definition (-generated +rendered):\n%s", diff)
+		all = append(all, definition)
+	}
+	return all
+}
+
+// TestDefinitionsAreUnchanged compares the rendered definitions with the generated
+// files, and looks for the policy that keeps them.
+func TestDefinitionsAreUnchanged(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ value, policy string }{{"crds.keep=true", "keep"}, {"crds.keep=false", ""}} {
+		objects := render(t, c.value)
+		for _, want := range definitions(t) {
+			got := find[unstructured.Unstructured](t, objects, "CustomResourceDefinition", want.GetName())
+			if policy := got.GetAnnotations()["helm.sh/resource-policy"]; policy != c.policy {
+				t.Errorf("%s gives the resource policy %q, want %q", c.value, policy, c.policy)
+			}
+			annotations := got.GetAnnotations()
+			delete(annotations, "helm.sh/resource-policy")
+			got.SetAnnotations(annotations)
+			if diff := cmp.Diff(text(t, want), text(t, got)); diff != "" {
+				t.Errorf("the definition (-generated +rendered):\n%s", diff)
+			}
 		}
 	}
 }

@@ -11,6 +11,11 @@ const (
 	ComponentServer = "server"
 	// ComponentObserver is the value of LabelComponent for the observers.
 	ComponentObserver = "observer"
+	// LabelArchiveOf carries the name of the ensemble on its archiver and its Jobs. Their Pods
+	// have it in place of LabelEnsemble, which selects members.
+	LabelArchiveOf = "zkensemble.dev/archive-of"
+	// ComponentArchiver is the value of LabelComponent for the archiver.
+	ComponentArchiver = "archiver"
 	// LabelMember carries the name of a member's Pod on the Service that leads to it.
 	LabelMember = "zkensemble.dev/member"
 	// LabelService carries the name of an item of spec.services.additional on its Service.

@@ -12,8 +12,12 @@ var GroupVersion = schema.GroupVersion{Group: "zkensemble.dev", Version: "v1alph
 // Kind is the kind of the resource that describes one ensemble.
 const Kind = "ZooKeeperEnsemble"
 
+// BackupKind is the kind of the resource that stands for one base in a store.
+const BackupKind = "ZooKeeperBackup"
+
 var builder = runtime.NewSchemeBuilder(func(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion, &ZooKeeperEnsemble{}, &ZooKeeperEnsembleList{})
+	scheme.AddKnownTypes(GroupVersion, &ZooKeeperBackup{}, &ZooKeeperBackupList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 })

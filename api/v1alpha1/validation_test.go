@@ -376,6 +376,7 @@ func begins(from v1alpha1.BootstrapSource) func(*v1alpha1.ZooKeeperEnsemble) {
 
 func TestUpdate(t *testing.T) {
 	const furtherBalancer = `services: {additional: [{name: a, type: LoadBalancer, loadBalancerSourceRanges: [10.0.0.0/8], loadBalancerClass: `
+	const archive = `bootstrap: {from: Archive, archive: {store: {claim: {name: a}}, ensemble: {name: `
 	fast := "fast"
 	cases := []struct {
 		name     string
@@ -421,6 +422,9 @@ func TestUpdate(t *testing.T) {
 		{"another access mode of the log", ensemble(access("", "ReadWriteOnce")), ensemble(access("", "ReadWriteOncePod")), "storage.log.accessMode cannot change"},
 		{"a backup for an ensemble that exists", ensemble(), ensemble(begins("Backup")), "bootstrap.from cannot become Backup"},
 		{"a backup for one that began with nothing", ensemble(begins("Nothing")), ensemble(begins("Backup")), "bootstrap.from cannot become Backup"},
+		{"an archive for an ensemble that exists", ensemble(), written(archive + `zk}}}`), "bootstrap.from cannot become Backup or Archive"},
+		{"an archive that is corrected", written(archive + `kz}}}`), written(archive + `zk}}}`), ""},
+		{"a file in the place of an archive", written(archive + `zk}}}`), ensemble(begins("Backup")), ""},
 		{"a backup that stays", ensemble(begins("Backup")), ensemble(begins("Backup"), version("3.9.6")), ""},
 		{"a backup that is not mentioned any more", ensemble(begins("Backup")), ensemble(), ""},
 		{"another log class", ensemble(log("", "slow")), ensemble(log("", fast)), "storage.log.storageClassName cannot change"},

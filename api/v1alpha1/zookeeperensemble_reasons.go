@@ -19,11 +19,14 @@ const (
 	// client without credentials. It is there while the spec has tls or authentication, and is
 	// never part of Ready.
 	ConditionSecure = "Secure"
+	// ConditionBackedUp is true when the store holds all that spec.backup asks for. It is
+	// there while the spec has backup, and is never part of Ready.
+	ConditionBackedUp = "BackedUp"
 )
 
 // Conditions are all types of conditions that the operator sets.
 var Conditions = []string{
-	ConditionAvailable, ConditionReady, ConditionReconciling, ConditionStalled, ConditionFaultTolerant, ConditionSecure,
+	ConditionAvailable, ConditionReady, ConditionReconciling, ConditionStalled, ConditionFaultTolerant, ConditionSecure, ConditionBackedUp,
 }
 
 // Reasons of what the operator does or waits for. They are reasons of Ready,
@@ -69,6 +72,11 @@ const (
 	// ReasonBackupAwaited says that the ensemble begins with a backup, and that the first
 	// member waits for a person to send it; the message has the command.
 	ReasonBackupAwaited = "BackupAwaited"
+	// ReasonRestoringArchive says that a Job fetches the tree of spec.bootstrap.archive, and
+	// gives it to the first member.
+	ReasonRestoringArchive = "RestoringArchive"
+	// ReasonArchiveNotRestored says that this Job failed; the message is its own.
+	ReasonArchiveNotRestored = "ArchiveNotRestored"
 	// ReasonPodTerminating says that a Pod is still going away.
 	ReasonPodTerminating = "PodTerminating"
 	// ReasonMemberDown says that the Pod of a member that is certainly down is
@@ -235,4 +243,27 @@ const (
 	ReasonClientPlaintext = "ClientPlaintext"
 	// ReasonAnonymousClients says that a member serves clients that do not say who they are.
 	ReasonAnonymousClients = "AnonymousClients"
+)
+
+// Reasons of BackedUp.
+const (
+	// ReasonArchiving says that the store has a recent base, and the transactions since where
+	// they are asked for.
+	ReasonArchiving = "Archiving"
+	// ReasonArchiverStarting says that the archiver waits for the ensemble to be formed, or
+	// for its first base.
+	ReasonArchiverStarting = "ArchiverStarting"
+	// ReasonArchiverDown says that the archiver does not run or does not answer; the message
+	// tells why.
+	ReasonArchiverDown = "ArchiverDown"
+	// ReasonStoreFailing says that the store cannot be reached, refuses, or cannot be trusted.
+	ReasonStoreFailing = "StoreFailing"
+	// ReasonArchiveLagging says that transactions wait for longer than
+	// spec.backup.maxLagSeconds, or that the archiver gets none from a leader.
+	ReasonArchiveLagging = "ArchiveLagging"
+	// ReasonNoRecentBase says that the schedule came twice since the newest base, or that the
+	// first one cannot be taken.
+	ReasonNoRecentBase = "NoRecentBase"
+	// ReasonUnverified says that the last test of a base failed, or that none can be started.
+	ReasonUnverified = "Unverified"
 )

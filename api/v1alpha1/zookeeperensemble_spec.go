@@ -18,7 +18,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode) ? self.storage.data.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.accessMode) ? oldSelf.storage.data.accessMode : 'ReadWriteOnce')",message="storage.data.accessMode cannot change: a volume keeps the access mode that it was made with; put the old one back"
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.accessMode) ? self.storage.log.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.accessMode) ? oldSelf.storage.log.accessMode : 'ReadWriteOnce')",message="storage.log.accessMode cannot change: a volume keeps the access mode that it was made with; put the old one back"
 // +kubebuilder:validation:XValidation:rule="!(self.?services.?client.?type.orValue('ClusterIP') == 'NodePort' || self.?services.?members.?type.orValue('ClusterIP') == 'NodePort' || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s, has(s.type) && s.type == 'NodePort'))) || self.?network.?clients.hasValue() || self.?network.?policy.orValue('Enabled') == 'Disabled'",message="a Service of the type NodePort opens the ensemble to all who reach a node; name who may connect in network.clients, with the ipBlock 0.0.0.0/0 for everybody"
-// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from == 'Backup') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from) && oldSelf.bootstrap.from == 'Backup')",message="bootstrap.from cannot become Backup: this ensemble began with a tree of its own; create another one for the backup"
+// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from != 'Nothing') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from) && oldSelf.bootstrap.from != 'Nothing')",message="bootstrap.from cannot become Backup or Archive: this ensemble began with a tree of its own; create another one for the backup"
+// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.archive)) || has(self.bootstrap.archive.store) || has(self.backup)",message="bootstrap.archive names no store, and there is no backup.store to take; write bootstrap.archive.store"
 // +kubebuilder:validation:XValidation:rule="(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID) ? oldSelf.firstServerID : 1)",message="firstServerID cannot change: each volume and the committed configuration hold the ids; put the old one back, or, if kept volumes have other ids, set storage.retention to Retain before you delete the ensemble and create it again"
 // +kubebuilder:validation:XValidation:rule="(has(self.network) && has(self.network.ipFamily) ? self.network.ipFamily : '(default)') == (has(oldSelf.network) && has(oldSelf.network.ipFamily) ? oldSelf.network.ipFamily : '(default)')",message="network.ipFamily can neither change nor be added or removed: a Service keeps its first family, and members of two families do not find one another; put it back as it was"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || (has(self.tls) && has(self.tls.client) && self.tls.client.mode != 'Disabled')",message="authentication.requireAnyOf needs TLS, by which the operator comes in: set tls.client.mode to Optional or Required"
@@ -73,6 +74,11 @@ type ZooKeeperEnsembleSpec struct {
 	// bootstrap says what a new ensemble begins with.
 	// +optional
 	Bootstrap Bootstrap `json:"bootstrap,omitzero"`
+
+	// backup has the data copied to a store, all the time. To add or remove it restarts
+	// the members, one at a time. To remove it deletes nothing in the store.
+	// +optional
+	Backup *Backup `json:"backup,omitempty"`
 
 	// config holds properties of zoo.cfg, such as maxClientCnxns. Values are
 	// strings: write "200", not 200. They are checked before anything changes.

@@ -9,7 +9,8 @@ import (
 // while a leader commits nothing, or another operator keeps the ensemble.
 type ZooKeeperEnsembleStatus struct {
 	// conditions summarise the ensemble: Available, Ready, Reconciling, Stalled
-	// and FaultTolerant, and Secure where the spec has tls or authentication.
+	// and FaultTolerant, Secure where the spec has tls or authentication, and BackedUp
+	// where it has backup.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

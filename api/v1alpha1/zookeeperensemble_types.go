@@ -26,6 +26,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name is not usable as a Service name: use lower-case letters, digits and '-', begin with a letter, end with a letter or digit"
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers') || self.metadata.name.endsWith('-servers'))",optionalOldSelf=true,message="metadata.name ends with -observers or -servers: the objects of an ensemble whose name lacks that ending have such names; use another name"
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.matches('-[a-z0-9]+-client$')",optionalOldSelf=true,message="metadata.name ends with a word or a number and -client: the further Services of another ensemble have such names; use another name"
+// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')",optionalOldSelf=true,message="metadata.name ends with -archiver: the archiver of an ensemble whose name lacks that ending has such a name; use another name"
 type ZooKeeperEnsemble struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.

@@ -28,6 +28,11 @@ annotations:
       name: zookeeperensembles.zkensemble.dev
       displayName: ZooKeeper ensemble
       description: A group of ZooKeeper servers that keep one tree of znodes together.
+    - kind: ZooKeeperBackup
+      version: v1alpha1
+      name: zookeeperbackups.zkensemble.dev
+      displayName: ZooKeeper backup
+      description: One whole tree of an ensemble in its store, or the wish for one.
   artifacthub.io/crdsExamples: |
     - apiVersion: zkensemble.dev/v1alpha1
       kind: ZooKeeperEnsemble

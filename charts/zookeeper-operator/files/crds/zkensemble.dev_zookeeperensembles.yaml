@@ -149,19 +149,412 @@ spec:
                     in sasl'
                   rule: '!(has(self.requireAnyOf) && ''SASL'' in self.requireAnyOf)
                     || has(self.sasl)'
+              backup:
+                description: |-
+                  backup has the data copied to a store, all the time. To add or remove it restarts
+                  the members, one at a time. To remove it deletes nothing in the store.
+                properties:
+                  archive:
+                    description: |-
+                      archive is Continuous to copy every transaction within seconds, so that any
+                      moment can be restored, or None for bases alone. Defaults to Continuous.
+                    enum:
+                    - Continuous
+                    - None
+                    type: string
+                  maxLagSeconds:
+                    description: |-
+                      maxLagSeconds is how long a transaction may wait to be copied before the
+                      condition BackedUp is false. Defaults to 60.
+                    format: int32
+                    maximum: 86400
+                    minimum: 15
+                    type: integer
+                  resources:
+                    description: |-
+                      resources of the archiver's container, and of those that restore. They replace
+                      the default as a whole: requests of cpu 10m and memory 128Mi, and no limit.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                    x-kubernetes-validations:
+                    - message: claims name devices that the Pod would have to declare,
+                        and no field does; remove claims
+                      rule: '!has(self.claims) || size(self.claims) == 0'
+                  retention:
+                    description: retention says what is deleted from the store.
+                    properties:
+                      bases:
+                        description: bases is how many of the newest bases are kept,
+                          however old. Defaults to 3.
+                        format: int32
+                        maximum: 10000
+                        minimum: 1
+                        type: integer
+                      days:
+                        description: days is for how long every base is kept. Defaults
+                          to 14.
+                        format: int32
+                        maximum: 36500
+                        minimum: 1
+                        type: integer
+                      policy:
+                        description: |-
+                          policy is Delete, or Retain to delete nothing and leave that to the rules of the
+                          bucket. Defaults to Delete.
+                        enum:
+                        - Delete
+                        - Retain
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: retention.policy Retain deletes nothing; remove days
+                        and bases, or the policy
+                      rule: '!(has(self.policy) && self.policy == ''Retain'') || !(has(self.days)
+                        || has(self.bases))'
+                  schedule:
+                    description: schedule says when a base is taken. Defaults to "0
+                      */6 * * *", every six hours.
+                    maxLength: 128
+                    type: string
+                    x-kubernetes-validations:
+                    - message: schedule must be minute, hour, day, month and weekday,
+                        such as '0 */6 * * *', or Never
+                      rule: self.matches('^(Never|[-*,/0-9A-Za-z]+( [-*,/0-9A-Za-z]+){4})$')
+                  serviceAccountName:
+                    description: |-
+                      serviceAccountName names the ServiceAccount of the Pods that use the store, for
+                      an identity of the cloud. Its token for Kubernetes is not mounted. Defaults to
+                      the namespace's default account.
+                    maxLength: 253
+                    type: string
+                  store:
+                    description: store is where the copies go.
+                    properties:
+                      claim:
+                        description: claim is a volume, such as one of NFS.
+                        properties:
+                          name:
+                            description: name is that of a PersistentVolumeClaim of
+                              the namespace, which you make and keep.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      s3:
+                        description: s3 is a bucket of Amazon S3, or of any server
+                          that speaks its protocol.
+                        properties:
+                          bucket:
+                            description: bucket is its name. It must exist.
+                            maxLength: 255
+                            minLength: 3
+                            type: string
+                            x-kubernetes-validations:
+                            - message: bucket is a name alone, without s3:// or a
+                                path; write a path as prefix
+                              rule: self.matches('^[-._0-9A-Za-z]+$')
+                          caSecret:
+                            description: |-
+                              caSecret names a Secret whose key ca.crt has the authorities of the server's
+                              certificate. Defaults to the public ones.
+                            maxLength: 253
+                            type: string
+                          credentialsSecret:
+                            description: |-
+                              credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
+                              sessionToken where there is one. The operator never reads it. Defaults to the
+                              identity of the Pod or of its node.
+                            maxLength: 253
+                            type: string
+                          endpoint:
+                            description: |-
+                              endpoint is the address of the server, such as https://s3.example.com. Defaults
+                              to that of Amazon in the region.
+                            maxLength: 512
+                            type: string
+                            x-kubernetes-validations:
+                            - message: endpoint must be https:// or http:// and a
+                                host, such as https://s3.example.com:9000; credentials
+                                belong into credentialsSecret
+                              rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
+                          pathStyle:
+                            description: |-
+                              pathStyle has the bucket named in the path and not in the host name, as most
+                              servers but Amazon's need it. Defaults to false.
+                            type: boolean
+                          prefix:
+                            description: prefix is a path before all names, such as
+                              prod/eu. Defaults to none.
+                            maxLength: 256
+                            type: string
+                            x-kubernetes-validations:
+                            - message: prefix must be a path such as prod/eu; use
+                                letters, digits, '-', '_' and '.', and begin no part
+                                with '/' or '.'
+                              rule: self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')
+                          region:
+                            description: region is that of the bucket. Defaults to
+                              us-east-1.
+                            maxLength: 64
+                            type: string
+                        required:
+                        - bucket
+                        type: object
+                    type: object
+                    x-kubernetes-validations:
+                    - message: a store is either s3 or claim; write one of the two
+                      rule: has(self.s3) != has(self.claim)
+                  verify:
+                    description: verify says when a real server is started from the
+                      newest base, as a test.
+                    properties:
+                      schedule:
+                        description: |-
+                          schedule says when. The first base is tested at once. Defaults to "0 4 * * 0",
+                          every Sunday.
+                        maxLength: 128
+                        type: string
+                        x-kubernetes-validations:
+                        - message: schedule must be minute, hour, day, month and weekday,
+                            such as '0 */6 * * *', or Never
+                          rule: self.matches('^(Never|[-*,/0-9A-Za-z]+( [-*,/0-9A-Za-z]+){4})$')
+                    type: object
+                required:
+                - store
+                type: object
               bootstrap:
                 description: bootstrap says what a new ensemble begins with.
                 properties:
+                  archive:
+                    description: |-
+                      archive says which tree from: Archive restores. A change begins anew, until the first
+                      member has the data.
+                    properties:
+                      base:
+                        description: |-
+                          base names the base to begin with, as its ZooKeeperBackup does. Defaults to the
+                          newest one before the target.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: base must be the name of a ZooKeeperBackup; see
+                            kubectl get zkb
+                          rule: self.matches('^[a-z0-9][-.a-z0-9]*$')
+                      ensemble:
+                        description: ensemble is whose backups these are. It need
+                          not exist any more.
+                        properties:
+                          name:
+                            description: name is what it was called.
+                            maxLength: 40
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: name must be the name of an ensemble; write
+                                its namespace and uid in their own fields
+                              rule: self.matches('^[a-z][-a-z0-9]*$')
+                          namespace:
+                            description: namespace is where it ran. Defaults to the
+                              namespace of this object.
+                            maxLength: 63
+                            type: string
+                            x-kubernetes-validations:
+                            - message: namespace must be the name of a namespace;
+                                use lower-case letters, digits and '-'
+                              rule: self.matches('^[a-z0-9][-a-z0-9]*$')
+                          uid:
+                            description: |-
+                              uid is its metadata.uid, or the first eight characters of that. It is needed where
+                              several ensembles had the name.
+                            maxLength: 36
+                            type: string
+                            x-kubernetes-validations:
+                            - message: uid must be the metadata.uid of the ensemble;
+                                write all of it, or its first eight characters in
+                                quotes
+                              rule: self.matches('^[0-9a-f]{8}(-[-0-9a-f]{27})?$')
+                        required:
+                        - name
+                        type: object
+                      store:
+                        description: store is where it is. Defaults to spec.backup.store.
+                        properties:
+                          claim:
+                            description: claim is a volume, such as one of NFS.
+                            properties:
+                              name:
+                                description: name is that of a PersistentVolumeClaim
+                                  of the namespace, which you make and keep.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          s3:
+                            description: s3 is a bucket of Amazon S3, or of any server
+                              that speaks its protocol.
+                            properties:
+                              bucket:
+                                description: bucket is its name. It must exist.
+                                maxLength: 255
+                                minLength: 3
+                                type: string
+                                x-kubernetes-validations:
+                                - message: bucket is a name alone, without s3:// or
+                                    a path; write a path as prefix
+                                  rule: self.matches('^[-._0-9A-Za-z]+$')
+                              caSecret:
+                                description: |-
+                                  caSecret names a Secret whose key ca.crt has the authorities of the server's
+                                  certificate. Defaults to the public ones.
+                                maxLength: 253
+                                type: string
+                              credentialsSecret:
+                                description: |-
+                                  credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
+                                  sessionToken where there is one. The operator never reads it. Defaults to the
+                                  identity of the Pod or of its node.
+                                maxLength: 253
+                                type: string
+                              endpoint:
+                                description: |-
+                                  endpoint is the address of the server, such as https://s3.example.com. Defaults
+                                  to that of Amazon in the region.
+                                maxLength: 512
+                                type: string
+                                x-kubernetes-validations:
+                                - message: endpoint must be https:// or http:// and
+                                    a host, such as https://s3.example.com:9000; credentials
+                                    belong into credentialsSecret
+                                  rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
+                              pathStyle:
+                                description: |-
+                                  pathStyle has the bucket named in the path and not in the host name, as most
+                                  servers but Amazon's need it. Defaults to false.
+                                type: boolean
+                              prefix:
+                                description: prefix is a path before all names, such
+                                  as prod/eu. Defaults to none.
+                                maxLength: 256
+                                type: string
+                                x-kubernetes-validations:
+                                - message: prefix must be a path such as prod/eu;
+                                    use letters, digits, '-', '_' and '.', and begin
+                                    no part with '/' or '.'
+                                  rule: self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')
+                              region:
+                                description: region is that of the bucket. Defaults
+                                  to us-east-1.
+                                maxLength: 64
+                                type: string
+                            required:
+                            - bucket
+                            type: object
+                        type: object
+                        x-kubernetes-validations:
+                        - message: a store is either s3 or claim; write one of the
+                            two
+                          rule: has(self.s3) != has(self.claim)
+                      target:
+                        description: |-
+                          target is the last transaction to keep. Defaults to that of base where one is
+                          named, and else to the last one in the store.
+                        properties:
+                          time:
+                            description: time chooses the last transaction that was
+                              not later, by the leader's clock.
+                            format: date-time
+                            type: string
+                          zxid:
+                            description: zxid is a transaction, such as "0x500000007",
+                              in quotes.
+                            maxLength: 18
+                            type: string
+                            x-kubernetes-validations:
+                            - message: zxid must be 0x and hexadecimal digits in lower
+                                case; write it in quotes, such as '0x500000007'
+                              rule: self.matches('^0x[0-9a-f]+$')
+                        type: object
+                        x-kubernetes-validations:
+                        - message: a target is either a zxid or a time; remove one
+                            of the two
+                          rule: '!(has(self.zxid) && has(self.time))'
+                    required:
+                    - ensemble
+                    type: object
                   from:
                     description: |-
-                      from is Nothing for an empty tree, or Backup for the tree that a backup holds:
-                      the first member then waits until "kubectl zk restore" sends it. It means nothing
-                      once the ensemble was formed. Defaults to Nothing.
+                      from is Nothing for an empty tree, Archive for a tree that an archiver has stored, or
+                      Backup for that of a file: the first member then waits until "kubectl zk restore" sends
+                      it. It means nothing once the ensemble was formed. Defaults to Nothing.
                     enum:
                     - Nothing
                     - Backup
+                    - Archive
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: 'bootstrap.archive says what from: Archive restores; write
+                    both, or neither'
+                  rule: (has(self.from) && self.from == 'Archive') == has(self.archive)
               config:
                 additionalProperties:
                   x-kubernetes-int-or-string: true
@@ -5647,11 +6040,15 @@ spec:
                 || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s,
                 has(s.type) && s.type == ''NodePort''))) || self.?network.?clients.hasValue()
                 || self.?network.?policy.orValue(''Enabled'') == ''Disabled'''
-            - message: 'bootstrap.from cannot become Backup: this ensemble began with
-                a tree of its own; create another one for the backup'
+            - message: 'bootstrap.from cannot become Backup or Archive: this ensemble
+                began with a tree of its own; create another one for the backup'
               rule: '!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from
-                == ''Backup'') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from)
-                && oldSelf.bootstrap.from == ''Backup'')'
+                != ''Nothing'') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from)
+                && oldSelf.bootstrap.from != ''Nothing'')'
+            - message: bootstrap.archive names no store, and there is no backup.store
+                to take; write bootstrap.archive.store
+              rule: '!(has(self.bootstrap) && has(self.bootstrap.archive)) || has(self.bootstrap.archive.store)
+                || has(self.backup)'
             - message: 'firstServerID cannot change: each volume and the committed
                 configuration hold the ids; put the old one back, or, if kept volumes
                 have other ids, set storage.retention to Retain before you delete
@@ -5686,7 +6083,8 @@ spec:
               conditions:
                 description: |-
                   conditions summarise the ensemble: Available, Ready, Reconciling, Stalled
-                  and FaultTolerant, and Secure where the spec has tls or authentication.
+                  and FaultTolerant, Secure where the spec has tls or authentication, and BackedUp
+                  where it has backup.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -5977,6 +6375,10 @@ spec:
             Services of another ensemble have such names; use another name'
           optionalOldSelf: true
           rule: oldSelf.hasValue() || !self.metadata.name.matches('-[a-z0-9]+-client$')
+        - message: 'metadata.name ends with -archiver: the archiver of an ensemble
+            whose name lacks that ending has such a name; use another name'
+          optionalOldSelf: true
+          rule: oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')
     served: true
     storage: true
     subresources:

@@ -1,0 +1,66 @@
+package v1alpha1_test
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+func TestBackupsAndArchives(t *testing.T) {
+	const store = `store: {claim: {name: a}}`
+	backup := func(fields string) string { return `backup: {` + store + `, ` + fields + `}` }
+	s3 := func(fields string) string { return `backup: {store: {s3: {bucket: backups, ` + fields + `}}}` }
+	archive := func(fields string) string {
+		return `bootstrap: {from: Archive, archive: {` + store + `, ` + fields + `}}`
+	}
+	for _, c := range []struct{ name, spec, refused string }{
+		{"a claim", backup(``), ""},
+		{"a bucket", s3(`prefix: prod/eu.1/, endpoint: "http://[::1]:9000", pathStyle: true`), ""},
+		{"two stores", `backup: {store: {claim: {name: a}, s3: {bucket: backups}}}`, "write one of the two"},
+		{"no store", `backup: {archive: None}`, "spec.backup.store: Required"},
+		{"a URL for a bucket", `backup: {store: {s3: {bucket: "s3://backups"}}}`, "write a path as prefix"},
+		{"a prefix that leaves its place", s3(`prefix: a/../b`), "prefix must be a path"},
+		{"a prefix from the root", s3(`prefix: /a`), "prefix must be a path"},
+		{"an endpoint without a scheme", s3(`endpoint: s3.example.com`), "endpoint must be https://"},
+		{"credentials in an endpoint", s3(`endpoint: "https://key:secret@s3.example.com"`), "credentials belong into credentialsSecret"},
+		{"schedules", backup(`schedule: "0,30 1-5 */2 JAN mon", verify: {schedule: Never}`), ""},
+		{"a schedule with seconds", backup(`schedule: "0 0 * * * *"`), "schedule must be minute, hour"},
+		{"a schedule in another zone", backup(`verify: {schedule: "TZ=CET 0 * * *"}`), "schedule must be minute, hour"},
+		{"a lag that every archive has", backup(`maxLagSeconds: 14`), "greater than or equal to 15"},
+		{"no deletion", backup(`retention: {policy: Retain}`), ""},
+		{"no deletion after some days", backup(`retention: {policy: Retain, days: 3}`), "remove days and bases"},
+
+		{"an archive", archive(`ensemble: {namespace: a, name: zk, uid: 1c2d3e4f}, base: zk-1, target: {zxid: "0x500000007"}`), ""},
+		{"a whole uid", archive(`ensemble: {name: zk, uid: 1c2d3e4f-0000-4000-8000-000000000000}`), ""},
+		{"an archive of the own store", `{` + backup(``) + `, bootstrap: {from: Archive, archive: {ensemble: {name: zk}}}}`, ""},
+		{"an archive of no store", `bootstrap: {from: Archive, archive: {ensemble: {name: zk}}}`, "write bootstrap.archive.store"},
+		{"no archive", `bootstrap: {from: Archive}`, "write both, or neither"},
+		{"an archive that would be ignored", `bootstrap: {archive: {` + store + `, ensemble: {name: zk}}}`, "write both, or neither"},
+		{"a path for a name", archive(`ensemble: {name: a/zk}`), "in their own fields"},
+		{"a path for a namespace", archive(`ensemble: {namespace: .., name: zk}`), "namespace must be"},
+		{"too little of a uid", archive(`ensemble: {name: zk, uid: 1c2d}`), "its first eight characters"},
+		{"a path for a base", archive(`ensemble: {name: zk}, base: a/b`), "kubectl get zkb"},
+		{"a decimal zxid", archive(`ensemble: {name: zk}, target: {zxid: "21474836487"}`), "zxid must be 0x"},
+		{"two targets", archive(`ensemble: {name: zk}, target: {zxid: "0x1", time: "2026-11-26T14:02:11Z"}`), "remove one of the two"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			expectRefusal(t, server.Create(t.Context(), written(c.spec), client.DryRunAll), c.refused)
+		})
+	}
+	expectRefusal(t, server.Create(t.Context(), ensemble(named("zk-archiver")), client.DryRunAll), "ends with -archiver")
+}
+
+func TestABackupIsOfOneEnsemble(t *testing.T) {
+	backup := &v1alpha1.ZooKeeperBackup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: strings.Repeat("a", 64)}, Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: "zk"},
+	}
+	expectRefusal(t, server.Create(t.Context(), backup), "use a shorter name")
+	backup.Name = backup.Name[1:]
+	expectRefusal(t, server.Create(t.Context(), backup), "")
+	backup.Spec.Ensemble = "other"
+	expectRefusal(t, server.Update(t.Context(), backup), "ensemble cannot change")
+}

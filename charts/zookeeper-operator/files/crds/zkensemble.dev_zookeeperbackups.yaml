@@ -1,0 +1,191 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
+  name: zookeeperbackups.zkensemble.dev
+spec:
+  group: zkensemble.dev
+  names:
+    kind: ZooKeeperBackup
+    listKind: ZooKeeperBackupList
+    plural: zookeeperbackups
+    shortNames:
+    - zkb
+    singular: zookeeperbackup
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.ensemble
+      name: Ensemble
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Complete")].reason
+      name: Status
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Verified")].status
+      name: Verified
+      type: string
+    - jsonPath: .status.zxid
+      name: Zxid
+      type: string
+    - jsonPath: .status.time
+      name: Time
+      type: string
+    - jsonPath: .status.bytes
+      name: Bytes
+      type: integer
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .status.path
+      name: Path
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          ZooKeeperBackup is one base in the store of an ensemble: the whole tree at one
+          transaction. To create one asks for a base of that name. Those of the schedule
+          appear by themselves, and each goes when retention deletes its base. To delete
+          the object deletes nothing in the store.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: spec says whose base this is.
+            properties:
+              ensemble:
+                description: |-
+                  ensemble names a ZooKeeperEnsemble of the namespace that has spec.backup. It
+                  cannot change.
+                maxLength: 40
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: 'ensemble cannot change: a backup is of one ensemble; create
+                    another ZooKeeperBackup'
+                  rule: self == oldSelf
+            required:
+            - ensemble
+            type: object
+          status:
+            description: status is what is known of the base.
+            properties:
+              bytes:
+                description: bytes is the size of its file.
+                format: int64
+                minimum: 0
+                type: integer
+              conditions:
+                description: conditions are Complete, Reconciling until then, and
+                  Verified once the base was tested.
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              ensembleUID:
+                description: ensembleUID tells the ensemble from others that had its
+                  name.
+                maxLength: 36
+                type: string
+              path:
+                description: path is where the file is in the store. "kubectl zk restore
+                  -f" reads it.
+                maxLength: 1024
+                type: string
+              time:
+                description: time is when the base was taken.
+                format: date-time
+                type: string
+              verificationTime:
+                description: verificationTime is when its last test ended.
+                format: date-time
+                type: string
+              zxid:
+                description: zxid is the last transaction in the base.
+                maxLength: 18
+                type: string
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: 'metadata.name is longer than 63 characters: it becomes part of
+            a name in the store; use a shorter name'
+          rule: size(self.metadata.name) <= 63
+    served: true
+    storage: true
+    subresources:
+      status: {}
