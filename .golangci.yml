@@ -201,6 +201,7 @@ linters:
           allow:
             - github.com/zkensemble/zookeeper-operator/api
             - github.com/zkensemble/zookeeper-operator/zkconfig
+            - github.com/zkensemble/zookeeper-operator/controllers/archiver
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube
             - github.com/zkensemble/zookeeper-operator/internal/authority
@@ -213,6 +214,8 @@ linters:
           files: ["**/controllers/**", "!**/controllers/ensemble/**"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: kinds meet at the API server
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/backup
               desc: kinds meet at the API server
         zkclient:
           list-mode: lax

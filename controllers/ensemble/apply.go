@@ -87,7 +87,7 @@ func (seen *observed) formed() bool {
 // begins with a backup: no client was ever let in, and one disk has the data or waits for it.
 func (seen *observed) stillRestoring() bool {
 	one := seen.record == nil && seen.facts.VolumeSpan <= 1 || seen.record != nil && seen.statefulSet != nil && len(seen.recorded.Voters()) <= 1
-	return seen.ensemble.Spec.Bootstrap.From == v1alpha1.BootstrapBackup && !seen.clientsCame && one
+	return seen.ensemble.Spec.Bootstrap.Restores() && !seen.clientsCame && one
 }
 
 func (r *Reconciler) createSuperuser(ctx context.Context, seen *observed) error {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -21,6 +22,8 @@ func CacheOptions() cache.Options {
 	ours := cache.ByObject{Label: labels.SelectorFromSet(workload.ManagedLabels())}
 	return cache.Options{DefaultTransform: trim, ByObject: map[client.Object]cache.ByObject{
 		&appsv1.StatefulSet{}:           ours,
+		&appsv1.Deployment{}:            ours,
+		&batchv1.Job{}:                  ours,
 		&corev1.Service{}:               ours,
 		&corev1.ConfigMap{}:             ours,
 		&corev1.Pod{}:                   ours,

@@ -12,6 +12,7 @@ import (
 
 // applyExtras writes what no member depends on: a Certificate that is in use, additional Services, those of single
 // members, and the labels, annotations and attributes of claims. They come after the step, so they cannot hold it back.
+// So does the Job that restores an archive, while there is no step but to wait for it.
 //
 // A refusal is a warning while Ready has something else to say, such as that an approval is needed.
 func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
@@ -23,6 +24,9 @@ func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Dec
 		timeout = webhookTimeout
 	}
 	deadline := time.Now().Add(timeout)
+	if seen.awaitsArchive(d) {
+		done.note(answeredBy(ctx, deadline, func(ctx context.Context) error { return r.restoreArchive(ctx, seen, done) }))
+	}
 	for _, write := range r.extrasOf(seen, done) {
 		err := answeredBy(ctx, deadline, write)
 		switch {

@@ -183,7 +183,7 @@ func (r *Reconciler) observeRecords(ctx context.Context, seen *observed) error {
 	}
 	f.VolumeSpan = seen.claims.span()
 	if seen.formation == nil {
-		f.Formation, f.FromBackup = plan.Missing, seen.ensemble.Spec.Bootstrap.From == v1alpha1.BootstrapBackup
+		f.Formation, f.FromBackup = plan.Missing, seen.ensemble.Spec.Bootstrap.Restores()
 		remain, err := r.remain(ctx, seen)
 		if err != nil {
 			return err
@@ -192,7 +192,7 @@ func (r *Reconciler) observeRecords(ctx context.Context, seen *observed) error {
 	} else {
 		seen.readFormation()
 	}
-	if seen.ensemble.Spec.Bootstrap.From != v1alpha1.BootstrapBackup || seen.formation != nil && seen.formationUnreadable == nil {
+	if !seen.ensemble.Spec.Bootstrap.Restores() || seen.formation != nil && seen.formationUnreadable == nil {
 		return nil
 	}
 	service := &corev1.Service{}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
@@ -18,6 +19,8 @@ type outcome struct {
 	warnings []string // what admission policies change of the objects
 	refused  []error  // what did not come about
 	sets     [2]bool  // by group, the StatefulSets that are as decided
+
+	restore archiver.Outcome // of the Job of spec.bootstrap.archive
 }
 
 // note notes what came of one write.

@@ -110,6 +110,7 @@ func (r *Reconciler) write(
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), statusDeadline)
 		defer cancel()
 	}
+	r.keepBackedUp(ctx, e, &status)
 	is := e.DeepCopy()
 	is.Status = status
 	r.reported.said.note(e.UID, *status.DeepCopy())
@@ -118,6 +119,18 @@ func (r *Reconciler) write(
 	}
 	r.reported.note(e, is)
 	return is.Status, nil
+}
+
+// keepBackedUp takes the one condition of another controller as it is by now. A patch replaces the whole
+// list, and members took seconds to answer since it was read.
+func (r *Reconciler) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
+	now := &v1alpha1.ZooKeeperEnsemble{}
+	if e.Spec.Backup == nil || r.Get(ctx, client.ObjectKeyFromObject(e), now) != nil {
+		return
+	}
+	if is := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionBackedUp); is != nil {
+		meta.SetStatusCondition(&status.Conditions, *is)
+	}
 }
 
 // reported remembers, for each ensemble, which version of it the last status was

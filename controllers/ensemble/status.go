@@ -22,11 +22,15 @@ func statusOf(seen *observed, d plan.Decision, done *outcome) v1alpha1.ZooKeeper
 	refused := kube.Permanent(done.err(), lookAgain)
 	s := membersOf(seen)
 	s.Activity = activity(seen, d)
+	conditions := conditionsOf(seen, d, refused)
+	if seen.awaitsArchive(d) {
+		s.Activity = tellRestore(seen.ensemble, done.restore, conditions)
+	}
 	if refused != nil {
 		s.Activity = beside(s.Activity, d, refused)
 	}
 	s.Warnings = slices.Concat(seen.warnings, done.warnings)
-	for _, c := range append(conditionsOf(seen, d, refused), faultTolerance(seen)) {
+	for _, c := range append(conditions, faultTolerance(seen)) {
 		kube.SetCondition(&s.Conditions, seen.ensemble.Generation, c)
 	}
 	seen.tellSecurity(&s.Conditions)

@@ -207,7 +207,7 @@ func (s *sight) observation() (*plan.Observation, error) {
 	}
 	record := s.record()
 	if record == nil {
-		o.FromBackup = spec.Bootstrap.From == v1alpha1.BootstrapBackup
+		o.FromBackup = spec.Bootstrap.Restores()
 		if set := s.sets[plan.Voters]; set != nil { // it forms
 			o.Formation, o.Founders = plan.Open, *set.Spec.Replicas
 			if o.FromBackup {

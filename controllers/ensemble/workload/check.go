@@ -46,6 +46,7 @@ func (c *Config) checkSpec() error {
 		checkStorage(spec.Child("storage"), e),
 		checkAgentsTLS(spec.Child("config"), e),
 		checkSASL(spec, e),
+		checkBackup(spec, e),
 		checkClientTLS(spec.Child("tls", "client"), e),
 	)
 	// Errors in another order each time would be another status each time.

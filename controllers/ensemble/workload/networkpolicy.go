@@ -49,6 +49,9 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 			WithPodSelector(metav1ac.LabelSelector().
 				WithMatchLabels(map[string]string{OperatorLabel: OperatorName}))))
 	}
+	if hasStore(e) {
+		rules = append(rules, archiveIngress(e.Name))
+	}
 	if closed != nil && !in.Spreads {
 		clients := ingress(closed...)
 		if err := overlay(&clients.From, e.Spec.Network.Clients); err != nil {

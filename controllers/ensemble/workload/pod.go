@@ -72,6 +72,9 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 	if family := e.Spec.Network.IPFamily; family != "" {
 		addFlag(&spec.Containers[0], member.FlagIPFamily, string(family))
 	}
+	if hasStore(e) {
+		addFlag(&spec.Containers[0], member.FlagArchive, "true")
+	}
 	addTLS(spec, in)
 	addAccess(spec, in)
 	addLogging(spec, e)

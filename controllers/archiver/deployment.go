@@ -1,0 +1,99 @@
+package archiver
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// Name names the Deployment of an ensemble's archiver, and its network policy.
+func Name(ensemble string) string { return ensemble + "-archiver" }
+
+// Selector selects the Pods of an ensemble's archiver.
+func Selector(ensemble string) map[string]string {
+	return map[string]string{v1alpha1.LabelArchiveOf: ensemble, v1alpha1.LabelComponent: v1alpha1.ComponentArchiver}
+}
+
+// Schedule is when bases are taken.
+func Schedule(b *v1alpha1.Backup) v1alpha1.Schedule { return cmp.Or(b.Schedule, "0 */6 * * *") }
+
+// Deployment is the archiver of an ensemble that has spec.backup. The old Pod ends before a new
+// one starts: a claim may be for one Pod only.
+func Deployment(in Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
+	e, pod := in.Ensemble, in.pod()
+	c := in.container(in.runConfig(), contract.Run)
+	c.Env = append(c.Env, corev1.EnvVar{Name: contract.EnvPodUID, ValueFrom: &corev1.EnvVarSource{
+		FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.uid"},
+	}})
+	c.Ports = []corev1.ContainerPort{{Name: "state", ContainerPort: contract.Port, Protocol: corev1.ProtocolTCP}}
+	answers := corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: contract.ReadyPath, Port: intstr.FromInt32(contract.Port)}}
+	c.ReadinessProbe = &corev1.Probe{ProbeHandler: answers, PeriodSeconds: 5, TimeoutSeconds: 3}
+	c.LivenessProbe = &corev1.Probe{ProbeHandler: answers, PeriodSeconds: 10, TimeoutSeconds: 5, FailureThreshold: 6}
+	mountStore(pod, &c, &e.Spec.Backup.Store)
+	in.mountDigest(pod, &c)
+	pod.Containers = []corev1.Container{c}
+
+	spec := corev1ac.PodSpec()
+	if err := json.Unmarshal(encoded(pod), spec); err != nil {
+		return nil, fmt.Errorf("decode the archiver's Pod: %w", err)
+	}
+	return appsv1ac.Deployment(Name(e.Name), e.Namespace).
+		WithLabels(objectLabels(e.Name, v1alpha1.ComponentArchiver)).
+		WithOwnerReferences(ownerReference(e)).
+		WithSpec(appsv1ac.DeploymentSpec().
+			WithReplicas(1).
+			WithRevisionHistoryLimit(1).
+			WithStrategy(appsv1ac.DeploymentStrategy().WithType(appsv1.RecreateDeploymentStrategyType)).
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(Selector(e.Name))).
+			WithTemplate(corev1ac.PodTemplateSpec().WithLabels(Labels(e.Name, v1alpha1.ComponentArchiver)).WithSpec(spec))), nil
+}
+
+func (in Input) runConfig() contract.Config {
+	b := in.Ensemble.Spec.Backup
+	config := in.config(&b.Store)
+	config.Continuous = b.Archive != v1alpha1.ArchiveNone
+	if schedule := Schedule(b); schedule != v1alpha1.ScheduleNever {
+		config.Schedule = string(schedule)
+	}
+	if r := b.Retention; r.Policy != v1alpha1.RetainBackups {
+		config.Retention = &contract.Retention{Days: int(cmp.Or(r.Days, 14)), Bases: int(cmp.Or(r.Bases, 3))}
+	}
+	return config
+}
+
+// NetworkPolicy lets the operator ask the archiver, and nobody else into it or into a Job. It
+// leaves the way out open: a policy cannot name the host of a store, nor of a cloud's identities.
+func NetworkPolicy(e *v1alpha1.ZooKeeperEnsemble, operatorNamespace string) *networkingv1ac.NetworkPolicyApplyConfiguration {
+	matching := func(label, value string) *metav1ac.LabelSelectorApplyConfiguration {
+		return metav1ac.LabelSelector().WithMatchLabels(map[string]string{label: value})
+	}
+	return networkingv1ac.NetworkPolicy(Name(e.Name), e.Namespace).
+		WithLabels(objectLabels(e.Name, v1alpha1.ComponentArchiver)).
+		WithOwnerReferences(ownerReference(e)).
+		WithSpec(networkingv1ac.NetworkPolicySpec().
+			WithPodSelector(matching(v1alpha1.LabelArchiveOf, e.Name)).
+			WithPolicyTypes(networkingv1.PolicyTypeIngress).
+			WithIngress(networkingv1ac.NetworkPolicyIngressRule().
+				WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(contract.Port))).
+				WithFrom(networkingv1ac.NetworkPolicyPeer().
+					WithNamespaceSelector(matching(corev1.LabelMetadataName, operatorNamespace)).
+					WithPodSelector(matching("app.kubernetes.io/name", "zookeeper-operator")))))
+}
+
+func ownerReference(e *v1alpha1.ZooKeeperEnsemble) *metav1ac.OwnerReferenceApplyConfiguration {
+	owner := Owner(e)
+	return metav1ac.OwnerReference().WithAPIVersion(owner.APIVersion).WithKind(owner.Kind).WithName(owner.Name).WithUID(owner.UID).
+		WithController(true).WithBlockOwnerDeletion(true)
+}

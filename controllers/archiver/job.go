@@ -1,0 +1,118 @@
+package archiver
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"path"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// RestoreJob fetches a state from a store, and gives it to the first member while that awaits
+// a backup. The source has a store, or else the ensemble has spec.backup.
+func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource) *batchv1.Job {
+	pod := in.pod()
+	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()))
+	in.mountDigest(pod, &c)
+	pod.Containers = []corev1.Container{c}
+	return in.job(name, contract.Restore, pod)
+}
+
+// CheckJob does all that [RestoreJob] does, but gives the state to nobody. Its result names
+// that state exactly, see [Exactly].
+func CheckJob(in Input, name string, source *v1alpha1.ArchiveSource) *batchv1.Job {
+	pod := in.pod()
+	c := in.reader(pod, source, contract.Check)
+	pod.Containers = []corev1.Container{c}
+	return in.job(name, contract.Check, pod)
+}
+
+// Own is the latest state in the store of an ensemble's own archiver.
+func Own(e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ArchiveSource {
+	return &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: e.Name, UID: string(e.UID)}}
+}
+
+// Exactly is a source that names the state of a result again, whatever was archived since.
+func Exactly(source *v1alpha1.ArchiveSource, result *contract.Result) *v1alpha1.ArchiveSource {
+	exact := source.DeepCopy()
+	exact.Ensemble.UID, exact.Base, exact.Target = path.Base(result.From), result.Base, v1alpha1.RestoreTarget{Zxid: result.Zxid}
+	return exact
+}
+
+// reader is a container that reads a source, with what it needs for that in its Pod.
+func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, command string, arguments ...string) corev1.Container {
+	of, store := source.Ensemble, cmp.Or(source.Store, &in.backup().Store)
+	arguments = append(arguments, flag(contract.FlagFrom, path.Join(cmp.Or(of.Namespace, in.Ensemble.Namespace), of.Name, of.UID)))
+	if source.Base != "" {
+		arguments = append(arguments, flag(contract.FlagBase, source.Base))
+	}
+	switch target := source.Target; {
+	case target.Zxid != "":
+		arguments = append(arguments, flag(contract.FlagTo, target.Zxid))
+	case target.Time != nil:
+		arguments = append(arguments, flag(contract.FlagTo, target.Time.UTC().Format(time.RFC3339)))
+	}
+	c := in.container(in.config(store), command, arguments...)
+	mountStore(pod, &c, store)
+	if store.Claim != nil {
+		pod.Affinity = besideArchiver(of.Name)
+	}
+	return c
+}
+
+func flag(name, value string) string { return "--" + name + "=" + value }
+
+// besideArchiver prefers the node of an archiver, the only one where its claim may be mountable.
+func besideArchiver(ensemble string) *corev1.Affinity {
+	return &corev1.Affinity{PodAffinity: &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
+		Weight:          100,
+		PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: Selector(ensemble)}},
+	}}}}
+}
+
+// hashAnnotation tells a Job from one that would do something else. The API server fills in
+// too much of a Job to compare it.
+const hashAnnotation = "zkensemble.dev/job-hash"
+
+// job runs a Pod until it succeeds, says that another try is of no use, or has failed four times.
+// A Pod that a drain takes does not count. The Job stays, as the record of what came of it.
+func (in Input) job(name, component string, pod *corev1.PodSpec) *batchv1.Job {
+	e, hash := in.Ensemble, sha256.Sum256(encoded(pod))
+	pod.RestartPolicy = corev1.RestartPolicyNever
+	return &batchv1.Job{
+		ObjectMeta: metav1.ObjectMeta{
+			Name: name, Namespace: e.Namespace, Labels: objectLabels(e.Name, component),
+			Annotations:     map[string]string{hashAnnotation: hex.EncodeToString(hash[:5])},
+			OwnerReferences: []metav1.OwnerReference{Owner(e)},
+		},
+		Spec: batchv1.JobSpec{
+			BackoffLimit:         new(int32(3)),
+			PodReplacementPolicy: new(batchv1.Failed),
+			PodFailurePolicy: &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{
+				{
+					Action:          batchv1.PodFailurePolicyActionIgnore,
+					OnPodConditions: []batchv1.PodFailurePolicyOnPodConditionsPattern{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}},
+				},
+				{
+					Action: batchv1.PodFailurePolicyActionFailJob,
+					OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{
+						Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{contract.ExitUsage, contract.ExitFinal},
+					},
+				},
+			}},
+			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: Labels(e.Name, component)}, Spec: *pod},
+		},
+	}
+}
+
+// SameWork reports whether two Jobs were built to do the same.
+func SameWork(a, b *batchv1.Job) bool {
+	return a.Annotations[hashAnnotation] == b.Annotations[hashAnnotation]
+}

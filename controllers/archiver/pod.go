@@ -1,0 +1,193 @@
+package archiver
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+// Input is everything that the objects follow from.
+type Input struct {
+	// Ensemble owns the objects.
+	Ensemble *v1alpha1.ZooKeeperEnsemble
+	// Members is the StatefulSet of its voters.
+	Members *appsv1.StatefulSet
+	// Image is the operator's own.
+	Image string
+}
+
+// Labels are those of a Pod of one component, such as [v1alpha1.ComponentArchiver].
+func Labels(ensemble, component string) map[string]string {
+	return map[string]string{
+		"app.kubernetes.io/name":       contract.Program,
+		"app.kubernetes.io/managed-by": v1alpha1.FieldOwner,
+		v1alpha1.LabelArchiveOf:        ensemble,
+		v1alpha1.LabelComponent:        component,
+	}
+}
+
+// objectLabels are those of an object that is no Pod.
+func objectLabels(ensemble, component string) map[string]string {
+	return labels.Merge(Labels(ensemble, component), labels.Set{v1alpha1.LabelEnsemble: ensemble})
+}
+
+// IsOurs reports whether an object is the ensemble's: by its owner, or by its labels where it
+// has none, as after a restore of the namespace.
+func IsOurs(e *v1alpha1.ZooKeeperEnsemble, o metav1.Object) bool {
+	ours := labels.SelectorFromSet(Labels(e.Name, o.GetLabels()[v1alpha1.LabelComponent]))
+	return metav1.IsControlledBy(o, e) || len(o.GetOwnerReferences()) == 0 && ours.Matches(labels.Set(o.GetLabels()))
+}
+
+// Owner makes an object go with its ensemble.
+func Owner(e *v1alpha1.ZooKeeperEnsemble) metav1.OwnerReference {
+	return *metav1.NewControllerRef(e, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
+}
+
+// server is the members' container.
+func (in Input) server() *corev1.Container {
+	containers := in.Members.Spec.Template.Spec.Containers
+	return &containers[max(0, slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == serverContainer }))]
+}
+
+const serverContainer = "zookeeper"
+
+// servers is the host name of all members, in the cluster domain that they keep.
+func (in Input) servers() string {
+	for _, argument := range in.server().Command {
+		if suffix, is := strings.CutPrefix(argument, "--"+member.FlagHostSuffix+"="); is {
+			return suffix
+		}
+	}
+	return in.Members.Spec.ServiceName
+}
+
+// backup is spec.backup, empty for an ensemble that is only restored.
+func (in Input) backup() *v1alpha1.Backup {
+	return cmp.Or(in.Ensemble.Spec.Backup, &v1alpha1.Backup{})
+}
+
+// pod is a Pod without containers. It runs where the members may, as their user, and
+// pulls its images as they do.
+func (in Input) pod() *corev1.PodSpec {
+	members := in.Members.Spec.Template.Spec.DeepCopy()
+	return &corev1.PodSpec{
+		AutomountServiceAccountToken: new(false),
+		EnableServiceLinks:           new(false),
+		ServiceAccountName:           in.backup().ServiceAccountName,
+		DeprecatedServiceAccount:     in.backup().ServiceAccountName, // from which a removed name would come back
+		SecurityContext:              members.SecurityContext,
+		ImagePullSecrets:             members.ImagePullSecrets,
+		Tolerations:                  members.Tolerations,
+		NodeSelector:                 members.NodeSelector,
+		RuntimeClassName:             members.RuntimeClassName,
+		HostAliases:                  members.HostAliases,
+		DNSConfig:                    members.DNSConfig,
+		Volumes:                      []corev1.Volume{{Name: scratchVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}},
+	}
+}
+
+const scratchVolume = "scratch"
+
+// container runs the program. It is named after the command.
+func (in Input) container(config contract.Config, command string, arguments ...string) corev1.Container {
+	resources := cmp.Or(in.backup().Resources.DeepCopy(), &corev1.ResourceRequirements{Requests: corev1.ResourceList{
+		corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
+	}})
+	return corev1.Container{
+		Name:            command,
+		Image:           in.Image,
+		ImagePullPolicy: in.Ensemble.Spec.Pod.ImagePullPolicy,
+		Command:         append([]string{"/" + contract.Program, command}, arguments...),
+		Env:             []corev1.EnvVar{{Name: contract.EnvConfig, Value: string(encoded(config))}},
+		Resources:       *resources,
+		SecurityContext: restricted(),
+		VolumeMounts:    []corev1.VolumeMount{{Name: scratchVolume, MountPath: contract.ScratchDir}},
+	}
+}
+
+func restricted() *corev1.SecurityContext {
+	return &corev1.SecurityContext{
+		AllowPrivilegeEscalation: new(false),
+		ReadOnlyRootFilesystem:   new(true),
+		Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+	}
+}
+
+// config is what every command is told.
+func (in Input) config(store *v1alpha1.Store) contract.Config {
+	e := in.Ensemble
+	config := contract.Config{
+		Store:    contract.Store{Folder: contract.FolderDir},
+		Ensemble: contract.Ensemble{Namespace: e.Namespace, Name: e.Name, UID: string(e.UID)},
+		Version:  e.Spec.Version,
+		Servers:  in.servers(),
+	}
+	if s3 := store.S3; s3 != nil {
+		config.Store = contract.Store{S3: &contract.S3{
+			Bucket: s3.Bucket, Prefix: s3.Prefix, Endpoint: s3.Endpoint, Region: cmp.Or(s3.Region, "us-east-1"), PathStyle: s3.PathStyle,
+		}}
+	}
+	return config
+}
+
+// mountStore gives one container of a Pod what leads to a store. The archiver alone writes a claim.
+func mountStore(pod *corev1.PodSpec, c *corev1.Container, store *v1alpha1.Store) {
+	if claim := store.Claim; claim != nil {
+		source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name}}
+		mount(pod, c, corev1.VolumeMount{Name: "store", MountPath: contract.FolderDir, ReadOnly: c.Name != contract.Run}, source)
+		return
+	}
+	if name := store.S3.CredentialsSecret; name != "" {
+		mount(pod, c, corev1.VolumeMount{Name: "credentials", MountPath: contract.CredentialsDir, ReadOnly: true}, secret(name))
+	}
+	if name := store.S3.CASecret; name != "" {
+		mount(pod, c, corev1.VolumeMount{Name: "ca", MountPath: contract.CADir, ReadOnly: true}, secret(name, contract.CA))
+	}
+}
+
+// mountDigest gives a container the key to the members' agents, and never the super user's password.
+func (in Input) mountDigest(pod *corev1.PodSpec, c *corev1.Container) {
+	at := corev1.VolumeMount{Name: "superuser", MountPath: contract.SuperuserDir, ReadOnly: true}
+	mount(pod, c, at, secret(in.Ensemble.Name+"-superuser", contract.Digest))
+}
+
+// mount adds a volume to a Pod and to one of its containers. Containers share a volume of one source: a
+// kubelet mounts no claim twice for a Pod.
+func mount(pod *corev1.PodSpec, c *corev1.Container, at corev1.VolumeMount, source corev1.VolumeSource) {
+	if i := slices.IndexFunc(pod.Volumes, func(v corev1.Volume) bool { return v.VolumeSource.String() == source.String() }); i >= 0 {
+		at.Name = pod.Volumes[i].Name
+	} else {
+		at.Name = c.Name + "-" + at.Name
+		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: at.Name, VolumeSource: source})
+	}
+	c.VolumeMounts = append(c.VolumeMounts, at)
+}
+
+// secret is some keys of a Secret, or all where none is named.
+func secret(name string, keys ...string) corev1.VolumeSource {
+	source := &corev1.SecretVolumeSource{SecretName: name}
+	for _, key := range keys {
+		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})
+	}
+	return corev1.VolumeSource{Secret: source}
+}
+
+// encoded is the JSON of a value that always has one.
+func encoded(value any) []byte {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return text
+}

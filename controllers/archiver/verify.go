@@ -1,0 +1,94 @@
+package archiver
+
+import (
+	"slices"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+// VerifyName names the Job that tests a backup of an ensemble.
+func VerifyName(ensemble string) string { return ensemble + "-verify" }
+
+// BaseAnnotation names on that Job the base that it tests.
+const BaseAnnotation = "zkensemble.dev/base"
+
+const (
+	unpacked   = contract.ScratchDir + "/data"
+	configFile = "/etc/zookeeper/verify/" + member.ZooCfg
+	// configAnnotation is on the Pod, which reads it as a file: a test needs no ConfigMap.
+	configAnnotation = "zkensemble.dev/zoo.cfg"
+	// verifySeconds ends a test that hangs, so that each has a verdict.
+	verifySeconds = 2 * 60 * 60
+)
+
+// zooCfg is that of a server alone, which nobody outside of its Pod reaches and which changes
+// nothing of its tree by itself.
+const zooCfg = "dataDir=" + unpacked + `
+clientPortAddress=127.0.0.1
+clientPort=2181
+admin.enableServer=false
+4lw.commands.whitelist=srvr,mntr
+znode.container.checkIntervalMs=2000000000
+`
+
+// VerifyJob unpacks a base with the transactions after it, starts the members' own image from
+// those files, and compares that server with them. Only the container that unpacks sees the store.
+func VerifyJob(in Input, base *contract.Base) *batchv1.Job {
+	source, pod := Own(in.Ensemble), in.pod()
+	source.Base, source.Target.Zxid = base.Name, base.UntilZxid
+	unpack := in.reader(pod, source, contract.Unpack, unpacked)
+	if unpack.Resources.Limits.StorageEphemeral().IsZero() {
+		if unpack.Resources.Requests == nil {
+			unpack.Resources.Requests = corev1.ResourceList{}
+		}
+		// A base is compressed, and the server writes a snapshot of its own.
+		unpack.Resources.Requests[corev1.ResourceEphemeralStorage] = *resource.NewQuantity(10*base.Bytes, resource.BinarySI)
+	}
+	server := in.verifyServer(pod)
+	pod.InitContainers = []corev1.Container{unpack, server}
+	pod.Containers = []corev1.Container{
+		in.container(in.config(&in.backup().Store), contract.Verify, flag(contract.FlagServer, "127.0.0.1:2181"), unpacked),
+	}
+	pod.TerminationGracePeriodSeconds = new(int64(5))
+
+	job := in.job(VerifyName(in.Ensemble.Name), contract.Verify, pod)
+	job.Annotations[BaseAnnotation] = base.Name
+	job.Spec.Template.Annotations = map[string]string{configAnnotation: zooCfg}
+	job.Spec.ActiveDeadlineSeconds = new(int64(verifySeconds))
+	return job
+}
+
+// verifyServer has the image, the memory and the heap of a member, and runs beside the container
+// that compares.
+func (in Input) verifyServer(pod *corev1.PodSpec) corev1.Container {
+	members := in.server().DeepCopy()
+	flags := slices.DeleteFunc(slices.Clone(in.Ensemble.Spec.JVM.Flags), func(f string) bool { return !strings.HasPrefix(f, "-Djute.maxbuffer") })
+	c := corev1.Container{
+		Name:            serverContainer,
+		Image:           members.Image,
+		ImagePullPolicy: members.ImagePullPolicy,
+		RestartPolicy:   new(corev1.ContainerRestartPolicyAlways),
+		Command:         []string{"zkServer.sh", "start-foreground", configFile},
+		Env: append(slices.DeleteFunc(members.Env, func(v corev1.EnvVar) bool { return v.Name != "ZK_SERVER_HEAP" }),
+			corev1.EnvVar{Name: "SERVER_JVMFLAGS", Value: strings.Join(append(flags, "-XX:+ExitOnOutOfMemoryError"), " ")},
+			corev1.EnvVar{Name: "ZOO_LOG_DIR", Value: member.TempDir},
+			corev1.EnvVar{Name: "JMXDISABLE", Value: "true"}),
+		Resources:       members.Resources,
+		SecurityContext: restricted(),
+		VolumeMounts: []corev1.VolumeMount{
+			{Name: scratchVolume, MountPath: contract.ScratchDir},
+			{Name: scratchVolume, MountPath: member.TempDir, SubPath: "server-tmp"},
+		},
+	}
+	config := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{
+		Path: member.ZooCfg, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + configAnnotation + "']"},
+	}}}
+	mount(pod, &c, corev1.VolumeMount{Name: "config", MountPath: strings.TrimSuffix(configFile, "/"+member.ZooCfg), ReadOnly: true}, corev1.VolumeSource{DownwardAPI: config})
+	return c
+}

@@ -1,0 +1,84 @@
+package ensemble
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
+
+// awaitsArchive reports whether the backup that the first member waits for is that of
+// spec.bootstrap.archive. To the planner a Job is a person who sends a file. An ensemble that has
+// served is never given it again: it is older than what the members had.
+func (seen *observed) awaitsArchive(d plan.Decision) bool {
+	return d.Reason == plan.BackupAwaited && seen.ensemble.Spec.Bootstrap.Archive != nil && seen.record == nil && seen.statefulSet != nil
+}
+
+// deliveryTime is how long a member may still be seen to wait after it was given its data.
+const deliveryTime = time.Minute
+
+// restoreArchive keeps the Job that restores, and notes how far it has come. A Job for another
+// specification makes way for the next, and so does one whose data the member has lost.
+func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
+	e, job := seen.ensemble, &batchv1.Job{}
+	wanted := archiver.RestoreJob(archiver.Input{Ensemble: e, Members: seen.statefulSet, Image: r.Settings.AgentImage},
+		workload.BootstrapName(e.Name), e.Spec.Bootstrap.Archive)
+	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
+	switch {
+	case err != nil:
+		return err
+	case !exists:
+		if err := kube.Join(r.specUnchanged(ctx, e), r.keeperUnchanged(ctx, e)); err != nil {
+			return err
+		}
+		log.FromContext(ctx).Info("Starting a restore", "job", wanted.Name)
+		return kube.Refused("Job", wanted.Name, r.Create(ctx, wanted))
+	case !archiver.IsOurs(e, job):
+		done.restore = archiver.Outcome{Failed: true, Why: conflictWith(e, job).Error()}
+		return nil
+	}
+	if done.restore, err = archiver.OutcomeOf(ctx, &r.Client, job); err != nil {
+		return err
+	}
+	if lost := done.restore.Succeeded && time.Since(done.restore.Ended) > deliveryTime; archiver.SameWork(job, wanted) && !lost {
+		return nil
+	}
+	done.restore = archiver.Outcome{}
+	if err := r.keeperUnchanged(ctx, e); err != nil {
+		return err
+	}
+	return archiver.Delete(ctx, r, job)
+}
+
+// tellRestore puts the words of the Job in the place of those that ask a person for a file, and
+// returns them.
+func tellRestore(e *v1alpha1.ZooKeeperEnsemble, restore archiver.Outcome, conditions []metav1.Condition) string {
+	job := workload.BootstrapName(e.Name)
+	reason, words := v1alpha1.ReasonRestoringArchive, fmt.Sprintf("Job %s fetches the archive for %s", job, podName(e, plan.Voters, 0))
+	switch {
+	case restore.Failed:
+		reason, words = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
+			"The archive was not restored: %s; correct spec.bootstrap.archive, or try again with: kubectl delete job %s", restore.Why, job)
+	case restore.Why != "":
+		words += ", and is held up: " + restore.Why
+	}
+	for i, c := range conditions {
+		if c.Reason == v1alpha1.ReasonBackupAwaited {
+			is := c.Type == v1alpha1.ConditionStalled && restore.Failed || c.Type == v1alpha1.ConditionReconciling && !restore.Failed
+			conditions[i] = kube.Condition(c.Type, is, reason, words)
+		}
+	}
+	return words
+}

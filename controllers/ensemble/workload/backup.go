@@ -1,0 +1,83 @@
+package workload
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/robfig/cron/v3"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// BootstrapName names the Job that gives an ensemble the tree of spec.bootstrap.archive.
+func BootstrapName(ensemble string) string { return ensemble + "-bootstrap" }
+
+// hasStore reports whether an archiver or a Job comes to the members' agents.
+func hasStore(e *v1alpha1.ZooKeeperEnsemble) bool {
+	return e.Spec.Backup != nil || e.Spec.Bootstrap.Archive != nil
+}
+
+// archiveIngress lets the ensemble's own archiver and Jobs to the agents.
+func archiveIngress(ensemble string) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
+	return networkingv1ac.NetworkPolicyIngressRule().
+		WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(member.ArchivePort))).
+		WithFrom(networkingv1ac.NetworkPolicyPeer().
+			WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(map[string]string{v1alpha1.LabelArchiveOf: ensemble})))
+}
+
+// checkBackup refuses what no archiver could run with, and servers whose files it could not read.
+func checkBackup(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found field.ErrorList) {
+	if source := e.Spec.Bootstrap.Archive; source != nil && source.Store != nil {
+		found = checkStore(spec.Child("bootstrap", "archive", "store"), source.Store)
+	}
+	b, path := e.Spec.Backup, spec.Child("backup")
+	if b == nil {
+		return found
+	}
+	found = append(found, checkStore(path.Child("store"), &b.Store)...)
+	found = append(found, checkName(path.Child("serviceAccountName"), b.ServiceAccountName)...)
+	found = append(found, checkSchedule(path.Child("schedule"), b.Schedule)...)
+	found = append(found, checkSchedule(path.Child("verify", "schedule"), b.Verify.Schedule)...)
+	for key, value := range e.Spec.Config {
+		switch name, is := strings.TrimPrefix(key, "zookeeper."), strings.TrimFunc(value, zkconfig.IsJavaBlank); {
+		case name == "snapshot.compression.method" && strings.EqualFold(is, "snappy"):
+			found = append(found, field.Invalid(spec.Child("config").Key(key), value, "spec.backup cannot read such snapshots; use gz, or remove the property"))
+		case name == "digest.enabled" && !strings.EqualFold(is, "true"):
+			found = append(found, field.Invalid(spec.Child("config").Key(key), value,
+				"spec.backup needs digests to tell where a snapshot ends; remove the property"))
+		}
+	}
+	return found
+}
+
+func checkStore(path *field.Path, store *v1alpha1.Store) field.ErrorList {
+	s3, claim := cmp.Or(store.S3, &v1alpha1.S3Store{}), cmp.Or(store.Claim, &v1alpha1.ClaimStore{})
+	return slices.Concat(
+		checkName(path.Child("s3", "credentialsSecret"), s3.CredentialsSecret),
+		checkName(path.Child("s3", "caSecret"), s3.CASecret),
+		checkName(path.Child("claim", "name"), claim.Name),
+	)
+}
+
+func checkSchedule(path *field.Path, text v1alpha1.Schedule) field.ErrorList {
+	const fix = "; write minute, hour, day, month and weekday, such as \"0 */6 * * *\", or Never"
+	if text == "" || text == v1alpha1.ScheduleNever {
+		return nil
+	}
+	switch schedule, err := cron.ParseStandard("TZ=UTC " + string(text)); {
+	case err != nil:
+		return field.ErrorList{field.Invalid(path, string(text), err.Error()+fix)}
+	case schedule.Next(time.Unix(0, 0)).IsZero():
+		return field.ErrorList{field.Invalid(path, string(text), "is a day that never comes"+fix)}
+	}
+	return nil
+}
