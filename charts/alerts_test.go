@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/backup"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 )
@@ -121,7 +122,7 @@ func TestEveryAlertHasItsRunbook(t *testing.T) {
 func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 	t.Parallel()
 	exported := map[string]bool{}
-	for _, description := range append(ensemble.Descriptions(), metrics.Descriptions()...) {
+	for _, description := range slices.Concat(ensemble.Descriptions(), backup.Descriptions(), metrics.Descriptions()) {
 		_, name, _ := strings.Cut(description.String(), `fqName: "`)
 		name, _, _ = strings.Cut(name, `"`)
 		exported[name] = true
@@ -131,7 +132,7 @@ func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 	texts[alertsFile], texts[dashboardFile] = readFile(t, alertsFile), readFile(t, dashboardFile)
 	named := 0
 	for path, text := range texts {
-		for _, name := range regexp.MustCompile(`\bzookeeper_(?:ensemble|member|server|jvm)_[a-z_]+\b`).FindAllString(text, -1) {
+		for _, name := range regexp.MustCompile(`\bzookeeper_(?:ensemble|backup|member|server|jvm)_[a-z_]+\b`).FindAllString(text, -1) {
 			named++
 			name = strings.TrimSuffix(strings.TrimSuffix(name, "_sum"), "_count")
 			if !exported[name] && !strings.HasSuffix(name, "_") {

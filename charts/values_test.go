@@ -53,7 +53,7 @@ func TestValuesReachTheirObjects(t *testing.T) {
 		{"NetworkPolicy", chart, "{..ingress..port} {..ingress..cidr}", "8080 10.1.0.0/16"},
 		{"NetworkPolicy", chart, "{..egress[1]..port} {..egress[1]..cidr}", "443 6443 8443 10.2.0.0/16"},
 		{"NetworkPolicy", chart, "{..egress[2]..port}", fmt.Sprint(v1alpha1.ClientPort, v1alpha1.TunnelPort, v1alpha1.AgentPort)},
-		{"NetworkPolicy", chart, "{..egress[2]..podSelector..key} {..namespaceSelector..values[*]}", v1alpha1.LabelEnsemble + " a"},
+		{"NetworkPolicy", chart, "{..egress[2]..podSelector..key} {..namespaceSelector..values[*]}", v1alpha1.LabelEnsemble + " " + v1alpha1.LabelArchiveOf + " a a"},
 		{"PodMonitor", chart, "{..scheme} {..serverName} {..targetLabel} {..action}", "https operator site drop"},
 		{"PodMonitor", chart + "-ensembles", "{..scheme}{..targetLabel} {..action}", "ensemble site drop"},
 		{"PrometheusRule", chart, `{..rules[?(@.alert=="ZooKeeperOperatorAbsent")].alert}{..rules[?(@.alert=="ZooKeeperQuorumLost")].alert}`, "ZooKeeperQuorumLost"},

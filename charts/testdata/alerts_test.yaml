@@ -202,3 +202,30 @@ tests:
           - {labels: '{alertname="ZooKeeperFileDescriptorsLow"}', value: 1}
           - {labels: '{alertname="ZooKeeperVersionLosesWrites"}', value: 1}
           - {labels: '{alertname="ZooKeeperOperatorErrors"}', value: 1}
+  - name: backups that fail for a moment, and for good
+    interval: 1m
+    input_series:
+      - series: controller_runtime_active_workers{controller="zookeeperensemble"}
+        values: 1x60
+      - series: zookeeper_backup_problem{namespace="a", ensemble="zk0", reason="ArchiverDown"}
+        values: 1x3 0x25 1x30
+      - series: zookeeper_backup_problem{namespace="a", ensemble="zk1", reason="StoreFailing"}
+        values: 1x3 0x25 1x30
+      - series: zookeeper_backup_problem{namespace="a", ensemble="zk2", reason="ArchiveLagging"}
+        values: 1x3 0x25 1x30
+      - series: zookeeper_backup_problem{namespace="a", ensemble="zk3", reason="NoRecentBase"}
+        values: 1x3 0x25 1x30
+      - series: zookeeper_backup_problem{namespace="a", ensemble="zk4", reason="Unverified"}
+        values: 1x3 0x25 1x30
+    promql_expr_test:
+      - expr: count(max_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples: []
+      - expr: count by (alertname, ensemble) (ALERTS{alertstate="firing"})
+        eval_time: 46m
+        exp_samples:
+          - {labels: '{alertname="ZooKeeperArchiverDown", ensemble="zk0"}', value: 1}
+          - {labels: '{alertname="ZooKeeperBackupStoreErrors", ensemble="zk1"}', value: 1}
+          - {labels: '{alertname="ZooKeeperArchiveLagging", ensemble="zk2"}', value: 1}
+          - {labels: '{alertname="ZooKeeperBackupTooOld", ensemble="zk3"}', value: 1}
+          - {labels: '{alertname="ZooKeeperBackupNotVerified", ensemble="zk4"}', value: 1}

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/backup"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
@@ -67,6 +68,9 @@ func setup(mgr ctrl.Manager, o options) error {
 	if err := reconciler.SetupWithManager(mgr); err != nil {
 		return err
 	}
+	if err := setupBackups(mgr, reconciler.Settings); err != nil {
+		return err
+	}
 	if err := metrics.Registry.Register(ensemble.Collector{Reconciler: reconciler, Elected: mgr.Elected()}); err != nil {
 		return err
 	}
@@ -77,6 +81,18 @@ func setup(mgr ctrl.Manager, o options) error {
 		return err
 	}
 	return mgr.AddReadyzCheck("ping", healthz.Ping)
+}
+
+func setupBackups(mgr ctrl.Manager, s ensemble.Settings) error {
+	reconciler := &backup.Reconciler{
+		Client:   kube.Client{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
+		Recorder: mgr.GetEventRecorder(v1alpha1.FieldOwner),
+		Image:    s.AgentImage, Namespace: s.Namespace, Operator: s.Operator(),
+	}
+	if err := reconciler.SetupWithManager(mgr); err != nil {
+		return err
+	}
+	return metrics.Registry.Register(backup.Collector{Reconciler: reconciler})
 }
 
 func managerOptions(o options) ctrl.Options {

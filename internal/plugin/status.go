@@ -247,8 +247,10 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 	fmt.Fprintf(&b, ", age %s\n\n", s.since(e.CreationTimestamp))
 	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
 	kinds := []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionFaultTolerant}
-	if meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionSecure) != nil {
-		kinds = append(kinds, v1alpha1.ConditionSecure)
+	for _, kind := range []string{v1alpha1.ConditionSecure, v1alpha1.ConditionBackedUp} {
+		if meta.FindStatusCondition(e.Status.Conditions, kind) != nil {
+			kinds = append(kinds, kind)
+		}
 	}
 	for _, kind := range kinds {
 		c := conditionOf(e, kind)
@@ -264,7 +266,7 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 		fmt.Fprintln(&b)
 		s.writeMembers(&b, e, pods, o)
 	}
-	for _, warning := range e.Status.Warnings {
+	for _, warning := range warningsOf(e) {
 		fmt.Fprintf(&b, "\n%s\n", s.wrapped("! "+warning, "  "))
 	}
 	if apierrors.IsForbidden(refused) {
@@ -277,6 +279,14 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 	}
 	_, err := io.WriteString(s.out, b.String())
 	return err
+}
+
+// warningsOf are those of the status, after what is wrong with the backups.
+func warningsOf(e *v1alpha1.ZooKeeperEnsemble) []string {
+	if c := conditionOf(e, v1alpha1.ConditionBackedUp); c.Status == metav1.ConditionFalse {
+		return append([]string{c.Message}, e.Status.Warnings...)
+	}
+	return e.Status.Warnings
 }
 
 // writeMembers writes a line for each member.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/backup"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 )
@@ -27,6 +28,8 @@ func metricsPage() string {
 	b.WriteString(metricsIntroduction)
 	section(&b, "The operator", "At port 8080, beside the metrics of controller-runtime. All have the labels `namespace` and `ensemble`.",
 		ensemble.Descriptions(), "namespace", "ensemble")
+	section(&b, "Backups", "At the same port, for each ensemble that has `spec.backup`, with the same two labels. They are at most 10 s old.",
+		backup.Descriptions(), "namespace", "ensemble")
 	section(&b, "The members", "At port 7000 of each. The labels `namespace`, `ensemble` and `pod` are given by the scrape. "+
 		"Those of `zookeeper_server_` are there while the server is part of a quorum, and those of `zookeeper_jvm_` while it runs "+
 		"on HotSpot, under a user that has a name in the image, and without `-XX:+PerfDisableSharedMem` or `-XX:-UsePerfData`.", metrics.Descriptions())

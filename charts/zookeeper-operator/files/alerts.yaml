@@ -121,6 +121,53 @@ groups:
           summary: No ZooKeeper operator is being scraped; the ensembles run on, unattended.
           description: Nobody repairs, scales or updates ensembles, and nobody tells how they are.
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperoperatorabsent
+  - name: zookeeper-backups
+    rules:
+      - alert: ZooKeeperArchiverDown
+        expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="ArchiverDown"}) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The archiver does not run, or not as specified.
+          description: "Nothing of {{ $labels.namespace }}/{{ $labels.ensemble }} is known to reach its store."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperarchiverdown
+      - alert: ZooKeeperBackupStoreErrors
+        expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="StoreFailing"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The store of the backups fails.
+          description: "The archiver of {{ $labels.namespace }}/{{ $labels.ensemble }} cannot use its store."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperbackupstoreerrors
+      - alert: ZooKeeperArchiveLagging
+        expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="ArchiveLagging"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Recent writes are in no backup.
+          description: "The archive of {{ $labels.namespace }}/{{ $labels.ensemble }} is further behind than spec.backup.maxLagSeconds allows."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperarchivelagging
+      - alert: ZooKeeperBackupTooOld
+        expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="NoRecentBase"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The schedule of the backups is not kept.
+          description: "The store has no recent base of {{ $labels.namespace }}/{{ $labels.ensemble }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperbackuptooold
+      - alert: ZooKeeperBackupNotVerified
+        expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="Unverified"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A backup failed its test, or cannot be tested.
+          description: "Nothing shows that {{ $labels.namespace }}/{{ $labels.ensemble }} can be restored."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperbackupnotverified
   - name: zookeeper-servers
     rules:
       - alert: ZooKeeperDigestMismatch

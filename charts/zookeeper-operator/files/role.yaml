@@ -58,12 +58,33 @@ rules:
 - apiGroups:
   - apps
   resources:
+  - deployments
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - apps
+  resources:
   - statefulsets
   verbs:
   - create
   - get
   - list
   - patch
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - create
+  - delete
+  - get
+  - list
   - watch
 - apiGroups:
   - events.k8s.io
@@ -94,6 +115,22 @@ rules:
   - list
   - patch
   - watch
+- apiGroups:
+  - zkensemble.dev
+  resources:
+  - zookeeperbackups
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - zkensemble.dev
+  resources:
+  - zookeeperbackups/status
+  verbs:
+  - patch
 - apiGroups:
   - zkensemble.dev
   resources:

@@ -39,14 +39,17 @@ spec:
         - {protocol: TCP, port: 8077}
         - {protocol: TCP, port: 8079}
       to:
+        {{- /* Members, and archivers. */}}
+        {{- range list "zkensemble.dev/ensemble" "zkensemble.dev/archive-of" }}
         - podSelector:
             matchExpressions:
-              - {key: zkensemble.dev/ensemble, operator: Exists}
-          {{- with .Values.watchNamespaces }}
+              - {key: {{ . }}, operator: Exists}
+          {{- with $.Values.watchNamespaces }}
           namespaceSelector:
             matchExpressions:
               - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
           {{- else }}
           namespaceSelector: {}
           {{- end }}
+        {{- end }}
 {{- end }}

@@ -1,0 +1,202 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+func configOf(t *testing.T, c *corev1.Container) (config contract.Config) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(c.Env[0].Value), &config); err != nil {
+		t.Fatal(err)
+	}
+	return config
+}
+
+// secretsOf are the Secrets that a container mounts, each with its keys where it has not all.
+func secretsOf(pod *corev1.PodSpec, c *corev1.Container) (names []string) {
+	for _, v := range pod.Volumes {
+		if v.Secret != nil && slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name }) {
+			name := v.Secret.SecretName
+			for _, item := range v.Secret.Items {
+				name += "/" + item.Key
+			}
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func TestTheArchiverIsAsSpecified(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	pod := h.start("zk-1")
+	want := contract.Config{
+		Store:    contract.Store{S3: &contract.S3{Bucket: "backups", Region: "us-east-1"}},
+		Ensemble: contract.Ensemble{Namespace: h.namespace, Name: "zk", UID: string(h.ensemble().UID)},
+		Version:  "3.9.5", Servers: "zk-servers.ns.svc.example", Continuous: true, Schedule: "0 */6 * * *", Retention: &contract.Retention{Days: 14, Bases: 3},
+	}
+	if diff := cmp.Diff(want, configOf(t, &pod.Spec.Containers[0])); diff != "" {
+		t.Errorf("the defaults (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff([]string{"s3", "ca/ca.crt", "zk-superuser/digest"}, secretsOf(&pod.Spec, &pod.Spec.Containers[0])); diff != "" {
+		t.Errorf("its Secrets (-want +got):\n%s", diff)
+	}
+	if _, member := pod.Labels[v1alpha1.LabelEnsemble]; member || *pod.Spec.AutomountServiceAccountToken {
+		t.Errorf("it has a token, or is taken for a member: %v", pod.Labels)
+	}
+	if len(pod.Spec.ImagePullSecrets) != 1 || pod.Spec.Tolerations[0].Key != "dedicated" {
+		t.Errorf("it cannot start where members can: %+v", pod.Spec)
+	}
+	if policy := (&networkingv1.NetworkPolicy{}); !h.get("zk-archiver", policy) || len(policy.Spec.Ingress) != 1 || len(policy.Spec.Ingress[0].From) != 1 {
+		t.Errorf("others than the operator are let in: %+v", policy.Spec)
+	}
+
+	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Network.Policy = v1alpha1.NetworkPolicyDisabled
+		s.Backup = &v1alpha1.Backup{
+			Store: v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "nfs"}}, Archive: v1alpha1.ArchiveNone, Schedule: v1alpha1.ScheduleNever,
+			Retention: v1alpha1.BackupRetention{Policy: v1alpha1.RetainBackups},
+		}
+	})
+	h.settle()
+	deployment := &appsv1.Deployment{}
+	h.get("zk-archiver", deployment)
+	spec := &deployment.Spec.Template.Spec
+	want.Store, want.Continuous, want.Schedule, want.Retention = contract.Store{Folder: contract.FolderDir}, false, "", nil
+	if diff := cmp.Diff(want, configOf(t, &spec.Containers[0])); diff != "" {
+		t.Errorf("with all switched off (-want +got):\n%s", diff)
+	}
+	if got := secretsOf(spec, &spec.Containers[0]); len(got) != 1 || h.get("zk-archiver", &networkingv1.NetworkPolicy{}) {
+		t.Errorf("the policy stays, or Secrets do: %v", got)
+	}
+}
+
+func TestTheArchiverGoesWithItsField(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start("zk-1")
+	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
+	want := []string{"DELETE deployments/zk-archiver", "DELETE jobs/zk-verify", "DELETE networkpolicies/zk-archiver", "PATCH zookeeperensembles/zk/status"}
+	if diff := cmp.Diff(want, h.settle()); diff != "" {
+		t.Errorf("the writes (-want +got):\n%s", diff)
+	}
+	if conditions := h.ensemble().Status.Conditions; len(conditions) != 1 || conditions[0].Type != v1alpha1.ConditionStalled {
+		t.Errorf("the conditions are %v, want that of the other controller alone", conditions)
+	}
+}
+
+func TestTheArchiverComesWithTheClients(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.must(h.Delete(t.Context(), &corev1.Service{ObjectMeta: h.meta("zk")}))
+	h.onlyStatus("before the ensemble is formed")
+	h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "when the ensemble is formed")
+	h.letClientsIn()
+	h.start()
+	h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "the first base")
+}
+
+func TestNothingButAStatusIsWritten(t *testing.T) {
+	t.Parallel()
+	for name, hold := range map[string]func(*harness){
+		"in a pause":                       func(h *harness) { h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModePause }) },
+		"for a wrong specification":        func(h *harness) { h.judged(v1alpha1.ReasonInvalidSpec) },
+		"for one that was not checked yet": func(h *harness) { h.edit(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Replicas++ }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newHarness(t)
+			h.start("zk-1")
+			h.finish("")
+			h.state.Bases = nil
+			h.store("zk-2")
+			h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Schedule = "1 * * * *" })
+			hold(h)
+			h.onlyStatus("with another schedule and other bases")
+			h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
+			hold(h)
+			h.onlyStatus("without spec.backup")
+		})
+	}
+}
+
+func TestAnotherOperatorsEnsembleIsLeftToIt(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.wishFor("now", "zk")
+	h.r.Operator = "operators/second"
+	if writes := h.settle(); len(writes) > 0 {
+		t.Errorf("it writes %v", writes)
+	}
+}
+
+func TestAForeignObjectIsNeverTouched(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start()
+	foreign := &appsv1.Deployment{}
+	h.get("zk-archiver", foreign)
+	foreign.OwnerReferences, foreign.Labels = nil, nil
+	h.must(h.Update(t.Context(), foreign))
+	h.onlyStatus("beside a Deployment of its name")
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, "Deployment zk-archiver exists and is not this ensemble's")
+	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
+	if h.settle(); !h.get("zk-archiver", foreign) {
+		t.Error("it went with spec.backup")
+	}
+}
+
+func TestARestoredArchiverIsAdopted(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start()
+	orphan := &appsv1.Deployment{}
+	h.get("zk-archiver", orphan)
+	orphan.OwnerReferences = nil
+	h.must(h.Update(t.Context(), orphan))
+	if h.settle(); !h.get("zk-archiver", orphan) || !metav1.IsControlledBy(orphan, h.ensemble()) {
+		t.Errorf("its owners are %v", orphan.OwnerReferences)
+	}
+}
+
+// A manager whose controller watches an unknown kind ends, with all other controllers.
+func TestAnOperatorWaitsForTheDefinition(t *testing.T) {
+	t.Parallel()
+	env := &envtest.Environment{CRDDirectoryPaths: []string{definitions + "zkensemble.dev_zookeeperensembles.yaml"}, ErrorIfCRDPathMissing: true}
+	config, err := env.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = env.Stop() })
+	h := harnessAt(t, config)
+	mgr, err := ctrl.NewManager(config, ctrl.Options{Metrics: server.Options{BindAddress: "0"}})
+	h.must(err)
+	r := &Reconciler{Client: kube.Client{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}, Recorder: h.r.Recorder, Image: "operator:1", Operator: operator}
+	h.must(r.SetupWithManager(mgr))
+	h.must(mgr.Add(manager.RunnableFunc(func(context.Context) error {
+		_, err := envtest.InstallCRDs(config, envtest.CRDInstallOptions{Paths: []string{definitions + "zkensemble.dev_zookeeperbackups.yaml"}, MaxTime: 3 * time.Minute})
+		return err
+	})))
+	ended := make(chan error)
+	go func() { ended <- mgr.Start(t.Context()) }()
+	t.Cleanup(func() { h.must(<-ended) })
+	h.eventually("there is an archiver", func() bool { return h.get("zk-archiver", &appsv1.Deployment{}) })
+}

@@ -1,0 +1,165 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// The limits of the schema of a backup.
+const (
+	maxName       = 63
+	maxZxid       = 18
+	maxPath       = 1024
+	maxConditions = 8
+)
+
+// isMirror reports whether the operator made a backup for a base that it found. It is never a
+// wish, whatever its status lacks.
+func isMirror(b *v1alpha1.ZooKeeperBackup) bool {
+	owner := metav1.GetControllerOf(b)
+	return owner != nil && owner.Kind == v1alpha1.Kind
+}
+
+func isWish(b v1alpha1.ZooKeeperBackup) bool { return b.Status.EnsembleUID == "" && !isMirror(&b) }
+
+// hasWishes reports whether an archiver is at work for a person.
+func (seen *observed) hasWishes() bool {
+	return seen.listed() && slices.ContainsFunc(seen.backups, isWish)
+}
+
+// listed reports whether the archiver knows what its store holds. Only then is a base gone
+// that it does not name.
+func (seen *observed) listed() bool {
+	return seen.state != nil && seen.state.Listed && storeProblem(seen.state) == ""
+}
+
+// base is the one of a name in the store, nil where none is known.
+func (seen *observed) base(name string) *contract.Base {
+	if seen.state != nil {
+		if i := slices.IndexFunc(seen.state.Bases, func(b contract.Base) bool { return b.Name == name }); i >= 0 {
+			return &seen.state.Bases[i]
+		}
+	}
+	return nil
+}
+
+// syncBackups has the objects say what the store holds, and passes on the wishes among them.
+func (r *Reconciler) syncBackups(ctx context.Context, seen *observed) error {
+	var refused kube.Refusals
+	for i := range seen.backups {
+		refused = append(refused, r.syncBackup(ctx, seen, &seen.backups[i]))
+	}
+	if seen.listed() && seen.held() == "" {
+		for _, base := range seen.state.Bases {
+			if !seen.taken[base.Name] && len(base.Name) <= maxName && validation.IsDNS1123Subdomain(base.Name) == nil {
+				refused = append(refused, r.mirror(ctx, seen, base.Name))
+			}
+		}
+	}
+	return kube.Join(refused...)
+}
+
+// mirror creates the object of a base. The next pass gives it its status.
+func (r *Reconciler) mirror(ctx context.Context, seen *observed, name string) error {
+	if err := r.unchanged(ctx, seen); err != nil {
+		return err
+	}
+	return kube.Refused(v1alpha1.BackupKind, name, r.Create(ctx, &v1alpha1.ZooKeeperBackup{
+		ObjectMeta: metav1.ObjectMeta{
+			Name: name, Namespace: seen.key.Namespace, Labels: map[string]string{v1alpha1.LabelEnsemble: seen.key.Name},
+			OwnerReferences: []metav1.OwnerReference{archiver.Owner(seen.ensemble)},
+		},
+		Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: seen.key.Name},
+	}))
+}
+
+func (r *Reconciler) syncBackup(ctx context.Context, seen *observed, was *v1alpha1.ZooKeeperBackup) error {
+	is := was.DeepCopy()
+	switch base := seen.base(was.Name); {
+	case base != nil:
+		stored(is, seen, base)
+	case isWish(*was):
+		reason, why := r.passOn(ctx, seen, was.Name)
+		complete(is, reason, why)
+	case seen.listed() && seen.held() == "" && (isMirror(was) || !seen.state.MoreBases):
+		return r.discard(ctx, seen, was)
+	}
+	is.Status.Conditions = kube.BoundedConditions(is.Status.Conditions, maxConditions,
+		[]string{v1alpha1.ConditionComplete, v1alpha1.ConditionReconciling, v1alpha1.ConditionVerified})
+	if equality.Semantic.DeepEqual(was.Status, is.Status) {
+		return nil
+	}
+	return kube.Refused(v1alpha1.BackupKind, was.Name, r.Status().Patch(ctx, is, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{})))
+}
+
+// passOn tells the archiver of a wish that it does not know, and returns what the wish waits for.
+func (r *Reconciler) passOn(ctx context.Context, seen *observed, name string) (reason, why string) {
+	const asked = "The archiver was asked for the base"
+	if seen.state == nil {
+		return v1alpha1.ReasonNoArchiver, "Waiting, because " + seen.silence
+	}
+	if i := slices.IndexFunc(seen.state.Wishes, func(w contract.Wish) bool { return w.Name == name }); i >= 0 {
+		if problem := cmp.Or(seen.state.Wishes[i].Problem, storeProblem(seen.state)); problem != "" {
+			return v1alpha1.ReasonRequested, asked + ", and tries again: " + problem
+		}
+		return v1alpha1.ReasonRequested, asked
+	}
+	if seen.ensemble.Spec.Mode == v1alpha1.ModePause {
+		return v1alpha1.ReasonNoArchiver, "Waiting, because spec.mode is Pause"
+	}
+	if err := r.wish(ctx, seen.pod, name); err != nil {
+		return v1alpha1.ReasonNoArchiver, "Waiting, because the wish was not taken: " + err.Error()
+	}
+	return v1alpha1.ReasonRequested, asked
+}
+
+// complete says whether the base is stored, also to tools that wait for Reconciling to end.
+func complete(b *v1alpha1.ZooKeeperBackup, reason, message string) {
+	is := reason == v1alpha1.ReasonStored
+	kube.SetCondition(&b.Status.Conditions, b.Generation, kube.Condition(v1alpha1.ConditionComplete, is, reason, message))
+	if is {
+		meta.RemoveStatusCondition(&b.Status.Conditions, v1alpha1.ConditionReconciling)
+	} else {
+		kube.SetCondition(&b.Status.Conditions, b.Generation, kube.Condition(v1alpha1.ConditionReconciling, true, reason, message))
+	}
+}
+
+// stored writes down the facts of a base, and the verdict of its test once: a Job outlives the Pod
+// that has the words for it.
+func stored(b *v1alpha1.ZooKeeperBackup, seen *observed, base *contract.Base) {
+	s, verdict := &b.Status, &seen.verdict
+	complete(b, v1alpha1.ReasonStored, "The base is in the store")
+	s.EnsembleUID, s.Time, s.Bytes = string(seen.ensemble.UID), timeOf(base.Time), max(0, base.Bytes)
+	s.Zxid, s.Path = kube.Truncated(base.Zxid, maxZxid), kube.Truncated(base.Path, maxPath)
+	if seen.tested() != b.Name || s.VerificationTime.Equal(timeOf(verdict.Ended)) {
+		return
+	}
+	s.VerificationTime = timeOf(verdict.Ended)
+	verified := kube.Condition(v1alpha1.ConditionVerified, true, v1alpha1.ReasonServerStarted,
+		"A server started from the base and the transactions after it, and had the tree that they describe")
+	if verdict.Failed {
+		verified = kube.Condition(v1alpha1.ConditionVerified, false, v1alpha1.ReasonVerificationFailed, verdict.Why)
+	}
+	kube.SetCondition(&s.Conditions, b.Generation, verified)
+}
+
+// timeOf is a time as the API server gives it back, nil for none.
+func timeOf(t time.Time) *metav1.Time {
+	if t.IsZero() {
+		return nil
+	}
+	return new(metav1.NewTime(t.Truncate(time.Second)))
+}

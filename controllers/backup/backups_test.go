@@ -1,0 +1,178 @@
+package backup
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// has settles, and compares the names of all backups.
+func (h *harness) has(when string, want ...string) {
+	h.Helper()
+	h.settle()
+	list := &v1alpha1.ZooKeeperBackupList{}
+	h.must(h.List(h.Context(), list, client.InNamespace(h.namespace)))
+	var got []string
+	for _, b := range list.Items {
+		got = append(got, b.Name)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		h.Errorf("%s (-want +got):\n%s", when, diff)
+	}
+}
+
+func TestAnObjectIsAWishForABase(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.wishFor("now", "zk")
+	waits := func(reason, words string) {
+		t.Helper()
+		h.settle()
+		h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, reason, words)
+		h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionReconciling, metav1.ConditionTrue, reason, words)
+	}
+	waits(v1alpha1.ReasonNoArchiver, "has no Pod")
+	h.start("zk-1")
+	waits(v1alpha1.ReasonRequested, "")
+	h.state.Wishes = nil // as after a restart
+	waits(v1alpha1.ReasonRequested, "")
+	if diff := cmp.Diff([]contract.Wish{{Name: "now"}}, h.state.Wishes); diff != "" {
+		t.Fatalf("the wishes (-want +got):\n%s", diff)
+	}
+	h.state.Wishes[0].Problem = "the disk is full"
+	waits(v1alpha1.ReasonRequested, "the disk is full")
+
+	h.store("now")
+	h.settle()
+	got := h.backup("now").Status
+	h.is(got.Conditions, v1alpha1.ConditionComplete, metav1.ConditionTrue, v1alpha1.ReasonStored, "")
+	want := v1alpha1.ZooKeeperBackupStatus{
+		Conditions: got.Conditions[:1], EnsembleUID: string(h.ensemble().UID), Zxid: "0x100000007", Time: timeOf(h.now), Bytes: 4711, Path: "base/now",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the status (-want +got):\n%s", diff)
+	}
+}
+
+func TestAWishWithoutAnEnsembleSaysSo(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
+	if writes := h.settle(); len(writes) > 0 {
+		t.Errorf("an ensemble without backups costs %v", writes)
+	}
+	h.wishFor("now", "zk")
+	h.settle()
+	h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonNoArchiver, "has no spec.backup")
+	h.must(h.Delete(t.Context(), h.ensemble()))
+	h.settle()
+	h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonNoArchiver, "there is no ZooKeeperEnsemble zk")
+}
+
+func TestObjectsFollowTheStore(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.wishFor("mine", "zk")
+	h.wishFor("others", "other")
+	h.wishFor("earlier", "zk")
+	earlier := h.backup("earlier")
+	earlier.Status.EnsembleUID = "1c2d3e4f"
+	h.must(h.Status().Update(t.Context(), earlier))
+	h.start("zk-2", "mine", "others", "No Name", strings.Repeat("a", 64), "zk-1")
+	all := []string{"earlier", "mine", "others", "zk-1", "zk-2"}
+	h.has("each base has its object", all...)
+	h.must(h.Delete(t.Context(), h.backup("zk-1")))
+	h.has("it comes back", all...)
+	if status := h.backup("others").Status; status.Path != "" {
+		t.Errorf("the backup of another ensemble says %+v", status)
+	}
+
+	kept := h.state.Bases[:1]
+	h.state.Bases, h.state.Listed = nil, false
+	h.has("while the archiver has not read its store", all...)
+	h.state.Listed, h.state.Problem = true, &contract.Problem{Kind: contract.StoreNotSafe}
+	h.has("while the store cannot be trusted", all...)
+	h.state.Bases, h.state.Problem, h.state.MoreBases = kept, nil, true
+	h.has("while the store has more than is told", "earlier", "mine", "others", "zk-2")
+	h.state.MoreBases = false
+	h.has("after retention", "earlier", "others", "zk-2")
+	if len(h.state.Wishes) > 0 {
+		t.Errorf("bases that are gone are wished again: %v", h.state.Wishes)
+	}
+}
+
+func TestOnlyOneContainerOfATestSeesTheStore(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start("zk-2", "zk-1")
+	pod := &h.finish("").Spec
+	unpack, server, verify := &pod.InitContainers[0], &pod.InitContainers[1], &pod.Containers[0]
+	want := []string{"/zookeeper-archiver", "unpack", "/scratch/data", "--from=" + h.namespace + "/zk/" + string(h.ensemble().UID), "--base=zk-2", "--to=0x100000009"}
+	if diff := cmp.Diff(want, unpack.Command); diff != "" {
+		t.Errorf("the command (-want +got):\n%s", diff)
+	}
+	if got := slices.Concat(secretsOf(pod, server), secretsOf(pod, verify)); len(got) > 0 || !slices.Equal(secretsOf(pod, unpack), []string{"s3", "ca/ca.crt"}) {
+		t.Errorf("the Secrets are %v for the first container, and %v for the others", secretsOf(pod, unpack), got)
+	}
+	if server.Image != "zookeeper:own" || server.Env[0].Value != "614" || server.Env[1].Name == "OTHER" {
+		t.Errorf("the server is %s with %v", server.Image, server.Env)
+	}
+}
+
+func TestBasesAreTestedOnTheirSchedule(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Backup.Schedule, s.Backup.Verify.Schedule = v1alpha1.ScheduleNever, v1alpha1.Schedule(time.Now().UTC().Add(12*time.Hour).Format("4 15 * * *"))
+	})
+	var last *batchv1.Job
+	tests := func(when, base string, anew bool) {
+		t.Helper()
+		h.settle()
+		job := h.job()
+		if job == nil || job.Annotations[archiver.BaseAnnotation] != base || anew != (last == nil || last.UID != job.UID) {
+			t.Fatalf("%s: the Job is %v, want one of %s, a new one: %t", when, job, base, anew)
+		}
+		last = job
+	}
+	if h.start(); h.job() != nil {
+		t.Error("nothing is tested")
+	}
+	h.store("zk-1")
+	tests("the first base", "zk-1", true)
+	h.finish("")
+	h.store("zk-2")
+	tests("before the schedule comes", "zk-1", false)
+	h.is(h.backup("zk-1").Status.Conditions, v1alpha1.ConditionVerified, metav1.ConditionTrue, v1alpha1.ReasonServerStarted, "")
+
+	h.now = h.now.Add(13 * time.Hour)
+	tests("after it", "zk-2", true)
+	h.now = h.now.Add(-13 * time.Hour) // the API server's clock has stayed behind
+	pod := h.finish("3 znodes are missing")
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonUnverified, "zk-2: 3 znodes are missing; to test again: kubectl delete job zk-verify")
+	h.must(h.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
+	tests("after a failure", "zk-2", false)
+	h.is(h.backup("zk-2").Status.Conditions, v1alpha1.ConditionVerified, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed, "3 znodes are missing")
+
+	h.store("zk-3")
+	tests("the successor of a base that failed", "zk-3", true)
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonUnverified, "zk-2: 3 znodes are missing")
+	h.finish("")
+	h.says(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
+	h.state.Bases = nil
+	h.store("zk-4")
+	tests("when the tested base is gone", "zk-4", true)
+
+	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Verify.Schedule = v1alpha1.ScheduleNever })
+	if h.settle(); h.job() != nil {
+		t.Error("a test runs that nobody wants")
+	}
+}

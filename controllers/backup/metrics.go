@@ -1,0 +1,74 @@
+package backup
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// desc describes a metric of an ensemble's backups.
+func desc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("zookeeper_backup_"+name, help, append([]string{"namespace", "ensemble"}, labels...), nil)
+}
+
+var (
+	problemDesc  = desc("problem", "1 for each reason for which BackedUp is false, and 0 for the others. The condition tells the gravest alone.", "reason")
+	archivedDesc = desc("archived_timestamp_seconds", "Unix time of the last transaction in the store.")
+	lagDesc      = desc("archive_lag_seconds", "For how long the archive has been behind the leader; 0 while it has everything, absent while no leader answers.")
+	baseDesc     = desc("last_base_timestamp_seconds", "Unix time of the newest base in the store.")
+	verifiedDesc = desc("last_verified_timestamp_seconds", "Unix time when a base that is still in the store last passed its test.")
+	errorsDesc   = desc("store_errors_total", "Requests to the store that failed since the archiver started.")
+	bytesDesc    = desc("archived_bytes_total", "Bytes that the archiver has stored since it started.")
+)
+
+// Descriptions are all metrics of backups.
+func Descriptions() []*prometheus.Desc {
+	return []*prometheus.Desc{problemDesc, archivedDesc, lagDesc, baseDesc, verifiedDesc, errorsDesc, bytesDesc}
+}
+
+// Collector gives the metrics of the last pass over each ensemble that has spec.backup. No
+// archiver is asked for a scrape, and an operator that is not elected has made no pass.
+type Collector struct {
+	// Reconciler makes the passes.
+	Reconciler *Reconciler
+}
+
+// Describe implements [prometheus.Collector].
+func (Collector) Describe(ch chan<- *prometheus.Desc) {
+	for _, d := range Descriptions() {
+		ch <- d
+	}
+}
+
+// Collect implements [prometheus.Collector].
+func (c Collector) Collect(ch chan<- prometheus.Metric) {
+	for name, last := range c.Reconciler.last.Range {
+		key, _ := name.(client.ObjectKey)
+		said, _ := last.(*report)
+		said.collect(func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
+			ch <- prometheus.MustNewConstMetric(desc, kind, value, append([]string{key.Namespace, key.Name}, labels...)...)
+		})
+	}
+}
+
+func (said *report) collect(tell func(prometheus.ValueType, *prometheus.Desc, float64, ...string)) {
+	moment := func(desc *prometheus.Desc, t time.Time) {
+		if !t.IsZero() {
+			tell(prometheus.GaugeValue, desc, float64(t.Unix()))
+		}
+	}
+	for _, reason := range problemReasons {
+		tell(prometheus.GaugeValue, problemDesc, float64(min(1, len(said.problems[reason]))), reason)
+	}
+	moment(baseDesc, said.lastBase)
+	moment(verifiedDesc, said.verified)
+	if s := said.state; s != nil {
+		moment(archivedDesc, s.Time)
+		tell(prometheus.CounterValue, errorsDesc, float64(s.StoreErrors))
+		tell(prometheus.CounterValue, bytesDesc, float64(s.StoredBytes))
+		if s.LagSeconds != nil {
+			tell(prometheus.GaugeValue, lagDesc, float64(*s.LagSeconds))
+		}
+	}
+}

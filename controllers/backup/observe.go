@@ -1,0 +1,174 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// observed is everything that one pass saw. Its objects share memory with the cache.
+type observed struct {
+	key       client.ObjectKey
+	now       time.Time
+	ensemble  *v1alpha1.ZooKeeperEnsemble // nil when there is none
+	members   *appsv1.StatefulSet         // nil when there is none
+	spec      *v1alpha1.Backup            // nil when none of the three is there
+	elsewhere bool                        // another operator keeps the ensemble, or it is being deleted
+
+	backups []v1alpha1.ZooKeeperBackup // those of the ensemble's name
+	taken   map[string]bool            // names of all in the namespace
+
+	deployment *appsv1.Deployment // nil when there is none; it may be somebody else's
+	forming    bool               // there is none, and clients were never let in
+	pod        *corev1.Pod        // the archiver's, nil when there is none
+	state      *contract.State    // nil when no archiver answers
+	silence    string             // why none does
+
+	test    *batchv1.Job // nil when there is none; it may be somebody else's
+	verdict archiver.Outcome
+}
+
+// observe looks at the objects, then asks the archiver. An ensemble without spec.backup costs
+// nothing but reads from the cache.
+func (r *Reconciler) observe(ctx context.Context, key client.ObjectKey) (*observed, error) {
+	seen := &observed{key: key, now: time.Now()}
+	if r.clock != nil {
+		seen.now = r.clock()
+	}
+	if err := r.observeEnsemble(ctx, seen); err != nil || seen.elsewhere {
+		return seen, err
+	}
+	if err := r.observeBackups(ctx, seen); err != nil || seen.spec == nil {
+		return seen, err
+	}
+	if err := r.observeArchiver(ctx, seen); err != nil {
+		return nil, err
+	}
+	return seen, r.observeTest(ctx, seen)
+}
+
+func (r *Reconciler) observeEnsemble(ctx context.Context, seen *observed) error {
+	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
+	if err := r.Get(ctx, seen.key, e, client.UnsafeDisableDeepCopy); err != nil {
+		seen.silence = "there is no ZooKeeperEnsemble " + seen.key.Name
+		return client.IgnoreNotFound(err)
+	}
+	seen.ensemble, seen.elsewhere = e, kube.IsTerminating(e)
+	if err := r.Get(ctx, seen.key, set, client.UnsafeDisableDeepCopy); err != nil || !metav1.IsControlledBy(set, e) {
+		seen.silence = "the ensemble has no members yet"
+		return client.IgnoreNotFound(err)
+	}
+	seen.elsewhere = seen.elsewhere || set.Annotations[v1alpha1.AnnotationOperator] != r.Operator
+	seen.members, seen.spec = set, e.Spec.Backup
+	seen.silence = "the ensemble has no spec.backup"
+	return nil
+}
+
+func (r *Reconciler) observeBackups(ctx context.Context, seen *observed) error {
+	list := &v1alpha1.ZooKeeperBackupList{}
+	if err := r.List(ctx, list, client.InNamespace(seen.key.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return err
+	}
+	seen.taken = map[string]bool{}
+	for i := range list.Items {
+		seen.taken[list.Items[i].Name] = true
+	}
+	seen.backups = slices.DeleteFunc(list.Items, func(b v1alpha1.ZooKeeperBackup) bool { return !seen.has(&b) })
+	kube.SortByName(seen.backups)
+	return nil
+}
+
+// has reports whether a backup is of this very ensemble, or a wish for one. Those of an
+// earlier ensemble of the name stay as they are: their bases are still in the store.
+func (seen *observed) has(b *v1alpha1.ZooKeeperBackup) bool {
+	switch e := seen.ensemble; {
+	case b.Spec.Ensemble != seen.key.Name || kube.IsTerminating(b):
+		return false
+	case b.Status.EnsembleUID != "":
+		return e != nil && b.Status.EnsembleUID == string(e.UID)
+	default:
+		return !isMirror(b) || e != nil && metav1.IsControlledBy(b, e)
+	}
+}
+
+func (r *Reconciler) observeArchiver(ctx context.Context, seen *observed) error {
+	deployment := &appsv1.Deployment{}
+	switch exists, err := r.Find(ctx, seen.keyOf(archiver.Name), deployment); {
+	case err != nil:
+		return err
+	case !exists:
+		err := r.Get(ctx, seen.key, &corev1.Service{}, client.UnsafeDisableDeepCopy)
+		seen.forming, seen.silence = err != nil, "the archiver was not started yet"
+		return client.IgnoreNotFound(err)
+	}
+	seen.deployment = deployment
+	pods := &corev1.PodList{}
+	if err := r.List(ctx, pods, client.InNamespace(seen.key.Namespace), client.MatchingLabels(archiver.Selector(seen.key.Name))); err != nil {
+		return err
+	}
+	seen.pod = kube.NewestPod(slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return kube.IsTerminating(&p) }))
+	seen.state, seen.silence = r.ask(ctx, seen)
+	return nil
+}
+
+func (r *Reconciler) observeTest(ctx context.Context, seen *observed) error {
+	job := &batchv1.Job{}
+	err := r.Get(ctx, seen.keyOf(archiver.VerifyName), job, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	if seen.test = job; archiver.IsOurs(seen.ensemble, job) {
+		seen.verdict, err = archiver.OutcomeOf(ctx, &r.Client, job)
+	}
+	return err
+}
+
+// keyOf is the key of an object that is named after the ensemble.
+func (seen *observed) keyOf(name func(ensemble string) string) client.ObjectKey {
+	return client.ObjectKey{Namespace: seen.key.Namespace, Name: name(seen.key.Name)}
+}
+
+// held is why nothing but a status may be written, "" where all may. Whether a specification is
+// valid is for the ensemble's own controller to say, and a wrong one changes nothing.
+func (seen *observed) held() string {
+	e := seen.ensemble
+	switch stalled := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionStalled); {
+	case e.Spec.Mode == v1alpha1.ModePause:
+		return "spec.mode is Pause"
+	case stalled.ObservedGeneration != e.Generation:
+		return "the specification was not checked yet"
+	case slices.Contains([]string{v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonNameConflict, v1alpha1.ReasonObserveFailed}, stalled.Reason):
+		return "the ensemble is held up by " + stalled.Reason
+	default:
+		return ""
+	}
+}
+
+// errChanged says that the ensemble is not as it was when a write was decided.
+var errChanged = errors.New("changed since it was read")
+
+// unchanged reads from the API server itself that the specification and the operator that keeps it
+// are still the same. It comes before each write but that of a status.
+func (r *Reconciler) unchanged(ctx context.Context, seen *observed) error {
+	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
+	if err := kube.Join(r.Live.Get(ctx, seen.key, e), r.Live.Get(ctx, seen.key, set)); err != nil {
+		return err
+	}
+	if e.UID != seen.ensemble.UID || e.Generation != seen.ensemble.Generation || set.Annotations[v1alpha1.AnnotationOperator] != r.Operator {
+		return fmt.Errorf("ZooKeeperEnsemble %s: %w", e.Name, errChanged)
+	}
+	return nil
+}

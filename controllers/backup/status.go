@@ -1,0 +1,226 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// problemReasons are the reasons for which BackedUp is false, the gravest first.
+var problemReasons = []string{
+	v1alpha1.ReasonArchiverDown, v1alpha1.ReasonStoreFailing, v1alpha1.ReasonNoRecentBase, v1alpha1.ReasonArchiveLagging, v1alpha1.ReasonUnverified,
+}
+
+// grace is how long a problem is no news. An election, or a new Pod of the archiver, takes less.
+const grace = 15 * time.Second
+
+// report is what a pass made of an ensemble's backups. The last one is remembered for the metrics, and
+// for since when something is wrong: forgetting that delays the news by [grace].
+type report struct {
+	condition metav1.Condition
+	awaited   bool              // the condition is about to change
+	problems  map[string]string // reason → message, for each that there is
+	since     time.Time         // when the first of them was seen
+	state     *contract.State   // without its bases; nil where no archiver answers
+	lastBase  time.Time
+	verified  time.Time
+}
+
+// report judges an observation and what was refused of its writes.
+func (r *Reconciler) report(seen *observed, archiverRefused, testRefused error) *report {
+	said := &report{problems: problemsOf(seen, archiverRefused, testRefused), verified: seen.lastVerified()}
+	if s := seen.state; s != nil {
+		said.state = &contract.State{Time: s.Time, LagSeconds: s.LagSeconds, StoreErrors: s.StoreErrors, StoredBytes: s.StoredBytes}
+		if len(s.Bases) > 0 {
+			said.lastBase = s.Bases[0].Time
+		}
+	}
+	said.condition = conditionOf(seen, said.problems)
+	said.awaited = said.condition.Reason == v1alpha1.ReasonArchiverStarting
+	if len(said.problems) > 0 {
+		known, _ := r.last.Load(seen.key)
+		if said.since = seen.now; known != nil {
+			last, _ := known.(*report)
+			said.since = cmp.Or(last.since, seen.now)
+		}
+		was := kube.ConditionIn(seen.ensemble.Status.Conditions, v1alpha1.ConditionBackedUp)
+		if said.awaited = was.Status != metav1.ConditionFalse && seen.now.Sub(said.since) < grace; said.awaited {
+			was.ObservedGeneration = 0
+			said.condition = cmp.Or(was, unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the archiver to start"))
+		}
+	}
+	r.last.Store(seen.key, said)
+	return said
+}
+
+func unknown(reason, message string) metav1.Condition {
+	return metav1.Condition{Type: v1alpha1.ConditionBackedUp, Status: metav1.ConditionUnknown, Reason: reason, Message: message}
+}
+
+// conditionOf tells the gravest problem. Its words hold no number that ticks.
+func conditionOf(seen *observed, problems map[string]string) metav1.Condition {
+	for _, reason := range problemReasons {
+		if message, is := problems[reason]; is {
+			return kube.Condition(v1alpha1.ConditionBackedUp, false, reason, message)
+		}
+	}
+	switch {
+	case seen.ensemble.Spec.Mode == v1alpha1.ModeStop:
+		return unknown(v1alpha1.ReasonStopped, "spec.mode is Stop: no member is there to be archived")
+	case seen.forming:
+		return unknown(v1alpha1.ReasonArchiverStarting, "The archiver starts when the ensemble is formed")
+	case len(seen.state.Bases) == 0:
+		return unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the first base")
+	case seen.spec.Archive == v1alpha1.ArchiveNone:
+		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base")
+	default:
+		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base, and the transactions since")
+	}
+}
+
+// problemsOf finds all that is wrong, each with its words. It is pure.
+func problemsOf(seen *observed, archiverRefused, testRefused error) map[string]string {
+	found := map[string]string{}
+	note := func(reason, beginning, why string) {
+		if why != "" {
+			found[reason] = beginning + why
+		}
+	}
+	switch held := seen.held(); {
+	case archiverRefused != nil:
+		note(v1alpha1.ReasonArchiverDown, "The archiver is not as specified: ", archiverRefused.Error())
+	case seen.deployment == nil && held != "" && !seen.forming:
+		note(v1alpha1.ReasonArchiverDown, "No archiver is started while ", held)
+	case !seen.forming:
+		note(v1alpha1.ReasonArchiverDown, "Nothing is known to be archived, because ", seen.silence)
+	}
+	if testRefused != nil {
+		note(v1alpha1.ReasonUnverified, "No base can be tested: ", testRefused.Error())
+	} else {
+		note(v1alpha1.ReasonUnverified, "The last test failed: ", seen.failedTest())
+	}
+	if seen.state == nil {
+		return found
+	}
+	note(v1alpha1.ReasonStoreFailing, "The store fails: ", storeProblem(seen.state))
+	if seen.ensemble.Spec.Mode != v1alpha1.ModeStop {
+		note(v1alpha1.ReasonNoRecentBase, "There is no recent base: ", seen.missingBase())
+		note(v1alpha1.ReasonArchiveLagging, "The archive is behind: ", seen.lag())
+	}
+	return found
+}
+
+// problem is the archiver's, where it is of one of some kinds, and else "".
+func problem(s *contract.State, kinds ...contract.Kind) string {
+	if s.Problem == nil || !slices.Contains(kinds, s.Problem.Kind) {
+		return ""
+	}
+	return cmp.Or(s.Problem.Message, string(s.Problem.Kind))
+}
+
+func storeProblem(s *contract.State) string {
+	return problem(s, contract.Contradiction, contract.StoreNotSafe, contract.StoreUnreachable)
+}
+
+// missingBase is why there is no recent base, "" where there is one or the first is being taken.
+func (seen *observed) missingBase() string {
+	why := problem(seen.state, contract.BaseFailed, contract.NoLeader)
+	switch bases := seen.state.Bases; {
+	case len(bases) == 0:
+		return why
+	case hasCome(archiver.Schedule(seen.spec), 2, bases[0].Time, seen.now):
+		return cmp.Or(why, "the schedule came twice since "+bases[0].Name)
+	default:
+		return ""
+	}
+}
+
+// lag is why transactions wait, "" where none does for long.
+func (seen *observed) lag() string {
+	s, most := seen.state, cmp.Or(seen.spec.MaxLagSeconds, 60)
+	switch {
+	case seen.spec.Archive == v1alpha1.ArchiveNone || len(s.Bases) == 0:
+		return ""
+	case s.LagSeconds == nil:
+		return cmp.Or(problem(s, contract.NoLeader), "no leader answers the archiver")
+	case *s.LagSeconds > int64(most):
+		return cmp.Or(problem(s, contract.Gap, contract.BaseFailed), fmt.Sprintf("transactions wait for more than %d s", most))
+	default:
+		return ""
+	}
+}
+
+// failedTest is why the last test failed, "" where it did not or none is asked for. While the next
+// one runs, the backups remember.
+func (seen *observed) failedTest() string {
+	const again = "; to test again: kubectl delete job "
+	if testSchedule(seen.spec) == v1alpha1.ScheduleNever || seen.verdict.Succeeded {
+		return ""
+	}
+	if seen.verdict.Failed {
+		return seen.tested() + ": " + seen.verdict.Why + again + seen.test.Name
+	}
+	why, last := "", time.Time{}
+	for i := range seen.backups {
+		if b := &seen.backups[i]; b.Status.VerificationTime != nil && b.Status.VerificationTime.After(last) {
+			why, last = "", b.Status.VerificationTime.Time
+			if c := kube.ConditionIn(b.Status.Conditions, v1alpha1.ConditionVerified); c.Status == metav1.ConditionFalse {
+				why = b.Name + ": " + c.Message
+			}
+		}
+	}
+	return why
+}
+
+// lastVerified is when a base last passed its test, as far as that base is still there.
+func (seen *observed) lastVerified() (last time.Time) {
+	for i := range seen.backups {
+		s := &seen.backups[i].Status
+		if meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionVerified) && s.VerificationTime != nil && s.VerificationTime.After(last) {
+			last = s.VerificationTime.Time
+		}
+	}
+	return last
+}
+
+// setBackedUp writes the condition where it changed, or takes it away for nil. The rest of the
+// status is another controller's, so the write fails where anything changed meanwhile.
+func (r *Reconciler) setBackedUp(ctx context.Context, seen *observed, c *metav1.Condition) error {
+	if seen.members == nil {
+		return nil
+	}
+	was := kube.ConditionIn(seen.ensemble.Status.Conditions, v1alpha1.ConditionBackedUp)
+	if c == nil && was.Type == "" {
+		return nil
+	}
+	e := seen.ensemble.DeepCopy()
+	if c == nil {
+		meta.RemoveStatusCondition(&e.Status.Conditions, v1alpha1.ConditionBackedUp)
+	} else if !meta.SetStatusCondition(&e.Status.Conditions, metav1.Condition{
+		Type: c.Type, Status: c.Status, Reason: c.Reason, Message: kube.Line(c.Message), ObservedGeneration: e.Generation,
+	}) {
+		return nil
+	}
+	if err := r.Status().Patch(ctx, e, client.MergeFromWithOptions(seen.ensemble, client.MergeFromWithOptimisticLock{})); err != nil {
+		return err
+	}
+	if c != nil && c.Reason != was.Reason && c.Status != metav1.ConditionUnknown {
+		kind := map[metav1.ConditionStatus]string{metav1.ConditionTrue: corev1.EventTypeNormal, metav1.ConditionFalse: corev1.EventTypeWarning}
+		r.Recorder.Eventf(e, nil, kind[c.Status], c.Reason, c.Type+string(c.Status), "%s", kube.Line(c.Message))
+		log.FromContext(ctx).Info("BackedUp changed", "backedUp", string(c.Status), "reason", c.Reason, "message", kube.Line(c.Message))
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package backup
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/prometheus/common/expfmt"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+func TestBackedUpTellsWhatIsWrong(t *testing.T) {
+	t.Parallel()
+	has := func(kind contract.Kind, lag *int64) func(*harness) {
+		return func(h *harness) {
+			h.state.Problem, h.state.LagSeconds = &contract.Problem{Kind: kind, Message: "its words"}, lag
+		}
+	}
+	without := func(change func(*v1alpha1.ZooKeeperEnsembleSpec)) func(*harness) {
+		return func(h *harness) { has(contract.NoLeader, nil)(h); h.change(change) }
+	}
+	const yes, no, unknown = metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown
+	for _, c := range []struct {
+		name          string
+		happens       func(*harness)
+		status        metav1.ConditionStatus
+		reason, words string
+	}{
+		{"a lag that is allowed", func(h *harness) { *h.state.LagSeconds = 60 }, yes, v1alpha1.ReasonArchiving, "the transactions since"},
+		{"a longer one", func(h *harness) { *h.state.LagSeconds = 61 }, no, v1alpha1.ReasonArchiveLagging, "more than 60 s"},
+		{"a store that is down, with its lag", has(contract.StoreUnreachable, new(int64(99))), no, v1alpha1.ReasonStoreFailing, "its words"},
+		{"a store that lies", has(contract.StoreNotSafe, new(int64(0))), no, v1alpha1.ReasonStoreFailing, "its words"},
+		{"a store with another history", has(contract.Contradiction, nil), no, v1alpha1.ReasonStoreFailing, "its words"},
+		{"no leader", has(contract.NoLeader, nil), no, v1alpha1.ReasonArchiveLagging, "its words"},
+		{"a base that failed, after one that did not", has(contract.BaseFailed, new(int64(0))), yes, v1alpha1.ReasonArchiving, ""},
+		{"a first base that failed", func(h *harness) { has(contract.BaseFailed, nil)(h); h.state.Bases = nil }, no, v1alpha1.ReasonNoRecentBase, "its words"},
+		{"a schedule that came once", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-5 * time.Hour) }, yes, v1alpha1.ReasonArchiving, ""},
+		{"one that came twice", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-12 * time.Hour) }, no, v1alpha1.ReasonNoRecentBase, "twice since zk-1"},
+		{"no answer", func(h *harness) { h.state = nil }, no, v1alpha1.ReasonArchiverDown, "does not answer at port 8079"},
+		{"the answer of another Pod", func(h *harness) { h.state.PodUID = "other" }, no, v1alpha1.ReasonArchiverDown, "does not answer"},
+		{"no leader in a stop", without(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModeStop }), unknown, v1alpha1.ReasonStopped, ""},
+		{"no leader between bases alone", without(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Archive = v1alpha1.ArchiveNone }), yes, v1alpha1.ReasonArchiving, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			h := newHarness(t)
+			h.start("zk-1")
+			c.happens(h)
+			h.says(c.status, c.reason, c.words)
+		})
+	}
+}
+
+func TestBackedUpChangesOnTransitionsOnly(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start("zk-1")
+	silent := func(when string) {
+		t.Helper()
+		if writes := h.settle(); len(writes) > 0 {
+			t.Errorf("%s: %v", when, writes)
+		}
+	}
+	h.state.Zxid, h.state.Time, h.state.StoredBytes, *h.state.LagSeconds, h.state.Bases[0].UntilZxid = "0x100000010", h.now, 99, 3, "0x100000010"
+	silent("while it archives")
+	for range 2 {
+		h.state.LagSeconds = nil
+		silent("at the beginning of an election")
+		h.now = h.now.Add(grace - time.Second)
+		silent("at its end")
+		h.state.LagSeconds = new(int64(0))
+		silent("after it")
+	}
+	*h.state.LagSeconds = 70
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiveLagging, "")
+	*h.state.LagSeconds = 80
+	silent("while the lag grows")
+	*h.state.LagSeconds = 0
+	h.settle()
+	h.is(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
+}
+
+func TestBackedUpTellsWhyNoArchiverRuns(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.settle()
+	deployment := &appsv1.Deployment{}
+	h.get("zk-archiver", deployment)
+	deployment.Status.Conditions = []appsv1.DeploymentCondition{{
+		Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: `pods "zk-archiver-5d9c-x7k2p" is forbidden: exceeded quota`,
+	}}
+	h.must(h.Status().Update(t.Context(), deployment))
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, `has no Pod: pods "zk-archiver-…" is forbidden: exceeded quota`)
+	h.podOf("zk-archiver", &deployment.Spec.Template, corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
+		Name:                 contract.Run,
+		State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
+		LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2, Message: `{"error": "no ca.crt"}`}},
+	}}})
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, "exit code 2, on node node: no ca.crt")
+}
+
+func TestMetricsTellEveryProblem(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start("zk-1")
+	h.finish("")
+	h.state.Problem, h.state.Time, h.state.StoreErrors, *h.state.LagSeconds = &contract.Problem{Kind: contract.StoreUnreachable}, time.Unix(1e9, 0), 4, 70
+	h.settle()
+	collector := Collector{Reconciler: h.r}
+	text, err := testutil.CollectAndFormat(collector, expfmt.TypeTextPlain, "zookeeper_backup_problem", "zookeeper_backup_archive_lag_seconds", "zookeeper_backup_store_errors_total",
+		"zookeeper_backup_archived_timestamp_seconds", "zookeeper_backup_last_verified_timestamp_seconds", "zookeeper_backup_last_base_timestamp_seconds")
+	h.must(err)
+	for _, want := range []string{
+		`reason="StoreFailing"} 1`, `reason="ArchiveLagging"} 1`, `reason="ArchiverDown"} 0`, `"} 70`, `"} 4`, `"} 1e+09`,
+		fmt.Sprintf(`last_verified_timestamp_seconds{ensemble="zk",namespace=%q} %g`, h.namespace, float64(h.now.Unix())),
+		fmt.Sprintf(`last_base_timestamp_seconds{ensemble="zk",namespace=%q} %g`, h.namespace, float64(h.state.Bases[0].Time.Unix())),
+	} {
+		if !strings.Contains(string(text), want) {
+			t.Errorf("no %s in\n%s", want, text)
+		}
+	}
+	if problems, err := testutil.CollectAndLint(collector); err != nil || len(problems) > 0 {
+		t.Errorf("%v, %v", problems, err)
+	}
+	h.must(h.Delete(t.Context(), h.ensemble()))
+	if h.settle(); testutil.CollectAndCount(collector) > 0 {
+		t.Error("metrics outlive their ensemble")
+	}
+}
