@@ -96,7 +96,7 @@ func (seen *observed) stillRestoring() bool {
 		return len(seen.recorded.Voters()) == 1 && seen.ensemble.Spec.Replicas > 1
 	}
 	one := seen.record == nil && seen.facts.VolumeSpan <= 1 || seen.record != nil && seen.statefulSet != nil && len(seen.recorded.Voters()) <= 1
-	return seen.ensemble.Spec.Bootstrap.From == v1alpha1.BootstrapBackup && !seen.clientsCame && one
+	return seen.ensemble.Spec.Bootstrap.Restores() && !seen.clientsCame && one
 }
 
 func (r *Reconciler) createSuperuser(ctx context.Context, seen *observed) error {

@@ -51,6 +51,7 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	line("family --%s", member.FlagIPFamily)
 	line("life --%s, in records %s, from a disk %s", member.FlagLife, member.LifeKey, member.FormationSurvivorKey)
 	line("a shell %s --%s --%s, from %s to %s", member.Client, member.FlagCertificate, member.FlagUser, member.SASLDir, member.JAAS)
+	line("archive %d --%s %s", member.ArchivePort, member.FlagArchive, member.BackupPath)
 
 	var want []string
 	for text := range strings.Lines(read(t, "layout.txt")) {
