@@ -1,0 +1,172 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+var _ = Describe("An ensemble that lost two of three disks for good", Ordered, full, Label("F2", "life"), func() {
+	zk := Running("reborn", LogVolume())
+	var survivor int
+	var victims []int
+	old := map[int][]byte{}
+
+	It("goes on from the last one when a person says so, with all its writes and no session of before", func(ctx SpecContext) {
+		survivor, victims = zk.Leader(), zk.Followers() // a leader has every write that was acknowledged
+		java := zk.holdSession(ctx)
+		old[victims[1]] = got(zk.CopyDisk(ctx, victims[1]))
+		over := zk.Disturb("lose two disks and recover", zk.Ordinals()...)
+		old[victims[0]], _ = zk.loseDisks(ctx, victims, []Volume{DataVolume, LogVolumeOfData})
+		command := zk.awaitMajorityLost(ctx, "blank")
+		files := got(zk.files(ctx, survivor, DataVolume, LogVolumeOfData))
+
+		for wrong, why := range map[string]string{
+			strings.Replace(command, "@0x", "@0x1", 1):                                                          "another zxid than the disk has",
+			strings.Replace(command, fmt.Sprintf("from=%d@", survivor), fmt.Sprintf("from=%d@", victims[0]), 1): "does not have the newest data",
+			regexp.MustCompile(`,lost=\S+`).ReplaceAllString(command, ""):                                       "gives up other disks than are lost",
+		} {
+			zk.refuses(ctx, wrong, why)
+		}
+		must(zk.Signal(ctx, victims[0], "STOP"))
+		Await(ctx, time.Minute, "the status knows that a member is silent", func(ctx context.Context) error {
+			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonQuorumLost)
+		})
+		zk.refuses(ctx, command, "does not tell what its disk holds is not lost: "+zk.Member(victims[0]))
+		must(zk.Signal(ctx, victims[0], "CONT"))
+
+		zk.awaitLife(ctx, 0)
+		over()
+		must(zk.keeps(ctx, survivor, files))
+		java.expired(ctx)
+	}, NodeTimeout(10*time.Minute))
+
+	It("takes an old disk that returns for a blank one, and keeps what it holds", func(ctx SpecContext) {
+		before := got(zk.Pod(ctx, victims[0]))
+		over := zk.Disturb("an old disk returns", victims[0])
+		must(zk.Signal(ctx, victims[0], "STOP"))
+		must(zk.RestoreDisk(ctx, victims[0], old[victims[0]]))
+		zk.AwaitNewPod(ctx, before, time.Minute)
+		zk.AwaitHealthy(ctx, healTimeout)
+		over()
+		Expect(zk.Run(ctx, victims[0], "ls -d /data/version-2.before-* /datalog/version-2.before-*")).To(ContainSubstring("/datalog/version-2.before-"))
+	}, NodeTimeout(5*time.Minute))
+
+	It("lets two old disks that return together form no quorum", func(ctx SpecContext) {
+		life := got(zk.Get(ctx)).Status.Life
+		over := zk.Disturb("two old disks return", zk.Ordinals()...)
+		must(zk.Signal(ctx, victims[0], "STOP")) // so the survivor has every write that is acknowledged from now on
+		written := time.Now()
+		Await(ctx, time.Minute, "two members commit", func(context.Context) error {
+			if zk.Since(written).Acked < 3 {
+				return errors.New("nothing was written")
+			}
+			return nil
+		})
+		must(zk.Signal(ctx, victims[1], "STOP"))
+		Await(ctx, time.Minute, "the survivor waits", zk.alone(survivor))
+		for _, victim := range victims {
+			before := got(zk.Pod(ctx, victim))
+			must(zk.RestoreDisk(ctx, victim, old[victim]))
+			zk.AwaitNewPod(ctx, before, time.Minute)
+		}
+		command := zk.awaitMajorityLost(ctx, "of an earlier life")
+		Hold(ctx, 20*time.Second, "nobody serves", func(context.Context) error { return zk.noLeader() })
+		zk.types(ctx, command)
+		zk.awaitLife(ctx, life)
+		over()
+	}, NodeTimeout(10*time.Minute))
+})
+
+// awaitMajorityLost waits until the status says that a majority is lost and how, and returns the command that it offers.
+func (e *Ensemble) awaitMajorityLost(ctx context.Context, how string) (command string) {
+	GinkgoHelper()
+	Await(ctx, 2*time.Minute, "the status says that a majority is lost", func(ctx context.Context) error {
+		if err := e.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonMajorityLost); err != nil {
+			return err
+		}
+		says := got(e.Get(ctx)).Status.Activity
+		if command = regexp.MustCompile(`kubectl annotate .*`).FindString(says); command == "" || strings.Count(says, "("+how) != 2 {
+			return errors.New(says)
+		}
+		logf("%s", says)
+		return nil
+	})
+	return command
+}
+
+// types runs a command of kubectl as the status has it.
+func (e *Ensemble) types(ctx context.Context, command string) {
+	GinkgoHelper()
+	e.kubectlWith(ctx, "", "", strings.Fields(command)[1:]...)
+}
+
+// refuses types a command, and waits until the status says why no life begins.
+func (e *Ensemble) refuses(ctx context.Context, command, why string) {
+	GinkgoHelper()
+	e.types(ctx, command)
+	Await(ctx, time.Minute, "the status says: "+why, func(ctx context.Context) error {
+		status := got(e.Get(ctx)).Status
+		Expect(status.Life).To(BeZero())
+		if !slices.ContainsFunc(status.Warnings, func(warning string) bool { return strings.Contains(warning, why) }) {
+			return fmt.Errorf("it warns %q", status.Warnings)
+		}
+		return nil
+	})
+}
+
+// awaitLife waits until the ensemble is whole in a life after a given one.
+func (e *Ensemble) awaitLife(ctx context.Context, after int32) {
+	GinkgoHelper()
+	Await(ctx, time.Minute, "a new life begins", func(ctx context.Context) error {
+		if status := got(e.Get(ctx)).Status; status.Life <= after {
+			return fmt.Errorf("%s %q", status.Activity, status.Warnings)
+		}
+		return nil
+	})
+	began := time.Now()
+	e.AwaitHealthy(ctx, beginTimeout)
+	AddReportEntry("from the beginning of a life until Ready", time.Since(began).Round(time.Second/10).String())
+}
+
+// javaClient is ZooKeeper's own client, with a session and an ephemeral znode.
+type javaClient struct{ *Ensemble }
+
+const javaPod, javaLock = "java", "/lock-of-java"
+
+func (e *Ensemble) holdSession(ctx context.Context) javaClient {
+	GinkgoHelper()
+	const script = `(echo "create -e $1"; sleep 3600) | CLIENT_JVMFLAGS=-Xmx64m zkCli.sh -timeout 40000 -server "$0"`
+	must(e.cluster.Client.Create(ctx, harmlessPod(e.Namespace, javaPod, "sh", "-c", script, fmt.Sprintf("%s:%d", e.Name, v1alpha1.ClientPort), javaLock)))
+	Await(ctx, 2*time.Minute, "a client in Java holds a lock", func(ctx context.Context) error {
+		_, err := e.GetZnode(ctx, 0, javaLock)
+		return err
+	})
+	return javaClient{e}
+}
+
+// expired waits until the client was told that its session is over, and wants its lock gone.
+func (c javaClient) expired(ctx context.Context) {
+	GinkgoHelper()
+	_, err := c.GetZnode(ctx, 0, javaLock)
+	Expect(err).To(MatchError(ContainSubstring("does not exist")))
+	Await(ctx, time.Minute, "the client in Java learns that its session is over", func(ctx context.Context) error {
+		log, err := c.cluster.Kube.CoreV1().Pods(c.Namespace).GetLogs(javaPod, &corev1.PodLogOptions{}).DoRaw(ctx)
+		if err == nil && !strings.Contains(string(log), "state:Expired") {
+			err = errors.New("its log does not say so")
+		}
+		return err
+	})
+}
