@@ -217,6 +217,8 @@ linters:
               desc: kinds meet at the API server
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/backup
               desc: kinds meet at the API server
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/restore
+              desc: kinds meet at the API server
         zkclient:
           list-mode: lax
           files: ["**/internal/zkclient/**"]

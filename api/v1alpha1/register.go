@@ -15,9 +15,13 @@ const Kind = "ZooKeeperEnsemble"
 // BackupKind is the kind of the resource that stands for one base in a store.
 const BackupKind = "ZooKeeperBackup"
 
+// RestoreKind is the kind of the resource that replaces the data of an ensemble.
+const RestoreKind = "ZooKeeperRestore"
+
 var builder = runtime.NewSchemeBuilder(func(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion, &ZooKeeperEnsemble{}, &ZooKeeperEnsembleList{})
 	scheme.AddKnownTypes(GroupVersion, &ZooKeeperBackup{}, &ZooKeeperBackupList{})
+	scheme.AddKnownTypes(GroupVersion, &ZooKeeperRestore{}, &ZooKeeperRestoreList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 })

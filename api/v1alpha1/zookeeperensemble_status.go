@@ -42,6 +42,11 @@ type ZooKeeperEnsembleStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	Life int32 `json:"life,omitempty"`
 
+	// restoreUID is metadata.uid of the ZooKeeperRestore with which this life began.
+	// +optional
+	// +kubebuilder:validation:MaxLength=36
+	RestoreUID string `json:"restoreUID,omitempty"`
+
 	// replicas is the number of voters' Pods that exist.
 	// +optional
 	// +kubebuilder:validation:Minimum=0

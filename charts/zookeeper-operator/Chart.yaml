@@ -33,6 +33,11 @@ annotations:
       name: zookeeperbackups.zkensemble.dev
       displayName: ZooKeeper backup
       description: One whole tree of an ensemble in its store, or the wish for one.
+    - kind: ZooKeeperRestore
+      version: v1alpha1
+      name: zookeeperrestores.zkensemble.dev
+      displayName: ZooKeeper restore
+      description: Replaces the data of an ensemble with a backup, once.
   artifacthub.io/crdsExamples: |
     - apiVersion: zkensemble.dev/v1alpha1
       kind: ZooKeeperEnsemble

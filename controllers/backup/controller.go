@@ -12,14 +12,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -99,27 +97,8 @@ func lookAgain(err error) bool {
 }
 
 // SetupWithManager starts the reconciler as soon as the API server has the kind ZooKeeperBackup.
-// An operator that is newer than its definitions keeps its ensembles meanwhile.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		var told sync.Once
-		err := wait.PollUntilContextCancel(ctx, whileSettled, true, func(context.Context) (bool, error) {
-			_, err := mgr.GetRESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind(v1alpha1.BackupKind).GroupKind(), v1alpha1.GroupVersion.Version)
-			if err != nil {
-				told.Do(func() {
-					mgr.GetLogger().Error(err, "No archiver runs until the definition of ZooKeeperBackup is installed")
-				})
-			}
-			return err == nil, nil
-		})
-		if err == nil {
-			err = r.watch(mgr)
-		}
-		if ctx.Err() != nil {
-			return nil // the operator ends
-		}
-		return err
-	}))
+	return kube.WhenDefined(mgr, v1alpha1.GroupVersion.WithKind(v1alpha1.BackupKind), func() error { return r.watch(mgr) })
 }
 
 // watch registers the reconciler and everything that wakes it.

@@ -283,6 +283,9 @@ func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 		closed.Data = r.closedRecord(seen).Data
 	case seen.facts.FromBackup:
 		closed.Data = seen.recordOfMembers().Data
+		if uid := seen.restoreUID(); uid != "" {
+			closed.Data[restoreKey] = uid
+		}
 	}
 	closed.Data[member.FormationStateKey] = string(member.FormationClosed)
 	setOwner(seen.ensemble, closed)

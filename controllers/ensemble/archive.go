@@ -20,10 +20,10 @@ import (
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
 
 // awaitsArchive reports whether the backup that the first member waits for is that of
-// spec.bootstrap.archive. To the planner a Job is a person who sends a file. An ensemble that has
+// an archive. To the planner a Job is a person who sends a file. A life that has
 // served is never given it again: it is older than what the members had.
 func (seen *observed) awaitsArchive(d plan.Decision) bool {
-	return d.Reason == plan.BackupAwaited && seen.ensemble.Spec.Bootstrap.Archive != nil && seen.record == nil && seen.statefulSet != nil
+	return d.Reason == plan.BackupAwaited && seen.archiveSource() != nil && seen.record == nil && seen.statefulSet != nil
 }
 
 // deliveryTime is how long a member may still be seen to wait after it was given its data.
@@ -34,7 +34,7 @@ const deliveryTime = time.Minute
 func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
 	e, job := seen.ensemble, &batchv1.Job{}
 	wanted := archiver.RestoreJob(archiver.Input{Ensemble: e, Members: seen.statefulSet, Image: r.Settings.AgentImage},
-		workload.BootstrapName(e.Name), e.Spec.Bootstrap.Archive)
+		workload.BootstrapName(e.Name), seen.archiveSource())
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
 	switch {
 	case err != nil:
@@ -64,10 +64,14 @@ func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *o
 
 // tellRestore puts the words of the Job in the place of those that ask a person for a file, and
 // returns them.
-func tellRestore(e *v1alpha1.ZooKeeperEnsemble, restore archiver.Outcome, conditions []metav1.Condition) string {
+func (seen *observed) tellRestore(restore archiver.Outcome, conditions []metav1.Condition) string {
+	e := seen.ensemble
 	job := workload.BootstrapName(e.Name)
 	reason, words := v1alpha1.ReasonRestoringArchive, fmt.Sprintf("Job %s fetches the archive for %s", job, podName(e, plan.Voters, 0))
 	switch {
+	case restore.Failed && seen.life > 0:
+		reason, words = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
+			"The archive was not restored: %s; try again with: kubectl delete job %s", restore.Why, job)+seen.wayBack()
 	case restore.Failed:
 		reason, words = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
 			"The archive was not restored: %s; correct spec.bootstrap.archive, or try again with: kubectl delete job %s", restore.Why, job)

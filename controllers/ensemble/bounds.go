@@ -20,6 +20,7 @@ const (
 	maxVersion    = 64
 	maxVoters     = 32
 	maxPod        = 63
+	maxUID        = 36
 	maxWarnings   = 32
 	maxConditions = 16
 	maxMembers    = 256
@@ -45,7 +46,7 @@ func bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatu
 	s.TLS.ConnectString = kube.Truncated(kube.Printable(s.TLS.ConnectString), maxConnect)
 	s.TLS.CertificateExpires = boundedTime(s.TLS.CertificateExpires)
 	s.TLS.CertificateRenewBy = boundedTime(s.TLS.CertificateRenewBy)
-	s.Life = max(s.Life, 0)
+	s.Life, s.RestoreUID = max(s.Life, 0), kube.Truncated(kube.Printable(s.RestoreUID), maxUID)
 	s.Warnings = boundedWarnings(s.Warnings)
 	s.Conditions = kube.BoundedConditions(s.Conditions, maxConditions, v1alpha1.Conditions)
 	s.Members = boundedMembers(s.Members)

@@ -1,6 +1,7 @@
 package ensemble
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -179,6 +180,11 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 	in.Life = member.Life(first.Epoch())
 	begun := seen.formation.DeepCopy()
 	begun.Data = workload.LifeRecord(in, d.Ordinal, survivor).Data
+	if d.Reason == plan.RestoreBegins {
+		if err := cmp.Or(noteRestore(begun.Data, seen.restore), r.restoreUnchanged(ctx, seen.restore)); err != nil {
+			return err
+		}
+	}
 	return r.Change(ctx, seen.formation, begun)
 }
 

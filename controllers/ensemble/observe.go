@@ -37,6 +37,7 @@ type observed struct {
 	record         *corev1.ConfigMap                       // members record, nil when there is none
 	earlierRecord  *corev1.ConfigMap                       // stands in its place, and is of an earlier life
 	life           member.Life                             // of the ensemble
+	restore        *v1alpha1.ZooKeeperRestore              // that asks to end it, nil when none does
 	superuser      *corev1.Secret                          // nil when there is none
 	recalls        int                                     // how many passes ago it was read
 	encryption     encryption                              // of what the members say to one another
@@ -79,7 +80,7 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 	seen := &observed{ensemble: e, config: r.composed.configOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
-		r.observeLife, r.observeEncryption, r.observeAccess, r.observeCredentials,
+		r.observeLife, r.observeRestore, r.observeEncryption, r.observeAccess, r.observeCredentials,
 		r.observeWanted, r.observeServices, r.observeVolumes, r.observeUpdate, r.explain,
 	} {
 		if err := look(ctx, seen); err != nil {

@@ -55,6 +55,11 @@ func (seen *observed) lifeWarnings(d plan.Decision) (warnings []string) {
 			warnings = append(warnings, fmt.Sprintf("The annotation %s is refused: %s.", v1alpha1.AnnotationRecoverFrom, seen.tellObstacle(obstacle)))
 		}
 	}
+	if seen.restore != nil && d.Action != plan.BeginLife {
+		if obstacle := f.RestoreObstacle(); obstacle != plan.NoObstacle {
+			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, seen.restore.Name, seen.tellObstacle(obstacle)))
+		}
+	}
 	return warnings
 }
 

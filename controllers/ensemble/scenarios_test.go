@@ -25,6 +25,7 @@ var scenarios = []scenario{
 	{name: "stopped, and run with another size", replicas: 1, elections: -1, cycle: stoppedAndRun},
 
 	{name: "recovered from one disk", replicas: 3, elections: -1, cycle: recovered},
+	{name: "restored in place", replicas: 3, elections: -1, cycle: restoredInPlace},
 
 	{name: "a template change and back", replicas: 3, elections: 1, cycle: func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.changeTemplate(e) }},
 	{name: "a template change of a single member", replicas: 1, elections: 0, cycle: func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.changeTemplate(e) }},

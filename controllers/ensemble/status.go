@@ -24,7 +24,7 @@ func statusOf(seen *observed, d plan.Decision, done *outcome) v1alpha1.ZooKeeper
 	s.Activity = activity(seen, d)
 	conditions := conditionsOf(seen, d, refused)
 	if seen.awaitsArchive(d) {
-		s.Activity = tellRestore(seen.ensemble, done.restore, conditions)
+		s.Activity = seen.tellRestore(done.restore, conditions)
 	}
 	if refused != nil {
 		s.Activity = beside(s.Activity, d, refused)
@@ -48,6 +48,7 @@ func membersOf(seen *observed) v1alpha1.ZooKeeperEnsembleStatus {
 		ConnectString:      workload.ConnectString(seen.ensemble, seen.input.ClientPort()),
 		Services:           seen.addresses,
 		Life:               int32(seen.life),
+		RestoreUID:         seen.restoreUID(),
 	}
 	if seen.statefulSet != nil && !lags(seen.statefulSet) {
 		s.UpdateRevision = seen.statefulSet.Status.UpdateRevision

@@ -21,6 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/backup"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/controllers/restore"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -90,6 +91,10 @@ func setupBackups(mgr ctrl.Manager, s ensemble.Settings) error {
 		Image:    s.AgentImage, Namespace: s.Namespace, Operator: s.Operator(),
 	}
 	if err := reconciler.SetupWithManager(mgr); err != nil {
+		return err
+	}
+	restores := &restore.Reconciler{Client: kube.Client{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}, Image: s.AgentImage, Operator: s.Operator()}
+	if err := restores.SetupWithManager(mgr); err != nil {
 		return err
 	}
 	return metrics.Registry.Register(backup.Collector{Reconciler: reconciler})

@@ -174,7 +174,7 @@ func TestRestore(t *testing.T) {
 		"restore zk -f " + path:               "does not wait for a backup",
 		"restore zk -f " + path + " --to=now": "is neither a zxid",
 		"restore zk -f backup_test.go":        "is no backup",
-		"restore zk":                          "required flag",
+		"restore zk":                          "name either a backup with -f",
 	} {
 		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d: %s", line, got.code, got.err)

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"sync"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -132,28 +130,26 @@ func (s streams) exportOfEnsemble(ctx context.Context, c *cluster, e *v1alpha1.Z
 // exportOf reads a part of the tree in a backup, which it unpacks into a temporary folder. The folder
 // has every znode in plain text, so an interruption waits until it is removed.
 func (s streams) exportOf(ctx context.Context, archive io.Reader, root string, point backup.Point) (_ subtree.Export, err error) {
-	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	ctx, stop := untilInterrupted(ctx)
 	defer stop()
 	folder := &scratchFolder{}
 	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
 		return subtree.Export{}, err
 	}
 	defer func() { err = errors.Join(err, folder.remove()) }()
-	type result struct {
-		export subtree.Export
-		err    error
+	export := subtree.Export{Root: root}
+	err = interruptible(ctx, func() error {
+		_, cut, err := s.unpackUntil(archive, folder, point)
+		if err == nil {
+			export.Zxid = cut.At
+			export.Znodes, err = cut.Tree(root)
+		}
+		return err
+	})
+	if err != nil {
+		return subtree.Export{}, err
 	}
-	read := make(chan result, 1)
-	go func() {
-		export, err := s.unpack(archive, folder, root, point)
-		read <- result{export, err}
-	}()
-	select {
-	case r := <-read:
-		return r.export, r.err
-	case <-ctx.Done():
-		return subtree.Export{}, context.Cause(ctx)
-	}
+	return export, nil
 }
 
 // scratchFolder is a temporary folder. It gets no file while it is removed, which would keep it.
@@ -174,20 +170,18 @@ func (f *scratchFolder) remove() error {
 	return os.RemoveAll(f.path)
 }
 
-func (s streams) unpack(archive io.Reader, folder *scratchFolder, root string, point backup.Point) (subtree.Export, error) {
-	export, files := subtree.Export{Root: root}, os.DirFS(folder.path)
+// unpackUntil unpacks a backup, and finds and checks the files that are the state of a point.
+func (s streams) unpackUntil(archive io.Reader, folder *scratchFolder, point backup.Point) (backup.Manifest, *zkfiles.Cut, error) {
 	m, err := backup.Read(&progress{Reader: archive, streams: s, what: "read", told: s.now()}, folder.create)
 	if err != nil {
-		return export, err
+		return m, nil, err
 	}
 	s.stderr().tellFlaws(m)
-	if export.Zxid, err = point.In(m, files); err != nil {
-		return export, err
-	}
-	cut, err := zkfiles.PlanCut(files, files, export.Zxid)
+	files := os.DirFS(folder.path)
+	at, err := point.In(m, files)
 	if err != nil {
-		return export, err
+		return m, nil, err
 	}
-	export.Znodes, err = cut.Tree(root)
-	return export, err
+	cut, err := zkfiles.PlanCut(files, files, at)
+	return m, cut, err
 }

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,20 +27,25 @@ type restoreOptions struct {
 	backupSource
 	to      string
 	timeout time.Duration
+
+	inPlace, fromArchive, yes bool
 }
 
 func newRestoreCommand(s streams) *cobra.Command {
 	o := restoreOptions{timeout: 10 * time.Minute}
 	command := &cobra.Command{
-		Use:   "restore NAME -f FILE",
-		Short: "Give a new ensemble the tree of a backup",
-		Long: "Give a new ensemble the tree of a backup, or that of an earlier moment which the backup holds. The ensemble must have been " +
-			"created with spec.bootstrap.from: Backup, and waits for it. All sessions are over then, and their ephemeral znodes gone; clients " +
+		Use:   "restore NAME (-f FILE | --from-archive)",
+		Short: "Give an ensemble the tree of a backup",
+		Long: "Give an ensemble the tree of a backup, or that of an earlier moment which the backup holds. A new ensemble that was " +
+			"created with spec.bootstrap.from: Backup waits for it. Any other takes it with --in-place: the backup is checked, all members " +
+			"are stopped, and their data is moved aside. All sessions are over then, and their ephemeral znodes gone; clients " +
 			"of the ensemble that was saved are told so, and connect anew.\n\n" +
 			"Instead of a backup, it takes the folder version-2 of any ZooKeeper server: a copy of the leader's, or of a server that was stopped. " +
 			"Name the folder of the logs as well where that is another one.",
 		Example: "  kubectl zk restore zk -f zk.tar.gz\n" +
 			"  kubectl zk restore zk -f zk.tar.gz --to 2026-11-26T14:02:11Z\n" +
+			"  kubectl zk restore zk -f zk.tar.gz --in-place\n" +
+			"  kubectl zk restore zk --from-archive --in-place --to 0x500000118\n" +
 			"  kubectl zk restore zk -f zk.tar.gz.age --identity key.txt\n" +
 			"  aws s3 cp s3://backups/zk-20261222-081500.tar.gz - | kubectl zk restore zk -f -\n" +
 			"  kubectl zk restore zk -f /var/lib/zookeeper/version-2",
@@ -48,23 +54,52 @@ func newRestoreCommand(s streams) *cobra.Command {
 	flags := command.Flags()
 	o.addFlags(flags)
 	flags.StringVar(&o.to, "to", "", "the last transaction to keep, as a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z; all when left out")
-	flags.DurationVar(&o.timeout, "timeout", o.timeout, "for how long to wait until the first member has started")
-	requireFlag(command, "filename")
+	flags.DurationVar(&o.timeout, "timeout", o.timeout, "for how long to wait until the first member has started, or an archive is restored")
+	flags.BoolVar(&o.inPlace, "in-place", false, "replace the data of an ensemble that has some")
+	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place: take what the archiver of spec.backup has stored, and no file")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask before the data is replaced")
 	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
-		if _, err := pointOf(command, o.to); err != nil {
+		point, err := pointOf(command, o.to)
+		if err = cmp.Or(o.check(), err); err != nil {
 			return err
 		}
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
-		plain, err := o.open(s)
-		if err != nil {
-			return err
-		}
-		defer plain.Close()
-		return o.restore(ctx, s, c, e, archiveFile{plain, o.files[0]})
+		return o.run(ctx, s, c, e, point)
 	})
+}
+
+func (o restoreOptions) check() error {
+	switch {
+	case o.fromArchive == (len(o.files) > 0):
+		return errors.New("name either a backup with -f, or the ensemble's archive with --from-archive")
+	case o.fromArchive && !o.inPlace:
+		return errors.New("--from-archive needs --in-place; a new ensemble names an archive in spec.bootstrap.archive")
+	default:
+		return nil
+	}
+}
+
+func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backup.Point) error {
+	if o.inPlace {
+		var stop context.CancelFunc
+		ctx, stop = untilInterrupted(ctx)
+		defer stop()
+	}
+	if o.fromArchive {
+		return o.replaceWithArchive(ctx, s, c, e, point)
+	}
+	plain, err := o.open(s)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+	if o.inPlace {
+		return o.replaceWithFile(ctx, s, c, e, archiveFile{plain, o.files[0]}, point)
+	}
+	return o.restore(ctx, s, c, e, archiveFile{plain, o.files[0]})
 }
 
 // pointOf reads the flag --to. An empty one is refused, since a script's variable may be empty by mistake.
@@ -166,9 +201,10 @@ func (s streams) awaitsBackup(ctx context.Context, c *cluster, e *v1alpha1.ZooKe
 		switch {
 		case ready.Reason == v1alpha1.ReasonBackupAwaited:
 			return nil
-		case now.Spec.Bootstrap.From != v1alpha1.BootstrapBackup || conditionOf(now, v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue:
-			return fmt.Errorf("%s/%s does not wait for a backup, which is given only to a new ensemble that is created with spec.bootstrap.from: Backup, on new volumes. "+
-				"Create another ensemble for it. To replace this one and lose its data, see docs/operations/backup.md#restore", e.Namespace, e.Name)
+		case now.Spec.Bootstrap.From != v1alpha1.BootstrapBackup && now.Status.RestoreUID == "",
+			conditionOf(now, v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue:
+			return fmt.Errorf("%s/%s does not wait for a backup. To replace its data add --in-place; to keep it, "+
+				"create another ensemble with spec.bootstrap.from: Backup", e.Namespace, e.Name)
 		case stalled.Status == metav1.ConditionTrue:
 			return fmt.Errorf("%s/%s does not come to wait for a backup: %s", e.Namespace, e.Name, stalled.Message)
 		case ready.Message != said:

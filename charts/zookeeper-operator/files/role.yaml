@@ -129,12 +129,14 @@ rules:
   - zkensemble.dev
   resources:
   - zookeeperbackups/status
+  - zookeeperrestores/status
   verbs:
   - patch
 - apiGroups:
   - zkensemble.dev
   resources:
   - zookeeperensembles
+  - zookeeperrestores
   verbs:
   - get
   - list

@@ -6244,6 +6244,11 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              restoreUID:
+                description: restoreUID is metadata.uid of the ZooKeeperRestore with
+                  which this life began.
+                maxLength: 36
+                type: string
               selector:
                 description: selector selects the voters' Pods, for the scale subresource.
                 maxLength: 1024

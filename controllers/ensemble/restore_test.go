@@ -1,0 +1,110 @@
+package ensemble
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+// askRestore creates a ZooKeeperRestore of a file, or of an archive, and waits until the cache has it.
+func (h *harness) askRestore(confirm string, source *v1alpha1.ArchiveSource) *v1alpha1.ZooKeeperRestore {
+	h.Helper()
+	restore := &v1alpha1.ZooKeeperRestore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, GenerateName: "back-"},
+		Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: "zk", Confirm: confirm, From: v1alpha1.BootstrapBackup, Archive: source},
+	}
+	if source != nil {
+		restore.Spec.From = v1alpha1.BootstrapArchive
+	}
+	if err := h.Create(h.Context(), restore); err != nil {
+		h.Fatal(err)
+	}
+	h.eventually("the cache has the restore", func() bool { return h.seen(restore.Name, &v1alpha1.ZooKeeperRestore{}) })
+	return restore
+}
+
+// restoredInPlace leaves each ZooKeeperRestore where it is: one that was done does nothing.
+func restoredInPlace(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+	h.Helper()
+	life := e.Status.Life
+	restore := h.askRestore(v1alpha1.Confirmation(e, life), nil)
+	h.untilLifeWaits(member.Life(life))
+	h.fill()
+	if h.awaitSettled(e); e.Status.RestoreUID != string(restore.UID) {
+		h.Errorf("the life began with %q, and not with %s", e.Status.RestoreUID, restore.UID)
+	}
+}
+
+func TestNoMemberIsStoppedForARestoreThatIsNotDue(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	store := v1alpha1.Store{S3: &v1alpha1.S3Store{Bucket: "backups"}}
+	e := h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Backup = &v1alpha1.Backup{Store: store} })
+	h.awaitSettled(e)
+	pods, source := h.pods(), &v1alpha1.ArchiveSource{Store: &store, Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk"}}
+	h.askRestore("another-ensemble/0", nil)
+	h.askRestore(v1alpha1.Confirmation(e, 1), nil)
+	restore := h.askRestore(v1alpha1.Confirmation(e, 0), source)
+	h.still(func() { h.untouched(pods) })
+
+	h.servers.estrange(2, true)
+	restore.Status.Source = source.DeepCopy()
+	restore.Status.Source.Target.Zxid = "0x500000007"
+	if err := h.Status().Update(t.Context(), restore); err != nil {
+		t.Fatal(err)
+	}
+	h.eventually("the status says what the restore waits for", func() bool {
+		return h.get("zk", e) && slices.ContainsFunc(e.Status.Warnings, func(w string) bool {
+			return strings.HasPrefix(w, "ZooKeeperRestore "+restore.Name+" waits: these Pods may not end when they are told to: zk-1 (")
+		})
+	})
+	if h.untouched(pods); e.Status.Life != 0 {
+		t.Fatal("a life has begun")
+	}
+
+	h.servers.estrange(2, false)
+	h.eventually("a life begins", func() bool { return lifeOf(h.servers.formationRecord(t.Context())) > 0 })
+	h.drop(restore.Name, &v1alpha1.ZooKeeperRestore{})
+	job := &batchv1.Job{}
+	h.eventually("a Job restores the archive, although the ZooKeeperRestore is gone", func() bool { return h.get(workload.BootstrapName("zk"), job) })
+	life := lifeOf(h.servers.formationRecord(t.Context()))
+	if command := job.Spec.Template.Spec.Containers[0].Command; !slices.Contains(command, "--to=0x500000007") || !slices.Contains(command, "--life="+life.String()) {
+		t.Errorf("the Job runs %v", command)
+	}
+}
+
+// While no backup has come, the data of before is still there to go on from.
+func TestTheWayBackFromARestore(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	e := h.ensemble(3)
+	h.awaitSettled(e)
+	h.askRestore(v1alpha1.Confirmation(e, 0), nil)
+	h.untilLifeWaits(0)
+	for id, last := range map[int64]string{1: "0x500000006", 2: "0x500000007", 3: "0x500000006"} {
+		state := *h.servers.Agent(id)
+		state.Disk = &member.Disk{Last: last, Earlier: true}
+		h.servers.SetAgent(id, &state)
+	}
+	life := lifeOf(h.servers.formationRecord(t.Context()))
+	value := "1@0x500000007/life-" + life.String()
+	h.eventually("the status has the way back", func() bool {
+		return h.get("zk", e) && strings.HasSuffix(e.Status.Activity, "No disk was changed yet. The newest data is on zk-1, up to 0x500000007. "+
+			"To go on from it: kubectl annotate zke zk zkensemble.dev/recover-from="+value+" --overwrite")
+	})
+	h.recoverFrom(e, value)
+	h.untilLifeWaits(life)
+	if record := (&corev1.ConfigMap{}); !h.get("zk-formation", record) || record.Data[member.FormationSurvivorKey] != "0x500000007" || record.Data[restoreKey] != "" {
+		t.Errorf("the life begins with %v", record.Data)
+	}
+	h.fill()
+	h.awaitSettled(e)
+}

@@ -1,0 +1,230 @@
+package restore
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// apiServer leads to a real one, shared by all tests; each test has a namespace of its own.
+var apiServer client.Client
+
+func TestMain(m *testing.M) {
+	env := &envtest.Environment{CRDDirectoryPaths: []string{"../../charts/zookeeper-operator/files/crds"}, ErrorIfCRDPathMissing: true}
+	config, err := env.Start()
+	if err == nil {
+		err = v1alpha1.AddToScheme(scheme.Scheme)
+	}
+	if err == nil {
+		apiServer, err = client.New(config, client.Options{})
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "start the API server (is KUBEBUILDER_ASSETS set?):", err)
+		os.Exit(1)
+	}
+	code := m.Run()
+	if err := env.Stop(); err != nil {
+		fmt.Fprintln(os.Stderr, "stop the API server:", err)
+	}
+	os.Exit(code)
+}
+
+// harness is an ensemble zk. The test makes each pass, and stands in for the ensemble's controller and for Kubernetes.
+type harness struct {
+	*testing.T
+	r *Reconciler
+	e *v1alpha1.ZooKeeperEnsemble
+}
+
+func newHarness(t *testing.T) *harness {
+	t.Helper()
+	h := &harness{T: t, r: &Reconciler{Client: kube.Client{Client: apiServer, Live: apiServer}, Image: "operator:1", Operator: "operators/first"}}
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
+	h.must(apiServer.Create(t.Context(), namespace))
+	h.e = &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: namespace.Name, Name: "zk"}, Spec: v1alpha1.ZooKeeperEnsembleSpec{
+		Version: "3.9.5", Backup: &v1alpha1.Backup{Store: v1alpha1.Store{S3: &v1alpha1.S3Store{Bucket: "backups"}}},
+	}}
+	h.must(apiServer.Create(t.Context(), h.e))
+	members := map[string]string{v1alpha1.LabelEnsemble: "zk"}
+	h.must(apiServer.Create(t.Context(), &appsv1.StatefulSet{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace.Name, Name: "zk", OwnerReferences: []metav1.OwnerReference{archiver.Owner(h.e)},
+			Annotations: map[string]string{v1alpha1.AnnotationOperator: h.r.Operator},
+		},
+		Spec: appsv1.StatefulSetSpec{Selector: &metav1.LabelSelector{MatchLabels: members}, Template: corev1.PodTemplateSpec{
+			ObjectMeta: metav1.ObjectMeta{Labels: members}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "zookeeper", Image: "zookeeper"}}},
+		}},
+	}))
+	return h
+}
+
+func (h *harness) must(err error) {
+	h.Helper()
+	if err != nil {
+		h.Fatal(err)
+	}
+}
+
+// ask creates a restore of the ensemble's own archive, unless it is changed.
+func (h *harness) ask(change func(*v1alpha1.ZooKeeperRestoreSpec)) (*v1alpha1.ZooKeeperRestore, error) {
+	restore := &v1alpha1.ZooKeeperRestore{ObjectMeta: metav1.ObjectMeta{Namespace: h.e.Namespace, GenerateName: "back-"}, Spec: v1alpha1.ZooKeeperRestoreSpec{
+		Ensemble: "zk", Confirm: v1alpha1.Confirmation(h.e, 0), From: v1alpha1.BootstrapArchive,
+		Archive: &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk"}},
+	}}
+	if change != nil {
+		change(&restore.Spec)
+	}
+	return restore, apiServer.Create(h.Context(), restore)
+}
+
+// says makes two passes, of which the second has nothing to write, and compares the status.
+func (h *harness) says(restore *v1alpha1.ZooKeeperRestore, is, reason, words string) {
+	h.Helper()
+	var versions [2]string
+	for i := range versions {
+		_, err := h.r.Reconcile(h.Context(), restore.DeepCopy())
+		h.must(err)
+		h.must(apiServer.Get(h.Context(), client.ObjectKeyFromObject(restore), restore))
+		versions[i] = restore.ResourceVersion
+	}
+	holding := slices.DeleteFunc(slices.Clone(restore.Status.Conditions), func(c metav1.Condition) bool { return c.Status != metav1.ConditionTrue })
+	if len(holding) != 1 || holding[0].Type != is || holding[0].Reason != reason || !strings.Contains(holding[0].Message, words) || versions[0] != versions[1] {
+		h.Fatalf("the status is %+v in the versions %v; want %s, %s: %q", holding, versions, is, reason, words)
+	}
+}
+
+// reports writes the status of the ensemble.
+func (h *harness) reports(life int32, by *v1alpha1.ZooKeeperRestore, available bool) {
+	h.Helper()
+	h.e.Status.Life, h.e.Status.RestoreUID, h.e.Status.Activity = life, string(by.UID), "what the ensemble does"
+	kube.SetCondition(&h.e.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionAvailable, available, "Some", ""))
+	h.must(apiServer.Status().Update(h.Context(), h.e))
+}
+
+func (h *harness) jobs() []batchv1.Job {
+	h.Helper()
+	jobs := &batchv1.JobList{}
+	h.must(apiServer.List(h.Context(), jobs, client.InNamespace(h.e.Namespace)))
+	return jobs.Items
+}
+
+// finish ends the one Job as Kubernetes would.
+func (h *harness) finish(result contract.Result) *batchv1.Job {
+	h.Helper()
+	job, now := &h.jobs()[0], metav1.Now()
+	message, err := json.Marshal(result)
+	h.must(err)
+	pod := &corev1.Pod{ObjectMeta: job.Spec.Template.ObjectMeta, Spec: job.Spec.Template.Spec}
+	pod.Namespace, pod.GenerateName = job.Namespace, job.Name
+	h.must(apiServer.Create(h.Context(), pod))
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: contract.Check, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(message)}}}}
+	h.must(apiServer.Status().Update(h.Context(), pod))
+	steps := []batchv1.JobConditionType{batchv1.JobFailureTarget, batchv1.JobFailed}
+	if job.Status.StartTime = &now; result.Error == "" {
+		job.Status.CompletionTime, steps = &now, []batchv1.JobConditionType{batchv1.JobSuccessCriteriaMet, batchv1.JobComplete}
+	}
+	for _, step := range steps {
+		job.Status.Conditions = append(job.Status.Conditions, batchv1.JobCondition{Type: step, Status: corev1.ConditionTrue, LastTransitionTime: now})
+	}
+	h.must(apiServer.Status().Update(h.Context(), job))
+	return job
+}
+
+func TestAnArchiveIsCheckedAndThenRestored(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	restore, err := h.ask(nil)
+	h.must(err)
+	h.reports(0, &v1alpha1.ZooKeeperRestore{}, true)
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "no member is touched")
+	failed := h.finish(contract.Result{Error: "a segment is missing after 0x500000001"})
+	if from := "--from=" + h.e.Namespace + "/zk/" + string(h.e.UID); !slices.Contains(failed.Spec.Template.Spec.Containers[0].Command, from) {
+		t.Errorf("the Job runs %v, without %s", failed.Spec.Template.Spec.Containers[0].Command, from)
+	}
+	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "Nothing was changed: a segment is missing after 0x500000001")
+	if restore.Status.Source != nil {
+		t.Fatal("the members would be stopped for an archive that cannot be restored")
+	}
+
+	h.must(archiver.Delete(t.Context(), apiServer, failed))
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
+	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007"})
+	h.e.Status.Warnings = []string{"ZooKeeperRestore " + restore.Name + " waits: for a reason."}
+	h.must(apiServer.Status().Update(t.Context(), h.e))
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, "waits: for a reason")
+	if s := restore.Status.Source; s == nil || s.Base != "zk-first" || s.Target.Zxid != "0x500000007" || s.Store == nil {
+		t.Fatalf("the source is %+v, which may be another state tomorrow", s)
+	}
+
+	h.reports(7, restore, false)
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "what the ensemble does")
+	h.reports(7, &v1alpha1.ZooKeeperRestore{}, true) // its formation record was lost meanwhile
+	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
+	h.reports(9, &v1alpha1.ZooKeeperRestore{}, false)
+	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
+}
+
+func TestARestoreThatDoesNothing(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	for words, change := range map[string]func(*v1alpha1.ZooKeeperRestoreSpec){
+		"There is no ZooKeeperEnsemble other": func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Ensemble = "other" },
+		"is not of the present data of zk":    func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = v1alpha1.Confirmation(h.e, 1) },
+		"kubectl get zke zk -o go-template":   func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = "another-ensemble/0" },
+	} {
+		restore, err := h.ask(change)
+		h.must(err)
+		h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonConfirmMismatch, words)
+	}
+	restore, err := h.ask(nil)
+	h.must(err)
+	h.r.Operator = "operators/second"
+	_, err = h.r.Reconcile(t.Context(), restore)
+	if h.must(err); len(h.jobs()) > 0 {
+		t.Error("a Job was started for an ensemble of another operator")
+	}
+	h.r.Operator, h.e.Spec.Backup = "operators/first", nil
+	h.must(apiServer.Update(t.Context(), h.e))
+	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "has no spec.backup")
+
+	h.reports(7, restore, false)
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "")
+	h.reports(8, &v1alpha1.ZooKeeperRestore{}, true)
+	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonSuperseded, "Life 8 began")
+}
+
+func TestWhatIsNoRestoreIsRefused(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	for want, change := range map[string]func(*v1alpha1.ZooKeeperRestoreSpec){
+		"spec.confirm: Required":   func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = "" },
+		"write both, or from":      func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From = v1alpha1.BootstrapBackup },
+		"Nothing restores nothing": func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From, s.Archive = v1alpha1.BootstrapNothing, nil },
+	} {
+		if _, err := h.ask(change); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q: %v", want, err)
+		}
+	}
+	restore, err := h.ask(nil)
+	h.must(err)
+	restore.Spec.Confirm = v1alpha1.Confirmation(h.e, 7)
+	if err := apiServer.Update(t.Context(), restore); err == nil || !strings.Contains(err.Error(), "spec cannot change") {
+		t.Errorf("a restore can be used again: %v", err)
+	}
+}

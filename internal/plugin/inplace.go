@@ -1,0 +1,161 @@
+package plugin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// replaceWithFile restores a backup in place. All of it is read and checked before a member is stopped.
+// The temporary folder has every znode in plain text, so an interruption waits until it is removed.
+func (o restoreOptions) replaceWithFile(
+	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, archive io.Reader, point backup.Point,
+) (err error) {
+	folder := &scratchFolder{}
+	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, folder.remove()) }()
+	var m backup.Manifest
+	var cut *zkfiles.Cut
+	err = interruptible(ctx, func() (err error) {
+		m, cut, err = s.unpackUntil(archive, folder, point)
+		return errors.Join(err, fits(m, e))
+	})
+	if err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	restore, err := o.request(ctx, s, c, e, "the tree of "+cut.At.String(), nil)
+	if err != nil {
+		return err
+	}
+	if err := o.await(ctx, s, c, restore, func(now *v1alpha1.ZooKeeperRestore) bool { return now.Status.Life > 0 }); err != nil {
+		return err
+	}
+	checked, into := io.Pipe()
+	defer checked.Close()
+	m.Uncommitted, m.Damage, o.to = false, "", "" // that was told, and the files are cut
+	go func() { into.CloseWithError(backup.Write(into, m, cut)) }()
+	if err := o.restore(ctx, s, c, e, checked); err != nil {
+		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or go back to the data of before as kubectl zk status %s says", err, e.Name)
+	}
+	return nil
+}
+
+// interruptible does what knows no context, and returns early where that ends.
+func interruptible(ctx context.Context, do func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- do() }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// untilInterrupted is a context that ends when a person ends the program, which can then clean up.
+func untilInterrupted(ctx context.Context) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+}
+
+// replaceWithArchive restores in place what the ensemble's own archiver has stored.
+func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backup.Point) error {
+	if e.Spec.Backup == nil {
+		return fmt.Errorf("%s/%s has no spec.backup, and so no archive; name a file with -f", e.Namespace, e.Name)
+	}
+	source, what := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: e.Name}}, "the last tree in its archive"
+	switch {
+	case point.Zxid > 0:
+		source.Target.Zxid, what = point.Zxid.String(), "its archived tree of "+o.to
+	case !point.Time.Equal(point.Time.Truncate(time.Second)):
+		return errors.New("--to: an archive is restored to a whole second, or to a zxid")
+	case !point.Time.IsZero():
+		source.Target.Time, what = new(metav1.NewTime(point.Time)), "its archived tree of "+o.to
+	}
+	restore, err := o.request(ctx, s, c, e, what, source)
+	if err != nil {
+		return err
+	}
+	err = o.await(ctx, s, c, restore, func(now *v1alpha1.ZooKeeperRestore) bool {
+		return kube.ConditionIn(now.Status.Conditions, v1alpha1.ConditionComplete).Status == metav1.ConditionTrue
+	})
+	if err == nil {
+		fmt.Fprintf(s.out, "%s/%s serves the tree of %s\n", e.Namespace, e.Name, restore.Status.Source.Target.Zxid)
+	}
+	return err
+}
+
+// request asks a person, and creates the ZooKeeperRestore.
+func (o restoreOptions) request(
+	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, what string, source *v1alpha1.ArchiveSource,
+) (*v1alpha1.ZooKeeperRestore, error) {
+	if !o.yes {
+		risk := fmt.Sprintf("All members of %s/%s are stopped, all sessions end, and its data is replaced by %s.", e.Namespace, e.Name, what)
+		if err := interruptible(ctx, func() error { return s.ask(risk) }); err != nil {
+			return nil, err
+		}
+	}
+	restore := &v1alpha1.ZooKeeperRestore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: e.Namespace, GenerateName: e.Name + "-"},
+		Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: e.Name, Confirm: v1alpha1.Confirmation(e, e.Status.Life), From: v1alpha1.BootstrapBackup},
+	}
+	if source != nil {
+		restore.Spec.From, restore.Spec.Archive = v1alpha1.BootstrapArchive, source
+	}
+	if err := c.Create(ctx, restore); err != nil {
+		return nil, err
+	}
+	fmt.Fprintf(s.err, "zookeeperrestore/%s created\n", restore.Name)
+	return restore, nil
+}
+
+// await tells how a restore comes along until it is far enough. One that has not begun when the wait
+// fails is taken back, since it would stop the members when nobody expects it.
+func (o restoreOptions) await(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, enough func(*v1alpha1.ZooKeeperRestore) bool) error {
+	err := o.follow(ctx, s, c, restore, enough)
+	if err == nil || restore.Status.Life > 0 {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	if failed := client.IgnoreNotFound(c.Delete(ctx, restore)); failed != nil {
+		return fmt.Errorf("%w\nzookeeperrestore/%s may still begin; delete it: %w", err, restore.Name, failed)
+	}
+	return fmt.Errorf("%w\nzookeeperrestore/%s was taken back; kubectl zk status %s tells whether that was in time", err, restore.Name, restore.Spec.Ensemble)
+}
+
+func (o restoreOptions) follow(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, enough func(*v1alpha1.ZooKeeperRestore) bool) error {
+	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+	defer cancel()
+	for said := ""; ; {
+		if err := c.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
+			return err
+		}
+		switch stalled := kube.ConditionIn(restore.Status.Conditions, v1alpha1.ConditionStalled); {
+		case enough(restore):
+			return nil
+		case stalled.Status == metav1.ConditionTrue:
+			return errors.New(stalled.Message)
+		case stalled.Message != said:
+			said = stalled.Message
+			fmt.Fprintln(s.err, s.stderr().wrapped(said, ""))
+		}
+		if err := pause(ctx, time.Second); err != nil {
+			return fmt.Errorf("the restore was not waited for any longer (%w): %s", err, said)
+		}
+	}
+}

@@ -1,0 +1,96 @@
+package plugin
+
+import (
+	"bytes"
+	"compress/gzip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+func (d *desk) restores() []v1alpha1.ZooKeeperRestore {
+	d.Helper()
+	list := &v1alpha1.ZooKeeperRestoreList{}
+	d.must(d.List(d.Context(), list))
+	return list.Items
+}
+
+// answersRestore types a command, and stands in for the operator once there is a ZooKeeperRestore.
+func (d *desk) answersRestore(line string, operator func(*v1alpha1.ZooKeeperRestore)) result {
+	d.Helper()
+	done := make(chan result, 1)
+	go func() { done <- d.types("", line) }()
+	for answered := false; ; {
+		select {
+		case got := <-done:
+			return got
+		case <-time.After(10 * time.Millisecond):
+		}
+		if asked := d.restores(); len(asked) > 0 && !answered {
+			was := asked[0].DeepCopy()
+			operator(&asked[0])
+			d.must(d.Status().Patch(d.Context(), &asked[0], client.MergeFrom(was)))
+			answered = true
+		}
+	}
+}
+
+func TestRestoreInPlace(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	pods, saved := d.reaches(), archive(t)
+	received := d.keeps(pods, saved)
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, err := w.Write(saved)
+	d.must(err)
+	d.must(w.Close())
+	path, cutShort := filepath.Join(t.TempDir(), "zk.tar.gz"), filepath.Join(t.TempDir(), "short.tar.gz")
+	d.must(os.WriteFile(path, compressed.Bytes(), 0o600))
+	d.must(os.WriteFile(cutShort, compressed.Bytes()[:compressed.Len()/2], 0o600))
+	next := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "next"}}
+	next.Spec.Version = "3.9.5"
+	d.must(d.Create(t.Context(), next))
+
+	restore := "restore next --in-place -f " + path
+	for line, want := range map[string]string{
+		restore:                             "all sessions end, and its data is replaced by the tree of 0x2",
+		restore + " --yes --to=0x300000001": "nothing was changed: the backup ends with",
+		"restore next --in-place --yes -f " + cutShort: "nothing was changed",
+		restore + " --yes --timeout=1s":                "was taken back",
+		restore + " --from-archive":                    "name either",
+		"restore next --from-archive":                  "needs --in-place",
+		"restore next --from-archive --in-place --yes": "has no spec.backup",
+	} {
+		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) || len(d.restores()) > 0 {
+			t.Errorf("%s: exit status %d, %d restores: %s", line, got.code, len(d.restores()), got.err)
+		}
+	}
+	got := d.answersRestore(restore+" --yes", func(r *v1alpha1.ZooKeeperRestore) {
+		kube.SetCondition(&r.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionStalled, true, v1alpha1.ReasonConfirmMismatch, "another life"))
+	})
+	if got.code != exitFailed || !strings.Contains(got.err, "another life") || len(d.restores()) > 0 || received.Len() > 0 {
+		t.Errorf("of a restore that stalls: %+v", got)
+	}
+
+	got = d.answersRestore(restore+" --yes --to=0x200000004", func(r *v1alpha1.ZooKeeperRestore) {
+		if r.Spec.Confirm != v1alpha1.Confirmation(next, 0) || r.Spec.From != v1alpha1.BootstrapBackup {
+			t.Errorf("it asks for %+v", r.Spec)
+		}
+		waits := next.DeepCopy()
+		r.Status.Life, waits.Status.Life, waits.Status.RestoreUID, waits.Status.ObservedGeneration = 7, 7, string(r.UID), next.Generation
+		kube.SetCondition(&waits.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionReady, false, v1alpha1.ReasonBackupAwaited, ""))
+		d.must(d.Status().Patch(t.Context(), waits, client.MergeFrom(next)))
+	})
+	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000004"`)) || len(d.restores()) != 1 {
+		t.Errorf("%d bytes were sent: %+v", received.Len(), got)
+	}
+}
