@@ -66,7 +66,7 @@ type ZooKeeperBackupStatus struct {
 	// +kubebuilder:validation:MaxLength=18
 	Zxid string `json:"zxid,omitempty"`
 
-	// time is when the base was taken.
+	// time is when that transaction was made.
 	// +optional
 	Time *metav1.Time `json:"time,omitempty"`
 

@@ -69,8 +69,8 @@ type Schedule string
 // ScheduleNever is the schedule without any time.
 const ScheduleNever Schedule = "Never"
 
-// BackupRetention says what is deleted from a store. A base goes when it is older
-// than days and is not among the newest bases. Transactions go with the last base
+// BackupRetention says what is deleted from a store. A base goes when it is not needed
+// to go back so many days, and is not among the newest bases. Transactions go with the last base
 // before them.
 //
 // +kubebuilder:validation:XValidation:rule="!(has(self.policy) && self.policy == 'Retain') || !(has(self.days) || has(self.bases))",message="retention.policy Retain deletes nothing; remove days and bases, or the policy"
@@ -81,7 +81,7 @@ type BackupRetention struct {
 	// +kubebuilder:validation:Enum=Delete;Retain
 	Policy string `json:"policy,omitempty"`
 
-	// days is for how long every base is kept. Defaults to 14.
+	// days is how far back every moment can be restored. Defaults to 14.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=36500

@@ -141,11 +141,12 @@ func (in Input) config(store *v1alpha1.Store) contract.Config {
 	return config
 }
 
-// mountStore gives one container of a Pod what leads to a store. The archiver alone writes a claim.
+// mountStore gives one container of a Pod what leads to a store. A Job writes there too, to keep
+// retention from what it reads.
 func mountStore(pod *corev1.PodSpec, c *corev1.Container, store *v1alpha1.Store) {
 	if claim := store.Claim; claim != nil {
 		source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name}}
-		mount(pod, c, corev1.VolumeMount{Name: "store", MountPath: contract.FolderDir, ReadOnly: c.Name != contract.Run}, source)
+		mount(pod, c, corev1.VolumeMount{Name: "store", MountPath: contract.FolderDir}, source)
 		return
 	}
 	if name := store.S3.CredentialsSecret; name != "" {

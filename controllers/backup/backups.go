@@ -112,7 +112,7 @@ func (r *Reconciler) passOn(ctx context.Context, seen *observed, name string) (r
 		return v1alpha1.ReasonNoArchiver, "Waiting, because " + seen.silence
 	}
 	if i := slices.IndexFunc(seen.state.Wishes, func(w contract.Wish) bool { return w.Name == name }); i >= 0 {
-		if problem := cmp.Or(seen.state.Wishes[i].Problem, storeProblem(seen.state)); problem != "" {
+		if problem := cmp.Or(steady(seen.state.Wishes[i].Problem), storeProblem(seen.state)); problem != "" {
 			return v1alpha1.ReasonRequested, asked + ", and tries again: " + problem
 		}
 		return v1alpha1.ReasonRequested, asked

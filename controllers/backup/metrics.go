@@ -16,7 +16,7 @@ var (
 	problemDesc  = desc("problem", "1 for each reason for which BackedUp is false, and 0 for the others. The condition tells the gravest alone.", "reason")
 	archivedDesc = desc("archived_timestamp_seconds", "Unix time of the last transaction in the store.")
 	lagDesc      = desc("archive_lag_seconds", "For how long the archive has been behind the leader; 0 while it has everything, absent while no leader answers.")
-	baseDesc     = desc("last_base_timestamp_seconds", "Unix time of the newest base in the store.")
+	baseDesc     = desc("last_base_timestamp_seconds", "Unix time when the newest base in the store was taken.")
 	verifiedDesc = desc("last_verified_timestamp_seconds", "Unix time when a base that is still in the store last passed its test.")
 	errorsDesc   = desc("store_errors_total", "Requests to the store that failed since the archiver started.")
 	bytesDesc    = desc("archived_bytes_total", "Bytes that the archiver has stored since it started.")

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -44,9 +46,7 @@ func (r *Reconciler) report(seen *observed, archiverRefused, testRefused error) 
 	said := &report{problems: problemsOf(seen, archiverRefused, testRefused), verified: seen.lastVerified()}
 	if s := seen.state; s != nil {
 		said.state = &contract.State{Time: s.Time, LagSeconds: s.LagSeconds, StoreErrors: s.StoreErrors, StoredBytes: s.StoredBytes}
-		if len(s.Bases) > 0 {
-			said.lastBase = s.Bases[0].Time
-		}
+		said.lastBase = seen.lastBase()
 	}
 	said.condition = conditionOf(seen, said.problems)
 	said.awaited = said.condition.Reason == v1alpha1.ReasonArchiverStarting
@@ -128,8 +128,14 @@ func problem(s *contract.State, kinds ...contract.Kind) string {
 	if s.Problem == nil || !slices.Contains(kinds, s.Problem.Kind) {
 		return ""
 	}
-	return cmp.Or(s.Problem.Message, string(s.Problem.Kind))
+	return cmp.Or(steady(s.Problem.Message), string(s.Problem.Kind))
 }
+
+// ofOneTry is what an error of a store says anew for each request: its ids, and the name of the object.
+var ofOneTry = regexp.MustCompile(`(?:RequestID|HostID): [^,]*, |\b[0-9a-f]{16}-[-.0-9A-Za-z]+`)
+
+// steady makes words of the archiver stay the same for as long as their cause does.
+func steady(words string) string { return ofOneTry.ReplaceAllString(words, "") }
 
 func storeProblem(s *contract.State) string {
 	return problem(s, contract.Contradiction, contract.StoreNotSafe, contract.StoreUnreachable)
@@ -141,11 +147,24 @@ func (seen *observed) missingBase() string {
 	switch bases := seen.state.Bases; {
 	case len(bases) == 0:
 		return why
-	case hasCome(archiver.Schedule(seen.spec), 2, bases[0].Time, seen.now):
+	case hasCome(archiver.Schedule(seen.spec), 2, seen.lastBase(), seen.now):
 		return cmp.Or(why, "the schedule came twice since "+bases[0].Name)
 	default:
 		return ""
 	}
+}
+
+// lastBase is when the newest base was taken. The time of a base is that of its last transaction, which
+// is long ago where nobody writes; the name of one that the schedule asked for has the hour of that.
+func (seen *observed) lastBase() (last time.Time) {
+	for _, base := range seen.state.Bases {
+		named, _ := time.Parse("20060102-150405", strings.TrimPrefix(base.Name, seen.key.Name+"-"))
+		if named.After(seen.now.Add(time.Hour)) { // a person's choice
+			named = time.Time{}
+		}
+		last = slices.MaxFunc([]time.Time{last, base.Time, named}, time.Time.Compare)
+	}
+	return last
 }
 
 // lag is why transactions wait, "" where none does for long.

@@ -43,6 +43,9 @@ func TestBackedUpTellsWhatIsWrong(t *testing.T) {
 		{"a first base that failed", func(h *harness) { has(contract.BaseFailed, nil)(h); h.state.Bases = nil }, no, v1alpha1.ReasonNoRecentBase, "its words"},
 		{"a schedule that came once", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-5 * time.Hour) }, yes, v1alpha1.ReasonArchiving, ""},
 		{"one that came twice", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-12 * time.Hour) }, no, v1alpha1.ReasonNoRecentBase, "twice since zk-1"},
+		{"a new base of an old tree", func(h *harness) {
+			h.state.Bases[0].Name, h.state.Bases[0].Time = h.now.UTC().Format("zk-20060102-150405"), h.now.AddDate(0, -1, 0)
+		}, yes, v1alpha1.ReasonArchiving, ""},
 		{"no answer", func(h *harness) { h.state = nil }, no, v1alpha1.ReasonArchiverDown, "does not answer at port 8079"},
 		{"the answer of another Pod", func(h *harness) { h.state.PodUID = "other" }, no, v1alpha1.ReasonArchiverDown, "does not answer"},
 		{"no leader in a stop", without(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModeStop }), unknown, v1alpha1.ReasonStopped, ""},
@@ -82,7 +85,14 @@ func TestBackedUpChangesOnTransitionsOnly(t *testing.T) {
 	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiveLagging, "")
 	*h.state.LagSeconds = 80
 	silent("while the lag grows")
-	*h.state.LagSeconds = 0
+	refuses := func(id string) {
+		h.state.Problem = &contract.Problem{Kind: contract.StoreUnreachable, Message: "put log/000000010000000" + id + "-2026.gz: RequestID: " + id + ", api error AccessDenied"}
+	}
+	refuses("1")
+	h.says(metav1.ConditionFalse, v1alpha1.ReasonStoreFailing, "put log/: api error AccessDenied")
+	refuses("2")
+	silent("while the store refuses")
+	h.state.Problem, *h.state.LagSeconds = nil, 0
 	h.settle()
 	h.is(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
 }
