@@ -5,7 +5,8 @@
 // the files of a folder, and [Transactions] reads its logs as one sequence. [CutLog]
 // copies a log up to a transaction, and [PlanCut] finds the snapshot and the logs
 // that together are the state of exactly one zxid. [Cut.Tree] tells the nodes of that
-// state, and [Cut.Repair] makes its snapshot one from which a server comes to it.
+// state, and [Cut.Repair] makes its snapshot one from which a server comes to it. [Tail] follows
+// what a leader commits.
 //
 // # What a server does with these files
 //
