@@ -60,17 +60,22 @@ func (s *settings) serveBackups(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+member.BackupPath, s.saveBackup)
 	mux.HandleFunc("PUT "+member.BackupPath, s.receiveBackup)
-	return listen(ctx, s.backups, &http.Server{ReadHeaderTimeout: headTimeout, Handler: s.forSuperuser(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !s.moving.TryLock() {
+	return listen(ctx, s.backups, &http.Server{ReadHeaderTimeout: headTimeout, Handler: s.forSuperuser(alone(&s.moving, mux.ServeHTTP))})
+}
+
+// alone lets one request through at a time, and for as long as it makes progress.
+func alone(turn *sync.Mutex, next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if !turn.TryLock() {
 			http.Error(w, "another backup is on its way", http.StatusConflict)
 			return
 		}
-		defer s.moving.Unlock()
+		defer turn.Unlock()
 		patient := &idleGuard{ResponseWriter: w, ReadCloser: r.Body, control: http.NewResponseController(w)}
 		asked := r.WithContext(r.Context()) // a copy: the server looks at the body of its own request before it hangs up
 		asked.Body = patient
-		mux.ServeHTTP(patient, asked)
-	}))})
+		next(patient, asked)
+	}
 }
 
 // idleGuard ends a request whose other side has done nothing for a minute. Backups take as long
@@ -174,9 +179,18 @@ func (s *settings) committed(ctx context.Context, data, logs fs.FS) (zkfiles.Zxi
 	if err := s.prove(ctx, s.clientAddr); err != nil {
 		return 0, fmt.Errorf("this member commits nothing: %w", err)
 	}
-	text, err := fourletter.Ask(ctx, s.clientAddr, "srvr")
+	upTo, _, err := s.leads(ctx)
 	if err != nil {
 		return 0, err
+	}
+	return awaitLogged(ctx, data, logs, upTo)
+}
+
+// leads returns the zxid and the version that the server tells, if it calls itself the leader.
+func (s *settings) leads(ctx context.Context) (upTo zkfiles.Zxid, version string, err error) {
+	text, err := fourletter.Ask(ctx, s.clientAddr, "srvr")
+	if err != nil {
+		return 0, "", err
 	}
 	says := map[string]string{}
 	for line := range strings.Lines(text) {
@@ -185,13 +199,11 @@ func (s *settings) committed(ctx context.Context, data, logs fs.FS) (zkfiles.Zxi
 		}
 	}
 	if mode := says["Mode"]; mode != "leader" {
-		return 0, fmt.Errorf("this member does not lead: its mode is %q", mode)
+		return 0, "", fmt.Errorf("this member does not lead: its mode is %q", mode)
 	}
-	upTo, err := zkfiles.ParseZxid(says["Zxid"])
-	if err != nil {
-		return 0, err
-	}
-	return awaitLogged(ctx, data, logs, upTo)
+	version, _, _ = strings.Cut(says["Zookeeper version"], "-")
+	upTo, err = zkfiles.ParseZxid(says["Zxid"])
+	return upTo, version, err
 }
 
 // loggedTimeout bounds the question for what is committed. A server writes within it what its

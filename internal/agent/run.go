@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"flag"
 	"fmt"
@@ -32,6 +33,7 @@ import (
 type settings struct {
 	prepare.Options
 	access
+	archive    archivePort
 	volumes    volumes
 	moving     sync.Mutex   // held while a backup is on its way
 	rescuing   sync.Mutex   // held while what no quorum vouches for is sent
@@ -64,6 +66,7 @@ func parseSettings(args []string) (*settings, error) {
 	s.prove = s.proveCommit
 	flags := flag.NewFlagSet("run", flag.ContinueOnError)
 	s.addFlags(flags)
+	s.archive.addFlags(flags)
 	flags.BoolVar(&s.TLSOnly, member.FlagTLSOnly, false, "the server takes plain text on the loopback alone")
 	flags.Int64Var(&s.IDOffset, member.FlagIDOffset, 1, "server id minus Pod ordinal")
 	flags.StringVar(&s.HostSuffix, member.FlagHostSuffix, "", "what follows the Pod's name in its host name")
@@ -143,6 +146,9 @@ func runMember(ctx context.Context, args []string) (int, error) {
 	}
 	if err := s.serveBackups(ctx); err != nil {
 		logf("no backups: %v", err) // nor does it need these
+	}
+	if err := s.serveArchive(ctx, probed.State); err != nil {
+		logf("no archive: %v", err)
 	}
 	// Until the server runs, the signals only end the context below; from then
 	// on they kill the server. Nothing is lost in between: the channel keeps one.
@@ -314,8 +320,12 @@ func listen(ctx context.Context, address string, server *http.Server) error {
 	}
 	server.MaxHeaderBytes = 4 << 10
 	server.SetKeepAlivesEnabled(false)
+	room := net.Listener(&crowded{Listener: listener, most: visitors})
+	if server.TLSConfig != nil {
+		room = tls.NewListener(&crowded{Listener: listener, most: tunnelVisitors}, server.TLSConfig)
+	}
 	go func() {
-		if err := server.Serve(&crowded{Listener: listener, most: visitors}); err != nil {
+		if err := server.Serve(room); err != nil {
 			logf("no longer answering at %s: %v", address, err)
 		}
 	}()

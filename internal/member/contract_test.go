@@ -51,6 +51,8 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	line("family --%s", member.FlagIPFamily)
 	line("a shell %s --%s --%s, from %s to %s", member.Client, member.FlagCertificate, member.FlagUser, member.SASLDir, member.JAAS)
 	line("archive %d --%s %s", member.ArchivePort, member.FlagArchive, member.BackupPath)
+	line("committed %s %s %s %s", member.TransactionsPath, member.TransactionsAfter, member.TransactionsTime, member.TransactionsCommitted)
+	line("takes a backup %s %s %s %s", member.DataPath, member.DataAwaited, member.DataPresent, member.DataUndecided)
 
 	var want []string
 	for text := range strings.Lines(read(t, "layout.txt")) {

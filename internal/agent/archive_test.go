@@ -1,0 +1,172 @@
+package agent
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// openArchive has the member answer the archiver, and returns where.
+func (k *keeper) openArchive(state func() member.State) string {
+	k.Helper()
+	k.archive.open, k.archive.address = true, freeAddress(k.T)
+	k.must(k.serveArchive(k.Context(), state))
+	return k.archive.address
+}
+
+func clientOf(password string) link.Client {
+	return link.Client{Digest: func() string { return member.SuperuserDigest(password) }}
+}
+
+func TestTheArchivePortIsClosedWithoutItsFlag(t *testing.T) {
+	t.Parallel()
+	k := newKeeper(t, realFiles, nil)
+	k.archive.address = freeAddress(t)
+	k.must(k.serveArchive(t.Context(), nil))
+	if _, err := clientOf(password).Data(t.Context(), k.archive.address); !errors.Is(err, link.ErrNoLeader) {
+		t.Errorf("it answers: %v", err)
+	}
+}
+
+func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
+	t.Parallel()
+	k := newKeeper(t, realFiles, nil)
+	address := k.openArchive(func() member.State { return member.State{} })
+	lets := func(c link.Client) bool { return second(c.Data(t.Context(), address)) == nil }
+	if !lets(clientOf(password)) || lets(clientOf("guess")) {
+		t.Error("the digest does not decide")
+	}
+	// A stranger does not care who answers, and shows no key, or one of another digest.
+	foreign, err := link.AgentTLS(func() string { return "other" }).GetConfigForClient(nil)
+	k.must(err)
+	for _, shown := range [][]tls.Certificate{nil, foreign.Certificates} {
+		stranger := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: shown}}}
+		if response, err := stranger.Get("https://" + address + member.DataPath); err == nil {
+			t.Errorf("a stranger with %d keys gets %s", len(shown), response.Status)
+		}
+	}
+	digest := filepath.Join(k.SuperuserDir, member.Digest)
+	k.must(os.WriteFile(digest, []byte(member.SuperuserDigest("new")), 0o600))
+	if lets(clientOf(password)) || !lets(clientOf("new")) {
+		t.Error("a new digest does not count")
+	}
+	k.must(os.Remove(digest))
+	if lets(link.Client{Digest: func() string { return "" }}) {
+		t.Error("no digest is a digest")
+	}
+}
+
+func TestWhatTheArchiverIsToldOfTransactions(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		mode  string
+		after zkfiles.Zxid
+		at    time.Time
+		txns  int
+		err   error
+	}{
+		"those up to what the leader tells": {mode: "leader", after: 0x200000001, txns: 2},
+		"none":                              {mode: "leader", after: 0x200000003},
+		"by a follower":                     {mode: "follower", after: 0x200000001, err: link.ErrNoLeader},
+		"by a server without a quorum":      {mode: "read-only", after: 0x200000001, err: link.ErrNoLeader},
+		"by a leader that is behind":        {mode: "leader", after: 0x200000004, err: link.ErrBehind},
+		"after an epoch that nobody proves": {mode: "leader", after: 0x5, err: zkfiles.ErrGap},
+		"of another history":                {mode: "leader", after: 0x200000001, at: time.Unix(7, 0), err: zkfiles.ErrOtherHistory},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			k := newKeeper(t, realFiles, nil)
+			k.says(c.mode, 0x200000003)
+			k.prove = func(context.Context, string) error { panic("a question for transactions commits something") }
+			log, committed, err := clientOf(password).Transactions(t.Context(), k.openArchive(nil), c.after, c.at)
+			info, _ := zkfiles.CheckLog(bytes.NewReader(log), "answer")
+			if !errors.Is(err, c.err) || info.Txns != c.txns || err == nil && committed != 0x200000003 {
+				t.Errorf("%+v of %s: %v", info, committed, err)
+			}
+		})
+	}
+}
+
+// A base, transactions and a person's backup do not wait for one another.
+func TestABaseKeepsNobodyWaiting(t *testing.T) {
+	t.Parallel()
+	k := newKeeper(t, realFiles, nil)
+	k.says("leader", 0x200000004)
+	begun, goOn := make(chan struct{}), make(chan struct{})
+	var proofs atomic.Int32
+	k.prove = func(context.Context, string) error {
+		if proofs.Add(1) == 1 {
+			close(begun)
+			<-goOn
+		}
+		return nil
+	}
+	address, client := k.openArchive(nil), clientOf(password)
+	base := make(chan backup.Manifest)
+	go func() {
+		defer close(base)
+		if tar, err := client.Base(t.Context(), address); err == nil {
+			defer tar.Close()
+			m, _ := backup.Peek(bufio.NewReader(tar))
+			base <- m
+		}
+	}()
+	<-begun
+	if code, answer := k.asks(http.MethodGet, "", password, http.NoBody); code != http.StatusOK {
+		t.Errorf("a person's backup: %d: %s", code, answer)
+	}
+	if log, _, err := client.Transactions(t.Context(), address, 0x200000001, time.Time{}); err != nil || len(log) == 0 {
+		t.Errorf("transactions: %v", err)
+	}
+	close(goOn)
+	if m := <-base; m.Zxid != 0x200000004 || m.Version != "3.9.5" {
+		t.Errorf("the base: %+v", m)
+	}
+}
+
+func TestARestoreIsToldWhetherToSend(t *testing.T) {
+	t.Parallel()
+	from, to := newKeeper(t, realFiles, nil), newKeeper(t, "", awaited)
+	from.says("leader", 0x200000004)
+	client := clientOf(password)
+	tar, err := client.Base(t.Context(), from.openArchive(nil))
+	from.must(err)
+	saved, err := io.ReadAll(tar)
+	from.must(errors.Join(err, tar.Close()))
+
+	var state atomic.Pointer[member.State]
+	address := to.openArchive(func() member.State { return *state.Load() })
+	is := func(s member.State, want member.Data) {
+		t.Helper()
+		state.Store(&s)
+		if got, err := client.Data(t.Context(), address); got != want {
+			t.Errorf("%+v: %q, %v", s, got, err)
+		}
+	}
+	is(member.State{Phase: member.Preparing}, member.DataUndecided)
+	is(member.State{Phase: member.Running, Blank: true}, member.DataUndecided)
+	if _, err := client.Send(t.Context(), address, bytes.NewReader(saved)); err == nil {
+		t.Error("a member takes a backup that it does not await")
+	}
+	_, _ = to.volumes.prepare(t.Context(), to.Options)
+	is(member.State{Phase: member.Waiting, Blank: true, AwaitsBackup: true}, member.DataAwaited)
+	if taken, err := client.Send(t.Context(), address, bytes.NewReader(saved)); err != nil || taken.Zxid != "0x200000004" {
+		t.Errorf("%+v, %v", taken, err)
+	}
+	is(member.State{Phase: member.Waiting, Blank: true, AwaitsBackup: true}, member.DataUndecided)
+	is(member.State{Phase: member.Running}, member.DataPresent)
+}

@@ -1,0 +1,153 @@
+package link
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Errors of a [Client], beside [zkfiles.ErrGap] and [zkfiles.ErrOtherHistory].
+var (
+	// ErrNoLeader means that the member does not lead, or cannot be reached.
+	ErrNoLeader = errors.New("no leader")
+	// ErrBehind means that the leader has not come as far as the archive.
+	ErrBehind = errors.New("the leader is behind the archive")
+)
+
+// Client asks agents. An address is a host with a port.
+type Client struct {
+	// Digest returns that of the super user. It is called for each connection.
+	Digest func() string
+}
+
+const (
+	dialTimeout   = 3 * time.Second
+	answerTimeout = 30 * time.Second // for what is small
+	idleTimeout   = 5 * time.Minute  // for a backup, whose files an agent checks in silence
+)
+
+// refusal is an agent's answer in its own words.
+type refusal struct {
+	text string
+	kind error
+}
+
+func (r *refusal) Error() string { return r.text }
+
+func (r *refusal) Unwrap() error { return r.kind }
+
+// patientConn fails once nothing has moved in either direction for a while.
+type patientConn struct{ net.Conn }
+
+func (c patientConn) Read(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(idleTimeout)) // fails only with the connection
+	return c.Conn.Read(p)
+}
+
+func (c patientConn) Write(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(idleTimeout))
+	return c.Conn.Write(p)
+}
+
+func (c Client) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	config, err := config(c.Digest(), archiverSide, agentSide)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn, err := (&tls.Dialer{Config: config}).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return patientConn{conn}, nil
+}
+
+// ask returns an answer of the status 200. kinds are the errors that other ones stand for.
+func (c Client) ask(ctx context.Context, method, address, target string, body io.Reader, kinds map[int]error) (*http.Response, error) {
+	request, err := http.NewRequestWithContext(ctx, method, "https://"+address+target, body)
+	if err != nil {
+		return nil, err
+	}
+	response, err := (&http.Transport{DialTLSContext: c.dial, DisableKeepAlives: true, DisableCompression: true}).RoundTrip(request)
+	if err != nil {
+		return nil, &refusal{fmt.Sprintf("%s: %v", address, err), ErrNoLeader}
+	}
+	if response.StatusCode == http.StatusOK {
+		return response, nil
+	}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(response.Body, 4<<10)) // the status says enough where this fails
+	return nil, &refusal{address + ": " + member.Plain(string(text)), kinds[response.StatusCode]}
+}
+
+// Transactions returns a log of the next transactions after one, and the zxid that the leader
+// tells. The log has no bytes where there are none. at is the time of that transaction, or zero.
+func (c Client) Transactions(ctx context.Context, address string, after zkfiles.Zxid, at time.Time) ([]byte, zkfiles.Zxid, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	defer cancel()
+	query := url.Values{member.TransactionsAfter: {after.String()}}
+	if !at.IsZero() {
+		query.Set(member.TransactionsTime, at.Format(time.RFC3339Nano))
+	}
+	response, err := c.ask(ctx, http.MethodGet, address, member.TransactionsPath+"?"+query.Encode(), nil, map[int]error{
+		http.StatusMisdirectedRequest: ErrNoLeader, http.StatusRequestedRangeNotSatisfiable: ErrBehind,
+		http.StatusGone: zkfiles.ErrGap, http.StatusConflict: zkfiles.ErrOtherHistory,
+	})
+	if err != nil {
+		return nil, 0, err
+	}
+	defer response.Body.Close()
+	committed, err := zkfiles.ParseZxid(response.Header.Get(member.TransactionsCommitted))
+	if err != nil {
+		return nil, 0, err
+	}
+	log, err := io.ReadAll(io.LimitReader(response.Body, 2*member.TransactionsLimit+zkfiles.MaxRecord))
+	return log, committed, err
+}
+
+// Base returns a backup of the leader, not compressed.
+func (c Client) Base(ctx context.Context, address string) (io.ReadCloser, error) {
+	response, err := c.ask(ctx, http.MethodGet, address, member.BackupPath, nil, map[int]error{http.StatusMisdirectedRequest: ErrNoLeader})
+	if err != nil {
+		return nil, err
+	}
+	return response.Body, nil
+}
+
+// Data tells whether a member takes a backup.
+func (c Client) Data(ctx context.Context, address string) (member.Data, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	defer cancel()
+	response, err := c.ask(ctx, http.MethodGet, address, member.DataPath, nil, nil)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, 64))
+	return member.Data(strings.TrimSpace(string(text))), err
+}
+
+// Send gives a backup to a member that awaits one.
+func (c Client) Send(ctx context.Context, address string, backup io.Reader) (member.BackupTaken, error) {
+	var taken member.BackupTaken
+	query := url.Values{member.BackupNow: {time.Now().UTC().Format(time.RFC3339)}}
+	response, err := c.ask(ctx, http.MethodPut, address, member.BackupPath+"?"+query.Encode(), backup, nil)
+	if err != nil {
+		return taken, err
+	}
+	defer response.Body.Close()
+	err = json.NewDecoder(io.LimitReader(response.Body, 4<<10)).Decode(&taken)
+	return taken, err
+}
