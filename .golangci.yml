@@ -243,6 +243,8 @@ linters:
             - {pkg: github.com/zkensemble/zookeeper-operator, desc: the agent is small}
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/agent
+            - github.com/zkensemble/zookeeper-operator/internal/archive/contract
+            - github.com/zkensemble/zookeeper-operator/internal/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/authority
             - github.com/zkensemble/zookeeper-operator/internal/backup
             - github.com/zkensemble/zookeeper-operator/internal/durable
@@ -251,6 +253,26 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/zkfiles
+        archiver:
+          list-mode: lax
+          files: ["**/internal/archive/**", "**/cmd/zookeeper-archiver/**"]
+          deny:
+            - {pkg: k8s.io, desc: the archiver knows nothing of Kubernetes}
+            - {pkg: sigs.k8s.io, desc: the archiver knows nothing of Kubernetes}
+        stores:
+          list-mode: lax
+          files: ["**/*.go", "!**/internal/archive/store/*.go"]
+          deny:
+            - {pkg: gocloud.dev, desc: the libraries of stores stay behind internal/archive/store}
+            - {pkg: github.com/aws, desc: the libraries of stores stay behind internal/archive/store}
+        credentials:
+          list-mode: lax
+          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**"]
+          deny:
+            - {pkg: github.com/zkensemble/zookeeper-operator/internal/archive, desc: only the archiver reaches a store}
+          allow:
+            - github.com/zkensemble/zookeeper-operator/internal/archive/contract
+            - github.com/zkensemble/zookeeper-operator/internal/archive/link
         plugin:
           list-mode: lax
           files: ["**/internal/plugin/**", "**/cmd/kubectl-zk/**"]

@@ -25,6 +25,10 @@ builds:
     binary: zookeeper-agent
     main: ./cmd/zookeeper-agent
   - <<: *program
+    id: zookeeper-archiver
+    binary: zookeeper-archiver
+    main: ./cmd/zookeeper-archiver
+  - <<: *program
     id: kubectl-zk
     binary: kubectl-zk
     main: ./cmd/kubectl-zk

@@ -13,6 +13,7 @@ cd "$ROOT"
 if [[ -z ${1:-} ]]; then
   "$LIB/tool.sh" krb5kdc >/dev/null
   "$LIB/tool.sh" kadmin.local >/dev/null
+  "$LIB/tool.sh" versitygw >/dev/null
   # Whole packages, found by the variable, so that no test that asks for it is left out.
   mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u)
   log "starting real servers with settings of all kinds, for ${packages[*]}"

@@ -17,7 +17,7 @@ source "$LIB/engine.sh"
 source "$LIB/archive.sh"
 
 repository=${IMAGE_REPOSITORY:-ghcr.io/zkensemble/zookeeper-operator}
-programs=(zookeeper-operator zookeeper-agent kubectl-zk)
+programs=(zookeeper-operator zookeeper-agent zookeeper-archiver kubectl-zk)
 tree=$ROOT
 [[ -z ${IMAGE_REF:-} ]] || tree=$("$LIB/tree.sh" "$IMAGE_REF")
 

@@ -26,8 +26,8 @@ func TestImageRunsOnBothArchitectures(t *testing.T) {
 			wantConfiguration(t, run(t, "crane", "config", platform, image), architecture)
 			run(t, "crane", "export", platform, image, root+"/files.tar")
 			files := run(t, "tar", "-xvf", root+"/files.tar", "-C", root)
-			if files != "kubectl-zk\nzookeeper-agent\nzookeeper-operator\n" {
-				t.Fatalf("the image holds three programs and nothing else, got:\n%s", files)
+			if files != "kubectl-zk\nzookeeper-agent\nzookeeper-archiver\nzookeeper-operator\n" {
+				t.Fatalf("the image holds four programs and nothing else, got:\n%s", files)
 			}
 			for name := range strings.FieldsSeq(files) {
 				wantProgram(t, root+"/"+name, "linux", architecture)
@@ -35,6 +35,7 @@ func TestImageRunsOnBothArchitectures(t *testing.T) {
 			wantText(t, run(t, qemu, root+"/zookeeper-operator", "--help"), "agent-image")
 			wantText(t, run(t, qemu, root+"/kubectl-zk", "version", "--client"), "v"+version)
 			run(t, qemu, root+"/kubectl-zk", "lint", "-f", examples+"production.yaml")
+			wantText(t, run(t, qemu, root+"/zookeeper-archiver", "--help"), "ARCHIVER_CONFIG")
 			volume := t.TempDir()
 			run(t, qemu, root+"/zookeeper-agent", "install", volume)
 			run(t, "cmp", root+"/zookeeper-agent", volume+"/zookeeper-agent")

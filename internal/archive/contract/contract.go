@@ -65,11 +65,15 @@ const (
 	StatePath = "/state"  // GET: a [State]
 	ReadyPath = "/readyz" // GET: 200 while the program runs, whatever the store does
 	// BasesPath takes a POST with [BaseName], the wish for a base. The answer is 202 at once,
-	// 400 for a name that no object of Kubernetes can have, and 429 while too many wishes are
-	// open. A wish is forgotten with the Pod, so it is repeated until [State] has the base.
+	// 400 for a name that no object of Kubernetes can have or that is longer than [NameLimit], and
+	// 429 while too many wishes are open. A wish is forgotten with the Pod, so it is repeated until
+	// [State] has the base.
 	BasesPath = "/bases"
 	BaseName  = "name"
 )
+
+// NameLimit is the longest name of a base. With it, that of its file still fits a file system.
+const NameLimit = 160
 
 // Exit codes other than 0.
 const (
@@ -84,7 +88,8 @@ type Config struct {
 	Ensemble Ensemble `json:"ensemble"`
 	// Version is the ZooKeeper version of the ensemble, such as 3.9.5.
 	Version string `json:"version,omitempty"`
-	// Servers is the host name that has the addresses of all members.
+	// Servers is the host name that has the addresses of all members. Several may be given with
+	// commas, and each with a port.
 	Servers string `json:"servers,omitempty"`
 	// Continuous says that transactions are archived between the bases.
 	Continuous bool `json:"continuous,omitempty"`

@@ -124,11 +124,12 @@ type Result struct {
 	Time time.Time `json:"time,omitzero"`
 	// Bytes is the size of snapshot and logs, as a member keeps them.
 	Bytes int64 `json:"bytes,omitempty"`
-	// Nodes is the number of znodes but for /zookeeper and those below it.
+	// Nodes is the number of znodes that are not ephemeral, but for /zookeeper and those below it.
 	Nodes int64 `json:"nodes,omitempty"`
 	// Version is that of the ZooKeeper that wrote the base.
 	Version string `json:"version,omitempty"`
-	// AlreadyThere says that [Restore] sent nothing, because the member has its data.
+	// AlreadyThere says that [Restore] sent nothing, because the member has its data. The store
+	// may not have been read then, and the other fields are empty.
 	AlreadyThere bool `json:"alreadyThere,omitempty"`
 	// Error is why the command failed, "" where it did not.
 	Error string `json:"error,omitempty"`

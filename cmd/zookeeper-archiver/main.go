@@ -1,0 +1,18 @@
+// Command zookeeper-archiver keeps the backups of an ensemble in a store, and brings them back.
+package main
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/command"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	code := command.Run(ctx, os.Args[1:], command.Process{Getenv: os.Getenv, Out: os.Stdout, Err: os.Stderr})
+	stop()
+	os.Exit(code)
+}

@@ -1,0 +1,399 @@
+package agent
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// archived is three real servers with their agents, a real store, and the real archiver.
+type archived struct {
+	*testing.T
+	release, program, settings string
+	members                    [3]*keeper
+	servers                    [3]*realserver.Server
+	store                      *realserver.S3
+	config                     contract.Config
+	written                    int
+}
+
+func newArchived(t *testing.T, release, more string) *archived {
+	t.Helper()
+	a := &archived{T: t, release: release, program: filepath.Join(t.TempDir(), contract.Program), store: realserver.LaunchS3(t)}
+	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, output)
+	}
+	a.settings = "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n" + more
+	var agents []string
+	for i := range a.members {
+		k, p := newKeeper(t, "", nil), realserver.FreePorts(t)
+		k.clientAddr, k.prove = fmt.Sprintf("127.0.0.1:%d", p.Client), new(zkclient.Client).ProveCommit
+		a.members[i], agents = k, append(agents, k.openArchive(func() member.State { return member.State{} }))
+		a.settings += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;%s\n", i+1, p.Quorum, p.Election, k.clientAddr)
+	}
+	a.config = contract.Config{
+		Store:    contract.Store{S3: &contract.S3{Bucket: a.store.Bucket, Prefix: "some/where", Endpoint: a.store.Endpoint, PathStyle: true}},
+		Ensemble: contract.Ensemble{Namespace: "ns", Name: "zk", UID: "1c2d3e4f-aaaa"},
+		Version:  release, Servers: strings.Join(agents, ","), Continuous: true,
+	}
+	return a
+}
+
+func (a *archived) must(err error) {
+	a.Helper()
+	if err != nil {
+		a.Fatal(err)
+	}
+}
+
+// start starts servers. One that comes back gets a snapshot, and so keeps its old logs.
+func (a *archived) start(ordinals ...int) {
+	for _, i := range ordinals {
+		k := a.members[i]
+		config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\n%s", k.DataDir, k.LogDir, a.settings)
+		a.servers[i] = realserver.Launch(a.T, realserver.Jars(a.T, a.release), filepath.Dir(k.DataDir), config, i+1,
+			"-Dzookeeper.forceSnapshotSync=true", "-Xmx"+cmp.Or(os.Getenv("ZK_ARCHIVE_HEAP"), "128m"))
+	}
+	for _, i := range ordinals {
+		a.await(fmt.Sprintf("server %d serves", i+1), func() bool {
+			_, err := fourletter.Ask(a.Context(), a.members[i].clientAddr, "srvr")
+			return err == nil
+		})
+	}
+}
+
+func (a *archived) kill(ordinals ...int) {
+	for _, i := range ordinals {
+		a.must(a.servers[i].Command.Process.Kill())
+		<-a.servers[i].Done
+	}
+}
+
+func (a *archived) await(what string, is func() bool) {
+	a.Helper()
+	realserver.Await(a.T, 3*time.Minute, what, is)
+}
+
+// leader waits for one, and returns its ordinal and its zxid.
+func (a *archived) leader() (ordinal int, at zkfiles.Zxid) {
+	a.Helper()
+	a.await("a server leads", func() bool {
+		ordinal = slices.IndexFunc(a.members[:], func(k *keeper) bool {
+			var err error
+			at, _, err = k.leads(a.Context())
+			return err == nil
+		})
+		return ordinal >= 0
+	})
+	return ordinal, at
+}
+
+// write creates numbered nodes.
+func (a *archived) write(n int) {
+	a.Helper()
+	leader, _ := a.leader()
+	client := a.members[leader].connect()
+	defer client.Close()
+	for range n {
+		a.written++
+		a.must(second(client.Create(fmt.Sprintf("/w-%05d", a.written), []byte("x"), 0, zk.WorldACL(zk.PermAll))))
+	}
+}
+
+// archiver is a running one.
+type archiver struct {
+	*exec.Cmd
+	address string
+}
+
+func (a *archived) command(args ...string) *exec.Cmd {
+	config, err := json.Marshal(a.config)
+	a.must(err)
+	command := exec.CommandContext(a.Context(), a.program, append(args, "--credentials-dir", a.store.Credentials,
+		"--superuser-dir", a.members[0].SuperuserDir, "--scratch-dir", a.TempDir(), "--result-file", os.DevNull)...)
+	command.Env = []string{contract.EnvConfig + "=" + string(config)}
+	return command
+}
+
+func (a *archived) archive(interval string) archiver {
+	address := freeAddress(a.T)
+	r := archiver{a.command(contract.Run, "--listen", address, "--interval", interval), address}
+	r.Stderr = a.Output()
+	a.must(r.Start())
+	a.Cleanup(r.kill)
+	return r
+}
+
+func (r archiver) kill() {
+	_ = r.Process.Kill()
+	_ = r.Wait()
+}
+
+func (r archiver) state() contract.State {
+	var s contract.State
+	if response, err := http.Get("http://" + r.address + contract.StatePath); err == nil {
+		defer response.Body.Close()
+		_ = json.NewDecoder(response.Body).Decode(&s)
+	}
+	return s
+}
+
+// caughtUp waits until the store has all that the leader has, and nothing is wrong.
+func (a *archived) caughtUp(r archiver) (s contract.State) {
+	a.Helper()
+	a.await("the archive has everything", func() bool {
+		_, at := a.leader()
+		s = r.state()
+		return s.Listed && s.Zxid == at.String() && s.Problem == nil && s.LagSeconds != nil && *s.LagSeconds == 0
+	})
+	return s
+}
+
+// do runs a command to its end.
+func (a *archived) do(args ...string) (result contract.Result) {
+	a.Helper()
+	command := a.command(args...)
+	var log bytes.Buffer
+	command.Stderr = &log
+	output, _ := command.Output()
+	if err := json.Unmarshal(output, &result); err != nil {
+		a.Fatalf("%v: %v\n%s", args, err, &log)
+	}
+	return result
+}
+
+// nodes returns the zxid of each numbered node of a server.
+func (a *archived) nodes(k *keeper) map[string]zkfiles.Zxid {
+	client := k.connect()
+	defer client.Close()
+	names, _, err := client.Children("/")
+	a.must(err)
+	nodes := map[string]zkfiles.Zxid{}
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == "zookeeper" }) {
+		_, stat, err := client.Exists("/" + name)
+		a.must(err)
+		nodes["/"+name] = zkfiles.Zxid(stat.Czxid)
+	}
+	return nodes
+}
+
+// hasLogged reports whether the logs of a member hold a text.
+func (k *keeper) hasLogged(text string) bool {
+	logs, _ := filepath.Glob(filepath.Join(k.LogDir, "version-2", "log.*"))
+	return slices.ContainsFunc(logs, func(path string) bool {
+		content, _ := os.ReadFile(path)
+		return bytes.Contains(content, []byte(text))
+	})
+}
+
+// haunt leaves a write in the log of the leader that no quorum ever sees, and ends all servers.
+func (a *archived) haunt(path string) (leader int, others []int) {
+	leader, _ = a.leader()
+	others = []int{(leader + 1) % 3, (leader + 2) % 3}
+	client := a.members[leader].connect()
+	a.must(second(client.Sync("/")))
+	for _, i := range others {
+		a.must(a.servers[i].Command.Process.Signal(syscall.SIGSTOP))
+		a.await("a follower is frozen", func() bool {
+			stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", a.servers[i].Command.Process.Pid))
+			return bytes.Contains(stat, []byte(") T "))
+		})
+	}
+	go func() { _, _ = client.Create(path, nil, 0, zk.WorldACL(zk.PermAll)) }()
+	a.await("the leader has logged what nobody else has", func() bool { return a.members[leader].hasLogged(path) })
+	a.kill(others[0], others[1], leader)
+	client.Close()
+	return leader, others
+}
+
+// TestRealServersAreArchived takes an archive through all that may happen to it, and then compares
+// many of its states with the writes. It runs where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
+func TestRealServersAreArchived(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	for _, release := range realserver.Releases {
+		t.Run(release, archiveRealServers)
+	}
+}
+
+// archiveRealServers has its release as its name.
+func archiveRealServers(t *testing.T) {
+	release := filepath.Base(t.Name())
+	a := newArchived(t, release, "preAllocSize=64\nsnapCount=200\n")
+	a.start(0, 1, 2)
+	r := a.archive("100ms")
+	first := a.caughtUp(r)
+	from := a.written
+
+	t.Log("archivers are killed at any moment, and two run at once")
+	for round := range 8 {
+		other := a.archive("70ms")
+		var killing sync.WaitGroup
+		for _, victim := range []archiver{r, other} {
+			killing.Go(func() {
+				<-time.After(rand.N(600 * time.Millisecond))
+				victim.kill()
+			})
+		}
+		a.write(40 + round)
+		killing.Wait()
+		r = a.archive("100ms")
+	}
+	a.caughtUp(r)
+
+	t.Log("the store is down")
+	a.store.Stop()
+	a.write(50)
+	a.await("the archiver tells", func() bool { p := r.state().Problem; return p != nil && p.Kind == contract.StoreUnreachable })
+	a.store.Start()
+	a.caughtUp(r)
+
+	t.Log("another server leads, and the last writes of the epoch before are still to be archived")
+	r.kill()
+	a.write(30)
+	old, _ := a.leader()
+	a.kill(old)
+	a.write(30)
+	a.start(old)
+	r = a.archive("100ms")
+	a.caughtUp(r)
+
+	t.Log("a leader dies with a write that is not committed, while the archiver asks")
+	ghostly, others := a.haunt("/ghost-1")
+	a.start(others...)
+	a.write(20)
+	a.start(ghostly)
+	a.write(20)
+	s := a.caughtUp(r)
+	for _, base := range s.Bases {
+		if base.UntilZxid != s.Zxid || base.Zxid > first.Zxid && base.Time.After(first.Time.Add(time.Second)) {
+			t.Errorf("the chain has not held: %+v", s.Bases)
+		}
+	}
+
+	t.Log("an idle ensemble stays idle")
+	_, before := a.leader()
+	<-time.After(time.Second) // nothing is to happen
+	if _, after := a.leader(); after != before || r.state().StoredBytes != s.StoredBytes {
+		t.Errorf("from %s to %s, and %d bytes more", before, after, r.state().StoredBytes-s.StoredBytes)
+	}
+
+	t.Log("such a leader gets a snapshot, keeps that write in its log, and leads again before the archiver is back")
+	r.kill()
+	gapFrom := a.written
+	ghostly, others = a.haunt("/ghost-2")
+	a.start(others...)
+	a.write(10)
+	a.start(ghostly)
+	a.kill(others[0])
+	a.write(10) // so that it is ahead of the one that comes back
+	a.kill(others[1])
+	a.start(others[0])
+	if leader, _ := a.leader(); leader != ghostly || !a.members[ghostly].hasLogged("/ghost-2") {
+		t.Fatalf("server %d leads, and is to be %d with the ghost in its log", leader+1, ghostly+1)
+	}
+	a.start(others[1])
+	r = a.archive("100ms")
+	bases := len(a.caughtUp(r).Bases)
+	if bases != len(s.Bases)+1 {
+		t.Errorf("%d bases after a gap, and %d before", bases, len(s.Bases))
+	}
+	gapTo := a.written
+	a.write(30)
+	a.caughtUp(r)
+
+	t.Log("the leader purges what was not archived")
+	r.kill()
+	purgedFrom := a.written
+	a.write(700)
+	purge := exec.CommandContext(t.Context(), "java", "-cp", realserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
+		a.members[ghostly].LogDir, a.members[ghostly].DataDir, "-n", "3")
+	a.must(purge.Run())
+	r = a.archive("100ms")
+	if now := len(a.caughtUp(r).Bases); now != bases+1 {
+		t.Errorf("%d bases after a purge, and %d before", now, bases)
+	}
+	purgedTo := a.written
+	a.write(30)
+	live := a.nodes(a.members[ghostly])
+	a.caughtUp(r)
+	r.kill()
+	a.kill(0, 1, 2)
+	if len(live) != a.written {
+		t.Fatalf("the ensemble has %d of %d writes", len(live), a.written)
+	}
+
+	t.Log("each state has exactly the writes up to it")
+	names := slices.Sorted(maps.Keys(live))
+	for n := from + 1; n <= len(names); n += 1 + rand.N(24) {
+		dir, at := t.TempDir(), live[names[n-1]]
+		result := a.do(contract.Unpack, dir, "--to", at.String())
+		if gapFrom < n && n <= gapTo || purgedFrom < n && n <= purgedTo {
+			if !result.Final || !strings.Contains(result.Error, "; it has 0x") {
+				t.Errorf("write %d is in a gap: %+v", n, result)
+			}
+			continue
+		}
+		files := os.DirFS(filepath.Join(dir, "version-2"))
+		cut, _, err := zkfiles.PlanLast(files, files, zkfiles.PlanCut)
+		if err != nil {
+			t.Fatalf("write %d: %+v: %v", n, result, err)
+		}
+		tree, err := cut.Tree("/")
+		a.must(err)
+		same := slices.EqualFunc(tree[1:], names[:n], func(z zkfiles.Znode, name string) bool { return z.Path == name })
+		if !same || result.Nodes != int64(n+1) {
+			t.Errorf("write %d: %d nodes: %+v", n, len(tree), result)
+		}
+	}
+
+	t.Log("a member begins with a state that spans three epochs")
+	to := newKeeper(t, "", awaited)
+	address := to.openArchive(func() member.State { return member.State{} })
+	_, _ = to.volumes.prepare(t.Context(), to.Options)
+	if result := a.do(contract.Restore, "--member", address, "--to", live[names[gapFrom-1]].String()); result.Error != "" || result.Version != release {
+		t.Fatalf("%+v", result)
+	}
+	server := to.launch(release, "db.autocreate=false\n")
+	want := maps.Clone(live)
+	maps.DeleteFunc(want, func(name string, _ zkfiles.Zxid) bool { return name > names[gapFrom-1] })
+	if got := a.nodes(to); !maps.Equal(got, want) || server.Logged("Digests are not matching") {
+		t.Errorf("%d nodes instead of %d\n%s", len(got), len(want), server.Tail())
+	}
+
+	t.Log("a plain server has what the files of the latest state say")
+	dir, port := t.TempDir(), realserver.FreePorts(t).Client
+	latest := a.do(contract.Unpack, dir)
+	realserver.Launch(t, realserver.Jars(t, release), t.TempDir(),
+		fmt.Sprintf("dataDir=%s\nclientPort=%d\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n", dir, port), 1)
+	if result := a.do(contract.Verify, "--server", fmt.Sprintf("127.0.0.1:%d", port), "--wait", "2m", dir); result != latest || result.Nodes != int64(a.written+1) {
+		t.Errorf("%+v, after %+v", result, latest)
+	}
+	list := a.command(contract.List, "--from", "ns/zk/1c2d3e4f")
+	list.Stdout, list.Stderr = t.Output(), io.Discard
+	a.must(list.Run())
+}

@@ -1,0 +1,176 @@
+// Package archiver keeps the archive of one ensemble: it ships committed transactions, takes bases,
+// and deletes what retention lets go.
+//
+// The store is its only memory. It may be killed at any moment, and two may run at once: each goes
+// on from what it has read back itself, and their segments overlap. The three jobs run side by
+// side, so a large base delays no transaction.
+package archiver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/robfig/cron/v3"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Options are what an archiver works with.
+type Options struct {
+	Config  contract.Config
+	Store   *store.Store
+	Client  link.Client
+	Scratch string // a directory
+	PodUID  string
+	// Interval is how often the leader is asked for transactions. All other waits are multiples.
+	Interval time.Duration
+	Log      *slog.Logger
+}
+
+// job is one of the things that an archiver does again and again.
+type job string
+
+const (
+	shipping  job = "ship transactions"
+	basing    job = "take a base"
+	listing   job = "list the store"
+	retaining job = "delete what has expired"
+)
+
+// Archiver archives one ensemble.
+type Archiver struct {
+	Options
+	archive  archive.Archive
+	members  link.Members
+	schedule cron.Schedule // nil for none
+	wake     chan struct{} // a base may be due
+	checked  archive.Base  // the last that retention read back
+
+	// catalog is held while bases are listed or one is added, so that a list is never older than
+	// what is known.
+	catalog sync.Mutex
+
+	mu       sync.Mutex
+	surveyed time.Time
+	bases    []archive.Base        // the oldest first
+	unproved map[archive.Base]bool // in the store, and not read back as they were written
+	chains   archive.Chains
+	head     archive.Point // where shipping goes on
+	gap      bool          // the leader does not continue at head
+	lastBase time.Time     // when this process took one
+	leads    bool          // a leader answered the last question
+	behind   time.Time     // since when something is committed and not stored
+	wishes   []string
+	problems map[job]contract.Problem
+	stored   int64
+}
+
+// New returns an archiver that does nothing yet.
+func New(o Options) (*Archiver, error) {
+	a := &Archiver{
+		Options: o, archive: archive.Of(o.Store, o.Config.Ensemble), members: link.Members{Hosts: o.Config.Servers},
+		wake: make(chan struct{}, 1), unproved: map[archive.Base]bool{}, problems: map[job]contract.Problem{},
+	}
+	if o.Config.Servers == "" {
+		return nil, errors.New("the configuration names no servers")
+	}
+	if o.Config.Schedule != "" {
+		var err error
+		if a.schedule, err = cron.ParseStandard(o.Config.Schedule); err != nil {
+			return nil, fmt.Errorf("the schedule %q: %w", o.Config.Schedule, err)
+		}
+	}
+	return a, nil
+}
+
+// Run archives until the context ends.
+func (a *Archiver) Run(ctx context.Context) {
+	for !a.note(ctx, listing, a.start(ctx)) {
+		if !pause(ctx, a.Interval, nil) {
+			return
+		}
+	}
+	var jobs sync.WaitGroup
+	jobs.Go(func() { a.keepBasing(ctx) })
+	jobs.Go(func() { a.keepHouse(ctx) })
+	if a.Config.Continuous {
+		jobs.Go(func() { a.keepShipping(ctx) })
+	}
+	jobs.Wait()
+}
+
+// pause waits, and reports whether there is still work to do.
+func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
+	select {
+	case <-ctx.Done():
+	case <-wake:
+	case <-time.After(d):
+	}
+	return ctx.Err() == nil
+}
+
+// note keeps how a job went for the state, logs a change, and reports whether it went well.
+func (a *Archiver) note(ctx context.Context, j job, err error) bool {
+	if ctx.Err() != nil {
+		return false
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	before, had := a.problems[j]
+	if err == nil {
+		if delete(a.problems, j); had {
+			a.Log.Info("Working again", "job", j)
+		}
+		return true
+	}
+	problem := contract.Problem{Kind: kindOf(j, err), Message: fmt.Sprintf("%s: %v", j, err)}
+	if a.problems[j] = problem; problem.Kind != before.Kind {
+		a.Log.Warn("Failed", "job", j, "kind", problem.Kind, "why", err)
+	}
+	return false
+}
+
+var errContradiction = errors.New("the archive is not that of this ensemble's history, so nothing is added or deleted; give the ensemble another prefix")
+
+func kindOf(j job, err error) contract.Kind {
+	_, damaged := errors.AsType[*archive.Damage](err)
+	switch {
+	case errors.Is(err, errContradiction):
+		return contract.Contradiction
+	case damaged:
+		return contract.StoreNotSafe
+	case errors.Is(err, store.ErrFailed):
+		return contract.StoreUnreachable
+	case errors.Is(err, zkfiles.ErrGap):
+		return contract.Gap
+	case j == basing && !errors.Is(err, link.ErrNoLeader):
+		return contract.BaseFailed
+	default:
+		return contract.NoLeader
+	}
+}
+
+// contradicted reports whether the store has another history than the ensemble. The caller holds mu.
+func (a *Archiver) contradicted() bool { return a.problems[shipping].Kind == contract.Contradiction }
+
+// newest is the last state in the store, zero where there is no base. The caller holds mu.
+func (a *Archiver) newest() archive.Point {
+	if len(a.bases) == 0 {
+		return archive.Point{}
+	}
+	return a.chains.Reach(a.bases[len(a.bases)-1].Point)
+}
+
+func (a *Archiver) locked(do func()) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	do()
+}

@@ -1,0 +1,142 @@
+package archiver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+)
+
+// longestRest is the most intervals between two tries of a base. Each has the leader read its tree.
+const longestRest = 32
+
+func (a *Archiver) keepBasing(ctx context.Context) {
+	for rest := time.Duration(1); ctx.Err() == nil; {
+		_, due := a.due(time.Now().UTC())
+		var err error
+		if due {
+			err = a.takeBase(ctx)
+		}
+		switch {
+		case a.note(ctx, basing, err):
+			if rest = 1; !due {
+				pause(ctx, a.Interval, a.wake)
+			}
+		case errors.Is(err, link.ErrNoLeader):
+			pause(ctx, a.Interval, nil)
+		default:
+			pause(ctx, rest*a.Interval, nil)
+			rest = min(2*rest, longestRest)
+		}
+	}
+}
+
+// rouse has the archiver look whether a base is due.
+func (a *Archiver) rouse() {
+	select {
+	case a.wake <- struct{}{}:
+	default:
+	}
+}
+
+// due returns the name of the base that is to be taken now. The schedule comes before wishes, since
+// the base of a wish would pass for that of a tick.
+func (a *Archiver) due(now time.Time) (name string, due bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.wishes = slices.DeleteFunc(a.wishes, a.has)
+	switch {
+	case a.contradicted():
+		return "", false
+	case len(a.bases) == 0 || a.broken() || a.tickPassed(now):
+		for ; ; now = now.Add(time.Second) {
+			if name := a.Config.Ensemble.Name + now.Format("-20060102-150405"); !a.has(name) {
+				return name, true
+			}
+		}
+	case len(a.wishes) > 0:
+		return a.wishes[0], true
+	}
+	return "", false
+}
+
+func (a *Archiver) has(name string) bool {
+	return slices.ContainsFunc(a.bases, func(b archive.Base) bool { return b.Name == name })
+}
+
+// broken reports whether the newest base does not lead to the present: the leader does not continue
+// its chain, or the store has lost a part of that.
+func (a *Archiver) broken() bool {
+	newest := a.newest().Zxid
+	return a.gap && newest <= a.head.Zxid || len(a.chains) > 0 && newest < a.chains[len(a.chains)-1].End.Zxid
+}
+
+// tickPassed reports whether the schedule has had a tick since the last base. However many were
+// missed, one base makes up for them.
+func (a *Archiver) tickPassed(now time.Time) bool {
+	if a.schedule == nil {
+		return false
+	}
+	// The time of a base is the leader's. Where that clock is behind or ahead, the own one counts.
+	last := a.lastBase
+	if stored := a.bases[len(a.bases)-1].Time; last.IsZero() && stored.Before(now.Add(time.Minute)) {
+		last = stored
+	}
+	next := a.schedule.Next(last.UTC())
+	return !next.IsZero() && !next.After(now)
+}
+
+func (a *Archiver) takeBase(ctx context.Context) error {
+	began := time.Now()
+	// The leader is spared while the store is down, and another archiver may have done the work.
+	if err := a.listBases(ctx); err != nil {
+		return err
+	}
+	name, due := a.due(began.UTC())
+	if !due {
+		return nil
+	}
+	var before archive.Point
+	a.locked(func() { before = a.newest() })
+	draft, err := a.fetchBase(ctx)
+	if err != nil {
+		return err
+	}
+	defer draft.Close()
+	if draft.Zxid < before.Zxid {
+		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before.Zxid)
+	}
+	draft.Name = name
+	a.locked(func() { a.unproved[draft.Base] = true })
+	if err := a.archive.AddBase(ctx, draft); err != nil {
+		return err
+	}
+	a.catalog.Lock()
+	defer a.catalog.Unlock()
+	a.locked(func() {
+		delete(a.unproved, draft.Base)
+		a.bases = append(slices.DeleteFunc(a.bases, func(b archive.Base) bool { return b == draft.Base }), draft.Base)
+		slices.SortStableFunc(a.bases, func(x, y archive.Base) int { return cmp.Compare(x.Zxid, y.Zxid) })
+		a.lastBase, a.stored = began, a.stored+draft.Bytes
+	})
+	a.Log.Info("Stored a base", "name", name, "zxid", draft.Zxid, "bytes", draft.Bytes, "took", time.Since(began).Round(time.Millisecond))
+	return nil
+}
+
+func (a *Archiver) fetchBase(ctx context.Context) (draft *archive.Draft, err error) {
+	err = a.members.AskLeader(ctx, func(address string) error {
+		tar, err := a.Client.Base(ctx, address)
+		if err != nil {
+			return err
+		}
+		defer tar.Close()
+		draft, err = archive.NewDraft(a.Scratch, tar)
+		return err
+	})
+	return draft, err
+}

@@ -1,0 +1,253 @@
+package archive
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// State is a state of the archive whose files lie in a directory and were checked.
+type State struct {
+	Point
+	Base     Base
+	Manifest backup.Manifest // that of the base
+	Cut      *zkfiles.Cut
+}
+
+// Assembly is how a state is put together.
+type Assembly struct {
+	Target
+	// Dir is a directory that is emptied and gets the files.
+	Dir string
+	// Version is that of the servers that are to read them, "" for any.
+	Version string
+	Log     *slog.Logger
+}
+
+// Assemble fetches and checks a state. It goes round a damaged object where others lead to the same
+// state. The error is a [*Refusal] or a [*Damage] where another try is of no use.
+func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
+	damaged := map[string]bool{}
+	var first error
+	for {
+		p, err := a.plan(ctx, how.Target, damaged)
+		if _, refused := errors.AsType[*Refusal](err); refused && first != nil {
+			return nil, first
+		}
+		if err != nil {
+			return nil, err
+		}
+		if err := a.hold(ctx, p.base, time.Now()); err != nil {
+			how.Log.Info("Reading without a hold against retention", "why", err) // as with the right to read alone
+		}
+		how.Log.Info("Fetching", "from", a.Folder, "base", p.base.Name, "bytes", p.base.Bytes, "segments", len(p.segments))
+		state, err := a.fetch(ctx, p, how)
+		damage, isDamage := errors.AsType[*Damage](err)
+		if !isDamage {
+			return state, err
+		}
+		how.Log.Warn("Looking for a way round an object", "why", err)
+		if damaged[damage.key] = true; first == nil {
+			first = err
+		}
+	}
+}
+
+func (a Archive) fetch(ctx context.Context, p *plan, how Assembly) (*State, error) {
+	if err := errors.Join(os.RemoveAll(how.Dir), os.MkdirAll(how.Dir, 0o700)); err != nil {
+		return nil, err
+	}
+	m, err := a.fetchBase(ctx, p.base, how.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := fits(m.Version, how.Version); err != nil {
+		return nil, err
+	}
+	j := &joiner{dir: how.Dir, to: p.to, base: p.base.Zxid, end: p.base.Zxid, kept: p.base.Point, seed: maphash.MakeSeed()}
+	if err := errors.Join(a.join(ctx, p.segments, j), j.close()); err != nil {
+		return nil, err
+	}
+	if p.to.Zxid != 0 && j.kept.Zxid != p.to.Zxid {
+		return nil, refuse("the archive has no transaction %s; the last before it is %s", p.to.Zxid, j.kept)
+	}
+	files := os.DirFS(how.Dir)
+	cut, err := zkfiles.PlanCut(files, files, j.kept.Zxid)
+	if err != nil {
+		return nil, a.damaged(p.base.key(), err)
+	}
+	return &State{j.kept, p.base, m, cut}, nil
+}
+
+// fits refuses the files of a newer ZooKeeper. Newer servers read those of older ones.
+func fits(wrote, reads string) error {
+	from, errFrom := zkconfig.ParseVersion(wrote)
+	to, errTo := zkconfig.ParseVersion(reads)
+	if known := errFrom == nil && errTo == nil; known && (to.Major < from.Major || to.Major == from.Major && to.Minor < from.Minor) {
+		return refuse("the backup is of ZooKeeper %s, and the ensemble runs %s, which is older: set spec.version to %s or a later one", from, to, from)
+	}
+	return nil
+}
+
+// fetchBase unpacks a base while it arrives. Nothing looks into the files before its hash is known.
+func (a Archive) fetchBase(ctx context.Context, base Base, dir string) (m backup.Manifest, err error) {
+	unpack := newSink(func(r io.Reader) error {
+		tar, err := gzip.NewReader(r)
+		if err == nil {
+			m, err = backup.Read(tar, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) })
+		}
+		return err
+	})
+	err = a.get(ctx, base.key(), base.Sum, unpack)
+	if unpacked := unpack.Close(); err == nil {
+		err = unpacked
+	}
+	if err == nil && m.Zxid != base.Zxid {
+		err = a.damaged(base.key(), fmt.Errorf("it is the backup of %s", m.Zxid))
+	}
+	return m, err
+}
+
+// fetchers is how many segments are on their way at once. They are small and many.
+const fetchers = 8
+
+// join reads segments in their order.
+func (a Archive) join(ctx context.Context, segments []Segment, j *joiner) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for some := range slices.Chunk(segments, fetchers) {
+		contents, errs := make([]bytes.Buffer, len(some)), make([]chan error, len(some))
+		for i, segment := range some {
+			errs[i] = make(chan error, 1)
+			go func() { errs[i] <- a.get(ctx, segment.key(), segment.Sum, &bounded{&contents[i]}) }()
+		}
+		for i, segment := range some {
+			err := <-errs[i]
+			if err == nil {
+				err = j.add(segment, &contents[i])
+			}
+			if wrong, is := errors.AsType[wrongSegment](err); is {
+				err = a.damaged(segment.key(), wrong.error)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// wrongSegment is why a segment is not what its name says.
+type wrongSegment struct{ error }
+
+// bounded takes no more than a segment can have.
+type bounded struct{ buffer *bytes.Buffer }
+
+func (b *bounded) Write(p []byte) (int, error) {
+	if b.buffer.Len() > 2*zkfiles.MaxRecord {
+		return 0, wrongSegment{errors.New("it is larger than any segment")}
+	}
+	return b.buffer.Write(p)
+}
+
+// joiner makes one log of segments, which come in the order of their beginnings.
+type joiner struct {
+	dir  string
+	to   backup.Point
+	base zkfiles.Zxid
+	end  zkfiles.Zxid // the last transaction that was read
+	kept Point        // the last that was written
+	late Point        // the first that is after the target
+	// recent are the transactions that the next segment may hold again.
+	recent []fingerprint
+	seed   maphash.Seed
+
+	file   *os.File
+	buffer *bufio.Writer
+	log    *zkfiles.LogWriter
+}
+
+type fingerprint struct {
+	zxid zkfiles.Zxid
+	hash uint64
+}
+
+func (j *joiner) add(s Segment, content io.Reader) error {
+	log, err := gzip.NewReader(content)
+	if err != nil {
+		return wrongSegment{err}
+	}
+	for len(j.recent) > 0 && j.recent[0].zxid <= s.After {
+		j.recent = j.recent[1:]
+	}
+	again, last := j.recent, Point{Zxid: s.After}
+	var own error // what is not the segment's fault
+	err = readSegment(log, s.After, func(txn *zkfiles.Txn) error {
+		seen := fingerprint{txn.Zxid, maphash.Bytes(j.seed, txn.Bytes)}
+		switch {
+		case txn.Zxid <= j.base:
+		case len(again) > 0 && again[0] == seen:
+			again = again[1:]
+		case len(again) > 0 || last.Zxid != j.end:
+			own = refuse("the archive contradicts itself: %s has another history at %s than the objects before it", s.key(), txn.Zxid)
+		default:
+			j.end, j.recent = txn.Zxid, append(j.recent, seen)
+			own = j.keep(txn)
+		}
+		last = Point{txn.Zxid, txn.Time}
+		return own
+	})
+	switch {
+	case own != nil:
+		return own
+	case err != nil:
+		return wrongSegment{err}
+	case last.Zxid != s.Zxid || !last.Time.Equal(s.Time):
+		return wrongSegment{fmt.Errorf("it ends with %s", last)}
+	}
+	return nil
+}
+
+// keep writes the next transaction, unless it is after the target.
+func (j *joiner) keep(txn *zkfiles.Txn) (err error) {
+	switch p := (Point{txn.Zxid, txn.Time}); {
+	case isAfter(p, j.to):
+		if j.late.Zxid == 0 {
+			j.late = p
+		}
+		return nil
+	case j.late.Zxid != 0:
+		return clocksDiffer(j.late, p)
+	default:
+		j.kept = p
+	}
+	if j.file == nil {
+		if j.file, err = os.Create(filepath.Join(j.dir, zkfiles.Name{Kind: zkfiles.Log, Zxid: txn.Zxid}.String())); err != nil {
+			return err
+		}
+		j.buffer = bufio.NewWriterSize(j.file, 1<<16)
+		j.log = zkfiles.NewLogWriter(j.buffer)
+	}
+	return j.log.Append(txn)
+}
+
+func (j *joiner) close() error {
+	if j.file == nil {
+		return nil
+	}
+	return errors.Join(j.buffer.Flush(), j.file.Close())
+}

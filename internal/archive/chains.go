@@ -1,0 +1,96 @@
+package archive
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Chains is what segments cover: one entry for each stretch without a hole, in ascending order. It
+// stays small however many segments there are.
+type Chains []Chain
+
+// Chain is all transactions after one, up to a point.
+type Chain struct {
+	After zkfiles.Zxid
+	End   Point
+}
+
+// With returns the chains and one more stretch.
+func (c Chains) With(after zkfiles.Zxid, end Point) Chains {
+	first := len(c)
+	for first > 0 && c[first-1].End.Zxid >= after {
+		first--
+	}
+	last := first
+	for ; last < len(c) && c[last].After <= end.Zxid; last++ {
+		if after = min(after, c[last].After); c[last].End.Zxid > end.Zxid {
+			end = c[last].End
+		}
+	}
+	return slices.Concat(c[:first], Chains{{after, end}}, c[last:])
+}
+
+// Reach returns the last state that the chains lead to from one.
+func (c Chains) Reach(from Point) Point {
+	for _, chain := range c {
+		if chain.After <= from.Zxid && from.Zxid < chain.End.Zxid {
+			return chain.End
+		}
+	}
+	return from
+}
+
+// Chains lists the segments that end after a zxid.
+func (a Archive) Chains(ctx context.Context, after zkfiles.Zxid) (Chains, error) {
+	var chains Chains
+	for segment, err := range a.Segments(ctx, after) {
+		if err != nil {
+			return nil, err
+		}
+		chains = chains.With(segment.After, segment.Point)
+	}
+	return chains, nil
+}
+
+// Range is states of which each can be restored.
+type Range struct{ From, To Point }
+
+// String is for people.
+func (r Range) String() string {
+	if r.From.Zxid == r.To.Zxid {
+		return r.From.String()
+	}
+	return fmt.Sprintf("%s to %s", r.From, r.To)
+}
+
+// Ranges returns all that can be restored, the oldest first.
+func (c Chains) Ranges(bases []Base) []Range {
+	var ranges []Range
+	for _, base := range bases {
+		if len(ranges) == 0 || ranges[len(ranges)-1].To.Zxid < base.Zxid {
+			ranges = append(ranges, Range{base.Point, c.Reach(base.Point)})
+		}
+	}
+	return ranges
+}
+
+// toldRanges is how many fit into a message.
+const toldRanges = 6
+
+// tell names the ranges that are nearest to a place among them.
+func tell(ranges []Range, near int) string {
+	first := max(0, min(near-toldRanges/2, len(ranges)-toldRanges))
+	shown := ranges[first:min(len(ranges), first+toldRanges)]
+	texts := make([]string, len(shown), len(shown)+1)
+	for i, r := range shown {
+		texts[i] = r.String()
+	}
+	if more := len(ranges) - len(shown); more > 0 {
+		texts = append(texts, fmt.Sprintf("and %d more ranges", more))
+	}
+	return strings.Join(texts, ", ")
+}

@@ -1,0 +1,223 @@
+// Package command is the command line of zookeeper-archiver. It knows nothing of Kubernetes but the
+// files and variables that a Pod gives it.
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/archiver"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+const usage = `usage, with the configuration in the variable ` + contract.EnvConfig + `:
+  zookeeper-archiver run                        archive the ensemble
+  zookeeper-archiver list [--from]              print what the store holds
+  zookeeper-archiver check STATE                fetch and check a state
+  zookeeper-archiver restore --member STATE     give it to a member that awaits a backup
+  zookeeper-archiver unpack DIR STATE           write it to DIR/version-2
+  zookeeper-archiver verify --server DIR        compare a server that started from there
+STATE is [--from] [--base] [--to], and the latest without them.
+`
+
+// Process is what the program has of its surroundings.
+type Process struct {
+	Getenv   func(string) string
+	Out, Err io.Writer
+}
+
+// invocation is one command with its flags.
+type invocation struct {
+	Process
+	log    *slog.Logger
+	config contract.Config
+	store  *store.Store
+
+	mounts                                 store.Mounts
+	superuser, scratch, listen, resultFile string
+	from, member, server, dir, name        string
+	target                                 archive.Target
+	interval, wait                         time.Duration
+}
+
+var errUsage = errors.New("wrong usage")
+
+// Run does what the arguments of the program say, and returns its exit code.
+func Run(ctx context.Context, args []string, p Process) int {
+	v := &invocation{Process: p, log: slog.New(slog.NewTextHandler(p.Err, nil))}
+	var result contract.Result
+	err := v.parse(args)
+	if errors.Is(err, pflag.ErrHelp) {
+		return 0
+	}
+	if err == nil && v.name != contract.Verify {
+		err = v.open(ctx)
+	}
+	if err != nil {
+		err = fmt.Errorf("%w: %w", errUsage, err)
+	} else {
+		result, err = v.do(ctx)
+	}
+	code := exitCode(err)
+	if err != nil {
+		v.log.Error("Failed", "why", err)
+		result.Error, result.Final = member.Plain(err.Error()), code != contract.ExitFailed
+	}
+	if result != (contract.Result{}) {
+		v.tell(result)
+	}
+	return code
+}
+
+func exitCode(err error) int {
+	_, refused := errors.AsType[*archive.Refusal](err)
+	_, damaged := errors.AsType[*archive.Damage](err)
+	switch {
+	case err == nil:
+		return 0
+	case errors.Is(err, errUsage):
+		return contract.ExitUsage
+	case refused || damaged:
+		return contract.ExitFinal
+	default:
+		return contract.ExitFailed
+	}
+}
+
+func (v *invocation) parse(args []string) (err error) {
+	flags := pflag.NewFlagSet(contract.Program, pflag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	var to string
+	flags.StringVar(&v.from, contract.FlagFrom, "", "NAMESPACE/NAME or NAMESPACE/NAME/UID (default: the ensemble of the configuration)")
+	flags.StringVar(&v.target.Base, contract.FlagBase, "", "name of the base to begin with; without --to, the state is that of the base")
+	flags.StringVar(&to, contract.FlagTo, "", "a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z")
+	flags.StringVar(&v.member, contract.FlagMember, "", "host name of the member that awaits a backup")
+	flags.StringVar(&v.server, contract.FlagServer, "", "HOST:PORT of a server that answers srvr and mntr")
+	flags.StringVar(&v.mounts.Credentials, "credentials-dir", contract.CredentialsDir, "directory with the credentials of the bucket")
+	flags.StringVar(&v.mounts.CA, "ca-dir", contract.CADir, "directory with the authority of the bucket's certificate")
+	flags.StringVar(&v.superuser, "superuser-dir", contract.SuperuserDir, "directory with the super user's digest")
+	flags.StringVar(&v.scratch, "scratch-dir", contract.ScratchDir, "directory with room for three times the tree")
+	flags.StringVar(&v.resultFile, "result-file", "/dev/termination-log", "file that gets the result as well, where it exists")
+	flags.StringVar(&v.listen, "listen", fmt.Sprintf(":%d", contract.Port), "address for probes and for the operator")
+	flags.DurationVar(&v.interval, "interval", 5*time.Second, "how often the leader is asked for transactions")
+	flags.DurationVar(&v.wait, "wait", 15*time.Minute, "how long a member or a server is waited for")
+	if err = flags.Parse(args); err == nil {
+		err = v.complete(flags.Args(), to)
+	}
+	if out := v.Err; err != nil {
+		if errors.Is(err, pflag.ErrHelp) {
+			out = v.Out
+		}
+		_, _ = fmt.Fprint(out, usage, flags.FlagUsages()) // there is nobody else to tell
+	}
+	return err
+}
+
+func (v *invocation) complete(args []string, to string) (err error) {
+	dirs := map[string]int{contract.Run: 0, contract.List: 0, contract.Check: 0, contract.Restore: 0, contract.Unpack: 1, contract.Verify: 1}
+	if len(args) == 0 {
+		return errors.New("name a command")
+	}
+	v.name, v.dir = args[0], args[len(args)-1]
+	switch wanted, known := dirs[v.name]; {
+	case !known || len(args) != 1+wanted:
+		return fmt.Errorf("%q is no command", strings.Join(args, " "))
+	case v.name == contract.Restore && v.member == "":
+		return fmt.Errorf("--%s is required", contract.FlagMember)
+	case v.name == contract.Verify && v.server == "":
+		return fmt.Errorf("--%s is required", contract.FlagServer)
+	}
+	v.target.To, err = backup.ParsePoint(to)
+	return err
+}
+
+func (v *invocation) open(ctx context.Context) (err error) {
+	if err := json.Unmarshal([]byte(v.Getenv(contract.EnvConfig)), &v.config); err != nil {
+		return fmt.Errorf("%s: %w", contract.EnvConfig, err)
+	}
+	if e := v.config.Ensemble; (v.from == "" || v.name == contract.Run) && !(archive.IsName(e.Namespace) && archive.IsName(e.Name) && archive.IsName(e.UID)) {
+		return fmt.Errorf("%s needs the namespace, name and UID of an ensemble", contract.EnvConfig)
+	}
+	v.store, err = store.Open(ctx, v.config.Store, v.mounts)
+	return err
+}
+
+func (v *invocation) do(ctx context.Context) (contract.Result, error) {
+	switch v.name {
+	case contract.Run:
+		return contract.Result{}, v.run(ctx)
+	case contract.List:
+		return contract.Result{}, v.list(ctx)
+	case contract.Restore:
+		return v.restore(ctx)
+	case contract.Verify:
+		return v.verify(ctx)
+	}
+	work, err := os.MkdirTemp(v.scratch, "state-")
+	if err != nil {
+		return contract.Result{}, err
+	}
+	defer os.RemoveAll(work)
+	state, err := v.assemble(ctx, work)
+	if err == nil && v.name == contract.Unpack {
+		err = v.unpack(state)
+	}
+	return state.Result, err
+}
+
+// tell prints a result, and leaves it for the operator.
+func (v *invocation) tell(result contract.Result) {
+	text, _ := json.Marshal(result) // it has nothing but texts, numbers and a time that was parsed
+	_, _ = fmt.Fprintf(v.Out, "%s\n", text)
+	// It exists in a Pod only; what is lost elsewhere has been printed.
+	if file, err := os.OpenFile(v.resultFile, os.O_WRONLY|os.O_TRUNC, 0); err == nil {
+		_, _ = file.Write(text)
+		_ = file.Close()
+	}
+}
+
+// client reads the digest for each connection, so a new Secret needs no new Pod.
+func (v *invocation) client() link.Client {
+	return link.Client{Digest: func() string {
+		digest, _ := os.ReadFile(filepath.Join(mounted.Dir(v.superuser), contract.Digest)) // the client tells that there is none
+		return strings.TrimSpace(string(digest))
+	}}
+}
+
+func (v *invocation) run(ctx context.Context) error {
+	a, err := archiver.New(archiver.Options{
+		Config: v.config, Store: v.store, Client: v.client(), Scratch: v.scratch, PodUID: v.Getenv(contract.EnvPodUID),
+		Interval: v.interval, Log: v.log,
+	})
+	if err != nil {
+		return fmt.Errorf("%w: %w", errUsage, err)
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", v.listen)
+	if err != nil {
+		return err
+	}
+	server := &http.Server{Handler: a.Handler(), ReadTimeout: 5 * time.Second, WriteTimeout: 10 * time.Second, MaxHeaderBytes: 4 << 10}
+	defer server.Close()
+	go func() { _ = server.Serve(listener) }() // the kubelet's probe finds out if it ends
+	v.log.Info("Archiving", "to", v.store.Path(archive.Of(v.store, v.config.Ensemble).Folder))
+	a.Run(ctx)
+	return nil
+}

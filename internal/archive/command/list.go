@@ -1,0 +1,45 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"text/tabwriter"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+)
+
+// list prints the bases of each archive that the flags may mean, and the states that it can restore.
+func (v *invocation) list(ctx context.Context) error {
+	archives, err := archive.Candidates(ctx, v.store, v.config.Ensemble, v.from)
+	if err != nil {
+		return err
+	}
+	if len(archives) == 0 {
+		return &archive.Refusal{Reason: "the store has nothing below " + v.store.Path(v.from)}
+	}
+	out := tabwriter.NewWriter(v.Out, 0, 0, 2, ' ', 0)
+	line := func(format string, args ...any) { _, _ = fmt.Fprintf(out, format+"\n", args...) } // Flush has the error
+	for _, a := range archives {
+		bases, err := a.Bases(ctx)
+		if err != nil {
+			return err
+		}
+		if len(bases) == 0 {
+			line("%s has no base", a.Folder)
+			continue
+		}
+		chains, err := a.Chains(ctx, bases[0].Zxid)
+		if err != nil {
+			return err
+		}
+		line("%s\n  BASE\tZXID\tTIME\tBYTES", a.Folder)
+		for _, b := range bases {
+			line("  %s\t%s\t%s\t%d", b.Name, b.Zxid, b.Time.Format(time.RFC3339), b.Bytes)
+		}
+		for _, r := range chains.Ranges(bases) {
+			line("  restorable: %s", r)
+		}
+	}
+	return out.Flush()
+}

@@ -1,0 +1,116 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// assembled is a state that was fetched and checked.
+type assembled struct {
+	*archive.State
+	Result contract.Result
+	count  zkfiles.Count
+}
+
+// assemble puts the files of the state that the flags name into a directory.
+func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error) {
+	from, err := archive.Find(ctx, v.store, v.config.Ensemble, v.from)
+	if err != nil {
+		return assembled{}, err
+	}
+	state, err := from.Assemble(ctx, archive.Assembly{Target: v.target, Dir: dir, Version: v.config.Version, Log: v.log})
+	if err != nil {
+		return assembled{}, err
+	}
+	count, err := state.Cut.Count()
+	if err != nil {
+		return assembled{}, err
+	}
+	result := contract.Result{
+		From: from.Folder, Base: state.Base.Name, Zxid: state.Zxid.String(), Time: state.Time,
+		Bytes: state.Cut.Base.Size, Nodes: count.Nodes, Version: state.Manifest.Version,
+	}
+	for _, log := range state.Cut.Logs {
+		result.Bytes += log.Size
+	}
+	v.log.Info("Checked", "zxid", state.Zxid, "time", state.Time, "bytes", result.Bytes, "nodes", result.Nodes)
+	return assembled{state, result, count}, nil
+}
+
+// restore gives a state to a member. The store is read while the member may still be starting, and
+// not at all where that has its data.
+func (v *invocation) restore(ctx context.Context) (contract.Result, error) {
+	address, client := link.Address(v.member), v.client()
+	if data, _ := client.Data(ctx, address); data == member.DataPresent { // it is asked again below
+		return contract.Result{AlreadyThere: true}, nil
+	}
+	work, err := os.MkdirTemp(v.scratch, "state-")
+	if err != nil {
+		return contract.Result{}, err
+	}
+	defer os.RemoveAll(work)
+	state, err := v.assemble(ctx, work)
+	if err != nil {
+		return state.Result, err
+	}
+	var data member.Data
+	err = v.await(ctx, "the member awaits a backup", func() (err error) {
+		if data, err = client.Data(ctx, address); err == nil && data != member.DataAwaited && data != member.DataPresent {
+			err = errors.New("it does not, and has no data either")
+		}
+		return err
+	})
+	if state.Result.AlreadyThere = data == member.DataPresent; err != nil || state.Result.AlreadyThere {
+		return state.Result, err
+	}
+	return state.Result, v.send(ctx, address, state.State)
+}
+
+func (v *invocation) send(ctx context.Context, address string, state *archive.State) error {
+	v.log.Info("Sending", "to", address)
+	r, w := io.Pipe()
+	defer r.Close()
+	m := state.Manifest
+	m.Time = state.Time
+	go func() { w.CloseWithError(backup.Write(w, m, state.Cut)) }()
+	taken, err := v.client().Send(ctx, address, r)
+	if err == nil && taken.Zxid != state.Zxid.String() {
+		err = fmt.Errorf("the member has taken %s, and was sent %s", member.Plain(taken.Zxid), state.Zxid)
+	}
+	if err == nil {
+		v.log.Info("The member has the data", "zxid", state.Zxid, "nodesWithoutACL", taken.ClosedNodes)
+	}
+	return err
+}
+
+// await tries something until it succeeds, for as long as the flag allows.
+func (v *invocation) await(ctx context.Context, what string, try func() error) error {
+	deadline := time.After(v.wait)
+	for told := false; ; told = true {
+		err := try()
+		if err == nil {
+			return nil
+		}
+		if !told {
+			v.log.Info("Waiting", "until", what, "why", err)
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-deadline:
+			return fmt.Errorf("waited %s in vain until %s: %w", v.wait, what, err)
+		case <-time.After(min(v.interval, time.Second)):
+		}
+	}
+}

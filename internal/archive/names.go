@@ -1,0 +1,113 @@
+// Package archive is what a store holds of one ensemble: bases, which are backups, and segments,
+// which are the committed transactions after them.
+//
+// A name says all that is needed to choose an object, and ends its numbers with a hash of the
+// content. So a list needs no reads, an object that is not what was written is found out, and two
+// writers of one key write the same bytes.
+//
+// A segment extends a chain that ends at e if it begins at or before e and ends after it. Segments
+// may overlap, and must be equal where they do. Zxids ascend through restores, so a chain just ends
+// there, and a new base begins the next.
+package archive
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Folders of an archive.
+const (
+	basesFolder    = "bases"
+	segmentsFolder = "log"
+	holdsFolder    = "holds"
+)
+
+// Point is a transaction, and the state after it.
+type Point struct {
+	Zxid zkfiles.Zxid
+	Time time.Time
+}
+
+// String is for people.
+func (p Point) String() string {
+	return fmt.Sprintf("%s (%s)", p.Zxid, p.Time.UTC().Format("2006-01-02T15:04:05.000Z"))
+}
+
+// stem is what a name begins with, so that names sort by zxid.
+func (p Point) stem() string { return hex(p.Zxid) + "-" + p.Time.UTC().Format(timeLayout) }
+
+const timeLayout = "20060102T150405.000Z"
+
+func hex(z zkfiles.Zxid) string { return fmt.Sprintf("%016x", uint64(z)) }
+
+// above sorts after all names of a zxid, and before those of the next.
+func above(z zkfiles.Zxid) string { return hex(z) + "z" }
+
+// Base is a backup of the state after a transaction. Its time is that of the transaction, or the
+// whole second in which it was taken where it has no log.
+type Base struct {
+	Point
+	Name  string
+	Sum   string
+	Bytes int64
+}
+
+func (b Base) key() string {
+	return fmt.Sprintf("%s/%s-%s-%s.tar.gz", basesFolder, b.stem(), b.Sum, b.Name)
+}
+
+// Segment holds the transactions after one, up to a point.
+type Segment struct {
+	Point
+	After zkfiles.Zxid
+	Sum   string
+}
+
+func (s Segment) key() string {
+	return fmt.Sprintf("%s/%s-%s-%s.gz", segmentsFolder, s.stem(), s.Sum, hex(s.After))
+}
+
+var (
+	objectName = regexp.MustCompile(`^([0-7][0-9a-f]{15})-([0-9T.]{19}Z)-([0-9a-f]{16})-(.+)\.gz$`)
+	baseName   = regexp.MustCompile(`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`)
+)
+
+// IsName reports whether a base can have a name.
+func IsName(name string) bool {
+	return len(name) <= contract.NameLimit && baseName.MatchString(name) && !strings.Contains(name, "..")
+}
+
+// parse reads what the names of bases and segments have in common.
+func parse(name string) (p Point, sum, rest string, ok bool) {
+	parts := objectName.FindStringSubmatch(name)
+	if parts == nil {
+		return p, "", "", false
+	}
+	p.Zxid, _ = parseHex(parts[1])
+	var err error
+	p.Time, err = time.Parse(timeLayout, parts[2])
+	return p, parts[3], parts[4], err == nil
+}
+
+func parseHex(text string) (zkfiles.Zxid, bool) {
+	number, err := strconv.ParseUint(text, 16, 63)
+	return zkfiles.Zxid(number), err == nil && len(text) == 16
+}
+
+func parseBase(name string, size int64) (Base, bool) {
+	p, sum, rest, ok := parse(name)
+	rest, isTar := strings.CutSuffix(rest, ".tar")
+	return Base{p, rest, sum, size}, ok && isTar && IsName(rest)
+}
+
+func parseSegment(name string) (Segment, bool) {
+	p, sum, rest, ok := parse(name)
+	after, isZxid := parseHex(rest)
+	return Segment{p, after, sum}, ok && isZxid && after < p.Zxid
+}

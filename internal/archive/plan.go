@@ -1,0 +1,158 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+)
+
+// Target is a state to restore. The zero value is the latest.
+type Target struct {
+	// Base is the name of the one to begin with. Without To the state is that of the base.
+	Base string
+	To   backup.Point
+}
+
+// String is for people.
+func (t Target) String() string {
+	text := "the latest state"
+	switch {
+	case t.To.Zxid != 0:
+		text = t.To.Zxid.String()
+	case !t.To.Time.IsZero():
+		text = t.To.Time.UTC().Format(time.RFC3339Nano)
+	case t.Base != "":
+		return "the base " + t.Base
+	}
+	if t.Base != "" {
+		text += " from the base " + t.Base
+	}
+	return text
+}
+
+// isAfter reports whether a point is too late for a target.
+func isAfter(p Point, to backup.Point) bool {
+	return to.Zxid != 0 && p.Zxid > to.Zxid || !to.Time.IsZero() && p.Time.After(to.Time)
+}
+
+// reaches reports whether a chain that ends at a point holds a target. At the very time of the
+// target more transactions may follow, so a chain is read until it is after it.
+func reaches(p Point, to backup.Point) bool {
+	return to.Zxid != 0 && p.Zxid >= to.Zxid || !to.Time.IsZero() && !p.Time.Before(to.Time)
+}
+
+// plan is the objects that lead to a state.
+type plan struct {
+	base Base
+	// segments are in the order of their beginnings, with those that only overlap others.
+	segments []Segment
+	to       backup.Point
+}
+
+// plan chooses the objects for a target, but for those that are known to be damaged.
+func (a Archive) plan(ctx context.Context, target Target, damaged map[string]bool) (*plan, error) {
+	bases, err := a.Bases(ctx)
+	if err != nil {
+		return nil, err
+	}
+	named := slices.DeleteFunc(slices.Clone(bases), func(b Base) bool { return target.Base != "" && b.Name != target.Base })
+	if len(named) == 0 {
+		return nil, refuse("%s has no base %s", a.Folder, target.Base)
+	}
+	p := &plan{to: target.To}
+	if p.to == (backup.Point{}) {
+		if p.to.Zxid = named[0].Zxid; target.Base == "" {
+			if p.to, err = a.latest(ctx, named[len(named)-1]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	named = slices.DeleteFunc(named, func(b Base) bool { return damaged[b.key()] || isAfter(b.Point, p.to) })
+	if len(named) > 0 {
+		p.base = named[len(named)-1]
+		if found, err := a.follow(ctx, p, damaged); found || err != nil {
+			return p, err
+		}
+	}
+	return nil, a.outside(ctx, target, p, bases)
+}
+
+// latest returns the last transaction that the archive names, whether a chain leads there or not:
+// a restore must not end early in silence because an object is missing.
+func (a Archive) latest(ctx context.Context, newest Base) (backup.Point, error) {
+	last := newest.Zxid
+	for segment, err := range a.Segments(ctx, last) {
+		if err != nil {
+			return backup.Point{}, err
+		}
+		last = segment.Zxid
+	}
+	return backup.Point{Zxid: last}, nil
+}
+
+// lookAhead is how many segments after the target are looked at, for those of a second archiver
+// that begin before it, and for a clock that went back.
+const lookAhead = 200
+
+// follow adds the segments after the base to a plan, and reports whether they lead to its end.
+func (a Archive) follow(ctx context.Context, p *plan, damaged map[string]bool) (bool, error) {
+	if p.base.Zxid == p.to.Zxid {
+		return true, nil
+	}
+	var listed []Segment
+	beyond := 0
+	for segment, err := range a.Segments(ctx, p.base.Zxid) {
+		if err != nil {
+			return false, err
+		}
+		if !damaged[segment.key()] {
+			listed = append(listed, segment)
+		}
+		if isAfter(segment.Point, p.to) {
+			if beyond++; beyond > lookAhead {
+				break
+			}
+		}
+	}
+	slices.SortStableFunc(listed, func(a, b Segment) int { return cmp.Compare(a.After, b.After) })
+	end := p.base.Point
+	for _, segment := range listed {
+		switch {
+		case segment.After > end.Zxid:
+			return reaches(end, p.to), nil
+		case segment.After < end.Zxid || end.Zxid != p.to.Zxid && !isAfter(end, p.to):
+			if p.segments = append(p.segments, segment); segment.Zxid > end.Zxid && !isAfter(end, p.to) {
+				end = segment.Point
+			}
+		case !isAfter(segment.Point, p.to):
+			return false, clocksDiffer(end, segment.Point)
+		}
+	}
+	return reaches(end, p.to), nil
+}
+
+func clocksDiffer(later, earlier Point) error {
+	return refuse("the leaders' clocks differ: %s follows %s; name the last transaction to keep by its zxid", earlier, later)
+}
+
+// outside tells that the archive lacks a state, and which it has.
+func (a Archive) outside(ctx context.Context, target Target, p *plan, bases []Base) error {
+	chains, err := a.Chains(ctx, bases[0].Zxid)
+	if err != nil {
+		return err
+	}
+	what := target.String()
+	if target == (Target{}) {
+		what = fmt.Sprintf("its latest state, %s, because an object before it is missing", p.to.Zxid)
+	}
+	ranges := chains.Ranges(bases)
+	near := slices.IndexFunc(ranges, func(r Range) bool { return isAfter(r.From, p.to) })
+	if near < 0 {
+		near = len(ranges)
+	}
+	return refuse("the archive %s does not lead to %s; it has %s", a.Folder, what, tell(ranges, near))
+}

@@ -1,0 +1,98 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Expired counts the oldest bases that a retention lets go. A base stays until the one after it is
+// old enough, for it is needed for the states in between. Age is counted from the newest base at
+// most, so neither a wrong clock nor an ensemble that is down empties the archive.
+func Expired(bases []Base, r contract.Retention, now time.Time) int {
+	if len(bases) == 0 {
+		return 0
+	}
+	if newest := bases[len(bases)-1].Time; newest.Before(now) {
+		now = newest
+	}
+	edge, expired := now.AddDate(0, 0, -r.Days), 0
+	for expired < len(bases)-max(1, r.Bases) && !bases[expired+1].Time.After(edge) {
+		expired++
+	}
+	return expired
+}
+
+// holdFor is time enough from the check of a state to the end of its restore.
+const holdFor = 6 * time.Hour
+
+// hold asks retention to keep a base and all after it for some hours.
+func (a Archive) hold(ctx context.Context, b Base, now time.Time) error {
+	until := Point{b.Zxid, now.Add(holdFor).Truncate(time.Hour)}
+	if err := a.Store.Put(ctx, a.key(holdsFolder+"/"+until.stem()), strings.NewReader("\n"), 1); !errors.Is(err, store.ErrExists) {
+		return err
+	}
+	return nil
+}
+
+// held returns the oldest zxid that a reader holds, and removes the holds that are over.
+func (a Archive) held(ctx context.Context, now time.Time) (oldest zkfiles.Zxid, found bool, err error) {
+	for entry, err := range a.Store.List(ctx, a.key(holdsFolder), "") {
+		if err != nil {
+			return 0, false, err
+		}
+		digits, text, _ := strings.Cut(entry.Name, "-")
+		zxid, isZxid := parseHex(digits)
+		until, err := time.Parse(timeLayout, text)
+		switch {
+		case !isZxid || err != nil:
+		case until.After(now):
+			return zxid, true, nil
+		default:
+			if err := a.Store.Delete(ctx, a.key(holdsFolder+"/"+entry.Name)); err != nil {
+				return 0, false, err
+			}
+		}
+	}
+	return 0, false, nil
+}
+
+// DeleteBases deletes bases, the oldest first, until one that a reader holds. It counts those that
+// are gone.
+func (a Archive) DeleteBases(ctx context.Context, bases []Base, now time.Time) (int, error) {
+	held, isHeld, err := a.held(ctx, now)
+	if err != nil {
+		return 0, err
+	}
+	for i, base := range bases {
+		if isHeld && base.Zxid >= held {
+			return i, nil
+		}
+		if err := a.Store.Delete(ctx, a.key(base.key())); err != nil {
+			return i, err
+		}
+	}
+	return len(bases), nil
+}
+
+// DeleteSegments deletes at most a number of the segments that hold nothing after a zxid, and
+// reports whether that was all of them.
+func (a Archive) DeleteSegments(ctx context.Context, upTo zkfiles.Zxid, most int) (all bool, err error) {
+	for segment, err := range a.Segments(ctx, 0) {
+		if err != nil || segment.Zxid > upTo {
+			return err == nil, err
+		}
+		if most--; most < 0 {
+			return false, nil
+		}
+		if err := a.Store.Delete(ctx, a.key(segment.key())); err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}

@@ -1,0 +1,168 @@
+package archive
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Batch is a segment that is still to be stored.
+type Batch struct {
+	Segment
+	// Since is the time of its first transaction.
+	Since time.Time
+	// Content is that of the object.
+	Content []byte
+}
+
+// NewBatch checks and compresses a log of the transactions after a zxid.
+func NewBatch(after zkfiles.Zxid, log []byte) (*Batch, error) {
+	b := &Batch{Segment: Segment{After: after}}
+	err := readSegment(bytes.NewReader(log), after, func(txn *zkfiles.Txn) error {
+		if b.Zxid == 0 {
+			b.Since = txn.Time
+		}
+		b.Point = Point{txn.Zxid, txn.Time}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	var content bytes.Buffer
+	h := sha256.New()
+	zip := gzip.NewWriter(io.MultiWriter(&content, h))
+	_, err = zip.Write(log)
+	err = errors.Join(err, zip.Close())
+	b.Content, b.Sum = content.Bytes(), sum(h)
+	return b, err
+}
+
+// readSegment reads a log that is whole, and has transactions without a hole after a zxid.
+func readSegment(r io.Reader, after zkfiles.Zxid, visit func(*zkfiles.Txn) error) error {
+	log, err := zkfiles.NewLogReader(r, "segment")
+	if err != nil {
+		return err
+	}
+	for last := after; ; {
+		txn, err := log.Next()
+		switch {
+		case errors.Is(err, io.EOF) && log.End() == zkfiles.Whole && last > after:
+			return nil
+		case errors.Is(err, io.EOF):
+			return fmt.Errorf("the log is cut off after %s", last)
+		case err != nil:
+			return err
+		case !last.IsFollowedBy(txn.Zxid):
+			return fmt.Errorf("transactions are missing between %s and %s", last, txn.Zxid)
+		}
+		if err := visit(txn); err != nil {
+			return err
+		}
+		last = txn.Zxid
+	}
+}
+
+// AddSegment stores a batch and reads it back.
+func (a Archive) AddSegment(ctx context.Context, b *Batch) error {
+	return a.put(ctx, b.key(), b.Sum, bytes.NewReader(b.Content), int64(len(b.Content)))
+}
+
+// Draft is a base that is still to be named and stored. It lies in a file without a name, so a
+// program that is killed leaves nothing behind.
+type Draft struct {
+	Base
+	file *os.File
+}
+
+// NewDraft checks a backup and compresses it into a directory. The leader that sends it thus never
+// waits for the store.
+func NewDraft(scratch string, tar io.Reader) (*Draft, error) {
+	file, err := namelessFile(scratch)
+	if err != nil {
+		return nil, err
+	}
+	d, h := &Draft{file: file}, sha256.New()
+	zip, _ := gzip.NewWriterLevel(io.MultiWriter(file, h), gzip.BestSpeed) // the level is a valid one
+	d.Point, err = checkBackup(io.TeeReader(tar, zip))
+	if err = errors.Join(err, zip.Close()); err == nil {
+		d.Bytes, err = file.Seek(0, io.SeekCurrent)
+	}
+	if err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	d.Sum = sum(h)
+	return d, nil
+}
+
+func namelessFile(dir string) (*os.File, error) {
+	file, err := os.CreateTemp(dir, "base-")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Remove(file.Name()); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}
+
+// Close gives the room back.
+func (d *Draft) Close() error { return d.file.Close() }
+
+// AddBase stores a draft and reads it back.
+func (a Archive) AddBase(ctx context.Context, d *Draft) error {
+	return a.put(ctx, d.key(), d.Sum, io.NewSectionReader(d.file, 0, d.Bytes), d.Bytes)
+}
+
+// checkBackup reads every file of a backup as a server would, and returns its last transaction.
+func checkBackup(tar io.Reader) (Point, error) {
+	var last Point
+	m, err := backup.Read(tar, func(name string) (io.WriteCloser, error) {
+		return newSink(func(r io.Reader) error {
+			if parsed, _ := zkfiles.ParseName(name); parsed.Kind == zkfiles.Snapshot {
+				_, err := zkfiles.ReadSnapshot(r, name, zkfiles.Visitor{})
+				return err
+			}
+			info, err := zkfiles.CheckLog(r, name)
+			last = Point{info.Last, info.LastTime}
+			return err
+		}), nil
+	})
+	switch {
+	case err != nil:
+		return last, err
+	case last.Zxid == 0:
+		return Point{m.Zxid, m.Time.Truncate(time.Second)}, nil
+	case last.Zxid != m.Zxid:
+		return last, fmt.Errorf("the logs of the backup of %s end at %s", m.Zxid, last.Zxid)
+	}
+	return last, nil
+}
+
+// sink hands what is written to it to a reader.
+type sink struct {
+	*io.PipeWriter
+	done chan error
+}
+
+func newSink(read func(io.Reader) error) sink {
+	r, w := io.Pipe()
+	s := sink{w, make(chan error, 1)}
+	go func() {
+		err := read(r)
+		_, _ = io.Copy(io.Discard, r) // it ends with Close
+		s.done <- err
+	}()
+	return s
+}
+
+// Close returns the error of the reader.
+func (s sink) Close() error { return errors.Join(s.PipeWriter.Close(), <-s.done) }
