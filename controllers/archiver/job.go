@@ -13,13 +13,14 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // RestoreJob fetches a state from a store, and gives it to the first member while that awaits
-// a backup. The source has a store, or else the ensemble has spec.backup.
-func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource) *batchv1.Job {
+// a backup in a life. The source has a store, or else the ensemble has spec.backup.
+func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, life member.Life) *batchv1.Job {
 	pod := in.pod()
-	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()))
+	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()), flag(contract.FlagLife, life.String()))
 	in.mountDigest(pod, &c)
 	pod.Containers = []corev1.Container{c}
 	return in.job(name, contract.Restore, pod)

@@ -34,7 +34,7 @@ const deliveryTime = time.Minute
 func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
 	e, job := seen.ensemble, &batchv1.Job{}
 	wanted := archiver.RestoreJob(archiver.Input{Ensemble: e, Members: seen.statefulSet, Image: r.Settings.AgentImage},
-		workload.BootstrapName(e.Name), seen.archiveSource())
+		workload.BootstrapName(e.Name), seen.archiveSource(), seen.life)
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
 	switch {
 	case err != nil:

@@ -159,12 +159,15 @@ func TestARestoreIsToldWhetherToSend(t *testing.T) {
 	}
 	is(member.State{Phase: member.Preparing}, member.DataUndecided)
 	is(member.State{Phase: member.Running, Blank: true}, member.DataUndecided)
-	if _, err := client.Send(t.Context(), address, bytes.NewReader(saved)); err == nil {
+	if _, err := client.Send(t.Context(), address, "0", bytes.NewReader(saved)); err == nil {
 		t.Error("a member takes a backup that it does not await")
 	}
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
 	is(member.State{Phase: member.Waiting, Blank: true, AwaitsBackup: true}, member.DataAwaited)
-	if taken, err := client.Send(t.Context(), address, bytes.NewReader(saved)); err != nil || taken.Zxid != "0x200000004" {
+	if _, err := client.Send(t.Context(), address, "7", bytes.NewReader(saved)); err == nil {
+		t.Error("the backup of another life is taken")
+	}
+	if taken, err := client.Send(t.Context(), address, "0", bytes.NewReader(saved)); err != nil || taken.Zxid != "0x200000004" {
 		t.Errorf("%+v, %v", taken, err)
 	}
 	is(member.State{Phase: member.Waiting, Blank: true, AwaitsBackup: true}, member.DataUndecided)

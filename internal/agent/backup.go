@@ -244,6 +244,10 @@ func (s *settings) receiveBackup(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, errNotAwaited.Error(), http.StatusConflict)
 		return
 	}
+	if life := r.URL.Query().Get(member.BackupLife); life != "" && life != s.Life.String() {
+		http.Error(w, fmt.Sprintf("the backup is for life %.10s, and this member waits for that of life %s", life, s.Life), http.StatusConflict)
+		return
+	}
 	now := time.Now()
 	if theirs, err := time.Parse(time.RFC3339, r.URL.Query().Get(member.BackupNow)); err == nil && theirs.After(now) {
 		now = theirs // of two clocks one may be behind

@@ -40,6 +40,7 @@ const (
 	BackupVersion     = "version"     // of GET: the ZooKeeper version that the member runs, or ran last
 	BackupUntil       = "to"          // of PUT: a zxid or a time to which the backup is put back
 	BackupNow         = "now"         // of PUT: the time at which it is sent
+	BackupLife        = "life"        // of PUT: the only [Life] that may begin with it; any where it is left out
 )
 
 // BackupTaken answers PUT.

@@ -49,7 +49,7 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	line("backups %d %s by %s", member.BackupPort, member.BackupPath, member.Superuser)
 	line("asked for with %s %s %s, sent with %s %s", member.BackupHistory, member.BackupUncommitted, member.BackupVersion, member.BackupUntil, member.BackupNow)
 	line("family --%s", member.FlagIPFamily)
-	line("life --%s, in records %s, from a disk %s", member.FlagLife, member.LifeKey, member.FormationSurvivorKey)
+	line("life --%s, in records %s, from a disk %s, of a backup %s", member.FlagLife, member.LifeKey, member.FormationSurvivorKey, member.BackupLife)
 	line("a shell %s --%s --%s, from %s to %s", member.Client, member.FlagCertificate, member.FlagUser, member.SASLDir, member.JAAS)
 	line("archive %d --%s %s", member.ArchivePort, member.FlagArchive, member.BackupPath)
 	line("committed %s %s %s %s", member.TransactionsPath, member.TransactionsAfter, member.TransactionsTime, member.TransactionsCommitted)

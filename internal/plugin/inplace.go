@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -48,6 +49,7 @@ func (o restoreOptions) replaceWithFile(
 	checked, into := io.Pipe()
 	defer checked.Close()
 	m.Uncommitted, m.Damage, o.to = false, "", "" // that was told, and the files are cut
+	o.life = strconv.Itoa(int(restore.Status.Life))
 	go func() { into.CloseWithError(backup.Write(into, m, cut)) }()
 	if err := o.restore(ctx, s, c, e, checked); err != nil {
 		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or go back to the data of before as kubectl zk status %s says", err, e.Name)

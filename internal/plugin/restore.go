@@ -29,6 +29,7 @@ type restoreOptions struct {
 	timeout time.Duration
 
 	inPlace, fromArchive, yes bool
+	life                      string // that was begun for the backup, "" where any may take it
 }
 
 func newRestoreCommand(s streams) *cobra.Command {
@@ -147,7 +148,7 @@ func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v
 	s.stderr().tellFlaws(m)
 	first := workload.PodName(e.Name, 0)
 	sent := &progress{Reader: archive, streams: s, what: "sent", told: s.now()}
-	query := url.Values{member.BackupUntil: {o.to}, member.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
+	query := url.Values{member.BackupUntil: {o.to}, member.BackupLife: {o.life}, member.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
 	response, err := c.askForBackup(ctx, e, first, http.MethodPut, query, sent)
 	switch {
 	case errors.Is(err, errNoAnswer) && !errors.Is(err, errUnreadable):

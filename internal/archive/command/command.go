@@ -53,7 +53,7 @@ type invocation struct {
 
 	mounts                                 store.Mounts
 	superuser, scratch, listen, resultFile string
-	from, member, server, dir, name        string
+	from, member, life, server, dir, name  string
 	target                                 archive.Target
 	interval, wait                         time.Duration
 }
@@ -110,6 +110,7 @@ func (v *invocation) parse(args []string) (err error) {
 	flags.StringVar(&v.target.Base, contract.FlagBase, "", "name of the base to begin with; without --to, the state is that of the base")
 	flags.StringVar(&to, contract.FlagTo, "", "a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z")
 	flags.StringVar(&v.member, contract.FlagMember, "", "host name of the member that awaits a backup")
+	flags.StringVar(&v.life, contract.FlagLife, "", "the only life of that member that may begin with the state (default: any)")
 	flags.StringVar(&v.server, contract.FlagServer, "", "HOST:PORT of a server that answers srvr and mntr")
 	flags.StringVar(&v.mounts.Credentials, "credentials-dir", contract.CredentialsDir, "directory with the credentials of the bucket")
 	flags.StringVar(&v.mounts.CA, "ca-dir", contract.CADir, "directory with the authority of the bucket's certificate")

@@ -84,7 +84,7 @@ func (v *invocation) send(ctx context.Context, address string, state *archive.St
 	m := state.Manifest
 	m.Time = state.Time
 	go func() { w.CloseWithError(backup.Write(w, m, state.Cut)) }()
-	taken, err := v.client().Send(ctx, address, r)
+	taken, err := v.client().Send(ctx, address, v.life, r)
 	if err == nil && taken.Zxid != state.Zxid.String() {
 		err = fmt.Errorf("the member has taken %s, and was sent %s", member.Plain(taken.Zxid), state.Zxid)
 	}

@@ -29,6 +29,8 @@ const (
 	FlagTo = "to"
 	// FlagMember is the host name of the member that awaits a backup.
 	FlagMember = "member"
+	// FlagLife is the only life of that member that may begin with the state. Without it, any may.
+	FlagLife = "life"
 	// FlagServer is HOST:PORT of a server that answers srvr and mntr.
 	FlagServer = "server"
 )

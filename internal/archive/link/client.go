@@ -139,10 +139,10 @@ func (c Client) Data(ctx context.Context, address string) (member.Data, error) {
 	return member.Data(strings.TrimSpace(string(text))), err
 }
 
-// Send gives a backup to a member that awaits one.
-func (c Client) Send(ctx context.Context, address string, backup io.Reader) (member.BackupTaken, error) {
+// Send gives a backup to a member that awaits one in a life, or for "" in any.
+func (c Client) Send(ctx context.Context, address, life string, backup io.Reader) (member.BackupTaken, error) {
 	var taken member.BackupTaken
-	query := url.Values{member.BackupNow: {time.Now().UTC().Format(time.RFC3339)}}
+	query := url.Values{member.BackupNow: {time.Now().UTC().Format(time.RFC3339)}, member.BackupLife: {life}}
 	response, err := c.ask(ctx, http.MethodPut, address, member.BackupPath+"?"+query.Encode(), backup, nil)
 	if err != nil {
 		return taken, err
