@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"path"
+	"reflect"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -18,11 +19,32 @@ import (
 // RestoreJob fetches a state from a store, and gives it to the first member while that awaits
 // a backup. The source has a store, or else the ensemble has spec.backup.
 func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource) *batchv1.Job {
+	return in.job(name, contract.Restore, in.restorer(source))
+}
+
+// BootstrapJob restores spec.bootstrap.archive. A manifest outlives its ensemble, and applied again it would bring
+// back a tree of long ago. So the Job fails where the own store has backups of an earlier ensemble of the name,
+// unless the source is named with its UID, or is that very ensemble.
+func BootstrapJob(in Input, name string) *batchv1.Job {
+	e, source := in.Ensemble, in.Ensemble.Spec.Bootstrap.Archive
+	pod, of := in.restorer(source), source.Ensemble
+	if own := e.Spec.Backup; own != nil && of.UID == "" {
+		itself := of.Name == e.Name && cmp.Or(of.Namespace, e.Namespace) == e.Namespace && reflect.DeepEqual(cmp.Or(source.Store, &own.Store), &own.Store)
+		if !itself {
+			c := in.container(in.config(&own.Store), contract.Vacant)
+			mountStore(pod, &c, &own.Store)
+			pod.InitContainers = []corev1.Container{c}
+		}
+	}
+	return in.job(name, contract.Restore, pod)
+}
+
+func (in Input) restorer(source *v1alpha1.ArchiveSource) *corev1.PodSpec {
 	pod := in.pod()
 	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()))
 	in.mountDigest(pod, &c)
 	pod.Containers = []corev1.Container{c}
-	return in.job(name, contract.Restore, pod)
+	return pod
 }
 
 // CheckJob does all that [RestoreJob] does, but gives the state to nobody. Its result names

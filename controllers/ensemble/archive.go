@@ -33,8 +33,7 @@ const deliveryTime = time.Minute
 // specification makes way for the next, and so does one whose data the member has lost.
 func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
 	e, job := seen.ensemble, &batchv1.Job{}
-	wanted := archiver.RestoreJob(archiver.Input{Ensemble: e, Members: seen.statefulSet, Image: r.Settings.AgentImage},
-		workload.BootstrapName(e.Name), e.Spec.Bootstrap.Archive)
+	wanted := archiver.BootstrapJob(archiver.Input{Ensemble: e, Members: seen.statefulSet, Image: r.Settings.AgentImage}, workload.BootstrapName(e.Name))
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
 	switch {
 	case err != nil:

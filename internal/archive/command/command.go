@@ -31,6 +31,7 @@ import (
 const usage = `usage, with the configuration in the variable ` + contract.EnvConfig + `:
   zookeeper-archiver run                        archive the ensemble
   zookeeper-archiver list [--from]              print what the store holds
+  zookeeper-archiver vacant                     fail where it holds an earlier ensemble of this name
   zookeeper-archiver check STATE                fetch and check a state
   zookeeper-archiver restore --member STATE     give it to a member that awaits a backup
   zookeeper-archiver unpack DIR STATE           write it to DIR/version-2
@@ -132,7 +133,7 @@ func (v *invocation) parse(args []string) (err error) {
 }
 
 func (v *invocation) complete(args []string, to string) (err error) {
-	dirs := map[string]int{contract.Run: 0, contract.List: 0, contract.Check: 0, contract.Restore: 0, contract.Unpack: 1, contract.Verify: 1}
+	dirs := map[string]int{contract.Run: 0, contract.List: 0, contract.Vacant: 0, contract.Check: 0, contract.Restore: 0, contract.Unpack: 1, contract.Verify: 1}
 	if len(args) == 0 {
 		return errors.New("name a command")
 	}
@@ -166,6 +167,8 @@ func (v *invocation) do(ctx context.Context) (contract.Result, error) {
 		return contract.Result{}, v.run(ctx)
 	case contract.List:
 		return contract.Result{}, v.list(ctx)
+	case contract.Vacant:
+		return contract.Result{}, v.vacant(ctx)
 	case contract.Restore:
 		return v.restore(ctx)
 	case contract.Verify:

@@ -15,6 +15,7 @@ const (
 	Unpack  = "unpack"  // followed by a directory, in which it writes a version-2 with that state
 	Verify  = "verify"  // followed by such a directory, which it compares with [FlagServer]
 	List    = "list"    // prints what a store holds
+	Vacant  = "vacant"  // fails where the store has backups of an earlier ensemble of the own name
 )
 
 // Flags of the commands. They may come before or after a directory.

@@ -1,0 +1,74 @@
+package archiver_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+func claim(name string) *v1alpha1.Store {
+	return &v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: name}}
+}
+
+// input is the ensemble prod/zk, which begins with a source and archives to the claim own.
+func input(source *v1alpha1.ArchiveSource) archiver.Input {
+	in := archiver.Input{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, Members: &appsv1.StatefulSet{}}
+	in.Ensemble.Namespace, in.Ensemble.Name = "prod", "zk"
+	in.Ensemble.Spec.Backup, in.Ensemble.Spec.Bootstrap.Archive = &v1alpha1.Backup{Store: *claim("own")}, source
+	in.Members.Spec.Template.Spec.Containers = []corev1.Container{{Name: "zookeeper"}}
+	return in
+}
+
+func TestABootstrapLooksForNewerBackupsFirst(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		store *v1alpha1.Store
+		of    v1alpha1.ArchivedEnsemble
+		want  []string // each command, with its claim
+	}{
+		"another name":                   {nil, v1alpha1.ArchivedEnsemble{Name: "old"}, []string{"vacant own", "restore own"}},
+		"another namespace":              {nil, v1alpha1.ArchivedEnsemble{Namespace: "test", Name: "zk"}, []string{"vacant own", "restore own"}},
+		"the own name in another store":  {claim("other"), v1alpha1.ArchivedEnsemble{Name: "zk"}, []string{"vacant own", "restore other"}},
+		"the own name in the own store":  {claim("own"), v1alpha1.ArchivedEnsemble{Namespace: "prod", Name: "zk"}, []string{"restore own"}},
+		"one that is named with its uid": {nil, v1alpha1.ArchivedEnsemble{Name: "old", UID: "1c2d3e4f"}, []string{"restore own"}},
+	} {
+		pod := archiver.BootstrapJob(input(&v1alpha1.ArchiveSource{Store: c.store, Ensemble: c.of}), "job").Spec.Template.Spec
+		claims, mounted := map[string]string{}, map[string]int{}
+		for _, v := range pod.Volumes {
+			if claim := v.PersistentVolumeClaim; claim != nil {
+				claims[v.Name] = claim.ClaimName
+				if mounted[claim.ClaimName]++; mounted[claim.ClaimName] > 1 {
+					t.Errorf("%s: the claim %s is in two volumes", name, claim.ClaimName)
+				}
+			}
+		}
+		var got []string
+		for _, container := range append(pod.InitContainers, pod.Containers...) {
+			got = append(got, container.Command[1]+" "+claims[container.VolumeMounts[1].Name])
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+func TestAResultNamesItsStateAgain(t *testing.T) {
+	t.Parallel()
+	latest := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "old"}}
+	exact := archiver.Exactly(latest, &contract.Result{From: "prod/old/1c2d3e4f", Base: "old-1", Zxid: "0x500000007"})
+	job := archiver.CheckJob(input(nil), "job", exact)
+	want := "/zookeeper-archiver check --from=prod/old/1c2d3e4f --base=old-1 --to=0x500000007"
+	if got := strings.Join(job.Spec.Template.Spec.Containers[0].Command, " "); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if archiver.SameWork(job, archiver.CheckJob(input(nil), "job", latest)) || !archiver.SameWork(job, archiver.CheckJob(input(nil), "job", exact)) {
+		t.Error("Jobs are not told apart by what they do")
+	}
+}

@@ -1,0 +1,35 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+)
+
+// vacant fails where the store has backups of an earlier ensemble of the own namespace and name. They
+// have writes that the source of that ensemble never had.
+func (v *invocation) vacant(ctx context.Context) error {
+	e := v.config.Ensemble
+	earlier, err := archive.Candidates(ctx, v.store, e, path.Join(e.Namespace, e.Name))
+	if err != nil {
+		return err
+	}
+	var found []string
+	for _, a := range earlier {
+		bases, err := a.Bases(ctx)
+		if err != nil {
+			return err
+		}
+		if len(bases) > 0 && a != archive.Of(v.store, e) {
+			found = append(found, fmt.Sprintf("%s with a last base at %s", a.Folder, bases[len(bases)-1].Point))
+		}
+	}
+	if len(found) > 0 {
+		return &archive.Refusal{Reason: "the own store has backups of an earlier ensemble of this name, which may be newer; " +
+			"name the one to restore with its UID: " + strings.Join(found, ", ")}
+	}
+	return nil
+}
