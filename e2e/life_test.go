@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,8 +15,10 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
 var _ = Describe("An ensemble that lost two of three disks for good", Ordered, full, Label("F2", "life"), func() {
@@ -89,6 +92,69 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, f
 		over()
 	}, NodeTimeout(10*time.Minute))
 })
+
+var _ = Describe("An ensemble that is restored in place", Ordered, full, Serial, Label("F10", "life"), func() {
+	zk := Running("undone", LogVolume())
+
+	It("has exactly the writes up to a chosen one, although the operator is killed on the way", func(ctx SpecContext) {
+		folder, java := buildPlugin(ctx), zk.holdSession(ctx) // before the chosen write, so the backup has its session
+		chosen := zk.Log.Acknowledged()
+		at := fmt.Sprintf("%#x", zk.zxidOf(ctx, chosen))
+		Await(ctx, time.Minute, "more is written", func(context.Context) error {
+			if zk.Log.Acknowledged() < chosen+3 {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		file := filepath.Join(folder, "zk.tar.gz")
+		zk.plugin(ctx, folder, "", "backup", zk.Name, "--history", "--output", file)
+		zk.Retire(ctx)
+
+		zk.kubectlWith(ctx, "", fmt.Sprintf(restoreManifest, zk.Name, got(zk.Get(ctx)).UID), "create", "-f", "-")
+		zk.killOperatorFrom(ctx, v1alpha1.ReasonRestoreBegins, v1alpha1.ReasonLifeEnds, v1alpha1.ReasonForming, v1alpha1.ReasonBackupAwaited)
+		zk.killOperatorFrom(ctx, v1alpha1.ReasonBackupAwaited)
+		zk.plugin(ctx, folder, "", "restore", zk.Name, "--filename", file, "--to", at)
+		cluster.KillOperator(ctx)
+		zk.kubectl(ctx, "kubectl wait --for=condition=Complete zkr/back --timeout=4m")
+		zk.hasExactly(ctx, chosen)
+		java.expired(ctx)
+
+		life := got(zk.Get(ctx)).Status.Life
+		zk.kubectl(ctx, "kubectl delete zkr back")
+		zk.kubectlWith(ctx, "", fmt.Sprintf(restoreManifest, zk.Name, got(zk.Get(ctx)).UID), "create", "-f", "-")
+		zk.kubectl(ctx, "kubectl wait --for=condition=Stalled zkr/back --timeout=1m")
+		Expect(got(zk.Get(ctx)).Status.Life).To(Equal(life), "the life, after the same manifest was applied again")
+
+		zk.plugin(ctx, folder, "", "restore", zk.Name, "--filename", file, "--in-place", "--yes", "--to", fmt.Sprintf("%#x", zk.zxidOf(ctx, chosen-1)))
+		zk.AwaitReady(ctx)
+		zk.hasExactly(ctx, chosen-1)
+	}, NodeTimeout(12*time.Minute))
+})
+
+const restoreManifest = "{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperRestore, metadata: {name: back}, spec: {ensemble: %s, confirm: %s/0, from: Backup}}"
+
+// killOperatorFrom kills the operator when the ensemble has come to one of some reasons, and waits for the next.
+func (e *Ensemble) killOperatorFrom(ctx context.Context, reasons ...string) {
+	GinkgoHelper()
+	Await(ctx, 3*time.Minute, "the reason is "+reasons[0], func(ctx context.Context) error {
+		if ready := meta.FindStatusCondition(got(e.Get(ctx)).Status.Conditions, v1alpha1.ConditionReady); !slices.Contains(reasons, ready.Reason) {
+			return errors.New(ready.Message)
+		}
+		return nil
+	})
+	was := got(cluster.Operator(ctx))
+	cluster.KillOperator(ctx)
+	cluster.AwaitOperator(ctx, was.Name)
+}
+
+// hasExactly wants the writer's records up to one through each member, and none of the next three. The
+// writer itself goes on far behind them.
+func (e *Ensemble) hasExactly(ctx context.Context, last int64) {
+	GinkgoHelper()
+	for _, audit := range e.auditOf(ctx, e, last+3) {
+		Expect(audit).To(Equal(history.Audit{UpTo: last + 3, Present: last, Missing: []int64{last + 1, last + 2, last + 3}}))
+	}
+}
 
 // awaitMajorityLost waits until the status says that a majority is lost and how, and returns the command that it offers.
 func (e *Ensemble) awaitMajorityLost(ctx context.Context, how string) (command string) {

@@ -33,8 +33,7 @@ const deliveryTime = time.Minute
 // specification makes way for the next, and so does one whose data the member has lost.
 func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
 	e, job := seen.ensemble, &batchv1.Job{}
-	wanted := archiver.RestoreJob(archiver.Input{Ensemble: e, Members: seen.statefulSet, Image: r.Settings.AgentImage},
-		workload.BootstrapName(e.Name), seen.archiveSource(), seen.life)
+	wanted := r.archiveJob(seen)
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
 	switch {
 	case err != nil:
@@ -60,6 +59,15 @@ func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *o
 		return err
 	}
 	return archiver.Delete(ctx, r, job)
+}
+
+// archiveJob is the Job that gives this life its data. One name serves all lives, so each takes the place of the last.
+func (r *Reconciler) archiveJob(seen *observed) *batchv1.Job {
+	in, name := archiver.Input{Ensemble: seen.ensemble, Members: seen.statefulSet, Image: r.Settings.AgentImage}, workload.BootstrapName(seen.ensemble.Name)
+	if seen.life == 0 {
+		return archiver.BootstrapJob(in, name)
+	}
+	return archiver.RestoreJob(in, name, seen.archiveSource(), seen.life)
 }
 
 // tellRestore puts the words of the Job in the place of those that ask a person for a file, and
