@@ -84,7 +84,7 @@ func (seen *observed) tellRestore(restore archiver.Outcome, conditions []metav1.
 		reason, words = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
 			"The archive was not restored: %s; correct spec.bootstrap.archive, or try again with: kubectl delete job %s", restore.Why, job)
 	case restore.Why != "":
-		words += ", and is held up: " + restore.Why
+		words += ", and is held up: " + restore.Why + seen.wayBack()
 	}
 	for i, c := range conditions {
 		if c.Reason == v1alpha1.ReasonBackupAwaited {

@@ -53,7 +53,7 @@ func TestAnEnsembleBeginsWithAnArchive(t *testing.T) {
 	h.eventually("a Job restores, and nobody is asked for help", restores)
 	pod := &job.Spec.Template.Spec
 	want := []string{
-		"/zookeeper-archiver", "restore", "--member=zk-0.zk-servers." + h.namespace + ".svc.cluster.local", "--from=prod/old", "--to=2026-11-26T14:02:11Z",
+		"/zookeeper-archiver", "restore", "--member=zk-0.zk-servers." + h.namespace + ".svc.cluster.local", "--life=0", "--from=prod/old", "--to=2026-11-26T14:02:11Z",
 	}
 	if diff := cmp.Diff(want, pod.Containers[0].Command); diff != "" {
 		t.Errorf("the command (-want +got):\n%s", diff)

@@ -39,6 +39,9 @@ func (seen *observed) findLife() {
 	}
 }
 
+// hasData reports whether the ensemble has served in any life, to whose data it may go back.
+func (seen *observed) hasData() bool { return seen.record != nil || seen.earlierRecord != nil }
+
 // lifeOf is the life of a record, which may be nil. One that cannot be read is of the first.
 func lifeOf(record *corev1.ConfigMap) member.Life {
 	if record == nil {
@@ -138,10 +141,11 @@ func (seen *observed) holdsNothing(m *observedMember) bool {
 	return (m.pod == nil || m.pod.Spec.NodeName == "") && !seen.hasVolume(m.Group, m.Ordinal)
 }
 
-// hasVolume reports whether a claim of a member's name has a volume, whoever it belongs to.
+// hasVolume reports whether a claim of a member's name has a volume, whoever it belongs to, or is
+// about to get one with data, as from a snapshot.
 func (seen *observed) hasVolume(g plan.Group, ordinal int32) bool {
 	return seen.facts.Groups[g].Blocked.Has(ordinal) || slices.ContainsFunc(seen.memberClaims(), func(c claim) bool {
-		return c.group == g && c.ordinal == ordinal && c.volume == workload.DataVolume && !c.neverBound()
+		return c.group == g && c.ordinal == ordinal && c.volume == workload.DataVolume && (!c.neverBound() || c.namesItsData())
 	})
 }
 

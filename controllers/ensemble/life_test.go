@@ -151,7 +151,7 @@ func TestALifeFromItsBeginning(t *testing.T) {
 	h := newLockstepHarness(t)
 	e := h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 	h.awaitSettled(e)
-	h.agentImage = "agent:2"
+	h.agentImage, h.clusterDomain = "agent:2", "another.example" // in which no member would start
 	h.operators[0].restart()
 	h.servers.holds(101, "0x500000007")
 	h.recoverFrom(e, h.loseMajority(e))
@@ -173,6 +173,8 @@ func TestALifeFromItsBeginning(t *testing.T) {
 		t.Errorf("the Service leads nowhere: %v", service.Spec.Selector)
 	}
 
+	h.clusterDomain = "cluster.local"
+	h.operators[0].restart()
 	life, pods := e.Status.Life, h.pods()
 	goesOn := func(after string) {
 		t.Helper()
@@ -238,5 +240,18 @@ func TestARecoveryThatIsTakenBack(t *testing.T) {
 	h.recoverFrom(e, "")
 	if _, err := r.carryOut(t.Context(), seen, d); err != nil || lifeOf(h.servers.formationRecord(t.Context())) != 0 {
 		t.Errorf("a life has begun, or: %v", err)
+	}
+}
+
+// A claim that is still being filled may hold more than any disk that is there.
+func TestAVolumeThatIsOnItsWayIsNotLost(t *testing.T) {
+	t.Parallel()
+	pending := &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}}
+	seen, m := &observed{claims: claims{{PersistentVolumeClaim: pending, volume: workload.DataVolume}}}, &observedMember{}
+	if !seen.holdsNothing(m) {
+		t.Error("a member without a node, whose claim asks for a blank volume, may hold data")
+	}
+	if pending.Spec.DataSource = (&corev1.TypedLocalObjectReference{Kind: "VolumeSnapshot", Name: "last-night"}); seen.holdsNothing(m) {
+		t.Error("a member whose claim is filled from a snapshot is lost")
 	}
 }

@@ -45,7 +45,10 @@ var reasons = map[plan.Reason]row{
 		return "Closing the formation record: from now on no blank volume may vote"
 	}},
 	plan.Forming: {requeue: whileChanging, message: func(seen *observed, _ plan.Decision) string {
-		return "Waiting for the first members to serve: " + quorumLine(seen) + "; not serving: " + seen.notServing() + seen.wayBack()
+		if back := seen.wayBack(); back != "" {
+			return "Waiting for the first member of the new life: " + seen.list(func(m *observedMember) bool { return seen.facts.Voter(&m.Member) }) + back
+		}
+		return "Waiting for the first members to serve: " + quorumLine(seen) + "; not serving: " + seen.notServing()
 	}},
 	plan.RestoreBegins: {requeue: afterStep, message: func(seen *observed, d plan.Decision) string {
 		return fmt.Sprintf("Ending life %s for a restore: all members are stopped, and %s is given the backup", seen.life, seen.name(d))

@@ -1,6 +1,7 @@
 package ensemble
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -73,11 +74,9 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 	case plan.VolumesGo:
 		return "volume claims are being deleted, and would go with the Pods: " + seen.terminating()
 	case plan.MembersUnknown:
-		return "these Pods may not end when they are told to: " + seen.list(func(m *observedMember) bool {
-			return m.Pod == plan.Terminating || m.Pod == plan.Present && m.Health == plan.Unknown
-		})
-	case plan.FounderCannotRun:
-		return "the first member of the new life has no node, or its volume claim is somebody else's"
+		return "these Pods may not end when they are told to: " + seen.list((*observedMember).MayNotEnd)
+	case plan.VotersCannotRun:
+		return "a voter would not start again: " + cmp.Or(seen.list((*observedMember).CannotRun), "its volume claim is somebody else's")
 	case plan.MajorityMayReturn:
 		return "a majority of the voters has its data"
 	case plan.DisksUnknown:
@@ -159,6 +158,8 @@ func (seen *observed) howToGoOn() string {
 	value, price := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.disk().Last, seen.life), ""
 	if l.Empty != 0 {
 		value += ",lost=" + ordinalsOf(l.Empty)
+	}
+	if servedNobody := seen.facts.FromBackup && seen.record == nil; l.Empty != 0 || !servedNobody {
 		price = " Later writes are lost, also acknowledged ones, and the nodes that had the lost disks must be off, or two ensembles may serve."
 	}
 	return fmt.Sprintf("The newest data is on %s.%s To go on from it: kubectl annotate zke %s %s=%s --overwrite",

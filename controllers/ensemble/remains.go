@@ -28,6 +28,10 @@ func (c *claim) neverBound() bool {
 // be about to get a volume that was kept, as the volume alone can say, or may be
 // filled from a snapshot.
 func (c *claim) asksForABlankVolume(controllers string) bool {
-	return c.Spec.DataSource == nil && c.Spec.DataSourceRef == nil && c.Spec.Selector == nil &&
-		controllers != "" && kube.ManagerOf(c, "f:accessModes") == controllers
+	return !c.namesItsData() && controllers != "" && kube.ManagerOf(c, "f:accessModes") == controllers
+}
+
+// namesItsData reports whether a claim says what its volume is to hold, or which volumes will do.
+func (c *claim) namesItsData() bool {
+	return c.Spec.DataSource != nil || c.Spec.DataSourceRef != nil || c.Spec.Selector != nil
 }

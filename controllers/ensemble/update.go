@@ -176,7 +176,7 @@ func runningVersions(seen *observed) []string {
 		versions = append(versions, v)
 	}
 	made := seen.any(func(m *observedMember) bool { return m.pod != nil && m.Revision == plan.Current })
-	if v := workload.VersionOf(set); v != "" && seen.record != nil && (made || !says) {
+	if v := workload.VersionOf(set); v != "" && seen.hasData() && (made || !says) {
 		versions = append(versions, v)
 	}
 	return versions

@@ -18,6 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // managed is one object that is kept as the specification says: what it should
@@ -89,6 +90,10 @@ func (seen *observed) mayComeBack(set *appsv1.StatefulSet) bool {
 // that can be read, members that serve have shown that theirs is right.
 func (r *Reconciler) clusterDomain(seen *observed) string {
 	domain := workload.DomainOf(seen.ensemble, seen.recorded)
+	if domain == "" && seen.life > 0 && seen.formation != nil { // the disks of before have it too
+		first, _ := zkconfig.ParseMembership(seen.formation.Data[member.FormationServersKey])
+		domain = workload.DomainOf(seen.ensemble, first)
+	}
 	if domain == "" && seen.any(func(m *observedMember) bool { return m.Health.Serves() }) {
 		domain = workload.DomainOfSet(seen.ensemble, seen.statefulSet)
 	}
@@ -209,7 +214,7 @@ func (seen *observed) configsInUse() []*corev1.ConfigMap {
 // checkChange finds what cannot be changed from what runs or may come back. Before
 // an ensemble ever served anything may be changed: it has nothing to lose.
 func checkChange(seen *observed, running []*corev1.ConfigMap) error {
-	if seen.record == nil {
+	if !seen.hasData() {
 		return nil
 	}
 	if err := workload.CheckVersion(runningVersions(seen), seen.ensemble.Spec.Version); err != nil {

@@ -34,10 +34,10 @@ var lines = lru.New(1 << 10)
 // anyID is one of a request or an object.
 const anyID = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`
 
-// anyPointer is an address of a program or of Go's heap. Only the zxids of the epochs from 192 to 65,535
+// anyPointer is an address of a program or of Go's heap. Only the zxids of the epochs 64, and 192 to 65,535
 // look like one, and namedZxid keeps those that a person needs to go on.
 const (
-	anyPointer = `0x(?:[0-9a-f]{6,8}|[c-f][0-9a-f]{9}|[0-9a-f]{11,12})\b`
+	anyPointer = `0x(?:[0-9a-f]{6,8}|(?:40|[c-f][0-9a-f])[0-9a-f]{8}|[0-9a-f]{11,12})\b`
 	namedZxid  = `((?:@|\b(?:up to|ends at|begin with|zxid) )0x[0-9a-f]+)`
 )
 

@@ -45,5 +45,11 @@ func formationOpen(o *Observation) (Decision, bool) {
 // with. Clients come then: a write that is acknowledged before would be on one disk.
 func backupSpread(o *Observation) (Decision, bool) {
 	missing := UpTo(o.Groups[Voters].Desired) &^ o.Voters()
-	return o.decide(CloseFormation, FormationCompleted), o.Formation == Closed && o.FromBackup && missing == 0
+	return o.decide(CloseFormation, FormationCompleted), o.Formation == Closed && o.FromBackup && (missing == 0 || o.oneCopySuffices())
+}
+
+// oneCopySuffices reports whether a single voter is specified and a life began with another than the
+// first. That one may never be able to join.
+func (o *Observation) oneCopySuffices() bool {
+	return o.FromBackup && o.Life.Founder > 0 && o.Groups[Voters].Desired == 1
 }

@@ -51,7 +51,7 @@ const (
 	TemplateWithheld           // all would start with a template that a person keeps from them
 	VolumesGo                  // a volume would be deleted with its Pod
 	MembersUnknown             // a member cannot be asked, and its Pod may not end
-	FounderCannotRun           // the first server has no node, or no volume of ours
+	VotersCannotRun            // a server that is needed has no node, or no volume of ours
 	MajorityMayReturn          // the disks that are left may be a quorum
 	DisksUnknown               // a disk may hold more than is known
 	DiskNotNewest              // another disk holds more
@@ -82,6 +82,12 @@ func (o *Observation) MajorityLost() bool {
 	}
 }
 
+// needsEveryDisk reports whether the observers on record are started without a quorum, as after a stop:
+// disks are lost, and theirs may hold more than any that is left.
+func (o *Observation) needsEveryDisk() bool {
+	return o.Life.Empty|o.Life.Earlier != 0 && o.Record != nil && o.count(serves) == 0
+}
+
 // Untold reports whether the disk of a member may hold anything.
 func (o *Observation) Untold(m *Member) bool { return !o.Life.Told[m.Group].Has(m.Ordinal) }
 
@@ -99,33 +105,54 @@ func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 	case r.GivenUp != l.Empty:
 		return OthersGivenUp
 	default:
-		return o.lifeObstacle(r.From)
+		return o.lifeObstacle(SetOf(r.From))
 	}
 }
 
-// RestoreObstacle is why the members are not stopped for a restore.
-func (o *Observation) RestoreObstacle() Obstacle { return o.lifeObstacle(0) }
+// RestoreObstacle is why the members are not stopped for a restore. Clients come back only when all
+// voters have the data, so an ensemble that serves is not stopped while one of them cannot run.
+func (o *Observation) RestoreObstacle() Obstacle {
+	if o.count(serves) > 0 {
+		return o.lifeObstacle(UpTo(o.Groups[Voters].Desired))
+	}
+	return o.lifeObstacle(SetOf(0))
+}
 
-// lifeObstacle is why a life could not begin with a server once all were stopped for it.
-func (o *Observation) lifeObstacle(founder int32) Obstacle {
+// lifeObstacle is why a life that needs some servers could not begin once all were stopped for it.
+func (o *Observation) lifeObstacle(needed Set) Obstacle {
 	voters := &o.Groups[Voters]
 	switch {
 	case o.Formation != Closed || o.Unreadable:
 		return RecordsNotReady
-	case o.Update.Withheld || o.withheld() && voters.Hold.Exists && (voters.Hold.Changes || !voters.Hold.RolledOut):
+	case o.holdsTemplateBack():
 		return TemplateWithheld
 	case voters.Terminating|o.Groups[Observers].Terminating != 0:
 		return VolumesGo
-	case o.count(func(m *Member) bool { return m.Pod == Terminating || m.Pod == Present && m.Health == Unknown }) > 0:
+	case o.count((*Member).MayNotEnd) > 0:
 		return MembersUnknown
-	case voters.Blocked&UpTo(founder+1) != 0, o.count(func(m *Member) bool { return m.Group == Voters && m.Ordinal == founder && m.cannotRun() }) > 0:
-		return FounderCannotRun
+	case voters.Blocked&UpTo(o.replicas()) != 0, o.set((*Member).CannotRun)&needed != 0:
+		return VotersCannotRun
 	default:
 		return NoObstacle
 	}
 }
 
-func (m *Member) cannotRun() bool { return m.Stranded || m.Pod == NoPod && m.Refused }
+// holdsTemplateBack reports whether a person keeps a template from the members. Nobody has approved one
+// that is not written yet.
+func (o *Observation) holdsTemplateBack() bool {
+	u, h := &o.Update, &o.Groups[Voters].Hold
+	return u.Withheld || h.Exists && (o.withheld() && !h.RolledOut || (u.Paused || u.Canary > 0) && h.Changes)
+}
+
+// MayNotEnd reports whether nobody knows that a member's Pod goes when it is deleted.
+func (m *Member) MayNotEnd() bool {
+	return m.Pod == Terminating || m.Pod == Present && m.Health == Unknown
+}
+
+// CannotRun reports whether a server has no node, or is refused a Pod.
+func (m *Member) CannotRun() bool {
+	return m.Group == Voters && (m.Stranded || m.Pod == NoPod && m.Refused)
+}
 
 // lifeEnds takes all Pods away before a new life gets its first one. The voters go first, by the same
 // write that gives their template the new life.

@@ -327,15 +327,22 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 		change            func(*Observation)
 		recovery, restore Obstacle
 	}{
-		"nothing":           {func(*Observation) {}, NoObstacle, NoObstacle},
-		"an open record":    {func(o *Observation) { o.Formation = Open }, MajorityMayReturn, RecordsNotReady},
-		"a spoiled record":  {func(o *Observation) { o.Record, o.Unreadable = nil, true }, MajorityMayReturn, RecordsNotReady},
-		"a paused update":   {func(o *Observation) { o.Update.Withheld = true }, TemplateWithheld, TemplateWithheld},
-		"a canary":          {func(o *Observation) { o.Update.Canary, o.Groups[Voters].Hold = 1, Hold{Exists: true} }, TemplateWithheld, TemplateWithheld},
+		"nothing":          {func(*Observation) {}, NoObstacle, NoObstacle},
+		"an open record":   {func(o *Observation) { o.Formation = Open }, MajorityMayReturn, RecordsNotReady},
+		"a spoiled record": {func(o *Observation) { o.Record, o.Unreadable = nil, true }, MajorityMayReturn, RecordsNotReady},
+		"a paused update":  {func(o *Observation) { o.Update.Withheld = true }, TemplateWithheld, TemplateWithheld},
+		"a canary":         {func(o *Observation) { o.Update.Canary, o.Groups[Voters].Hold = 1, Hold{Exists: true} }, TemplateWithheld, TemplateWithheld},
+		"a canary to come": {func(o *Observation) {
+			o.Update.Canary, o.Update.Approved, o.Groups[Voters].Hold = 1, true, Hold{Exists: true, RolledOut: true, Changes: true}
+		}, TemplateWithheld, TemplateWithheld},
+		"no node for another": {func(o *Observation) { o.Members[2].Stranded = true }, NoObstacle, NoObstacle},
+		"the same while clients are served": {func(o *Observation) {
+			o.Members[0].Health, o.Members[2].Stranded = Leading, true
+		}, MajorityMayReturn, VotersCannotRun},
 		"a claim that goes": {func(o *Observation) { o.Groups[Voters].Terminating = SetOf(0) }, VolumesGo, VolumesGo},
 		"a Pod that goes":   {func(o *Observation) { o.Members[2].Pod = Terminating }, MembersUnknown, MembersUnknown},
-		"a foreign claim":   {func(o *Observation) { o.Groups[Voters].Blocked = SetOf(0) }, FounderCannotRun, FounderCannotRun},
-		"no node":           {func(o *Observation) { o.Members[0].Stranded = true }, FounderCannotRun, FounderCannotRun},
+		"a foreign claim":   {func(o *Observation) { o.Groups[Voters].Blocked = SetOf(2) }, VotersCannotRun, VotersCannotRun},
+		"no node":           {func(o *Observation) { o.Members[0].Stranded = true }, VotersCannotRun, VotersCannotRun},
 		"a list of one":     {func(o *Observation) { o.Life.Lists = []Membership{{Voters: SetOf(0)}} }, MajorityMayReturn, NoObstacle},
 		"foreign voters":    {func(o *Observation) { o.Life.Lists = []Membership{{Voters: UpTo(3), ForeignVoters: 2}} }, MajorityMayReturn, NoObstacle},
 		"an observer ahead": {func(o *Observation) { o.Life.Newest = [2]Set{Observers: SetOf(0)} }, DiskNotNewest, NoObstacle},
@@ -357,5 +364,32 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 		if got := o.RestoreObstacle(); got != c.restore || (Next(&restores).Action == BeginLife) != (got == NoObstacle) {
 			t.Errorf("%s: the obstacle of a restore is %d, want %d: %+v", name, got, c.restore, Next(&restores))
 		}
+	}
+}
+
+func TestObserversAreStartedToTellTheirDisks(t *testing.T) {
+	t.Parallel()
+	o := lives()[0]
+	o.Record = &Membership{Voters: UpTo(3), Observers: UpTo(2)}
+	if d := Next(&o); d.ObserverReplicas != 2 {
+		t.Errorf("nobody learns what the observers hold: %+v", d)
+	}
+	if o.Stop = true; Next(&o).ObserverReplicas != 0 {
+		t.Errorf("they are started in an ensemble that is stopped: %+v", Next(&o))
+	}
+}
+
+func TestOneCopyOfARecoveryLetsClientsIn(t *testing.T) {
+	t.Parallel()
+	o := whole(3)
+	o.FromBackup, o.Founders, o.Life.Founder, o.Synced, o.QuorumSize = true, 1, 2, 1, 1
+	o.Record = &Membership{Voters: SetOf(2)}
+	o.Committed = o.Record
+	o.Members = []Member{{Pod: Present, Health: Down, Revision: Current, Stranded: true}, {Ordinal: 2, Pod: Present, Health: Leading, Revision: Current}}
+	if d := Next(&o); d.Reason != JoinersNotReady {
+		t.Errorf("with three voters specified: %+v", d)
+	}
+	if o.Groups[Voters].Desired = 1; Next(&o).Action != CloseFormation {
+		t.Errorf("with one voter specified: %+v", Next(&o))
 	}
 }

@@ -43,7 +43,7 @@ func votersJoin(o *Observation) (Decision, bool) {
 	joiners := UpTo(o.Groups[Voters].Desired) &^ o.Voters()
 	ready := o.set(func(m *Member) bool { return m.Group == Voters && m.Health == Following && m.Pod == Present })
 	switch {
-	case joiners == 0, o.SuperuserUnknown:
+	case joiners == 0, o.SuperuserUnknown, o.oneCopySuffices():
 		return Decision{}, false
 	case o.Update.WrongVersion:
 		return o.anotherVersion(), true

@@ -123,6 +123,8 @@ func (o *Observation) decide(kind Action, reason Reason) Decision {
 	d := Decision{Action: kind, Reason: reason, Apply: !o.Invalid && !o.NameConflict, Replicas: o.unblocked(Voters, o.replicas()), ObserverReplicas: o.Groups[Observers].Live}
 	if o.Stop || o.AwaitsLock || o.Life.Ends {
 		d.Replicas = o.Groups[Voters].Live
+	} else if o.needsEveryDisk() {
+		d.ObserverReplicas = max(d.ObserverReplicas, o.unblocked(Observers, o.Record.Observers.Span()))
 	}
 	return d
 }
