@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -100,6 +101,7 @@ func (b *bundle) collect(ctx context.Context) error {
 	b.events(ctx, namespace)
 	b.list(ctx, "nodes", &corev1.NodeList{})
 	b.members(ctx)
+	b.archive(ctx, namespace, ours)
 	b.operator(ctx)
 	b.write("README.txt", "What kubectl zk collected of the ensemble "+b.ensemble.Namespace+"/"+b.ensemble.Name+" at "+b.now().UTC().Format(time.RFC3339)+".\n"+
 		"Secrets and znodes were not read. Values that may be secret were replaced by "+removed+".\n\n"+leftOut(b.missing))
@@ -212,6 +214,23 @@ func (b *bundle) members(ctx context.Context) {
 				continue
 			}
 			b.write("members/"+r.pod+"-"+of.name+".txt", r.answer)
+		}
+	}
+}
+
+// archive adds the archiver and the Jobs of an ensemble that names a store, with their logs.
+func (b *bundle) archive(ctx context.Context, namespace, ours client.ListOption) {
+	if spec := &b.ensemble.Spec; spec.Backup == nil && spec.Bootstrap.Archive == nil {
+		return
+	}
+	b.list(ctx, "deployments", &appsv1.DeploymentList{}, namespace, ours)
+	b.list(ctx, "jobs", &batchv1.JobList{}, namespace, ours)
+	b.list(ctx, "backups", &v1alpha1.ZooKeeperBackupList{}, namespace, ours)
+	var pods corev1.PodList
+	b.list(ctx, "archive-pods", &pods, namespace, client.MatchingLabels{v1alpha1.LabelArchiveOf: b.ensemble.Name})
+	for _, pod := range pods.Items {
+		for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+			b.logsOf(ctx, "archive/"+c.Name, client.ObjectKeyFromObject(&pod), c.Name)
 		}
 	}
 }

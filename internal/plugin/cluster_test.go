@@ -403,3 +403,16 @@ func TestEveryReasonIsExplained(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusTellsWhatIsWrongWithBackups(t *testing.T) {
+	t.Parallel()
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	e.Status.Conditions = []metav1.Condition{{
+		Type: v1alpha1.ConditionBackedUp, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStoreFailing, Message: "The store fails: it is full",
+	}}
+	var out strings.Builder
+	err := streams{out: &out}.writeStatus(e, nil, nil, statusOptions{})
+	if !regexp.MustCompile(`(?s)\nBackedUp +False +- +StoreFailing\n.*\n! The store fails: it is full\n`).MatchString(out.String()) || err != nil {
+		t.Errorf("%v\n%s", err, &out)
+	}
+}
