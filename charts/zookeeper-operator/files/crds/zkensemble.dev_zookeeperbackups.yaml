@@ -166,7 +166,7 @@ spec:
                 maxLength: 1024
                 type: string
               time:
-                description: time is when the base was taken.
+                description: time is when that transaction was made.
                 format: date-time
                 type: string
               verificationTime:

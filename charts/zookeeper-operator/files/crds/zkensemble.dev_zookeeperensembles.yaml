@@ -246,8 +246,8 @@ spec:
                         minimum: 1
                         type: integer
                       days:
-                        description: days is for how long every base is kept. Defaults
-                          to 14.
+                        description: days is how far back every moment can be restored.
+                          Defaults to 14.
                         format: int32
                         maximum: 36500
                         minimum: 1
