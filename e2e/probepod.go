@@ -58,7 +58,18 @@ func (e *Ensemble) startProbe(ctx context.Context) error {
 // runs the servers' image, which every node has, and gets the binary by exec: so
 // no image has to be built or loaded.
 func (e *Ensemble) startVisitor(ctx context.Context, name string, args ...string) error {
-	pod := e.visitor(name, args)
+	return e.startWithProbe(ctx, e.visitor(name, args))
+}
+
+// startIdleProbe starts a probe that does nothing but what it is asked, beside an ensemble that nothing watches.
+func (e *Ensemble) startIdleProbe(ctx context.Context) error {
+	pod := e.visitor(probePod, nil)
+	pod.Spec.Containers[0].Command = []string{"sleep", "infinity"}
+	return e.startWithProbe(ctx, pod)
+}
+
+func (e *Ensemble) startWithProbe(ctx context.Context, pod *corev1.Pod) error {
+	name := pod.Name
 	if _, err := e.cluster.Kube.CoreV1().Pods(e.Namespace).Create(ctx, pod, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("create the Pod %s: %w", name, err)
 	}

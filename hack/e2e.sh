@@ -33,6 +33,7 @@ if [[ ${1:-} != gate ]]; then
   # Before the specs that use them, whose time is bounded.
   "$LIB/tool.sh" promtool >/dev/null
   "$LIB/tool.sh" prometheus >/dev/null
+  "$LIB/tool.sh" versitygw >/dev/null
   "$LIB/policies.sh" prepare
 fi
 PATH=$(dirname "$("$LIB/binaries.sh" kubectl)"):$PATH

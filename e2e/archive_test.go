@@ -1,0 +1,295 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"archive/zip"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/e2e/history"
+)
+
+// The credentials of the bucket.
+const (
+	accessKey = "key-of-the-archive"
+	secretKey = "secret-of-the-archive"
+)
+
+const claimManifest = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: store}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
+`
+
+// storeManifest is a real S3 server with the bucket backups. Its image has no program that makes
+// the two folders, so mounts do.
+const storeManifest = claimManifest + `---
+apiVersion: v1
+kind: Service
+metadata: {name: s3}
+spec: {selector: {app: s3}, ports: [{port: 7070}]}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: s3}
+spec:
+  selector: {matchLabels: {app: s3}}
+  template:
+    metadata: {labels: {app: s3}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      securityContext: {runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+      volumes: [{name: store, persistentVolumeClaim: {claimName: store}}]
+      containers:
+        - name: s3
+          image: %s
+          command: [/versitygw, --quiet, --access, ` + accessKey + `, --secret, ` + secretKey + `, posix, --sidecar, /store/attributes, /store/buckets]
+          readinessProbe: {tcpSocket: {port: 7070}, periodSeconds: 1}
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+          volumeMounts:
+            - {name: store, mountPath: /store}
+            - {name: store, mountPath: /made/a, subPath: buckets/backups}
+            - {name: store, mountPath: /made/b, subPath: attributes}
+`
+
+// ArchivedTo gives an ensemble an archiver. No schedule comes while a spec runs.
+func ArchivedTo(store v1alpha1.Store) Change {
+	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		later := v1alpha1.Schedule(time.Now().UTC().Add(-time.Hour).Format("4 15 * * *"))
+		s.Backup = &v1alpha1.Backup{Store: store, Schedule: later, Verify: v1alpha1.Verification{Schedule: later}}
+	}
+}
+
+// FromArchive has an ensemble begin with what another one has stored, up to a transaction or, for 0, all of it.
+func FromArchive(store v1alpha1.Store, of *Ensemble, zxid int64) Change {
+	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		source := &v1alpha1.ArchiveSource{Store: &store, Ensemble: v1alpha1.ArchivedEnsemble{Namespace: of.Namespace, Name: of.Name}}
+		if zxid != 0 {
+			source.Target.Zxid = fmt.Sprintf("%#x", zxid)
+		}
+		s.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapArchive, Archive: source}
+	}
+}
+
+var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func() {
+	zk := Watched("archived")
+	var (
+		s3     *Ensemble // only its namespace, for kubectl
+		bucket v1alpha1.Store
+		folder string
+		chosen int64 // a record that was written while the store was down
+	)
+
+	BeforeAll(func(ctx SpecContext) {
+		folder, s3 = buildPlugin(ctx), &Ensemble{Namespace: NewNamespace(ctx, "store")}
+		image := strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
+		s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
+		s3.kubectl(ctx, "kubectl rollout status deployment/s3 --timeout=3m")
+		bucket.S3 = &v1alpha1.S3Store{
+			Bucket: "backups", Prefix: "e2e", Endpoint: "http://s3." + s3.Namespace + ".svc:7070", PathStyle: true, CredentialsSecret: "s3",
+		}
+	}, NodeTimeout(15*time.Minute))
+
+	It("gets a first base that a real server starts from, and one that is wished; then the operator is silent", Label("F4"), func(ctx SpecContext) {
+		over := zk.Disturb("begin an archive")
+		zk.giveCredentials(ctx)
+		ArchivedTo(bucket)(&zk.spec)
+		must(zk.Create(ctx))
+		zk.AwaitHealthy(ctx, beginTimeout)
+		zk.awaitVerified(ctx)
+		zk.kubectlWith(ctx, "", "{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperBackup, metadata: {name: wished}, spec: {ensemble: archived}}", "create", "-f", "-")
+		zk.kubectl(ctx, "kubectl wait --for=condition=Complete zkb/wished --timeout=1m")
+		Expect(zk.kubectlWith(ctx, "", "", "get", "zkb")).To(MatchRegexp(`(?s)archived-\d{8}-\d{6} +archived +Stored +True +0x.*\nwished +archived +Stored +0x`))
+		Expect(zk.plugin(ctx, folder, "", "status", zk.Name)).To(MatchRegexp(`BackedUp +True .* Archiving`))
+		Expect(zk.kubectlWith(ctx, "", "", "get", "pods", "-o", "name", "-l", v1alpha1.LabelEnsemble)).To(HavePrefix("pod/archived-0\npod/archived-1\npod/archived-2\n"))
+		over()
+		Hold(ctx, history.SettleTime+15*time.Second, "it stays backed up", zk.backedUp("True", v1alpha1.ReasonArchiving))
+	}, NodeTimeout(10*time.Minute))
+
+	It("outlives its archiver and its store, whose loss is told within a minute", Label("F5"), func(ctx SpecContext) {
+		over, before, from := zk.Disturb("take the archiver and the store away"), zk.pods(ctx), time.Now()
+		zk.kubectl(ctx, "kubectl delete pod --grace-period=1 -l "+v1alpha1.LabelComponent+"="+v1alpha1.ComponentArchiver)
+		zk.awaitArchived(ctx, zk.Log.Acknowledged())
+
+		s3.kubectl(ctx, "kubectl scale deployment/s3 --replicas=0")
+		Await(ctx, time.Minute, "the status tells of the store", zk.backedUp("False", v1alpha1.ReasonStoreFailing))
+		must(zk.says(ctx, v1alpha1.ConditionReady, "True"))
+		logf("%s", meta.FindStatusCondition(got(zk.Get(ctx)).Status.Conditions, v1alpha1.ConditionBackedUp).Message)
+		chosen = zk.Log.Acknowledged()
+		s3.kubectl(ctx, "kubectl scale deployment/s3 --replicas=1")
+		Await(ctx, 2*time.Minute, "it is backed up again", zk.backedUp("True", v1alpha1.ReasonArchiving))
+		zk.awaitArchived(ctx, zk.Log.Acknowledged())
+		must(zk.allUntouched(before)(ctx))
+		zk.expectWritesWentOn(from)
+		over()
+	}, NodeTimeout(8*time.Minute))
+
+	It("begins another ensemble with exactly the writes up to a chosen one, once a wrong target is corrected", Label("F6"), func(ctx SpecContext) {
+		chosen = max(chosen, 1)
+		at := zk.zxidOf(ctx, chosen)
+		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(bucket, zk, at+1<<40))
+		next.giveCredentials(ctx)
+		must(next.Create(ctx))
+		next.awaitNotRestored(ctx, "does not lead to")
+		must(next.Change(ctx, FromArchive(bucket, zk, at)))
+		next.AwaitReady(ctx)
+		for _, audit := range zk.auditOf(ctx, next, chosen+3) {
+			Expect(audit).To(Equal(history.Audit{UpTo: chosen + 3, Present: chosen, Missing: []int64{chosen + 1, chosen + 2, chosen + 3}}))
+		}
+	}, NodeTimeout(8*time.Minute))
+
+	It("has credentials that reach no member, no log and no bundle", Label("F7"), func(ctx SpecContext) {
+		file := filepath.Join(folder, "bundle.zip")
+		zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file)
+		bundle, texts := got(zip.OpenReader(file)), map[string]string{}
+		defer bundle.Close()
+		for _, packed := range bundle.File {
+			texts["the bundle's "+packed.Name] = string(got(fs.ReadFile(bundle, packed.Name)))
+		}
+		pods := got(cluster.Kube.CoreV1().Pods(zk.Namespace).List(ctx, metav1.ListOptions{})).Items
+		for _, pod := range append(pods, *got(cluster.Operator(ctx))) {
+			texts["the Pod "+pod.Name] = pod.String()
+			for _, c := range append(pod.Spec.InitContainers, pod.Spec.Containers...) {
+				texts["the log of "+pod.Name+"/"+c.Name] = string(got(cluster.Kube.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: c.Name}).DoRaw(ctx)))
+			}
+		}
+		for _, ordinal := range zk.Ordinals() {
+			texts["the files of "+zk.Member(ordinal)] = got(zk.Run(ctx, ordinal, "cat /proc/1/environ; find /etc/zookeeper /etc/archiver /run -type f -exec cat {} + 2>/dev/null; true"))
+		}
+		Expect(slices.Collect(maps.Keys(texts))).To(ContainElements(HavePrefix("the log of archived-archiver-"), HavePrefix("the bundle's archive/run/")))
+		for what, text := range texts {
+			Expect(strings.Contains(text, accessKey) || strings.Contains(text, secretKey)).To(BeFalse(), what)
+		}
+	}, NodeTimeout(3*time.Minute))
+
+	It("alone brings back an ensemble whose namespace is gone, and never an older tree than that one has stored", Label("F8"), func(ctx SpecContext) {
+		last := zk.Log.Acknowledged()
+		zk.awaitArchived(ctx, last)
+		zk.Retire(ctx)
+		gone := *got(zk.Get(ctx))
+		must(cluster.Kube.CoreV1().Namespaces().Delete(ctx, zk.Namespace, metav1.DeleteOptions{}))
+		Await(ctx, 3*time.Minute, "the namespace is gone", func(ctx context.Context) error {
+			if _, err := cluster.Kube.CoreV1().Namespaces().Get(ctx, gone.Namespace, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
+				return errors.Join(errors.New("it is there"), err)
+			}
+			return nil
+		})
+
+		again := Unwatched(NewNamespace(ctx, "again"), zk.Name, Replicas(1), FromArchive(bucket, zk, 0), ArchivedTo(bucket))
+		zk.Namespace = "" // nothing is left to take away
+		again.giveCredentials(ctx)
+		must(again.Create(ctx))
+		must(again.startIdleProbe(ctx))
+		again.AwaitReady(ctx)
+		Expect(again.auditOf(ctx, again, last)).To(ConsistOf(history.Audit{UpTo: last, Present: last}))
+		Await(ctx, 2*time.Minute, "it has an archive of its own", again.backedUp("True", v1alpha1.ReasonArchiving))
+
+		again.kubectl(ctx, "kubectl delete zke archived --cascade=foreground")
+		again.kubectl(ctx, "kubectl delete pvc --all")
+		must(again.Create(ctx))
+		again.awaitNotRestored(ctx, "an earlier ensemble of this name")
+	}, NodeTimeout(12*time.Minute))
+})
+
+var _ = Describe("An archive on a claim", full, Label("archive"), func() {
+	It("is added to an ensemble that runs, passes its test, is removed, and begins another ensemble", Label("F9"), func(ctx SpecContext) {
+		claim := v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}
+		zk := Unwatched(NewNamespace(ctx, "claimed"), "claimed", Replicas(1))
+		must(zk.Create(ctx))
+		must(zk.startIdleProbe(ctx))
+		zk.AwaitReady(ctx)
+		kept := got(zk.CreateZnode(ctx, 0, "/kept", "on a volume"))
+		must(zk.Change(ctx, ArchivedTo(claim)))
+		Await(ctx, 2*time.Minute, "the status tells of the claim that is missing", func(ctx context.Context) error {
+			return errors.Join(zk.backedUp("False", v1alpha1.ReasonArchiverDown)(ctx), zk.mentions(ctx, `persistentvolumeclaim "store" not found`))
+		})
+		zk.kubectlWith(ctx, "", claimManifest, "apply", "-f", "-")
+		zk.awaitVerified(ctx)
+
+		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil }))
+		zk.kubectl(ctx, "kubectl wait --for=delete pod -l "+v1alpha1.LabelArchiveOf+" --timeout=2m")
+		next := Unwatched(zk.Namespace, "next", Replicas(1), FromArchive(claim, zk, 0))
+		must(next.Create(ctx))
+		next.AwaitReady(ctx)
+		Expect(zk.getZnodeAt(ctx, next.clientOf(next.Member(0)), "/kept")).To(Equal(kept))
+	}, NodeTimeout(12*time.Minute))
+})
+
+func (e *Ensemble) giveCredentials(ctx context.Context) {
+	GinkgoHelper()
+	e.kubectl(ctx, "kubectl create secret generic s3 --from-literal=accessKeyId="+accessKey+" --from-literal=secretAccessKey="+secretKey)
+}
+
+func (e *Ensemble) backedUp(status, reason string) func(context.Context) error {
+	return func(ctx context.Context) error { return e.saysWhy(ctx, v1alpha1.ConditionBackedUp, status, reason) }
+}
+
+// awaitVerified waits until a base has passed its test.
+func (e *Ensemble) awaitVerified(ctx context.Context) {
+	GinkgoHelper()
+	Await(ctx, 4*time.Minute, "a base is verified", func(ctx context.Context) error {
+		list := &v1alpha1.ZooKeeperBackupList{}
+		err := errors.Join(e.backedUp("True", v1alpha1.ReasonArchiving)(ctx), e.cluster.Client.List(ctx, list, client.InNamespace(e.Namespace)))
+		if err == nil && (len(list.Items) == 0 || !meta.IsStatusConditionTrue(list.Items[0].Status.Conditions, v1alpha1.ConditionVerified)) {
+			err = fmt.Errorf("the backups are %+v", list.Items)
+		}
+		return err
+	})
+}
+
+func (e *Ensemble) awaitNotRestored(ctx context.Context, words string) {
+	GinkgoHelper()
+	Await(ctx, 3*time.Minute, "the status says why nothing is restored", func(ctx context.Context) error {
+		return errors.Join(e.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonArchiveNotRestored), e.mentions(ctx, words))
+	})
+}
+
+// zxidOf is the transaction that made a record of the writer.
+func (e *Ensemble) zxidOf(ctx context.Context, record int64) int64 {
+	GinkgoHelper()
+	return got(e.GetZnode(ctx, e.Leader(), fmt.Sprintf("/e2e/records/r%08d", record))).Czxid
+}
+
+// awaitArchived waits until the store leads to a record of the writer.
+func (e *Ensemble) awaitArchived(ctx context.Context, record int64) {
+	GinkgoHelper()
+	to := fmt.Sprintf("--to=%#x", e.zxidOf(ctx, record))
+	Await(ctx, 2*time.Minute, fmt.Sprintf("the store has record %d", record), func(ctx context.Context) error {
+		pods, err := e.cluster.Kube.CoreV1().Pods(e.Namespace).List(ctx, metav1.ListOptions{LabelSelector: v1alpha1.LabelComponent + "=" + v1alpha1.ComponentArchiver})
+		if err != nil || len(pods.Items) != 1 {
+			return errors.Join(errors.New("there is not one archiver"), err)
+		}
+		_, err = e.cluster.Exec(ctx, e.Namespace, pods.Items[0].Name, "run", nil, "/zookeeper-archiver", "check", to, "--result-file=/dev/null")
+		return err
+	})
+}
+
+// auditOf looks for the writer's records through each member of any ensemble.
+func (e *Ensemble) auditOf(ctx context.Context, other *Ensemble, upTo int64) (audits []history.Audit) {
+	GinkgoHelper()
+	out := got(e.askProbe(ctx, append([]string{"audit", strconv.FormatInt(upTo, 10)}, other.addresses(other.Members())...)...))
+	for _, entry := range got(decodeAll[history.Entry](out)) {
+		audits = append(audits, *entry.Audit)
+	}
+	Expect(audits).To(HaveLen(len(other.Members())))
+	return audits
+}
