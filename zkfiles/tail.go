@@ -55,19 +55,19 @@ type Wanted struct {
 // Tail copies what a leader has committed from its logs, again and again. It remembers where it
 // was, so a copy reads little more than it writes. The zero value is ready, for one caller at a time.
 type Tail struct {
-	epoch uint32 // of the leader; in another one the logs may have been truncated
-	marks []mark // the newest last
+	epoch  uint32  // of the leader; in another one the logs may have been truncated
+	places []place // the newest last
 }
 
-// mark is where a transaction begins.
-type mark struct {
+// place is where a transaction begins.
+type place struct {
 	log    Name
 	offset int64
 	zxid   Zxid
 }
 
-// keptMarks is enough for several readers, each of which may ask again for what it got.
-const keptMarks = 8
+// keptPlaces is enough for several readers, each of which may ask again for what it got.
+const keptPlaces = 8
 
 // Copy writes the next transactions as a log, and nothing where there are none. The two folders
 // are version-2 of dataDir and of dataLogDir. It may end early, as where the leader's own disk is
@@ -89,13 +89,13 @@ func (t *Tail) Copy(dst io.Writer, data, logs fs.FS, wanted Wanted) error {
 	if err != nil {
 		return err
 	}
-	err = c.read(logs, folder.Logs, t.marks)
-	for _, m := range []mark{c.begin, c.end} {
+	err = c.read(logs, folder.Logs, t.places)
+	for _, m := range []place{c.begin, c.end} {
 		if m.zxid != 0 {
-			t.marks = append(slices.DeleteFunc(t.marks, func(old mark) bool { return old == m }), m)
+			t.places = append(slices.DeleteFunc(t.places, func(old place) bool { return old == m }), m)
 		}
 	}
-	t.marks = t.marks[max(0, len(t.marks)-keptMarks):]
+	t.places = t.places[max(0, len(t.places)-keptPlaces):]
 	if damage, is := errors.AsType[*Error](err); is {
 		err = fmt.Errorf("%w: %s: offset %d: %s", ErrGap, damage.File, damage.Offset, damage.Detail)
 	}
@@ -109,9 +109,9 @@ func (t *Tail) Copy(dst io.Writer, data, logs fs.FS, wanted Wanted) error {
 type tailCopy struct {
 	Wanted
 	out        *LogWriter
-	last       Zxid // that the reader has
-	elected    Zxid // the last transaction before the leader's epoch; 0 where After is of that epoch
-	begin, end mark // the last transaction up to After, and the last that was written
+	last       Zxid  // that the reader has
+	elected    Zxid  // the last transaction before the leader's epoch; 0 where After is of that epoch
+	begin, end place // the last transaction up to After, and the last that was written
 }
 
 // findElection finds the transaction with which the epoch of After ended.
@@ -135,13 +135,13 @@ func (c *tailCopy) findElection(data fs.FS) error {
 }
 
 // read goes through the logs, from the one that may have After.
-func (c *tailCopy) read(fsys fs.FS, logs []File, marks []mark) error {
+func (c *tailCopy) read(fsys fs.FS, logs []File, places []place) error {
 	for len(logs) > 1 && logs[1].Zxid <= c.After {
 		logs = logs[1:]
 	}
 	for i, log := range logs {
-		from := mark{log: log.Name}
-		for _, m := range marks {
+		from := place{log: log.Name}
+		for _, m := range places {
 			if m.log == log.Name && m.zxid <= c.After && m.zxid > from.zxid {
 				from = m
 			}
@@ -160,8 +160,8 @@ func (c *tailCopy) read(fsys fs.FS, logs []File, marks []mark) error {
 	return nil
 }
 
-// readLog reads a log from a mark, and reports whether the copy is complete.
-func (c *tailCopy) readLog(fsys fs.FS, from mark) (done bool, err error) {
+// readLog reads a log from a place, and reports whether the copy is complete.
+func (c *tailCopy) readLog(fsys fs.FS, from place) (done bool, err error) {
 	file, err := fsys.Open(from.log.String())
 	if err != nil {
 		return false, err
@@ -184,7 +184,7 @@ func (c *tailCopy) readLog(fsys fs.FS, from mark) (done bool, err error) {
 			return false, nil
 		}
 		if err == nil {
-			done, err = c.take(txn, mark{from.log, txn.Offset, txn.Zxid})
+			done, err = c.take(txn, place{from.log, txn.Offset, txn.Zxid})
 		}
 		if err != nil {
 			return false, err
@@ -194,7 +194,7 @@ func (c *tailCopy) readLog(fsys fs.FS, from mark) (done bool, err error) {
 }
 
 // take copies a transaction where it is the next one, and reports whether the copy is complete.
-func (c *tailCopy) take(txn *Txn, at mark) (done bool, err error) {
+func (c *tailCopy) take(txn *Txn, at place) (done bool, err error) {
 	if txn.Zxid == c.After && !c.Time.IsZero() && !txn.Time.Equal(c.Time) {
 		return false, fmt.Errorf("%w: its %s is of %s, not of %s", ErrOtherHistory, txn.Zxid,
 			txn.Time.Format(time.RFC3339Nano), c.Time.UTC().Format(time.RFC3339Nano))

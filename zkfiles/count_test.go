@@ -1,0 +1,46 @@
+package zkfiles
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// In the files of real servers, at each of their transactions.
+func TestACountIsThatOfTheTree(t *testing.T) {
+	t.Parallel()
+	compared := 0
+	for _, release := range []string{"3.7.2", "3.8.6", "3.9.5"} {
+		files := os.DirFS(filepath.Join("testdata", release))
+		folder, err := ReadFolder(files)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for txn, err := range Transactions(files, folder.Logs) {
+			if err != nil {
+				t.Fatal(err)
+			}
+			cut, err := PlanCut(files, files, txn.Zxid)
+			if err != nil {
+				continue // not every one can be reached
+			}
+			tree, errTree := cut.Tree("/")
+			got, errCount := cut.Count()
+			want := Count{Reserved: max(3, got.Reserved)}
+			for _, node := range tree {
+				if node.Owner == 0 {
+					want.Nodes++
+				}
+				if node.Container || node.TTL > 0 {
+					want.Expiring++
+				}
+			}
+			if compared++; got != want || errTree != nil || errCount != nil {
+				t.Errorf("%s at %s: got %+v, want %+v: %v, %v", release, txn.Zxid, got, want, errTree, errCount)
+			}
+		}
+	}
+	if compared < 30 {
+		t.Errorf("only %d states were compared", compared)
+	}
+}
