@@ -2,7 +2,6 @@ package agent
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -32,17 +31,17 @@ import (
 // archived is three real servers with their agents, a real store, and the real archiver.
 type archived struct {
 	*testing.T
-	release, program, settings string
-	members                    [3]*keeper
-	servers                    [3]*realserver.Server
-	store                      *realserver.S3
-	config                     contract.Config
-	written                    int
+	release, program, settings, heap string
+	members                          [3]*keeper
+	servers                          [3]*realserver.Server
+	store                            *realserver.S3
+	config                           contract.Config
+	written                          int
 }
 
 func newArchived(t *testing.T, release, more string) *archived {
 	t.Helper()
-	a := &archived{T: t, release: release, program: filepath.Join(t.TempDir(), contract.Program), store: realserver.LaunchS3(t)}
+	a := &archived{T: t, release: release, heap: "128m", program: filepath.Join(t.TempDir(), contract.Program), store: realserver.LaunchS3(t)}
 	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
@@ -75,7 +74,7 @@ func (a *archived) start(ordinals ...int) {
 		k := a.members[i]
 		config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\n%s", k.DataDir, k.LogDir, a.settings)
 		a.servers[i] = realserver.Launch(a.T, realserver.Jars(a.T, a.release), filepath.Dir(k.DataDir), config, i+1,
-			"-Dzookeeper.forceSnapshotSync=true", "-Xmx"+cmp.Or(os.Getenv("ZK_ARCHIVE_HEAP"), "128m"))
+			"-Dzookeeper.forceSnapshotSync=true", "-Xmx"+a.heap)
 	}
 	for _, i := range ordinals {
 		a.await(fmt.Sprintf("server %d serves", i+1), func() bool {

@@ -64,14 +64,16 @@ func (a Archive) plan(ctx context.Context, target Target, damaged map[string]boo
 		return nil, refuse("%s has no base %s", a.Folder, target.Base)
 	}
 	p := &plan{to: target.To}
-	if p.to == (backup.Point{}) {
-		if p.to.Zxid = named[0].Zxid; target.Base == "" {
-			if p.to, err = a.latest(ctx, named[len(named)-1]); err != nil {
-				return nil, err
-			}
+	if target == (Target{}) {
+		if p.to, err = a.latest(ctx, bases[len(bases)-1]); err != nil {
+			return nil, err
 		}
 	}
 	named = slices.DeleteFunc(named, func(b Base) bool { return damaged[b.key()] || isAfter(b.Point, p.to) })
+	if len(named) > 0 && p.to == (backup.Point{}) {
+		p.base, p.to.Zxid = named[0], named[0].Zxid // the first of its name
+		return p, nil
+	}
 	if len(named) > 0 {
 		p.base = named[len(named)-1]
 		if found, err := a.follow(ctx, p, damaged); found || err != nil {

@@ -40,6 +40,7 @@ func NewBatch(after zkfiles.Zxid, log []byte) (*Batch, error) {
 	var content bytes.Buffer
 	h := sha256.New()
 	zip := gzip.NewWriter(io.MultiWriter(&content, h))
+	zip.ModTime = time.Now() // so another try has another key, where the first left a damaged object
 	_, err = zip.Write(log)
 	err = errors.Join(err, zip.Close())
 	b.Content, b.Sum = content.Bytes(), sum(h)

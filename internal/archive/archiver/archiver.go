@@ -59,7 +59,8 @@ type Archiver struct {
 	catalog sync.Mutex
 
 	mu       sync.Mutex
-	surveyed time.Time
+	surveyed time.Time             // when all segments were listed
+	asked    time.Time             // since when a list of the bases is awaited
 	bases    []archive.Base        // the oldest first
 	unproved map[archive.Base]bool // in the store, and not read back as they were written
 	chains   archive.Chains
@@ -158,8 +159,9 @@ func kindOf(j job, err error) contract.Kind {
 	}
 }
 
-// contradicted reports whether the store has another history than the ensemble. The caller holds mu.
-func (a *Archiver) contradicted() bool { return a.problems[shipping].Kind == contract.Contradiction }
+// contradicts reports whether a job has found another history in the store than the ensemble has.
+// The caller holds mu.
+func (a *Archiver) contradicts(j job) bool { return a.problems[j].Kind == contract.Contradiction }
 
 // newest is the last state in the store, zero where there is no base. The caller holds mu.
 func (a *Archiver) newest() archive.Point {

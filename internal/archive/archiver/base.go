@@ -10,6 +10,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // longestRest is the most intervals between two tries of a base. Each has the leader read its tree.
@@ -51,7 +52,7 @@ func (a *Archiver) due(now time.Time) (name string, due bool) {
 	defer a.mu.Unlock()
 	a.wishes = slices.DeleteFunc(a.wishes, a.has)
 	switch {
-	case a.contradicted():
+	case a.contradicts(shipping):
 		return "", false
 	case len(a.bases) == 0 || a.broken() || a.tickPassed(now):
 		for ; ; now = now.Add(time.Second) {
@@ -72,8 +73,15 @@ func (a *Archiver) has(name string) bool {
 // broken reports whether the newest base does not lead to the present: the leader does not continue
 // its chain, or the store has lost a part of that.
 func (a *Archiver) broken() bool {
-	newest := a.newest().Zxid
-	return a.gap && newest <= a.head.Zxid || len(a.chains) > 0 && newest < a.chains[len(a.chains)-1].End.Zxid
+	return a.gap && a.bases[len(a.bases)-1].Zxid <= a.head.Zxid || a.newest().Zxid < a.highest()
+}
+
+// highest is the last transaction that any object names.
+func (a *Archiver) highest() zkfiles.Zxid {
+	if len(a.chains) == 0 {
+		return a.newest().Zxid
+	}
+	return max(a.newest().Zxid, a.chains[len(a.chains)-1].End.Zxid)
 }
 
 // tickPassed reports whether the schedule has had a tick since the last base. However many were
@@ -101,15 +109,15 @@ func (a *Archiver) takeBase(ctx context.Context) error {
 	if !due {
 		return nil
 	}
-	var before archive.Point
-	a.locked(func() { before = a.newest() })
+	var before zkfiles.Zxid
+	a.locked(func() { before = a.highest() })
 	draft, err := a.fetchBase(ctx)
 	if err != nil {
 		return err
 	}
 	defer draft.Close()
-	if draft.Zxid < before.Zxid {
-		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before.Zxid)
+	if draft.Zxid < before {
+		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before)
 	}
 	draft.Name = name
 	a.locked(func() { a.unproved[draft.Base] = true })

@@ -62,6 +62,8 @@ func (a *Archiver) checkedBases(ctx context.Context) (bases []archive.Base, err 
 func (a *Archiver) listBases(ctx context.Context) error {
 	a.catalog.Lock()
 	defer a.catalog.Unlock()
+	a.locked(func() { a.asked = time.Now() })
+	defer a.locked(func() { a.asked = time.Time{} })
 	bases, err := a.archive.Bases(ctx)
 	if err == nil {
 		a.locked(func() { a.bases = slices.DeleteFunc(bases, func(b archive.Base) bool { return a.unproved[b] }) })
@@ -125,7 +127,7 @@ func (a *Archiver) survey(ctx context.Context) error {
 func (a *Archiver) retain(ctx context.Context, cleared zkfiles.Zxid) (zkfiles.Zxid, error) {
 	var bases []archive.Base
 	a.locked(func() {
-		if !a.contradicted() {
+		if !a.contradicts(shipping) && !a.contradicts(basing) {
 			bases = slices.Clone(a.bases)
 		}
 	})

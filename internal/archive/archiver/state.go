@@ -65,7 +65,7 @@ func (a *Archiver) State() contract.State {
 			continue
 		}
 		wish := contract.Wish{Name: name, Problem: member.Plain(a.problems[basing].Message)}
-		if wish.Problem == "" && s.Problem != nil && (!s.Listed || a.contradicted()) {
+		if wish.Problem == "" && s.Problem != nil && (!s.Listed || a.contradicts(shipping)) {
 			wish.Problem = s.Problem.Message
 		}
 		s.Wishes = append(s.Wishes, wish)
@@ -102,6 +102,10 @@ func (a *Archiver) gravest() *contract.Problem {
 			if problem := a.problems[j]; problem.Kind == kind {
 				return &contract.Problem{Kind: kind, Message: member.Plain(problem.Message)}
 			}
+		}
+		// Nothing ends a call to a file system that hangs.
+		if kind == contract.StoreUnreachable && !a.asked.IsZero() && time.Since(a.asked) > 3*a.Store.Patience/2 {
+			return &contract.Problem{Kind: kind, Message: string(listing) + ": it does not answer"}
 		}
 	}
 	return nil

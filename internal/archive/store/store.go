@@ -1,6 +1,6 @@
 // Package store keeps objects in a bucket of S3 or in a folder. It knows nothing of what they hold.
 //
-// No call waits for ever, no object is replaced, and no error holds a credential.
+// No call waits for a bucket for ever, no object is replaced, and no error holds a credential.
 package store
 
 import (

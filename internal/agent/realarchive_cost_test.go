@@ -1,0 +1,107 @@
+package agent
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+)
+
+// TestWhatAnArchiveCosts measures, and proves nothing. It needs a quiet machine, and runs where
+// ZK_ARCHIVE_MB is the size of the tree, such as 200. The data is random, so it does not compress.
+func TestWhatAnArchiveCosts(t *testing.T) {
+	megabytes, _ := strconv.Atoi(os.Getenv("ZK_ARCHIVE_MB"))
+	if megabytes == 0 {
+		t.Skip("measures: set ZK_ARCHIVE_MB=200")
+	}
+	const nodeSize = 2000
+	a := newArchived(t, realserver.Releases[len(realserver.Releases)-1], "")
+	a.heap = fmt.Sprintf("%dm", 128+4*megabytes)
+	a.start(0, 1, 2)
+	leader, _ := a.leader()
+	client := a.members[leader].connect()
+	var filling errgroup.Group
+	filling.SetLimit(64)
+	for i := range megabytes * 1e6 / nodeSize {
+		filling.Go(func() error {
+			data := make([]byte, nodeSize)
+			_, _ = rand.Read(data)
+			return second(client.Create(fmt.Sprint("/n", i), data, 0, zk.WorldACL(zk.PermAll)))
+		})
+	}
+	a.must(filling.Wait())
+
+	// write does so until it is told that it is enough, and returns how long each write took.
+	write := func(enough func() bool) (took []time.Duration) {
+		for len(took) == 0 || !enough() {
+			began := time.Now()
+			a.must(second(client.Set("/n0", make([]byte, 200), -1)))
+			took = append(took, time.Since(began))
+		}
+		return took
+	}
+	lasting := func(d time.Duration) func() bool {
+		end := time.Now().Add(d)
+		return func() bool { return time.Now().After(end) }
+	}
+	tell := func(what string, took []time.Duration) {
+		slices.Sort(took)
+		t.Logf("%s: %d writes, p50 %s, p99 %s", what, len(took), took[len(took)/2], took[len(took)*99/100])
+	}
+
+	// Rounds take turns, so that the warming of the servers counts for both.
+	round := time.Duration(megabytes) * 100 * time.Millisecond
+	var without, with []time.Duration
+	var oldest time.Duration
+	var r archiver
+	for range 3 {
+		without = append(without, write(lasting(round))...)
+		r = a.archive("5s")
+		a.caughtUp(r)
+		with = append(with, write(lasting(round))...)
+		oldest = max(oldest, time.Since(r.state().Time))
+		r.kill()
+	}
+	tell("without an archiver", without)
+	tell("with an archiver", with)
+	t.Logf("the archive was up to %s behind at the end of a round", oldest.Round(time.Millisecond))
+
+	r = a.archive("5s")
+	a.caughtUp(r)
+	began, asked := time.Now(), lasting(0)
+	response, err := http.Post("http://"+r.address+contract.BasesPath+"?name=measured", "", nil)
+	a.must(err)
+	a.must(response.Body.Close())
+	tell("during a base", write(func() bool {
+		if !asked() {
+			return false
+		}
+		asked = lasting(100 * time.Millisecond)
+		return len(r.state().Wishes) == 0
+	}))
+	t.Logf("a base took %s", time.Since(began).Round(time.Millisecond))
+	t.Logf("it has %d bytes", a.caughtUp(r).Bases[0].Bytes)
+	r.kill()
+	t.Logf("the archiver needed %d MiB", r.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10)
+	a.kill(0, 1, 2)
+
+	to := newKeeper(t, "", awaited)
+	restore := a.command(contract.Restore, "--member", to.openArchive(func() member.State { return member.State{} }))
+	_, _ = to.volumes.prepare(t.Context(), to.Options)
+	began = time.Now()
+	a.must(restore.Run())
+	t.Logf("a restore took %s until the member had its files, and needed %d MiB",
+		time.Since(began).Round(time.Millisecond), restore.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10)
+}

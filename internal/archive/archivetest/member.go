@@ -1,0 +1,129 @@
+package archivetest
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
+	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Digest is that of the super user of each [Member].
+const Digest = "super:digest"
+
+// Member answers as an agent does at the archive port. Its fields are changed within [Member.Do].
+type Member struct {
+	Address string
+	// History is what it has committed. Without one it does not lead.
+	History History
+	// Purged is the last transaction that its logs have lost.
+	Purged zkfiles.Zxid
+	// Data is whether it takes a backup. The files of one go to Received.
+	Data     member.Data
+	Received string
+	// Stall keeps bases from being sent until it is closed.
+	Stall chan struct{}
+	// Bases and Polls count what was asked.
+	Bases, Polls int
+
+	t  *testing.T
+	mu sync.Mutex
+}
+
+// NewMember starts one that ends with the test.
+func NewMember(t *testing.T, history History) *Member {
+	t.Helper()
+	m := &Member{t: t, History: history, Data: member.DataUndecided, Received: t.TempDir()}
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET "+member.TransactionsPath, m.transactions)
+	mux.HandleFunc("GET "+member.BackupPath, m.base)
+	mux.HandleFunc("PUT "+member.BackupPath, m.receive)
+	mux.HandleFunc("GET "+member.DataPath, func(w http.ResponseWriter, _ *http.Request) {
+		m.Do(func() { _, _ = io.WriteString(w, string(m.Data)) })
+	})
+	server := httptest.NewUnstartedServer(mux)
+	server.TLS = link.AgentTLS(func() string { return Digest })
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	m.Address = server.Listener.Addr().String()
+	return m
+}
+
+// Do reads or changes the member between two answers.
+func (m *Member) Do(do func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	do()
+}
+
+// Write commits more transactions, and returns all.
+func (m *Member) Write(n int) (all History) {
+	m.Do(func() {
+		m.History = m.History.Then(m.History.Last()+1, n)
+		all = m.History
+	})
+	return all
+}
+
+func (m *Member) transactions(w http.ResponseWriter, r *http.Request) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.Polls++
+	after, _ := zkfiles.ParseZxid(r.URL.Query().Get(member.TransactionsAfter))
+	at, _ := time.Parse(time.RFC3339, r.URL.Query().Get(member.TransactionsTime))
+	switch same := m.History.Between(after-1, after); {
+	case len(m.History) == 0:
+		http.Error(w, "this member does not lead", http.StatusMisdirectedRequest)
+	case m.History.Last() < after:
+		http.Error(w, "it has not come so far", http.StatusRequestedRangeNotSatisfiable)
+	case after < m.Purged || len(same) == 0:
+		http.Error(w, "its logs do not continue there", http.StatusGone)
+	case !at.IsZero() && !same[0].Time.Equal(at):
+		http.Error(w, "it has another history", http.StatusConflict)
+	default:
+		w.Header().Set(member.TransactionsCommitted, m.History.Last().String())
+		_, _ = w.Write(m.History.Between(after, m.History.Last()).Log())
+	}
+}
+
+func (m *Member) base(w http.ResponseWriter, r *http.Request) {
+	var history History
+	var stall chan struct{}
+	m.Do(func() { history, stall, m.Bases = m.History, m.Stall, m.Bases+1 })
+	if len(history) == 0 {
+		http.Error(w, "this member does not lead", http.StatusMisdirectedRequest)
+		return
+	}
+	if stall != nil {
+		select {
+		case <-stall:
+		case <-r.Context().Done():
+		}
+	}
+	_, _ = w.Write(history.Backup(m.t))
+}
+
+func (m *Member) receive(w http.ResponseWriter, r *http.Request) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.Data != member.DataAwaited {
+		http.Error(w, "this member does not wait for a backup", http.StatusConflict)
+		return
+	}
+	manifest, err := backup.Read(r.Body, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(m.Received, name)) })
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
+		return
+	}
+	m.Data = member.DataPresent
+	_ = json.NewEncoder(w).Encode(member.BackupTaken{Zxid: manifest.Zxid.String()})
+}
