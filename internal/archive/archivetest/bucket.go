@@ -2,6 +2,7 @@ package archivetest
 
 import (
 	"fmt"
+	"html"
 	"io"
 	"maps"
 	"net/http"
@@ -81,7 +82,7 @@ func (b *Bucket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case fault == Refusing || fault == Full && r.Method == http.MethodPut || fault == Garbling && r.Method == http.MethodDelete:
 		w.WriteHeader(http.StatusForbidden)
-		_, _ = fmt.Fprintf(w, "<Error><Code>AccessDenied</Code><Message>%s: %s</Message></Error>", fault, r.Header.Get("Authorization"))
+		_, _ = fmt.Fprintf(w, "<Error><Code>AccessDenied</Code><Message>%s: %s</Message></Error>", fault, html.EscapeString(r.Header.Get("Authorization")))
 	default:
 		b.Do(func() { b.answer(w, r, body) })
 	}

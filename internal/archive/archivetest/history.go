@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"hash/adler32"
 	"os"
+	"slices"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -35,7 +36,7 @@ func (h History) Then(first zkfiles.Zxid, n int) History {
 
 // ThenAt is [History.Then] from a time on, and with the data of the nodes.
 func (h History) ThenAt(first zkfiles.Zxid, n int, at time.Time, data string) History {
-	h = h[:len(h):len(h)]
+	h = slices.Clip(h)
 	for i := range n {
 		zxid, at := first+zkfiles.Zxid(i), at.Add(time.Duration(i)*time.Second).Truncate(time.Millisecond).UTC()
 		h = append(h, &zkfiles.Txn{

@@ -153,7 +153,8 @@ func (v *invocation) open(ctx context.Context) (err error) {
 	if err := json.Unmarshal([]byte(v.Getenv(contract.EnvConfig)), &v.config); err != nil {
 		return fmt.Errorf("%s: %w", contract.EnvConfig, err)
 	}
-	if e := v.config.Ensemble; (v.from == "" || v.name == contract.Run) && !(archive.IsName(e.Namespace) && archive.IsName(e.Name) && archive.IsName(e.UID)) {
+	e := v.config.Ensemble
+	if named := archive.IsName(e.Namespace) && archive.IsName(e.Name) && archive.IsName(e.UID); !named && (v.from == "" || v.name == contract.Run) {
 		return fmt.Errorf("%s needs the namespace, name and UID of an ensemble", contract.EnvConfig)
 	}
 	v.store, err = store.Open(ctx, v.config.Store, v.mounts)

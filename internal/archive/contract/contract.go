@@ -40,6 +40,8 @@ const (
 )
 
 // Directories in the archiver's container.
+//
+//nolint:gosec // These are paths.
 const (
 	CredentialsDir = "/etc/archiver/credentials" // for S3; absent: those of the environment
 	CADir          = "/etc/archiver/ca"          // whose certificates the store may have; absent: the public authorities
