@@ -272,8 +272,14 @@ func (e *Ensemble) zxidOf(ctx context.Context, record int64) int64 {
 // awaitArchived waits until the store leads to a record of the writer.
 func (e *Ensemble) awaitArchived(ctx context.Context, record int64) {
 	GinkgoHelper()
-	to := fmt.Sprintf("--to=%#x", e.zxidOf(ctx, record))
-	Await(ctx, 2*time.Minute, fmt.Sprintf("the store has record %d", record), func(ctx context.Context) error {
+	e.awaitStored(ctx, e.zxidOf(ctx, record))
+}
+
+// awaitStored waits until the store leads to a transaction.
+func (e *Ensemble) awaitStored(ctx context.Context, zxid int64) {
+	GinkgoHelper()
+	to := fmt.Sprintf("--to=%#x", zxid)
+	Await(ctx, 2*time.Minute, fmt.Sprintf("the store has %#x", zxid), func(ctx context.Context) error {
 		pods, err := e.cluster.Kube.CoreV1().Pods(e.Namespace).List(ctx, metav1.ListOptions{LabelSelector: v1alpha1.LabelComponent + "=" + v1alpha1.ComponentArchiver})
 		if err != nil || len(pods.Items) != 1 {
 			return errors.Join(errors.New("there is not one archiver"), err)

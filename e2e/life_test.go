@@ -131,6 +131,37 @@ var _ = Describe("An ensemble that is restored in place", Ordered, full, Serial,
 	}, NodeTimeout(12*time.Minute))
 })
 
+var _ = Describe("An ensemble with an archive", full, Label("F11", "life"), func() {
+	It("goes back to a moment in place, serves on while that is refused, and is archived in its new life", func(ctx SpecContext) {
+		folder := buildPlugin(ctx)
+		zk := Unwatched(NewNamespace(ctx, "rewound"), "rewound", ArchivedTo(v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}))
+		zk.kubectlWith(ctx, "", claimManifest, "apply", "-f", "-")
+		must(zk.Create(ctx))
+		must(zk.startIdleProbe(ctx))
+		zk.AwaitReady(ctx)
+		Await(ctx, 3*time.Minute, "it is backed up", zk.backedUp("True", v1alpha1.ReasonArchiving))
+		kept := got(zk.CreateZnode(ctx, 0, "/kept", "before the mistake"))
+		zk.awaitStored(ctx, got(zk.CreateZnode(ctx, 0, "/mistake", "after it")).Czxid)
+
+		before := zk.pods(ctx)
+		tooLate := strings.Replace(fmt.Sprintf(restoreManifest, zk.Name, got(zk.Get(ctx)).UID), "from: Backup",
+			"from: Archive, archive: {ensemble: {name: rewound}, target: {zxid: '0x7700000001'}}", 1)
+		zk.kubectlWith(ctx, "", tooLate, "create", "-f", "-")
+		zk.kubectl(ctx, "kubectl wait --for=condition=Stalled zkr/back --timeout=2m")
+		Expect(zk.kubectlWith(ctx, "", "", "get", "zkr", "-o", "wide")).To(MatchRegexp("CheckFailed .* Nothing was changed: .* does not lead to 0x7700000001"))
+		must(zk.allUntouched(before)(ctx))
+
+		zk.plugin(ctx, folder, "", "restore", zk.Name, "--from-archive", "--in-place", "--yes", "--to", fmt.Sprintf("%#x", kept.Czxid))
+		zk.AwaitReady(ctx)
+		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
+
+		zk.awaitStored(ctx, got(zk.CreateZnode(ctx, 0, "/later", "in the new life")).Czxid)
+		zk.plugin(ctx, folder, "", "restore", zk.Name, "--from-archive", "--in-place", "--yes")
+		zk.AwaitReady(ctx)
+		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": "", "/later": "in the new life"})(ctx))
+	}, NodeTimeout(15*time.Minute))
+})
+
 const restoreManifest = "{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperRestore, metadata: {name: back}, spec: {ensemble: %s, confirm: %s/0, from: Backup}}"
 
 // killOperatorFrom kills the operator when the ensemble has come to one of some reasons, and waits for the next.
