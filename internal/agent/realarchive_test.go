@@ -245,7 +245,7 @@ func archiveRealServers(t *testing.T) {
 	a := newArchived(t, release, "preAllocSize=64\nsnapCount=200\n")
 	a.start(0, 1, 2)
 	r := a.archive("100ms")
-	first := a.caughtUp(r)
+	a.caughtUp(r)
 	from := a.written
 
 	t.Log("archivers are killed at any moment, and two run at once")
@@ -288,10 +288,8 @@ func archiveRealServers(t *testing.T) {
 	a.start(ghostly)
 	a.write(20)
 	s := a.caughtUp(r)
-	for _, base := range s.Bases {
-		if base.UntilZxid != s.Zxid || base.Zxid > first.Zxid && base.Time.After(first.Time.Add(time.Second)) {
-			t.Errorf("the chain has not held: %+v", s.Bases)
-		}
+	if len(s.Bases) != 1 || s.Bases[0].UntilZxid != s.Zxid {
+		t.Errorf("the chain has not held: %+v", s.Bases)
 	}
 
 	t.Log("an idle ensemble stays idle")
@@ -328,7 +326,7 @@ func archiveRealServers(t *testing.T) {
 	t.Log("the leader purges what was not archived")
 	r.kill()
 	purgedFrom := a.written
-	a.write(700)
+	a.write(1200) // six logs at least
 	purge := exec.CommandContext(t.Context(), "java", "-cp", realserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
 		a.members[ghostly].LogDir, a.members[ghostly].DataDir, "-n", "3")
 	a.must(purge.Run())
