@@ -9,7 +9,6 @@ cd "$ROOT"
 CONCURRENT=(
   ./controllers/kube
   ./internal/agent ./internal/agent/keys ./internal/agent/metrics ./internal/agent/probe ./internal/agent/resolve ./internal/agent/supervise
-  ./internal/archive/archiver
   ./internal/zkclient ./internal/zkclient/fourletter ./internal/zkclient/tunnel ./internal/zkclient/zkclienttest
 )
 

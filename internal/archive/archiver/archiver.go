@@ -59,10 +59,10 @@ type Archiver struct {
 	catalog sync.Mutex
 
 	mu       sync.Mutex
-	surveyed time.Time             // when all segments were listed
-	asked    time.Time             // since when a list of the bases is awaited
-	bases    []archive.Base        // the oldest first
-	unproved map[archive.Base]bool // in the store, and not read back as they were written
+	surveyed time.Time       // when all segments were listed
+	asked    time.Time       // since when a list of the bases is awaited
+	bases    []archive.Base  // the oldest first
+	unproved map[string]bool // the hashes of bases that were not read back as they were written
 	chains   archive.Chains
 	head     archive.Point // where shipping goes on
 	gap      bool          // the leader does not continue at head
@@ -78,7 +78,7 @@ type Archiver struct {
 func New(o Options) (*Archiver, error) {
 	a := &Archiver{
 		Options: o, archive: archive.Of(o.Store, o.Config.Ensemble), members: link.Members{Hosts: o.Config.Servers},
-		wake: make(chan struct{}, 1), unproved: map[archive.Base]bool{}, problems: map[job]contract.Problem{},
+		wake: make(chan struct{}, 1), unproved: map[string]bool{}, problems: map[job]contract.Problem{},
 	}
 	if o.Config.Servers == "" {
 		return nil, errors.New("the configuration names no servers")

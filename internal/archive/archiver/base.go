@@ -120,15 +120,15 @@ func (a *Archiver) takeBase(ctx context.Context) error {
 		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before)
 	}
 	draft.Name = name
-	a.locked(func() { a.unproved[draft.Base] = true })
+	a.locked(func() { a.unproved[draft.Sum] = true })
 	if err := a.archive.AddBase(ctx, draft); err != nil {
 		return err
 	}
 	a.catalog.Lock()
 	defer a.catalog.Unlock()
 	a.locked(func() {
-		delete(a.unproved, draft.Base)
-		a.bases = append(slices.DeleteFunc(a.bases, func(b archive.Base) bool { return b == draft.Base }), draft.Base)
+		delete(a.unproved, draft.Sum)
+		a.bases = append(slices.DeleteFunc(a.bases, func(b archive.Base) bool { return b.Sum == draft.Sum }), draft.Base)
 		slices.SortStableFunc(a.bases, func(x, y archive.Base) int { return cmp.Compare(x.Zxid, y.Zxid) })
 		a.lastBase, a.stored = began, a.stored+draft.Bytes
 	})

@@ -55,7 +55,7 @@ func (a *Archiver) checkedBases(ctx context.Context) (bases []archive.Base, err 
 			return bases, err
 		}
 		a.Log.Warn("Leaving out a base", "why", err)
-		a.locked(func() { a.unproved[newest] = true })
+		a.locked(func() { a.unproved[newest.Sum] = true })
 	}
 }
 
@@ -66,7 +66,7 @@ func (a *Archiver) listBases(ctx context.Context) error {
 	defer a.locked(func() { a.asked = time.Time{} })
 	bases, err := a.archive.Bases(ctx)
 	if err == nil {
-		a.locked(func() { a.bases = slices.DeleteFunc(bases, func(b archive.Base) bool { return a.unproved[b] }) })
+		a.locked(func() { a.bases = slices.DeleteFunc(bases, func(b archive.Base) bool { return a.unproved[b.Sum] }) })
 	}
 	return err
 }
@@ -166,7 +166,7 @@ func (a *Archiver) checkOnce(ctx context.Context, base archive.Base) error {
 	}
 	err := a.archive.CheckBase(ctx, base)
 	if _, damaged := errors.AsType[*archive.Damage](err); damaged {
-		a.locked(func() { a.unproved[base] = true })
+		a.locked(func() { a.unproved[base.Sum] = true })
 	} else if err == nil {
 		a.checked = base
 	}
