@@ -35,10 +35,10 @@ func clientOf(password string) link.Client {
 func TestTheArchivePortIsClosedWithoutItsFlag(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
-	k.archive.address = freeAddress(t)
+	k.archive.address = "no address at which anybody could listen"
 	k.must(k.serveArchive(t.Context(), nil))
-	if _, err := clientOf(password).Data(t.Context(), k.archive.address); !errors.Is(err, link.ErrNoLeader) {
-		t.Errorf("it answers: %v", err)
+	if k.archive.open = true; k.serveArchive(t.Context(), nil) == nil {
+		t.Error("it does not listen with its flag either")
 	}
 }
 

@@ -147,7 +147,7 @@ func TestAfterARestoreInPlaceEachTimeMeansItsOwnHistory(t *testing.T) {
 func TestATimeThatFitsTwoPlacesIsRefused(t *testing.T) {
 	t.Parallel()
 	h := archivetest.History{}.Then(e1+1, 10).ThenAt(e2+1, 10, archivetest.Start.Add(2*time.Second), "data")
-	for _, edges := range [][]zkfiles.Zxid{{e1 + 1, e2 + 10}, {e1 + 1, e1 + 10, e2 + 2, e2 + 10}} {
+	for _, edges := range [][]zkfiles.Zxid{{e1 + 1, e2 + 10}, {e1 + 1, e1 + 10, e2 + 2, e2 + 10}, {e1 + 1, e1 + 7, e1 + 8, e1 + 9, e1 + 10, e2 + 2, e2 + 10}} {
 		s := newShelf(t)
 		s.base(h, e1+1, "first")
 		s.segments(h, edges...)

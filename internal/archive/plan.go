@@ -97,7 +97,7 @@ func (a Archive) latest(ctx context.Context, newest Base) (backup.Point, error) 
 }
 
 // lookAhead is how many segments after the target are looked at, for those of a second archiver
-// that begin before it, and for a clock that went back.
+// that begin before it.
 const lookAhead = 200
 
 // follow adds the segments after the base to a plan, and reports whether they lead to its end.
@@ -105,21 +105,11 @@ func (a Archive) follow(ctx context.Context, p *plan, damaged map[string]bool) (
 	if p.base.Zxid == p.to.Zxid {
 		return true, nil
 	}
-	var listed []Segment
-	beyond := 0
-	for segment, err := range a.Segments(ctx, p.base.Zxid) {
-		if err != nil {
-			return false, err
-		}
-		if !damaged[segment.key()] {
-			listed = append(listed, segment)
-		}
-		if isAfter(segment.Point, p.to) {
-			if beyond++; beyond > lookAhead {
-				break
-			}
-		}
+	listed, err := a.segmentsUntil(ctx, p)
+	if err != nil {
+		return false, err
 	}
+	listed = slices.DeleteFunc(listed, func(s Segment) bool { return damaged[s.key()] })
 	slices.SortStableFunc(listed, func(a, b Segment) int { return cmp.Compare(a.After, b.After) })
 	end := p.base.Point
 	for _, segment := range listed {
@@ -130,11 +120,32 @@ func (a Archive) follow(ctx context.Context, p *plan, damaged map[string]bool) (
 			if p.segments = append(p.segments, segment); segment.Zxid > end.Zxid && !isAfter(end, p.to) {
 				end = segment.Point
 			}
-		case !isAfter(segment.Point, p.to):
-			return false, clocksDiffer(end, segment.Point)
 		}
 	}
 	return reaches(end, p.to), nil
+}
+
+// segmentsUntil lists the segments after the base of a plan, up to some behind its end. For a time
+// all later names are read too: after a leader whose clock was ahead, the time comes once more.
+func (a Archive) segmentsUntil(ctx context.Context, p *plan) (listed []Segment, err error) {
+	var late Point // the first that is after the end
+	beyond := 0
+	for segment, err := range a.Segments(ctx, p.base.Zxid) {
+		switch {
+		case err != nil:
+			return nil, err
+		case isAfter(segment.Point, p.to):
+			late, beyond = cmp.Or(late, segment.Point), beyond+1
+		case beyond > 0:
+			return nil, clocksDiffer(late, segment.Point)
+		}
+		if beyond <= lookAhead {
+			listed = append(listed, segment)
+		} else if p.to.Time.IsZero() {
+			break
+		}
+	}
+	return listed, nil
 }
 
 func clocksDiffer(later, earlier Point) error {

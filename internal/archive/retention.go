@@ -13,7 +13,7 @@ import (
 
 // Expired counts the oldest bases that a retention lets go. A base stays until the one after it is
 // old enough, for it is needed for the states in between. Age is counted from the newest base at
-// most, so neither a wrong clock nor an ensemble that is down empties the archive.
+// most, so neither a wrong clock of the archiver nor an ensemble that is down empties the archive.
 func Expired(bases []Base, r contract.Retention, now time.Time) int {
 	if len(bases) == 0 {
 		return 0

@@ -53,6 +53,10 @@ type Archiver struct {
 	schedule cron.Schedule // nil for none
 	wake     chan struct{} // a base may be due
 	checked  archive.Base  // the last that retention read back
+	// The store may have these, and did not say. They are settled before anything else of their kind
+	// is written, so a store that cannot be read does not fill with tries.
+	doubtfulBase  *archive.Base
+	doubtfulBatch *archive.Batch
 
 	// catalog is held while bases are listed or one is added, so that a list is never older than
 	// what is known.
@@ -141,12 +145,17 @@ func (a *Archiver) note(ctx context.Context, j job, err error) bool {
 
 var errContradiction = errors.New("the archive is not that of this ensemble's history, so nothing is added or deleted; give the ensemble another prefix")
 
-func kindOf(j job, err error) contract.Kind {
+// isDamage reports whether the store has answered, with other bytes than it was given.
+func isDamage(err error) bool {
 	_, damaged := errors.AsType[*archive.Damage](err)
+	return damaged
+}
+
+func kindOf(j job, err error) contract.Kind {
 	switch {
 	case errors.Is(err, errContradiction):
 		return contract.Contradiction
-	case damaged:
+	case isDamage(err):
 		return contract.StoreNotSafe
 	case errors.Is(err, store.ErrFailed):
 		return contract.StoreUnreachable

@@ -219,6 +219,59 @@ func TestAStoreInTroubleIsToldAndLosesNothing(t *testing.T) {
 	}
 }
 
+// What may have arrived is not written again, under the same name or under another.
+func TestAStoreThatCannotBeReadDoesNotFill(t *testing.T) {
+	w := newWorld(t)
+	r := w.run()
+	w.has(r, w.leader.Write(0))
+	w.fault(archivetest.WriteOnly)
+	wished := w.leader.Write(1)
+	r.Wish("wished")
+	w.await(r, "both have failed", func(s contract.State) bool {
+		return len(s.Wishes) == 1 && s.Wishes[0].Problem != "" && len(w.keys("log")) > 0 && len(w.keys("bases")) > 1
+	})
+	h := w.leader.Write(2)
+	if w.polled(r); len(w.keys("log")) != 1 || len(w.keys("bases")) != 2 {
+		t.Errorf("the store has %q and %q", w.keys("log"), w.keys("bases"))
+	}
+	w.fault(archivetest.Sound)
+	if s := w.has(r, h); len(w.keys("bases")) != 2 || s.Bases[0].Name != "wished" || s.Bases[0].Zxid != wished.Last().String() {
+		t.Errorf("%+v in %q", s, w.keys("bases"))
+	}
+	w.restores(h)
+}
+
+func TestEachDamagedSegmentAtTheEndIsShippedAgain(t *testing.T) {
+	w := newWorld(t)
+	r := w.run()
+	w.has(r, w.leader.Write(0))
+	w.has(r, w.leader.Write(2))
+	h := w.leader.Write(2)
+	w.has(r, h)
+	r.stop()
+	for _, key := range w.keys("log") {
+		w.bucket.Do(func() { w.bucket.Objects[key] = []byte("damaged") })
+	}
+	w.await(w.run(), "they are written again", func(s contract.State) bool { return s.StoredBytes > 0 })
+	w.restores(h)
+}
+
+// Without transactions nothing else would tell that the newest base is of a tree that was undone.
+func TestANewLifeGetsABaseAtOnce(t *testing.T) {
+	w := newWorld(t)
+	w.config.Continuous = false
+	r, before := w.run(), w.leader.Write(0)
+	w.has(r, before)
+	r.stop()
+	w.config.Life = e9.Epoch() - 1
+	r = w.run()
+	w.tells(r, contract.NoLeader)
+	w.leader.Do(func() { w.leader.History = before[:2].Then(e9+1, 2) })
+	if s := w.has(r, w.leader.Write(0)); len(s.Bases) != 2 {
+		t.Errorf("%+v", s)
+	}
+}
+
 func TestAnIdleArchiverLearnsThatTheStoreIsDown(t *testing.T) {
 	w := newWorld(t)
 	r := w.run()
@@ -304,6 +357,7 @@ func TestAnotherHistoryStopsTheArchiver(t *testing.T) {
 			w.leader.Do(func() { w.leader.History = archivetest.History{}.ThenAt(e1+1, length, time.Now(), "other") })
 			w.tells(r, contract.Contradiction)
 			r.Wish("wished")
+			w.leader.Do(func() { w.leader.History = nil }) // nobody leads for a while
 			w.polled(r)
 			if s := r.State(); len(w.keys("bases")) != 1 || len(w.keys("log")) != 1 || s.Wishes[0].Problem == "" {
 				t.Errorf("%+v", s)

@@ -70,10 +70,11 @@ func (a *Archiver) has(name string) bool {
 	return slices.ContainsFunc(a.bases, func(b archive.Base) bool { return b.Name == name })
 }
 
-// broken reports whether the newest base does not lead to the present: the leader does not continue
-// its chain, or the store has lost a part of that.
+// broken reports whether the newest base does not lead to the present: it is of an earlier life, the
+// leader does not continue its chain, or the store has lost a part of that.
 func (a *Archiver) broken() bool {
-	return a.gap && a.bases[len(a.bases)-1].Zxid <= a.head.Zxid || a.newest().Zxid < a.highest()
+	base := a.bases[len(a.bases)-1].Zxid
+	return base.Epoch() < a.Config.Life || a.gap && base <= a.head.Zxid || a.newest().Zxid < max(a.highest(), a.head.Zxid)
 }
 
 // highest is the last transaction that any object names.
@@ -102,6 +103,9 @@ func (a *Archiver) tickPassed(now time.Time) bool {
 func (a *Archiver) takeBase(ctx context.Context) error {
 	began := time.Now()
 	// The leader is spared while the store is down, and another archiver may have done the work.
+	if err := a.settleBase(ctx); err != nil {
+		return err
+	}
 	if err := a.listBases(ctx); err != nil {
 		return err
 	}
@@ -119,9 +123,15 @@ func (a *Archiver) takeBase(ctx context.Context) error {
 	if draft.Zxid < before {
 		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before)
 	}
+	if draft.Zxid.Epoch() < a.Config.Life {
+		return fmt.Errorf("%w: the one that answers is of an earlier life", link.ErrNoLeader)
+	}
 	draft.Name = name
 	a.locked(func() { a.unproved[draft.Sum] = true })
 	if err := a.archive.AddBase(ctx, draft); err != nil {
+		if !isDamage(err) {
+			a.doubtfulBase = &draft.Base
+		}
 		return err
 	}
 	a.catalog.Lock()
@@ -133,6 +143,23 @@ func (a *Archiver) takeBase(ctx context.Context) error {
 		a.lastBase, a.stored = began, a.stored+draft.Bytes
 	})
 	a.Log.Info("Stored a base", "name", name, "zxid", draft.Zxid, "bytes", draft.Bytes, "took", time.Since(began).Round(time.Millisecond))
+	return nil
+}
+
+// settleBase finds out whether the store has the base of the last try after all. A second one of its
+// name would be another tree.
+func (a *Archiver) settleBase(ctx context.Context) error {
+	base := a.doubtfulBase
+	if base == nil {
+		return nil
+	}
+	switch err := a.archive.CheckBase(ctx, *base); {
+	case err == nil:
+		a.locked(func() { delete(a.unproved, base.Sum) })
+	case !isDamage(err):
+		return err
+	}
+	a.doubtfulBase = nil
 	return nil
 }
 

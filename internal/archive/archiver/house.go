@@ -12,29 +12,33 @@ import (
 
 // start finds where the archive ends. It lists only what is after the last base but one, whose
 // chain may not have reached the last one yet. A process may have been killed before it read back
-// what it wrote, so the last base and the last segment are read back now.
+// what it wrote, so the last base and the last segments are read back now, until one is sound.
 func (a *Archiver) start(ctx context.Context) error {
 	bases, err := a.checkedBases(ctx)
 	if err != nil || len(bases) == 0 {
 		return err
 	}
 	from := bases[max(0, len(bases)-2)].Point
-	var chains, before archive.Chains
-	var last archive.Segment
+	var segments []archive.Segment
 	for segment, err := range a.archive.Segments(ctx, from.Zxid) {
 		if err != nil {
 			return err
 		}
-		before, chains, last = chains, chains.With(segment.After, segment.Point), segment
+		segments = append(segments, segment)
 	}
-	if len(chains) > 0 {
-		err := a.archive.CheckSegment(ctx, last)
-		if _, damaged := errors.AsType[*archive.Damage](err); damaged {
-			a.Log.Warn("Shipping a segment again", "why", err)
-			chains = before
-		} else if err != nil {
+	for ; len(segments) > 0; segments = segments[:len(segments)-1] {
+		err := a.archive.CheckSegment(ctx, segments[len(segments)-1])
+		if err == nil {
+			break
+		}
+		if !isDamage(err) {
 			return err
 		}
+		a.Log.Warn("Shipping a segment again", "why", err)
+	}
+	var chains archive.Chains
+	for _, segment := range segments {
+		chains = chains.With(segment.After, segment.Point)
 	}
 	a.locked(func() { a.chains, a.head = chains, chains.Reach(from) })
 	return nil
@@ -51,7 +55,7 @@ func (a *Archiver) checkedBases(ctx context.Context) (bases []archive.Base, err 
 		}
 		newest := bases[len(bases)-1]
 		err := a.archive.CheckBase(ctx, newest)
-		if _, damaged := errors.AsType[*archive.Damage](err); !damaged {
+		if !isDamage(err) {
 			return bases, err
 		}
 		a.Log.Warn("Leaving out a base", "why", err)
@@ -165,7 +169,7 @@ func (a *Archiver) checkOnce(ctx context.Context, base archive.Base) error {
 		return nil
 	}
 	err := a.archive.CheckBase(ctx, base)
-	if _, damaged := errors.AsType[*archive.Damage](err); damaged {
+	if isDamage(err) {
 		a.locked(func() { a.unproved[base.Sum] = true })
 	} else if err == nil {
 		a.checked = base

@@ -1,6 +1,7 @@
 package archiver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,35 +19,32 @@ import (
 const deposedRounds = 8
 
 func (a *Archiver) keepShipping(ctx context.Context) {
-	for behind := 0; ctx.Err() == nil; {
+	var contradiction error
+	for behind, rest := 0, time.Duration(1); ctx.Err() == nil; {
 		more, err := a.ship(ctx)
 		if behind++; !errors.Is(err, link.ErrBehind) {
 			behind = 0
 		}
-		if behind > deposedRounds || errors.Is(err, zkfiles.ErrOtherHistory) {
-			err = fmt.Errorf("%w: %w", errContradiction, err)
+		switch {
+		case behind > deposedRounds || errors.Is(err, zkfiles.ErrOtherHistory):
+			contradiction = fmt.Errorf("%w: %w", errContradiction, err)
+		case err == nil || errors.Is(err, zkfiles.ErrGap): // only a leader's word ends it
+			contradiction = nil
 		}
-		if !a.note(ctx, shipping, err) || !more {
-			pause(ctx, a.Interval, nil)
+		if rest = min(2*rest, longestRest); !isDamage(err) { // each try may leave an object behind
+			rest = 1
+		}
+		if !a.note(ctx, shipping, cmp.Or(contradiction, err)) || !more {
+			pause(ctx, rest*a.Interval, nil)
 		}
 	}
 }
 
 // ship stores the next transactions, and reports whether to go on at once.
 func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
-	var head archive.Point
-	a.locked(func() {
-		if a.head.Zxid == 0 {
-			a.head = a.newest()
-		}
-		head = a.head
-	})
+	head, at := a.position()
 	if head.Zxid == 0 {
 		return false, nil // the first base comes first
-	}
-	at := head.Time
-	if at.Nanosecond() == 0 {
-		at = time.Time{} // it may be that of a base without a log, and of no transaction
 	}
 	var log []byte
 	var committed zkfiles.Zxid
@@ -65,23 +63,49 @@ func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 		a.locked(func() { a.lags(committed != head.Zxid && committed.Counter() != 0, time.Now()) })
 		return false, nil
 	}
-	batch, err := archive.NewBatch(head.Zxid, log)
-	if err != nil {
-		return false, err
+	if a.doubtfulBatch == nil || a.doubtfulBatch.After != head.Zxid {
+		if a.doubtfulBatch, err = archive.NewBatch(head.Zxid, log); err != nil {
+			a.locked(func() { a.lags(true, time.Now()) })
+			return false, err
+		}
 	}
+	return len(log) >= member.TransactionsLimit, a.storeBatch(ctx, committed)
+}
+
+// position is where shipping goes on, and the time of that transaction, zero where it is not known.
+func (a *Archiver) position() (head archive.Point, at time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.head.Zxid == 0 {
+		a.head = a.newest()
+	}
+	// The time of a base without a log is a whole second, and that of no transaction.
+	if a.head.Time.Nanosecond() == 0 && slices.ContainsFunc(a.bases, func(b archive.Base) bool { return b.Zxid == a.head.Zxid }) {
+		return a.head, time.Time{}
+	}
+	return a.head, a.head.Time
+}
+
+// storeBatch stores the transactions that were read last.
+func (a *Archiver) storeBatch(ctx context.Context, committed zkfiles.Zxid) error {
+	batch := a.doubtfulBatch
 	a.locked(func() {
 		a.behind = time.Time{}
 		a.lags(true, batch.Since)
 	})
-	if err := a.archive.AddSegment(ctx, batch); err != nil {
-		return false, err
+	err := a.archive.AddSegment(ctx, batch)
+	if err == nil || isDamage(err) {
+		a.doubtfulBatch = nil
+	}
+	if err != nil {
+		return err
 	}
 	a.locked(func() {
 		a.head, a.chains, a.stored = batch.Point, a.chains.With(batch.After, batch.Point), a.stored+int64(len(batch.Content))
 		a.behind = time.Time{}
 		a.lags(batch.Zxid < committed, batch.Time)
 	})
-	return len(log) >= member.TransactionsLimit, nil
+	return nil
 }
 
 // lags notes whether something is committed and not stored, and since when unless that is known.

@@ -28,9 +28,15 @@ const (
 	Refusing  Fault = "refusing" // each request, and it quotes the credentials
 	Full      Fault = "full"
 	Silent    Fault = "silent"
-	Garbling  Fault = "garbling"  // it keeps half of what it is given, and deletes nothing
-	Forgetful Fault = "forgetful" // it keeps nothing
+	Garbling  Fault = "garbling"   // it keeps half of what it is given, and deletes nothing
+	Forgetful Fault = "forgetful"  // it keeps nothing
+	WriteOnly Fault = "write-only" // it keeps and lists all, and refuses to give any of it back
 )
+
+func (f Fault) refuses(r *http.Request) bool {
+	refused := map[Fault]string{Full: http.MethodPut, Garbling: http.MethodDelete, WriteOnly: http.MethodGet}
+	return f == Refusing || refused[f] == r.Method && !r.URL.Query().Has("list-type")
+}
 
 // Bucket is as much of S3 as the archive uses, with faults. Like some real ones, it ignores the
 // condition of a write. Its fields are changed within [Bucket.Do].
@@ -80,7 +86,7 @@ func (b *Bucket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch b.Do(func() { fault = b.Fault }); {
 	case fault == Silent:
 		<-r.Context().Done()
-	case fault == Refusing || fault == Full && r.Method == http.MethodPut || fault == Garbling && r.Method == http.MethodDelete:
+	case fault.refuses(r):
 		w.WriteHeader(http.StatusForbidden)
 		_, _ = fmt.Fprintf(w, "<Error><Code>AccessDenied</Code><Message>%s: %s</Message></Error>", fault, html.EscapeString(r.Header.Get("Authorization")))
 	default:

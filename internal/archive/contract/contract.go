@@ -96,6 +96,8 @@ type Config struct {
 	// Servers is the host name that has the addresses of all members. Several may be given with
 	// commas, and each with a port.
 	Servers string `json:"servers,omitempty"`
+	// Life is that of the ensemble. Where all bases are of earlier epochs, one is taken at once.
+	Life uint32 `json:"life,omitempty"`
 	// Continuous says that transactions are archived between the bases.
 	Continuous bool `json:"continuous,omitempty"`
 	// Schedule is when bases are taken: five fields of cron, in UTC. Without one there is a
