@@ -14,6 +14,8 @@ CONCURRENT=(
 
 KUBEBUILDER_ASSETS=$("$LIB/envtest-assets.sh")
 export KUBEBUILDER_ASSETS
+# Many packages start an API server each, and on two processors they wait for one another.
+export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m
 for version in "${ZOOKEEPER_VERSIONS[@]}"; do
   "$LIB/zookeeper-jars.sh" "$version" >/dev/null
 done

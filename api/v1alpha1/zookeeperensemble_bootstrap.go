@@ -93,7 +93,11 @@ type RestoreTarget struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^0x[0-9a-f]+$')",message="zxid must be 0x and hexadecimal digits in lower case; write it in quotes, such as '0x500000007'"
 	Zxid string `json:"zxid,omitempty"`
 
-	// time chooses the last transaction that was not later, by the leader's clock.
+	// time chooses the last transaction that was not later, by the leader's clock. It is
+	// a whole second, such as "2026-11-26T14:02:11Z".
 	// +optional
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Format=date-time
+	// +kubebuilder:validation:Pattern=`^2\d{3}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$`
 	Time *metav1.Time `json:"time,omitempty"`
 }

@@ -45,7 +45,7 @@ func Deployment(in Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	in.mountDigest(pod, &c)
 	pod.Containers = []corev1.Container{c}
 
-	spec := corev1ac.PodSpec()
+	spec, meta := corev1ac.PodSpec(), in.podMeta(v1alpha1.ComponentArchiver)
 	if err := json.Unmarshal(encoded(pod), spec); err != nil {
 		return nil, fmt.Errorf("decode the archiver's Pod: %w", err)
 	}
@@ -57,12 +57,13 @@ func Deployment(in Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
 			WithRevisionHistoryLimit(1).
 			WithStrategy(appsv1ac.DeploymentStrategy().WithType(appsv1.RecreateDeploymentStrategyType)).
 			WithSelector(metav1ac.LabelSelector().WithMatchLabels(Selector(e.Name))).
-			WithTemplate(corev1ac.PodTemplateSpec().WithLabels(Labels(e.Name, v1alpha1.ComponentArchiver)).WithSpec(spec))), nil
+			WithTemplate(corev1ac.PodTemplateSpec().WithLabels(meta.Labels).WithAnnotations(meta.Annotations).WithSpec(spec))), nil
 }
 
 func (in Input) runConfig() contract.Config {
 	b := in.Ensemble.Spec.Backup
 	config := in.config(&b.Store)
+	config.Life = uint32(in.life())
 	config.Continuous = b.Archive != v1alpha1.ArchiveNone
 	if schedule := Schedule(b); schedule != v1alpha1.ScheduleNever {
 		config.Schedule = string(schedule)

@@ -130,7 +130,7 @@ func (in Input) job(name, component string, pod *corev1.PodSpec) *batchv1.Job {
 					},
 				},
 			}},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: Labels(e.Name, component)}, Spec: *pod},
+			Template: corev1.PodTemplateSpec{ObjectMeta: in.podMeta(component), Spec: *pod},
 		},
 	}
 }

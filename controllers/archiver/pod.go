@@ -3,6 +3,7 @@ package archiver
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -49,6 +50,32 @@ func IsOurs(e *v1alpha1.ZooKeeperEnsemble, o metav1.Object) bool {
 	return metav1.IsControlledBy(o, e) || len(o.GetOwnerReferences()) == 0 && ours.Matches(labels.Set(o.GetLabels()))
 }
 
+// IsKeptByAnother reports whether the StatefulSet of some members names another operator. Admission may
+// have removed the name; the ensemble is kept all the same then.
+func IsKeptByAnother(members *appsv1.StatefulSet, operator string) bool {
+	return cmp.Or(members.Annotations[v1alpha1.AnnotationOperator], operator) != operator
+}
+
+// meshKey is that of a label or an annotation by which a Pod stays out of a service mesh.
+var meshKey = regexp.MustCompile(`^(sidecar\.istio\.io/inject|istio\.io/dataplane-mode|linkerd\.io/inject)$`)
+
+// podMeta is the metadata of a Pod of one component. It stays out of a mesh if the members do: beside
+// a proxy an init container has no network, and a Job never ends.
+func (in Input) podMeta(component string) metav1.ObjectMeta {
+	meta, asked := metav1.ObjectMeta{Labels: Labels(in.Ensemble.Name, component)}, &in.Ensemble.Spec.Pod
+	for key, value := range asked.Labels {
+		if meshKey.MatchString(key) {
+			metav1.SetMetaDataLabel(&meta, key, value)
+		}
+	}
+	for key, value := range asked.Annotations {
+		if meshKey.MatchString(key) {
+			metav1.SetMetaDataAnnotation(&meta, key, value)
+		}
+	}
+	return meta
+}
+
 // Owner makes an object go with its ensemble.
 func Owner(e *v1alpha1.ZooKeeperEnsemble) metav1.OwnerReference {
 	return *metav1.NewControllerRef(e, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
@@ -62,12 +89,27 @@ func (in Input) server() *corev1.Container {
 
 const serverContainer = "zookeeper"
 
+// life is that of the members' template.
+func (in Input) life() member.Life {
+	text, _ := in.argument(member.FlagLife)
+	life, _ := member.ParseLife(text)
+	return life
+}
+
+// argument is the value of a flag of the members' agent.
+func (in Input) argument(name string) (string, bool) {
+	for _, argument := range in.server().Command {
+		if value, is := strings.CutPrefix(argument, flag(name, "")); is {
+			return value, true
+		}
+	}
+	return "", false
+}
+
 // servers is the host name of all members, in the cluster domain that they keep.
 func (in Input) servers() string {
-	for _, argument := range in.server().Command {
-		if suffix, is := strings.CutPrefix(argument, "--"+member.FlagHostSuffix+"="); is {
-			return suffix
-		}
+	if suffix, is := in.argument(member.FlagHostSuffix); is {
+		return suffix
 	}
 	return in.Members.Spec.ServiceName
 }
@@ -77,7 +119,7 @@ func (in Input) backup() *v1alpha1.Backup {
 	return cmp.Or(in.Ensemble.Spec.Backup, &v1alpha1.Backup{})
 }
 
-// pod is a Pod without containers. It runs where the members may, as their user, and
+// pod is a Pod without containers. It has the node selector and the tolerations of the members, runs as their user, and
 // pulls its images as they do.
 func (in Input) pod() *corev1.PodSpec {
 	members := in.Members.Spec.Template.Spec.DeepCopy()

@@ -7,6 +7,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
@@ -59,7 +60,7 @@ func VerifyJob(in Input, base *contract.Base) *batchv1.Job {
 
 	job := in.job(VerifyName(in.Ensemble.Name), contract.Verify, pod)
 	job.Annotations[BaseAnnotation] = base.Name
-	job.Spec.Template.Annotations = map[string]string{configAnnotation: zooCfg}
+	metav1.SetMetaDataAnnotation(&job.Spec.Template.ObjectMeta, configAnnotation, zooCfg)
 	job.Spec.ActiveDeadlineSeconds = new(int64(verifySeconds))
 	return job
 }
@@ -69,6 +70,9 @@ func VerifyJob(in Input, base *contract.Base) *batchv1.Job {
 func (in Input) verifyServer(pod *corev1.PodSpec) corev1.Container {
 	members := in.server().DeepCopy()
 	flags := slices.DeleteFunc(slices.Clone(in.Ensemble.Spec.JVM.Flags), func(f string) bool { return !strings.HasPrefix(f, "-Djute.maxbuffer") })
+	if extra, set := in.Ensemble.Spec.Config["jute.maxbuffer.extrasize"]; set {
+		flags = append(flags, "-Dzookeeper.jute.maxbuffer.extrasize="+strings.TrimSpace(extra))
+	}
 	c := corev1.Container{
 		Name:            serverContainer,
 		Image:           members.Image,

@@ -70,7 +70,8 @@ func (r *Reconciler) ensure(ctx context.Context, seen *observed, draft *kube.Dra
 	case kube.IsTerminating(live):
 		return kube.Terminating(live)
 	}
-	_, _, err := r.Ensure(ctx, draft, live, func(ctx context.Context) error { return r.unchanged(ctx, seen) })
+	written, _, err := r.Ensure(ctx, draft, live, func(ctx context.Context) error { return r.unchanged(ctx, seen) })
+	seen.rewritten = seen.rewritten || written
 	return err
 }
 

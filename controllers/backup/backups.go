@@ -56,6 +56,9 @@ func (seen *observed) base(name string) *contract.Base {
 	return nil
 }
 
+// mirrorsAtOnce keeps a pass short, whatever an archiver answers.
+const mirrorsAtOnce = 10
+
 // syncBackups has the objects say what the store holds, and passes on the wishes among them.
 func (r *Reconciler) syncBackups(ctx context.Context, seen *observed) error {
 	var refused kube.Refusals
@@ -64,7 +67,8 @@ func (r *Reconciler) syncBackups(ctx context.Context, seen *observed) error {
 	}
 	if seen.listed() && seen.held() == "" {
 		for _, base := range seen.state.Bases {
-			if !seen.taken[base.Name] && len(base.Name) <= maxName && validation.IsDNS1123Subdomain(base.Name) == nil {
+			if !seen.taken[base.Name] && seen.mirrored < mirrorsAtOnce && len(base.Name) <= maxName && validation.IsDNS1123Subdomain(base.Name) == nil {
+				seen.mirrored++
 				refused = append(refused, r.mirror(ctx, seen, base.Name))
 			}
 		}
@@ -120,8 +124,11 @@ func (r *Reconciler) passOn(ctx context.Context, seen *observed, name string) (r
 	if seen.ensemble.Spec.Mode == v1alpha1.ModePause {
 		return v1alpha1.ReasonNoArchiver, "Waiting, because spec.mode is Pause"
 	}
-	if err := r.wish(ctx, seen.pod, name); err != nil {
-		return v1alpha1.ReasonNoArchiver, "Waiting, because the wish was not taken: " + err.Error()
+	if seen.unwished == nil { // each question may wait in vain
+		seen.unwished = r.wish(ctx, seen.pod, name)
+	}
+	if seen.unwished != nil {
+		return v1alpha1.ReasonNoArchiver, "Waiting, because the wish was not taken: " + seen.unwished.Error()
 	}
 	return v1alpha1.ReasonRequested, asked
 }

@@ -64,11 +64,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return ctrl.Result{}, nil
 	case seen.spec == nil:
 		r.last.Delete(request.NamespacedName)
-		return after(0, kube.Join(r.removeArchiver(ctx, seen), r.syncBackups(ctx, seen), r.setBackedUp(ctx, seen, nil)))
+		return after(0, kube.Join(r.removeArchiver(ctx, seen), r.syncBackups(ctx, seen), r.setBackedUp(ctx, seen, seen.unkept())))
 	}
 	archiverRefused := r.keepArchiver(ctx, seen)
 	err = r.syncBackups(ctx, seen)
-	var testRefused error
+	testRefused := err
 	if err == nil { // the verdict of a Job is written down before the Job goes
 		testRefused = r.keepTest(ctx, seen)
 	}

@@ -37,6 +37,10 @@ type observed struct {
 	state      *contract.State    // nil when no archiver answers
 	silence    string             // why none does
 
+	rewritten bool  // the archiver's objects were written in this pass, after it had answered
+	mirrored  int   // how many backups were created in it
+	unwished  error // why the archiver took no wish in it
+
 	test    *batchv1.Job // nil when there is none; it may be somebody else's
 	verdict archiver.Outcome
 }
@@ -71,7 +75,7 @@ func (r *Reconciler) observeEnsemble(ctx context.Context, seen *observed) error 
 		seen.silence = "the ensemble has no members yet"
 		return client.IgnoreNotFound(err)
 	}
-	seen.elsewhere = seen.elsewhere || set.Annotations[v1alpha1.AnnotationOperator] != r.Operator
+	seen.elsewhere = seen.elsewhere || archiver.IsKeptByAnother(set, r.Operator)
 	seen.members, seen.spec = set, e.Spec.Backup
 	seen.silence = "the ensemble has no spec.backup"
 	return nil
@@ -167,7 +171,7 @@ func (r *Reconciler) unchanged(ctx context.Context, seen *observed) error {
 	if err := kube.Join(r.Live.Get(ctx, seen.key, e), r.Live.Get(ctx, seen.key, set)); err != nil {
 		return err
 	}
-	if e.UID != seen.ensemble.UID || e.Generation != seen.ensemble.Generation || set.Annotations[v1alpha1.AnnotationOperator] != r.Operator {
+	if e.UID != seen.ensemble.UID || e.Generation != seen.ensemble.Generation || archiver.IsKeptByAnother(set, r.Operator) {
 		return fmt.Errorf("ZooKeeperEnsemble %s: %w", e.Name, errChanged)
 	}
 	return nil

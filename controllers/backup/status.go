@@ -56,14 +56,29 @@ func (r *Reconciler) report(seen *observed, archiverRefused, testRefused error) 
 			last, _ := known.(*report)
 			said.since = cmp.Or(last.since, seen.now)
 		}
-		was := kube.ConditionIn(seen.ensemble.Status.Conditions, v1alpha1.ConditionBackedUp)
+		was := seen.backedUp()
 		if said.awaited = was.Status != metav1.ConditionFalse && seen.now.Sub(said.since) < grace; said.awaited {
-			was.ObservedGeneration = 0
 			said.condition = cmp.Or(was, unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the archiver to start"))
 		}
 	}
+	if was := seen.backedUp(); said.condition.Status == metav1.ConditionTrue && (seen.held() != "" || seen.rewritten) {
+		said.condition.ObservedGeneration = was.ObservedGeneration // the archiver that answered is of an earlier specification
+	}
 	r.last.Store(seen.key, said)
 	return said
+}
+
+// backedUp is the condition as it was.
+func (seen *observed) backedUp() metav1.Condition {
+	return kube.ConditionIn(seen.ensemble.Status.Conditions, v1alpha1.ConditionBackedUp)
+}
+
+// unkept is the condition while no archiver is kept: none, unless only the StatefulSet is missing.
+func (seen *observed) unkept() *metav1.Condition {
+	if e := seen.ensemble; e == nil || e.Spec.Backup == nil || seen.backedUp().Type == "" {
+		return nil
+	}
+	return new(unknown(v1alpha1.ReasonArchiverDown, "The archiver is not looked after, because "+seen.silence))
 }
 
 func unknown(reason, message string) metav1.Condition {
@@ -82,6 +97,8 @@ func conditionOf(seen *observed, problems map[string]string) metav1.Condition {
 		return unknown(v1alpha1.ReasonStopped, "spec.mode is Stop: no member is there to be archived")
 	case seen.forming:
 		return unknown(v1alpha1.ReasonArchiverStarting, "The archiver starts when the ensemble is formed")
+	case !seen.state.Listed && seen.backedUp().Status == metav1.ConditionTrue: // a new archiver reads the store first
+		return seen.backedUp()
 	case len(seen.state.Bases) == 0:
 		return unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the first base")
 	case seen.spec.Archive == v1alpha1.ArchiveNone:
@@ -218,10 +235,10 @@ func (seen *observed) lastVerified() (last time.Time) {
 // setBackedUp writes the condition where it changed, or takes it away for nil. The rest of the
 // status is another controller's, so the write fails where anything changed meanwhile.
 func (r *Reconciler) setBackedUp(ctx context.Context, seen *observed, c *metav1.Condition) error {
-	if seen.members == nil {
+	if seen.ensemble == nil {
 		return nil
 	}
-	was := kube.ConditionIn(seen.ensemble.Status.Conditions, v1alpha1.ConditionBackedUp)
+	was := seen.backedUp()
 	if c == nil && was.Type == "" {
 		return nil
 	}
@@ -229,7 +246,7 @@ func (r *Reconciler) setBackedUp(ctx context.Context, seen *observed, c *metav1.
 	if c == nil {
 		meta.RemoveStatusCondition(&e.Status.Conditions, v1alpha1.ConditionBackedUp)
 	} else if !meta.SetStatusCondition(&e.Status.Conditions, metav1.Condition{
-		Type: c.Type, Status: c.Status, Reason: c.Reason, Message: kube.Line(c.Message), ObservedGeneration: e.Generation,
+		Type: c.Type, Status: c.Status, Reason: c.Reason, Message: kube.Line(c.Message), ObservedGeneration: cmp.Or(c.ObservedGeneration, e.Generation),
 	}) {
 		return nil
 	}

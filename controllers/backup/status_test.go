@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
@@ -143,4 +144,21 @@ func TestMetricsTellEveryProblem(t *testing.T) {
 	if h.settle(); testutil.CollectAndCount(collector) > 0 {
 		t.Error("metrics outlive their ensemble")
 	}
+}
+
+// Whoever waits for the condition after a change must not be told of the store of before.
+func TestBackedUpIsOfTheSpecificationThatTheArchiverHas(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.start("first")
+	was := kube.ConditionIn(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp)
+	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.Mode, s.Backup.Store.S3.Bucket = v1alpha1.ModePause, "another"
+	})
+	h.settle()
+	if is := kube.ConditionIn(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp); was.Status != metav1.ConditionTrue || is.ObservedGeneration != was.ObservedGeneration {
+		t.Errorf("it was %+v, and is %+v", was, is)
+	}
+	h.must(h.Delete(t.Context(), &appsv1.StatefulSet{ObjectMeta: h.meta("zk")}))
+	h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverDown, "not looked after")
 }

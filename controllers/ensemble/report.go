@@ -125,7 +125,8 @@ func (r *Reconciler) write(
 // list, and members took seconds to answer since it was read.
 func (r *Reconciler) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
 	now := &v1alpha1.ZooKeeperEnsemble{}
-	if e.Spec.Backup == nil || r.Get(ctx, client.ObjectKeyFromObject(e), now) != nil {
+	unkept := kube.ConditionIn(status.Conditions, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonOtherOperator
+	if e.Spec.Backup == nil || unkept || r.Get(ctx, client.ObjectKeyFromObject(e), now) != nil {
 		return
 	}
 	if is := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionBackedUp); is != nil {

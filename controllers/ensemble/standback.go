@@ -85,4 +85,7 @@ func unkept(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, words string)
 		c.Reason, c.Message = v1alpha1.ReasonOtherOperator, words
 		kube.SetCondition(&s.Conditions, generation, c)
 	}
+	if c := kube.ConditionIn(s.Conditions, v1alpha1.ConditionBackedUp); c.Type != "" {
+		kube.SetCondition(&s.Conditions, generation, metav1.Condition{Type: c.Type, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonOtherOperator, Message: words})
+	}
 }

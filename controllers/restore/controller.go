@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
@@ -52,7 +53,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.ZooKeeperR
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if members != nil && members.Annotations[v1alpha1.AnnotationOperator] != r.Operator {
+	if members != nil && archiver.IsKeptByAnother(members, r.Operator) {
 		return ctrl.Result{RequeueAfter: whileStalled}, nil // it may be handed over
 	}
 	next := restore.DeepCopy()

@@ -12,6 +12,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -207,6 +208,26 @@ func TestARestoreThatDoesNothing(t *testing.T) {
 	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "")
 	h.reports(8, &v1alpha1.ZooKeeperRestore{}, true)
 	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonSuperseded, "Life 8 began")
+}
+
+// One object that the operator cannot decode would keep it from listing any of its kind.
+func TestATimeThatGoCannotReadIsRefused(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	for text, good := range map[string]bool{
+		"2026-12-22T09:30:00Z": true, "2026-12-22T09:30:00+01:00": true, "2026-12-22t09:30:00z": false, "2026-12-22T09:30:00x1Z": false,
+		"2026-12-22T09:30:00+99:99": false, "2026-02-30T09:30:00Z": false, "2026-12-22T09:30:00.5Z": false, "0001-01-01T00:00:00Z": false,
+	} {
+		restore := &unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": v1alpha1.GroupVersion.String(), "kind": v1alpha1.RestoreKind, "metadata": map[string]any{"namespace": h.e.Namespace, "name": "back"},
+			"spec": map[string]any{"ensemble": "zk", "confirm": "any", "from": "Archive", "archive": map[string]any{
+				"ensemble": map[string]any{"name": "zk"}, "target": map[string]any{"time": text},
+			}},
+		}}
+		if err := apiServer.Create(t.Context(), restore, client.DryRunAll); (err == nil) != good {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
 }
 
 func TestWhatIsNoRestoreIsRefused(t *testing.T) {

@@ -519,9 +519,11 @@ spec:
                           named, and else to the last one in the store.
                         properties:
                           time:
-                            description: time chooses the last transaction that was
-                              not later, by the leader's clock.
+                            description: |-
+                              time chooses the last transaction that was not later, by the leader's clock. It is
+                              a whole second, such as "2026-11-26T14:02:11Z".
                             format: date-time
+                            pattern: ^2\d{3}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$
                             type: string
                           zxid:
                             description: zxid is a transaction, such as "0x500000007",
