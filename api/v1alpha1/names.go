@@ -11,8 +11,8 @@ const (
 	ComponentServer = "server"
 	// ComponentObserver is the value of LabelComponent for the observers.
 	ComponentObserver = "observer"
-	// LabelArchiveOf carries the name of the ensemble on its archiver and its Jobs. Their Pods
-	// have it in place of LabelEnsemble, which selects members.
+	// LabelArchiveOf carries the name of the ensemble on its archiver, its Jobs and the backups that
+	// the operator has created. Their Pods have it in place of LabelEnsemble, which selects members.
 	LabelArchiveOf = "zkensemble.dev/archive-of"
 	// ComponentArchiver is the value of LabelComponent for the archiver.
 	ComponentArchiver = "archiver"

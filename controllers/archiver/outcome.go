@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -45,7 +46,9 @@ func OutcomeOf(ctx context.Context, c *kube.Client, job *batchv1.Job) (Outcome, 
 	case o.Result != nil && o.Result.Error != "":
 		o.Why = o.Result.Error
 	case pod != nil:
-		o.Why = cmp.Or(c.WhyNotRunning(ctx, pod), o.Why)
+		if why := c.WhyNotRunning(ctx, pod); !strings.HasSuffix(why, "ContainerCreating") { // which every Pod waits for
+			o.Why = cmp.Or(why, o.Why)
+		}
 	case !o.Failed:
 		if refused := c.NewestEvent(ctx, job, func(e *corev1.Event) bool { return e.Reason == "FailedCreate" }); refused != nil {
 			o.Why = kube.WithoutGeneratedName(refused.Message, job.Name)

@@ -27,10 +27,9 @@ const (
 )
 
 // isMirror reports whether the operator made a backup for a base that it found. It is never a
-// wish, whatever its status lacks.
+// wish, also where it was restored without its status and its owner.
 func isMirror(b *v1alpha1.ZooKeeperBackup) bool {
-	owner := metav1.GetControllerOf(b)
-	return owner != nil && owner.Kind == v1alpha1.Kind
+	return b.Labels[v1alpha1.LabelArchiveOf] != ""
 }
 
 func isWish(b v1alpha1.ZooKeeperBackup) bool { return b.Status.EnsembleUID == "" && !isMirror(&b) }
@@ -79,7 +78,8 @@ func (r *Reconciler) mirror(ctx context.Context, seen *observed, name string) er
 	}
 	return kube.Refused(v1alpha1.BackupKind, name, r.Create(ctx, &v1alpha1.ZooKeeperBackup{
 		ObjectMeta: metav1.ObjectMeta{
-			Name: name, Namespace: seen.key.Namespace, Labels: map[string]string{v1alpha1.LabelEnsemble: seen.key.Name},
+			Name: name, Namespace: seen.key.Namespace,
+			Labels:          map[string]string{v1alpha1.LabelEnsemble: seen.key.Name, v1alpha1.LabelArchiveOf: seen.key.Name},
 			OwnerReferences: []metav1.OwnerReference{archiver.Owner(seen.ensemble)},
 		},
 		Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: seen.key.Name},

@@ -87,8 +87,11 @@ func TestObjectsFollowTheStore(t *testing.T) {
 	earlier := h.backup("earlier")
 	earlier.Status.EnsembleUID = "1c2d3e4f"
 	h.must(h.Status().Update(t.Context(), earlier))
+	restored := &v1alpha1.ZooKeeperBackup{ObjectMeta: h.meta("restored"), Spec: earlier.Spec}
+	restored.Labels = map[string]string{v1alpha1.LabelArchiveOf: "zk"}
+	h.must(h.Create(t.Context(), restored))
 	h.start("zk-2", "mine", "others", "No Name", strings.Repeat("a", 64), "zk-1")
-	all := []string{"earlier", "mine", "others", "zk-1", "zk-2"}
+	all := []string{"earlier", "mine", "others", "restored", "zk-1", "zk-2"}
 	h.has("each base has its object", all...)
 	h.must(h.Delete(t.Context(), h.backup("zk-1")))
 	h.has("it comes back", all...)
@@ -102,9 +105,9 @@ func TestObjectsFollowTheStore(t *testing.T) {
 	h.state.Listed, h.state.Problem = true, &contract.Problem{Kind: contract.StoreNotSafe}
 	h.has("while the store cannot be trusted", all...)
 	h.state.Bases, h.state.Problem, h.state.MoreBases = kept, nil, true
-	h.has("while the store has more than is told", "earlier", "mine", "others", "zk-2")
+	h.has("while the store has more than is told", "earlier", "mine", "others", "restored", "zk-2")
 	h.state.MoreBases = false
-	h.has("after retention", "earlier", "others", "zk-2")
+	h.has("after retention", "earlier", "others", "restored", "zk-2")
 	if len(h.state.Wishes) > 0 {
 		t.Errorf("bases that are gone are wished again: %v", h.state.Wishes)
 	}
