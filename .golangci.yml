@@ -290,6 +290,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
             - github.com/zkensemble/zookeeper-operator/charts
             - github.com/zkensemble/zookeeper-operator/docs/operations
+            - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/backup
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/golden

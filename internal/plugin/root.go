@@ -116,7 +116,7 @@ func newRootCommand(s streams) *cobra.Command {
 	add("cluster", newAskCommands(s)...)
 	add("cluster", newPlanCommand(s), newConnectionCommand(s), newShellCommand(s), newVersionCommand(s), newCheckCommand(s))
 	add("cluster", newSteeringCommands(s)...)
-	add("cluster", newBackupCommand(s), newRestoreCommand(s), newExportCommand(s), newDiffCommand(s), newImportCommand(s))
+	add("cluster", newBackupCommand(s), newBackupsCommand(s), newRestoreCommand(s), newExportCommand(s), newDiffCommand(s), newImportCommand(s))
 	add("files", newLintCommand(s), newConvertCommand(s), newExplainCommand(s), newTxlogCommand(s))
 	s.wrapDescriptions(root)
 	return root

@@ -91,7 +91,12 @@ var direct = http.Client{CheckRedirect: func(*http.Request, []*http.Request) err
 
 // metricsText is what a member tells Prometheus.
 func metricsText(ctx context.Context, addr string) (string, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/metrics", http.NoBody)
+	return textAt(ctx, "http://"+addr+"/metrics")
+}
+
+// textAt is what a Pod answers at a forwarded port.
+func textAt(ctx context.Context, url string) (string, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
 		return "", err
 	}

@@ -1,0 +1,90 @@
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+func newBackupsCommand(s streams) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "backups NAME",
+		Short: "List the moments that the store can restore",
+		Long: "List the bases in the store of an ensemble that has spec.backup, each with the last moment that can be restored from it. " +
+			"It asks the archiver, and needs no operator. It ends with exit status 1 where the archiver has a problem.",
+		Example: "  kubectl zk backups zk",
+		Args:    cobra.ExactArgs(1),
+	}
+	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.ensemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		state, err := c.askArchiver(ctx, e)
+		if err != nil {
+			return err
+		}
+		return s.writeBackups(state)
+	})
+}
+
+// askArchiver returns what the archiver of an ensemble says of its store.
+func (c *cluster) askArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
+	if e.Spec.Backup == nil {
+		return nil, fmt.Errorf("%s/%s has no spec.backup: see docs/operations/archive.md", e.Namespace, e.Name)
+	}
+	var pods corev1.PodList
+	archiver := client.MatchingLabels{v1alpha1.LabelArchiveOf: e.Name, v1alpha1.LabelComponent: v1alpha1.ComponentArchiver}
+	if err := c.List(ctx, &pods, client.InNamespace(e.Namespace), archiver); err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(pods.Items, func(p corev1.Pod) bool { return p.Status.Phase == corev1.PodRunning })
+	if i < 0 {
+		return nil, fmt.Errorf("no archiver of %s/%s runs: kubectl zk status %[2]s tells why", e.Namespace, e.Name)
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("no answer within %s", answerTimeout))
+	defer cancel()
+	addr, err := c.reach.forward(ctx, client.ObjectKeyFromObject(&pods.Items[i]), contract.Port)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := textAt(ctx, "http://"+addr+contract.StatePath)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", pods.Items[i].Name, err)
+	}
+	return contract.Parse([]byte(answer))
+}
+
+// writeBackups writes a line for each base, the newest last.
+func (s streams) writeBackups(state *contract.State) error {
+	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(table, "BASE\tSIZE\tFROM\t\tUNTIL")
+	for _, b := range slices.Backward(state.Bases) {
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", b.Name, byteSize(b.Bytes),
+			b.Time.UTC().Format(time.RFC3339), b.Zxid, b.UntilTime.UTC().Format(time.RFC3339), b.UntilZxid)
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	if state.MoreBases {
+		fmt.Fprintln(s.err, "The store has older ones as well.")
+	}
+	switch {
+	case state.Problem != nil:
+		fmt.Fprintln(s.err, s.stderr().wrapped("! "+state.Problem.Message, "  "))
+	case !state.Listed:
+		fmt.Fprintln(s.err, "! The archiver has not read its store yet.")
+	default:
+		return nil
+	}
+	return errFindings
+}
