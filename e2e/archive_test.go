@@ -91,7 +91,6 @@ func FromArchive(store v1alpha1.Store, of *Ensemble, zxid int64) Change {
 }
 
 var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func() {
-	zk := Watched("archived")
 	var (
 		s3     *Ensemble // only its namespace, for kubectl
 		bucket v1alpha1.Store
@@ -108,6 +107,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 			Bucket: "backups", Prefix: "e2e", Endpoint: "http://s3." + s3.Namespace + ".svc:7070", PathStyle: true, CredentialsSecret: "s3",
 		}
 	}, NodeTimeout(15*time.Minute))
+	zk := Watched("archived") // after the image, whose build can keep the API server from answering
 
 	It("gets a first base that a real server starts from, and one that is wished; then the operator is silent", Label("F4"), func(ctx SpecContext) {
 		over := zk.Disturb("begin an archive")
@@ -119,6 +119,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		zk.kubectlWith(ctx, "", "{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperBackup, metadata: {name: wished}, spec: {ensemble: archived}}", "create", "-f", "-")
 		zk.kubectl(ctx, "kubectl wait --for=condition=Complete zkb/wished --timeout=1m")
 		Expect(zk.kubectlWith(ctx, "", "", "get", "zkb")).To(MatchRegexp(`(?s)archived-\d{8}-\d{6} +archived +Stored +True +0x.*\nwished +archived +Stored +0x`))
+		Expect(zk.plugin(ctx, folder, "", "backups", zk.Name)).To(MatchRegexp(`\nwished .* 0x`))
 		Expect(zk.plugin(ctx, folder, "", "status", zk.Name)).To(MatchRegexp(`BackedUp +True .* Archiving`))
 		Expect(zk.kubectlWith(ctx, "", "", "get", "pods", "-o", "name", "-l", v1alpha1.LabelEnsemble)).To(HavePrefix("pod/archived-0\npod/archived-1\npod/archived-2\n"))
 		over()
@@ -250,7 +251,7 @@ func (e *Ensemble) awaitVerified(ctx context.Context) {
 		list := &v1alpha1.ZooKeeperBackupList{}
 		err := errors.Join(e.backedUp("True", v1alpha1.ReasonArchiving)(ctx), e.cluster.Client.List(ctx, list, client.InNamespace(e.Namespace)))
 		if err == nil && (len(list.Items) == 0 || !meta.IsStatusConditionTrue(list.Items[0].Status.Conditions, v1alpha1.ConditionVerified)) {
-			err = fmt.Errorf("the backups are %+v", list.Items)
+			err = fmt.Errorf("the first of %d is not", len(list.Items))
 		}
 		return err
 	})
