@@ -44,9 +44,6 @@ linters:
         # The switch that every client of S3 has, by its usual name.
         text: 'nobools: field S3Store\.PathStyle'
       - linters: [kubeapilinter]
-        # One of its fields is required, by a rule that the linter does not read.
-        text: 'nonpointerstructs: field Backup\.Store'
-      - linters: [kubeapilinter]
         # The schema would be the same.
         text: 'defaults: field ZooKeeperEnsembleSpec\.Replicas'
       - linters: [kubeapilinter]

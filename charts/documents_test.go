@@ -40,7 +40,7 @@ func TestDocumentsNameFieldsThatExist(t *testing.T) {
 // ensembleSchema is the schema of the custom resource definition.
 func ensembleSchema(t *testing.T) map[string]any {
 	t.Helper()
-	file, err := os.ReadFile(crdFolder+"/zkensemble.dev_zookeeperensembles.yaml")
+	file, err := os.ReadFile(crdFolder + "/zkensemble.dev_zookeeperensembles.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -107,6 +107,7 @@ type Verification struct {
 
 // Store is where backups are kept. Many ensembles can share one.
 //
+// +kubebuilder:validation:MinProperties=1
 // +kubebuilder:validation:XValidation:rule="has(self.s3) != has(self.claim)",message="a store is either s3 or claim; write one of the two"
 type Store struct {
 	// s3 is a bucket of Amazon S3, or of any server that speaks its protocol.

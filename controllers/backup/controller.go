@@ -116,7 +116,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			err = r.watch(mgr)
 		}
 		if ctx.Err() != nil {
-			return nil // the operator ends
+			return nil //nolint:nilerr // The operator ends, which is all that the error says.
 		}
 		return err
 	}))

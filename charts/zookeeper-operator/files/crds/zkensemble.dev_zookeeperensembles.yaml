@@ -284,6 +284,7 @@ spec:
                     type: string
                   store:
                     description: store is where the copies go.
+                    minProperties: 1
                     properties:
                       claim:
                         description: claim is a volume, such as one of NFS.
@@ -435,6 +436,7 @@ spec:
                         type: object
                       store:
                         description: store is where it is. Defaults to spec.backup.store.
+                        minProperties: 1
                         properties:
                           claim:
                             description: claim is a volume, such as one of NFS.
