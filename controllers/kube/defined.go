@@ -26,7 +26,7 @@ func WhenDefined(mgr manager.Manager, kind schema.GroupVersionKind, setup func()
 			err = setup()
 		}
 		if ctx.Err() != nil {
-			return nil // the operator ends
+			return nil //nolint:nilerr // The operator ends, which is all that the error says.
 		}
 		return err
 	}))
