@@ -201,6 +201,7 @@ linters:
           allow:
             - github.com/zkensemble/zookeeper-operator/api
             - github.com/zkensemble/zookeeper-operator/zkconfig
+            - github.com/zkensemble/zookeeper-operator/zkfiles
             - github.com/zkensemble/zookeeper-operator/controllers/archiver
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube

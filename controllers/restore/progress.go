@@ -105,7 +105,7 @@ func (r *Reconciler) check(
 		return checking, err
 	case !exists:
 		if err := r.Create(ctx, wanted); err != nil {
-			return progress{v1alpha1.ReasonCheckFailed, kube.Refused("Job", wanted.Name, err).Error(), true}, nil //nolint:nilerr // It is told, and tried again.
+			return progress{v1alpha1.ReasonCheckFailed, kube.Refused("Job", wanted.Name, err).Error(), true}, nil // it is told, and tried again
 		}
 		return checking, nil
 	case !metav1.IsControlledBy(job, restore):

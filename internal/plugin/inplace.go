@@ -11,11 +11,11 @@ import (
 	"syscall"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -93,7 +93,7 @@ func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cl
 		return err
 	}
 	err = o.await(ctx, s, c, restore, func(now *v1alpha1.ZooKeeperRestore) bool {
-		return kube.ConditionIn(now.Status.Conditions, v1alpha1.ConditionComplete).Status == metav1.ConditionTrue
+		return meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionComplete)
 	})
 	if err == nil {
 		fmt.Fprintf(s.out, "%s/%s serves the tree of %s\n", e.Namespace, e.Name, restore.Status.Source.Target.Zxid)
@@ -147,9 +147,10 @@ func (o restoreOptions) follow(ctx context.Context, s streams, c *cluster, resto
 		if err := c.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
 			return err
 		}
-		switch stalled := kube.ConditionIn(restore.Status.Conditions, v1alpha1.ConditionStalled); {
+		switch stalled := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionStalled); {
 		case enough(restore):
 			return nil
+		case stalled == nil: // no operator has looked at it yet
 		case stalled.Status == metav1.ConditionTrue:
 			return errors.New(stalled.Message)
 		case stalled.Message != said:

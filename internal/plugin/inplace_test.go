@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
 func (d *desk) restores() []v1alpha1.ZooKeeperRestore {
@@ -75,7 +75,9 @@ func TestRestoreInPlace(t *testing.T) {
 		}
 	}
 	got := d.answersRestore(restore+" --yes", func(r *v1alpha1.ZooKeeperRestore) {
-		kube.SetCondition(&r.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionStalled, true, v1alpha1.ReasonConfirmMismatch, "another life"))
+		meta.SetStatusCondition(&r.Status.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonConfirmMismatch, Message: "another life",
+		})
 	})
 	if got.code != exitFailed || !strings.Contains(got.err, "another life") || len(d.restores()) > 0 || received.Len() > 0 {
 		t.Errorf("of a restore that stalls: %+v", got)
@@ -87,7 +89,7 @@ func TestRestoreInPlace(t *testing.T) {
 		}
 		waits := next.DeepCopy()
 		r.Status.Life, waits.Status.Life, waits.Status.RestoreUID, waits.Status.ObservedGeneration = 7, 7, string(r.UID), next.Generation
-		kube.SetCondition(&waits.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionReady, false, v1alpha1.ReasonBackupAwaited, ""))
+		meta.SetStatusCondition(&waits.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupAwaited})
 		d.must(d.Status().Patch(t.Context(), waits, client.MergeFrom(next)))
 	})
 	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000004"`)) || len(d.restores()) != 1 {

@@ -227,7 +227,7 @@ func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) ste
 		for ordinal := d.Size; ordinal < o.Groups[d.Group].Live; ordinal++ {
 			s.Members = append(s.Members, pod(ordinal))
 		}
-	case plan.Wait, plan.Done, plan.Prove, plan.OpenFormation, plan.CloseFormation, plan.RecordMembers, plan.UnlistClientPorts:
+	case plan.Wait, plan.Done, plan.Prove, plan.OpenFormation, plan.CloseFormation, plan.BeginLife, plan.RecordMembers, plan.UnlistClientPorts:
 	}
 	return s
 }
@@ -259,7 +259,7 @@ var words = map[string]string{
 	plan.HandOver.String(): "have another voter lead instead of %s", plan.RemoveMembers.String(): "take %s out", plan.AddMembers.String(): "make members of %s",
 	plan.MarkDeparted.String(): "label the volumes of %s", plan.DeleteVolumes.String(): "delete the volumes of %s",
 	plan.ExpandVolumes.String(): "enlarge the volumes of %s", plan.Grow.String(): "start %s, not yet members", plan.Shrink.String(): "end %s",
-	plan.UnlistClientPorts.String(): "take client ports off the list",
+	plan.UnlistClientPorts.String(): "take client ports off the list", plan.BeginLife.String(): "begin a new life with one voter",
 }
 
 func (s streams) forecastText(f *forecast) string {

@@ -289,6 +289,7 @@ func (s *sight) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Config) (o
 		Replicas: e.Spec.Replicas, ObserverReplicas: e.Spec.Observers.Replicas, QuorumTLS: next.quorum, Access: next.clients,
 	}
 	if set != nil {
+		in.Life = workload.LifeOf(&set.Spec.Template.Spec)
 		in.SuperuserHash = set.Spec.Template.Annotations[workload.SuperuserHashAnnotation]
 		in.CredentialsHash = set.Spec.Template.Annotations[workload.CredentialsHashAnnotation]
 	}

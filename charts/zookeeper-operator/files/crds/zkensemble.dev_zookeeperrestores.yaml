@@ -114,6 +114,7 @@ spec:
                     type: object
                   store:
                     description: store is where it is. Defaults to spec.backup.store.
+                    minProperties: 1
                     properties:
                       claim:
                         description: claim is a volume, such as one of NFS.
@@ -377,6 +378,7 @@ spec:
                     type: object
                   store:
                     description: store is where it is. Defaults to spec.backup.store.
+                    minProperties: 1
                     properties:
                       claim:
                         description: claim is a volume, such as one of NFS.
