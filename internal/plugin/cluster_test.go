@@ -273,6 +273,19 @@ func TestAnOperatorOfAnotherVersion(t *testing.T) {
 	}
 }
 
+// The life is in the template and not in the specification. It makes the operator no other version.
+func TestAPlanInALaterLife(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	objects, err := workload.Build(workload.Input{Ensemble: d.ensembleOf("zk"), Replicas: 3, AgentImage: "agent", Life: 7})
+	d.must(err)
+	d.must(d.Apply(t.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
+	got := d.types("", "plan -f testdata/plan-nothing.yaml --exit-code")
+	if got.code != exitOK || strings.Contains(got.out, "another version") || !strings.Contains(got.out, "No member is restarted") {
+		t.Errorf("%+v", got)
+	}
+}
+
 // How long restarts take is told by the fastest start, for readiness is lost and found again
 // later as well.
 func TestRestartsTake(t *testing.T) {
