@@ -95,8 +95,17 @@ func TestZnodesAreJudgedEachByItself(t *testing.T) {
 	}
 }
 
+// No machine decides this history: every subset of the writes without an answer is tried before the
+// read is found wrong. A history that is only long would race with the timer.
 func TestWhatIsNotDecidedIsNotGood(t *testing.T) {
-	report := Check(play(rand.New(rand.NewPCG(1, 1)), 200, 6), time.Nanosecond)
+	ops := []Op{
+		{Key: "/k", Kind: Create, Result: Done, Called: 1, Returned: 2},
+		{Key: "/k", Kind: Read, Result: Done, Value: "never written", Called: 4, Returned: 5},
+	}
+	for i := range 64 {
+		ops = append(ops, Op{Client: i + 1, Key: "/k", Kind: Set, Value: fmt.Sprint(i), Asked: AnyVersion, Result: Unknown, Called: 3})
+	}
+	report := Check(ops, time.Millisecond)
 	if len(report.Undecided) != 1 || report.Err() == nil {
 		t.Errorf("undecided: %s, error %v", report, report.Err())
 	}
