@@ -37,6 +37,7 @@ import (
 const (
 	definitions = "../../charts/zookeeper-operator/files/crds/"
 	operator    = "operators/first"
+	policy      = "a policy forbids it"
 )
 
 // apiServer is a real one, shared by all tests; each test has a namespace of its own.
@@ -71,6 +72,7 @@ type harness struct {
 	r         *Reconciler
 	now       time.Time
 	writes    []string        // the reconciler's requests but for reads
+	refused   string          // how those of them begin that the API server refuses; "" for none
 	state     *contract.State // the archiver's answer; nil for none
 }
 
@@ -98,6 +100,11 @@ func harnessAt(t *testing.T, server *rest.Config, changes ...func(*v1alpha1.ZooK
 	counted.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			if _, object, _ := strings.Cut(r.URL.Path, h.namespace+"/"); r.Method != http.MethodGet {
+				if h.refused != "" && strings.HasPrefix(r.Method+" "+object, h.refused) {
+					w := httptest.NewRecorder()
+					http.Error(w, policy, http.StatusForbidden)
+					return w.Result(), nil
+				}
 				h.writes = append(h.writes, r.Method+" "+object)
 			}
 			return next.RoundTrip(r)

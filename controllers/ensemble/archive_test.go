@@ -84,6 +84,26 @@ func TestAnEnsembleBeginsWithAnArchive(t *testing.T) {
 	}
 }
 
+// A Job that cannot come, or cannot make way for the next, is told and not awaited in silence.
+func TestARefusedJobIsTold(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	h.forbid("create", "Job", "")
+	e, job := h.ensemble(1, fromArchive), &batchv1.Job{}
+	h.untilRefused(e, "Job")
+
+	h.forbid("delete", "Job", "")
+	h.eventually("the Job restores", func() bool {
+		return h.reason(e, v1alpha1.ConditionReconciling, metav1.ConditionTrue) == v1alpha1.ReasonRestoringArchive && h.get("zk-bootstrap", job)
+	})
+	first := job.UID
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Bootstrap.Archive.Target = v1alpha1.RestoreTarget{} })
+	h.untilRefused(e, "Job")
+
+	h.permit()
+	h.eventually("the correction is tried", func() bool { return h.get("zk-bootstrap", job) && job.UID != first })
+}
+
 func TestAForeignJobIsNeverTouched(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)

@@ -112,8 +112,16 @@ var (
 	}
 	// refusedElsewhere have a test of their own.
 	refusedElsewhere = map[string]attempt{
-		"repair":                  {"delete", "Pod", ""},     // TestNobodyIsReplacedWhileTheStatefulSetIsRefused
-		"the Service of a member": {"delete", "Service", ""}, // TestRefusedExtrasHoldBackNoStep
+		"repair":                  {"delete", "Pod", ""},               // TestNobodyIsReplacedWhileTheStatefulSetIsRefused
+		"the Service of a member": {"delete", "Service", ""},           // TestRefusedExtrasHoldBackNoStep
+		"the Job of a restore":    {"create", "Job", ""},               // TestARefusedJobIsTold
+		"its end":                 {"delete", "Job", ""},               // the same
+		"the archiver":            {"apply", "Deployment", ""},         // TestARefusedWriteIsToldAndMadeUpFor, in the package backup
+		"the archiver's end":      {"delete", "Deployment", ""},        // the same
+		"a backup":                {"create", v1alpha1.BackupKind, ""}, // the same
+		"a backup's status":       {"patch", v1alpha1.BackupKind, ""},  // the same
+		"a backup's end":          {"delete", v1alpha1.BackupKind, ""}, // the same
+		"a restore's status":      {"patch", v1alpha1.RestoreKind, ""}, // TestARefusedWriteStartsNoRestore, in the package restore
 	}
 )
 
@@ -133,6 +141,8 @@ func TestEveryWriteIsRefusedOnce(t *testing.T) {
 		"configmaps": "ConfigMap", "services": "Service", "secrets": "Secret", "statefulsets": "StatefulSet",
 		"poddisruptionbudgets": "PodDisruptionBudget", "networkpolicies": "NetworkPolicy",
 		"pods": "Pod", "pods/eviction": "Pod", "persistentvolumeclaims": "PersistentVolumeClaim",
+		"deployments": "Deployment", "jobs": "Job",
+		"zookeeperbackups": v1alpha1.BackupKind, "zookeeperbackups/status": v1alpha1.BackupKind, "zookeeperrestores/status": v1alpha1.RestoreKind,
 	}
 	told := func(kind string, verbs ...string) bool {
 		for _, table := range []map[string]attempt{refusedBeside, refusedBefore, refusedElsewhere} {

@@ -1,7 +1,9 @@
 package restore
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -179,6 +181,49 @@ func TestAnArchiveIsCheckedAndThenRestored(t *testing.T) {
 	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
 	h.reports(9, &v1alpha1.ZooKeeperRestore{}, false)
 	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
+}
+
+var errPolicy = errors.New("a policy forbids it")
+
+// noJobs is an API server that creates nothing.
+type noJobs struct{ client.Client }
+
+func (noJobs) Create(context.Context, client.Object, ...client.CreateOption) error { return errPolicy }
+
+// noStatus is one that takes no status.
+type noStatus struct{ client.Client }
+
+func (c noStatus) Status() client.SubResourceWriter { return noPatch{c.Client.Status()} }
+
+type noPatch struct{ client.SubResourceWriter }
+
+func (noPatch) Patch(context.Context, client.Object, client.Patch, ...client.SubResourcePatchOption) error {
+	return errPolicy
+}
+
+// The members stop for the source in the status. A check that is refused gives none, and the result
+// of one that cannot be written down is not lost.
+func TestARefusedWriteStartsNoRestore(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	restore, err := h.ask(nil)
+	h.must(err)
+	h.r.Client.Client = noJobs{apiServer}
+	if h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, errPolicy.Error()); restore.Status.Source != nil {
+		t.Fatal("the members would be stopped for an archive that nobody has checked")
+	}
+	h.r.Client.Client = apiServer
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
+
+	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007"})
+	h.r.Client.Client = noStatus{apiServer}
+	if _, err := h.r.Reconcile(t.Context(), restore.DeepCopy()); !errors.Is(err, errPolicy) {
+		t.Errorf("the pass ends with %v", err)
+	}
+	h.r.Client.Client = apiServer
+	if h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source == nil {
+		t.Error("the result of the check is lost")
+	}
 }
 
 func TestARestoreThatDoesNothing(t *testing.T) {
