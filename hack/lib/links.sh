@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks that every relative link in the documents names a file, and every
-# fragment a heading of it.
+# fragment a heading of it. Code blocks and the patterns of the API have no links.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 cd "$ROOT"
@@ -28,7 +28,7 @@ while read -r document; do
       log "$document: no such heading: $link"
       broken=1
     fi
-  done < <(awk '/^ *```/ { code = !code } !code' "$document" | grep -oE '\]\([^) ]+\)' |
+  done < <(awk '/^ *```/ { code = !code } !code { gsub(/Pattern: `[^`]*`/, ""); print }' "$document" | grep -oE '\]\([^) ]+\)' |
     sed 's/^](//; s/)$//' | grep -vE '^[a-z]+:' || true)
 done < <(git ls-files --cached --others --exclude-standard '*.md')
 exit "$broken"
