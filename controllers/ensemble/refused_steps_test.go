@@ -48,6 +48,20 @@ var stepsUnderRefusal = map[plan.Action]stepUnderRefusal{
 			return h.get(workload.FormationName("zk"), &record) && record.Data[member.FormationStateKey] == string(member.FormationClosed)
 		}
 	}},
+	plan.BeginLife: {waits: true, next: func(h *harness) (*v1alpha1.ZooKeeperEnsemble, func() bool) {
+		e := h.settled(3)
+		value := h.loseMajority(e)
+		h.refuses()
+		h.recoverFrom(e, value)
+		return e, func() bool {
+			begun := lifeOf(h.servers.formationRecord(h.Context())) > 0
+			if begun {
+				h.untilLifeWaits(0)
+				h.fill()
+			}
+			return begun
+		}
+	}},
 	plan.RecordMembers: {next: func(h *harness) (*v1alpha1.ZooKeeperEnsemble, func() bool) {
 		h.refuses()
 		return h.ensemble(3), func() bool { return h.recorded() == h.servers.Membership().String() }

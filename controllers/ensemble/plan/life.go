@@ -175,12 +175,17 @@ func lifeEnds(o *Observation) (Decision, bool) {
 
 // lifeBegins records a new life where a person asks for one and nothing stands in its way. A
 // restore comes first: it names all that the life is to have.
+//
+// The ordinary objects are applied first. While one is refused no voter could join the new life, and
+// an ensemble that serves would be stopped for good.
 func lifeBegins(o *Observation) (Decision, bool) {
 	switch l := &o.Life; {
 	case l.Restore && o.RestoreObstacle() == NoObstacle:
-		return Decision{Action: BeginLife, Reason: RestoreBegins}, true
+		return o.decide(BeginLife, RestoreBegins), true
 	case l.Recovery != nil && o.RecoveryObstacle(*l.Recovery) == NoObstacle:
-		return Decision{Action: BeginLife, Reason: RecoveryBegins, Ordinal: l.Recovery.From}, true
+		d := o.decide(BeginLife, RecoveryBegins)
+		d.Ordinal = l.Recovery.From
+		return d, true
 	default:
 		return Decision{}, false
 	}
