@@ -5,9 +5,7 @@ package e2e
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -24,32 +22,12 @@ import (
 
 var _ = Describe("The quickstart", full, Label("H1", "documents", "quickstart"), func() {
 	It("works as it is written", func(ctx SpecContext) {
-		root, kubeconfig := got(moduleRoot()), filepath.Join(GinkgoT().TempDir(), "kubeconfig")
-		writeKubeconfig(kubeconfig, NewNamespace(ctx, "quickstart"))
-		commands := got(pages.Commands("quickstart.md", string(got(os.ReadFile(filepath.Join(root, "docs", "quickstart.md"))))))
 		// The cluster has its operator already.
-		commands = slices.DeleteFunc(commands, func(c pages.Command) bool { return c.Inline || c.Heading == "Install the operator" })
+		commands := slices.DeleteFunc(commandsOf("quickstart.md"), func(c pages.Command) bool { return c.Heading == "Install the operator" })
 		Expect(len(commands)).To(BeNumerically(">", 15), "commands in the page")
-		for _, c := range commands {
-			shell := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail", "-c", c.Text)
-			shell.Dir, shell.Env = root, append(os.Environ(), "KUBECONFIG="+kubeconfig)
-			out, err := shell.CombinedOutput()
-			logf("$ %s%s", c.Text, clientLog.ReplaceAll(out, nil))
-			Expect(err).NotTo(HaveOccurred(), c.Place())
-			for line := range strings.Lines(c.Output) {
-				Expect(string(out)).To(MatchRegexp(shown(line)), c.Place())
-			}
-		}
+		newReader(commands, NewNamespace(ctx, "quickstart"), got(moduleRoot())).typesTheRest(ctx)
 	}, NodeTimeout(10*time.Minute))
 })
-
-// clientLog are the lines that zkCli.sh logs around its answer.
-var clientLog = regexp.MustCompile(`(?m)(^\d{4}-.* INFO .*\n)+`)
-
-// shown is the pattern of a line of output in a page. Columns may be wider, and … stands for any text.
-func shown(line string) string {
-	return "(?m)^" + strings.ReplaceAll(strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +"), "…", ".*") + "$"
-}
 
 // No probe watches these ensembles: some examples would shut it out.
 var _ = Describe("The example", full, Label("H1", "documents", "examples"), func() {

@@ -82,6 +82,19 @@ func (c *Cluster) PowerOn(ctx context.Context, node string) {
 	c.AwaitNode(ctx, node, true)
 }
 
+// CutOff drops every packet between a node and the rest, while all on it runs on. It returns what
+// ends that, which happens at the end of the spec at the latest.
+func (c *Cluster) CutOff(ctx context.Context, node string) (heal func()) {
+	ginkgo.GinkgoHelper()
+	mend := func(ctx context.Context) {
+		c.node(ctx, "heal", node)
+		c.AwaitNode(ctx, node, true)
+	}
+	ginkgo.DeferCleanup(mend, ginkgo.NodeTimeout(nodeTimeout))
+	c.node(ctx, "cut", node)
+	return func() { mend(ctx) }
+}
+
 // KeepNamesServed declares that the cluster's name service runs on the control
 // plane, as kind's own does, so that it outlives the workers.
 func KeepNamesServed() {

@@ -70,12 +70,7 @@ var _ = Describe("Two of three workers that are powered off", Ordered, Serial, f
 	zk := Running("dark").Knowing(3, 0)
 
 	It("keep a scale to 1 from touching anything until they are back", Label("B1", "node-failure"), func(ctx SpecContext) {
-		// The operator would be away for minutes if its own node went.
-		moved := zk.DisturbOperator("move the operator")
-		zk.cluster.MoveOperator(ctx, got(zk.Pod(ctx, 0)).Spec.NodeName)
-		zk.AwaitHealthy(ctx, healTimeout)
-		moved()
-
+		zk.keepOperatorBesideFirst(ctx)
 		survivor, claims := got(zk.Pod(ctx, 0)), zk.claimUIDs(ctx)
 		over := zk.Disturb("power off two nodes", 1, 2)
 		var on []func()

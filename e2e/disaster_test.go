@@ -1,0 +1,180 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/pages"
+)
+
+const disasterPage, lostVolume = "operations/disaster-recovery.md", "One member's volume is lost"
+
+func sectionOnDisaster(heading string) []pages.Command {
+	return slices.DeleteFunc(commandsOf(disasterPage), func(c pages.Command) bool { return c.Heading != heading })
+}
+
+// rehearsed are the sections of that page which have a spec.
+var rehearsed []string
+
+// rehearse declares the spec of a section. It has to type each command of it.
+func rehearse(zk *Ensemble, heading string, spec func(SpecContext, *reader)) {
+	GinkgoHelper()
+	rehearsed = append(rehearsed, heading)
+	It(heading, func(ctx SpecContext) {
+		spec(ctx, newReader(sectionOnDisaster(heading), zk.Namespace, buildPlugin(ctx)))
+	}, NodeTimeout(12*time.Minute))
+}
+
+var _ = Describe("The page on disaster recovery", full, Label("H2", "documents", "disaster"), func() {
+	It("has no command that is not rehearsed", func() {
+		Expect(commandsOf(disasterPage)).To(HaveEach(HaveField("Heading", BeElementOf(rehearsed))))
+	})
+
+	Describe("helps where", Ordered, func() {
+		zk := Running("zk")
+
+		rehearse(zk, lostVolume, func(ctx SpecContext, r *reader) {
+			zk.expectNewVolume(ctx, zk.Disturb("lose a volume", 2), func() { r.typesTheRest(ctx) })
+		})
+
+		rehearse(zk, "One member's data is damaged", func(ctx SpecContext, r *reader) {
+			over, others := zk.Disturb("damage a disk", 2), zk.pods(ctx)
+			must(zk.Signal(ctx, 2, "STOP"))
+			got(zk.Run(ctx, 2, "touch /data/version-2/log.1"))
+			Expect(r.types(ctx, "-size 0")).To(Equal("/data/version-2/log.1\n"))
+			got(zk.Run(ctx, 2, "rm /data/version-2/log.1 && echo 0 >/data/version-2/currentEpoch"))
+			must(zk.Signal(ctx, 2, "KILL"))
+			Await(ctx, 2*time.Minute, "the server ends at every start, and the status says so", func(ctx context.Context) error {
+				if serverStatus(got(zk.Pod(ctx, 2))).RestartCount < 2 {
+					return errors.New("it has not failed yet")
+				}
+				return errors.Join(zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMembersNotServing),
+					zk.mentions(ctx, `zk-2 (down: the container "zookeeper" ended: exit code 1`))
+			})
+			Expect(r.types(ctx, "kubectl logs")).To(ContainSubstring("The current epoch, 0, is older than the last zxid"))
+
+			damaged := got(zk.claims(ctx))["data-zk-2"].Spec.VolumeName
+			zk.expectNewVolume(ctx, over, func() { r.typesTheRest(ctx) })
+			must(zk.allUntouched(others, "zk-2")(ctx))
+			zk.kubectl(ctx, "kubectl wait --for=jsonpath={.status.phase}=Released pv/"+damaged)
+			zk.kubectl(ctx, "kubectl patch pv "+damaged+` -p {"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
+		})
+
+		rehearse(zk, "The objects of a namespace were restored", func(ctx SpecContext, r *reader) {
+			manifest := zk.object()
+			manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ZooKeeperEnsemble"))
+			must(os.WriteFile(filepath.Join(r.folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
+			_, over := zk.saveAndDelete(ctx)
+			Expect(strings.Count(r.types(ctx, "get pvc"), "Bound")).To(Equal(3))
+			r.types(ctx, "apply")
+			r.watches(ctx, " -w", v1alpha1.ReasonAsSpecified, beginTimeout)
+			zk.AwaitHealthy(ctx, healTimeout)
+			over()
+		})
+
+		rehearse(zk, "A majority of the volumes is lost", func(ctx SpecContext, r *reader) {
+			over := zk.Disturb("lose two disks and recover", zk.Ordinals()...)
+			must(zk.Signal(ctx, 2, "STOP"))
+			kept := got(zk.CreateZnode(ctx, 0, "/kept", "on the last disk")) // and so is each write that is acknowledged from now on
+			must(zk.Signal(ctx, 1, "STOP"))
+			must(errors.Join(zk.LoseVolumes(ctx, 1, DataVolume), zk.LoseVolumes(ctx, 2, DataVolume)))
+			offered := zk.awaitMajorityLost(ctx, "blank")
+			end := regexp.MustCompile(`up to (0x\w+) of (\S+Z)`).FindStringSubmatch(got(zk.Get(ctx)).Status.Activity)
+			Expect(offered).To(ContainSubstring("=0@" + end[1] + "/life-0,lost=1.2"))
+
+			r.types(ctx, ".status.activity", "0x500000007", end[1], "2026-12-22T08:15:00Z", end[2])
+			Expect(r.types(ctx, "kubectl zk backup")).To(ContainSubstring("the tree of " + end[1]))
+			r.types(ctx, "kubectl cp")
+			r.types(ctx, "kubectl annotate", "0x500000007", end[1])
+			zk.awaitLife(ctx, 0)
+			over()
+			got(zk.CreateZnode(ctx, 0, "/later", "than the copy of the folder"))
+
+			zk.Retire(ctx)
+			r.types(ctx, "kubectl zk restore", "--in-place", "--in-place --yes") // there is no terminal to answer at
+			zk.AwaitReady(ctx)
+			must(zk.holds(map[string]string{"/kept": kept.Data, "/later": ""})(ctx))
+		})
+	})
+
+	Describe("helps with nodes, where", Ordered, Serial, Label("node-failure"), func() {
+		KeepNamesServed()
+		zk := Running("zk")
+
+		It("a voter is cut off and its server runs: no recovery begins, and the majority returns", Label("F2", "life"), func(ctx SpecContext) {
+			zk.keepOperatorBesideFirst(ctx)
+			folder, node, lost := buildPlugin(ctx), got(zk.Pod(ctx, 2)).Spec.NodeName, got(zk.Pod(ctx, 1))
+			over := zk.Disturb("cut one voter off, and lose the disk of another", zk.Ordinals()...)
+			heal := cluster.CutOff(ctx, node)
+			cluster.AwaitNode(ctx, node, false)
+			must(zk.LoseVolumes(ctx, 1, DataVolume))
+			zk.AwaitNewPod(ctx, lost, 2*time.Minute)
+			Await(ctx, time.Minute, "the survivor waits", zk.alone(0))
+
+			saved := zk.plugin(ctx, folder, "", "backup", zk.Name, "--member", "zk-0", "--output", filepath.Join(folder, "zk-0.tar.gz"))
+			end := regexp.MustCompile(`the tree of (0x\w+)`).FindStringSubmatch(saved)[1]
+			survivor := got(zk.Pod(ctx, 0))
+			zk.refuses(ctx, fmt.Sprintf("kubectl annotate zke zk %s=0@%s/life-0,lost=1.2", v1alpha1.AnnotationRecoverFrom, end),
+				"does not tell what its disk holds is not lost: zk-2")
+			Hold(ctx, 15*time.Second, "nothing is stopped, and no majority is called lost", func(ctx context.Context) error {
+				return errors.Join(zk.compare(ctx, survivor, untouched), zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonQuorumLost))
+			})
+
+			heal()
+			zk.AwaitHealthy(ctx, 3*time.Minute)
+			over()
+			Expect(got(zk.Get(ctx)).Status.Life).To(BeZero(), "the life, although the annotation is still there")
+			must(zk.compare(ctx, survivor, untouched))
+			zk.kubectl(ctx, "kubectl annotate zke zk "+v1alpha1.AnnotationRecoverFrom+"-")
+		}, NodeTimeout(10*time.Minute))
+
+		rehearse(zk, "A node is dead", func(ctx SpecContext, r *reader) {
+			zk.keepOperatorBesideFirst(ctx)
+			node, over := got(zk.Pod(ctx, 2)).Spec.NodeName, zk.Disturb("power off its node", 2)
+			on := cluster.PowerOff(ctx, node)
+			DeferCleanup(cluster.DeclareAlive, node)
+			cluster.AwaitNode(ctx, node, false)
+			zk.expectNewVolume(ctx, over, func() {
+				r.types(ctx, "taint", "worker-3", node)
+				newReader(sectionOnDisaster(lostVolume), zk.Namespace, r.folder).typesTheRest(ctx)
+			})
+			on()
+			r.types(ctx, "taint", "worker-3", node)
+		})
+	})
+})
+
+// expectNewVolume lets a person give zk-2 another volume, and wants the ensemble whole with it.
+func (e *Ensemble) expectNewVolume(ctx context.Context, over, person func()) {
+	GinkgoHelper()
+	pod, claim := got(e.Pod(ctx, 2)), got(e.ClaimUID(ctx, 2, DataVolume))
+	person()
+	e.AwaitNewPod(ctx, pod, 3*time.Minute)
+	e.AwaitHealthy(ctx, healTimeout)
+	over()
+	Expect(e.ClaimUID(ctx, 2, DataVolume)).NotTo(Equal(claim))
+}
+
+// keepOperatorBesideFirst moves the operator to the node of the first member. It would be away for
+// minutes if its own node went.
+func (e *Ensemble) keepOperatorBesideFirst(ctx SpecContext) {
+	GinkgoHelper()
+	moved := e.DisturbOperator("move the operator")
+	e.cluster.MoveOperator(ctx, got(e.Pod(ctx, 0)).Spec.NodeName)
+	e.AwaitHealthy(ctx, healTimeout)
+	moved()
+}
