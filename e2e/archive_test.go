@@ -17,6 +17,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -25,6 +26,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
+	"github.com/zkensemble/zookeeper-operator/internal/authority"
 )
 
 // The credentials of the bucket.
@@ -40,7 +42,7 @@ metadata: {name: store}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
 `
 
-// storeManifest is a real S3 server with the bucket backups. Its image has no program that makes
+// storeManifest is a real S3 server with TLS and the bucket backups. Its image has no program that makes
 // the two folders, so mounts do.
 const storeManifest = claimManifest + `---
 apiVersion: v1
@@ -58,18 +60,47 @@ spec:
     spec:
       terminationGracePeriodSeconds: 1
       securityContext: {runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
-      volumes: [{name: store, persistentVolumeClaim: {claimName: store}}]
+      volumes: [{name: store, persistentVolumeClaim: {claimName: store}}, {name: tls, secret: {secretName: ` + certificateSecret + `}}]
       containers:
         - name: s3
           image: %s
-          command: [/versitygw, --quiet, --access, ` + accessKey + `, --secret, ` + secretKey + `, posix, --sidecar, /store/attributes, /store/buckets]
+          command: [/versitygw, --quiet, --access, ` + accessKey + `, --secret, ` + secretKey + `, --cert, /tls/tls.crt, --key, /tls/tls.key,
+            posix, --sidecar, /store/attributes, /store/buckets]
           readinessProbe: {tcpSocket: {port: 7070}, periodSeconds: 1}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts:
+            - {name: tls, mountPath: /tls}
             - {name: store, mountPath: /store}
             - {name: store, mountPath: /made/a, subPath: buckets/backups}
             - {name: store, mountPath: /made/b, subPath: attributes}
 `
+
+// s3Server is a store in a namespace of its own.
+type s3Server struct {
+	*Ensemble // only its namespace, for kubectl
+	bucket    v1alpha1.Store
+	authority []byte
+}
+
+func startS3(ctx context.Context) s3Server {
+	GinkgoHelper()
+	s3, company := s3Server{Ensemble: &Ensemble{Namespace: NewNamespace(ctx, "store"), cluster: cluster}}, got(authority.New("company"))
+	host, image := "s3."+s3.Namespace+".svc", strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
+	must(s3.keepCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host))))
+	s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
+	s3.kubectl(ctx, "kubectl rollout status deployment/s3 --timeout=3m")
+	s3.authority, s3.bucket.S3 = company.PEM, &v1alpha1.S3Store{
+		Bucket: "backups", Prefix: "e2e", Endpoint: "https://" + host + ":7070", PathStyle: true, CredentialsSecret: "s3", CASecret: "s3-authority",
+	}
+	return s3
+}
+
+// admit gives the namespace of an ensemble the Secrets that the bucket names.
+func (s s3Server) admit(ctx context.Context, e *Ensemble) {
+	GinkgoHelper()
+	e.kubectl(ctx, "kubectl create secret generic s3 --from-literal=accessKeyId="+accessKey+" --from-literal=secretAccessKey="+secretKey)
+	e.kubectlWith(ctx, "", string(s.authority), "create", "secret", "generic", "s3-authority", "--from-file=ca.crt=/dev/stdin")
+}
 
 // ArchivedTo gives an ensemble an archiver. No schedule comes while a spec runs.
 func ArchivedTo(store v1alpha1.Store) Change {
@@ -92,27 +123,18 @@ func FromArchive(store v1alpha1.Store, of *Ensemble, zxid int64) Change {
 
 var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func() {
 	var (
-		s3     *Ensemble // only its namespace, for kubectl
-		bucket v1alpha1.Store
+		s3     s3Server
 		folder string
 		chosen int64 // a record that was written while the store was down
 	)
 
-	BeforeAll(func(ctx SpecContext) {
-		folder, s3 = buildPlugin(ctx), &Ensemble{Namespace: NewNamespace(ctx, "store")}
-		image := strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
-		s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
-		s3.kubectl(ctx, "kubectl rollout status deployment/s3 --timeout=3m")
-		bucket.S3 = &v1alpha1.S3Store{
-			Bucket: "backups", Prefix: "e2e", Endpoint: "http://s3." + s3.Namespace + ".svc:7070", PathStyle: true, CredentialsSecret: "s3",
-		}
-	}, NodeTimeout(15*time.Minute))
+	BeforeAll(func(ctx SpecContext) { folder, s3 = buildPlugin(ctx), startS3(ctx) }, NodeTimeout(15*time.Minute))
 	zk := Watched("archived") // after the image, whose build can keep the API server from answering
 
 	It("gets a first base that a real server starts from, and one that is wished; then the operator is silent", Label("F4"), func(ctx SpecContext) {
 		over := zk.Disturb("begin an archive")
-		zk.giveCredentials(ctx)
-		ArchivedTo(bucket)(&zk.spec)
+		s3.admit(ctx, zk)
+		ArchivedTo(s3.bucket)(&zk.spec)
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
 		zk.awaitVerified(ctx)
@@ -147,11 +169,18 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 	It("begins another ensemble with exactly the writes up to a chosen one, once a wrong target is corrected", Label("F6"), func(ctx SpecContext) {
 		chosen = max(chosen, 1)
 		at := zk.zxidOf(ctx, chosen)
-		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(bucket, zk, at+1<<40))
-		next.giveCredentials(ctx)
+		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(s3.bucket, zk, at+1<<40))
+		s3.admit(ctx, next)
 		must(next.Create(ctx))
 		next.awaitNotRestored(ctx, "does not lead to")
-		must(next.Change(ctx, FromArchive(bucket, zk, at)))
+		must(next.Change(ctx, FromArchive(s3.bucket, zk, at)))
+		Await(ctx, 3*time.Minute, "the Job has done its work, and is deleted before the ensemble is whole", func(ctx context.Context) error {
+			job := &batchv1.Job{}
+			if err := cluster.Client.Get(ctx, client.ObjectKey{Namespace: next.Namespace, Name: "next-bootstrap"}, job); err != nil || job.Status.Succeeded == 0 {
+				return errors.Join(errors.New("it has not succeeded"), err)
+			}
+			return cluster.Client.Delete(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
+		})
 		next.AwaitReady(ctx)
 		for _, audit := range zk.auditOf(ctx, next, chosen+3) {
 			Expect(audit).To(Equal(history.Audit{UpTo: chosen + 3, Present: chosen, Missing: []int64{chosen + 1, chosen + 2, chosen + 3}}))
@@ -195,9 +224,9 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 			return nil
 		})
 
-		again := Unwatched(NewNamespace(ctx, "again"), zk.Name, Replicas(1), FromArchive(bucket, zk, 0), ArchivedTo(bucket))
+		again := Unwatched(NewNamespace(ctx, "again"), zk.Name, Replicas(1), FromArchive(s3.bucket, zk, 0), ArchivedTo(s3.bucket))
 		zk.Namespace = "" // nothing is left to take away
-		again.giveCredentials(ctx)
+		s3.admit(ctx, again)
 		must(again.Create(ctx))
 		must(again.startIdleProbe(ctx))
 		again.AwaitReady(ctx)
@@ -212,9 +241,9 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 })
 
 var _ = Describe("An archive on a claim", full, Label("archive"), func() {
-	It("is added to an ensemble that runs, passes its test, is removed, and begins another ensemble", Label("F9"), func(ctx SpecContext) {
+	It("is added to an ensemble that runs, passes its test, is removed, and begins an ensemble of the newest version", Label("F9"), func(ctx SpecContext) {
 		claim := v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}
-		zk := Unwatched(NewNamespace(ctx, "claimed"), "claimed", Replicas(1))
+		zk := Unwatched(NewNamespace(ctx, "claimed"), "claimed", Replicas(1), Version(oldest))
 		must(zk.Create(ctx))
 		must(zk.startIdleProbe(ctx))
 		zk.AwaitReady(ctx)
@@ -234,11 +263,6 @@ var _ = Describe("An archive on a claim", full, Label("archive"), func() {
 		Expect(zk.getZnodeAt(ctx, next.clientOf(next.Member(0)), "/kept")).To(Equal(kept))
 	}, NodeTimeout(12*time.Minute))
 })
-
-func (e *Ensemble) giveCredentials(ctx context.Context) {
-	GinkgoHelper()
-	e.kubectl(ctx, "kubectl create secret generic s3 --from-literal=accessKeyId="+accessKey+" --from-literal=secretAccessKey="+secretKey)
-}
 
 func (e *Ensemble) backedUp(status, reason string) func(context.Context) error {
 	return func(ctx context.Context) error { return e.saysWhy(ctx, v1alpha1.ConditionBackedUp, status, reason) }

@@ -35,6 +35,8 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, f
 		old[victims[0]], _ = zk.loseDisks(ctx, victims, []Volume{DataVolume, LogVolumeOfData})
 		command := zk.awaitMajorityLost(ctx, "blank")
 		files := got(zk.files(ctx, survivor, DataVolume, LogVolumeOfData))
+		// A server that dies during a change of the members leaves such a list, and would need its majority too.
+		got(zk.Run(ctx, survivor, `cd /data/conf && list=$(ls zoo.cfg.dynamic.* | tail -1) && { cat "$list"; echo; echo version=900000001; } >zoo.cfg.dynamic.next`))
 
 		for wrong, why := range map[string]string{
 			strings.Replace(command, "@0x", "@0x1", 1):                                                          "another zxid than the disk has",
@@ -67,7 +69,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, f
 		Expect(zk.Run(ctx, victims[0], "ls -d /data/version-2.before-* /datalog/version-2.before-*")).To(ContainSubstring("/datalog/version-2.before-"))
 	}, NodeTimeout(5*time.Minute))
 
-	It("lets two old disks that return together form no quorum", func(ctx SpecContext) {
+	DescribeTable("lets two old disks that return together form no quorum", func(ctx SpecContext, recordsGo bool) {
 		life := got(zk.Get(ctx)).Status.Life
 		over := zk.Disturb("two old disks return", zk.Ordinals()...)
 		must(zk.Signal(ctx, victims[0], "STOP")) // so the survivor has every write that is acknowledged from now on
@@ -85,12 +87,20 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, f
 			must(zk.RestoreDisk(ctx, victim, old[victim]))
 			zk.AwaitNewPod(ctx, before, time.Minute)
 		}
+		if recordsGo {
+			_, back := zk.saveAndDelete(ctx)
+			defer back()
+			must(zk.Create(ctx))
+		}
 		command := zk.awaitMajorityLost(ctx, "of an earlier life")
 		Hold(ctx, 20*time.Second, "nobody serves", func(context.Context) error { return zk.noLeader() })
 		zk.types(ctx, command)
 		zk.awaitLife(ctx, life)
 		over()
-	}, NodeTimeout(10*time.Minute))
+	},
+		Entry("while the records are there", NodeTimeout(10*time.Minute), false),
+		Entry("when the ensemble is deleted with its records, and created again", NodeTimeout(10*time.Minute), true),
+	)
 })
 
 var _ = Describe("An ensemble that is restored in place", Ordered, full, Serial, Label("F10", "life"), func() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -76,7 +77,21 @@ var _ = Describe("An operator of an earlier commit", Ordered, Serial, full, func
 			})
 		}
 		prometheus.ExpectAlerts(ctx, from)
-	}, NodeTimeout(15*time.Minute))
+
+		By("restoring it in place, while its template has an agent that knows no lives")
+		plain.Retire(ctx)
+		folder, old := buildPlugin(ctx), got(plain.Pod(ctx, 0))
+		kept := got(plain.CreateZnode(ctx, 0, "/kept", "by the earlier agent"))
+		must(plain.Signal(ctx, 0, "STOP"))
+		plain.kubectlWith(ctx, "", "", "cp", old.Name+":/data/version-2", folder+"/version-2", "-c", serverContainer, "--retries", "10")
+		must(plain.Signal(ctx, 0, "CONT"))
+		plain.AwaitReady(ctx)
+		got(plain.CreateZnode(ctx, 1, "/mistake", "after the copy"))
+		plain.plugin(ctx, folder, "", "restore", plain.Name, "--filename", folder, "--in-place", "--yes")
+		plain.AwaitReady(ctx)
+		must(plain.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
+		Expect(agentImage(got(plain.Pod(ctx, 0)))).NotTo(Equal(agentImage(old)))
+	}, NodeTimeout(20*time.Minute))
 })
 
 // lasting is what no upgrade of the operator changes: the Pods with the starts of
