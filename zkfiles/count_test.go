@@ -30,6 +30,7 @@ func TestACountIsThatOfTheTree(t *testing.T) {
 			for _, node := range tree {
 				if node.Owner == 0 {
 					want.Nodes++
+					want.Bytes += int64(len(node.Path) + len(node.Data))
 				}
 				if node.Container || node.TTL > 0 {
 					want.Expiring++

@@ -82,6 +82,14 @@ type Cut struct {
 	data, logs fs.FS
 }
 
+// LogBytes is the size of the logs of a copy.
+func (c *Cut) LogBytes() (bytes int64) {
+	for _, log := range c.Logs {
+		bytes += log.Size
+	}
+	return bytes
+}
+
 // PlanCut finds the newest snapshot from which the logs lead to a transaction without
 // a hole. The two folders are version-2 of dataDir and of dataLogDir.
 //

@@ -78,10 +78,38 @@ type ZooKeeperRestoreStatus struct {
 	// +optional
 	Source *ArchiveSource `json:"source,omitempty"`
 
+	// size is how large that state is. No member is stopped while it cannot fit their
+	// volumes or their heap.
+	// +optional
+	Size RestoreSize `json:"size,omitzero"`
+
 	// life is status.life of the ensemble after this restore, absent until that has begun.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	Life int32 `json:"life,omitempty"`
+}
+
+// RestoreSize is how large a state is.
+type RestoreSize struct {
+	// snapshotBytes is the size of the snapshot that the first member is sent.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	SnapshotBytes int64 `json:"snapshotBytes,omitempty"`
+
+	// logBytes is the size of the transaction logs that it is sent.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	LogBytes int64 `json:"logBytes,omitempty"`
+
+	// nodes is the number of znodes that are restored.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Nodes int64 `json:"nodes,omitempty"`
+
+	// treeBytes is the size of their paths and their data.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	TreeBytes int64 `json:"treeBytes,omitempty"`
 }
 
 // ZooKeeperRestoreList is a list of restores.

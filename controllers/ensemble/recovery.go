@@ -77,6 +77,8 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 		return "these Pods may not end when they are told to: " + seen.list((*observedMember).MayNotEnd)
 	case plan.VotersCannotRun:
 		return "a voter would not start again: " + cmp.Or(seen.list((*observedMember).CannotRun), "its volume claim is somebody else's")
+	case plan.NoRoom:
+		return seen.capacity().Lack(seen.restore.Status.Size)
 	case plan.MajorityMayReturn:
 		return "a majority of the voters has its data"
 	case plan.DisksUnknown:

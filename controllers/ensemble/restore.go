@@ -11,7 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperrestores,verbs=get;list;watch
@@ -23,6 +25,7 @@ const (
 )
 
 // observeRestore finds the oldest ZooKeeperRestore that confirms this life and needs no check any more.
+// One that does not fit stands in the way of none that does.
 func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
 	e, list := seen.ensemble, &v1alpha1.ZooKeeperRestoreList{}
 	if err := r.List(ctx, list, client.InNamespace(e.Namespace)); err != nil {
@@ -35,12 +38,28 @@ func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
 		checked := restore.Spec.Archive == nil || restore.Status.Source != nil && e.Spec.Backup != nil
 		return restore.Spec.Ensemble != e.Name || restore.Spec.Confirm != v1alpha1.Confirmation(e, int32(seen.life)) || !checked || kube.IsTerminating(&restore)
 	})
-	if len(due) > 0 {
-		seen.facts.Life.Restore, seen.restore = true, new(slices.MinFunc(due, func(a, b v1alpha1.ZooKeeperRestore) int {
-			return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-		}))
+	if len(due) == 0 {
+		return nil
 	}
+	slices.SortFunc(due, func(a, b v1alpha1.ZooKeeperRestore) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	room := seen.capacity()
+	fits := slices.IndexFunc(due, func(restore v1alpha1.ZooKeeperRestore) bool { return room.Lack(restore.Status.Size) == "" })
+	seen.facts.Life.Restore, seen.facts.Life.TooLarge, seen.restore = true, fits < 0, &due[max(fits, 0)]
 	return nil
+}
+
+// capacity is what the members have for a restored tree.
+func (seen *observed) capacity() workload.Capacity {
+	room := workload.Capacity{Config: seen.config, Free: map[string]*member.Free{}}
+	for i := range seen.members {
+		m := &seen.members[i]
+		if room.Serves = room.Serves || m.Health.Serves(); m.report.Agent != nil {
+			room.Free[m.pod.Name] = m.report.Agent.Free
+		}
+	}
+	return room
 }
 
 // restoreUnchanged reads from the API server itself that nobody has taken a restore back.

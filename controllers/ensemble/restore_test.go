@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -79,6 +80,66 @@ func TestNoMemberIsStoppedForARestoreThatIsNotDue(t *testing.T) {
 	if command := job.Spec.Template.Spec.Containers[0].Command; !slices.Contains(command, "--to=0x500000007") || !slices.Contains(command, "--life="+life.String()) {
 		t.Errorf("the Job runs %v", command)
 	}
+}
+
+// tellsFree has the agent of a server tell of so many bytes.
+func (s *servers) tellsFree(id, bytes int64) {
+	state := *s.Agent(id)
+	state.Free = &member.Free{Data: bytes, Log: bytes}
+	s.SetAgent(id, &state)
+}
+
+// askChecked creates a restore of an archive whose check has found a tree of so many bytes.
+func (h *harness) askChecked(e *v1alpha1.ZooKeeperEnsemble, bytes int64) *v1alpha1.ZooKeeperRestore {
+	h.Helper()
+	source := &v1alpha1.ArchiveSource{Store: &e.Spec.Backup.Store, Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk"}}
+	restore := h.askRestore(v1alpha1.Confirmation(e, e.Status.Life), source)
+	restore.Status.Source, restore.Status.Size = source, v1alpha1.RestoreSize{SnapshotBytes: bytes, TreeBytes: bytes}
+	if err := h.Status().Update(h.Context(), restore); err != nil {
+		h.Fatal(err)
+	}
+	return restore
+}
+
+// The agents of zk-0 and zk-2 are of before, and tell no free bytes.
+func TestNoMemberIsStoppedForATreeThatCannotFit(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) {
+		e.Spec.Backup = &v1alpha1.Backup{Store: v1alpha1.Store{S3: &v1alpha1.S3Store{Bucket: "backups"}}}
+	})
+	pods := h.pods()
+	writesNothingFor := func(free int64) {
+		t.Helper()
+		version := e.ResourceVersion
+		h.servers.tellsFree(2, free)
+		h.still(func() {
+			if h.untouched(pods); !h.get("zk", e) || e.ResourceVersion != version {
+				t.Fatalf("%d free bytes have changed the status: %+v", free, e.Status)
+			}
+		})
+	}
+	waits := func(restore *v1alpha1.ZooKeeperRestore, why string) {
+		t.Helper()
+		h.eventually("the status says: "+why, func() bool {
+			return h.get("zk", e) && slices.ContainsFunc(e.Status.Warnings, func(w string) bool {
+				return strings.HasPrefix(w, "ZooKeeperRestore "+restore.Name+" waits: ") && strings.Contains(w, why)
+			})
+		})
+	}
+	writesNothingFor(128 << 20)
+	large := h.askChecked(e, 200<<20)
+	waits(large, "zk-1 needs at least 200 MiB on its data volume and has 120 MiB free: raise the size in spec.storage")
+	writesNothingFor(121 << 20)
+	h.drop(large.Name, &v1alpha1.ZooKeeperRestore{})
+
+	huge := h.askChecked(e, 700<<20)
+	waits(huge, "at least 700 MiB of heap, and the voters have 614 MiB")
+	h.eventually("the next restore is younger", func() bool { return time.Since(huge.CreationTimestamp.Time) > time.Second })
+	large = h.askChecked(e, 200<<20)
+	h.still(func() { h.untouched(pods) })
+	h.servers.tellsFree(2, 200<<20)
+	h.eventually("the restore begins that fits now", func() bool { return h.get("zk", e) && e.Status.RestoreUID == string(large.UID) })
 }
 
 // While no backup has come, the data of before is still there to go on from.

@@ -84,7 +84,7 @@ func awaiting(restore *v1alpha1.ZooKeeperRestore, e *v1alpha1.ZooKeeperEnsemble)
 	return progress{v1alpha1.ReasonAwaitingEnsemble, "Waiting for " + e.Name + " to stop its members: " + e.Status.Activity, false}
 }
 
-// check has a Job fetch and check all of an archive, and notes which state that is.
+// check has a Job fetch and check all of an archive, and notes which state that is, and how large.
 func (r *Reconciler) check(
 	ctx context.Context, restore *v1alpha1.ZooKeeperRestore, e *v1alpha1.ZooKeeperEnsemble, members *appsv1.StatefulSet,
 ) (progress, error) {
@@ -114,7 +114,9 @@ func (r *Reconciler) check(
 	outcome, err := archiver.OutcomeOf(ctx, &r.Client, job)
 	switch {
 	case outcome.Succeeded && outcome.Result != nil:
-		restore.Status.Source = archiver.Exactly(source, outcome.Result)
+		found := outcome.Result
+		restore.Status.Source = archiver.Exactly(source, found)
+		restore.Status.Size = v1alpha1.RestoreSize{SnapshotBytes: found.Bytes - found.LogBytes, LogBytes: found.LogBytes, Nodes: found.Nodes, TreeBytes: found.TreeBytes}
 		return awaiting(restore, e), err
 	case outcome.Succeeded || outcome.Failed:
 		return progress{v1alpha1.ReasonCheckFailed, fmt.Sprintf("Nothing was changed: %s; to try again: kubectl delete job %s",

@@ -188,6 +188,9 @@ func TestLifeOfAMember(t *testing.T) {
 	if err != nil || !state.Granted || !state.Blank || state.ID != 1 || state.Waiting != "" {
 		t.Errorf("%+v, %v", state, err)
 	}
+	if free := state.Free; free == nil || free.Data <= 0 || free.Log <= 0 {
+		t.Errorf("the room on its volumes is %+v", free)
+	}
 	p.write("data/conf/zoo.cfg.dynamic.10000000a", "", 0o600)
 	if state, err = p.state(); err != nil || state.ConfigVersion != "10000000a" {
 		t.Errorf("the server committed version 10000000a: %+v, %v", state, err)

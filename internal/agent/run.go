@@ -57,6 +57,8 @@ const (
 	// mountInterval is how often mounts are read again while the member waits
 	// for something in them.
 	mountInterval = time.Second
+	// roomInterval is how often a copy is tried again that has filled a volume.
+	roomInterval = 15 * time.Second
 	// reminderInterval is how often the log repeats what is waited for.
 	reminderInterval = 30 * time.Second
 )
@@ -191,6 +193,7 @@ func (s *settings) probed() (probed *probe.Member) {
 	disk := &survey{stamp: s.Stamp, read: s.Survey}
 	probed = probe.NewMember(s.clientAddr, s.PodUID, func(state *member.State) {
 		state.Saved, state.ConfigVersion = prepare.Saved(s.DataDir), prepare.ConfigVersion(s.DataDir)
+		state.Free = s.Free()
 		if probed.Idle() {
 			state.Disk = disk.tell(time.Now())
 		}
@@ -258,8 +261,6 @@ func (s *settings) makeReady(ctx context.Context, probed *probe.Member) (configF
 
 // prepare tries until nothing is missing any more.
 func (s *settings) prepare(ctx context.Context, probed *probe.Member) (prepare.Result, error) {
-	ticker := time.NewTicker(mountInterval)
-	defer ticker.Stop()
 	var said string
 	var when time.Time
 	for {
@@ -276,10 +277,14 @@ func (s *settings) prepare(ctx context.Context, probed *probe.Member) (prepare.R
 			said, when = missing.Reason, time.Now()
 			wait(probed, said)
 		}
+		pause := mountInterval
+		if errors.Is(err, prepare.ErrNoRoom) {
+			pause = roomInterval
+		}
 		select {
 		case <-ctx.Done():
 			return prepare.Result{}, context.Cause(ctx)
-		case <-ticker.C:
+		case <-time.After(pause):
 		}
 	}
 }

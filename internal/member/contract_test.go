@@ -139,6 +139,19 @@ func TestTheCertificateForClientsIsReadAndWrittenInTheSameWords(t *testing.T) {
 	}
 }
 
+// So is the room on the volumes, also where there is none.
+func TestFreeBytesAreReadAndWrittenInTheSameWords(t *testing.T) {
+	t.Parallel()
+	const answer = `{"id":1,"podUID":"","phase":"running","free":{"data":4096,"log":0}}`
+	got, err := member.Parse([]byte(answer))
+	if err != nil || got.Free == nil || *got.Free != (member.Free{Data: 4096}) {
+		t.Fatalf("read: %+v, %v", got, err)
+	}
+	if written, err := json.Marshal(got); err != nil || string(written) != answer {
+		t.Errorf("written: %s, %v", written, err)
+	}
+}
+
 // A field that only a newer agent knows does no harm.
 func TestAFieldOfANewerAgentIsPassedOver(t *testing.T) {
 	t.Parallel()
@@ -205,7 +218,7 @@ func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
 		return len(s.PodUID) + len(s.Phase) + len(s.Waiting) + len(s.ConfigVersion) + len(s.List) + len(strings.Join(s.MovedAside, "")) +
 			len(s.Client.Problem) + len(s.Credentials) + len(s.Disk.Last) + len(s.Disk.Problem)
 	}
-	if fields := reflect.TypeFor[member.State]().NumField(); fields != 17 || texts(got) != (9+list)*most {
+	if fields := reflect.TypeFor[member.State]().NumField(); fields != 18 || texts(got) != (9+list)*most {
 		t.Errorf("of %d fields the texts have %d characters: each must be bounded, and be here", fields, texts(got))
 	}
 	for _, garbage := range []string{"", "null and void", `{"id": "one"}`, `{"movedAside": "x"}`, `[]`} {

@@ -63,7 +63,7 @@ func TestAnEarlierAgentWorksWithTheOperatorOfToday(t *testing.T) {
 			if says := got.Waiting != ""; says != (got.Phase == member.Waiting) {
 				t.Errorf("in the phase %s it waits for %q", got.Phase, got.Waiting)
 			}
-			c.want.ID, c.want.PodUID, c.want.Waiting = 1, podUID, got.Waiting
+			c.want.ID, c.want.PodUID, c.want.Waiting, c.want.Free = 1, podUID, got.Waiting, got.Free
 			if diff := cmp.Diff(&c.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}

@@ -87,6 +87,14 @@ type State struct {
 	Credentials string `json:"credentials,omitempty"`
 	// Disk is what the volumes hold. It is nil while the server serves or starts, and for some seconds after.
 	Disk *Disk `json:"disk,omitempty"`
+	// Free is the room that is left on the volumes, nil where the agent does not know or tell it.
+	Free *Free `json:"free,omitempty"`
+}
+
+// Free is how many bytes can still be written. With a single volume both are of that one.
+type Free struct {
+	Data int64 `json:"data"`
+	Log  int64 `json:"log"`
 }
 
 // ClientCertificate is the one that a server shows to clients.

@@ -16,7 +16,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -34,7 +37,10 @@ func (o restoreOptions) replaceWithFile(
 	var cut *zkfiles.Cut
 	err = interruptible(ctx, func() (err error) {
 		m, cut, err = s.unpackUntil(archive, folder, point)
-		return errors.Join(err, fits(m, e))
+		if err = errors.Join(err, fits(m, e)); err != nil {
+			return err
+		}
+		return c.hasRoom(ctx, e, cut)
 	})
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
@@ -53,6 +59,26 @@ func (o restoreOptions) replaceWithFile(
 	go func() { into.CloseWithError(backup.Write(into, m, cut)) }()
 	if err := o.restore(ctx, s, c, e, checked); err != nil {
 		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or go back to the data of before as kubectl zk status %s says", err, e.Name)
+	}
+	return nil
+}
+
+// hasRoom fails where the volumes or the heap of an ensemble certainly cannot take a state.
+func (c *cluster) hasRoom(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, cut *zkfiles.Cut) error {
+	count, err := cut.Count()
+	if err != nil {
+		return err
+	}
+	room := workload.Capacity{
+		Config: workload.ConfigOf(e), Serves: meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable), Free: map[string]*member.Free{},
+	}
+	for _, r := range askMembers(ctx, c, e, member.AgentPort, zkclient.AskAgent) {
+		if r.err == nil {
+			room.Free[r.pod] = r.answer.Free
+		}
+	}
+	if lack := room.Lack(v1alpha1.RestoreSize{SnapshotBytes: cut.Base.Size, LogBytes: cut.LogBytes(), Nodes: count.Nodes, TreeBytes: count.Bytes}); lack != "" {
+		return errors.New(lack)
 	}
 	return nil
 }

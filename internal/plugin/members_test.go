@@ -44,6 +44,8 @@ func (p *podsOf) forward(_ context.Context, pod client.ObjectKey, port int32) (s
 	switch {
 	case port == v1alpha1.ClientPort:
 		return p.ClientAddr(int64(ordinal) + 1), nil
+	case port == member.AgentPort:
+		return p.AgentAddr(int64(ordinal) + 1), nil
 	case port == v1alpha1.MetricsPort && p.metrics[ordinal] != "":
 		return p.metrics[ordinal], nil
 	case port == member.BackupPort && p.backups[ordinal] != "":

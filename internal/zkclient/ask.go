@@ -36,7 +36,7 @@ func (c *Client) askOne(ctx context.Context, target Target) Report {
 	report := Report{Target: target}
 	var agentErr error
 	var group sync.WaitGroup
-	group.Go(func() { report.Agent, agentErr = askAgent(ctx, target.AgentAddr) })
+	group.Go(func() { report.Agent, agentErr = AskAgent(ctx, target.AgentAddr) })
 	report.askServer(ctx, c.dialer(tunnel.Word))
 	group.Wait()
 	if report.Err == nil {
@@ -83,7 +83,8 @@ const (
 // stateBuffers are used again, since every member is asked in every pass.
 var stateBuffers = sync.Pool{New: func() any { return new([stateLimit]byte) }}
 
-func askAgent(ctx context.Context, addr string) (*member.State, error) {
+// AskAgent returns what the agent at addr tells of its member.
+func AskAgent(ctx context.Context, addr string) (*member.State, error) {
 	var state *member.State
 	err := get(ctx, addr, member.StatePath, func(body io.Reader) (err error) {
 		state, err = readState(body)

@@ -27,6 +27,8 @@ type Life struct {
 
 	// Restore says that a person asks for a backup in place of this life.
 	Restore bool
+	// TooLarge says that this backup certainly does not fit the volumes or the heap.
+	TooLarge bool
 	// Recovery is how a person asks to go on without the majority of this life, nil where nobody does.
 	Recovery *Recovery
 }
@@ -57,6 +59,7 @@ const (
 	DiskNotNewest              // another disk holds more
 	DiskMoved                  // the disk ends elsewhere than was named
 	OthersGivenUp              // other disks are lost than were named
+	NoRoom                     // the backup does not fit
 )
 
 // MajorityLost reports whether there certainly never is a quorum again, unless a disk comes back.
@@ -112,10 +115,14 @@ func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 // RestoreObstacle is why the members are not stopped for a restore. Clients come back only when all
 // voters have the data, so an ensemble that serves is not stopped while one of them cannot run.
 func (o *Observation) RestoreObstacle() Obstacle {
-	if o.count(serves) > 0 {
+	switch {
+	case o.Life.TooLarge:
+		return NoRoom
+	case o.count(serves) > 0:
 		return o.lifeObstacle(UpTo(o.Groups[Voters].Desired))
+	default:
+		return o.lifeObstacle(SetOf(0))
 	}
-	return o.lifeObstacle(SetOf(0))
 }
 
 // lifeObstacle is why a life that needs some servers could not begin once all were stopped for it.

@@ -343,6 +343,7 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 		"a Pod that goes":   {func(o *Observation) { o.Members[2].Pod = Terminating }, MembersUnknown, MembersUnknown},
 		"a foreign claim":   {func(o *Observation) { o.Groups[Voters].Blocked = SetOf(2) }, VotersCannotRun, VotersCannotRun},
 		"no node":           {func(o *Observation) { o.Members[0].Stranded = true }, VotersCannotRun, VotersCannotRun},
+		"a large backup":    {func(o *Observation) { o.Life.TooLarge = true }, NoObstacle, NoRoom},
 		"a list of one":     {func(o *Observation) { o.Life.Lists = []Membership{{Voters: SetOf(0)}} }, MajorityMayReturn, NoObstacle},
 		"foreign voters":    {func(o *Observation) { o.Life.Lists = []Membership{{Voters: UpTo(3), ForeignVoters: 2}} }, MajorityMayReturn, NoObstacle},
 		"an observer ahead": {func(o *Observation) { o.Life.Newest = [2]Set{Observers: SetOf(0)} }, DiskNotNewest, NoObstacle},

@@ -47,7 +47,7 @@ func receive(o Options, d disk, in io.Reader, to backup.Point, now time.Time) (_
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, r.Discard())
+			err = errors.Join(tellNoRoom(err), r.Discard())
 		}
 	}()
 	for _, volume := range o.volumes() {

@@ -2,6 +2,7 @@ package prepare
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -156,8 +157,12 @@ func (m *preparation) found() error {
 	defer archive.Close()
 	go func() { into.CloseWithError(backup.Write(into, backup.Manifest{}, cut)) }()
 	received, err := receive(m.Options, m.disk, archive, backup.Point{}, time.Now())
-	if err != nil {
-		return fmt.Errorf("copy the data that the new life begins with, which takes as much room once more: %w", err)
+	switch {
+	case errors.Is(err, ErrNoRoom): // a container that ends is of no use to a person who makes room
+		why := fmt.Sprintf("the new life begins with a copy of %d MiB of its disk; %v", (cut.Base.Size+cut.LogBytes())>>20+1, ErrNoRoom)
+		return errors.Join(&WaitError{why}, err)
+	case err != nil:
+		return fmt.Errorf("copy the data that the new life begins with: %w", err)
 	}
 	return received.Install()
 }

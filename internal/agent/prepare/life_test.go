@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -287,6 +288,33 @@ func TestABadBackupLeavesTheDataOfBeforeInPlace(t *testing.T) {
 	before, archive := look(t, l.root), savedAt(t, savedLast)
 	if _, err := Receive(l.options(), bytes.NewReader(archive[:len(archive)/2]), backup.Point{}, time.Now()); err == nil || !maps.Equal(before, look(t, l.root)) {
 		t.Errorf("half of a backup changes the disk: %v", err)
+	}
+}
+
+func TestATreeThatDoesNotFitChangesNothing(t *testing.T) {
+	t.Parallel()
+	full := disk{before: func(change string) error {
+		if strings.Contains(change, receivedDir+"/log.") { // the snapshot is there by then
+			return &os.PathError{Op: "write", Path: change, Err: syscall.ENOSPC}
+		}
+		return nil
+	}}
+	for _, formation := range []string{"backup", "survivor"} {
+		l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", formation: formation, members: "first"})
+		must(l.options().identify(disk{}))
+		before := look(t, l.root)
+		result, err := run(t.Context(), l.options(), full)
+		if waits, is := errors.AsType[*WaitError](err); result.AwaitsBackup {
+			_, err = receive(l.options(), full, bytes.NewReader(savedAt(t, savedLast)), backup.Point{}, time.Now())
+		} else if !is || !strings.Contains(waits.Reason, "a copy of 1 MiB") || !strings.Contains(waits.Reason, "spec.storage") {
+			t.Errorf("the survivor does not wait for room: %v", err)
+		}
+		if after := look(t, l.root); !errors.Is(err, ErrNoRoom) || !maps.Equal(before, after) {
+			t.Errorf("%s: %d files have become %d: %v", formation, len(before), len(after), err)
+		}
+		if err := l.begin(t, -1); err != nil {
+			t.Errorf("%s: with room: %v", formation, err)
+		}
 	}
 }
 

@@ -96,6 +96,9 @@ func TestARestoreSendsWhatACheckFoundOnce(t *testing.T) {
 	if c := checked; c.From != "ns/zk/11111111" || c.Zxid != "0x100000006" || !c.Time.Equal(p.history[5].Time) || c.Nodes != 7 || c.Bytes == 0 || c.Version != "3.9.5" {
 		t.Fatalf("%+v", c)
 	}
+	if c := checked; c.LogBytes == 0 || c.LogBytes >= c.Bytes || c.TreeBytes < c.Nodes || c.TreeBytes >= c.Bytes {
+		t.Errorf("nobody knows what room the state needs: %+v", c)
+	}
 	founder := archivetest.NewMember(t, nil)
 	restore := []string{contract.Restore, "--member", founder.Address, "--from", checked.From, "--base", checked.Base, "--to", checked.Zxid}
 	if r := p.do(contract.ExitFailed, append(restore, "--wait", "30ms")...); !strings.Contains(r.Error, "until the member awaits a backup") {

@@ -39,10 +39,8 @@ func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error
 	}
 	result := contract.Result{
 		From: from.Folder, Base: state.Base.Name, Zxid: state.Zxid.String(), Time: state.Time,
-		Bytes: state.Cut.Base.Size, Nodes: count.Nodes, Version: state.Manifest.Version,
-	}
-	for _, log := range state.Cut.Logs {
-		result.Bytes += log.Size
+		Bytes: state.Cut.Base.Size + state.Cut.LogBytes(), LogBytes: state.Cut.LogBytes(), TreeBytes: count.Bytes,
+		Nodes: count.Nodes, Version: state.Manifest.Version,
 	}
 	v.log.Info("Checked", "zxid", state.Zxid, "time", state.Time, "bytes", result.Bytes, "nodes", result.Nodes)
 	return assembled{state, result, count}, nil

@@ -124,6 +124,10 @@ type Result struct {
 	Time time.Time `json:"time,omitzero"`
 	// Bytes is the size of snapshot and logs, as a member keeps them.
 	Bytes int64 `json:"bytes,omitempty"`
+	// LogBytes is how much of that the logs are.
+	LogBytes int64 `json:"logBytes,omitempty"`
+	// TreeBytes is the size of the paths and the data of Nodes.
+	TreeBytes int64 `json:"treeBytes,omitempty"`
 	// Nodes is the number of znodes that are not ephemeral, but for /zookeeper and those below it.
 	Nodes int64 `json:"nodes,omitempty"`
 	// Version is that of the ZooKeeper that wrote the base.

@@ -327,6 +327,34 @@ spec:
                 format: int32
                 minimum: 1
                 type: integer
+              size:
+                description: |-
+                  size is how large that state is. No member is stopped while it cannot fit their
+                  volumes or their heap.
+                properties:
+                  logBytes:
+                    description: logBytes is the size of the transaction logs that
+                      it is sent.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  nodes:
+                    description: nodes is the number of znodes that are restored.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  snapshotBytes:
+                    description: snapshotBytes is the size of the snapshot that the
+                      first member is sent.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  treeBytes:
+                    description: treeBytes is the size of their paths and their data.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                type: object
               source:
                 description: source is the exact state that spec.archive stood for
                   when it was checked.

@@ -1,0 +1,40 @@
+package prepare
+
+import (
+	"errors"
+	"fmt"
+	"syscall"
+
+	"github.com/zkensemble/zookeeper-operator/internal/member"
+)
+
+// Free is the room that is left on the volumes, nil where a file system does not tell its size.
+func (o Options) Free() *member.Free {
+	data, knowsData := available(o.DataDir)
+	log, knowsLog := available(o.LogDir)
+	if !knowsData || !knowsLog {
+		return nil
+	}
+	return &member.Free{Data: data, Log: log}
+}
+
+func available(volume string) (bytes int64, known bool) {
+	var stat syscall.Statfs_t
+	if syscall.Statfs(volume, &stat) != nil {
+		return 0, false
+	}
+	bytes = int64(stat.Bavail) * int64(stat.Bsize) //nolint:unconvert // The type of Bsize differs between platforms.
+	return bytes, stat.Blocks > 0 && bytes >= 0
+}
+
+// ErrNoRoom means that a volume was full before all of a tree was written to it. That part is removed again.
+var ErrNoRoom = errors.New("a volume has no room for the data that this member is to begin with, and nothing was changed: " +
+	"raise the size in spec.storage, or delete version-2.before-* of earlier restores")
+
+// tellNoRoom adds [ErrNoRoom] to the error of a full volume.
+func tellNoRoom(err error) error {
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+		return fmt.Errorf("%w (%w)", ErrNoRoom, err)
+	}
+	return err
+}
