@@ -227,3 +227,23 @@ func TestEveryStepUnderALastingRefusal(t *testing.T) {
 		})
 	}
 }
+
+// A restore takes members that serve, which a recovery does not.
+func TestNoMemberIsStoppedForARestoreUnderALastingRefusal(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	pods := h.pods()
+	h.refuses()
+	h.askRestore(v1alpha1.Confirmation(e, 0), nil)
+	h.untilRefused(e, "PodDisruptionBudget")
+	h.still(func() {
+		if h.untouched(pods); lifeOf(h.servers.formationRecord(t.Context())) > 0 || !h.asksFor(3) {
+			t.Fatal("a life has begun that no voter could join")
+		}
+	})
+	h.permit()
+	h.untilLifeWaits(0)
+	h.fill()
+	h.awaitSettled(e)
+}
