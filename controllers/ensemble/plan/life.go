@@ -167,15 +167,8 @@ func lifeEnds(o *Observation) (Decision, bool) {
 	if !o.Life.Ends {
 		return Decision{}, false
 	}
-	if o.Groups[Voters].Live > 0 && o.dataAtRisk(o.Voters()) {
-		return o.stalled(VolumesTerminating), true
-	}
-	for _, g := range []Group{Voters, Observers} {
-		if o.Groups[g].Live > 0 {
-			d := o.decide(Shrink, LifeEnds)
-			d.Group = g
-			return d, true
-		}
+	if d, decides := o.endPods(LifeEnds, Voters, Observers); decides {
+		return d, true
 	}
 	return o.decide(Wait, LifeEnds), true
 }

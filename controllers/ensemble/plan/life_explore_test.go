@@ -394,3 +394,17 @@ func TestOneCopyOfARecoveryLetsClientsIn(t *testing.T) {
 		t.Errorf("with one voter specified: %+v", Next(&o))
 	}
 }
+
+// The write that takes the voters gives their template the new life. In a stop they serve the observers to the end.
+func TestALifeEndsWithTheVotersAndAStopWithTheObservers(t *testing.T) {
+	t.Parallel()
+	ends := whole(3)
+	ends.Groups[Observers].Live = 1
+	stops := ends
+	ends.Life.Ends, stops.Stop = true, true
+	for first, o := range map[Group]Observation{Voters: ends, Observers: stops} {
+		if d := Next(&o); d.Action != Shrink || d.Group != first {
+			t.Errorf("group %d is to go first: %+v", first, d)
+		}
+	}
+}

@@ -190,26 +190,34 @@ func invalid(o *Observation) (Decision, bool) {
 }
 
 // stopped ends all members, the observers first. Their volumes and all records
-// stay, from which the same members are started again. It does not begin while too few
-// volumes would stay for a quorum; what has begun cannot be held.
+// stay, from which the same members are started again.
 func stopped(o *Observation) (Decision, bool) {
 	if !o.Stop {
 		return Decision{}, false
 	}
-	if o.Groups[Voters].Live > 0 && o.dataAtRisk(o.Voters()) {
-		return o.stalled(VolumesTerminating), true
-	}
-	for _, g := range []Group{Observers, Voters} {
-		if o.Groups[g].Live > 0 {
-			d := o.decide(Shrink, Stopping)
-			d.Group = g
-			return d, true
-		}
+	if d, decides := o.endPods(Stopping, Observers, Voters); decides {
+		return d, true
 	}
 	if o.count(func(m *Member) bool { return m.Pod != NoPod }) > 0 {
 		return o.decide(Wait, PodTerminating), true
 	}
 	return o.decide(Wait, Stopped), true
+}
+
+// endPods scales the StatefulSets of some groups to nothing, in their order, and decides until that is done.
+// It does not begin while too few volumes would stay for a quorum; what has begun cannot be held.
+func (o *Observation) endPods(reason Reason, order ...Group) (Decision, bool) {
+	if o.Groups[Voters].Live > 0 && o.dataAtRisk(o.Voters()) {
+		return o.stalled(VolumesTerminating), true
+	}
+	for _, g := range order {
+		if o.Groups[g].Live > 0 {
+			d := o.decide(Shrink, reason)
+			d.Group = g
+			return d, true
+		}
+	}
+	return Decision{}, false
 }
 
 // quorumMissing waits for one leader that provably commits with a majority.
