@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
@@ -79,10 +80,15 @@ func (h *harness) recoverFrom(e *v1alpha1.ZooKeeperEnsemble, value string) {
 // untilLifeWaits waits until the Pods of a life after a given one wait for its data.
 func (h *harness) untilLifeWaits(after member.Life) {
 	h.Helper()
+	h.untilLifeWaitsWith(after, 3)
+}
+
+func (h *harness) untilLifeWaitsWith(after member.Life, pods int) {
+	h.Helper()
 	h.eventually("the Pods of a new life run", func() bool {
 		h.servers.mu.Lock()
 		defer h.servers.mu.Unlock()
-		return h.servers.life > after && len(h.servers.pods) == 3
+		return h.servers.life > after && len(h.servers.pods) == pods
 	})
 }
 
@@ -142,6 +148,27 @@ func TestARecoveryIsRefusedWithItsReason(t *testing.T) {
 		}
 	})
 	h.untouched(pods)
+}
+
+// An ensemble that is created again has no members record, and so starts no observer without a quorum.
+func TestObserversThatWereNotComparedAreNamed(t *testing.T) {
+	t.Parallel()
+	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk"}}}
+	seen.members = []observedMember{{Member: plan.Member{Group: plan.Observers, Ordinal: 0}}} // tells its disk itself
+	for ordinal, labels := range []map[string]string{nil, nil, {v1alpha1.LabelDeparted: "true"}} {
+		c, _ := claimNamed(seen.ensemble, &corev1.PersistentVolumeClaim{
+			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("data-zk-observers-", ordinal), Labels: labels},
+			Status:     corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound},
+		})
+		seen.claims = append(seen.claims, c)
+	}
+	if seen.facts.Life.Earlier = plan.UpTo(3); strings.Contains(seen.majorityLostLine(), "not compared") {
+		t.Errorf("the voters have all that was acknowledged: %s", seen.majorityLostLine())
+	}
+	seen.facts.Life = plan.Life{Empty: plan.UpTo(3)}
+	if got := seen.majorityLostLine(); !strings.Contains(got, "were not compared, and may have newer data: data-zk-observers-1. ") {
+		t.Errorf("the status says: %s", got)
+	}
 }
 
 // A life gets the operator's agent, keeps clients out until all voters have its data, and outlasts

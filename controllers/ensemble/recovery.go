@@ -11,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -144,7 +145,23 @@ func (seen *observed) majorityLostLine() string {
 		}
 		lost = append(lost, fmt.Sprintf("%s (%s)", podName(seen.ensemble, plan.Voters, ordinal), state))
 	}
-	return "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; bring a volume back if you can. " + seen.howToGoOn()
+	return "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; bring a volume back if you can. " +
+		seen.uncomparedDisks() + seen.howToGoOn()
+}
+
+// uncomparedDisks names the volumes of observers that tell nothing because they have no Pod: without a
+// members record none is started. They may have writes of which the lost disks had the only other copies.
+func (seen *observed) uncomparedDisks() string {
+	var names []string
+	for _, c := range seen.claims {
+		if c.group == plan.Observers && c.volume == workload.DataVolume && !c.left() && !c.neverBound() && seen.member(c.group, c.ordinal) == nil {
+			names = append(names, c.Name)
+		}
+	}
+	if len(names) == 0 || seen.facts.Life.Empty == 0 {
+		return ""
+	}
+	return "Observers' disks were not compared, and may have newer data: " + workload.Some(names) + ". "
 }
 
 // howToGoOn tells a person how to begin a life with the newest disk.
@@ -173,5 +190,5 @@ func (seen *observed) wayBack() string {
 	if f := &seen.facts; !f.FromBackup || f.Life.Earlier == 0 || !f.MajorityLost() {
 		return ""
 	}
-	return ". No disk was changed yet. " + seen.howToGoOn()
+	return ". No disk was changed yet. " + seen.uncomparedDisks() + seen.howToGoOn()
 }
