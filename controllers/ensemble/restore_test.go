@@ -169,3 +169,28 @@ func TestTheWayBackFromARestore(t *testing.T) {
 	h.fill()
 	h.awaitSettled(e)
 }
+
+// Neither a life, whose servers name one member at first, nor a scale-in during it takes the volume of a member that stays.
+func TestALifeKeepsTheVolumesThatAreStillSpecified(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	e := h.settled(5, func(e *v1alpha1.ZooKeeperEnsemble) {
+		e.Spec.Storage.Retention, e.Spec.Observers.Replicas = v1alpha1.RetentionDelete, 1
+	})
+	volumes := func() (uids []string) {
+		for _, name := range []string{"data-zk-0", "data-zk-1", "data-zk-2", "data-zk-observers-0"} {
+			if claim := (&corev1.PersistentVolumeClaim{}); h.get(name, claim) && claim.DeletionTimestamp == nil && claim.Labels[v1alpha1.LabelDeparted] == "" {
+				uids = append(uids, string(claim.UID))
+			}
+		}
+		return uids
+	}
+	before := volumes()
+	h.askRestore(v1alpha1.Confirmation(e, 0), nil)
+	h.untilLifeWaitsWith(0, 5)
+	h.resize(e, 3)
+	h.fill()
+	if h.awaitSettled(e); len(before) != 4 || !slices.Equal(before, volumes()) {
+		t.Errorf("of the volumes %v there are %v", before, volumes())
+	}
+}

@@ -13,6 +13,10 @@ var volumePromises = []promise{
 		},
 	},
 	{
+		"no volume is deleted while a life begins",
+		func(t *derived, d Decision) bool { return d.Action != DeleteVolumes || !t.FromBackup },
+	},
+	{
 		"no Pod is ended, and no voter leaves, where too few voters with a volume would be left for a quorum",
 		func(t *derived, d Decision) bool {
 			goes, holds := t.dataGoes(t.listed[Voters]), t.Groups[Voters].Terminating.Has(d.Ordinal)

@@ -408,3 +408,49 @@ func TestALifeEndsWithTheVotersAndAStopWithTheObservers(t *testing.T) {
 		}
 	}
 }
+
+// In a new life the servers name only its founder at first. This tries each founder of five with each
+// size that is specified and each set of voters and observers that has joined, and every volume without
+// a Pod says that its member has left.
+func TestALifeDeletesNoVolumeThatIsWantedOrMayBeNeeded(t *testing.T) {
+	t.Parallel()
+	all := []Observation{whole(5)}
+	all[0].Founders, all[0].Proved = 1, UpTo(5)
+	vary(&all, func(o *Observation, v int32) { o.Life.Founder = v }, 0, 1, 2, 3, 4)
+	vary(&all, func(o *Observation, v int32) { o.Groups[Voters].Desired = v }, 1, 3, 5)
+	vary(&all, func(o *Observation, v int32) { o.Groups[Voters].Live, o.VolumeSpan = max(v, o.Life.Founder+1), v }, 1, 3, 5)
+	vary(&all, func(o *Observation, v int32) { o.Groups[Observers].Desired = v }, 0, 1)
+	vary(&all, func(o *Observation, v int32) { o.Groups[Observers].Live = v }, 0, 1)
+	vary(&all, func(o *Observation, v int32) {
+		o.Record = &Membership{Version: 1, Voters: UpTo(min(v, o.Groups[Voters].Live)).With(o.Life.Founder)}
+		o.Committed, o.Synced, o.QuorumSize = o.Record, o.Record.Voters.Len(), o.Record.Voters.Len()
+	}, 0, 1, 3, 5)
+	vary(&all, func(o *Observation, v bool) { o.SuperuserUnknown = v }, false, true) // then nobody can join
+	vary(&all, func(o *Observation, v bool) { o.FromBackup = v }, false, true)
+	deleted := 0
+	for _, o := range all {
+		for g, health := range map[Group]Health{Voters: Following, Observers: Observing} {
+			o.Groups[g].ToDelete = UpTo(5) & from(o.Groups[g].Live)
+			for ordinal := range o.Groups[g].Live {
+				m := Member{Group: g, Ordinal: ordinal, Pod: Present, Health: health, Revision: Current}
+				if g == Voters && ordinal == o.Life.Founder {
+					m.Health = Leading
+				}
+				o.Members = append(o.Members, m)
+			}
+		}
+		d := Next(&o)
+		switch {
+		case d.Action != DeleteVolumes && d.Action != MarkDeparted:
+		case d.Ordinal < o.Groups[d.Group].Desired:
+			t.Fatal(counterexample("a member that is specified has not left, although it has not joined yet", &o))
+		case d.Action == DeleteVolumes && o.FromBackup:
+			t.Fatal(counterexample("no volume is deleted until the voters have the data of the new life", &o))
+		case d.Action == DeleteVolumes:
+			deleted++
+		}
+	}
+	if deleted == 0 {
+		t.Error("no volume is deleted afterwards either")
+	}
+}

@@ -28,7 +28,13 @@ func volumesSmall(o *Observation) (Decision, bool) {
 
 // volumesUnwanted deletes the volumes of a member that left, where the spec does
 // not retain them. That it left was read from the servers in this pass.
+//
+// While a life begins, the servers name nobody but its founder, and any volume may have the
+// best data of the life before. So none is deleted until the voters have the new data.
 func volumesUnwanted(o *Observation) (Decision, bool) {
+	if o.FromBackup {
+		return Decision{}, false
+	}
 	for _, g := range []Group{Voters, Observers} {
 		gone := o.Groups[g].ToDelete & from(max(o.Groups[g].Desired, o.Groups[g].Live)) &^ o.Listed(g) &^ o.Groups[g].DeletionRefused
 		if gone == 0 {
