@@ -17,6 +17,10 @@ func TestBackupsAndArchives(t *testing.T) {
 	archive := func(fields string) string {
 		return `bootstrap: {from: Archive, archive: {` + store + `, ` + fields + `}}`
 	}
+	public, private := "age1"+strings.Repeat("q", 58), "AGE-SECRET-KEY-1"+strings.Repeat("Q", 58)
+	encrypted := func(recipients string) string {
+		return backup(`encryption: {identitySecret: age, recipients: [` + recipients + `]}`)
+	}
 	for _, c := range []struct{ name, spec, refused string }{
 		{"a claim", backup(``), ""},
 		{"a bucket", s3(`prefix: prod/eu.1/, endpoint: "http://[::1]:9000", pathStyle: true`), ""},
@@ -33,8 +37,16 @@ func TestBackupsAndArchives(t *testing.T) {
 		{"a lag that every archive has", backup(`maxLagSeconds: 14`), "greater than or equal to 15"},
 		{"no deletion", backup(`retention: {policy: Retain}`), ""},
 		{"no deletion after some days", backup(`retention: {policy: Retain, days: 3}`), "remove days and bases"},
+		{"recipients", encrypted(public + ", age1pq1" + strings.Repeat("q", 1952)), ""},
+		{"no recipient", encrypted(``), "encryption.recipients: Required"},
+		{"a recipient that is cut off", encrypted(public[:61]), "must be a public key of age"},
+		{"a private key for a recipient", encrypted(private), "must be a public key of age"},
+		{"a private key for its Secret", backup(`encryption: {recipients: [` + public + `], identitySecret: ` + private + `}`), "must be the name of a Secret"},
+		{"a test without a private key", backup(`encryption: {recipients: [` + public + `]}`), "or write verify.schedule: Never"},
+		{"neither of the two", backup(`encryption: {recipients: [` + public + `]}, verify: {schedule: Never}`), ""},
 
 		{"an archive", archive(`ensemble: {namespace: a, name: zk, uid: 1c2d3e4f}, base: zk-1, target: {zxid: "0x500000007"}`), ""},
+		{"an encrypted one", archive(`ensemble: {name: zk}, identitySecret: age`), ""},
 		{"a whole uid", archive(`ensemble: {name: zk, uid: 1c2d3e4f-0000-4000-8000-000000000000}`), ""},
 		{"an archive of the own store", `{` + backup(``) + `, bootstrap: {from: Archive, archive: {ensemble: {name: zk}}}}`, ""},
 		{"an archive of no store", `bootstrap: {from: Archive, archive: {ensemble: {name: zk}}}`, "write bootstrap.archive.store"},

@@ -6,10 +6,16 @@ import (
 
 // Backup has an archiver copy the data of the ensemble to a store: whole trees,
 // called bases, and the transactions between them.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.encryption) || has(self.encryption.identitySecret) || has(self.verify) && has(self.verify.schedule) && self.verify.schedule == 'Never'",message="an encrypted backup cannot be tested without a private key; name its Secret in encryption.identitySecret, or write verify.schedule: Never"
 type Backup struct {
 	// store is where the copies go.
 	// +required
 	Store Store `json:"store,omitzero"`
+
+	// encryption has all that is copied from now on encrypted with age. Defaults to none.
+	// +optional
+	Encryption *BackupEncryption `json:"encryption,omitempty"`
 
 	// archive is Continuous to copy every transaction within seconds, so that any
 	// moment can be restored, or None for bases alone. Defaults to Continuous.
@@ -48,6 +54,34 @@ type Backup struct {
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="claims name devices that the Pod would have to declare, and no field does; remove claims"
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 }
+
+// BackupEncryption says who can read the copies.
+type BackupEncryption struct {
+	// recipients are public keys of age. The private key of any one of them reads a copy, and
+	// without one it is lost. After a change a new base is taken at once; what was stored
+	// before stays as it is.
+	// +required
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=16
+	Recipients []Recipient `json:"recipients,omitempty"`
+
+	// identitySecret names the Secret with which backups are tested and restored. Leave it out
+	// to keep the private keys out of the cluster; verify.schedule must be Never then.
+	// +optional
+	IdentitySecret IdentitySecret `json:"identitySecret,omitempty"`
+}
+
+// Recipient is a public key of age, as "age-keygen -y" prints it.
+// +kubebuilder:validation:MaxLength=2048
+// +kubebuilder:validation:XValidation:rule="self.matches('^age1(pq1)?[02-9ac-hj-np-z]{58,}$')",message="a recipient must be a public key of age, which begins with age1; age-keygen -y prints it"
+type Recipient string
+
+// IdentitySecret names a Secret whose key identity has private keys of age, one in a line, as
+// age-keygen writes them. Only the Jobs that read a store mount it, and the operator never reads it.
+// +kubebuilder:validation:MaxLength=253
+// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="identitySecret must be the name of a Secret; the private key belongs into its key identity"
+type IdentitySecret string
 
 // ArchiveMode says whether the transactions between two bases are copied.
 // +kubebuilder:validation:Enum=Continuous;None

@@ -43,6 +43,11 @@ type ArchiveSource struct {
 	// +optional
 	Store *Store `json:"store,omitempty"`
 
+	// identitySecret names the Secret that decrypts it. Defaults to
+	// spec.backup.encryption.identitySecret.
+	// +optional
+	IdentitySecret IdentitySecret `json:"identitySecret,omitempty"`
+
 	// ensemble is whose backups these are. It need not exist any more.
 	// +required
 	Ensemble ArchivedEnsemble `json:"ensemble,omitzero"`

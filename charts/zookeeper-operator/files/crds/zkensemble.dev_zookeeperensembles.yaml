@@ -162,6 +162,41 @@ spec:
                     - Continuous
                     - None
                     type: string
+                  encryption:
+                    description: encryption has all that is copied from now on encrypted
+                      with age. Defaults to none.
+                    properties:
+                      identitySecret:
+                        description: |-
+                          identitySecret names the Secret with which backups are tested and restored. Leave it out
+                          to keep the private keys out of the cluster; verify.schedule must be Never then.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: identitySecret must be the name of a Secret; the
+                            private key belongs into its key identity
+                          rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                      recipients:
+                        description: |-
+                          recipients are public keys of age. The private key of any one of them reads a copy, and
+                          without one it is lost. After a change a new base is taken at once; what was stored
+                          before stays as it is.
+                        items:
+                          description: Recipient is a public key of age, as "age-keygen
+                            -y" prints it.
+                          maxLength: 2048
+                          type: string
+                          x-kubernetes-validations:
+                          - message: a recipient must be a public key of age, which
+                              begins with age1; age-keygen -y prints it
+                            rule: self.matches('^age1(pq1)?[02-9ac-hj-np-z]{58,}$')
+                        maxItems: 16
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                    required:
+                    - recipients
+                    type: object
                   maxLagSeconds:
                     description: |-
                       maxLagSeconds is how long a transaction may wait to be copied before the
@@ -380,6 +415,13 @@ spec:
                 required:
                 - store
                 type: object
+                x-kubernetes-validations:
+                - message: 'an encrypted backup cannot be tested without a private
+                    key; name its Secret in encryption.identitySecret, or write verify.schedule:
+                    Never'
+                  rule: '!has(self.encryption) || has(self.encryption.identitySecret)
+                    || has(self.verify) && has(self.verify.schedule) && self.verify.schedule
+                    == ''Never'''
               bootstrap:
                 description: bootstrap says what a new ensemble begins with.
                 properties:
@@ -434,6 +476,16 @@ spec:
                         required:
                         - name
                         type: object
+                      identitySecret:
+                        description: |-
+                          identitySecret names the Secret that decrypts it. Defaults to
+                          spec.backup.encryption.identitySecret.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: identitySecret must be the name of a Secret; the
+                            private key belongs into its key identity
+                          rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       store:
                         description: store is where it is. Defaults to spec.backup.store.
                         minProperties: 1

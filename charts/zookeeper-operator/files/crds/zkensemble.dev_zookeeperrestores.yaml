@@ -112,6 +112,16 @@ spec:
                     required:
                     - name
                     type: object
+                  identitySecret:
+                    description: |-
+                      identitySecret names the Secret that decrypts it. Defaults to
+                      spec.backup.encryption.identitySecret.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: identitySecret must be the name of a Secret; the private
+                        key belongs into its key identity
+                      rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                   store:
                     description: store is where it is. Defaults to spec.backup.store.
                     minProperties: 1
@@ -376,6 +386,16 @@ spec:
                     required:
                     - name
                     type: object
+                  identitySecret:
+                    description: |-
+                      identitySecret names the Secret that decrypts it. Defaults to
+                      spec.backup.encryption.identitySecret.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: identitySecret must be the name of a Secret; the private
+                        key belongs into its key identity
+                      rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                   store:
                     description: store is where it is. Defaults to spec.backup.store.
                     minProperties: 1
