@@ -167,12 +167,13 @@ linters:
           files: ["**/controllers/ensemble/workload/**", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator
-              desc: workload knows api, zkconfig and the contract with the agent
+              desc: workload knows api, zkconfig, public keys and the contract with the agent
             - pkg: sigs.k8s.io/controller-runtime
               desc: workload is pure
           allow:
             - github.com/zkensemble/zookeeper-operator/api
             - github.com/zkensemble/zookeeper-operator/zkconfig
+            - github.com/zkensemble/zookeeper-operator/internal/encryption
             - github.com/zkensemble/zookeeper-operator/internal/member
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
         drift:
@@ -296,6 +297,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/backup
             - github.com/zkensemble/zookeeper-operator/internal/durable
+            - github.com/zkensemble/zookeeper-operator/internal/encryption
             - github.com/zkensemble/zookeeper-operator/internal/golden
             - github.com/zkensemble/zookeeper-operator/internal/member
             - github.com/zkensemble/zookeeper-operator/internal/pages

@@ -16,7 +16,6 @@ import (
 	"strings"
 	"time"
 
-	"filippo.io/age"
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,6 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
@@ -67,9 +67,9 @@ func newBackupCommand(s streams) *cobra.Command {
 }
 
 func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble) error {
-	recipients, err := parseRecipients(o.recipients)
+	recipients, err := encryption.ParseRecipients(o.recipients)
 	if err != nil {
-		return err
+		return fmt.Errorf("--recipient %w", err)
 	}
 	path, err := o.place(e.Name, s.now())
 	if err != nil {
@@ -116,7 +116,7 @@ func (o backupOptions) place(name string, now time.Time) (string, error) {
 	}
 	path := filepath.Join(o.output, name+"-"+now.UTC().Format(backupTime)+backupEnding)
 	if len(o.recipients) > 0 {
-		path += ageEnding
+		path += encryption.Ending
 	}
 	return path, removeParts(o.output, name, now)
 }
@@ -135,7 +135,6 @@ func (s streams) tellFlaws(m backup.Manifest) {
 const (
 	backupTime   = "20060102-150405"
 	backupEnding = ".tar.gz"
-	ageEnding    = ".age"  // of one that is encrypted
 	partEnding   = ".part" // until all of it is there
 )
 
@@ -165,7 +164,7 @@ func (o backupOptions) prune(s streams, name, saved string) error {
 	var backups []string
 	for _, entry := range entries { // by name
 		rest, ours := strings.CutPrefix(entry.Name(), name+"-")
-		at, whole := strings.CutSuffix(strings.TrimSuffix(rest, ageEnding), backupEnding)
+		at, whole := strings.CutSuffix(strings.TrimSuffix(rest, encryption.Ending), backupEnding)
 		if _, err := time.Parse(backupTime, at); ours && whole && err == nil && entry.Name() != saved {
 			backups = append(backups, entry.Name())
 		}
@@ -305,12 +304,10 @@ func (s streams) saveAs(path string, write func(io.Writer) error) error {
 
 // compress writes a backup, encrypted where there are recipients, and finds out whether it is whole.
 // One that is not lacks the end of its compression, so nobody takes it for a backup.
-func (s streams) compress(body io.Reader, to io.Writer, recipients []age.Recipient) (m backup.Manifest, err error) {
-	var sealed io.WriteCloser = nopCloser{to}
-	if len(recipients) > 0 {
-		if sealed, err = age.Encrypt(to, recipients...); err != nil {
-			return m, err
-		}
+func (s streams) compress(body io.Reader, to io.Writer, recipients encryption.Recipients) (m backup.Manifest, err error) {
+	sealed, err := recipients.Encrypt(to)
+	if err != nil {
+		return m, err
 	}
 	compressed := gzip.NewWriter(sealed)
 	from := io.TeeReader(&progress{Reader: body, streams: s, what: "received", told: s.now()}, compressed)

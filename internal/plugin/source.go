@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -83,28 +84,15 @@ func (b *backupSource) decrypt(file *bufio.Reader) (io.Reader, error) {
 		return nil, fmt.Errorf("--identity: %w", err)
 	}
 	defer keys.Close()
-	identities, err := age.ParseIdentities(keys)
-	if err != nil { // which may quote a key
-		return nil, fmt.Errorf("--identity: %s is no file of private keys as age-keygen writes it", b.identity)
+	identities, err := encryption.ParseIdentities(keys)
+	if err != nil {
+		return nil, fmt.Errorf("--identity: %s is %w", b.identity, err)
 	}
 	plain, err := age.Decrypt(file, identities...)
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be decrypted with %s: %w", b.files[0], b.identity, err)
 	}
 	return plain, nil
-}
-
-// parseRecipients reads public keys of age. Its error quotes none: a private key may be among them by mistake.
-func parseRecipients(keys []string) ([]age.Recipient, error) {
-	var recipients []age.Recipient
-	for i, key := range keys {
-		parsed, err := age.ParseRecipients(strings.NewReader(key))
-		if err != nil {
-			return nil, fmt.Errorf("--recipient number %d is no public key of age: it begins with age1, and age-keygen -y prints it", i+1)
-		}
-		recipients = append(recipients, parsed...)
-	}
-	return recipients, nil
 }
 
 // openFolders makes a backup of the files of a server.
