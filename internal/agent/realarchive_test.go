@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
@@ -37,6 +38,7 @@ type archived struct {
 	store                            *realserver.S3
 	config                           contract.Config
 	written                          int
+	identities                       string // the file with every private key that there has been
 }
 
 func newArchived(t *testing.T, release, more string) *archived {
@@ -45,6 +47,7 @@ func newArchived(t *testing.T, release, more string) *archived {
 	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
+	a.identities = filepath.Join(t.TempDir(), contract.Identity)
 	a.settings = "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n" + more
 	var agents []string
 	for i := range a.members {
@@ -132,9 +135,19 @@ func (a *archived) command(args ...string) *exec.Cmd {
 	config, err := json.Marshal(a.config)
 	a.must(err)
 	command := exec.CommandContext(a.Context(), a.program, append(args, "--credentials-dir", a.store.Credentials,
-		"--superuser-dir", a.members[0].SuperuserDir, "--scratch-dir", a.TempDir(), "--result-file", os.DevNull)...)
+		"--superuser-dir", a.members[0].SuperuserDir, "--scratch-dir", a.TempDir(), "--result-file", os.DevNull, "--identity", a.identities)...)
 	command.Env = []string{contract.EnvConfig + "=" + string(config)}
 	return command
+}
+
+// newKey has the next archiver encrypt to a new key.
+func (a *archived) newKey() {
+	a.Helper()
+	key, err := age.GenerateX25519Identity()
+	a.must(err)
+	before, _ := os.ReadFile(a.identities) // there is none before the first key
+	a.must(os.WriteFile(a.identities, fmt.Appendln(before, key), 0o600))
+	a.config.Recipients = []string{key.Recipient().String()}
 }
 
 func (a *archived) archive(interval string) archiver {
@@ -299,6 +312,17 @@ func archiveRealServers(t *testing.T) {
 		t.Errorf("from %s to %s, and %d bytes more", before, after, r.state().StoredBytes-s.StoredBytes)
 	}
 
+	t.Log("from here on the archive is encrypted, which takes one base")
+	r.kill()
+	a.write(30)
+	a.newKey()
+	r = a.archive("100ms")
+	a.await("there is an encrypted base", func() bool { bases := r.state().Bases; return len(bases) > 0 && bases[0].Recipients != "" })
+	a.write(30)
+	if s = a.caughtUp(r); len(s.Bases) != 2 || s.Bases[1].UntilZxid != s.Zxid {
+		t.Errorf("the chain has not held: %+v", s.Bases)
+	}
+
 	t.Log("such a leader gets a snapshot, keeps that write in its log, and leads again before the archiver is back")
 	r.kill()
 	gapFrom := a.written
@@ -368,11 +392,11 @@ func archiveRealServers(t *testing.T) {
 		}
 	}
 
-	t.Log("a member begins with a state that spans three epochs")
+	t.Log("a member begins with a state that spans three epochs, and is encrypted in part")
 	to := newKeeper(t, "", awaited)
 	address := to.openArchive(func() member.State { return member.State{} })
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
-	if result := a.do(contract.Restore, "--member", address, "--to", live[names[gapFrom-1]].String()); result.Error != "" || result.Version != release {
+	if result := a.do(contract.Restore, "--member", address, "--base", s.Bases[1].Name, "--to", live[names[gapFrom-1]].String()); result.Error != "" || result.Version != release {
 		t.Fatalf("%+v", result)
 	}
 	server := to.launch(release, "db.autocreate=false\n")

@@ -12,10 +12,13 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
+
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -28,6 +31,9 @@ type shelf struct {
 	*testing.T
 	Archive
 	root string
+	// to is for whom it stores, and identities are what it reads with.
+	to         encryption.Recipients
+	identities []age.Identity
 }
 
 func newShelf(t *testing.T) *shelf {
@@ -49,7 +55,7 @@ func (s *shelf) must(err error) {
 // base stores one, and returns its file.
 func (s *shelf) base(h archivetest.History, at zkfiles.Zxid, name string) string {
 	s.Helper()
-	draft, err := NewDraft(s.TempDir(), bytes.NewReader(h.Between(0, at).Backup(s.T)))
+	draft, err := NewDraft(s.TempDir(), bytes.NewReader(h.Between(0, at).Backup(s.T)), s.to)
 	s.must(err)
 	defer draft.Close()
 	draft.Name = name
@@ -61,7 +67,7 @@ func (s *shelf) base(h archivetest.History, at zkfiles.Zxid, name string) string
 func (s *shelf) segments(h archivetest.History, edges ...zkfiles.Zxid) (files []string) {
 	s.Helper()
 	for i, after := range edges[:len(edges)-1] {
-		batch, err := NewBatch(after, h.Between(after, edges[i+1]).Log())
+		batch, err := NewBatch(after, h.Between(after, edges[i+1]).Log(), s.to)
 		s.must(err)
 		s.must(s.AddSegment(s.Context(), batch))
 		files = append(files, filepath.Join(s.root, s.path(batch.key())))
@@ -70,7 +76,7 @@ func (s *shelf) segments(h archivetest.History, edges ...zkfiles.Zxid) (files []
 }
 
 func (s *shelf) assemble(target Target) (*State, error) {
-	return s.Assemble(s.Context(), Assembly{Target: target, Dir: s.TempDir(), Log: slog.New(slog.DiscardHandler)})
+	return s.Assemble(s.Context(), Assembly{Target: target, Dir: s.TempDir(), Identities: s.identities, Log: slog.New(slog.DiscardHandler)})
 }
 
 // gives wants a target to be the state of a history.
@@ -225,7 +231,7 @@ func TestWhatIsNotWholeIsNotStored(t *testing.T) {
 	h := twoEpochs()
 	log, tar := h[2:].Log(), h.Backup(t)
 	for name, log := range map[string][]byte{"cut off": log[:len(log)-1], "with a hole": slices.Concat(h[2:4], h[5:]).Log(), "too late": h[3:].Log(), "empty": log[:16]} {
-		if _, err := NewBatch(e1+2, log); err == nil {
+		if _, err := NewBatch(e1+2, log, encryption.Recipients{}); err == nil {
 			t.Errorf("a log %s is a segment", name)
 		}
 	}
@@ -235,7 +241,7 @@ func TestWhatIsNotWholeIsNotStored(t *testing.T) {
 		"with a wrong snapshot": bytes.Replace(tar, []byte("ZKSN\x00\x00\x00\x02\xff"), []byte("ZKSN\x00\x00\x00\x02\x00"), 1),
 		"of another zxid":       bytes.Replace(tar, []byte(`"0x20000000a"`), []byte(`"0x20000000b"`), 1),
 	} {
-		if _, err := NewDraft(scratch, bytes.NewReader(tar)); err == nil {
+		if _, err := NewDraft(scratch, bytes.NewReader(tar), encryption.Recipients{}); err == nil {
 			t.Errorf("a backup %s is a base", name)
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"slices"
 	"time"
 
+	"filippo.io/age"
+
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -35,16 +37,19 @@ type Assembly struct {
 	Dir string
 	// Version is that of the servers that are to read them, "" for any.
 	Version string
-	Log     *slog.Logger
+	// Identities are the private keys for the objects that are encrypted.
+	Identities []age.Identity
+	Log        *slog.Logger
 }
 
-// Assemble fetches and checks a state. It goes round a damaged object where others lead to the same
-// state. The error is a [*Refusal] or a [*Damage] where another try is of no use.
+// Assemble fetches and checks a state. It goes round an object that is damaged, or that it cannot
+// decrypt, where others lead to the same state. The error is a [*Refusal] or a [*Damage] where another
+// try is of no use.
 func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
-	damaged := map[string]bool{}
+	avoided := unreadable{}
 	var first error
 	for {
-		p, err := a.plan(ctx, how.Target, damaged)
+		p, err := a.plan(ctx, how.Target, avoided)
 		if _, refused := errors.AsType[*Refusal](err); refused && first != nil {
 			return nil, first
 		}
@@ -56,12 +61,11 @@ func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
 		}
 		how.Log.Info("Fetching", "from", a.Folder, "base", p.base.Name, "bytes", p.base.Bytes, "segments", len(p.segments))
 		state, err := a.fetch(ctx, p, how)
-		damage, isDamage := errors.AsType[*Damage](err)
-		if !isDamage {
+		if !avoided.note(err) {
 			return state, err
 		}
 		how.Log.Warn("Looking for a way round an object", "why", err)
-		if damaged[damage.key] = true; first == nil {
+		if first == nil {
 			first = err
 		}
 	}
@@ -71,7 +75,7 @@ func (a Archive) fetch(ctx context.Context, p *plan, how Assembly) (*State, erro
 	if err := errors.Join(os.RemoveAll(how.Dir), os.MkdirAll(how.Dir, 0o700)); err != nil {
 		return nil, err
 	}
-	m, err := a.fetchBase(ctx, p.base, how.Dir)
+	m, err := a.fetchBase(ctx, p.base, how)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +83,7 @@ func (a Archive) fetch(ctx context.Context, p *plan, how Assembly) (*State, erro
 		return nil, err
 	}
 	j := &joiner{dir: how.Dir, to: p.to, base: p.base.Zxid, end: p.base.Zxid, kept: p.base.Point, seed: maphash.MakeSeed()}
-	if err := errors.Join(a.join(ctx, p.segments, j), j.close()); err != nil {
+	if err := errors.Join(a.join(ctx, p.segments, j, how.Identities), j.close()); err != nil {
 		return nil, err
 	}
 	if p.to.Zxid != 0 && j.kept.Zxid != p.to.Zxid {
@@ -104,11 +108,15 @@ func fits(wrote, reads string) error {
 }
 
 // fetchBase unpacks a base while it arrives. Nothing looks into the files before its hash is known.
-func (a Archive) fetchBase(ctx context.Context, base Base, dir string) (m backup.Manifest, err error) {
+func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m backup.Manifest, err error) {
 	unpack := newSink(func(r io.Reader) error {
-		tar, err := gzip.NewReader(r)
+		content, err := a.decrypt(base.key(), base.Recipients, r, how.Identities)
+		if err != nil {
+			return err
+		}
+		tar, err := gzip.NewReader(content)
 		if err == nil {
-			m, err = backup.Read(tar, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) })
+			m, err = backup.Read(tar, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(how.Dir, name)) })
 		}
 		return err
 	})
@@ -126,7 +134,7 @@ func (a Archive) fetchBase(ctx context.Context, base Base, dir string) (m backup
 const fetchers = 8
 
 // join reads segments in their order.
-func (a Archive) join(ctx context.Context, segments []Segment, j *joiner) error {
+func (a Archive) join(ctx context.Context, segments []Segment, j *joiner, identities []age.Identity) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for some := range slices.Chunk(segments, fetchers) {
@@ -136,9 +144,13 @@ func (a Archive) join(ctx context.Context, segments []Segment, j *joiner) error 
 			go func() { errs[i] <- a.get(ctx, segment.key(), segment.Sum, &bounded{&contents[i]}) }()
 		}
 		for i, segment := range some {
+			var content io.Reader
 			err := <-errs[i]
 			if err == nil {
-				err = j.add(segment, &contents[i])
+				content, err = a.decrypt(segment.key(), segment.Recipients, &contents[i], identities)
+			}
+			if err == nil {
+				err = j.add(segment, content)
 			}
 			if wrong, is := errors.AsType[wrongSegment](err); is {
 				err = a.damaged(segment.key(), wrong.error)

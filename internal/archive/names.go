@@ -3,7 +3,8 @@
 //
 // A name says all that is needed to choose an object, and ends its numbers with a hash of the
 // content. So a list needs no reads, an object that is not what was written is found out, and two
-// writers of one key write the same bytes.
+// writers of one key write the same bytes. The hash is of the bytes as they are stored, so all of
+// that needs no private key where they are encrypted.
 //
 // A segment extends a chain that ends at e if it begins at or before e and ends after it. Segments
 // may overlap, and must be equal where they do. Zxids ascend through restores, so a chain just ends
@@ -18,6 +19,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -56,10 +58,12 @@ type Base struct {
 	Name  string
 	Sum   string
 	Bytes int64
+	// Recipients is the fingerprint of those to whom it is encrypted, "" where it is not.
+	Recipients string
 }
 
 func (b Base) key() string {
-	return fmt.Sprintf("%s/%s-%s-%s.tar.gz", basesFolder, b.stem(), b.Sum, b.Name)
+	return fmt.Sprintf("%s/%s-%s-%s.tar%s", basesFolder, b.stem(), b.Sum, b.Name, ending(b.Recipients))
 }
 
 // Segment holds the transactions after one, up to a point.
@@ -67,14 +71,23 @@ type Segment struct {
 	Point
 	After zkfiles.Zxid
 	Sum   string
+	// Recipients is as that of a [Base].
+	Recipients string
 }
 
 func (s Segment) key() string {
-	return fmt.Sprintf("%s/%s-%s-%s.gz", segmentsFolder, s.stem(), s.Sum, hex(s.After))
+	return fmt.Sprintf("%s/%s-%s-%s%s", segmentsFolder, s.stem(), s.Sum, hex(s.After), ending(s.Recipients))
+}
+
+func ending(recipients string) string {
+	if recipients == "" {
+		return ".gz"
+	}
+	return ".gz." + recipients + encryption.Ending
 }
 
 var (
-	objectName = regexp.MustCompile(`^([0-7][0-9a-f]{15})-([0-9T.]{19}Z)-([0-9a-f]{16})-(.+)\.gz$`)
+	objectName = regexp.MustCompile(`^([0-7][0-9a-f]{15})-([0-9T.]{19}Z)-([0-9a-f]{16})-(.+)\.gz(?:\.([0-9a-f]{8})\.age)?$`)
 	baseName   = regexp.MustCompile(`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`)
 )
 
@@ -84,15 +97,15 @@ func IsName(name string) bool {
 }
 
 // parse reads what the names of bases and segments have in common.
-func parse(name string) (p Point, sum, rest string, ok bool) {
+func parse(name string) (p Point, sum, rest, recipients string, ok bool) {
 	parts := objectName.FindStringSubmatch(name)
 	if parts == nil {
-		return p, "", "", false
+		return p, "", "", "", false
 	}
 	p.Zxid, _ = parseHex(parts[1])
 	var err error
 	p.Time, err = time.Parse(timeLayout, parts[2])
-	return p, parts[3], parts[4], err == nil
+	return p, parts[3], parts[4], parts[5], err == nil
 }
 
 func parseHex(text string) (zkfiles.Zxid, bool) {
@@ -101,13 +114,13 @@ func parseHex(text string) (zkfiles.Zxid, bool) {
 }
 
 func parseBase(name string, size int64) (Base, bool) {
-	p, sum, rest, ok := parse(name)
+	p, sum, rest, recipients, ok := parse(name)
 	rest, isTar := strings.CutSuffix(rest, ".tar")
-	return Base{p, rest, sum, size}, ok && isTar && IsName(rest)
+	return Base{p, rest, sum, size, recipients}, ok && isTar && IsName(rest)
 }
 
 func parseSegment(name string) (Segment, bool) {
-	p, sum, rest, ok := parse(name)
+	p, sum, rest, recipients, ok := parse(name)
 	after, isZxid := parseHex(rest)
-	return Segment{p, after, sum}, ok && isZxid && after < p.Zxid
+	return Segment{p, after, sum, recipients}, ok && isZxid && after < p.Zxid
 }

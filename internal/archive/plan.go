@@ -53,8 +53,8 @@ type plan struct {
 	to       backup.Point
 }
 
-// plan chooses the objects for a target, but for those that are known to be damaged.
-func (a Archive) plan(ctx context.Context, target Target, damaged map[string]bool) (*plan, error) {
+// plan chooses the objects for a target, but for those that are known to be unreadable.
+func (a Archive) plan(ctx context.Context, target Target, avoided unreadable) (*plan, error) {
 	bases, err := a.Bases(ctx)
 	if err != nil {
 		return nil, err
@@ -69,14 +69,14 @@ func (a Archive) plan(ctx context.Context, target Target, damaged map[string]boo
 			return nil, err
 		}
 	}
-	named = slices.DeleteFunc(named, func(b Base) bool { return damaged[b.key()] || isAfter(b.Point, p.to) })
+	named = slices.DeleteFunc(named, func(b Base) bool { return avoided.has(b.key(), b.Recipients) || isAfter(b.Point, p.to) })
 	if len(named) > 0 && p.to == (backup.Point{}) {
 		p.base, p.to.Zxid = named[0], named[0].Zxid // the first of its name
 		return p, nil
 	}
 	if len(named) > 0 {
 		p.base = named[len(named)-1]
-		if found, err := a.follow(ctx, p, damaged); found || err != nil {
+		if found, err := a.follow(ctx, p, avoided); found || err != nil {
 			return p, err
 		}
 	}
@@ -101,7 +101,7 @@ func (a Archive) latest(ctx context.Context, newest Base) (backup.Point, error) 
 const lookAhead = 200
 
 // follow adds the segments after the base to a plan, and reports whether they lead to its end.
-func (a Archive) follow(ctx context.Context, p *plan, damaged map[string]bool) (bool, error) {
+func (a Archive) follow(ctx context.Context, p *plan, avoided unreadable) (bool, error) {
 	if p.base.Zxid == p.to.Zxid {
 		return true, nil
 	}
@@ -109,7 +109,7 @@ func (a Archive) follow(ctx context.Context, p *plan, damaged map[string]bool) (
 	if err != nil {
 		return false, err
 	}
-	listed = slices.DeleteFunc(listed, func(s Segment) bool { return damaged[s.key()] })
+	listed = slices.DeleteFunc(listed, func(s Segment) bool { return avoided.has(s.key(), s.Recipients) })
 	slices.SortStableFunc(listed, func(a, b Segment) int { return cmp.Compare(a.After, b.After) })
 	end := p.base.Point
 	for _, segment := range listed {

@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 // Expired counts the oldest bases that a retention lets go. A base stays until the one after it is
 // old enough, for it is needed for the states in between. Age is counted from the newest base at
 // most, so neither a wrong clock of the archiver nor an ensemble that is down empties the archive.
+// Bases of one zxid and of different recipients go together: nothing tells whose key is still kept.
 func Expired(bases []Base, r contract.Retention, now time.Time) int {
 	if len(bases) == 0 {
 		return 0
@@ -24,6 +26,10 @@ func Expired(bases []Base, r contract.Retention, now time.Time) int {
 	edge, expired := now.AddDate(0, 0, -r.Days), 0
 	for expired < len(bases)-max(1, r.Bases) && !bases[expired+1].Time.After(edge) {
 		expired++
+	}
+	oldest := bases[expired]
+	if twin := slices.IndexFunc(bases[:expired], func(b Base) bool { return b.Zxid == oldest.Zxid && b.Recipients != oldest.Recipients }); twin >= 0 {
+		return twin
 	}
 	return expired
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -24,9 +25,9 @@ type Batch struct {
 	Content []byte
 }
 
-// NewBatch checks and compresses a log of the transactions after a zxid.
-func NewBatch(after zkfiles.Zxid, log []byte) (*Batch, error) {
-	b := &Batch{Segment: Segment{After: after}}
+// NewBatch checks, compresses and encrypts a log of the transactions after a zxid.
+func NewBatch(after zkfiles.Zxid, log []byte, to encryption.Recipients) (*Batch, error) {
+	b := &Batch{Segment: Segment{After: after, Recipients: to.Fingerprint()}}
 	err := readSegment(bytes.NewReader(log), after, func(txn *zkfiles.Txn) error {
 		if b.Zxid == 0 {
 			b.Since = txn.Time
@@ -39,10 +40,14 @@ func NewBatch(after zkfiles.Zxid, log []byte) (*Batch, error) {
 	}
 	var content bytes.Buffer
 	h := sha256.New()
-	zip := gzip.NewWriter(io.MultiWriter(&content, h))
+	encrypted, err := to.Encrypt(io.MultiWriter(&content, h))
+	if err != nil {
+		return nil, err
+	}
+	zip := gzip.NewWriter(encrypted)
 	zip.ModTime = time.Now() // so another try has another key, where the first left a damaged object
 	_, err = zip.Write(log)
-	err = errors.Join(err, zip.Close())
+	err = errors.Join(err, zip.Close(), encrypted.Close())
 	b.Content, b.Sum = content.Bytes(), sum(h)
 	return b, err
 }
@@ -84,17 +89,21 @@ type Draft struct {
 	file *os.File
 }
 
-// NewDraft checks a backup and compresses it into a directory. The leader that sends it thus never
-// waits for the store.
-func NewDraft(scratch string, tar io.Reader) (*Draft, error) {
+// NewDraft checks a backup, and compresses and encrypts it into a directory. The leader that sends it
+// thus never waits for the store.
+func NewDraft(scratch string, tar io.Reader, to encryption.Recipients) (*Draft, error) {
 	file, err := namelessFile(scratch)
 	if err != nil {
 		return nil, err
 	}
-	d, h := &Draft{file: file}, sha256.New()
-	zip, _ := gzip.NewWriterLevel(io.MultiWriter(file, h), gzip.BestSpeed) // the level is a valid one
+	d, h := &Draft{Base: Base{Recipients: to.Fingerprint()}, file: file}, sha256.New()
+	encrypted, err := to.Encrypt(io.MultiWriter(file, h))
+	if err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	zip, _ := gzip.NewWriterLevel(encrypted, gzip.BestSpeed) // the level is a valid one
 	d.Point, err = checkBackup(io.TeeReader(tar, zip))
-	if err = errors.Join(err, zip.Close()); err == nil {
+	if err = errors.Join(err, zip.Close(), encrypted.Close()); err == nil {
 		d.Bytes, err = file.Seek(0, io.SeekCurrent)
 	}
 	if err != nil {

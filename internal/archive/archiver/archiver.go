@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -48,11 +49,12 @@ const (
 // Archiver archives one ensemble.
 type Archiver struct {
 	Options
-	archive  archive.Archive
-	members  link.Members
-	schedule cron.Schedule // nil for none
-	wake     chan struct{} // a base may be due
-	checked  archive.Base  // the last that retention read back
+	archive    archive.Archive
+	members    link.Members
+	recipients encryption.Recipients
+	schedule   cron.Schedule // nil for none
+	wake       chan struct{} // a base may be due
+	checked    archive.Base  // the last that retention read back
 	// The store may have these, and did not say. They are settled before anything else of their kind
 	// is written, so a store that cannot be read does not fill with tries.
 	doubtfulBase  *archive.Base
@@ -69,6 +71,7 @@ type Archiver struct {
 	unproved map[string]bool // the hashes of bases that were not read back as they were written
 	chains   archive.Chains
 	head     archive.Point // where shipping goes on
+	others   zkfiles.Zxid  // the last transaction that the start found stored for other recipients
 	gap      bool          // the leader does not continue at head
 	lastBase time.Time     // when this process took one
 	leads    bool          // a leader answered the last question
@@ -87,8 +90,11 @@ func New(o Options) (*Archiver, error) {
 	if o.Config.Servers == "" {
 		return nil, errors.New("the configuration names no servers")
 	}
+	var err error
+	if a.recipients, err = encryption.ParseRecipients(o.Config.Recipients); err != nil {
+		return nil, fmt.Errorf("the recipient %w", err)
+	}
 	if o.Config.Schedule != "" {
-		var err error
 		if a.schedule, err = cron.ParseStandard(o.Config.Schedule); err != nil {
 			return nil, fmt.Errorf("the schedule %q: %w", o.Config.Schedule, err)
 		}

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
+
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
@@ -31,6 +33,7 @@ type world struct {
 	bucket           *archivetest.Bucket
 	config           contract.Config
 	patience         time.Duration
+	identities       []age.Identity // of a restore
 }
 
 func newWorld(t *testing.T) *world {
@@ -116,7 +119,9 @@ func (w *world) restores(h archivetest.History) {
 	w.Helper()
 	a := w.archiver()
 	a.Store.Patience = time.Minute
-	state, err := a.archive.Assemble(w.Context(), archive.Assembly{Target: archive.Target{To: backup.Point{Zxid: h.Last()}}, Dir: w.TempDir(), Log: slog.New(slog.DiscardHandler)})
+	state, err := a.archive.Assemble(w.Context(), archive.Assembly{
+		Target: archive.Target{To: backup.Point{Zxid: h.Last()}}, Dir: w.TempDir(), Identities: w.identities, Log: slog.New(slog.DiscardHandler),
+	})
 	if err != nil || !h.Is(state.Cut) {
 		w.Errorf("%s is not restored: %v", h.Last(), err)
 	}

@@ -54,7 +54,7 @@ func (a *Archiver) due(now time.Time) (name string, due bool) {
 	switch {
 	case a.contradicts(shipping):
 		return "", false
-	case len(a.bases) == 0 || a.broken() || a.tickPassed(now):
+	case len(a.bases) == 0 || a.broken() || a.needsOtherKey() || a.tickPassed(now):
 		for ; ; now = now.Add(time.Second) {
 			if name := a.Config.Ensemble.Name + now.Format("-20060102-150405"); !a.has(name) {
 				return name, true
@@ -170,7 +170,7 @@ func (a *Archiver) fetchBase(ctx context.Context) (draft *archive.Draft, err err
 			return err
 		}
 		defer tar.Close()
-		draft, err = archive.NewDraft(a.Scratch, tar)
+		draft, err = archive.NewDraft(a.Scratch, tar, a.recipients)
 		return err
 	})
 	return draft, err

@@ -40,7 +40,7 @@ func (a *Archiver) start(ctx context.Context) error {
 	for _, segment := range segments {
 		chains = chains.With(segment.After, segment.Point)
 	}
-	a.locked(func() { a.chains, a.head = chains, chains.Reach(from) })
+	a.locked(func() { a.chains, a.head, a.others = chains, chains.Reach(from), a.lastOfOthers(bases, segments) })
 	return nil
 }
 
@@ -70,6 +70,7 @@ func (a *Archiver) listBases(ctx context.Context) error {
 	defer a.locked(func() { a.asked = time.Time{} })
 	bases, err := a.archive.Bases(ctx)
 	if err == nil {
+		a.ownLast(bases)
 		a.locked(func() { a.bases = slices.DeleteFunc(bases, func(b archive.Base) bool { return a.unproved[b.Sum] }) })
 	}
 	return err

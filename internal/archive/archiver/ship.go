@@ -64,7 +64,7 @@ func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 		return false, nil
 	}
 	if a.doubtfulBatch == nil || a.doubtfulBatch.After != head.Zxid {
-		if a.doubtfulBatch, err = archive.NewBatch(head.Zxid, log); err != nil {
+		if a.doubtfulBatch, err = archive.NewBatch(head.Zxid, log, a.recipients); err != nil {
 			a.locked(func() { a.lags(true, time.Now()) })
 			return false, err
 		}

@@ -84,7 +84,7 @@ func (a *Archiver) toldBases() (told []contract.Base, more bool) {
 		if !seen[b.Name] {
 			until := a.chains.Reach(b.Point)
 			told = append(told, contract.Base{
-				Name: b.Name, Zxid: b.Zxid.String(), Time: b.Time, Bytes: b.Bytes, Path: a.archive.Path(b),
+				Name: b.Name, Zxid: b.Zxid.String(), Time: b.Time, Bytes: b.Bytes, Path: a.archive.Path(b), Recipients: b.Recipients,
 				UntilZxid: until.Zxid.String(), UntilTime: until.Time,
 			})
 		}

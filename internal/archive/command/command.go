@@ -54,6 +54,7 @@ type invocation struct {
 
 	mounts                                 store.Mounts
 	superuser, scratch, listen, resultFile string
+	identity                               string
 	from, member, life, server, dir, name  string
 	target                                 archive.Target
 	interval, wait                         time.Duration
@@ -116,6 +117,7 @@ func (v *invocation) parse(args []string) (err error) {
 	flags.StringVar(&v.mounts.Credentials, "credentials-dir", contract.CredentialsDir, "directory with the credentials of the bucket")
 	flags.StringVar(&v.mounts.CA, "ca-dir", contract.CADir, "directory with the authority of the bucket's certificate")
 	flags.StringVar(&v.superuser, "superuser-dir", contract.SuperuserDir, "directory with the super user's digest")
+	flags.StringVar(&v.identity, "identity", filepath.Join(contract.IdentityDir, contract.Identity), "file with private keys of age, for an archive that is encrypted")
 	flags.StringVar(&v.scratch, "scratch-dir", contract.ScratchDir, "directory with room for three times the tree")
 	flags.StringVar(&v.resultFile, "result-file", "/dev/termination-log", "file that gets the result as well, where it exists")
 	flags.StringVar(&v.listen, "listen", fmt.Sprintf(":%d", contract.Port), "address for probes and for the operator")

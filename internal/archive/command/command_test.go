@@ -57,13 +57,13 @@ func (p *pod) do(code int, args ...string) contract.Result {
 }
 
 // newPod has the store in which the command run has archived a base of three transactions, and five more.
-func newPod(t *testing.T) *pod {
+func newPod(t *testing.T, recipients ...string) *pod {
 	t.Helper()
 	t.Parallel()
 	leader := archivetest.NewMember(t, archivetest.History{}.Then(0x100000001, 3))
 	p := &pod{T: t, dir: t.TempDir(), config: contract.Config{
 		Store: contract.Store{Folder: t.TempDir()}, Ensemble: contract.Ensemble{Namespace: "ns", Name: "zk", UID: "11111111-aaaa"},
-		Version: "3.9.5", Servers: leader.Address, Continuous: true,
+		Version: "3.9.5", Servers: leader.Address, Continuous: true, Recipients: recipients,
 	}}
 	p.must(os.WriteFile(filepath.Join(p.dir, contract.Digest), []byte(archivetest.Digest+"\n"), 0o600))
 	address := fmt.Sprintf("127.0.0.1:%d", realserver.FreePorts(t).Client)
@@ -120,6 +120,34 @@ func TestNothingIsSentOfADamagedArchive(t *testing.T) {
 	r := p.do(contract.ExitFinal, contract.Restore, "--member", founder.Address)
 	if got, _ := os.ReadDir(founder.Received); len(got) > 0 || !strings.Contains(r.Error, "is damaged") {
 		t.Errorf("%v was sent: %+v", got, r)
+	}
+}
+
+func TestAnEncryptedArchiveNeedsItsIdentity(t *testing.T) {
+	private, public := archivetest.NewKey(t)
+	other, _ := archivetest.NewKey(t)
+	p := newPod(t, public)
+	file := filepath.Join(t.TempDir(), contract.Identity)
+	founder := archivetest.NewMember(t, nil)
+	founder.Do(func() { founder.Data = member.DataAwaited })
+	for _, c := range []struct{ identity, want string }{
+		{"", "no identity was found"}, {other.String(), "does not decrypt"}, {private.String() + "Q", "no file of private keys"},
+	} {
+		if c.identity != "" {
+			p.must(os.WriteFile(file, []byte(c.identity), 0o600))
+		}
+		if r := p.do(contract.ExitFinal, contract.Check, "--identity", file); !strings.Contains(r.Error, c.want) || !strings.Contains(r.Error, "archive.identitySecret") {
+			t.Errorf("got %s, want %s", r.Error, c.want)
+		}
+		var said bytes.Buffer
+		p.run(t.Context(), &said, &said, contract.Restore, "--member", founder.Address, "--identity", file)
+		if got, _ := os.ReadDir(founder.Received); len(got) > 0 || strings.Contains(said.String(), "AGE-SECRET-KEY") {
+			t.Errorf("%v was sent, or a key is told: %s", got, &said)
+		}
+	}
+	p.must(os.WriteFile(file, fmt.Appendf(nil, "# two keys\n%s\n%s\n", other, private), 0o600))
+	if p.do(0, contract.Restore, "--member", founder.Address, "--identity", file); !p.history.IsIn(founder.Received) {
+		t.Error("the member has not the latest state")
 	}
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"text/tabwriter"
@@ -33,9 +34,9 @@ func (v *invocation) list(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		line("%s\n  BASE\tZXID\tTIME\tBYTES", a.Folder)
+		line("%s\n  BASE\tZXID\tTIME\tBYTES\tRECIPIENTS", a.Folder)
 		for _, b := range bases {
-			line("  %s\t%s\t%s\t%d", b.Name, b.Zxid, b.Time.Format(time.RFC3339), b.Bytes)
+			line("  %s\t%s\t%s\t%d\t%s", b.Name, b.Zxid, b.Time.Format(time.RFC3339), b.Bytes, cmp.Or(b.Recipients, "none"))
 		}
 		for _, r := range chains.Ranges(bases) {
 			line("  restorable: %s", r)

@@ -5,13 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"time"
+
+	"filippo.io/age"
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
 	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -29,7 +33,11 @@ func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error
 	if err != nil {
 		return assembled{}, err
 	}
-	state, err := from.Assemble(ctx, archive.Assembly{Target: v.target, Dir: dir, Version: v.config.Version, Log: v.log})
+	identities, err := v.identities()
+	if err != nil {
+		return assembled{}, err
+	}
+	state, err := from.Assemble(ctx, archive.Assembly{Target: v.target, Dir: dir, Version: v.config.Version, Identities: identities, Log: v.log})
 	if err != nil {
 		return assembled{}, err
 	}
@@ -46,6 +54,23 @@ func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error
 	}
 	v.log.Info("Checked", "zxid", state.Zxid, "time", state.Time, "bytes", result.Bytes, "nodes", result.Nodes)
 	return assembled{state, result, count}, nil
+}
+
+// identities are none where there is no such file: an archive in clear needs none.
+func (v *invocation) identities() ([]age.Identity, error) {
+	file, err := os.Open(v.identity)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	identities, err := encryption.ParseIdentities(file)
+	if err != nil {
+		return nil, &archive.Refusal{Reason: fmt.Sprintf("the identity is %v: correct %s", err, archive.IdentityHelp)}
+	}
+	return identities, nil
 }
 
 // restore gives a state to a member. The store is read while the member may still be starting, and

@@ -49,6 +49,7 @@ const (
 	CredentialsDir = "/etc/archiver/credentials" // for S3; absent: those of the environment
 	CADir          = "/etc/archiver/ca"          // whose certificates the store may have; absent: the public authorities
 	SuperuserDir   = "/etc/archiver/superuser"   // the super user's digest, and never the password
+	IdentityDir    = "/etc/archiver/identity"    // private keys of age, in a Job that reads; it may be absent or empty
 	FolderDir      = "/store"                    // the claim that is the store
 	ScratchDir     = "/scratch"                  // an emptyDir with room for three times the tree
 )
@@ -60,6 +61,7 @@ const (
 	SessionToken    = "sessionToken"    // in [CredentialsDir], optional
 	CA              = "ca.crt"          // in [CADir]
 	Digest          = "digest"          // in [SuperuserDir]
+	Identity        = "identity"        // in [IdentityDir]
 )
 
 // Port is where the command [Run] answers.
@@ -78,7 +80,7 @@ const (
 )
 
 // NameLimit is the longest name of a base. With it, that of its file still fits a file system.
-const NameLimit = 160
+const NameLimit = 128
 
 // Exit codes other than 0.
 const (
@@ -105,6 +107,8 @@ type Config struct {
 	Schedule string `json:"schedule,omitempty"`
 	// Retention is nil where the archiver deletes nothing.
 	Retention *Retention `json:"retention,omitempty"`
+	// Recipients are the public keys of age to which [Run] encrypts. Without any it stores in clear.
+	Recipients []string `json:"recipients,omitempty"`
 }
 
 // Store is where the archive is. Exactly one field is set.

@@ -69,6 +69,8 @@ type Base struct {
 	Bytes int64     `json:"bytes"`
 	// Path is the key in the bucket, or the path below the folder.
 	Path string `json:"path"`
+	// Recipients is the fingerprint of those to whom it is encrypted, "" where it is not.
+	Recipients string `json:"recipients,omitempty"`
 	// UntilZxid and UntilTime are the last state that can be restored from it.
 	UntilZxid string    `json:"untilZxid"`
 	UntilTime time.Time `json:"untilTime"`
@@ -103,7 +105,7 @@ func Parse(answer []byte) (*State, error) {
 	s.Bases = slices.Clone(s.Bases[:min(len(s.Bases), BaseLimit)])
 	for i := range s.Bases {
 		b := &s.Bases[i]
-		clean(&b.Name, &b.Zxid, &b.Path, &b.UntilZxid)
+		clean(&b.Name, &b.Zxid, &b.Path, &b.Recipients, &b.UntilZxid)
 	}
 	s.Wishes = slices.Clone(s.Wishes[:min(len(s.Wishes), WishLimit)])
 	for i := range s.Wishes {

@@ -1,0 +1,17 @@
+package archivetest
+
+import (
+	"testing"
+
+	"filippo.io/age"
+)
+
+// NewKey returns a private key of age, and its public one.
+func NewKey(t *testing.T) (private *age.X25519Identity, public string) {
+	t.Helper()
+	private, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return private, private.Recipient().String()
+}

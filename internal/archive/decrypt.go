@@ -1,0 +1,62 @@
+package archive
+
+import (
+	"errors"
+	"io"
+
+	"filippo.io/age"
+)
+
+// IdentityHelp tells where a Job gets its private keys.
+const IdentityHelp = "the key identity of the Secret that archive.identitySecret names, or else spec.backup.encryption.identitySecret"
+
+// locked is a sound object that none of the identities decrypts. Neither do they decrypt any
+// other of the same recipients.
+type locked struct {
+	error
+	recipients string
+}
+
+// Unwrap returns the [*Refusal].
+func (l locked) Unwrap() error { return l.error }
+
+// decrypt returns what an object holds, which is compressed. The fix comes before the path, since
+// a message is cut off.
+func (a Archive) decrypt(key, recipients string, object io.Reader, identities []age.Identity) (io.Reader, error) {
+	if recipients == "" {
+		return object, nil
+	}
+	lock := func(why string) error {
+		return locked{refuse("%s: put a private key of the recipients %s into %s; it is needed for %s", why, recipients, IdentityHelp, a.path(key)), recipients}
+	}
+	if len(identities) == 0 {
+		return nil, lock("the archive is encrypted, and no identity was found")
+	}
+	content, err := age.Decrypt(object, identities...)
+	if _, other := errors.AsType[*age.NoIdentityMatchError](err); other {
+		return nil, lock("the identity does not decrypt the archive")
+	}
+	if err != nil {
+		return nil, a.damaged(key, err)
+	}
+	return content, nil
+}
+
+// unreadable is what an assembly goes round: the keys of damaged objects, and the recipients of
+// locked ones.
+type unreadable map[string]bool
+
+// note adds what an error is about, and reports whether it is about an object.
+func (u unreadable) note(err error) bool {
+	if damage, is := errors.AsType[*Damage](err); is {
+		u[damage.key] = true
+		return true
+	}
+	lock, is := errors.AsType[locked](err)
+	if is {
+		u[lock.recipients] = true
+	}
+	return is
+}
+
+func (u unreadable) has(key, recipients string) bool { return u[key] || u[recipients] }
