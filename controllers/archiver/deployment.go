@@ -71,6 +71,11 @@ func (in Input) runConfig() contract.Config {
 	if r := b.Retention; r.Policy != v1alpha1.RetainBackups {
 		config.Retention = &contract.Retention{Days: int(cmp.Or(r.Days, 14)), Bases: int(cmp.Or(r.Bases, 3))}
 	}
+	if b.Encryption != nil {
+		for _, key := range b.Encryption.Recipients {
+			config.Recipients = append(config.Recipients, string(key))
+		}
+	}
 	return config
 }
 

@@ -84,10 +84,29 @@ func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, comm
 	}
 	c := in.container(in.config(store), command, arguments...)
 	mountStore(pod, &c, store)
+	mountIdentity(pod, &c, IdentityOf(in.Ensemble, source))
 	if store.Claim != nil {
 		pod.Affinity = besideArchiver(of.Name)
 	}
 	return c
+}
+
+// IdentityOf names the Secret that decrypts a source, "" for none.
+func IdentityOf(e *v1alpha1.ZooKeeperEnsemble, source *v1alpha1.ArchiveSource) v1alpha1.IdentitySecret {
+	if b := e.Spec.Backup; source.IdentitySecret == "" && b != nil && b.Encryption != nil {
+		return b.Encryption.IdentitySecret
+	}
+	return source.IdentitySecret
+}
+
+// mountIdentity gives a container the private keys. The Pod starts without them too, so that the
+// program says what is missing, and reads what is in clear.
+func mountIdentity(pod *corev1.PodSpec, c *corev1.Container, name v1alpha1.IdentitySecret) {
+	if name != "" {
+		source := secret(string(name), contract.Identity)
+		source.Secret.Optional = new(true)
+		mount(pod, c, corev1.VolumeMount{Name: "identity", MountPath: contract.IdentityDir, ReadOnly: true}, source)
+	}
 }
 
 func flag(name, value string) string { return "--" + name + "=" + value }

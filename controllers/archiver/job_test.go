@@ -1,11 +1,15 @@
 package archiver_test
 
 import (
+	"encoding/json"
+	"path"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -70,5 +74,41 @@ func TestAResultNamesItsStateAgain(t *testing.T) {
 	}
 	if archiver.SameWork(job, archiver.CheckJob(input(nil), "job", latest)) || !archiver.SameWork(job, archiver.CheckJob(input(nil), "job", exact)) {
 		t.Error("Jobs are not told apart by what they do")
+	}
+}
+
+func TestOnlyAContainerThatReadsAStoreHasTheIdentity(t *testing.T) {
+	t.Parallel()
+	for named, want := range map[v1alpha1.IdentitySecret]string{"": "own-key", "other-key": "other-key"} {
+		source := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "old"}, IdentitySecret: named}
+		in := input(source)
+		in.Ensemble.Spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{"age1public"}, IdentitySecret: "own-key"}
+		var got []string
+		for _, job := range []*batchv1.Job{
+			archiver.BootstrapJob(in, "job"), archiver.CheckJob(in, "job", source), archiver.RestoreJob(in, "job", source, 7), archiver.VerifyJob(in, &contract.Base{}),
+		} {
+			pod := job.Spec.Template.Spec
+			for _, v := range pod.Volumes {
+				if v.Secret == nil || !strings.HasSuffix(v.Secret.SecretName, "-key") {
+					continue
+				}
+				if v.Secret.Optional == nil || !*v.Secret.Optional {
+					t.Errorf("without %s the Pod hangs, and nothing names the field", v.Secret.SecretName)
+				}
+				for _, c := range append(pod.InitContainers, pod.Containers...) {
+					if i := slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name }); i >= 0 {
+						got = append(got, c.Name+" "+v.Secret.SecretName+" "+path.Join(c.VolumeMounts[i].MountPath, v.Secret.Items[0].Path))
+					}
+				}
+			}
+		}
+		const at = " /etc/archiver/identity/identity"
+		if diff := cmp.Diff([]string{"restore " + want + at, "check " + want + at, "restore " + want + at, "unpack own-key" + at}, got); diff != "" {
+			t.Errorf("with %q in the source (-want +got):\n%s", named, diff)
+		}
+		deployment, err := archiver.Deployment(in)
+		if text, _ := json.Marshal(deployment); err != nil || strings.Contains(string(text), "-key") || !strings.Contains(string(text), "age1public") {
+			t.Errorf("the archiver is %s: %v", text, err)
+		}
 	}
 }

@@ -102,10 +102,18 @@ func conditionOf(seen *observed, problems map[string]string) metav1.Condition {
 	case len(seen.state.Bases) == 0:
 		return unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the first base")
 	case seen.spec.Archive == v1alpha1.ArchiveNone:
-		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base")
+		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base"+seen.untested())
 	default:
-		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base, and the transactions since")
+		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base, and the transactions since"+seen.untested())
 	}
+}
+
+// untested ends a message where backups are encrypted and nothing tries their key, and else is "".
+func (seen *observed) untested() string {
+	if seen.spec.Encryption == nil || testSchedule(seen.spec) != v1alpha1.ScheduleNever {
+		return ""
+	}
+	return "; no test shows that a private key decrypts it"
 }
 
 // problemsOf finds all that is wrong, each with its words. It is pure.

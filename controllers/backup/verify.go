@@ -63,11 +63,12 @@ func (r *Reconciler) keepTest(ctx context.Context, seen *observed) error {
 }
 
 // testDue reports whether the schedule has come since the last test. The next one also comes at once
-// where the tested base is gone, or has failed and has a successor.
+// where the tested base is gone, or has failed and has a successor, or the newest has other recipients:
+// nothing else shows that anybody has their key.
 func (seen *observed) testDue() bool {
-	base := seen.tested()
+	base, newest := seen.tested(), &seen.state.Bases[0]
 	return base != "" && (hasCome(testSchedule(seen.spec), 1, seen.test.CreationTimestamp.Time, seen.now) ||
-		seen.base(base) == nil || seen.verdict.Failed && seen.state.Bases[0].Name != base)
+		seen.base(base) == nil || seen.verdict.Failed && newest.Name != base || newest.Recipients != seen.base(base).Recipients)
 }
 
 func (r *Reconciler) startTest(ctx context.Context, seen *observed) error {

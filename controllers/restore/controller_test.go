@@ -183,6 +183,21 @@ func TestAnArchiveIsCheckedAndThenRestored(t *testing.T) {
 	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
 }
 
+// The members are stopped for what a check could decrypt, whatever the ensemble names afterwards.
+func TestARestoreKeepsTheIdentityOfItsCheck(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.e.Spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient("age1" + strings.Repeat("q", 58))}, IdentitySecret: "age"}
+	h.must(apiServer.Update(t.Context(), h.e))
+	restore, err := h.ask(nil)
+	h.must(err)
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
+	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007"})
+	if h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source.IdentitySecret != "age" {
+		t.Errorf("the source is %+v", restore.Status.Source)
+	}
+}
+
 var errPolicy = errors.New("a policy forbids it")
 
 // noJobs is an API server that creates nothing.

@@ -130,6 +130,7 @@ func (r *Reconciler) check(
 func sourceOf(restore *v1alpha1.ZooKeeperRestore, e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ArchiveSource {
 	source := restore.Spec.Archive.DeepCopy()
 	source.Store = cmp.Or(source.Store, e.Spec.Backup.Store.DeepCopy())
+	source.IdentitySecret = archiver.IdentityOf(e, source)
 	if of := &source.Ensemble; of.UID == "" && of.Name == e.Name && cmp.Or(of.Namespace, e.Namespace) == e.Namespace {
 		of.UID = string(e.UID)
 	}

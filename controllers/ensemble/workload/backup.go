@@ -14,6 +14,7 @@ import (
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -47,6 +48,7 @@ func checkBackup(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found field.E
 	found = append(found, checkName(path.Child("serviceAccountName"), b.ServiceAccountName)...)
 	found = append(found, checkSchedule(path.Child("schedule"), b.Schedule)...)
 	found = append(found, checkSchedule(path.Child("verify", "schedule"), b.Verify.Schedule)...)
+	found = append(found, checkEncryption(path.Child("encryption"), b.Encryption)...)
 	for key, value := range e.Spec.Config {
 		switch name, is := strings.TrimPrefix(key, "zookeeper."), strings.TrimFunc(value, zkconfig.IsJavaBlank); {
 		case name == "snapshot.compression.method" && strings.EqualFold(is, "snappy"):
@@ -66,6 +68,17 @@ func checkStore(path *field.Path, store *v1alpha1.Store) field.ErrorList {
 		checkName(path.Child("s3", "caSecret"), s3.CASecret),
 		checkName(path.Child("claim", "name"), claim.Name),
 	)
+}
+
+// checkEncryption finds what no pattern does, such as a key with one wrong character.
+func checkEncryption(path *field.Path, e *v1alpha1.BackupEncryption) field.ErrorList {
+	if e == nil {
+		return nil
+	}
+	if _, err := encryption.ParseRecipients(e.Recipients); err != nil {
+		return field.ErrorList{field.Invalid(path.Child("recipients"), field.OmitValueType{}, err.Error())}
+	}
+	return nil
 }
 
 func checkSchedule(path *field.Path, text v1alpha1.Schedule) field.ErrorList {
