@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -64,13 +65,20 @@ func (c *cluster) askArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	return contract.Parse([]byte(answer))
 }
 
-// writeBackups writes a line for each base, the newest last.
+// writeBackups writes a line for each base, the newest last. Recipients have a column where any base is encrypted.
 func (s streams) writeBackups(state *contract.State) error {
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(table, "BASE\tSIZE\tFROM\t\tUNTIL")
+	encrypted := slices.ContainsFunc(state.Bases, func(b contract.Base) bool { return b.Recipients != "" })
+	ending := func(cells string) string {
+		if encrypted {
+			return cells + "\n"
+		}
+		return "\n"
+	}
+	fmt.Fprint(table, "BASE\tSIZE\tFROM\t\tUNTIL", ending("\t\tRECIPIENTS"))
 	for _, b := range slices.Backward(state.Bases) {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", b.Name, byteSize(b.Bytes),
-			b.Time.UTC().Format(time.RFC3339), b.Zxid, b.UntilTime.UTC().Format(time.RFC3339), b.UntilZxid)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s", b.Name, byteSize(b.Bytes),
+			b.Time.UTC().Format(time.RFC3339), b.Zxid, b.UntilTime.UTC().Format(time.RFC3339), b.UntilZxid, ending("\t"+cmp.Or(b.Recipients, "none")))
 	}
 	if err := table.Flush(); err != nil {
 		return err

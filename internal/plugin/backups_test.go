@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
 // onePod leads to one address, whichever Pod is meant.
@@ -60,5 +61,20 @@ now   2.0 KiB  2026-12-22T12:00:00Z  0x200000001  2026-12-22T13:00:00Z  0x200000
 `
 	if got := d.types("", "backups zk"); got.out != want || got.code != exitFindings || got.err != "! the bucket is full\n" {
 		t.Errorf("exit status %d: %s\n%s", got.code, got.err, got.out)
+	}
+}
+
+func TestBackupsTellTheirRecipients(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	err := streams{out: &out}.writeBackups(&contract.State{Listed: true, Bases: []contract.Base{
+		{Name: "zk-2", Zxid: "0x3", UntilZxid: "0x4", Recipients: "1c2d3e4f"}, {Name: "zk-1", Zxid: "0x1", UntilZxid: "0x2"},
+	}})
+	const want = `BASE  SIZE     FROM                       UNTIL                      RECIPIENTS
+zk-1  0.0 KiB  0001-01-01T00:00:00Z  0x1  0001-01-01T00:00:00Z  0x2  none
+zk-2  0.0 KiB  0001-01-01T00:00:00Z  0x3  0001-01-01T00:00:00Z  0x4  1c2d3e4f
+`
+	if err != nil || out.String() != want {
+		t.Errorf("%v:\n%s", err, &out)
 	}
 }

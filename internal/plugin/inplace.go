@@ -80,6 +80,7 @@ func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cl
 		return fmt.Errorf("%s/%s has no spec.backup, and so no archive; name a file with -f", e.Namespace, e.Name)
 	}
 	source, what := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: e.Name}}, "the last tree in its archive"
+	source.IdentitySecret = v1alpha1.IdentitySecret(o.identitySecret)
 	switch {
 	case point.Zxid > 0:
 		source.Target.Zxid, what = point.Zxid.String(), "its archived tree of "+o.to

@@ -64,11 +64,13 @@ func TestRestoreInPlace(t *testing.T) {
 	for line, want := range map[string]string{
 		restore:                             "all sessions end, and its data is replaced by the tree of 0x2",
 		restore + " --yes --to=0x300000001": "nothing was changed: the backup ends with",
-		"restore next --in-place --yes -f " + cutShort: "nothing was changed",
-		restore + " --yes --timeout=1s":                "was taken back",
-		restore + " --from-archive":                    "name either",
-		"restore next --from-archive":                  "needs --in-place",
-		"restore next --from-archive --in-place --yes": "has no spec.backup",
+		"restore next --in-place --yes -f " + cutShort:      "nothing was changed",
+		restore + " --yes --timeout=1s":                     "was taken back",
+		restore + " --from-archive":                         "name either",
+		restore + " --identity-secret=age":                  "is for --from-archive",
+		"restore next --from-archive --in-place -i key.txt": "name that by --identity-secret",
+		"restore next --from-archive":                       "needs --in-place",
+		"restore next --from-archive --in-place --yes":      "has no spec.backup",
 	} {
 		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) || len(d.restores()) > 0 {
 			t.Errorf("%s: exit status %d, %d restores: %s", line, got.code, len(d.restores()), got.err)
@@ -94,5 +96,21 @@ func TestRestoreInPlace(t *testing.T) {
 	})
 	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000004"`)) || len(d.restores()) != 1 {
 		t.Errorf("%d bytes were sent: %+v", received.Len(), got)
+	}
+}
+
+func TestARestoreOfTheArchiveNamesItsIdentity(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	e := d.ensembleOf("zk")
+	e.Spec.Backup = &v1alpha1.Backup{Store: v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "nfs"}}}
+	d.must(d.Update(t.Context(), e))
+	got := d.answersRestore("restore zk --from-archive --in-place --yes --identity-secret=old-key", func(r *v1alpha1.ZooKeeperRestore) {
+		meta.SetStatusCondition(&r.Status.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonCheckFailed, Message: "tried " + string(r.Spec.Archive.IdentitySecret),
+		})
+	})
+	if got.code != exitFailed || !strings.Contains(got.err, "tried old-key") {
+		t.Errorf("%+v", got)
 	}
 }

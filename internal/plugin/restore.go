@@ -25,8 +25,9 @@ import (
 // restoreOptions are the flags of restore.
 type restoreOptions struct {
 	backupSource
-	to      string
-	timeout time.Duration
+	to             string
+	identitySecret string
+	timeout        time.Duration
 
 	inPlace, fromArchive, yes bool
 	life                      string // that was begun for the backup, "" where any may take it
@@ -58,6 +59,7 @@ func newRestoreCommand(s streams) *cobra.Command {
 	flags.DurationVar(&o.timeout, "timeout", o.timeout, "for how long to wait until the first member has started, or an archive is restored")
 	flags.BoolVar(&o.inPlace, "in-place", false, "replace the data of an ensemble that has some")
 	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place: take what the archiver of spec.backup has stored, and no file")
+	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive: the Secret with the private key of age; that of spec.backup.encryption when left out")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask before the data is replaced")
 	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
 		point, err := pointOf(command, o.to)
@@ -78,6 +80,10 @@ func (o restoreOptions) check() error {
 		return errors.New("name either a backup with -f, or the ensemble's archive with --from-archive")
 	case o.fromArchive && !o.inPlace:
 		return errors.New("--from-archive needs --in-place; a new ensemble names an archive in spec.bootstrap.archive")
+	case o.fromArchive && o.identity != "":
+		return errors.New("an archive is decrypted in the cluster: put the file of --identity into the key identity of a Secret, and name that by --identity-secret")
+	case !o.fromArchive && o.identitySecret != "":
+		return errors.New("--identity-secret is for --from-archive; a file is decrypted with --identity")
 	default:
 		return nil
 	}
