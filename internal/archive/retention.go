@@ -15,7 +15,6 @@ import (
 // Expired counts the oldest bases that a retention lets go. A base stays until the one after it is
 // old enough, for it is needed for the states in between. Age is counted from the newest base at
 // most, so neither a wrong clock of the archiver nor an ensemble that is down empties the archive.
-// Bases of one zxid and of different recipients go together: nothing tells whose key is still kept.
 func Expired(bases []Base, r contract.Retention, now time.Time) int {
 	if len(bases) == 0 {
 		return 0
@@ -24,14 +23,23 @@ func Expired(bases []Base, r contract.Retention, now time.Time) int {
 		now = newest
 	}
 	edge, expired := now.AddDate(0, 0, -r.Days), 0
-	for expired < len(bases)-max(1, r.Bases) && !bases[expired+1].Time.After(edge) {
+	for _, next := range bases[1:] {
+		if len(bases)-expired <= r.Bases || next.Time.After(edge) {
+			break
+		}
 		expired++
 	}
-	oldest := bases[expired]
-	if twin := slices.IndexFunc(bases[:expired], func(b Base) bool { return b.Zxid == oldest.Zxid && b.Recipients != oldest.Recipients }); twin >= 0 {
-		return twin
+	return firstKept(bases, expired)
+}
+
+// firstKept goes back from a base that stays to the first of its zxid that has other recipients:
+// nothing tells which of their keys is still there.
+func firstKept(bases []Base, stays int) int {
+	kept := bases[stays]
+	if i := slices.IndexFunc(bases[:stays], func(b Base) bool { return b.Zxid == kept.Zxid && b.Recipients != kept.Recipients }); i >= 0 {
+		return i
 	}
-	return expired
+	return stays
 }
 
 // holdFor is time enough from the check of a state to the end of its restore.
