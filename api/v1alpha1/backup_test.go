@@ -42,6 +42,10 @@ func TestBackupsAndArchives(t *testing.T) {
 		{"a recipient that is cut off", encrypted(public[:61]), "must be a public key of age"},
 		{"a private key for a recipient", encrypted(private), "must be a public key of age"},
 		{"a private key for its Secret", backup(`encryption: {recipients: [` + public + `], identitySecret: ` + private + `}`), "must be the name of a Secret"},
+		{
+			"one Secret for the store and the private key",
+			`backup: {store: {s3: {bucket: backups, credentialsSecret: a}}, encryption: {recipients: [` + public + `], identitySecret: a}}`, "name another Secret",
+		},
 		{"a test without a private key", backup(`encryption: {recipients: [` + public + `]}`), "or write verify.schedule: Never"},
 		{"neither of the two", backup(`encryption: {recipients: [` + public + `]}, verify: {schedule: Never}`), ""},
 

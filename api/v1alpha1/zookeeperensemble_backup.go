@@ -8,6 +8,7 @@ import (
 // called bases, and the transactions between them.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.encryption) || has(self.encryption.identitySecret) || has(self.verify) && has(self.verify.schedule) && self.verify.schedule == 'Never'",message="an encrypted backup cannot be tested without a private key; name its Secret in encryption.identitySecret, or write verify.schedule: Never"
+// +kubebuilder:validation:XValidation:rule="!has(self.encryption) || !has(self.encryption.identitySecret) || !has(self.store.s3) || !has(self.store.s3.credentialsSecret) || self.encryption.identitySecret != self.store.s3.credentialsSecret",message="the archiver mounts all of store.s3.credentialsSecret, and is to have no private key; name another Secret in encryption.identitySecret"
 type Backup struct {
 	// store is where the copies go.
 	// +required

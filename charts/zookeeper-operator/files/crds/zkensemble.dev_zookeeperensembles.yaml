@@ -422,6 +422,11 @@ spec:
                   rule: '!has(self.encryption) || has(self.encryption.identitySecret)
                     || has(self.verify) && has(self.verify.schedule) && self.verify.schedule
                     == ''Never'''
+                - message: the archiver mounts all of store.s3.credentialsSecret,
+                    and is to have no private key; name another Secret in encryption.identitySecret
+                  rule: '!has(self.encryption) || !has(self.encryption.identitySecret)
+                    || !has(self.store.s3) || !has(self.store.s3.credentialsSecret)
+                    || self.encryption.identitySecret != self.store.s3.credentialsSecret'
               bootstrap:
                 description: bootstrap says what a new ensemble begins with.
                 properties:
