@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,10 +23,23 @@ func Expired(bases []Base, r contract.Retention, now time.Time) int {
 		now = newest
 	}
 	edge, expired := now.AddDate(0, 0, -r.Days), 0
-	for expired < len(bases)-max(1, r.Bases) && !bases[expired+1].Time.After(edge) {
+	for _, next := range bases[1:] {
+		if len(bases)-expired <= r.Bases || next.Time.After(edge) {
+			break
+		}
 		expired++
 	}
-	return expired
+	return firstKept(bases, expired)
+}
+
+// firstKept goes back from a base that stays to the first of its zxid that has other recipients:
+// nothing tells which of their keys is still there.
+func firstKept(bases []Base, stays int) int {
+	kept := bases[stays]
+	if i := slices.IndexFunc(bases[:stays], func(b Base) bool { return b.Zxid == kept.Zxid && b.Recipients != kept.Recipients }); i >= 0 {
+		return i
+	}
+	return stays
 }
 
 // holdFor is time enough from the check of a state to the end of its restore.
