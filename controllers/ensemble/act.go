@@ -109,22 +109,29 @@ func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decisio
 	}
 	done := r.act(ctx, seen, d)
 	for _, err := range denied {
-		done.note(err)
+		done.noteOnce(err)
 	}
 	return seen, d, done
 }
 
-// rehearse returns why the API server refuses permanently to have a Pod or a volume changed, or that
-// it gives no answer in time. Whatever else is wrong shows when the step is taken.
+// rehearse returns why the API server refuses permanently to have a Pod or a volume changed, or what
+// a new life needs, or that it gives no answer in time. Whatever else is wrong shows when the step is taken.
 func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decision) error {
 	switch d.Action {
 	case plan.ReplacePod, plan.RestartMember, plan.ExpandVolumes, plan.DeleteVolumes:
+	case plan.BeginLife:
+		if len(seen.terminatingObjects) > 0 {
+			return kube.Terminating(seen.terminatingObjects[0])
+		}
 	default:
 		return nil
 	}
-	dry := &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}}
-	err := answeredBy(ctx, time.Now().Add(answerTimeout), func(ctx context.Context) error {
-		return dry.step(log.IntoContext(ctx, logr.Discard()), seen, d)
+	dry := &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}, Settings: r.Settings}
+	err := answeredBy(log.IntoContext(ctx, logr.Discard()), time.Now().Add(answerTimeout), func(ctx context.Context) error {
+		if d.Action == plan.BeginLife {
+			return dry.rehearseLife(ctx, seen)
+		}
+		return dry.step(ctx, seen, d)
 	})
 	if errors.Is(err, errNoAnswer) {
 		return err
@@ -177,6 +184,8 @@ func (seen *observed) withRefusal(d plan.Decision, all bool) *observed {
 	other := *seen
 	f := &other.facts
 	switch d.Action {
+	case plan.BeginLife:
+		f.Life.Refused = true
 	case plan.ExpandVolumes:
 		for g := range f.Groups {
 			f.Groups[g].ExpansionRefused |= refused[g]

@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -88,6 +89,9 @@ func (seen *observed) observeDisks() {
 	var newest zkfiles.Zxid
 	for i := range seen.members {
 		m := &seen.members[i]
+		if m.Group == plan.Voters && m.report.Agent == nil {
+			l.Silent = l.Silent.With(m.Ordinal)
+		}
 		last, holds := m.lastZxid()
 		switch {
 		case holds:
@@ -190,6 +194,27 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 		}
 	}
 	return r.Change(ctx, seen.formation, begun)
+}
+
+// rehearseLife makes the writes that follow the record of a new life, with a client that stores nothing. It returns
+// those that are refused. No voter joins while one is, so an ensemble that serves would be stopped for good.
+func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err error) {
+	next, done := *seen, &outcome{}
+	next.life++
+	next.input.Life, next.input.Spreads = next.life, true
+	next.managed, next.versions = nil, nil
+	if next.wanted, err = workload.Build(next.input); err != nil {
+		return err
+	}
+	if err := r.findManaged(ctx, &next); err != nil {
+		return err
+	}
+	for _, o := range next.managed {
+		done.note(r.applyOne(ctx, next.ensemble, o, done))
+	}
+	r.syncClaims(ctx, &next, done)
+	r.applySets(ctx, &next, plan.Decision{}, done)
+	return cmp.Or(kube.Join(slices.DeleteFunc(done.refused, func(err error) bool { return !isRefused(err) })...), ctx.Err())
 }
 
 // wishUnchanged reads from the API server itself whether a person still asks for a new life.

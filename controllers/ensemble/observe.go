@@ -80,7 +80,7 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 	seen := &observed{ensemble: e, config: r.composed.configOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
-		r.observeLife, r.observeRestore, r.observeEncryption, r.observeAccess, r.observeCredentials,
+		r.observeLife, r.observeEncryption, r.observeAccess, r.observeCredentials,
 		r.observeWanted, r.observeServices, r.observeVolumes, r.observeUpdate, r.explain,
 	} {
 		if err := look(ctx, seen); err != nil {
@@ -88,6 +88,9 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 		}
 	}
 	r.askQuorum(ctx, seen)
+	if err := r.observeRestore(ctx, seen); err != nil { // what it needs depends on who serves
+		return nil, err
+	}
 	return seen, nil
 }
 

@@ -225,9 +225,9 @@ func (j *invariants) watching(by *operator, c client.WithWatch) client.Client {
 		}
 		return f.write(a, a.String(), func() error { return j.allowed(by, a, do) })
 	}
-	rehearse := func(verb string, o client.Object, do func() error) error {
+	rehearse := func(a attempt, do func() error) error {
 		f.asked++
-		if a := (attempt{verb, kube.KindOf(o), o.GetName()}); f.refuses != nil && f.refuses(a) {
+		if f.refuses != nil && f.refuses(a) {
 			return a.forbidden()
 		}
 		return do()
@@ -239,7 +239,7 @@ func (j *invariants) watching(by *operator, c client.WithWatch) client.Client {
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 			j.deletes(o, opts)
 			if options := (&client.DeleteOptions{}).ApplyOptions(opts); len(options.DryRun) > 0 {
-				return rehearse("delete", o, func() error { return c.Delete(ctx, o, opts...) })
+				return rehearse(attempt{"delete", kube.KindOf(o), o.GetName()}, func() error { return c.Delete(ctx, o, opts...) })
 			}
 			return write("delete", o, func() error {
 				return j.takes(o, false, func() error { return c.Delete(ctx, o, opts...) })
@@ -248,18 +248,17 @@ func (j *invariants) watching(by *operator, c client.WithWatch) client.Client {
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
 			j.patches(o, p)
 			if options := (&client.PatchOptions{}).ApplyOptions(opts); len(options.DryRun) > 0 {
-				return rehearse("patch", o, func() error { return c.Patch(ctx, o, p, opts...) })
+				return rehearse(attempt{"patch", kube.KindOf(o), o.GetName()}, func() error { return c.Patch(ctx, o, p, opts...) })
 			}
 			return write("patch", o, func() error { return c.Patch(ctx, o, p, opts...) })
 		},
 		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
 			j.applies(o)
-			if wasRehearsed(opts) {
-				f.asked++
-				return c.Apply(ctx, o, opts...)
-			}
 			kind, name := kube.NameOf(o)
 			a := attempt{"apply", kind, name}
+			if wasRehearsed(opts) {
+				return rehearse(a, func() error { return c.Apply(ctx, o, opts...) })
+			}
 			j.closesFirst(a)
 			set, ok := o.(*appsv1ac.StatefulSetApplyConfiguration)
 			if !ok {
@@ -279,7 +278,7 @@ func (j *invariants) watching(by *operator, c client.WithWatch) client.Client {
 		SubResourceCreate: func(ctx context.Context, c client.Client, sub string, o, content client.Object, opts ...client.SubResourceCreateOption) error {
 			j.evicts(o, content)
 			if options := (&client.SubResourceCreateOptions{}).ApplyOptions(opts); len(options.DryRun) > 0 {
-				return rehearse(sub, o, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })
+				return rehearse(attempt{sub, kube.KindOf(o), o.GetName()}, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })
 			}
 			return write(sub, o, func() error {
 				return j.takes(o, true, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })

@@ -31,6 +31,15 @@ func (done *outcome) note(err error) bool {
 	return err == nil
 }
 
+// noteOnce notes the refusals of a dry run, but those that a write has met as well.
+func (done *outcome) noteOnce(err error) {
+	for _, err := range kube.Each(err) {
+		if !slices.ContainsFunc(done.refused, func(other error) bool { return other.Error() == err.Error() }) {
+			done.note(err)
+		}
+	}
+}
+
 // noteOptional notes what came of writes without which the ensemble can do. Any part of them
 // that an admission policy undid is left to it, with a warning.
 func (done *outcome) noteOptional(err error) {

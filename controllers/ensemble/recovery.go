@@ -78,6 +78,17 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 		return "these Pods may not end when they are told to: " + seen.list((*observedMember).MayNotEnd)
 	case plan.VotersCannotRun:
 		return "a voter would not start again: " + cmp.Or(seen.list((*observedMember).CannotRun), "its volume claim is somebody else's")
+	case plan.VotersAway:
+		var away []string
+		for ordinal := range seen.facts.Away().All() {
+			away = append(away, podName(seen.ensemble, plan.Voters, ordinal))
+		}
+		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(away, ", ") +
+			"; repair them, or give them blank volumes"
+	case plan.TemplateUntried:
+		return "all members would start with a revision that not all have run; let the update end, or put the spec back"
+	case plan.WritesRefused:
+		return "the API server refuses a write that the new life needs, as the condition Ready says"
 	case plan.NoRoom:
 		return seen.capacity().Lack(seen.restore.Status.Size)
 	case plan.MajorityMayReturn:

@@ -2,6 +2,7 @@ package ensemble
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -228,22 +229,48 @@ func TestEveryStepUnderALastingRefusal(t *testing.T) {
 	}
 }
 
-// A restore takes members that serve, which a recovery does not.
+// A restore takes members that serve, which a recovery does not. Only the budget is due before it: a settled
+// ensemble makes none of the other writes.
 func TestNoMemberIsStoppedForARestoreUnderALastingRefusal(t *testing.T) {
+	t.Parallel()
+	for kind, refuse := range map[string]func(*harness){
+		"PodDisruptionBudget":   (*harness).refuses,
+		"Service":               func(h *harness) { h.forbid("apply", "Service", "zk") },
+		"NetworkPolicy":         func(h *harness) { h.forbid("apply", "NetworkPolicy", "") },
+		"StatefulSet":           func(h *harness) { h.forbid("apply", "StatefulSet", "") },
+		"PersistentVolumeClaim": func(h *harness) { h.forbid("patch", "PersistentVolumeClaim", "data-zk-1") },
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			h := newSteppedHarness(t)
+			e := h.settled(3)
+			pods := h.pods()
+			refuse(h)
+			h.askRestore(v1alpha1.Confirmation(e, 0), nil)
+			h.untilRefused(e, kind)
+			h.still(func() {
+				if h.untouched(pods); lifeOf(h.servers.formationRecord(t.Context())) > 0 || !h.asksFor(3) {
+					t.Fatal("a life has begun that no voter could join")
+				}
+			})
+			if h.get("zk", e); strings.Count(e.Status.Activity, errPolicy.Error()) > 1 || !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "waits: the API server refuses a write") {
+				t.Errorf("the status does not say once why the restore waits: %+v", e.Status)
+			}
+			h.permit()
+			h.untilLifeWaits(0)
+			h.fill()
+			h.awaitSettled(e)
+		})
+	}
+}
+
+func TestALifeThatIsRefusedHoldsBackNoRepair(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
-	pods := h.pods()
 	h.refuses()
 	h.askRestore(v1alpha1.Confirmation(e, 0), nil)
 	h.untilRefused(e, "PodDisruptionBudget")
-	h.still(func() {
-		if h.untouched(pods); lifeOf(h.servers.formationRecord(t.Context())) > 0 || !h.asksFor(3) {
-			t.Fatal("a life has begun that no voter could join")
-		}
-	})
-	h.permit()
-	h.untilLifeWaits(0)
-	h.fill()
-	h.awaitSettled(e)
+	h.drop(workload.MembersName("zk"), &corev1.ConfigMap{})
+	h.eventually("the members are recorded again", func() bool { return h.recorded() == h.servers.Membership().String() })
 }

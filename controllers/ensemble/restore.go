@@ -52,10 +52,9 @@ func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
 
 // capacity is what the members have for a restored tree.
 func (seen *observed) capacity() workload.Capacity {
-	room := workload.Capacity{Config: seen.config, Free: map[string]*member.Free{}}
+	room := workload.Capacity{Config: seen.config, Serves: seen.facts.MayServe(), Free: map[string]*member.Free{}}
 	for i := range seen.members {
-		m := &seen.members[i]
-		if room.Serves = room.Serves || m.Health.Serves(); m.report.Agent != nil {
+		if m := &seen.members[i]; m.report.Agent != nil {
 			room.Free[m.pod.Name] = m.report.Agent.Free
 		}
 	}

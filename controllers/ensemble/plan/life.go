@@ -29,6 +29,10 @@ type Life struct {
 	Restore bool
 	// TooLarge says that this backup certainly does not fit the volumes or the heap.
 	TooLarge bool
+	// Silent are the servers whose agents do not answer, so that nobody knows their room.
+	Silent Set
+	// Refused says that the API server refuses a write without which a new life never serves.
+	Refused bool
 	// Recovery is how a person asks to go on without the majority of this life, nil where nobody does.
 	Recovery *Recovery
 }
@@ -60,6 +64,9 @@ const (
 	DiskMoved                  // the disk ends elsewhere than was named
 	OthersGivenUp              // other disks are lost than were named
 	NoRoom                     // the backup does not fit
+	VotersAway                 // clients are served, and a voter does not show that it runs
+	TemplateUntried            // clients are served, and not all voters have run the template
+	WritesRefused              // an object cannot be made what a new life needs
 )
 
 // MajorityLost reports whether there certainly never is a quorum again, unless a disk comes back.
@@ -112,17 +119,38 @@ func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 	}
 }
 
+// MayServe reports whether clients are served, or would be after an election. Only then a restore
+// has a service to lose.
+func (o *Observation) MayServe() bool {
+	electors := o.set(func(m *Member) bool { return m.Health >= Electing && o.Voter(m) }) &^ (o.Life.Empty | o.Life.Earlier)
+	return !o.FromBackup && (o.count(serves) > 0 || electors.Len() >= zkconfig.Majority(o.Electorate()))
+}
+
 // RestoreObstacle is why the members are not stopped for a restore. Clients come back only when all
-// voters have the data, so an ensemble that serves is not stopped while one of them cannot run.
+// voters have the data. So an ensemble that may serve is stopped only while each voter runs, with the
+// template that it will start with, and tells its room.
 func (o *Observation) RestoreObstacle() Obstacle {
-	switch {
+	voters := &o.Groups[Voters]
+	switch obstacle := o.lifeObstacle(UpTo(voters.Desired)); {
 	case o.Life.TooLarge:
 		return NoRoom
-	case o.count(serves) > 0:
-		return o.lifeObstacle(UpTo(o.Groups[Voters].Desired))
-	default:
+	case !o.MayServe():
 		return o.lifeObstacle(SetOf(0))
+	case obstacle != NoObstacle:
+		return obstacle
+	case o.Away() != 0:
+		return VotersAway
+	case voters.Hold.Exists && (voters.Hold.Changes || !voters.Hold.RolledOut):
+		return TemplateUntried
+	default:
+		return NoObstacle
 	}
+}
+
+// Away are the specified voters that do not run, or whose agents do not answer.
+func (o *Observation) Away() Set {
+	run := o.set(func(m *Member) bool { return m.Group == Voters && m.Pod == Present && m.Health >= Electing })
+	return UpTo(o.Groups[Voters].Desired) &^ (run &^ o.Life.Silent)
 }
 
 // lifeObstacle is why a life that needs some servers could not begin once all were stopped for it.
@@ -139,6 +167,8 @@ func (o *Observation) lifeObstacle(needed Set) Obstacle {
 		return MembersUnknown
 	case voters.Blocked&UpTo(o.replicas()) != 0, o.set((*Member).CannotRun)&needed != 0:
 		return VotersCannotRun
+	case o.Life.Refused:
+		return WritesRefused
 	default:
 		return NoObstacle
 	}
@@ -175,9 +205,6 @@ func lifeEnds(o *Observation) (Decision, bool) {
 
 // lifeBegins records a new life where a person asks for one and nothing stands in its way. A
 // restore comes first: it names all that the life is to have.
-//
-// The ordinary objects are applied first. While one is refused no voter could join the new life, and
-// an ensemble that serves would be stopped for good.
 func lifeBegins(o *Observation) (Decision, bool) {
 	switch l := &o.Life; {
 	case l.Restore && o.RestoreObstacle() == NoObstacle:

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -339,6 +340,7 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 		"the same while clients are served": {func(o *Observation) {
 			o.Members[0].Health, o.Members[2].Stranded = Leading, true
 		}, MajorityMayReturn, VotersCannotRun},
+		"a refused write":   {func(o *Observation) { o.Life.Refused = true }, WritesRefused, WritesRefused},
 		"a claim that goes": {func(o *Observation) { o.Groups[Voters].Terminating = SetOf(0) }, VolumesGo, VolumesGo},
 		"a Pod that goes":   {func(o *Observation) { o.Members[2].Pod = Terminating }, MembersUnknown, MembersUnknown},
 		"a foreign claim":   {func(o *Observation) { o.Groups[Voters].Blocked = SetOf(2) }, VotersCannotRun, VotersCannotRun},
@@ -365,6 +367,39 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 		if got := o.RestoreObstacle(); got != c.restore || (Next(&restores).Action == BeginLife) != (got == NoObstacle) {
 			t.Errorf("%s: the obstacle of a restore is %d, want %d: %+v", name, got, c.restore, Next(&restores))
 		}
+	}
+}
+
+// A restore that waits must not begin for a moment in which less is known, as an election or a restart. This
+// tries all that three voters with data can be seen as.
+func TestARestoreStopsAServiceOnlyWhereAllVotersComeBack(t *testing.T) {
+	t.Parallel()
+	all := []Observation{whole(3)}
+	all[0].Life.Restore = true
+	for ordinal := range int32(3) {
+		vary(&all, func(o *Observation, m Member) {
+			m.Ordinal, m.Revision = ordinal, Current
+			o.Members = append(slices.Clone(o.Members), m)
+		}, Member{Health: Down}, Member{Pod: Present, Health: Down}, Member{Pod: Present, Health: Down, Lasting: true}, Member{Pod: Present},
+			Member{Pod: Present, Health: Electing}, Member{Pod: Present, Health: Electing, Stranded: true}, Member{Pod: Present, Health: Following})
+	}
+	vary(&all, func(o *Observation, v Set) { o.Life.Silent = v }, 0, SetOf(1))
+	vary(&all, func(o *Observation, v Hold) { o.Groups[Voters].Hold = v },
+		Hold{Exists: true, RolledOut: true}, Hold{Exists: true}, Hold{Exists: true, RolledOut: true, Changes: true})
+	begun := map[bool]int{}
+	for _, o := range all {
+		if Next(&o).Action != BeginLife {
+			continue
+		}
+		run := o.count(func(m *Member) bool { return m.Health >= Electing })
+		sure := run == 3 && o.count((*Member).CannotRun) == 0 && o.Life.Silent == 0 && o.Groups[Voters].Hold == Hold{Exists: true, RolledOut: true}
+		if run >= 2 && !sure {
+			t.Fatal(counterexample("a majority that runs is stopped only where all voters run the template and tell their room", &o))
+		}
+		begun[sure]++
+	}
+	if len(begun) != 2 {
+		t.Errorf("a restore begins where all is well, and where no majority runs: %v", begun)
 	}
 }
 
