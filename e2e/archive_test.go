@@ -10,11 +10,13 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"filippo.io/age"
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	batchv1 "k8s.io/api/batch/v1"
@@ -187,6 +189,44 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		}
 	}, NodeTimeout(8*time.Minute))
 
+	It("is encrypted beside an ensemble with TLS, and restored only with the private key", Label("F12"), func(ctx SpecContext) {
+		key := got(age.GenerateX25519Identity())
+		secret := Unwatched(NewNamespace(ctx, "secret"), "secret", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), offerTLS, ArchivedTo(s3.bucket))
+		secret.spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient(key.Recipient().String())}, IdentitySecret: "age"}
+		company := got(authority.New("company"))
+		s3.admit(ctx, secret)
+		secret.keepIdentity(ctx, "age", key)
+		must(errors.Join(secret.keepCertificate(ctx, got(company.Issue(secret.Name, time.Hour, secret.hosts()...)), company.PEM), secret.Create(ctx), secret.startIdleProbe(ctx)))
+		secret.AwaitReady(ctx)
+		secret.awaitVerified(ctx)
+		Expect(secret.kubectlWith(ctx, "", "", "get", "zkb", "-o", "jsonpath={.items[*].status.path}")).To(HaveSuffix(".age"))
+		Expect(secret.kubectlWith(ctx, "", "", "get", "deployment,statefulset", "-o", "jsonpath={..secretName} {..secret.name}")).NotTo(MatchRegexp(`\bage\b`))
+
+		kept := got(secret.CreateZnode(ctx, 0, "/kept", "in a segment"))
+		mistake := got(secret.CreateZnode(ctx, 0, "/mistake", "after it"))
+		Await(ctx, time.Minute, "the store has both", func(ctx context.Context) error {
+			told := regexp.MustCompile(`0x\w+`).FindAllString(secret.plugin(ctx, folder, "", "backups", secret.Name), -1)
+			if !slices.ContainsFunc(told, func(zxid string) bool { return got(strconv.ParseInt(zxid, 0, 64)) >= mistake.Czxid }) {
+				return fmt.Errorf("it has %v", told)
+			}
+			return nil
+		})
+		before := secret.pods(ctx)
+		secret.keepIdentity(ctx, "safe", got(age.GenerateX25519Identity()))
+		secret.kubectlWith(ctx, "", strings.Replace(fmt.Sprintf(restoreManifest, secret.Name, got(secret.Get(ctx)).UID), "from: Backup",
+			fmt.Sprintf("from: Archive, archive: {ensemble: {name: secret}, identitySecret: safe, target: {zxid: '%#x'}}", kept.Czxid), 1), "create", "-f", "-")
+		secret.kubectl(ctx, "kubectl wait --for=condition=Stalled zkr/back --timeout=2m")
+		said := secret.kubectlWith(ctx, "", "", "get", "zkr", "-o", "wide")
+		Expect(said).To(MatchRegexp("CheckFailed .* Nothing was changed: .*does not decrypt"))
+		must(secret.allUntouched(before)(ctx))
+
+		secret.kubectl(ctx, "kubectl delete secret safe")
+		secret.keepIdentity(ctx, "safe", key)
+		secret.kubectl(ctx, regexp.MustCompile(`kubectl delete job \S+`).FindString(said))
+		secret.kubectl(ctx, "kubectl wait --for=condition=Complete zkr/back --timeout=4m")
+		must(secret.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
+	}, NodeTimeout(12*time.Minute))
+
 	It("has credentials that reach no member, no log and no bundle", Label("F7"), func(ctx SpecContext) {
 		file := filepath.Join(folder, "bundle.zip")
 		zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file)
@@ -263,6 +303,11 @@ var _ = Describe("An archive on a claim", full, Label("archive"), func() {
 		Expect(zk.getZnodeAt(ctx, next.clientOf(next.Member(0)), "/kept")).To(Equal(kept))
 	}, NodeTimeout(12*time.Minute))
 })
+
+func (e *Ensemble) keepIdentity(ctx context.Context, secret string, key *age.X25519Identity) {
+	GinkgoHelper()
+	e.kubectlWith(ctx, "", key.String(), "create", "secret", "generic", secret, "--from-file=identity=/dev/stdin")
+}
 
 func (e *Ensemble) backedUp(status, reason string) func(context.Context) error {
 	return func(ctx context.Context) error { return e.saysWhy(ctx, v1alpha1.ConditionBackedUp, status, reason) }
