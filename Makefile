@@ -48,10 +48,12 @@ verify: ## Generate again and want no difference; check modules, licences, vulne
 fuzz: ## Fuzz every parser for FUZZTIME each.
 	@hack/lib/fuzz.sh "$(FUZZTIME)"
 
-bench: ## Run the benchmarks, and roll ensembles on the cluster under writers (50 minutes).
+bench: ## Run the benchmarks, and roll and restore ensembles on the cluster (75 minutes).
 	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -timeout 1h -run '^$$' -bench . -benchmem ./...
 	@hack/lib/cost.sh -of quorum-tls,client-tls,both-tls -pairs 3
 	@hack/lib/cost.sh -of client-tls,client-no-provider -reconnects 1000 -pairs 1
+	@ZK_ARCHIVE_MB=200 go test -count 1 -timeout 30m -run '^TestWhatAnArchiveCosts$$' -v ./internal/agent
+	@ZK_ARCHIVE_MB=200 hack/e2e.sh bench
 	@hack/lib/rollbench.sh
 	@QUORUM_TLS=Required E2E_ARTIFACTS=$${E2E_ARTIFACTS:-$$PWD/artifacts}/tls hack/lib/rollbench.sh -only ours -rolls 3 -tree 10
 

@@ -24,6 +24,7 @@ const usage = `usage:
   probe secure HOST:PORT PATH DATA        make or read one znode by TLS, with the credentials on standard input
   probe stranger ELECTION QUORUM          ask at these two HOST:PORT, as a server of nobody
   probe crowd HOST:PORT FIRST COUNT       make as many znodes at the root, numbered from FIRST
+  probe fill HOST:PORT MEGABYTES          make a tree of random data below /tree
   probe flood SECONDS EACH HOST:PORT...   keep as many connections to each, with junk
 `
 
@@ -71,6 +72,8 @@ func dispatch(ctx context.Context, args []string) error {
 		return stranger(ctx, os.Stdout, args[0], args[1])
 	case command == "crowd" && len(args) == 3:
 		return crowd(ctx, args[0], args[1], args[2])
+	case command == "fill" && len(args) == 2:
+		return fill(ctx, args[0], args[1])
 	case command == "flood" && len(args) > 2:
 		return flood(ctx, os.Stdout, args[0], args[1], args[2:])
 	}

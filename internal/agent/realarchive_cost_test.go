@@ -61,24 +61,36 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 		t.Logf("%s: %d writes, p50 %s, p99 %s", what, len(took), took[len(took)/2], took[len(took)*99/100])
 	}
 
-	// Rounds take turns, so that the warming of the servers counts for both.
+	// Rounds take turns, so that the warming of the servers counts for both. How the rounds of one kind
+	// differ is the noise.
 	round := time.Duration(megabytes) * 100 * time.Millisecond
+	write(lasting(round))
 	var without, with []time.Duration
 	var oldest time.Duration
-	var r archiver
-	for range 3 {
-		without = append(without, write(lasting(round))...)
-		r = a.archive("5s")
+	for n := range 5 {
+		took := write(lasting(round))
+		without = append(without, took...)
+		tell(fmt.Sprintf("round %d without", n+1), took)
+
+		r := a.archive("5s")
 		a.caughtUp(r)
-		with = append(with, write(lasting(round))...)
-		oldest = max(oldest, time.Since(r.state().Time))
+		// The writer never rests, so the age of the newest stored write is the lag.
+		began, over, due := time.Now(), lasting(round), lasting(0)
+		took = write(func() bool {
+			if due() {
+				oldest, due = max(oldest, min(time.Since(began), time.Since(r.state().Time))), lasting(250*time.Millisecond)
+			}
+			return over()
+		})
+		with = append(with, took...)
+		tell(fmt.Sprintf("round %d with", n+1), took)
 		r.kill()
 	}
 	tell("without an archiver", without)
 	tell("with an archiver", with)
-	t.Logf("the archive was up to %s behind at the end of a round", oldest.Round(time.Millisecond))
+	t.Logf("the archive was up to %s behind", oldest.Round(time.Millisecond))
 
-	r = a.archive("5s")
+	r := a.archive("5s")
 	a.caughtUp(r)
 	began, asked := time.Now(), lasting(0)
 	response, err := http.Post("http://"+r.address+contract.BasesPath+"?name=measured", "", nil)
