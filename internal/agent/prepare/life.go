@@ -112,7 +112,8 @@ func (m *preparation) giveUp(ctx context.Context) error {
 
 // leaveEarlierLife makes a disk of an earlier life a blank one of the Pod's. It deletes no data. The
 // server lists go too, also the proposed one, by which a server would wait for the voters of before.
-// The file comes last, so after a crash all is done again.
+// The snapshots go before the logs: a server refuses logs alone, and takes a snapshot alone for the
+// whole tree. The file comes last, so after a crash all is done again.
 func (o Options) leaveEarlierLife(d disk) error {
 	if earlier, err := o.isEarlier(); err != nil || !earlier {
 		return err
@@ -121,7 +122,7 @@ func (o Options) leaveEarlierLife(d disk) error {
 		return err
 	}
 	folders := []string{o.confDir()}
-	for _, volume := range slices.Backward(o.volumes()) {
+	for _, volume := range o.volumes() {
 		folders = append(folders, filepath.Join(volume, dataVersion))
 	}
 	for _, folder := range folders {
@@ -130,6 +131,13 @@ func (o Options) leaveEarlierLife(d disk) error {
 		}
 	}
 	return d.write(filepath.Join(o.DataDir, lifeFile), []byte(o.Life.String()+"\n"), 0o644)
+}
+
+// isLeaving reports whether [Options.leaveEarlierLife] has moved the snapshots and did not come to its end.
+func (o Options) isLeaving() bool {
+	_, err := os.Stat(o.before(filepath.Join(o.DataDir, dataVersion), 1))
+	earlier, _ := o.isEarlier() // enterLife tells what is wrong
+	return err == nil && earlier
 }
 
 // before is the nth name under which a folder of an earlier life is kept.

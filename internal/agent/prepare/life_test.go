@@ -242,6 +242,7 @@ func TestALifeBeginsAfterEveryCrash(t *testing.T) {
 					t.Fatalf("%+v: %v", c, err)
 				}
 				l.keeps(t, before)
+				l.hasNoPart(t)
 				if err := l.begin(t, -1); err != nil {
 					t.Fatalf("%+v: after a crash before change %d: %v", c, crashes, err)
 				}
@@ -255,6 +256,15 @@ func TestALifeBeginsAfterEveryCrash(t *testing.T) {
 	}
 }
 
+// hasNoPart fails where a server would take a part of a tree for all of it.
+func (l *living) hasNoPart(t *testing.T) {
+	t.Helper()
+	data, logs := must(namesIn(l.path("data", dataVersion))), must(namesIn(l.path(l.logVolume(), dataVersion)))
+	if len(data) > 0 && len(logs) == 0 || slices.ContainsFunc(slices.Concat(data, logs), zkfiles.IsStray) {
+		t.Fatalf("%+v: a server would read %v and %v", l.lifeCase, data, logs)
+	}
+}
+
 // begin starts a member, sends a backup where it awaits one, and dies before the nth change.
 func (l *living) begin(t *testing.T, n int) error {
 	t.Helper()
@@ -264,11 +274,17 @@ func (l *living) begin(t *testing.T, n int) error {
 		}
 		return nil
 	}}
+	return l.beginWith(t, d, savedAt(t, savedLast), earlier)
+}
+
+// beginWith starts a member, and where it awaits a backup sends one that is to be cut at a transaction.
+func (l *living) beginWith(t *testing.T, d disk, archive []byte, at zkfiles.Zxid) error {
+	t.Helper()
 	result, err := run(t.Context(), l.options(), d)
 	if !result.AwaitsBackup {
 		return err
 	}
-	received, err := receive(l.options(), d, bytes.NewReader(savedAt(t, savedLast)), backup.Point{Zxid: earlier}, time.Now())
+	received, err := receive(l.options(), d, bytes.NewReader(archive), backup.Point{Zxid: at}, time.Now())
 	if err == nil {
 		err = received.Install()
 	}
@@ -287,6 +303,22 @@ func TestABadBackupLeavesTheDataOfBeforeInPlace(t *testing.T) {
 	before, archive := look(t, l.root), savedAt(t, savedLast)
 	if _, err := Receive(l.options(), bytes.NewReader(archive[:len(archive)/2]), backup.Point{}, time.Now()); err == nil || !maps.Equal(before, look(t, l.root)) {
 		t.Errorf("half of a backup changes the disk: %v", err)
+	}
+}
+
+// A snapshot whose logs are gone is of no one moment, and lacks what came after it.
+func TestASurvivorWithoutItsLogVolumeBeginsNothing(t *testing.T) {
+	t.Parallel()
+	l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", formation: "survivor", members: "first"})
+	if err := errors.Join(os.RemoveAll(l.path("log")), os.Mkdir(l.path("log"), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	before := look(t, l.path("data", dataVersion))
+	if got := outcomeOf(Run(t.Context(), l.options())); got != "waits" || !maps.Equal(before, look(t, l.path("data", asidePrefix+"1"))) {
+		t.Errorf("it %s, or its snapshots are not kept", got)
+	}
+	if disk := l.options().Survey(); disk.Last != "" {
+		t.Errorf("the disk is offered with %+v", disk)
 	}
 }
 

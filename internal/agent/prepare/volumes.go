@@ -26,7 +26,8 @@ func (o Options) volumes() []string {
 // pair makes sure that the data and the log volume belong together.
 //
 // New ids are written only when nothing that could be served is left in place,
-// so a crash in between is seen as unpaired again and moves nothing.
+// so a crash in between is seen as unpaired again and moves nothing. Logs whose
+// snapshots were put aside for a new life are left to follow them.
 func (o Options) pair(d disk) error {
 	volumes := o.volumes()
 	if len(volumes) < 2 {
@@ -37,7 +38,7 @@ func (o Options) pair(d disk) error {
 		return err
 	}
 	orphaned, err := orphanedLog(volumes[0], volumes[1])
-	if err != nil || same && !orphaned {
+	if err != nil || same && (!orphaned || o.isLeaving()) {
 		return err
 	}
 	for _, volume := range volumes {
@@ -151,7 +152,7 @@ func content(volume string) (snapshots, transactions int, err error) {
 	names, err := namesIn(filepath.Join(volume, dataVersion))
 	for _, name := range names {
 		switch {
-		case strings.HasSuffix(name, ".tmp"): // never finished, never read
+		case strings.HasSuffix(name, ".tmp"): // never finished, so nothing was promised with it
 		case strings.HasPrefix(name, "snapshot."):
 			snapshots++
 		case strings.HasPrefix(name, "log."):
