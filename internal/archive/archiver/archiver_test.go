@@ -2,12 +2,16 @@ package archiver
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -365,6 +369,85 @@ func TestAnotherHistoryStopsTheArchiver(t *testing.T) {
 			w.restores(h)
 		})
 	}
+}
+
+// The store is the only memory, so a base that is due at a start may come before the first question for transactions.
+func TestANewArchiverAddsNoBaseOfAnotherHistory(t *testing.T) {
+	w := newWorld(t)
+	r := w.run()
+	w.has(r, w.leader.Write(0))
+	w.has(r, w.leader.Write(2))
+	r.stop()
+	w.leader.Do(func() { w.leader.History = archivetest.History{}.ThenAt(e1+1, 9, time.Now(), "other") })
+	a := w.archiver()
+	a.Wish("wished")
+	if err := errors.Join(a.start(t.Context()), a.takeBase(t.Context())); !errors.Is(err, errContradiction) || len(w.keys("bases")) != 1 {
+		t.Errorf("the store has %q: %v", w.keys("bases"), err)
+	}
+}
+
+// Each try has a member read its tree.
+func TestBasesThatFailAreTriedEverMoreRarely(t *testing.T) {
+	t.Parallel()
+	for kind, spoil := range map[contract.Kind]func(*world){
+		contract.BaseFailed: func(w *world) { w.leader.Do(func() { w.leader.Dies = true }) },
+		contract.NoLeader:   func(w *world) { w.config.Life = e9.Epoch() },
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			w := newWorld(t)
+			spoil(w)
+			began, r := time.Now(), w.run()
+			w.await(r, "the eighth try", func(contract.State) (is bool) { w.leader.Do(func() { is = w.leader.Bases >= 8 }); return is })
+			if took, rests := time.Since(began), (1+2+4+8+16+32+32)*r.Interval; took < rests {
+				t.Errorf("it came after %s, want %s", took, rests)
+			}
+			w.tells(r, kind)
+		})
+	}
+}
+
+func TestAMemberThatHangsUpKeepsNoBaseFromTheLeader(t *testing.T) {
+	w := newWorld(t)
+	w.follower.Do(func() { w.follower.Dies = true })
+	w.has(w.run(), w.leader.Write(0))
+}
+
+func TestWhatAKilledWriteLeftInAFolderIsRemoved(t *testing.T) {
+	w := newWorld(t)
+	w.config.Store = contract.Store{Folder: t.TempDir()}
+	a := w.archiver()
+	var left string // by the name that the library gives it
+	content := io.TeeReader(strings.NewReader("half"), writer(func() {
+		found, _ := filepath.Glob(filepath.Join(w.config.Store.Folder, a.archive.Folder, "bases", "*"))
+		left = found[0]
+	}))
+	if err := a.Store.Put(t.Context(), a.archive.Folder+"/bases/whole", content, 4); err != nil {
+		t.Fatal(err)
+	}
+	beside := func(name string) string { return filepath.Join(filepath.Dir(left), name) }
+	old, foreign := time.Now().Add(-2*time.Hour), filepath.Join(w.config.Store.Folder, filepath.Base(left))
+	files := map[string]time.Time{left: old, beside("live-" + filepath.Base(left)): time.Now(), beside("whole"): old, beside("notes.tmp"): old, foreign: old}
+	for name, written := range files {
+		if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Chtimes(name, written, written)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := a.survey(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for name := range files {
+		if _, err := os.Stat(name); (err != nil) != (name == left) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// writer is called for each write.
+type writer func()
+
+func (w writer) Write(p []byte) (int, error) {
+	w()
+	return len(p), nil
 }
 
 func TestADeposedLeaderIsPassedOver(t *testing.T) {

@@ -16,6 +16,8 @@ import (
 // longestRest is the most intervals between two tries of a base. Each has the leader read its tree.
 const longestRest = 32
 
+var errEarlierLife = fmt.Errorf("%w: the one that answers is of an earlier life", link.ErrNoLeader)
+
 func (a *Archiver) keepBasing(ctx context.Context) {
 	for rest := time.Duration(1); ctx.Err() == nil; {
 		_, due := a.due(time.Now().UTC())
@@ -28,7 +30,7 @@ func (a *Archiver) keepBasing(ctx context.Context) {
 			if rest = 1; !due {
 				pause(ctx, a.Interval, a.wake)
 			}
-		case errors.Is(err, link.ErrNoLeader):
+		case errors.Is(err, link.ErrNoLeader) && !errors.Is(err, errEarlierLife): // no tree was read
 			pause(ctx, a.Interval, nil)
 		default:
 			pause(ctx, rest*a.Interval, nil)
@@ -124,7 +126,7 @@ func (a *Archiver) takeBase(ctx context.Context) error {
 		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before)
 	}
 	if draft.Zxid.Epoch() < a.Config.Life {
-		return fmt.Errorf("%w: the one that answers is of an earlier life", link.ErrNoLeader)
+		return errEarlierLife
 	}
 	draft.Name = name
 	a.locked(func() { a.unproved[draft.Sum] = true })
@@ -163,9 +165,18 @@ func (a *Archiver) settleBase(ctx context.Context) error {
 	return nil
 }
 
+// fetchBase gets a base from the leader. An agent reads its files before it answers, so a member that
+// hangs up may be the leader. The others are still asked, and where none leads the base has failed.
 func (a *Archiver) fetchBase(ctx context.Context) (draft *archive.Draft, err error) {
+	var cutOff string
 	err = a.members.AskLeader(ctx, func(address string) error {
+		if err := a.checkHistory(ctx, address); err != nil {
+			return err
+		}
 		tar, err := a.Client.Base(ctx, address)
+		if errors.Is(err, link.ErrNoAnswer) {
+			cutOff = err.Error()
+		}
 		if err != nil {
 			return err
 		}
@@ -173,5 +184,25 @@ func (a *Archiver) fetchBase(ctx context.Context) (draft *archive.Draft, err err
 		draft, err = archive.NewDraft(a.Scratch, tar)
 		return err
 	})
+	if cutOff != "" && errors.Is(err, link.ErrNoLeader) {
+		return nil, fmt.Errorf("a member was asked and gave no answer: %s", cutOff)
+	}
 	return draft, err
+}
+
+// checkHistory asks a member whether it has another history than the archive, unless shipping has heard
+// a leader just now. A base can be due before that, as at a start, when nothing is known of a contradiction.
+func (a *Archiver) checkHistory(ctx context.Context, address string) error {
+	var heard bool
+	if a.locked(func() { heard = a.leads }); heard || !a.Config.Continuous {
+		return nil
+	}
+	head, at := a.position()
+	if head.Zxid == 0 {
+		return nil
+	}
+	if _, _, err := a.Client.Transactions(ctx, address, head.Zxid, at); errors.Is(err, zkfiles.ErrOtherHistory) {
+		return fmt.Errorf("%w: %w", errContradiction, err)
+	}
+	return nil
 }

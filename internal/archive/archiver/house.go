@@ -100,7 +100,7 @@ func (a *Archiver) keepHouse(ctx context.Context) {
 	}
 }
 
-// survey lists all segments, where that has not been done for long.
+// survey lists all segments and removes what killed writes have left, where that has not been done for long.
 func (a *Archiver) survey(ctx context.Context) error {
 	var last time.Time
 	var head, oldest zkfiles.Zxid
@@ -124,6 +124,9 @@ func (a *Archiver) survey(ctx context.Context) error {
 		}
 		a.chains, a.surveyed = chains, time.Now()
 	})
+	if err := a.Store.Sweep(ctx, a.archive.Folder); err != nil {
+		a.Log.Warn("Leaving an unfinished file", "why", err) // which must not hold retention up
+	}
 	return nil
 }
 

@@ -32,6 +32,8 @@ type Member struct {
 	Received string
 	// Stall keeps bases from being sent until it is closed.
 	Stall chan struct{}
+	// Dies has it hang up in the place of a base.
+	Dies bool
 	// Bases and Polls count what was asked.
 	Bases, Polls int
 
@@ -98,7 +100,10 @@ func (m *Member) transactions(w http.ResponseWriter, r *http.Request) {
 func (m *Member) base(w http.ResponseWriter, r *http.Request) {
 	var history History
 	var stall chan struct{}
-	m.Do(func() { history, stall, m.Bases = m.History, m.Stall, m.Bases+1 })
+	var dies bool
+	if m.Do(func() { history, stall, dies, m.Bases = m.History, m.Stall, m.Dies, m.Bases+1 }); dies {
+		panic(http.ErrAbortHandler)
+	}
 	if len(history) == 0 {
 		http.Error(w, "this member does not lead", http.StatusMisdirectedRequest)
 		return

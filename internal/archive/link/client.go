@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"strings"
 	"time"
@@ -21,6 +22,8 @@ import (
 var (
 	// ErrNoLeader means that the member does not lead, or cannot be reached.
 	ErrNoLeader = errors.New("no leader")
+	// ErrNoAnswer is an [ErrNoLeader] of a member that was reached, and may have worked on the question.
+	ErrNoAnswer = fmt.Errorf("%w: no answer", ErrNoLeader)
 	// ErrBehind means that the leader has not come as far as the archive.
 	ErrBehind = errors.New("the leader is behind the archive")
 )
@@ -76,13 +79,15 @@ func (c Client) dial(ctx context.Context, network, address string) (net.Conn, er
 
 // ask returns an answer of the status 200. kinds are the errors that other ones stand for.
 func (c Client) ask(ctx context.Context, method, address, target string, body io.Reader, kinds map[int]error) (*http.Response, error) {
+	silence := ErrNoLeader
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { silence = ErrNoAnswer }})
 	request, err := http.NewRequestWithContext(ctx, method, "https://"+address+target, body)
 	if err != nil {
 		return nil, err
 	}
 	response, err := (&http.Transport{DialTLSContext: c.dial, DisableKeepAlives: true, DisableCompression: true}).RoundTrip(request)
 	if err != nil {
-		return nil, &refusal{fmt.Sprintf("%s: %v", address, err), ErrNoLeader}
+		return nil, &refusal{fmt.Sprintf("%s: %v", address, err), silence}
 	}
 	if response.StatusCode == http.StatusOK {
 		return response, nil

@@ -7,7 +7,9 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"time"
 
 	"gocloud.dev/blob/fileblob"
 
@@ -30,6 +32,34 @@ func (s *Store) syncFolders(key string) error {
 		}
 	}
 	return nil
+}
+
+// unfinished is the name that the library gives a file until it is whole.
+var unfinished = regexp.MustCompile(`\.[0-9a-f]{16}\.tmp$`)
+
+// abandonedAfter is how long nothing was written to such a file before its writer counts as dead. One
+// that lives after all gets an error, and writes again.
+const abandonedAfter = time.Hour
+
+// Sweep removes the files that killed writers have left anywhere below a folder. In a bucket its own
+// rules do that.
+func (s *Store) Sweep(ctx context.Context, folder string) error {
+	if s.folder == "" {
+		return nil
+	}
+	err := filepath.WalkDir(filepath.Join(s.folder, folder), func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && unfinished.MatchString(name) {
+			var info fs.FileInfo
+			if info, err = entry.Info(); err == nil && time.Since(info.ModTime()) > abandonedAfter {
+				err = os.Remove(name)
+			}
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return err
+	})
+	return s.failed(ctx, "sweep", folder, err)
 }
 
 // listFolder reads the directory itself. The library takes one that cannot be read for an empty
