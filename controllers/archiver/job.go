@@ -85,7 +85,8 @@ func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, comm
 	c := in.container(in.config(store), command, arguments...)
 	mountStore(pod, &c, store)
 	if store.Claim != nil {
-		pod.Affinity = besideArchiver(of.Name)
+		pod.Affinity = cmp.Or(pod.Affinity, &corev1.Affinity{})
+		pod.Affinity.PodAffinity = besideArchiver(of.Name)
 	}
 	return c
 }
@@ -93,11 +94,11 @@ func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, comm
 func flag(name, value string) string { return "--" + name + "=" + value }
 
 // besideArchiver prefers the node of an archiver, the only one where its claim may be mountable.
-func besideArchiver(ensemble string) *corev1.Affinity {
-	return &corev1.Affinity{PodAffinity: &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
+func besideArchiver(ensemble string) *corev1.PodAffinity {
+	return &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
 		Weight:          100,
 		PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: Selector(ensemble)}},
-	}}}}
+	}}}
 }
 
 // hashAnnotation tells a Job from one that would do something else. The API server fills in

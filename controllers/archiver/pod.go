@@ -3,6 +3,7 @@ package archiver
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -56,15 +57,16 @@ func IsKeptByAnother(members *appsv1.StatefulSet, operator string) bool {
 	return cmp.Or(members.Annotations[v1alpha1.AnnotationOperator], operator) != operator
 }
 
-// meshKey is that of a label or an annotation by which a Pod stays out of a service mesh.
+// meshKey is that of an annotation by which a Pod stays out of a service mesh.
 var meshKey = regexp.MustCompile(`^(sidecar\.istio\.io/inject|istio\.io/dataplane-mode|linkerd\.io/inject)$`)
 
-// podMeta is the metadata of a Pod of one component. It stays out of a mesh if the members do: beside
-// a proxy an init container has no network, and a Job never ends.
+// podMeta is the metadata of a Pod of one component. It has the labels of the members that do not select
+// them. It stays out of a mesh if the members do: beside a proxy an init container has no network, and a
+// Job never ends.
 func (in Input) podMeta(component string) metav1.ObjectMeta {
 	meta, asked := metav1.ObjectMeta{Labels: Labels(in.Ensemble.Name, component)}, &in.Ensemble.Spec.Pod
 	for key, value := range asked.Labels {
-		if meshKey.MatchString(key) {
+		if _, ours := meta.Labels[key]; !ours && !in.selectsMembers(key) {
 			metav1.SetMetaDataLabel(&meta, key, value)
 		}
 	}
@@ -74,6 +76,25 @@ func (in Input) podMeta(component string) metav1.ObjectMeta {
 		}
 	}
 	return meta
+}
+
+// selectsMembers reports whether a label of spec.pod may be taken for the mark of a member: by custom, in
+// the Services and budgets of users, or by a term that would keep members off the node of an archiver.
+func (in Input) selectsMembers(key string) bool {
+	far := cmp.Or(in.Ensemble.Spec.Placement.PodAntiAffinity, &corev1.PodAntiAffinity{})
+	terms := slices.Clone(far.RequiredDuringSchedulingIgnoredDuringExecution)
+	for _, preferred := range far.PreferredDuringSchedulingIgnoredDuringExecution {
+		terms = append(terms, preferred.PodAffinityTerm)
+	}
+	keys := []string{"app", "component", "role", "app.kubernetes.io/component"}
+	for _, term := range terms {
+		selector := cmp.Or(term.LabelSelector, &metav1.LabelSelector{})
+		keys = slices.AppendSeq(keys, maps.Keys(selector.MatchLabels))
+		for _, expression := range selector.MatchExpressions {
+			keys = append(keys, expression.Key)
+		}
+	}
+	return slices.Contains(keys, key)
 }
 
 // Owner makes an object go with its ensemble.
@@ -119,10 +140,14 @@ func (in Input) backup() *v1alpha1.Backup {
 	return cmp.Or(in.Ensemble.Spec.Backup, &v1alpha1.Backup{})
 }
 
-// pod is a Pod without containers. It has the node selector and the tolerations of the members, runs as their user, and
+// pod is a Pod without containers. It may run on the nodes that the members may, runs as their user, and
 // pulls its images as they do.
 func (in Input) pod() *corev1.PodSpec {
 	members := in.Members.Spec.Template.Spec.DeepCopy()
+	var affinity *corev1.Affinity
+	if members.Affinity != nil && members.Affinity.NodeAffinity != nil {
+		affinity = &corev1.Affinity{NodeAffinity: members.Affinity.NodeAffinity}
+	}
 	return &corev1.PodSpec{
 		AutomountServiceAccountToken: new(false),
 		EnableServiceLinks:           new(false),
@@ -132,6 +157,7 @@ func (in Input) pod() *corev1.PodSpec {
 		ImagePullSecrets:             members.ImagePullSecrets,
 		Tolerations:                  members.Tolerations,
 		NodeSelector:                 members.NodeSelector,
+		Affinity:                     affinity,
 		RuntimeClassName:             members.RuntimeClassName,
 		HostAliases:                  members.HostAliases,
 		DNSConfig:                    members.DNSConfig,

@@ -1,0 +1,83 @@
+package archiver_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+)
+
+// templates are those of the archiver and of each Job, by their components.
+func templates(t *testing.T, in archiver.Input) map[string]corev1.PodTemplateSpec {
+	t.Helper()
+	deployment, err := archiver.Deployment(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var running corev1.PodTemplateSpec
+	if text, err := json.Marshal(deployment.Spec.Template); err != nil || json.Unmarshal(text, &running) != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	own := archiver.Own(in.Ensemble)
+	return map[string]corev1.PodTemplateSpec{
+		v1alpha1.ComponentArchiver: running,
+		contract.Check:             archiver.CheckJob(in, "job", own).Spec.Template,
+		contract.Restore:           archiver.RestoreJob(in, "job", own, 1).Spec.Template,
+		contract.Verify:            archiver.VerifyJob(in, &contract.Base{}).Spec.Template,
+	}
+}
+
+func TestPodsHaveTheLabelsOfMembersThatSelectNone(t *testing.T) {
+	t.Parallel()
+	in := input(nil)
+	shared := labels.Set{"team": "storage", "azure.workload.identity/use": "true", "sidecar.istio.io/inject": "false"}
+	in.Ensemble.Spec.Pod.Labels = labels.Merge(shared, labels.Set{"app": "zookeeper", "app.kubernetes.io/component": "zookeeper", "disk": "busy", "tier": "quorum"})
+	in.Ensemble.Spec.Placement.PodAntiAffinity = &corev1.PodAntiAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{}, {LabelSelector: &metav1.LabelSelector{MatchLabels: labels.Set{"disk": "busy"}}}},
+		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{PodAffinityTerm: corev1.PodAffinityTerm{
+			LabelSelector: &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "tier", Operator: metav1.LabelSelectorOpExists}}},
+		}}},
+	}
+	for component, pod := range templates(t, in) {
+		if diff := cmp.Diff(labels.Merge(shared, archiver.Labels("zk", component)), labels.Set(pod.Labels)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", component, diff)
+		}
+		if _, member := pod.Labels[v1alpha1.LabelEnsemble]; member {
+			t.Errorf("%s is taken for a member", component)
+		}
+	}
+}
+
+func TestPodsRunOnTheNodesOfMembers(t *testing.T) {
+	t.Parallel()
+	in := input(nil)
+	nodes := &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: "pool", Operator: corev1.NodeSelectorOpExists}},
+	}}}}
+	in.Members.Spec.Template.Spec.Affinity = &corev1.Affinity{NodeAffinity: nodes, PodAffinity: &corev1.PodAffinity{}, PodAntiAffinity: &corev1.PodAntiAffinity{}}
+	for component, pod := range templates(t, in) {
+		got, isJob := pod.Spec.Affinity, component != v1alpha1.ComponentArchiver
+		if got == nil || !cmp.Equal(nodes, got.NodeAffinity) || got.PodAntiAffinity != nil || (got.PodAffinity != nil) != isJob {
+			t.Errorf("%s has %v, want the members' nodes, and for a Job the archiver's", component, got)
+		}
+	}
+}
+
+func TestATestOfABackupHasRoomAndKeepsItsTree(t *testing.T) {
+	t.Parallel()
+	pod := archiver.VerifyJob(input(nil), &contract.Base{Bytes: 1 << 20}).Spec.Template
+	if room := pod.Spec.InitContainers[0].Resources.Requests.StorageEphemeral(); room.Value() != 10<<20 {
+		t.Errorf("it asks for %s of its node's disk", room)
+	}
+	if config := pod.Annotations["zkensemble.dev/zoo.cfg"]; !strings.Contains(config, "znode.container.checkIntervalMs=2000000000\n") {
+		t.Errorf("its server deletes empty containers before they are counted:\n%s", config)
+	}
+}
