@@ -37,6 +37,25 @@ func TestDocumentsNameFieldsThatExist(t *testing.T) {
 	}
 }
 
+// A page that names a test promises what that test holds.
+func TestDocumentsNameTestsThatExist(t *testing.T) {
+	t.Parallel()
+	declared, named := regexp.MustCompile(`(?m)^func (Test\w+)\(`), regexp.MustCompile("`(Test[A-Z]\\w+)`")
+	tests := map[string]bool{}
+	for _, text := range textsOf(t, "_test.go") {
+		for _, match := range declared.FindAllStringSubmatch(text, -1) {
+			tests[match[1]] = true
+		}
+	}
+	for path, text := range documents(t) {
+		for _, match := range named.FindAllStringSubmatch(text, -1) {
+			if !tests[match[1]] {
+				t.Errorf("%s: there is no %s", path, match[1])
+			}
+		}
+	}
+}
+
 // ensembleSchema is the schema of the custom resource definition.
 func ensembleSchema(t *testing.T) map[string]any {
 	t.Helper()
@@ -187,6 +206,12 @@ func TestDocumentsNameTheServersOfTheTests(t *testing.T) {
 // of their time.
 func documents(t *testing.T) map[string]string {
 	t.Helper()
+	return textsOf(t, ".md")
+}
+
+// textsOf returns the files of the project whose names have an ending, but for decisions.
+func textsOf(t *testing.T, ending string) map[string]string {
+	t.Helper()
 	texts := map[string]string{}
 	err := filepath.WalkDir("..", func(path string, entry fs.DirEntry, err error) error {
 		switch {
@@ -194,7 +219,7 @@ func documents(t *testing.T) map[string]string {
 			return err
 		case entry.IsDir() && (entry.Name() == "decisions" || len(entry.Name()) > 2 && entry.Name()[0] == '.'):
 			return fs.SkipDir
-		case filepath.Ext(path) != ".md":
+		case !strings.HasSuffix(path, ending):
 			return nil
 		}
 		text, err := os.ReadFile(path)

@@ -136,3 +136,18 @@ func TestLastUntil(t *testing.T) {
 		t.Errorf("damaged: %v", err)
 	}
 }
+
+// A server would remove the nodes of such a session without a transaction, and only where it leads.
+func TestASessionThatOnlyANodeNamesIsOpen(t *testing.T) {
+	t.Parallel()
+	const at, owner = 0x100000001, 0x77
+	nodes := snapshotOf(testNode{"", 0, 0}, testNode{"/container", at, -1 << 63}, testNode{"/lock", at, owner})
+	folder := testFolder(map[string][]byte{"snapshot.100000001": testTree{at, at, at}.end(nodes)})
+	cut, err := PlanCut(folder, folder, at)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := cut.Sessions(); err != nil || !cmp.Equal(got, []Session{owner, 0x10000157d4b0000, 0x10000157d4b0001}) {
+		t.Errorf("%v are open: %v", got, err)
+	}
+}

@@ -95,3 +95,19 @@ func TestABackupOutlivesTheFormationRecord(t *testing.T) {
 	h.servers.hold(false)
 	h.untilReady(e)
 }
+
+// The claim of the first member is a remain, beside which no ensemble is formed on blank volumes.
+func TestAnEnsembleThatIsCreatedAgainStillWaitsForItsBackup(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.operator()
+	for range 2 {
+		e := h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Bootstrap.From = v1alpha1.BootstrapBackup })
+		h.eventually("the ensemble waits for its backup", func() bool {
+			return h.reason(e, v1alpha1.ConditionStalled, metav1.ConditionTrue) == v1alpha1.ReasonBackupAwaited
+		})
+		if h.remove(e); !h.get("data-zk-0", &corev1.PersistentVolumeClaim{}) {
+			t.Fatal("no claim remains")
+		}
+	}
+}

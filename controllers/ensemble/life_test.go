@@ -203,6 +203,20 @@ func TestALifeFromItsBeginning(t *testing.T) {
 	goesOn("the ensemble was created again")
 }
 
+// A person may want what a member moved aside when its other volume was lost.
+func TestADiskWithDataAsideIsNotCalledJustBlank(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	e := h.ensemble(3)
+	h.awaitSettled(e)
+	state := *h.servers.Agent(2)
+	state.MovedAside = []string{"/data/version-2.unpaired-1"}
+	h.servers.SetAgent(2, &state)
+	if h.loseMajority(e); !strings.Contains(e.Status.Activity, "zk-0 (blank), zk-1 (blank, with data moved aside)") {
+		t.Errorf("the status says: %s", e.Status.Activity)
+	}
+}
+
 // The first Pod of a life waits for a Pod of before that does not go.
 func TestALifeWaitsForTheLastPodOfBefore(t *testing.T) {
 	t.Parallel()

@@ -1,13 +1,16 @@
 package ensemble
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -78,6 +81,34 @@ func TestNoMemberIsStoppedForARestoreThatIsNotDue(t *testing.T) {
 	life := lifeOf(h.servers.formationRecord(t.Context()))
 	if command := job.Spec.Template.Spec.Containers[0].Command; !slices.Contains(command, "--to=0x500000007") || !slices.Contains(command, "--life="+life.String()) {
 		t.Errorf("the Job runs %v", command)
+	}
+}
+
+// listsRestores is a client that has some.
+type listsRestores struct {
+	client.Client
+
+	items []v1alpha1.ZooKeeperRestore
+}
+
+func (c listsRestores) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
+	list.(*v1alpha1.ZooKeeperRestoreList).Items = c.items
+	return nil
+}
+
+func TestOfTwoRestoresThatAreDueTheOlderIsDone(t *testing.T) {
+	t.Parallel()
+	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk", UID: "uid"}}}
+	due := func(name string, age time.Duration) v1alpha1.ZooKeeperRestore {
+		return v1alpha1.ZooKeeperRestore{
+			ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))},
+			Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: "zk", Confirm: v1alpha1.Confirmation(seen.ensemble, 0)},
+		}
+	}
+	r := &Reconciler{}
+	r.Client.Client = listsRestores{items: []v1alpha1.ZooKeeperRestore{due("a", time.Minute), due("b", time.Hour), due("c", 0)}}
+	if err := r.observeRestore(t.Context(), seen); err != nil || seen.restore == nil || seen.restore.Name != "b" {
+		t.Errorf("%+v is done: %v", seen.restore, err)
 	}
 }
 
