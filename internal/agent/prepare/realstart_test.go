@@ -2,6 +2,7 @@ package prepare
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -282,7 +283,9 @@ func (m *realMember) launch(config string) realServer {
 	).Replace(config)
 	log4j := "-Dlog4j.configuration=file:" + must(filepath.Abs("../../../hack/lib/zookeeper/conf/log4j.properties")) // or 3.7 logs nothing
 	s := realServer{realserver.Launch(m.t, m.jars, m.path("data"), config, 2, log4j), m, fmt.Sprint("127.0.0.1:", p.Client)}
-	realserver.Await(m.t, 2*time.Minute, "the server serves", func() bool { return s.Logged(refusal) || strings.Contains(s.ask(), "Mode: ") }, s.Server)
+	realserver.Await(m.t, 2*time.Minute, "the server serves", func() bool {
+		return s.Logged(refusal) || strings.Contains(s.askWithin(3*time.Second), "Mode: ") // one that starts may never answer
+	}, s.Server)
 	return s
 }
 
@@ -292,8 +295,12 @@ func (s realServer) kill() {
 }
 
 // ask returns what the server says of itself, "" while it does not serve.
-func (s realServer) ask() string {
-	says, _ := fourletter.Ask(s.m.t.Context(), s.address, "srvr")
+func (s realServer) ask() string { return s.askWithin(time.Minute) }
+
+func (s realServer) askWithin(patience time.Duration) string {
+	ctx, cancel := context.WithTimeout(s.m.t.Context(), patience)
+	defer cancel()
+	says, _ := fourletter.Ask(ctx, s.address, "srvr")
 	return says
 }
 
