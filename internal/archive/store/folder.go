@@ -47,11 +47,16 @@ func (s *Store) Sweep(ctx context.Context, folder string) error {
 	if s.folder == "" {
 		return nil
 	}
-	err := filepath.WalkDir(filepath.Join(s.folder, folder), func(name string, entry fs.DirEntry, err error) error {
+	root, err := os.OpenRoot(s.folder)
+	if err != nil {
+		return s.failed(ctx, "sweep", folder, err)
+	}
+	defer root.Close()
+	err = fs.WalkDir(root.FS(), folder, func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && unfinished.MatchString(name) {
 			var info fs.FileInfo
 			if info, err = entry.Info(); err == nil && time.Since(info.ModTime()) > abandonedAfter {
-				err = os.Remove(name)
+				err = root.Remove(name)
 			}
 		}
 		if errors.Is(err, fs.ErrNotExist) {
