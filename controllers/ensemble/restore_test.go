@@ -1,6 +1,7 @@
 package ensemble
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -140,6 +142,35 @@ func TestNoMemberIsStoppedForATreeThatCannotFit(t *testing.T) {
 	h.still(func() { h.untouched(pods) })
 	h.servers.tellsFree(2, 200<<20)
 	h.eventually("the restore begins that fits now", func() bool { return h.get("zk", e) && e.Status.RestoreUID == string(large.UID) })
+}
+
+// listsRestores is a client that has some.
+type listsRestores struct {
+	client.Client
+
+	items []v1alpha1.ZooKeeperRestore
+}
+
+func (c listsRestores) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
+	list.(*v1alpha1.ZooKeeperRestoreList).Items = c.items
+	return nil
+}
+
+func TestOfTwoRestoresThatAreDueTheOlderIsDone(t *testing.T) {
+	t.Parallel()
+	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk", UID: "uid"}}}
+	seen.config = workload.ConfigOf(seen.ensemble)
+	due := func(name string, age time.Duration) v1alpha1.ZooKeeperRestore {
+		return v1alpha1.ZooKeeperRestore{
+			ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))},
+			Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: "zk", Confirm: v1alpha1.Confirmation(seen.ensemble, 0)},
+		}
+	}
+	r := &Reconciler{}
+	r.Client.Client = listsRestores{items: []v1alpha1.ZooKeeperRestore{due("a", time.Minute), due("b", time.Hour), due("c", 0)}}
+	if err := r.observeRestore(t.Context(), seen); err != nil || seen.restore == nil || seen.restore.Name != "b" {
+		t.Errorf("%+v is done: %v", seen.restore, err)
+	}
 }
 
 // While no backup has come, the data of before is still there to go on from.
