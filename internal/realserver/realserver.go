@@ -43,7 +43,9 @@ func Launch(t *testing.T, jars, folder, config string, id int, flags ...string) 
 	}
 	server := &Server{Done: make(chan struct{})}
 	server.Command = exec.CommandContext(t.Context(), "java", slices.Concat([]string{
-		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true", "-Dlogback.configurationFile=" + filepath.Join(root(t), "hack/lib/zookeeper/conf/logback.xml"),
+		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true",
+		"-Dlogback.configurationFile=" + filepath.Join(root(t), "hack/lib/zookeeper/conf/logback.xml"),
+		"-Dlog4j.configuration=file:" + filepath.Join(root(t), "hack/lib/zookeeper/conf/log4j.properties"), // for 3.7
 	}, flags, []string{"-cp", jars + "/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(folder, "conf/zoo.cfg")})...)
 	server.Command.Dir = folder
 	server.Command.Stdout, server.Command.Stderr = server, server

@@ -281,8 +281,7 @@ func (m *realMember) launch(config string) realServer {
 	config = strings.NewReplacer(
 		":2888:3888:", fmt.Sprintf(":%d:%d:", p.Quorum, p.Election), "2181\n", fmt.Sprintln(p.Client),
 	).Replace(config)
-	log4j := "-Dlog4j.configuration=file:" + must(filepath.Abs("../../../hack/lib/zookeeper/conf/log4j.properties")) // or 3.7 logs nothing
-	s := realServer{realserver.Launch(m.t, m.jars, m.path("data"), config, 2, log4j), m, fmt.Sprint("127.0.0.1:", p.Client)}
+	s := realServer{realserver.Launch(m.t, m.jars, m.path("data"), config, 2), m, fmt.Sprint("127.0.0.1:", p.Client)}
 	realserver.Await(m.t, 2*time.Minute, "the server serves", func() bool {
 		return s.Logged(refusal) || strings.Contains(s.askWithin(3*time.Second), "Mode: ") // one that starts may never answer
 	}, s.Server)
