@@ -55,10 +55,12 @@ func (w *statusWatch) wrong(at time.Time) []string {
 	leader, serving := w.view.Leader()
 	commits := at.Sub(w.ackedAt) <= ackFresh
 	available := w.status.Conditions["Available"]
+	// The first server of a life serves the probe, which knows its name, before clients are let in.
+	founds := w.status.Reasons["Available"] == "Forming" && w.view[leader].QuorumSize == 1 && len(w.view) > 1
 	switch {
 	case available == "True" && !serving && !commits:
 		out = append(out, "Available is True, and no leader serves and nothing commits")
-	case available != "True" && serving && commits:
+	case available != "True" && serving && commits && !founds:
 		out = append(out, fmt.Sprintf("Available is %q, and %s leads a majority and commits", available, leader))
 	}
 	if serving && w.status.Leader != leader {

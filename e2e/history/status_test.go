@@ -8,6 +8,13 @@ import (
 func TestWrongStatusIsFound(t *testing.T) {
 	const rule = "a true status"
 	lost := viewOf(Waiting, Silent, Silent)
+	founder := viewOf(Following, Following, Leading)
+	alone := founder["zk-2"]
+	alone.QuorumSize = 1
+	founder["zk-2"] = alone
+	forming := func(r *Resource) {
+		r.Conditions["Available"], r.Reasons = "False", map[string]string{"Available": "Forming"}
+	}
 	tests := []struct {
 		name   string
 		view   View
@@ -30,6 +37,8 @@ func TestWrongStatusIsFound(t *testing.T) {
 		{name: "a serving ensemble is called unknown", view: healthy(), writes: true, status: func(r *Resource) {
 			r.Conditions["Available"] = "Unknown"
 		}, rules: []string{rule}},
+		{name: "a serving ensemble is said to be forming", view: healthy(), writes: true, status: forming, rules: []string{rule}},
+		{name: "the only voter of a new life is said to be forming", view: founder, writes: true, status: forming},
 		{name: "a leader that commits nothing is called unavailable", view: healthy(), status: func(r *Resource) {
 			r.Conditions["Available"] = "False"
 		}},
