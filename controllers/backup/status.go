@@ -19,6 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/encryption"
 )
 
 // problemReasons are the reasons for which BackedUp is false, the gravest first.
@@ -170,13 +171,19 @@ func storeProblem(s *contract.State) string {
 func (seen *observed) missingBase() string {
 	why := problem(seen.state, contract.BaseFailed, contract.NoLeader)
 	switch bases := seen.state.Bases; {
-	case len(bases) == 0:
+	case len(bases) == 0, bases[0].Recipients != seen.recipients(): // the key of before may be lost
 		return why
 	case hasCome(archiver.Schedule(seen.spec), 2, seen.lastBase(), seen.now):
 		return cmp.Or(why, "the schedule came twice since "+bases[0].Name)
 	default:
 		return ""
 	}
+}
+
+// recipients is the fingerprint of the keys that are specified.
+func (seen *observed) recipients() string {
+	keys, _ := encryption.ParseRecipients(cmp.Or(seen.spec.Encryption, &v1alpha1.BackupEncryption{}).Recipients) // the ensemble's controller has accepted them
+	return keys.Fingerprint()
 }
 
 // lastBase is when the newest base was taken. The time of a base is that of its last transaction, which

@@ -42,6 +42,10 @@ func TestBackedUpTellsWhatIsWrong(t *testing.T) {
 		{"no leader", has(contract.NoLeader, nil), no, v1alpha1.ReasonArchiveLagging, "its words"},
 		{"a base that failed, after one that did not", has(contract.BaseFailed, new(int64(0))), yes, v1alpha1.ReasonArchiving, ""},
 		{"a first base that failed", func(h *harness) { has(contract.BaseFailed, nil)(h); h.state.Bases = nil }, no, v1alpha1.ReasonNoRecentBase, "its words"},
+		{"a base that failed, after one for other keys", func(h *harness) {
+			has(contract.BaseFailed, new(int64(0)))(h)
+			h.state.Bases[0].Recipients = "1c2d3e4f"
+		}, no, v1alpha1.ReasonNoRecentBase, "its words"},
 		{"a schedule that came once", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-5 * time.Hour) }, yes, v1alpha1.ReasonArchiving, ""},
 		{"one that came twice", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-12 * time.Hour) }, no, v1alpha1.ReasonNoRecentBase, "twice since zk-1"},
 		{"a new base of an old tree", func(h *harness) {
