@@ -120,18 +120,12 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 	switch d.Action {
 	case plan.ReplacePod, plan.RestartMember, plan.ExpandVolumes, plan.DeleteVolumes:
 	case plan.BeginLife:
-		if len(seen.terminatingObjects) > 0 {
-			return kube.Terminating(seen.terminatingObjects[0])
-		}
+		return r.dry().rehearseLife(log.IntoContext(ctx, logr.Discard()), seen)
 	default:
 		return nil
 	}
-	dry := &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}, Settings: r.Settings}
-	err := answeredBy(log.IntoContext(ctx, logr.Discard()), time.Now().Add(answerTimeout), func(ctx context.Context) error {
-		if d.Action == plan.BeginLife {
-			return dry.rehearseLife(ctx, seen)
-		}
-		return dry.step(ctx, seen, d)
+	err := answeredBy(ctx, time.Now().Add(answerTimeout), func(ctx context.Context) error {
+		return r.dry().step(log.IntoContext(ctx, logr.Discard()), seen, d)
 	})
 	if errors.Is(err, errNoAnswer) {
 		return err
@@ -140,6 +134,11 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 		return nil
 	}
 	return err
+}
+
+// dry is a reconciler whose writes are not stored.
+func (r *Reconciler) dry() *Reconciler {
+	return &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}, Settings: r.Settings}
 }
 
 // answerTimeout bounds requests that the pass can do without.

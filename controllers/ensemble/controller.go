@@ -72,6 +72,7 @@ type Reconciler struct {
 	disprovedClaims disprovedClaims
 	backoffs        backoffs
 	sightings       sightings
+	lastServed      lastServed
 	keepers         keepers
 	stances         stances
 	configs         configs

@@ -3,6 +3,7 @@ package ensemble
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -52,8 +54,24 @@ func lifeOf(record *corev1.ConfigMap) member.Life {
 	return life
 }
 
+// lastServed remembers when a member of an ensemble was last seen to serve, or when this process first looked. The
+// condition Available cannot tell: it changes between False and Unknown while members crash.
+type lastServed struct{ memory[time.Time] }
+
+// since notes whether anybody serves now, and returns for how long nobody has.
+func (l *lastServed) since(ensemble types.UID, serves bool, now time.Time) time.Duration {
+	last, known := l.recall(ensemble)
+	if serves || !known {
+		l.note(ensemble, now)
+		return 0
+	}
+	return now.Sub(last)
+}
+
 // observeLife finds whether an earlier life has to end, what the disks hold, and what a person asks for.
 func (r *Reconciler) observeLife(ctx context.Context, seen *observed) (err error) {
+	serves := seen.any(func(m *observedMember) bool { return m.Health.Serves() })
+	seen.facts.Life.Outage = r.lastServed.since(seen.ensemble.UID, serves, time.Now()) > seen.downAfter()
 	seen.observeDisks()
 	seen.observeRecovery()
 	if seen.life > 0 && seen.record == nil {
@@ -198,23 +216,48 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 
 // rehearseLife makes the writes that follow the record of a new life, with a client that stores nothing. It returns
 // those that are refused. No voter joins while one is, so an ensemble that serves would be stopped for good.
+// A write without an answer may yet succeed, and holds back only a life that has a service to lose.
 func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err error) {
-	next, done := *seen, &outcome{}
+	next := *seen
 	next.life++
 	next.input.Life, next.input.Spreads = next.life, true
 	next.managed, next.versions = nil, nil
+	if len(next.terminatingObjects) > 0 {
+		return kube.Terminating(next.terminatingObjects[0])
+	}
 	if next.wanted, err = workload.Build(next.input); err != nil {
 		return err
 	}
 	if err := r.findManaged(ctx, &next); err != nil {
 		return err
 	}
+	var writes []func(context.Context, *outcome)
 	for _, o := range next.managed {
-		done.note(r.applyOne(ctx, next.ensemble, o, done))
+		writes = append(writes, func(ctx context.Context, done *outcome) { done.note(r.applyOne(ctx, next.ensemble, o, done)) })
 	}
-	r.syncClaims(ctx, &next, done)
-	r.applySets(ctx, &next, plan.Decision{}, done)
-	return cmp.Or(kube.Join(slices.DeleteFunc(done.refused, func(err error) bool { return !isRefused(err) })...), ctx.Err())
+	for i := range next.claims {
+		one := next
+		one.claims = next.claims[i : i+1]
+		writes = append(writes, func(ctx context.Context, done *outcome) { r.syncClaims(ctx, &one, done) })
+	}
+	writes = append(writes, func(ctx context.Context, done *outcome) { r.applySets(ctx, &next, plan.Decision{}, done) })
+
+	var refused []error
+	for _, write := range writes {
+		done := &outcome{}
+		err := answeredBy(ctx, time.Now().Add(answerTimeout), func(ctx context.Context) error {
+			write(ctx, done)
+			return errors.Join(done.refused...)
+		})
+		if errors.Is(err, errNoAnswer) {
+			if seen.facts.MayServe() {
+				return err
+			}
+			break // each of the others would take as long
+		}
+		refused = append(refused, slices.DeleteFunc(done.refused, func(err error) bool { return !isRefused(err) })...)
+	}
+	return kube.Join(refused...)
 }
 
 // wishUnchanged reads from the API server itself whether a person still asks for a new life.

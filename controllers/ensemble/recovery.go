@@ -88,7 +88,7 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 	case plan.TemplateUntried:
 		return "all members would start with a revision that not all have run; let the update end, or put the spec back"
 	case plan.WritesRefused:
-		return "the API server refuses a write that the new life needs, as the condition Ready says"
+		return "the API server refuses a write that the new life needs, or does not answer, as the condition Ready says"
 	case plan.NoRoom:
 		return seen.capacity().Lack(seen.restore.Status.Size)
 	case plan.MajorityMayReturn:

@@ -1,6 +1,7 @@
 package ensemble
 
 import (
+	"context"
 	"strconv"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
@@ -262,6 +264,32 @@ func TestNoMemberIsStoppedForARestoreUnderALastingRefusal(t *testing.T) {
 			h.awaitSettled(e)
 		})
 	}
+}
+
+// hangs is a client whose dry runs get no answer.
+type hangs struct{ client.Client }
+
+func (c hangs) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+	if len((&client.PatchOptions{}).ApplyOptions(options).DryRun) == 0 {
+		return c.Client.Patch(ctx, o, patch, options...)
+	}
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+// A webhook that ran on the lost nodes lets each write pass when its time is over.
+func TestASlowWebhookHoldsBackNoRecovery(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	h.invariants.refuses = true
+	r := h.operators[0].r
+	r.Client.Client = hangs{r.Client.Client}
+	restore := h.askRestore(v1alpha1.Confirmation(e, 0), nil)
+	h.eventually("a restore waits while clients are served", func() bool { return h.get("zk", e) && says(e, errNoAnswer.Error()) })
+	h.drop(restore.Name, &v1alpha1.ZooKeeperRestore{})
+	h.recoverFrom(e, h.loseMajority(e))
+	h.untilLifeWaits(0)
 }
 
 func TestALifeThatIsRefusedHoldsBackNoRepair(t *testing.T) {

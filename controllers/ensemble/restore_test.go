@@ -173,6 +173,20 @@ func TestOfTwoRestoresThatAreDueTheOlderIsDone(t *testing.T) {
 	}
 }
 
+func TestAnOutageIsCountedFromWhenAnybodyServed(t *testing.T) {
+	t.Parallel()
+	var last lastServed
+	began := time.Now()
+	for minute, look := range []struct {
+		serves bool
+		want   time.Duration
+	}{{false, 0}, {false, time.Minute}, {true, 0}, {false, time.Minute}, {false, 2 * time.Minute}} {
+		if got := last.since("uid", look.serves, began.Add(time.Duration(minute)*time.Minute)); got != look.want {
+			t.Errorf("after %d minutes nobody has served for %s, want %s", minute, got, look.want)
+		}
+	}
+}
+
 // While no backup has come, the data of before is still there to go on from.
 func TestTheWayBackFromARestore(t *testing.T) {
 	t.Parallel()

@@ -31,6 +31,8 @@ type Life struct {
 	TooLarge bool
 	// Silent are the servers whose agents do not answer, so that nobody knows their room.
 	Silent Set
+	// Outage says that nobody has served for longer than an election or a restart takes.
+	Outage bool
 	// Refused says that the API server refuses a write without which a new life never serves.
 	Refused bool
 	// Recovery is how a person asks to go on without the majority of this life, nil where nobody does.
@@ -119,11 +121,10 @@ func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 	}
 }
 
-// MayServe reports whether clients are served, or would be after an election. Only then a restore
-// has a service to lose.
+// MayServe reports whether clients are served, or may be after an election or a restart. Only then a
+// new life has a service to lose.
 func (o *Observation) MayServe() bool {
-	electors := o.set(func(m *Member) bool { return m.Health >= Electing && o.Voter(m) }) &^ (o.Life.Empty | o.Life.Earlier)
-	return !o.FromBackup && (o.count(serves) > 0 || electors.Len() >= zkconfig.Majority(o.Electorate()))
+	return !o.FromBackup && (o.count(serves) > 0 || !o.Life.Outage && !o.MajorityLost())
 }
 
 // RestoreObstacle is why the members are not stopped for a restore. Clients come back only when all

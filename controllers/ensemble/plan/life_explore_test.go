@@ -386,20 +386,23 @@ func TestARestoreStopsAServiceOnlyWhereAllVotersComeBack(t *testing.T) {
 	vary(&all, func(o *Observation, v Set) { o.Life.Silent = v }, 0, SetOf(1))
 	vary(&all, func(o *Observation, v Hold) { o.Groups[Voters].Hold = v },
 		Hold{Exists: true, RolledOut: true}, Hold{Exists: true}, Hold{Exists: true, RolledOut: true, Changes: true})
+	vary(&all, func(o *Observation, v bool) { o.Life.Outage = v && o.count(serves) == 0 }, false, true)
 	begun := map[bool]int{}
 	for _, o := range all {
-		if Next(&o).Action != BeginLife {
-			continue
-		}
-		run := o.count(func(m *Member) bool { return m.Health >= Electing })
+		begins, run := Next(&o).Action == BeginLife, o.count(func(m *Member) bool { return m.Health >= Electing })
 		sure := run == 3 && o.count((*Member).CannotRun) == 0 && o.Life.Silent == 0 && o.Groups[Voters].Hold == Hold{Exists: true, RolledOut: true}
-		if run >= 2 && !sure {
-			t.Fatal(counterexample("a majority that runs is stopped only where all voters run the template and tell their room", &o))
+		switch {
+		case begins && !o.Life.Outage && !sure:
+			t.Fatal(counterexample("a service is stopped only where all voters run the template and tell their room", &o))
+		case !begins && o.Life.Outage && o.count((*Member).MayNotEnd) == 0 && !o.Members[0].CannotRun():
+			t.Fatal(counterexample("after a long outage a restore needs nobody but the first member", &o))
+		case !begins:
+			continue
 		}
 		begun[sure]++
 	}
 	if len(begun) != 2 {
-		t.Errorf("a restore begins where all is well, and where no majority runs: %v", begun)
+		t.Errorf("a restore begins where all is well, and after a long outage: %v", begun)
 	}
 }
 

@@ -20,7 +20,7 @@ const (
 type Capacity struct {
 	// Config is that of the ensemble.
 	Config *Config
-	// Serves says that clients are served, or would be after an election. Otherwise there is no service to lose, and only the
+	// Serves says that clients are served, or may be in a moment. Otherwise there is no service to lose, and only the
 	// first member has to take the tree.
 	Serves bool
 	// Free is what the agents tell, by the names of their Pods. A member that tells nothing lacks nothing.
