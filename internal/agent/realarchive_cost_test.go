@@ -3,8 +3,10 @@ package agent
 import (
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
@@ -61,33 +63,38 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 		t.Logf("%s: %d writes, p50 %s, p99 %s", what, len(took), took[len(took)/2], took[len(took)*99/100])
 	}
 
-	// Rounds take turns, so that the warming of the servers counts for both. How the rounds of one kind
-	// differ is the noise.
-	round := time.Duration(megabytes) * 100 * time.Millisecond
+	// Rounds take turns, so that the warming of the servers counts for both. A server writes its whole tree
+	// every so many transactions, with an archiver or without, so the rounds in which one did are summed up apart.
+	round := time.Duration(megabytes) * 50 * time.Millisecond
 	write(lasting(round))
-	var without, with []time.Duration
+	all := map[string][]time.Duration{}
+	measure := func(kind string, enough func() bool) {
+		began := time.Now()
+		took := write(enough)
+		if slices.ContainsFunc(a.members[:], func(k *keeper) bool { return k.wroteSnapshotSince(began) }) {
+			kind += ", beside a snapshot"
+		}
+		all[kind] = append(all[kind], took...)
+		tell("a round "+kind, took)
+	}
 	var oldest time.Duration
-	for n := range 5 {
-		took := write(lasting(round))
-		without = append(without, took...)
-		tell(fmt.Sprintf("round %d without", n+1), took)
-
+	for range 10 {
+		measure("without an archiver", lasting(round))
 		r := a.archive("5s")
 		a.caughtUp(r)
 		// The writer never rests, so the age of the newest stored write is the lag.
 		began, over, due := time.Now(), lasting(round), lasting(0)
-		took = write(func() bool {
+		measure("with an archiver", func() bool {
 			if due() {
 				oldest, due = max(oldest, min(time.Since(began), time.Since(r.state().Time))), lasting(250*time.Millisecond)
 			}
 			return over()
 		})
-		with = append(with, took...)
-		tell(fmt.Sprintf("round %d with", n+1), took)
 		r.kill()
 	}
-	tell("without an archiver", without)
-	tell("with an archiver", with)
+	for _, kind := range slices.Sorted(maps.Keys(all)) {
+		tell("all rounds "+kind, all[kind])
+	}
 	t.Logf("the archive was up to %s behind", oldest.Round(time.Millisecond))
 
 	r := a.archive("5s")
@@ -116,4 +123,12 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 	a.must(restore.Run())
 	t.Logf("a restore took %s until the member had its files, and needed %d MiB",
 		time.Since(began).Round(time.Millisecond), restore.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10)
+}
+
+func (k *keeper) wroteSnapshotSince(moment time.Time) bool {
+	snapshots, _ := filepath.Glob(filepath.Join(k.DataDir, "version-2", "snapshot.*"))
+	return slices.ContainsFunc(snapshots, func(path string) bool {
+		file, err := os.Stat(path)
+		return err == nil && file.ModTime().After(moment)
+	})
 }
