@@ -65,13 +65,18 @@ func (seen *observed) lifeWarnings(d plan.Decision) (warnings []string) {
 	return warnings
 }
 
+// obstacleWords tell the obstacles that name nobody.
+var obstacleWords = map[plan.Obstacle]string{
+	plan.RecordsNotReady:   "the formation record is not closed, or the members record cannot be read",
+	plan.TemplateWithheld:  "all members would start with a revision that spec.update keeps from them; approve it, end the pause, or put the spec back",
+	plan.TemplateUntried:   "all members would start with a revision that not all have run; let the update end, or put the spec back",
+	plan.WritesRefused:     "the API server refuses a write that the new life needs, or does not answer, as the condition Ready says",
+	plan.MajorityMayReturn: "a majority of the voters has its data",
+}
+
 // tellObstacle says what keeps a life from beginning, and what a person can do.
 func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 	switch obstacle {
-	case plan.RecordsNotReady:
-		return "the formation record is not closed, or the members record cannot be read"
-	case plan.TemplateWithheld:
-		return "all members would start with a revision that spec.update keeps from them; approve it, end the pause, or put the spec back"
 	case plan.VolumesGo:
 		return "volume claims are being deleted, and would go with the Pods: " + seen.terminating()
 	case plan.MembersUnknown:
@@ -85,22 +90,18 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 		}
 		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(away, ", ") +
 			"; repair them, or give them blank volumes"
-	case plan.TemplateUntried:
-		return "all members would start with a revision that not all have run; let the update end, or put the spec back"
-	case plan.WritesRefused:
-		return "the API server refuses a write that the new life needs, or does not answer, as the condition Ready says"
 	case plan.NoRoom:
 		return seen.capacity().Lack(seen.restore.Status.Size)
-	case plan.MajorityMayReturn:
-		return "a majority of the voters has its data"
 	case plan.DisksUnknown:
 		return "a member that does not tell what its disk holds is not lost: " + seen.untoldDisks()
 	case plan.DiskNotNewest:
 		return "the named disk does not have the newest data; that is on " + seen.newestDisks()
 	case plan.DiskMoved:
 		return "it names another zxid than the disk has: " + seen.newestDisks()
-	default:
+	case plan.OthersGivenUp:
 		return fmt.Sprintf("it gives up other disks than are lost, which are those of the ordinals %q", ordinalsOf(seen.facts.Life.Empty))
+	default:
+		return obstacleWords[obstacle]
 	}
 }
 
