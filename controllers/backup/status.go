@@ -171,7 +171,7 @@ func storeProblem(s *contract.State) string {
 func (seen *observed) missingBase() string {
 	why := problem(seen.state, contract.BaseFailed, contract.NoLeader)
 	switch bases := seen.state.Bases; {
-	case len(bases) == 0, bases[0].Recipients != seen.recipients(): // the key of before may be lost
+	case len(bases) == 0, why != "" && bases[0].Recipients != seen.recipients(): // the key of before may be lost
 		return why
 	case hasCome(archiver.Schedule(seen.spec), 2, seen.lastBase(), seen.now):
 		return cmp.Or(why, "the schedule came twice since "+bases[0].Name)

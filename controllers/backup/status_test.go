@@ -48,6 +48,9 @@ func TestBackedUpTellsWhatIsWrong(t *testing.T) {
 		}, no, v1alpha1.ReasonNoRecentBase, "its words"},
 		{"a schedule that came once", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-5 * time.Hour) }, yes, v1alpha1.ReasonArchiving, ""},
 		{"one that came twice", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-12 * time.Hour) }, no, v1alpha1.ReasonNoRecentBase, "twice since zk-1"},
+		{"one that came twice since a base for other keys", func(h *harness) {
+			h.state.Bases[0].Time, h.state.Bases[0].Recipients = h.now.Add(-12*time.Hour), "1c2d3e4f"
+		}, no, v1alpha1.ReasonNoRecentBase, "twice since zk-1"},
 		{"a new base of an old tree", func(h *harness) {
 			h.state.Bases[0].Name, h.state.Bases[0].Time = h.now.UTC().Format("zk-20060102-150405"), h.now.AddDate(0, -1, 0)
 		}, yes, v1alpha1.ReasonArchiving, ""},
