@@ -160,16 +160,19 @@ func answeredBy(ctx context.Context, deadline time.Time, request func(context.Co
 // isRefused reports whether the API server or a policy answers that it does not make a change, and
 // would say so again.
 func isRefused(err error) bool {
-	status, answers := errors.AsType[*apierrors.StatusError](err)
+	_, answers := errors.AsType[*apierrors.StatusError](err)
 	switch {
 	case kube.IsReverted(err):
 		return true
 	case !answers || lookAgain(err) || apierrors.IsTimeout(err) || apierrors.IsServerTimeout(err) || apierrors.IsServiceUnavailable(err):
 		return false
 	default:
-		return !strings.Contains(status.ErrStatus.Message, "does not support dry run")
+		return !lacksDryRun(err)
 	}
 }
+
+// lacksDryRun reports whether a webhook with side effects has turned a dry run away, which says nothing of the write.
+func lacksDryRun(err error) bool { return strings.Contains(err.Error(), "does not support dry run") }
 
 // withRefusal is a copy of the observation with one more fact: the API server refuses a step.
 // A refusal that is about no member in particular, as that of a failing webhook, holds for all

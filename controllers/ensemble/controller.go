@@ -72,7 +72,7 @@ type Reconciler struct {
 	disprovedClaims disprovedClaims
 	backoffs        backoffs
 	sightings       sightings
-	lastServed      lastServed
+	idleness        idleness
 	keepers         keepers
 	stances         stances
 	configs         configs

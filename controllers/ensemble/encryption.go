@@ -100,7 +100,7 @@ func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) erro
 		return err
 	}
 	forming := seen.facts.Formation == plan.Open || seen.facts.Formation == plan.Closed && seen.facts.FromBackup && seen.record == nil
-	e.Forming = forming && !seen.any(func(m *observedMember) bool { return m.Health.Serves() })
+	e.Forming = forming && !seen.serves()
 	if !e.used {
 		return nil
 	}

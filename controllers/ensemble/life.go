@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -54,24 +53,42 @@ func lifeOf(record *corev1.ConfigMap) member.Life {
 	return life
 }
 
-// lastServed remembers when a member of an ensemble was last seen to serve, or when this process first looked. The
-// condition Available cannot tell: it changes between False and Unknown while members crash.
-type lastServed struct{ memory[time.Time] }
+// idleness remembers the first and the latest look that found nobody serving. The condition Available cannot
+// tell: it changes between False and Unknown while members crash.
+type idleness struct {
+	memory[struct{ first, latest time.Time }]
+}
 
-// since notes whether anybody serves now, and returns for how long nobody has.
-func (l *lastServed) since(ensemble types.UID, serves bool, now time.Time) time.Duration {
-	last, known := l.recall(ensemble)
-	if serves || !known {
-		l.note(ensemble, now)
+// blindAfter is the longest time between two looks of an operator that is not kept from looking.
+const blindAfter = passDeadline + whileSettled
+
+// lasts takes note of a look at the members, and returns for how long nobody has served. A member that cannot
+// be reached may serve, so such a look proves nothing, and the count begins anew after a time without proof.
+func (i *idleness) lasts(seen *observed, now time.Time) time.Duration {
+	switch {
+	case seen.serves():
+		i.forget(seen.ensemble.UID)
+		return 0
+	case seen.any(func(m *observedMember) bool { return m.Health == plan.Unknown && m.Pod != plan.NoPod }):
 		return 0
 	}
-	return now.Sub(last)
+	looks, known := i.recall(seen.ensemble.UID)
+	if !known || now.Sub(looks.latest) > blindAfter {
+		looks.first = now
+	}
+	looks.latest = now
+	i.note(seen.ensemble.UID, looks)
+	return now.Sub(looks.first)
+}
+
+// serves reports whether any member says that it serves clients.
+func (seen *observed) serves() bool {
+	return seen.any(func(m *observedMember) bool { return m.Health.Serves() })
 }
 
 // observeLife finds whether an earlier life has to end, what the disks hold, and what a person asks for.
 func (r *Reconciler) observeLife(ctx context.Context, seen *observed) (err error) {
-	serves := seen.any(func(m *observedMember) bool { return m.Health.Serves() })
-	seen.facts.Life.Outage = r.lastServed.since(seen.ensemble.UID, serves, time.Now()) > seen.downAfter()
+	seen.facts.Life.Outage = r.idleness.lasts(seen, time.Now()) > seen.downAfter()
 	seen.observeDisks()
 	seen.observeRecovery()
 	if seen.life > 0 && seen.record == nil {
@@ -216,7 +233,6 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 
 // rehearseLife makes the writes that follow the record of a new life, with a client that stores nothing. It returns
 // those that are refused. No voter joins while one is, so an ensemble that serves would be stopped for good.
-// A write without an answer may yet succeed, and holds back only a life that has a service to lose.
 func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err error) {
 	next := *seen
 	next.life++
@@ -242,22 +258,27 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 	}
 	writes = append(writes, func(ctx context.Context, done *outcome) { r.applySets(ctx, &next, plan.Decision{}, done) })
 
-	var refused []error
-	for _, write := range writes {
-		done := &outcome{}
-		err := answeredBy(ctx, time.Now().Add(answerTimeout), func(ctx context.Context) error {
-			write(ctx, done)
-			return errors.Join(done.refused...)
-		})
-		if errors.Is(err, errNoAnswer) {
-			if seen.facts.MayServe() {
-				return err
-			}
-			break // each of the others would take as long
-		}
-		refused = append(refused, slices.DeleteFunc(done.refused, func(err error) bool { return !isRefused(err) })...)
+	return tryWrites(ctx, writes, seen.facts.MayServe())
+}
+
+// tryWrites makes dry runs, within a part of the time that the pass has. A write that fails for a moment, or
+// gets no answer, may yet succeed or be refused. It holds back only a life that has a service to lose.
+func tryWrites(ctx context.Context, writes []func(context.Context, *outcome), mayServe bool) error {
+	patience, holdsBack := answerTimeout, isRefused
+	if mayServe {
+		patience, holdsBack = passDeadline/3, func(err error) bool { return !lacksDryRun(err) }
 	}
-	return kube.Join(refused...)
+	done := &outcome{}
+	err := answeredBy(ctx, time.Now().Add(patience), func(ctx context.Context) error {
+		for _, write := range writes {
+			write(ctx, done)
+		}
+		return cmp.Or(done.refused...)
+	})
+	if mayServe && errors.Is(err, errNoAnswer) {
+		return err
+	}
+	return kube.Join(slices.DeleteFunc(done.refused, func(err error) bool { return !holdsBack(err) })...)
 }
 
 // wishUnchanged reads from the API server itself whether a person still asks for a new life.

@@ -26,7 +26,7 @@ func (m *memory[T]) forget(ensemble types.UID) { m.of.Delete(ensemble) }
 func (r *Reconciler) forgets(gone event.DeleteEvent) bool {
 	for _, m := range []interface{ forget(types.UID) }{
 		&r.commitProofs, &r.followerAnswers, &r.dryRuns, &r.reported.over, &r.reported.said, &r.outages, &r.backoffs,
-		&r.sightings, &r.lastServed, &r.keepers, &r.stances, &r.configs, &r.composed, &r.comparisons, &r.tallies,
+		&r.sightings, &r.idleness, &r.keepers, &r.stances, &r.configs, &r.composed, &r.comparisons, &r.tallies,
 	} {
 		m.forget(gone.Object.GetUID())
 	}

@@ -88,8 +88,11 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 		for ordinal := range seen.facts.Away().All() {
 			away = append(away, podName(seen.ensemble, plan.Voters, ordinal))
 		}
-		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(away, ", ") +
-			"; repair them, or give them blank volumes"
+		remedy := "; repair them"
+		if !seen.serves() {
+			remedy = fmt.Sprintf("; it begins without them once nobody has served for %s", seen.downAfter())
+		}
+		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(away, ", ") + remedy
 	case plan.NoRoom:
 		return seen.capacity().Lack(seen.restore.Status.Size)
 	case plan.DisksUnknown:

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
@@ -173,16 +174,47 @@ func TestOfTwoRestoresThatAreDueTheOlderIsDone(t *testing.T) {
 	}
 }
 
-func TestAnOutageIsCountedFromWhenAnybodyServed(t *testing.T) {
+func TestAnOutageIsOnlyWhatWasSeen(t *testing.T) {
 	t.Parallel()
-	var last lastServed
-	began := time.Now()
-	for minute, look := range []struct {
-		serves bool
-		want   time.Duration
-	}{{false, 0}, {false, time.Minute}, {true, 0}, {false, time.Minute}, {false, 2 * time.Minute}} {
-		if got := last.since("uid", look.serves, began.Add(time.Duration(minute)*time.Minute)); got != look.want {
-			t.Errorf("after %d minutes nobody has served for %s, want %s", minute, got, look.want)
+	// A letter is a look, ten seconds after the one before. A dot is a look that was not taken.
+	healths := map[rune]plan.Health{'S': plan.Following, 'd': plan.Down, 'e': plan.Electing, '?': plan.Unknown}
+	for looks, want := range map[string]time.Duration{
+		"d":         0,
+		"Sded":      20 * time.Second,
+		"dddSd":     0,
+		"ddd?":      0,
+		"d?d??d":    50 * time.Second, // a member that crashes cannot be reached while it starts
+		"S??????e":  0,
+		"ddd?????e": 0,
+		"ddd.....e": 0,
+	} {
+		var (
+			idle idleness
+			got  time.Duration
+		)
+		seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}, members: make([]observedMember, 2)} // the second has no Pod
+		seen.members[0].Pod = plan.Present
+		for i, look := range looks {
+			if health, taken := healths[look]; taken {
+				seen.members[0].Health = health
+				got = idle.lasts(seen, time.Unix(10*int64(i), 0))
+			}
+		}
+		if got != want {
+			t.Errorf("after %q nobody has served for %s, want %s", looks, got, want)
+		}
+	}
+}
+
+// Blank volumes would take the way back, and are not needed.
+func TestARestoreInAnOutageSaysThatItBeginsByItself(t *testing.T) {
+	t.Parallel()
+	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}, members: make([]observedMember, 1)}
+	seen.config = workload.ConfigOf(seen.ensemble)
+	for health, want := range map[plan.Health]string{plan.Leading: "; repair them", plan.Down: "once nobody has served for 2m0s"} {
+		seen.members[0].Health = health
+		if got := seen.tellObstacle(plan.VotersAway); !strings.HasSuffix(got, want) {
+			t.Errorf("beside a member that is %s the status says %q, want %q at its end", health, got, want)
 		}
 	}
 }

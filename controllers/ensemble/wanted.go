@@ -94,7 +94,7 @@ func (r *Reconciler) clusterDomain(seen *observed) string {
 		first, _ := zkconfig.ParseMembership(seen.formation.Data[member.FormationServersKey])
 		domain = workload.DomainOf(seen.ensemble, first)
 	}
-	if domain == "" && seen.any(func(m *observedMember) bool { return m.Health.Serves() }) {
+	if domain == "" && seen.serves() {
 		domain = workload.DomainOfSet(seen.ensemble, seen.statefulSet)
 	}
 	return cmp.Or(domain, r.Settings.ClusterDomain)
