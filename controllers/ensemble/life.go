@@ -247,7 +247,8 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 	if err := r.findManaged(ctx, &next); err != nil {
 		return err
 	}
-	var writes []func(context.Context, *outcome)
+	// The StatefulSets come first: time may run out, and without them no life gets anywhere.
+	writes := []func(context.Context, *outcome){func(ctx context.Context, done *outcome) { r.applySets(ctx, &next, plan.Decision{}, done) }}
 	for _, o := range next.managed {
 		writes = append(writes, func(ctx context.Context, done *outcome) { done.note(r.applyOne(ctx, next.ensemble, o, done)) })
 	}
@@ -256,8 +257,6 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 		one.claims = next.claims[i : i+1]
 		writes = append(writes, func(ctx context.Context, done *outcome) { r.syncClaims(ctx, &one, done) })
 	}
-	writes = append(writes, func(ctx context.Context, done *outcome) { r.applySets(ctx, &next, plan.Decision{}, done) })
-
 	return tryWrites(ctx, writes, seen.facts.MayServe())
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -50,7 +51,7 @@ func (seen *observed) observeRecovery() {
 }
 
 // lifeWarnings say why no life begins although a person asks for it.
-func (seen *observed) lifeWarnings(d plan.Decision) (warnings []string) {
+func (seen *observed) lifeWarnings(d plan.Decision, failed error) (warnings []string) {
 	f := &seen.facts
 	if recovery := f.Life.Recovery; recovery != nil && d.Action != plan.BeginLife {
 		if obstacle := f.RecoveryObstacle(*recovery); obstacle != plan.NoObstacle {
@@ -59,7 +60,11 @@ func (seen *observed) lifeWarnings(d plan.Decision) (warnings []string) {
 	}
 	if seen.restore != nil && d.Action != plan.BeginLife {
 		if obstacle := f.RestoreObstacle(); obstacle != plan.NoObstacle {
-			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, seen.restore.Name, seen.tellObstacle(obstacle)))
+			why := seen.tellObstacle(obstacle)
+			if obstacle == plan.WritesRefused && kube.Permanent(failed, lookAgain) == nil { // no condition tells of these
+				why = fmt.Sprintf("the dry run of a write that the new life needs is tried again: %v", cmp.Or(kube.Each(failed)...))
+			}
+			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, seen.restore.Name, why))
 		}
 	}
 	return warnings

@@ -270,15 +270,35 @@ func TestNoMemberIsStoppedForARestoreUnderALastingRefusal(t *testing.T) {
 	}
 }
 
-// hangs is a client whose dry runs get no answer.
-type hangs struct{ client.Client }
+// failsDry is a client whose dry runs fail.
+type failsDry struct {
+	client.Client
+	with func(context.Context) error
+}
 
-func (c hangs) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+func (c failsDry) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
 	if len((&client.PatchOptions{}).ApplyOptions(options).DryRun) == 0 {
 		return c.Client.Patch(ctx, o, patch, options...)
 	}
-	<-ctx.Done()
-	return ctx.Err()
+	return c.with(ctx)
+}
+
+func TestARestoreTellsOfADryRunThatNoConditionDoes(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	r := h.operators[0].r
+	sound := r.Client.Client
+	r.Client.Client = failsDry{sound, func(context.Context) error { return apierrors.NewTooManyRequests("the queue is full", 1) }}
+	h.askRestore(v1alpha1.Confirmation(e, 0), nil)
+	h.eventually("the status has the answer", func() bool {
+		return h.get("zk", e) && strings.Contains(strings.Join(e.Status.Warnings, "\n"), "the queue is full")
+	})
+	if lifeOf(h.servers.formationRecord(t.Context())) > 0 {
+		t.Fatal("a life has begun whose writes were not tried")
+	}
+	r.Client.Client = sound
+	h.untilLifeWaits(0)
 }
 
 // A webhook that ran on the lost nodes lets each write pass when its time is over.
@@ -288,7 +308,7 @@ func TestASlowWebhookHoldsBackNoRecovery(t *testing.T) {
 	e := h.settled(3)
 	h.invariants.refuses = true
 	r := h.operators[0].r
-	r.Client.Client = hangs{r.Client.Client}
+	r.Client.Client = failsDry{r.Client.Client, func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}
 	restore := h.askRestore(v1alpha1.Confirmation(e, 0), nil)
 	h.eventually("a restore waits while clients are served", func() bool { return h.get("zk", e) && says(e, errNoAnswer.Error()) })
 	h.drop(restore.Name, &v1alpha1.ZooKeeperRestore{})

@@ -29,7 +29,7 @@ func statusOf(seen *observed, d plan.Decision, done *outcome) v1alpha1.ZooKeeper
 	if refused != nil {
 		s.Activity = beside(s.Activity, d, refused)
 	}
-	s.Warnings = slices.Concat(seen.lifeWarnings(d), seen.warnings, done.warnings)
+	s.Warnings = slices.Concat(seen.lifeWarnings(d, done.err()), seen.warnings, done.warnings)
 	for _, c := range append(conditions, faultTolerance(seen)) {
 		kube.SetCondition(&s.Conditions, seen.ensemble.Generation, c)
 	}
