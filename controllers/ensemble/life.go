@@ -252,11 +252,7 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 	for _, o := range next.managed {
 		writes = append(writes, func(ctx context.Context, done *outcome) { done.note(r.applyOne(ctx, next.ensemble, o, done)) })
 	}
-	for i := range next.claims {
-		one := next
-		one.claims = next.claims[i : i+1]
-		writes = append(writes, func(ctx context.Context, done *outcome) { r.syncClaims(ctx, &one, done) })
-	}
+	writes = append(writes, func(ctx context.Context, done *outcome) { r.syncClaims(ctx, &next, done) })
 	return tryWrites(ctx, writes, seen.facts.MayServe())
 }
 
