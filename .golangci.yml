@@ -159,7 +159,7 @@ linters:
             - sigs.k8s.io/controller-runtime/pkg/envtest
         member:
           list-mode: strict
-          files: ["**/internal/member/*.go", "!$test"]
+          files: ["**/internal/agentapi/*.go", "!$test"]
           allow:
             - $gostd
         workload:
@@ -173,8 +173,8 @@ linters:
           allow:
             - github.com/zkensemble/zookeeper-operator/api
             - github.com/zkensemble/zookeeper-operator/zkconfig
-            - github.com/zkensemble/zookeeper-operator/internal/encryption
-            - github.com/zkensemble/zookeeper-operator/internal/member
+            - github.com/zkensemble/zookeeper-operator/internal/backupcrypto
+            - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
         drift:
@@ -207,10 +207,10 @@ linters:
             - github.com/zkensemble/zookeeper-operator/controllers/archiver
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube
-            - github.com/zkensemble/zookeeper-operator/internal/authority
+            - github.com/zkensemble/zookeeper-operator/internal/testing/certs
             - github.com/zkensemble/zookeeper-operator/internal/drift
-            - github.com/zkensemble/zookeeper-operator/internal/golden
-            - github.com/zkensemble/zookeeper-operator/internal/member
+            - github.com/zkensemble/zookeeper-operator/internal/testing/golden
+            - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
         kinds:
           list-mode: lax
@@ -234,7 +234,7 @@ linters:
               desc: zkclient knows ZooKeeper, not Kubernetes
           allow:
             - github.com/zkensemble/zookeeper-operator/zkconfig
-            - github.com/zkensemble/zookeeper-operator/internal/member
+            - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
         client:
           list-mode: lax
@@ -253,11 +253,12 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agent
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
-            - github.com/zkensemble/zookeeper-operator/internal/authority
-            - github.com/zkensemble/zookeeper-operator/internal/backup
+            - github.com/zkensemble/zookeeper-operator/internal/testing/certs
+            - github.com/zkensemble/zookeeper-operator/internal/backupfile
             - github.com/zkensemble/zookeeper-operator/internal/durable
-            - github.com/zkensemble/zookeeper-operator/internal/member
-            - github.com/zkensemble/zookeeper-operator/internal/realserver
+            - github.com/zkensemble/zookeeper-operator/internal/mount
+            - github.com/zkensemble/zookeeper-operator/internal/agentapi
+            - github.com/zkensemble/zookeeper-operator/internal/testing/zkserver
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/zkfiles
@@ -296,13 +297,14 @@ linters:
             - github.com/zkensemble/zookeeper-operator/charts
             - github.com/zkensemble/zookeeper-operator/docs/operations
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
-            - github.com/zkensemble/zookeeper-operator/internal/backup
+            - github.com/zkensemble/zookeeper-operator/internal/backupfile
             - github.com/zkensemble/zookeeper-operator/internal/durable
-            - github.com/zkensemble/zookeeper-operator/internal/encryption
-            - github.com/zkensemble/zookeeper-operator/internal/golden
-            - github.com/zkensemble/zookeeper-operator/internal/member
+            - github.com/zkensemble/zookeeper-operator/internal/mount
+            - github.com/zkensemble/zookeeper-operator/internal/backupcrypto
+            - github.com/zkensemble/zookeeper-operator/internal/testing/golden
+            - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
-            - github.com/zkensemble/zookeeper-operator/internal/pages
+            - github.com/zkensemble/zookeeper-operator/internal/testing/doccommands
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/subtree
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
@@ -318,8 +320,8 @@ linters:
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/e2e
             - github.com/zkensemble/zookeeper-operator/internal/releases
-            - github.com/zkensemble/zookeeper-operator/internal/authority
-            - github.com/zkensemble/zookeeper-operator/internal/pages
+            - github.com/zkensemble/zookeeper-operator/internal/testing/certs
+            - github.com/zkensemble/zookeeper-operator/internal/testing/doccommands
         unit:
           list-mode: lax
           files: ["$test", "!**/e2e/**"]
@@ -333,7 +335,7 @@ linters:
       - std-error-handling
     rules:
       # A story is as long as it is; a test may do what it tests for.
-      - path: (_test\.go|/e2e/|/zkclienttest/|/realserver/|^e2e/)
+      - path: (_test\.go|/e2e/|/zkclienttest/|/zkserver/|^e2e/)
         linters: [funlen, cyclop, nestif, gosec, unparam, forcetypeassert, noctx, bodyclose, contextcheck, exhaustive, prealloc]
       # Deprecated packages and their tests use one another.
       - path: ^(controllers/(controllers|plan/|workload/|ensemble/deprecated)|zkconfig/deprecated)

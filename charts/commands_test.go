@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/pages"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
 // foreign are the programs that the documents call and whose arguments no test checks.
@@ -23,7 +23,7 @@ var foreign = strings.Fields(`age age-keygen aws base64 cat cd curl date dirname
 // commands are checked in its own package.
 func TestCommandsOfDocuments(t *testing.T) {
 	t.Parallel()
-	commands, err := pages.All("..")
+	commands, err := doccommands.All("..")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 		"RELEASE_NAME=1 make image":                                               "no script reads",
 		"hack/lib/none.sh":                                                        "no such file",
 	} {
-		wrong, err := pages.Commands("wrong.md", "```sh\n"+line+"\n```\n")
+		wrong, err := doccommands.Commands("wrong.md", "```sh\n"+line+"\n```\n")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -129,7 +129,7 @@ func (r *reader) ask(words ...string) error {
 	return r.answers[key]
 }
 
-func (r *reader) check(c pages.Command, call pages.Call) error {
+func (r *reader) check(c doccommands.Command, call doccommands.Call) error {
 	// What follows -- is for a program in a container.
 	words := call.Words[:slices.Index(append(slices.Clone(call.Words), "--"), "--")]
 	if err := filesExist(words); err != nil {
@@ -238,7 +238,7 @@ var (
 )
 
 // checkObjects wants the API server to know the kind, and an ensemble to have what is read and changed of it.
-func (r *reader) checkObjects(c pages.Command, words []string) error {
+func (r *reader) checkObjects(c doccommands.Command, words []string) error {
 	line := strings.Join(words, " ")
 	match := aboutKind.FindStringSubmatch(line)
 	if match == nil {
@@ -267,7 +267,7 @@ var shownEnsemble = regexp.MustCompile("```yaml\n(apiVersion: \\S+\nkind: ZooKee
 
 // change runs a command on the ensemble zk. Each page begins with the first one that it shows, or
 // else with that of the README. A refusal passes only if the page shows it.
-func (r *reader) change(c pages.Command, words []string) error {
+func (r *reader) change(c doccommands.Command, words []string) error {
 	if r.page != c.Page {
 		r.page = c.Page
 		file := filepath.Join(r.TempDir(), "zk.yaml")

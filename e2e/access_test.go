@@ -20,13 +20,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 	"github.com/zkensemble/zookeeper-operator/e2e/reach"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", "access"), func() {
 	var (
 		zk      = Running("required", serverLines(v1alpha1.ServerLinesWithClientPorts)).Knowing(5, 0)
-		company *authority.Authority
+		company *certs.Authority
 		plugin  string
 	)
 
@@ -48,12 +48,12 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 		zk.expectRolls(from, 3)
 		Expect(zk.Replaced(from)).To(ConsistOf(planned), "the restarts that kubectl zk plan told")
 		zk.expectPlaintext(ctx, false)
-		client := func(by *authority.Authority) history.Credentials {
+		client := func(by *certs.Authority) history.Credentials {
 			pair := got(by.Issue("alice", time.Hour))
 			return history.Credentials{Authority: company.PEM, Certificate: pair.Certificate, Key: pair.Key}
 		}
 		Expect(got(zk.Securely(ctx, 0, client(company), "/alices", "hers")).Data).To(Equal("hers"))
-		Expect(zk.Securely(ctx, 0, client(got(authority.New("company"))), "/strangers", "")).Error().To(HaveOccurred(), "a stranger's certificate")
+		Expect(zk.Securely(ctx, 0, client(got(certs.New("company"))), "/strangers", "")).Error().To(HaveOccurred(), "a stranger's certificate")
 		Expect(zk.Securely(ctx, 0, history.Credentials{Authority: company.PEM}, "/anybodys", "")).Error().To(HaveOccurred(), "no certificate")
 		Expect(zk.GetZnode(ctx, 0, "/anybodys")).Error().To(MatchError(ContainSubstring("does not exist")))
 
@@ -165,9 +165,9 @@ func requireAll(s *v1alpha1.ZooKeeperEnsembleSpec) {
 }
 
 // trust makes an authority, and lets the probe speak TLS with a certificate of it.
-func (e *Ensemble) trust(ctx context.Context) *authority.Authority {
+func (e *Ensemble) trust(ctx context.Context) *certs.Authority {
 	GinkgoHelper()
-	company, probe := got(authority.New("company")), got(e.podNamed(ctx, probePod))
+	company, probe := got(certs.New("company")), got(e.podNamed(ctx, probePod))
 	pair := got(company.Issue(probePod, time.Hour))
 	must(e.cluster.send(ctx, probe, reach.Authority, company.PEM))
 	must(e.cluster.send(ctx, probe, reach.Pair, slices.Concat(pair.Certificate, pair.Key)))

@@ -28,7 +28,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 // The credentials of the bucket.
@@ -86,7 +86,7 @@ type s3Server struct {
 
 func startS3(ctx context.Context) s3Server {
 	GinkgoHelper()
-	s3, company := s3Server{Ensemble: &Ensemble{Namespace: NewNamespace(ctx, "store"), cluster: cluster}}, got(authority.New("company"))
+	s3, company := s3Server{Ensemble: &Ensemble{Namespace: NewNamespace(ctx, "store"), cluster: cluster}}, got(certs.New("company"))
 	host, image := "s3."+s3.Namespace+".svc", strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
 	must(s3.keepCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host))))
 	s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
@@ -193,7 +193,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		key := got(age.GenerateX25519Identity())
 		secret := Unwatched(NewNamespace(ctx, "secret"), "secret", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), offerTLS, ArchivedTo(s3.bucket))
 		secret.spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient(key.Recipient().String())}, IdentitySecret: "age"}
-		company := got(authority.New("company"))
+		company := got(certs.New("company"))
 		s3.admit(ctx, secret)
 		secret.keepIdentity(ctx, "age", key)
 		must(errors.Join(secret.keepCertificate(ctx, got(company.Issue(secret.Name, time.Hour, secret.hosts()...)), company.PEM), secret.Create(ctx), secret.startIdleProbe(ctx)))

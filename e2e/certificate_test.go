@@ -16,7 +16,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 // mountedWithin is how long a kubelet may take to bring a mount up to date, and the server to
@@ -26,15 +26,15 @@ const mountedWithin = 4 * time.Minute
 var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 	var (
 		zk                 = Running("secure")
-		servers, clients   *authority.Authority
-		others             *authority.Authority
+		servers, clients   *certs.Authority
+		others             *certs.Authority
 		alice, bob, nobody history.Credentials
 	)
 
 	BeforeAll(func(ctx SpecContext) {
-		servers, clients = got(authority.New("company")), got(authority.New("company"))
-		others = got(authority.New("company")) // of the same name
-		client := func(by *authority.Authority, name string) history.Credentials {
+		servers, clients = got(certs.New("company")), got(certs.New("company"))
+		others = got(certs.New("company")) // of the same name
+		client := func(by *certs.Authority, name string) history.Credentials {
 			pair := got(by.Issue(name, time.Hour))
 			return history.Credentials{Authority: servers.PEM, Certificate: pair.Certificate, Key: pair.Key}
 		}
@@ -87,7 +87,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 			return nil
 		})
 
-		must(zk.keepCertificate(ctx, authority.Pair{Certificate: []byte("garbage"), Key: []byte("garbage")}, clients.PEM))
+		must(zk.keepCertificate(ctx, certs.Pair{Certificate: []byte("garbage"), Key: []byte("garbage")}, clients.PEM))
 		Await(ctx, mountedWithin, "the status says that it is garbage", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonCertificateInvalid)
 		})
@@ -104,7 +104,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		Expect(zk.Securely(ctx, 0, bob, "/bobs", "his")).Error().To(HaveOccurred(), "before it is known")
 		before := zk.pods(ctx)
 		secret := got(zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Get(ctx, certificateSecret, metav1.GetOptions{}))
-		must(zk.keepCertificate(ctx, authority.Pair{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, clients.PEM, others.PEM))
+		must(zk.keepCertificate(ctx, certs.Pair{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, clients.PEM, others.PEM))
 		for _, ordinal := range zk.Ordinals() {
 			Await(ctx, mountedWithin, zk.Member(ordinal)+" lets in a client of the renewed one", func(ctx context.Context) error {
 				_, err := zk.Securely(ctx, ordinal, bob, "/bobs", "his")
@@ -162,7 +162,7 @@ func (e *Ensemble) hosts() []string {
 }
 
 // keepCertificate makes the Secret, or changes it.
-func (e *Ensemble) keepCertificate(ctx context.Context, pair authority.Pair, authorities ...[]byte) error {
+func (e *Ensemble) keepCertificate(ctx context.Context, pair certs.Pair, authorities ...[]byte) error {
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: certificateSecret},
 		Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},

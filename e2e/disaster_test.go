@@ -18,13 +18,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/pages"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
 const disasterPage, lostVolume = "operations/disaster-recovery.md", "One member's volume is lost"
 
-func sectionOnDisaster(heading string) []pages.Command {
-	return slices.DeleteFunc(commandsOf(disasterPage), func(c pages.Command) bool { return c.Heading != heading })
+func sectionOnDisaster(heading string) []doccommands.Command {
+	return slices.DeleteFunc(commandsOf(disasterPage), func(c doccommands.Command) bool { return c.Heading != heading })
 }
 
 // rehearsed are the sections of that page which have a spec.

@@ -16,14 +16,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/pages"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
 var _ = Describe("The quickstart", full, Label("H1", "documents", "quickstart"), func() {
 	It("works as it is written", func(ctx SpecContext) {
 		// The cluster has its operator already.
-		commands := slices.DeleteFunc(commandsOf("quickstart.md"), func(c pages.Command) bool { return c.Heading == "Install the operator" })
+		commands := slices.DeleteFunc(commandsOf("quickstart.md"), func(c doccommands.Command) bool { return c.Heading == "Install the operator" })
 		Expect(len(commands)).To(BeNumerically(">", 15), "commands in the page")
 		newReader(commands, NewNamespace(ctx, "quickstart"), got(moduleRoot())).typesTheRest(ctx)
 	}, NodeTimeout(10*time.Minute))
@@ -72,7 +72,7 @@ func applyWithIssuer(ctx context.Context, zk *Ensemble, manifest string) {
 	kubectl("", "wait --for=condition=Established crd/certificates.cert-manager.io")
 	// The Secret comes first, or the members would wait a minute for the kubelet to mount it.
 	asked := strings.Fields(kubectl(manifest, "apply --dry-run=server -f - -o jsonpath={..dnsNames[*]}"))
-	pair := got(got(authority.New("company")).Issue(zk.Name, 90*24*time.Hour, asked...))
+	pair := got(got(certs.New("company")).Issue(zk.Name, 90*24*time.Hour, asked...))
 	got(cluster.Kube.CoreV1().Secrets(zk.Namespace).Create(ctx, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: kubectl(manifest, "apply --dry-run=server -f - -o jsonpath={.items[0].spec.secretName}")},
 		Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},

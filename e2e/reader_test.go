@@ -17,25 +17,25 @@ import (
 	. "github.com/onsi/gomega"
 	"github.com/onsi/gomega/gbytes"
 
-	"github.com/zkensemble/zookeeper-operator/internal/pages"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
 // commandsOf returns the commands in the blocks of a page below docs.
-func commandsOf(page string) []pages.Command {
+func commandsOf(page string) []doccommands.Command {
 	text := got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs", page)))
-	return slices.DeleteFunc(got(pages.Commands(page, string(text))), func(c pages.Command) bool { return c.Inline })
+	return slices.DeleteFunc(got(doccommands.Commands(page, string(text))), func(c doccommands.Command) bool { return c.Inline })
 }
 
 // reader types commands of a page into a shell, and wants the output that the page shows.
 type reader struct {
-	left        []pages.Command
+	left        []doccommands.Command
 	folder      string
 	environment []string
 }
 
 // newReader works in a namespace and in a folder, whose programs it finds first. The spec fails
 // if one of the commands is never typed.
-func newReader(commands []pages.Command, namespace, folder string) *reader {
+func newReader(commands []doccommands.Command, namespace, folder string) *reader {
 	kubeconfig := filepath.Join(GinkgoT().TempDir(), "kubeconfig")
 	writeKubeconfig(kubeconfig, namespace)
 	r := &reader{commands, folder, append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+folder+string(os.PathListSeparator)+os.Getenv("PATH"))}
@@ -49,9 +49,9 @@ func newReader(commands []pages.Command, namespace, folder string) *reader {
 
 // take returns the first command that is left and has some words, and the shell for it. Edits are
 // pairs of what the page has as an example and what is typed in its place.
-func (r *reader) take(ctx context.Context, words string, edits ...string) (pages.Command, *exec.Cmd) {
+func (r *reader) take(ctx context.Context, words string, edits ...string) (doccommands.Command, *exec.Cmd) {
 	GinkgoHelper()
-	at := slices.IndexFunc(r.left, func(c pages.Command) bool { return strings.Contains(c.Text, words) })
+	at := slices.IndexFunc(r.left, func(c doccommands.Command) bool { return strings.Contains(c.Text, words) })
 	Expect(at).NotTo(Equal(-1), "the page has a command with %q", words)
 	c, edit := r.left[at], strings.NewReplacer(edits...)
 	r.left = slices.Delete(r.left, at, at+1)

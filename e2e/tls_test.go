@@ -20,7 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 // threeRolls is how long a change of how the members speak with one another may take.
@@ -56,7 +56,7 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 			return err
 		})
 		before := zk.pods(ctx)
-		given := got(got(authority.New("company")).Issue("zookeeper", 2*time.Hour))
+		given := got(got(certs.New("company")).Issue("zookeeper", 2*time.Hour))
 		must(zk.keepCertificate(ctx, given))
 		for _, replace := range []func() error{
 			func() error {

@@ -7,7 +7,7 @@ cd "$ROOT"
 controller_gen=$("$LIB/tool.sh" controller-gen)
 log "generating deep copies and the CRD"
 "$controller_gen" object paths=./api/...
-go generate ./internal/reference # the CRD takes the rules for spec.config from it
+go generate ./hack/gendocs # the CRD takes the rules for spec.config from it
 "$controller_gen" crd paths=./api/... output:crd:dir=charts/zookeeper-operator/files/crds
 # No marker reaches the values of a map of strings. Why they get this schema: docs/decisions/0052.
 # The API server takes == between types for too costly.

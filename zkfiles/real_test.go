@@ -23,8 +23,8 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 var keep = flag.Bool("keep", false, "write the files of real servers in testdata anew")
@@ -37,7 +37,7 @@ func TestRealCuts(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		for _, compression := range []Compression{Uncompressed, Gzip} {
 			if compression == Gzip && release != "3.9.5" {
 				continue
@@ -114,7 +114,7 @@ func TestRealServersNeedTheRepair(t *testing.T) {
 		},
 		func(*zk.Conn) error { return nil },
 	}
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			must := func(err error) {
 				t.Helper()
@@ -196,9 +196,9 @@ func (f realFolder) version2() (data, logs fs.FS) {
 }
 
 // launch starts a server of an ensemble of one and returns its client port.
-func (f realFolder) launch(t *testing.T, release, more string) (*realserver.Server, int) {
+func (f realFolder) launch(t *testing.T, release, more string) (*zkserver.Server, int) {
 	t.Helper()
-	p := realserver.FreePorts(t)
+	p := zkserver.FreePorts(t)
 	config := fmt.Sprintf(`dataDir=%s/data
 dataLogDir=%s/log
 tickTime=500
@@ -211,11 +211,11 @@ admin.enableServer=false
 preAllocSize=64
 server.1=127.0.0.1:%d:%d;127.0.0.1:%d
 %s`, f, f, p.Quorum, p.Election, p.Client, more)
-	server := realserver.Launch(t, realserver.Jars(t, release), string(f), config, 1)
+	server := zkserver.Launch(t, zkserver.Jars(t, release), string(f), config, 1)
 	deadline := time.After(3 * time.Minute)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for !realserver.HasSession(t.Context(), p.Client) {
+	for !zkserver.HasSession(t.Context(), p.Client) {
 		select {
 		case <-server.Done:
 			t.Fatalf("the server ended\n%s", server.Tail())
@@ -227,7 +227,7 @@ server.1=127.0.0.1:%d:%d;127.0.0.1:%d
 	return server, p.Client
 }
 
-func kill(t *testing.T, server *realserver.Server) {
+func kill(t *testing.T, server *zkserver.Server) {
 	t.Helper()
 	if err := server.Command.Process.Kill(); err != nil {
 		t.Fatal(err)
@@ -421,7 +421,7 @@ func startFrom(t *testing.T, release string, cut *Cut) map[string]string {
 // TestFilesOfRealServers reads files that real servers of each release wrote. With
 // -keep and ZK_REAL_STARTS=1 it has them written anew.
 func TestFilesOfRealServers(t *testing.T) {
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			folder := filepath.Join("testdata", release)
 			if *keep && os.Getenv("ZK_REAL_STARTS") != "" {
@@ -513,10 +513,10 @@ func TestAgreesWithZooKeepersTools(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs the jars of ZooKeeper")
 	}
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			jars := realserver.Jars(t, release)
+			jars := zkserver.Jars(t, release)
 			folder := filepath.Join("testdata", release)
 			files, err := ReadFolder(os.DirFS(folder))
 			if err != nil {

@@ -13,13 +13,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // RestoreJob fetches a state from a store, and gives it to the first member while that awaits
 // a backup in a life. The source has a store, or else the ensemble has spec.backup.
-func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, life member.Life) *batchv1.Job {
+func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, life agentapi.Life) *batchv1.Job {
 	return in.job(name, contract.Restore, in.restorer(source, life))
 }
 
@@ -40,7 +40,7 @@ func BootstrapJob(in Input, name string) *batchv1.Job {
 	return in.job(name, contract.Restore, pod)
 }
 
-func (in Input) restorer(source *v1alpha1.ArchiveSource, life member.Life) *corev1.PodSpec {
+func (in Input) restorer(source *v1alpha1.ArchiveSource, life agentapi.Life) *corev1.PodSpec {
 	pod := in.pod()
 	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()), flag(contract.FlagLife, life.String()))
 	in.mountDigest(pod, &c)

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
@@ -111,9 +111,9 @@ func (in Input) server() *corev1.Container {
 const serverContainer = "zookeeper"
 
 // life is that of the members' template.
-func (in Input) life() member.Life {
-	text, _ := in.argument(member.FlagLife)
-	life, _ := member.ParseLife(text)
+func (in Input) life() agentapi.Life {
+	text, _ := in.argument(agentapi.FlagLife)
+	life, _ := agentapi.ParseLife(text)
 	return life
 }
 
@@ -129,7 +129,7 @@ func (in Input) argument(name string) (string, bool) {
 
 // servers is the host name of all members, in the cluster domain that they keep.
 func (in Input) servers() string {
-	if suffix, is := in.argument(member.FlagHostSuffix); is {
+	if suffix, is := in.argument(agentapi.FlagHostSuffix); is {
 		return suffix
 	}
 	return in.Members.Spec.ServiceName

@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // VerifyName names the Job that tests a backup of an ensemble.
@@ -21,7 +21,7 @@ const BaseAnnotation = "zkensemble.dev/base"
 
 const (
 	unpacked   = contract.ScratchDir + "/data"
-	configFile = "/etc/zookeeper/verify/" + member.ZooCfg
+	configFile = "/etc/zookeeper/verify/" + agentapi.ZooCfg
 	// configAnnotation is on the Pod, which reads it as a file: a test needs no ConfigMap.
 	configAnnotation = "zkensemble.dev/zoo.cfg"
 	// verifySeconds ends a test that hangs, so that each has a verdict.
@@ -65,22 +65,22 @@ const verifyExtraSize = 16 << 20
 func (in Input) verifyFlags() []string {
 	var jvmFlags string
 	for _, v := range in.server().Env {
-		if v.Name == member.EnvJVMFlags {
+		if v.Name == agentapi.EnvJVMFlags {
 			jvmFlags = v.Value
 		}
 	}
 	config := in.Ensemble.Spec.Config
-	limits := member.LimitsOf(jvmFlags, func(key string) (string, bool) {
+	limits := agentapi.LimitsOf(jvmFlags, func(key string) (string, bool) {
 		value, set := config[key]
 		return value, set
 	})
-	if _, set := config[member.ExtraSizeKey]; !set {
+	if _, set := config[agentapi.ExtraSizeKey]; !set {
 		limits.ExtraSize = max(limits.ExtraSize, verifyExtraSize)
 	}
 	return []string{
-		fmt.Sprintf("%s%d", member.MaxBufferFlag, limits.MaxBuffer),
-		fmt.Sprintf("-Dzookeeper.%s=%d", member.ExtraSizeKey, limits.ExtraSize),
-		fmt.Sprintf("-Dzookeeper.%s=%t", member.ExtendedTypesKey, limits.TTL),
+		fmt.Sprintf("%s%d", agentapi.MaxBufferFlag, limits.MaxBuffer),
+		fmt.Sprintf("-Dzookeeper.%s=%d", agentapi.ExtraSizeKey, limits.ExtraSize),
+		fmt.Sprintf("-Dzookeeper.%s=%t", agentapi.ExtendedTypesKey, limits.TTL),
 		"-Dznode.container.checkIntervalMs=2000000000",
 	}
 }
@@ -98,18 +98,18 @@ func (in Input) verifyServer(pod *corev1.PodSpec) corev1.Container {
 		Command:         []string{"zkServer.sh", "start-foreground", configFile},
 		Env: append(slices.DeleteFunc(members.Env, func(v corev1.EnvVar) bool { return v.Name != "ZK_SERVER_HEAP" }),
 			corev1.EnvVar{Name: "SERVER_JVMFLAGS", Value: strings.Join(append(flags, "-XX:+ExitOnOutOfMemoryError"), " ")},
-			corev1.EnvVar{Name: "ZOO_LOG_DIR", Value: member.TempDir},
+			corev1.EnvVar{Name: "ZOO_LOG_DIR", Value: agentapi.TempDir},
 			corev1.EnvVar{Name: "JMXDISABLE", Value: "true"}),
 		Resources:       members.Resources,
 		SecurityContext: restricted(),
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: scratchVolume, MountPath: contract.ScratchDir},
-			{Name: scratchVolume, MountPath: member.TempDir, SubPath: "server-tmp"},
+			{Name: scratchVolume, MountPath: agentapi.TempDir, SubPath: "server-tmp"},
 		},
 	}
 	config := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{
-		Path: member.ZooCfg, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + configAnnotation + "']"},
+		Path: agentapi.ZooCfg, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + configAnnotation + "']"},
 	}}}
-	mount(pod, &c, corev1.VolumeMount{Name: "config", MountPath: strings.TrimSuffix(configFile, "/"+member.ZooCfg), ReadOnly: true}, corev1.VolumeSource{DownwardAPI: config})
+	mount(pod, &c, corev1.VolumeMount{Name: "config", MountPath: strings.TrimSuffix(configFile, "/"+agentapi.ZooCfg), ReadOnly: true}, corev1.VolumeSource{DownwardAPI: config})
 	return c
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
 )
 
 // problemReasons are the reasons for which BackedUp is false, the gravest first.
@@ -182,7 +182,7 @@ func (seen *observed) missingBase() string {
 
 // recipients is the fingerprint of the keys that are specified.
 func (seen *observed) recipients() string {
-	keys, _ := encryption.ParseRecipients(cmp.Or(seen.spec.Encryption, &v1alpha1.BackupEncryption{}).Recipients) // the ensemble's controller has accepted them
+	keys, _ := backupcrypto.ParseRecipients(cmp.Or(seen.spec.Encryption, &v1alpha1.BackupEncryption{}).Recipients) // the ensemble's controller has accepted them
 	return keys.Fingerprint()
 }
 

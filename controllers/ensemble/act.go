@@ -22,7 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -278,7 +278,7 @@ func (r *Reconciler) openFormation(ctx context.Context, seen *observed) error {
 	if seen.facts.FromBackup {
 		return r.createFormation(ctx, seen, workload.BackupRecord(in))
 	}
-	return r.createFormation(ctx, seen, workload.FormationRecord(seen.ensemble, member.FormationOpen, workload.FormationMembership(in)))
+	return r.createFormation(ctx, seen, workload.FormationRecord(seen.ensemble, agentapi.FormationOpen, workload.FormationMembership(in)))
 }
 
 // closeFormation closes the record permanently, or writes it closed where it is
@@ -298,7 +298,7 @@ func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 			closed.Data[restoreKey] = uid
 		}
 	}
-	closed.Data[member.FormationStateKey] = string(member.FormationClosed)
+	closed.Data[agentapi.FormationStateKey] = string(agentapi.FormationClosed)
 	setOwner(seen.ensemble, closed)
 	return r.Change(ctx, seen.formation, closed)
 }
@@ -311,14 +311,14 @@ func (r *Reconciler) closedRecord(seen *observed) *corev1.ConfigMap {
 	case seen.life == 0:
 		return workload.BackupRecord(r.input(seen))
 	default:
-		record.Data[member.FormationDataKey] = member.FormationBackup
+		record.Data[agentapi.FormationDataKey] = agentapi.FormationBackup
 	}
 	return record
 }
 
 // recordOfMembers is a closed formation record whose first servers are those on record.
 func (seen *observed) recordOfMembers() *corev1.ConfigMap {
-	return workload.InLife(workload.FormationRecord(seen.ensemble, member.FormationClosed, seen.recorded), seen.life)
+	return workload.InLife(workload.FormationRecord(seen.ensemble, agentapi.FormationClosed, seen.recorded), seen.life)
 }
 
 // createFormation creates the formation record, the first object that an ensemble

@@ -16,8 +16,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // isOurs reports whether an object is this very ensemble's: by its controller, or
@@ -76,7 +76,7 @@ func (r *Reconciler) noteOrphan(ctx context.Context, seen *observed, o client.Ob
 // An account that may create Secrets could otherwise make a super user of its own, and
 // one that the members do not know would have all of them restarted.
 func (r *Reconciler) checkSuperuser(ctx context.Context, seen *observed, secret *corev1.Secret) (why, err error) {
-	digest := string(secret.Data[member.Digest])
+	digest := string(secret.Data[agentapi.Digest])
 	if (workload.Superuser{Password: string(secret.Data[workload.SuperuserPasswordKey])}).Digest() != digest {
 		return fmt.Errorf("%s %s has no owner, and its password and digest do not belong together: "+
 			"delete it, and it is made anew", kube.KindOf(secret), secret.Name), nil

@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // What was restored and is as specified is adopted as it is: no Pod is restarted,
@@ -117,7 +117,7 @@ func TestARecordThatWasSavedOpenLetsNoBlankVolumeVote(t *testing.T) {
 			e := h.ensemble(3)
 			h.eventually("the ensemble forms", func() bool { return len(h.pods()) == 3 })
 			objects := h.save(kinds...)
-			if state := saved[*corev1.ConfigMap](t, objects, "zk-formation").Data[member.FormationStateKey]; state != string(member.FormationOpen) {
+			if state := saved[*corev1.ConfigMap](t, objects, "zk-formation").Data[agentapi.FormationStateKey]; state != string(agentapi.FormationOpen) {
 				t.Fatalf("the formation record was saved %s", state)
 			}
 			h.remove(e)
@@ -130,7 +130,7 @@ func TestARecordThatWasSavedOpenLetsNoBlankVolumeVote(t *testing.T) {
 			h.eventually("all Pods run", func() bool { return len(h.pods()) == 3 })
 			h.still(func() {
 				record := &corev1.ConfigMap{}
-				if h.get("zk-formation", record); record.Data[member.FormationStateKey] != string(member.FormationClosed) || !metav1.IsControlledBy(record, e) {
+				if h.get("zk-formation", record); record.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) || !metav1.IsControlledBy(record, e) {
 					t.Errorf("the record must be closed and the ensemble's: %v", record.Data)
 				}
 				if leader := h.servers.Leader(); leader != 0 {
@@ -147,7 +147,7 @@ func TestAnOpenRecordIsClosedBesideAConflict(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	record := workload.FormationRecord(&v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk", Namespace: h.namespace}},
-		member.FormationOpen, h.servers.Membership())
+		agentapi.FormationOpen, h.servers.Membership())
 	foreign := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Name: "zk-servers", Namespace: h.namespace},
 		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
@@ -156,7 +156,7 @@ func TestAnOpenRecordIsClosedBesideAConflict(t *testing.T) {
 	e := h.ensemble(3)
 	h.untilStalls(e, v1alpha1.ReasonNameConflict)
 	now := &corev1.ConfigMap{}
-	if h.get("zk-formation", now); now.Data[member.FormationStateKey] != string(member.FormationClosed) {
+	if h.get("zk-formation", now); now.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
 		t.Errorf("the record is %v", now.Data)
 	}
 }
@@ -352,7 +352,7 @@ func TestOnlyMembersVouchForASuperuser(t *testing.T) {
 	right, wrong := workload.SuperuserSecret(e, workload.NewSuperuser()), workload.SuperuserSecret(e, workload.NewSuperuser())
 	r := &Reconciler{Client: kube.Client{Live: h.Client}}
 	vouches := func(name string, secret *corev1.Secret, owners ...metav1.OwnerReference) {
-		hash := workload.SuperuserHash(string(secret.Data[member.Digest]))
+		hash := workload.SuperuserHash(string(secret.Data[agentapi.Digest]))
 		err := h.Create(t.Context(), &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
 				Name: name, Namespace: h.namespace, Labels: workload.EnsembleSelector("zk"), OwnerReferences: owners,

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -26,14 +26,14 @@ func TestARecordThatIsAheadIsMended(t *testing.T) {
 			ahead.Version += 1 << 32
 			in := workload.Input{Ensemble: e, ClusterDomain: "cluster.local"}
 			ahead.Servers = append(slices.Clone(ahead.Servers), workload.JoiningServers(in, false, more)...)
-			h.editRecord("zk-members", map[string]string{member.MembershipKey: ahead.String()})
+			h.editRecord("zk-members", map[string]string{agentapi.MembershipKey: ahead.String()})
 			h.resize(e, 5)
 			h.eventually("the record holds what the servers committed", func() bool {
 				var record corev1.ConfigMap
 				if !h.get("zk-members", &record) {
 					return false
 				}
-				got, err := zkconfig.ParseMembership(record.Data[member.MembershipKey])
+				got, err := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey])
 				return err == nil && got.Version < ahead.Version
 			})
 			h.awaitSettled(e)

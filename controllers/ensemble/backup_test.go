@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // An ensemble that begins with a backup waits for it with one member, which alone is given
@@ -27,7 +27,7 @@ func TestAnEnsembleBeginsWithABackup(t *testing.T) {
 		t.Errorf("the status says %q, want %q", e.Status.Activity, want)
 	}
 	record := &corev1.ConfigMap{}
-	if !h.get("zk-formation", record) || record.Data[member.FormationStateKey] != string(member.FormationClosed) || len(h.pods()) != 1 {
+	if !h.get("zk-formation", record) || record.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) || len(h.pods()) != 1 {
 		t.Errorf("one member waits, and no blank volume may vote: %d Pods, and the record says %v", len(h.pods()), record.Data)
 	}
 
@@ -57,7 +57,7 @@ func TestAnEnsembleBeginsWithABackup(t *testing.T) {
 	if !h.get("zk", &corev1.Service{}) {
 		t.Error("clients are let in, in the end")
 	}
-	if !h.get("zk-formation", record) || record.Data[member.FormationDataKey] != "" || strings.Count(record.Data[member.FormationServersKey], "server.") != 3 {
+	if !h.get("zk-formation", record) || record.Data[agentapi.FormationDataKey] != "" || strings.Count(record.Data[agentapi.FormationServersKey], "server.") != 3 {
 		t.Errorf("the beginning is over, and three servers have the data: %v", record.Data)
 	}
 }
@@ -73,7 +73,7 @@ func TestABackupOutlivesTheFormationRecord(t *testing.T) {
 	}
 	begins := func() bool {
 		record := &corev1.ConfigMap{}
-		return h.get("zk-formation", record) && record.Data[member.FormationDataKey] == member.FormationBackup
+		return h.get("zk-formation", record) && record.Data[agentapi.FormationDataKey] == agentapi.FormationBackup
 	}
 	h.eventually("the ensemble waits for its backup", awaits)
 	h.drop("zk-formation", &corev1.ConfigMap{})

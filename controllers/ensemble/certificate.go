@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // certificate is what members show to clients that speak TLS.
@@ -46,7 +46,7 @@ func (c *certificate) count(pod *corev1.PodSpec) (offers bool) {
 }
 
 // add takes in what a member shows.
-func (c *certificate) add(pod string, shown *member.ClientCertificate) {
+func (c *certificate) add(pod string, shown *agentapi.ClientCertificate) {
 	if shown.Problem != "" {
 		c.problems[shown.Problem] = append(c.problems[shown.Problem], pod)
 	}
@@ -85,7 +85,7 @@ func (seen *observed) observeCertificate() {
 }
 
 // shown is the certificate that a member shows to clients, nil where it does not say.
-func (m *observedMember) shown() *member.ClientCertificate {
+func (m *observedMember) shown() *agentapi.ClientCertificate {
 	if m.report.Agent == nil {
 		return nil
 	}
@@ -120,7 +120,7 @@ const soonest = 7 * 24 * time.Hour
 
 // renewBy is when whoever renews a certificate is late: a sixth of its life is left, or
 // a week of a long one.
-func renewBy(shown *member.ClientCertificate) time.Time {
+func renewBy(shown *agentapi.ClientCertificate) time.Time {
 	return shown.Until.Add(-min(max(0, shown.Until.Sub(shown.From)/6), soonest))
 }
 

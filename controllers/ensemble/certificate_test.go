@@ -10,7 +10,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // offersTLS has the members speak TLS with clients.
@@ -38,7 +38,7 @@ func (h *harness) certify(ends time.Time) {
 // keep changes what the owner of the certificate for clients keeps.
 func (h *harness) keep(certificate string) {
 	h.Helper()
-	h.keepSecret(userSecret, map[string][]byte{member.Certificate: []byte(certificate)})
+	h.keepSecret(userSecret, map[string][]byte{agentapi.Certificate: []byte(certificate)})
 }
 
 // keepSecret makes a Secret of a user, or changes it.

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // credentials are what servers check logins by SASL with.
@@ -35,7 +35,7 @@ func (r *Reconciler) observeCredentials(ctx context.Context, seen *observed) err
 	if seen.credentials.invalid = wrong.ToAggregate(); err != nil || len(wrong) > 0 || seen.superuser == nil {
 		return err
 	}
-	seen.credentials.hash = member.CredentialsHash(string(seen.superuser.Data[member.Digest]), files)
+	seen.credentials.hash = agentapi.CredentialsHash(string(seen.superuser.Data[agentapi.Digest]), files)
 	return nil
 }
 
@@ -47,7 +47,7 @@ func (r *Reconciler) readUsers(ctx context.Context, namespace string, sasl *v1al
 		wrong = append(wrong, field.Invalid(path, name, "the Secret is missing or empty; give it a key for each user, with the password as value"))
 	}
 	for _, user := range slices.Sorted(maps.Keys(secret.Data)) {
-		if unfit := member.CheckUser(user, string(secret.Data[user])); unfit != nil {
+		if unfit := agentapi.CheckUser(user, string(secret.Data[user])); unfit != nil {
 			wrong = append(wrong, field.Invalid(path, name, fmt.Sprintf("user %s: %v", user, unfit)))
 		}
 	}
@@ -59,13 +59,13 @@ func (r *Reconciler) readKerberos(ctx context.Context, namespace string, sasl *v
 	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.KeytabSecretName}, secret); err == nil {
 		_, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.Krb5ConfigMapName}, config)
 	}
-	files = map[string][]byte{member.Keytab: secret.Data[member.Keytab], member.Krb5Conf: []byte(config.Data[member.Krb5Conf])}
+	files = map[string][]byte{agentapi.Keytab: secret.Data[agentapi.Keytab], agentapi.Krb5Conf: []byte(config.Data[agentapi.Krb5Conf])}
 	const keytabMagic = 5 // the first byte in every version of the format
-	if keytab := files[member.Keytab]; len(keytab) == 0 || keytab[0] != keytabMagic {
+	if keytab := files[agentapi.Keytab]; len(keytab) == 0 || keytab[0] != keytabMagic {
 		wrong = append(wrong, field.Invalid(saslPath.Child("kerberos", "keytabSecretName"), k.KeytabSecretName,
 			"the Secret is missing, or its key keytab holds no keytab; create it with --from-file=keytab=FILE"))
 	}
-	if len(files[member.Krb5Conf]) == 0 {
+	if len(files[agentapi.Krb5Conf]) == 0 {
 		wrong = append(wrong, field.Invalid(saslPath.Child("kerberos", "krb5ConfigMapName"), k.Krb5ConfigMapName,
 			"the ConfigMap is missing, or has no key krb5.conf; create it with --from-file=krb5.conf"))
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -67,7 +67,7 @@ type Report struct {
 	Version                                      string
 	QuorumSize, SyncedFollowers, SyncedNonVoting int
 	LeaderUptime                                 time.Duration
-	Agent                                        *member.State
+	Agent                                        *agentapi.State
 	Err                                          error
 	Duration                                     time.Duration
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -74,7 +74,7 @@ func TestAGrantOfAnotherPodClosesNoFormation(t *testing.T) {
 		h.turn()
 	}
 	var record corev1.ConfigMap
-	if !h.get(workload.FormationName("zk"), &record) || record.Data[member.FormationStateKey] != string(member.FormationOpen) {
+	if !h.get(workload.FormationName("zk"), &record) || record.Data[agentapi.FormationStateKey] != string(agentapi.FormationOpen) {
 		t.Errorf("the record is %v", record.Data)
 	}
 	for id := int64(1); id <= 3; id++ {

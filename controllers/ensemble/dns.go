@@ -13,7 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -41,7 +41,7 @@ func (r *Reconciler) observeDNS(ctx context.Context, seen *observed) {
 	for ordinal := range voters.All() {
 		members = append(members, seen.member(plan.Voters, ordinal)) // all of them serve, so each has a Pod
 	}
-	reports, errs := make([]*member.DNSReport, len(members)), make([]error, len(members))
+	reports, errs := make([]*agentapi.DNSReport, len(members)), make([]error, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
 		others := slices.Collect((voters &^ plan.SetOf(m.Ordinal)).All())
@@ -64,7 +64,7 @@ func (r *Reconciler) observeDNS(ctx context.Context, seen *observed) {
 }
 
 // dnsProblem says why a member may not resolve a peer to its Pod IP, or returns "".
-func dnsProblem(m, peer *observedMember, report *member.DNSReport, err error) string {
+func dnsProblem(m, peer *observedMember, report *agentapi.DNSReport, err error) string {
 	switch {
 	case errors.Is(err, zkclient.ErrNoDNSReport):
 		if peer.runningFor() >= dnsCacheLifetime {
@@ -74,7 +74,7 @@ func dnsProblem(m, peer *observedMember, report *member.DNSReport, err error) st
 	case err == nil && report.PodUID != string(m.pod.UID):
 		err = errAnotherPod
 	case err == nil:
-		i := slices.IndexFunc(report.Lookups, func(l member.Lookup) bool { return l.Ordinal == peer.Ordinal })
+		i := slices.IndexFunc(report.Lookups, func(l agentapi.Lookup) bool { return l.Ordinal == peer.Ordinal })
 		var want netip.Addr
 		if want, err = netip.ParseAddr(workload.AddressOf(peer.pod)); err == nil && i >= 0 {
 			return report.Lookups[i].Mismatch(want)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 const staleAddress = "192.0.2.1"
@@ -43,11 +43,11 @@ func (d *fakeDNS) lookupsOf(pods ...string) (n int) {
 }
 
 // resolver answers for the agent of a Pod.
-func (s *servers) resolver(pod *corev1.Pod) func(int32) member.Lookup {
+func (s *servers) resolver(pod *corev1.Pod) func(int32) agentapi.Lookup {
 	set := pod.Name[:strings.LastIndex(pod.Name, "-")]
 	own, _ := workload.Ordinal(pod.Name, set)
 	offset, suffix := serverID(pod)-int64(own), suffixOf(pod)
-	return func(ordinal int32) member.Lookup {
+	return func(ordinal int32) agentapi.Lookup {
 		s.dns.mu.Lock()
 		defer s.dns.mu.Unlock()
 		peer := fmt.Sprintf("%s-%d", set, ordinal)
@@ -59,7 +59,7 @@ func (s *servers) resolver(pod *corev1.Pod) func(int32) member.Lookup {
 		if s.dns.stale[peer] {
 			addresses = append(addresses, netip.MustParseAddr(staleAddress))
 		}
-		return member.Lookup{Ordinal: ordinal, Name: peer + "." + suffix, Addresses: addresses}
+		return agentapi.Lookup{Ordinal: ordinal, Name: peer + "." + suffix, Addresses: addresses}
 	}
 }
 
@@ -82,8 +82,8 @@ func (h *harness) staysWaitingForDNS(e *v1alpha1.ZooKeeperEnsemble, message stri
 
 func TestTheAgentResolvesEveryVoter(t *testing.T) {
 	t.Parallel()
-	if member.MaxVoters != v1alpha1.MaxReplicas {
-		t.Errorf("the agent resolves %d voters, and the API allows %d", member.MaxVoters, v1alpha1.MaxReplicas)
+	if agentapi.MaxVoters != v1alpha1.MaxReplicas {
+		t.Errorf("the agent resolves %d voters, and the API allows %d", agentapi.MaxVoters, v1alpha1.MaxReplicas)
 	}
 }
 

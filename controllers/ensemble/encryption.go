@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -201,7 +201,7 @@ func (m *observedMember) holdsKeys() (keyring.Member, bool) {
 	case agent == nil:
 		return keyring.Member{}, true
 	default:
-		return keyring.Member{Certificates: agent.Quorum}, agent.Phase == member.Running
+		return keyring.Member{Certificates: agent.Quorum}, agent.Phase == agentapi.Running
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -127,7 +127,7 @@ func TestAMemberThatDelaysAKeyIsNamed(t *testing.T) {
 func TestMembersShowTheKeyOfAUser(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	company, err := authority.New("company")
+	company, err := certs.New("company")
 	if err != nil {
 		t.Fatal(err)
 	}

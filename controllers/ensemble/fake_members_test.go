@@ -19,7 +19,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -40,7 +40,7 @@ type servers struct {
 	refused   bool              // no further server comes up
 	gone      string            // none with this image, "" for any
 	strangers map[int64]bool    // whose address is that of another Pod
-	life      member.Life       // of the newest Pod that was started
+	life      agentapi.Life     // of the newest Pod that was started
 	deaf      int64             // whose server takes no other key, 0 for none
 	dns       fakeDNS
 }
@@ -81,7 +81,7 @@ func (s *servers) unform() {
 // serverID is the id of a Pod's server.
 func serverID(pod *corev1.Pod) int64 {
 	ordinal, _ := workload.Ordinal(pod.Name, pod.Name[:strings.LastIndex(pod.Name, "-")])
-	offset, _ := strconv.ParseInt(cmp.Or(flagOf(pod, member.FlagIDOffset), "1"), 10, 64)
+	offset, _ := strconv.ParseInt(cmp.Or(flagOf(pod, agentapi.FlagIDOffset), "1"), 10, 64)
 	return offset + int64(ordinal)
 }
 
@@ -139,19 +139,19 @@ func (s *servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 	}
 	s.Lie(id, zkclienttest.Lies{Mute: hasFlag(pod, muteFlag)})
 	votes := s.Membership().Voter(id)
-	s.SetAgent(id, &member.State{
-		ID: id, PodUID: s.uid(id, pod), Phase: member.Running, Granted: grants && votes, Joiner: !votes, Saved: !s.held,
+	s.SetAgent(id, &agentapi.State{
+		ID: id, PodUID: s.uid(id, pod), Phase: agentapi.Running, Granted: grants && votes, Joiner: !votes, Saved: !s.held,
 	})
 	if !resolves(pod) {
 		s.mode(id, zkclienttest.Closed)
-		s.SetAgent(id, &member.State{
-			ID: id, PodUID: string(pod.UID), Phase: member.Waiting, Waiting: pod.Name + "." + suffixOf(pod) + " resolves to []", Granted: grants,
+		s.SetAgent(id, &agentapi.State{
+			ID: id, PodUID: string(pod.UID), Phase: agentapi.Waiting, Waiting: pod.Name + "." + suffixOf(pod) + " resolves to []", Granted: grants,
 		})
 	}
 	if s.awaitsBackup(ctx) {
-		sent := s.formationRecord(ctx).Data[member.FormationSurvivorKey] == ""
+		sent := s.formationRecord(ctx).Data[agentapi.FormationSurvivorKey] == ""
 		s.mode(id, zkclienttest.Closed)
-		s.SetAgent(id, &member.State{ID: id, PodUID: string(pod.UID), Phase: member.Waiting, Waiting: "it waits for a backup", Blank: true, AwaitsBackup: sent})
+		s.SetAgent(id, &agentapi.State{ID: id, PodUID: string(pod.UID), Phase: agentapi.Waiting, Waiting: "it waits for a backup", Blank: true, AwaitsBackup: sent})
 	}
 	s.SetResolver(id, s.resolver(pod))
 	s.openTunnel(ctx, id, workload.AccessOf(&pod.Spec))
@@ -170,13 +170,13 @@ func (s *servers) openTunnel(ctx context.Context, id int64, access zkconfig.Clie
 	s.OpenTunnel(id, func() string {
 		var secret corev1.Secret
 		_ = s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: workload.SuperuserName("zk")}, &secret) // empty where there is none
-		return string(secret.Data[member.Digest])
+		return string(secret.Data[agentapi.Digest])
 	}, access.TLSOnly && !state.PlaintextOpen)
 }
 
 // awaitsBackup reports whether the ensemble begins with a backup that nobody has sent yet.
 func (s *servers) awaitsBackup(ctx context.Context) bool {
-	return !s.formed && s.formationRecord(ctx).Data[member.FormationDataKey] == member.FormationBackup
+	return !s.formed && s.formationRecord(ctx).Data[agentapi.FormationDataKey] == agentapi.FormationBackup
 }
 
 func (s *servers) formationRecord(ctx context.Context) *corev1.ConfigMap {
@@ -189,14 +189,14 @@ func (s *servers) formationRecord(ctx context.Context) *corev1.ConfigMap {
 func (s *servers) fill(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	founders, err := zkconfig.ParseMembership(s.formationRecord(ctx).Data[member.FormationServersKey])
+	founders, err := zkconfig.ParseMembership(s.formationRecord(ctx).Data[agentapi.FormationServersKey])
 	if err != nil {
 		return err
 	}
 	s.formed = true
 	s.SetMembership(founders)
 	for id, pod := range s.pods {
-		s.SetAgent(id, &member.State{ID: id, PodUID: string(pod.UID), Phase: member.Running, Saved: true})
+		s.SetAgent(id, &agentapi.State{ID: id, PodUID: string(pod.UID), Phase: agentapi.Running, Saved: true})
 		s.mode(id, zkclienttest.Up)
 	}
 	return nil
@@ -208,10 +208,10 @@ func (s *servers) form(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	id := serverID(pod)
 	var record corev1.ConfigMap
 	err := s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: workload.FormationName("zk")}, &record)
-	if err != nil || record.Data[member.FormationStateKey] != string(member.FormationOpen) {
+	if err != nil || record.Data[agentapi.FormationStateKey] != string(agentapi.FormationOpen) {
 		return false, client.IgnoreNotFound(err)
 	}
-	founders, err := zkconfig.ParseMembership(record.Data[member.FormationServersKey])
+	founders, err := zkconfig.ParseMembership(record.Data[agentapi.FormationServersKey])
 	if err != nil {
 		return false, err
 	}
@@ -228,7 +228,7 @@ func (s *servers) form(ctx context.Context, pod *corev1.Pod) (bool, error) {
 }
 
 // suffixOf is what follows the name of a Pod in the host name of its server.
-func suffixOf(pod *corev1.Pod) string { return flagOf(pod, member.FlagHostSuffix) }
+func suffixOf(pod *corev1.Pod) string { return flagOf(pod, agentapi.FlagHostSuffix) }
 
 // flagOf is the value of a flag of a Pod's agent, "" where it has none.
 func flagOf(pod *corev1.Pod, flag string) string {
@@ -251,7 +251,7 @@ func (s *servers) giveDigest(ctx context.Context, id int64) error {
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	password, digest := string(secret.Data[workload.SuperuserPasswordKey]), string(secret.Data[member.Digest])
+	password, digest := string(secret.Data[workload.SuperuserPasswordKey]), string(secret.Data[agentapi.Digest])
 	if (workload.Superuser{Password: password}).Digest() == digest {
 		s.passwords[digest] = password
 	}
@@ -272,7 +272,7 @@ func (s *servers) takeKeys(ctx context.Context) {
 		if err := s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: workload.StagedTLSName("zk")}, &secret); err != nil {
 			return // they go on with what they have
 		}
-		state, uses := *s.Agent(id), member.Certificates{}
+		state, uses := *s.Agent(id), agentapi.Certificates{}
 		if state.Quorum != nil {
 			uses.Shown = state.Quorum.Shown
 		}
@@ -280,9 +280,9 @@ func (s *servers) takeKeys(ctx context.Context) {
 		if ring.Shown != nil {
 			uses.Shown = ring.Shown.Certificate
 		}
-		for block, rest := pem.Decode(secret.Data[member.QuorumTrust]); block != nil; block, rest = pem.Decode(rest) {
+		for block, rest := pem.Decode(secret.Data[agentapi.QuorumTrust]); block != nil; block, rest = pem.Decode(rest) {
 			if accepted, err := x509.ParseCertificate(block.Bytes); err == nil {
-				uses.Accepted = append(uses.Accepted, member.Fingerprint(accepted.RawSubject))
+				uses.Accepted = append(uses.Accepted, agentapi.Fingerprint(accepted.RawSubject))
 			}
 		}
 		if uses.Shown != nil && len(uses.Accepted) > 0 {
@@ -302,22 +302,22 @@ func (s *servers) takeCertificates(ctx context.Context) {
 			continue
 		}
 		state := *s.Agent(id)
-		shown := member.ClientCertificate{}
+		shown := agentapi.ClientCertificate{}
 		if state.Client != nil {
 			shown = *state.Client
 		}
 		var secret corev1.Secret
 		err := s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: userSecret}, &secret)
-		if shown.Problem = "tls.crt is missing"; err == nil && len(secret.Data[member.Certificate]) > 0 {
-			if until, err := time.Parse(time.RFC3339, string(secret.Data[member.Certificate])); err == nil {
-				shown = member.ClientCertificate{From: until.Add(-90 * 24 * time.Hour), Until: until}
+		if shown.Problem = "tls.crt is missing"; err == nil && len(secret.Data[agentapi.Certificate]) > 0 {
+			if until, err := time.Parse(time.RFC3339, string(secret.Data[agentapi.Certificate])); err == nil {
+				shown = agentapi.ClientCertificate{From: until.Add(-90 * 24 * time.Hour), Until: until}
 			}
 		}
 		if slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return strings.Contains(v.Projected.String(), noBundle) }) {
 			shown.Problem, shown.NoAuthority = "clientCAs is missing", true
 		}
 		if slices.Contains(pod.Spec.Containers[0].Env, noHandshake) {
-			shown = member.ClientCertificate{}
+			shown = agentapi.ClientCertificate{}
 		}
 		state.Client = &shown
 		s.SetAgent(id, &state)

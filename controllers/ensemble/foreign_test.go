@@ -12,7 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -208,7 +208,7 @@ func TestARecordOfForeignMembersIsNotBelieved(t *testing.T) {
 	ours, before := h.servers.Membership(), h.pods()
 	edited := with(ours, somebody(42, zkconfig.Participant, "zk.example"))
 	edited.Version++
-	h.editRecord("zk-members", map[string]string{member.MembershipKey: edited.String()})
+	h.editRecord("zk-members", map[string]string{agentapi.MembershipKey: edited.String()})
 	h.eventually("the record is written anew", func() bool { return h.recorded() == ours.String() })
 	h.leaves(before, ours)
 	h.awaitSettled(e)
@@ -243,5 +243,5 @@ func (h *harness) recorded() string {
 	h.Helper()
 	var record corev1.ConfigMap
 	h.get(workload.MembersName("zk"), &record)
-	return record.Data[member.MembershipKey]
+	return record.Data[agentapi.MembershipKey]
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -25,7 +25,7 @@ func health(m *observedMember, majorityServes, patience time.Duration, followed 
 	switch {
 	case r.Serving:
 		return servingHealth(r)
-	case m.diagnosis().Reason == member.LoadTimeout: // the kubelet is about to kill it
+	case m.diagnosis().Reason == agentapi.LoadTimeout: // the kubelet is about to kill it
 		return plan.Down
 	case r.NotServing && !m.loads() && min(majorityServes, conditionFor(m.pod, corev1.ConditionFalse), m.runningFor(), m.seenFor) > patience:
 		return plan.Down
@@ -41,14 +41,16 @@ func health(m *observedMember, majorityServes, patience time.Duration, followed 
 // starting reports whether the agent answers while its server does not yet: it prepares,
 // waits, or loads its database. Of an older agent only a closed port shows that.
 func starting(m *observedMember) bool {
-	return m.report.Agent != nil && errors.Is(m.report.Err, syscall.ECONNREFUSED) || m.diagnosis().Reason == member.Loading
+	return m.report.Agent != nil && errors.Is(m.report.Err, syscall.ECONNREFUSED) || m.diagnosis().Reason == agentapi.Loading
 }
 
 // agentWaits reports whether the agent of this very Pod says that it has not started
 // the server, because something else must come first. In an ensemble that has
 // served this is no evidence, because the server may be started at any moment. In
 // one that never did nobody can miss it.
-func agentWaits(m *observedMember) bool { return starting(m) && m.report.Agent.Phase == member.Waiting }
+func agentWaits(m *observedMember) bool {
+	return starting(m) && m.report.Agent.Phase == agentapi.Waiting
+}
 
 // hasServed reports whether the ensemble has had a members record, and so a quorum.
 func (seen *observed) hasServed() bool { return seen.record != nil }
@@ -95,7 +97,7 @@ func needsNewPod(pod *corev1.Pod) bool {
 	}
 	for _, ended := range []*corev1.ContainerStateTerminated{status.State.Terminated, status.LastTerminationState.Terminated} {
 		if ended != nil {
-			return ended.ExitCode == member.ExitNeedsNewPod
+			return ended.ExitCode == agentapi.ExitNeedsNewPod
 		}
 	}
 	return false

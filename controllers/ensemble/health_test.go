@@ -12,7 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
@@ -56,7 +56,7 @@ func TestDownNeedsEvidence(t *testing.T) {
 	silent.Status.ContainerStatuses = nil
 	refused := zkclient.Report{Err: fmt.Errorf("dial: %w", syscall.ECONNREFUSED)}
 	preparing := refused
-	preparing.Agent = &member.State{PodUID: "this"}
+	preparing.Agent = &agentapi.State{PodUID: "this"}
 	answers := zkclient.Report{NotServing: true}
 	follows := zkclient.Report{Serving: true, Role: zkclient.Follower, Broadcasting: true}
 	syncs := follows
@@ -155,17 +155,17 @@ func TestAnAnswerCountsOnlyForThePodThatGaveIt(t *testing.T) {
 	said := zkclient.Report{
 		Serving: true, Role: zkclient.Leader, Broadcasting: true, Version: "3.9.5", QuorumSize: 3, SyncedFollowers: 2, LeaderUptime: time.Hour,
 	}
-	with := func(agent *member.State) zkclient.Report {
+	with := func(agent *agentapi.State) zkclient.Report {
 		r := said
 		r.Agent = agent
 		return r
 	}
 	pod := podWith(running)
-	this := with(&member.State{PodUID: "this", Granted: true, ConfigVersion: "1"})
+	this := with(&agentapi.State{PodUID: "this", Granted: true, ConfigVersion: "1"})
 	if diff := cmp.Diff(this, own(this, pod)); diff != "" {
 		t.Error(diff)
 	}
-	for name, agent := range map[string]*member.State{
+	for name, agent := range map[string]*agentapi.State{
 		"another Pod": {PodUID: "another", Granted: true, ConfigVersion: "1", Waiting: "for nothing"}, "no name": {}, "no agent": nil,
 	} {
 		got := own(with(agent), pod)
@@ -178,7 +178,7 @@ func TestAnAnswerCountsOnlyForThePodThatGaveIt(t *testing.T) {
 
 func TestOnlyTheAgentsOwnExitAsksForANewPod(t *testing.T) {
 	t.Parallel()
-	asked := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: member.ExitNeedsNewPod}}
+	asked := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: agentapi.ExitNeedsNewPod}}
 	backOff := podWith(crashing)
 	backOff.Status.ContainerStatuses[0].LastTerminationState = asked
 	again := podWith(running)

@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -75,7 +75,7 @@ func (j *invariants) look() {
 	}
 	var record corev1.ConfigMap
 	if j.w.seen(workload.FormationName("zk"), &record) {
-		switch open := record.Data[member.FormationStateKey] == string(member.FormationOpen); {
+		switch open := record.Data[agentapi.FormationStateKey] == string(agentapi.FormationOpen); {
 		case open && j.closed:
 			j.violated("the formation record was closed and is open again")
 		case !open:
@@ -131,7 +131,7 @@ func (j *invariants) spec() *v1alpha1.ZooKeeperEnsemble {
 func (j *invariants) created(o client.Object, err error) error {
 	j.w.Helper()
 	record, ok := o.(*corev1.ConfigMap)
-	if err != nil || !ok || record.Data[member.FormationStateKey] != string(member.FormationOpen) {
+	if err != nil || !ok || record.Data[agentapi.FormationStateKey] != string(agentapi.FormationOpen) {
 		return err
 	}
 	bound := slices.ContainsFunc(j.w.claims(), func(c corev1.PersistentVolumeClaim) bool { return c.Status.Phase == corev1.ClaimBound })
@@ -293,9 +293,9 @@ func (j *invariants) sized(set *appsv1ac.StatefulSetApplyConfiguration, do func(
 	var record corev1.ConfigMap
 	founds := existed && *before.Spec.Replicas == 0 && truth.Voter(nobody) // nothing was ever committed that could be recorded
 	if existed && !founds && size > *before.Spec.Replicas && (!j.w.get(workload.MembersName("zk"), &record) ||
-		record.Data[member.MembershipKey] != truth.String()) {
+		record.Data[agentapi.MembershipKey] != truth.String()) {
 		j.violated("%s was raised from %d to %d replicas while the members record says %q and the servers %q",
-			*set.Name, *before.Spec.Replicas, size, record.Data[member.MembershipKey], truth.String())
+			*set.Name, *before.Spec.Replicas, size, record.Data[agentapi.MembershipKey], truth.String())
 	}
 	if existed && size < *before.Spec.Replicas {
 		j.leave(group, size)
@@ -341,9 +341,9 @@ func (j *invariants) leave(g plan.Group, size int32) {
 func (j *invariants) reconfigured(before, after zkconfig.Membership) {
 	j.w.Helper()
 	var record corev1.ConfigMap
-	if !j.w.get(workload.MembersName("zk"), &record) || record.Data[member.MembershipKey] != before.String() {
+	if !j.w.get(workload.MembersName("zk"), &record) || record.Data[agentapi.MembershipKey] != before.String() {
 		j.violated("the membership was changed while the members record says %q and the servers said %q",
-			record.Data[member.MembershipKey], before.String())
+			record.Data[agentapi.MembershipKey], before.String())
 	}
 	if keeper, acting := j.w.keeper(), j.acting.r.Settings.Operator(); keeper != acting {
 		j.violated("%s changed the membership of an ensemble that %s keeps", acting, keeper)
@@ -469,11 +469,11 @@ func (j *invariants) ends(e *v1alpha1.ZooKeeperEnsemble) {
 		j.violated("in the end, %s", wrong)
 	}
 	var formation, members corev1.ConfigMap
-	if !j.w.get(workload.FormationName("zk"), &formation) || formation.Data[member.FormationStateKey] != string(member.FormationClosed) {
+	if !j.w.get(workload.FormationName("zk"), &formation) || formation.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
 		j.violated("in the end, the formation record is not closed: %v", formation.Data)
 	}
-	if truth := j.w.servers.Membership().String(); !j.w.get(workload.MembersName("zk"), &members) || members.Data[member.MembershipKey] != truth {
-		j.violated("in the end, the members record says %q and the servers %q", members.Data[member.MembershipKey], truth)
+	if truth := j.w.servers.Membership().String(); !j.w.get(workload.MembersName("zk"), &members) || members.Data[agentapi.MembershipKey] != truth {
+		j.violated("in the end, the members record says %q and the servers %q", members.Data[agentapi.MembershipKey], truth)
 	}
 	if got, want := len(e.Status.Members), int(e.Spec.Replicas+e.Spec.Observers.Replicas); got != want {
 		j.violated("in the end, the status tells of %d members, not of %d", got, want)

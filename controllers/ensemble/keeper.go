@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Operator is how this operator is named by the ensembles that it keeps. All Pods
@@ -74,7 +74,7 @@ func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEns
 			continue
 		}
 		closed := record.DeepCopy()
-		closed.Data[member.FormationStateKey] = string(member.FormationClosed)
+		closed.Data[agentapi.FormationStateKey] = string(agentapi.FormationClosed)
 		return r.Change(ctx, record, closed)
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // What was restored names the operator of the cluster that it was saved in. Another
@@ -29,7 +29,7 @@ func TestWhatWasRestoredIsHandedOver(t *testing.T) {
 			return []client.Object{saved[*corev1.ConfigMap](t, all, "zk-formation")}
 		},
 		"an open record": func(all []client.Object) []client.Object {
-			saved[*corev1.ConfigMap](t, all, "zk-formation").Data[member.FormationStateKey] = string(member.FormationOpen)
+			saved[*corev1.ConfigMap](t, all, "zk-formation").Data[agentapi.FormationStateKey] = string(agentapi.FormationOpen)
 			return nil
 		},
 	} {
@@ -93,7 +93,7 @@ func TestAnOpenRecordIsClosedByWhoeverSeesIt(t *testing.T) {
 			e := h.ensemble(3)
 			h.awaitSettled(e)
 			record := saved[*corev1.ConfigMap](t, h.save(&corev1.ConfigMapList{}), workload.FormationName("zk"))
-			record.Data[member.FormationStateKey] = string(member.FormationOpen)
+			record.Data[agentapi.FormationStateKey] = string(agentapi.FormationOpen)
 			h.invariants.closed = false // it is the test that opens the record
 			b := h.movedTo(e, []client.Object{record}, func(*Settings) {})
 			*e = *h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = c.mode })

@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -45,11 +45,11 @@ func (seen *observed) findLife() {
 func (seen *observed) hasData() bool { return seen.record != nil || seen.earlierRecord != nil }
 
 // lifeOf is the life of a record, which may be nil. One that cannot be read is of the first.
-func lifeOf(record *corev1.ConfigMap) member.Life {
+func lifeOf(record *corev1.ConfigMap) agentapi.Life {
 	if record == nil {
 		return 0
 	}
-	life, _ := member.ParseLife(record.Data[member.LifeKey])
+	life, _ := agentapi.ParseLife(record.Data[agentapi.LifeKey])
 	return life
 }
 
@@ -154,7 +154,7 @@ func (seen *observed) observeDisks() {
 }
 
 // disk is what the agent says of the volumes of a member whose server serves nobody, nil where nothing is known.
-func (m *observedMember) disk() *member.Disk {
+func (m *observedMember) disk() *agentapi.Disk {
 	if m.report.Agent == nil || m.report.Serving || !m.answers() {
 		return nil
 	}
@@ -220,7 +220,7 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 		return err
 	}
 	in := seen.input
-	in.Life = member.Life(first.Epoch())
+	in.Life = agentapi.Life(first.Epoch())
 	begun := seen.formation.DeepCopy()
 	begun.Data = workload.LifeRecord(in, d.Ordinal, survivor).Data
 	if d.Reason == plan.RestoreBegins {

@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -49,7 +49,7 @@ func (s *servers) awaitsLife(ctx context.Context) bool {
 func (s *servers) holds(id int64, last string) {
 	s.become(id, zkclienttest.Electing)
 	state := *s.Agent(id)
-	state.Disk, state.Granted = &member.Disk{Last: last}, false
+	state.Disk, state.Granted = &agentapi.Disk{Last: last}, false
 	if last != "" {
 		state.Disk.Voters = []int64{1, 2, 3}
 	}
@@ -78,12 +78,12 @@ func (h *harness) recoverFrom(e *v1alpha1.ZooKeeperEnsemble, value string) {
 }
 
 // untilLifeWaits waits until the Pods of a life after a given one wait for its data.
-func (h *harness) untilLifeWaits(after member.Life) {
+func (h *harness) untilLifeWaits(after agentapi.Life) {
 	h.Helper()
 	h.untilLifeWaitsWith(after, 3)
 }
 
-func (h *harness) untilLifeWaitsWith(after member.Life, pods int) {
+func (h *harness) untilLifeWaitsWith(after agentapi.Life, pods int) {
 	h.Helper()
 	h.eventually("the Pods of a new life run", func() bool {
 		h.servers.mu.Lock()
@@ -102,7 +102,7 @@ func (h *harness) fill() {
 func recovered(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	value := h.loseMajority(e)
-	life := member.Life(e.Status.Life)
+	life := agentapi.Life(e.Status.Life)
 	h.recoverFrom(e, value)
 	h.untilLifeWaits(life)
 	h.fill()
@@ -184,8 +184,8 @@ func TestALifeFromItsBeginning(t *testing.T) {
 	h.recoverFrom(e, h.loseMajority(e))
 	h.untilLifeWaits(0)
 	formation, service := &corev1.ConfigMap{}, &corev1.Service{}
-	if h.get("zk-formation", formation); !strings.HasPrefix(formation.Data[member.FormationServersKey], "server.3=zk-2.") ||
-		strings.Count(formation.Data[member.FormationServersKey], "server.") != 1 || formation.Data[member.FormationSurvivorKey] != "0x500000007" {
+	if h.get("zk-formation", formation); !strings.HasPrefix(formation.Data[agentapi.FormationServersKey], "server.3=zk-2.") ||
+		strings.Count(formation.Data[agentapi.FormationServersKey], "server.") != 1 || formation.Data[agentapi.FormationSurvivorKey] != "0x500000007" {
 		t.Errorf("the life begins with %v", formation.Data)
 	}
 	if image := h.pods()["zk-0"].Spec.InitContainers[0].Image; image != "agent:2" {
@@ -207,15 +207,15 @@ func TestALifeFromItsBeginning(t *testing.T) {
 		t.Helper()
 		h.awaitSettled(e)
 		members := &corev1.ConfigMap{}
-		if !h.get("zk-formation", formation) || !h.get("zk-members", members) || e.Status.Life != life || lifeOf(formation) != member.Life(life) ||
-			lifeOf(members) != member.Life(life) || formation.Data[member.FormationDataKey] != "" {
+		if !h.get("zk-formation", formation) || !h.get("zk-members", members) || e.Status.Life != life || lifeOf(formation) != agentapi.Life(life) ||
+			lifeOf(members) != agentapi.Life(life) || formation.Data[agentapi.FormationDataKey] != "" {
 			t.Fatalf("after %s the life is %d and not %d: %v, %v", after, e.Status.Life, life, formation.Data, members.Data)
 		}
 	}
 	h.drop("zk-formation", &corev1.ConfigMap{})
 	h.drop("zk-members", &corev1.ConfigMap{})
 	goesOn("both records were deleted")
-	formation.Data = map[string]string{member.FormationStateKey: string(member.FormationClosed)}
+	formation.Data = map[string]string{agentapi.FormationStateKey: string(agentapi.FormationClosed)}
 	if err := h.Update(t.Context(), formation); err != nil {
 		t.Fatal(err)
 	}

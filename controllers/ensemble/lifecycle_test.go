@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func TestAnEnsembleIsFormed(t *testing.T) {
@@ -26,12 +26,12 @@ func TestAnEnsembleIsFormed(t *testing.T) {
 	h.untilReady(e)
 
 	formation, members := &corev1.ConfigMap{}, &corev1.ConfigMap{}
-	if !h.get("zk-formation", formation) || formation.Data[member.FormationStateKey] != string(member.FormationClosed) {
+	if !h.get("zk-formation", formation) || formation.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
 		t.Errorf("the formation record must be closed in a formed ensemble, not %v", formation.Data)
 	}
-	if !h.get("zk-members", members) || members.Data[member.MembershipKey] != h.servers.Membership().String() {
+	if !h.get("zk-members", members) || members.Data[agentapi.MembershipKey] != h.servers.Membership().String() {
 		t.Errorf("the members record must hold what the servers committed:\ngot  %q\nwant %q",
-			members.Data[member.MembershipKey], h.servers.Membership().String())
+			members.Data[agentapi.MembershipKey], h.servers.Membership().String())
 	}
 	for name, object := range map[string]client.Object{
 		"zk": &corev1.Service{}, "zk-servers": &corev1.Service{}, "zk-superuser": &corev1.Secret{},
@@ -63,7 +63,7 @@ func TestTheClientServiceComesAfterTheRecordIsClosed(t *testing.T) {
 		return h.reason(e, v1alpha1.ConditionAvailable, metav1.ConditionFalse) == v1alpha1.ReasonForming
 	})
 	formation := &corev1.ConfigMap{}
-	if !h.get("zk-formation", formation) || formation.Data[member.FormationStateKey] != string(member.FormationOpen) {
+	if !h.get("zk-formation", formation) || formation.Data[agentapi.FormationStateKey] != string(agentapi.FormationOpen) {
 		t.Errorf("the record must be open until a majority has saved its grant, not %v", formation.Data)
 	}
 	if h.get("zk", &corev1.Service{}) {
@@ -93,7 +93,7 @@ func TestWhatWasDeletedIsRepaired(t *testing.T) {
 	h.repairs("zk", &policyv1.PodDisruptionBudget{})
 	h.repairs("zk", &appsv1.StatefulSet{})
 	h.repairs("zk-formation", &formation)
-	if got := formation.Data[member.FormationStateKey]; got != string(member.FormationClosed) {
+	if got := formation.Data[agentapi.FormationStateKey]; got != string(agentapi.FormationClosed) {
 		t.Errorf("a formation record that is restored must be closed, not %q", got)
 	}
 	h.untilReady(e)

@@ -2,18 +2,18 @@ package ensemble
 
 import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // diagnosis is the agent's explanation of why the server does not serve, empty if there is none. The
 // server's own answer can be newer than the agent's, and then overrules it.
-func (m *observedMember) diagnosis() member.Diagnosis {
+func (m *observedMember) diagnosis() agentapi.Diagnosis {
 	agent := m.report.Agent
 	if agent == nil || agent.Diagnosis == nil || m.report.Serving {
-		return member.Diagnosis{}
+		return agentapi.Diagnosis{}
 	}
-	if reason := agent.Diagnosis.Reason; m.report.NotServing && (reason == member.Loading || reason == member.LoadTimeout) {
-		return member.Diagnosis{}
+	if reason := agent.Diagnosis.Reason; m.report.NotServing && (reason == agentapi.Loading || reason == agentapi.LoadTimeout) {
+		return agentapi.Diagnosis{}
 	}
 	return *agent.Diagnosis
 }
@@ -22,13 +22,13 @@ func (m *observedMember) diagnosis() member.Diagnosis {
 // long the others have served without it; the agent limits the time.
 func (m *observedMember) loads() bool {
 	reason := m.diagnosis().Reason
-	return reason == member.Loading || reason == member.Reloading || reason == member.Synchronizing
+	return reason == agentapi.Loading || reason == agentapi.Reloading || reason == agentapi.Synchronizing
 }
 
 // loadsAbandonedRevision reports whether a server that has never answered belongs to a revision that
 // never served and is no longer wanted. The revision may be why it hangs, and it has no vote to lose.
 func (m *observedMember) loadsAbandonedRevision() bool {
-	return m.diagnosis().Reason == member.Loading && m.Revision == plan.Outdated && m.NeverServed && !m.Ran
+	return m.diagnosis().Reason == agentapi.Loading && m.Revision == plan.Outdated && m.NeverServed && !m.Ran
 }
 
 // deadlineMessage explains ProgressDeadlineExceeded. It blames the spec only if a late member does

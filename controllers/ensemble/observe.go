@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -36,7 +36,7 @@ type observed struct {
 	clientsCame    bool                                    // the client Service is there, looked for where a backup's record is lost
 	record         *corev1.ConfigMap                       // members record, nil when there is none
 	earlierRecord  *corev1.ConfigMap                       // stands in its place, and is of an earlier life
-	life           member.Life                             // of the ensemble
+	life           agentapi.Life                           // of the ensemble
 	restore        *v1alpha1.ZooKeeperRestore              // that asks to end it, nil when none does
 	superuser      *corev1.Secret                          // nil when there is none
 	recalls        int                                     // how many passes ago it was read

@@ -10,7 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -51,7 +51,7 @@ func (seen *observed) knowsSuperuser(leader *observedMember) bool {
 	if seen.superuser == nil {
 		return true // it is made anew in this pass, and nothing else is done
 	}
-	hash := workload.SuperuserHash(string(seen.superuser.Data[member.Digest]))
+	hash := workload.SuperuserHash(string(seen.superuser.Data[agentapi.Digest]))
 	return leader.pod.Annotations[workload.SuperuserHashAnnotation] == hash
 }
 

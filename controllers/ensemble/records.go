@@ -10,7 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -29,31 +29,31 @@ func (seen *observed) readFormation() {
 
 // isOpenRecord reports whether an agent would give a blank volume a vote by a formation record.
 func isOpenRecord(record *corev1.ConfigMap) bool {
-	return record.Data[member.FormationStateKey] == string(member.FormationOpen)
+	return record.Data[agentapi.FormationStateKey] == string(agentapi.FormationOpen)
 }
 
 // readFounders reads who the first servers are, and whether they may vote.
 func (seen *observed) readFounders() {
 	f, data := &seen.facts, seen.formation.Data
-	founders, err := zkconfig.ParseMembership(data[member.FormationServersKey])
+	founders, err := zkconfig.ParseMembership(data[agentapi.FormationServersKey])
 	if err != nil {
-		seen.noteFormationUnreadable(member.FormationServersKey, err)
+		seen.noteFormationUnreadable(agentapi.FormationServersKey, err)
 		return
 	}
-	switch state := member.FormationState(data[member.FormationStateKey]); {
-	case cmp.Or(data[member.LifeKey], "0") != seen.life.String(), seen.life > 0 && state == member.FormationOpen:
-		seen.noteFormationUnreadable(member.LifeKey, fmt.Errorf("the ensemble is in life %s, in which no blank volume votes", seen.life))
+	switch state := agentapi.FormationState(data[agentapi.FormationStateKey]); {
+	case cmp.Or(data[agentapi.LifeKey], "0") != seen.life.String(), seen.life > 0 && state == agentapi.FormationOpen:
+		seen.noteFormationUnreadable(agentapi.LifeKey, fmt.Errorf("the ensemble is in life %s, in which no blank volume votes", seen.life))
 		return
-	case state == member.FormationOpen && len(founders.Voters()) == 0:
-		seen.noteFormationUnreadable(member.FormationServersKey, errNoVoter)
+	case state == agentapi.FormationOpen && len(founders.Voters()) == 0:
+		seen.noteFormationUnreadable(agentapi.FormationServersKey, errNoVoter)
 		return
-	case state == member.FormationOpen:
+	case state == agentapi.FormationOpen:
 		f.Formation = plan.Open
-	case state != member.FormationClosed:
-		seen.noteFormationUnreadable(member.FormationStateKey, fmt.Errorf("%q is neither %s nor %s", state, member.FormationOpen, member.FormationClosed))
+	case state != agentapi.FormationClosed:
+		seen.noteFormationUnreadable(agentapi.FormationStateKey, fmt.Errorf("%q is neither %s nor %s", state, agentapi.FormationOpen, agentapi.FormationClosed))
 		return
 	}
-	f.Founders, f.FromBackup = int32(len(founders.Voters())), data[member.FormationDataKey] == member.FormationBackup
+	f.Founders, f.FromBackup = int32(len(founders.Voters())), data[agentapi.FormationDataKey] == agentapi.FormationBackup
 	if f.FromBackup && f.Founders == 1 {
 		f.Life.Founder = int32(min(max(founders.Voters()[0].ID-workload.VoterID(seen.ensemble, 0), 0), v1alpha1.MaxReplicas-1))
 	}
@@ -67,7 +67,7 @@ func (seen *observed) noteFormationUnreadable(key string, err error) {
 // one that was never written: the ensemble has served, and must be asked. Neither
 // is one that names somebody else's server, which no operator writes.
 func (seen *observed) readMembers() {
-	recorded, err := zkconfig.ParseMembership(seen.record.Data[member.MembershipKey])
+	recorded, err := zkconfig.ParseMembership(seen.record.Data[agentapi.MembershipKey])
 	known, strangers := membership(seen.ensemble, workload.DomainOf(seen.ensemble, recorded), recorded)
 	switch {
 	case err != nil:
@@ -79,7 +79,7 @@ func (seen *observed) readMembers() {
 		err = fmt.Errorf("it names what is no member of this ensemble: %s", describeServers(strangers))
 	}
 	if err != nil {
-		seen.facts.Unreadable, seen.recordUnreadable = true, cannotRead(seen.record, member.MembershipKey, err)
+		seen.facts.Unreadable, seen.recordUnreadable = true, cannotRead(seen.record, agentapi.MembershipKey, err)
 		return
 	}
 	seen.recorded, seen.facts.Record = recorded, known

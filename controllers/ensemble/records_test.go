@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -59,13 +59,13 @@ func (h *harness) mended(e *v1alpha1.ZooKeeperEnsemble, before map[string]*corev
 
 // unreadableMembers are members records from which nobody can be told.
 var unreadableMembers = map[string]map[string]string{
-	"garbage":   {member.MembershipKey: "garbage"},
-	"no voters": {member.MembershipKey: "version=1"},
+	"garbage":   {agentapi.MembershipKey: "garbage"},
+	"no voters": {agentapi.MembershipKey: "version=1"},
 	"observers only": {
-		member.MembershipKey: "server.101=zk-observers-0.zk-servers.default.svc.cluster.local:2888:3888:observer;0.0.0.0:2181\nversion=1",
+		agentapi.MembershipKey: "server.101=zk-observers-0.zk-servers.default.svc.cluster.local:2888:3888:observer;0.0.0.0:2181\nversion=1",
 	},
 	"an impossible version": {
-		member.MembershipKey: "server.1=zk-0.zk-servers.default.svc.cluster.local:2888:3888:participant;0.0.0.0:2181\nversion=7fffffffffffffff",
+		agentapi.MembershipKey: "server.1=zk-0.zk-servers.default.svc.cluster.local:2888:3888:participant;0.0.0.0:2181\nversion=7fffffffffffffff",
 	},
 	"no key":  {"else": "x"},
 	"nothing": nil,
@@ -97,7 +97,7 @@ func TestAnUnreadableMembersRecordStallsWhereNobodyCanBeAsked(t *testing.T) {
 				h.servers.become(id, zkclienttest.Electing)
 			}
 			h.untilStalls(e, v1alpha1.ReasonRecordUnreadable)
-			if !says(e, "ConfigMap zk-members", member.MembershipKey, "delete") {
+			if !says(e, "ConfigMap zk-members", agentapi.MembershipKey, "delete") {
 				t.Errorf("the status must name the record, its key and what to do: %s", e.Status.Activity)
 			}
 			if got := h.reason(e, v1alpha1.ConditionAvailable, metav1.ConditionFalse); got != v1alpha1.ReasonRecordUnreadable {
@@ -124,10 +124,10 @@ func TestAnUnreadableMembersRecordStallsWhereNobodyCanBeAsked(t *testing.T) {
 func TestAnUnreadableFormationRecordIsClosed(t *testing.T) {
 	t.Parallel()
 	for name, data := range map[string]map[string]string{
-		"garbage":              {member.FormationStateKey: "closed", member.FormationServersKey: "garbage"},
-		"garbage that is open": {member.FormationStateKey: "open", member.FormationServersKey: "garbage"},
-		"open for nobody":      {member.FormationStateKey: "open"},
-		"another state":        {member.FormationStateKey: "ajar"},
+		"garbage":              {agentapi.FormationStateKey: "closed", agentapi.FormationServersKey: "garbage"},
+		"garbage that is open": {agentapi.FormationStateKey: "open", agentapi.FormationServersKey: "garbage"},
+		"open for nobody":      {agentapi.FormationStateKey: "open"},
+		"another state":        {agentapi.FormationStateKey: "ajar"},
 		"nothing":              nil,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -136,8 +136,8 @@ func TestAnUnreadableFormationRecordIsClosed(t *testing.T) {
 			h.invariants.closed = false // it is the test that opens it
 			h.eventually("the record is closed and can be read", func() bool {
 				var record corev1.ConfigMap
-				return h.get("zk-formation", &record) && record.Data[member.FormationStateKey] == string(member.FormationClosed) &&
-					record.Data[member.FormationServersKey] != "garbage"
+				return h.get("zk-formation", &record) && record.Data[agentapi.FormationStateKey] == string(agentapi.FormationClosed) &&
+					record.Data[agentapi.FormationServersKey] != "garbage"
 			})
 			h.mended(e, before)
 		})
@@ -159,11 +159,11 @@ func TestARecordThatIsOpenedAgainIsClosed(t *testing.T) {
 	h.untilWaits(e, v1alpha1.ReasonQuorumLost)
 	h.invariants.closed = false // it is the test that opens it
 	h.editRecord("zk-formation", map[string]string{
-		member.FormationStateKey: string(member.FormationOpen), member.FormationServersKey: h.servers.Membership().Lines(),
+		agentapi.FormationStateKey: string(agentapi.FormationOpen), agentapi.FormationServersKey: h.servers.Membership().Lines(),
 	})
 	h.eventually("the record is closed", func() bool {
 		var record corev1.ConfigMap
-		return h.get("zk-formation", &record) && record.Data[member.FormationStateKey] == string(member.FormationClosed)
+		return h.get("zk-formation", &record) && record.Data[agentapi.FormationStateKey] == string(agentapi.FormationClosed)
 	})
 	for _, id := range []int64{1, 2, 3} {
 		h.servers.become(id, zkclienttest.Up)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // available reports whether clients are said to be served, for a reason.
@@ -79,7 +79,7 @@ func TestAConflictKeepsNoFormationOpen(t *testing.T) {
 	h.servers.hold(false)
 	h.eventually("the formation record is closed", func() bool {
 		var record corev1.ConfigMap
-		return h.get(workload.FormationName("zk"), &record) && record.Data[member.FormationStateKey] == string(member.FormationClosed)
+		return h.get(workload.FormationName("zk"), &record) && record.Data[agentapi.FormationStateKey] == string(agentapi.FormationClosed)
 	})
 	h.untilStalls(e, v1alpha1.ReasonNameConflict)
 	if h.get("zk", foreign); foreign.ResourceVersion != version {

@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // refuses has the API server refuse the budget permanently, which is missing.
@@ -52,7 +52,7 @@ var stepsUnderRefusal = map[plan.Action]stepUnderRefusal{
 		h.refuses()
 		return h.ensemble(3), func() bool {
 			var record corev1.ConfigMap
-			return h.get(workload.FormationName("zk"), &record) && record.Data[member.FormationStateKey] == string(member.FormationClosed)
+			return h.get(workload.FormationName("zk"), &record) && record.Data[agentapi.FormationStateKey] == string(agentapi.FormationClosed)
 		}
 	}},
 	plan.BeginLife: {waits: true, next: func(h *harness) (*v1alpha1.ZooKeeperEnsemble, func() bool) {

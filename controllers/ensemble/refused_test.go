@@ -17,7 +17,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // forbid has the API server refuse, permanently, every write of that verb and kind,
@@ -50,8 +50,8 @@ func (h *harness) untilSafe() {
 	h.Helper()
 	h.eventually("the formation is closed and the members are recorded", func() bool {
 		var formation, members corev1.ConfigMap
-		return h.get(workload.FormationName("zk"), &formation) && formation.Data[member.FormationStateKey] == string(member.FormationClosed) &&
-			h.get(workload.MembersName("zk"), &members) && members.Data[member.MembershipKey] == h.servers.Membership().String()
+		return h.get(workload.FormationName("zk"), &formation) && formation.Data[agentapi.FormationStateKey] == string(agentapi.FormationClosed) &&
+			h.get(workload.MembersName("zk"), &members) && members.Data[agentapi.MembershipKey] == h.servers.Membership().String()
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperrestores,verbs=get;list;watch
@@ -52,7 +52,7 @@ func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
 
 // capacity is what the members have for a restored tree.
 func (seen *observed) capacity() workload.Capacity {
-	room := workload.Capacity{Config: seen.config, Serves: seen.facts.MayServe(), Free: map[string]*member.Free{}}
+	room := workload.Capacity{Config: seen.config, Serves: seen.facts.MayServe(), Free: map[string]*agentapi.Free{}}
 	for i := range seen.members {
 		if m := &seen.members[i]; m.report.Agent != nil {
 			room.Free[m.pod.Name] = m.report.Agent.Free

@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // askRestore creates a ZooKeeperRestore of a file, or of an archive, and waits until the cache has it.
@@ -40,7 +40,7 @@ func restoredInPlace(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	life := e.Status.Life
 	restore := h.askRestore(v1alpha1.Confirmation(e, life), nil)
-	h.untilLifeWaits(member.Life(life))
+	h.untilLifeWaits(agentapi.Life(life))
 	h.fill()
 	if h.awaitSettled(e); e.Status.RestoreUID != string(restore.UID) {
 		h.Errorf("the life began with %q, and not with %s", e.Status.RestoreUID, restore.UID)
@@ -88,7 +88,7 @@ func TestNoMemberIsStoppedForARestoreThatIsNotDue(t *testing.T) {
 // tellsFree has the agent of a server tell of so many bytes.
 func (s *servers) tellsFree(id, bytes int64) {
 	state := *s.Agent(id)
-	state.Free = &member.Free{Data: bytes, Log: bytes}
+	state.Free = &agentapi.Free{Data: bytes, Log: bytes}
 	s.SetAgent(id, &state)
 }
 
@@ -229,7 +229,7 @@ func TestTheWayBackFromARestore(t *testing.T) {
 	h.untilLifeWaits(0)
 	for id, last := range map[int64]string{1: "0x500000006", 2: "0x500000007", 3: "0x500000006"} {
 		state := *h.servers.Agent(id)
-		state.Disk = &member.Disk{Last: last, Earlier: true}
+		state.Disk = &agentapi.Disk{Last: last, Earlier: true}
 		h.servers.SetAgent(id, &state)
 	}
 	life := lifeOf(h.servers.formationRecord(t.Context()))
@@ -240,7 +240,7 @@ func TestTheWayBackFromARestore(t *testing.T) {
 	})
 	h.recoverFrom(e, value)
 	h.untilLifeWaits(life)
-	if record := (&corev1.ConfigMap{}); !h.get("zk-formation", record) || record.Data[member.FormationSurvivorKey] != "0x500000007" || record.Data[restoreKey] != "" {
+	if record := (&corev1.ConfigMap{}); !h.get("zk-formation", record) || record.Data[agentapi.FormationSurvivorKey] != "0x500000007" || record.Data[restoreKey] != "" {
 		t.Errorf("the life begins with %v", record.Data)
 	}
 	h.fill()

@@ -15,7 +15,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // owned are the kinds of which an ensemble owns objects, in the order in which tools
@@ -108,8 +108,8 @@ func (j *invariants) closesFirst(a attempt) {
 		!j.w.get(workload.FormationName("zk"), record) {
 		return
 	}
-	if len(record.OwnerReferences) == 0 && record.Data[member.FormationStateKey] != string(member.FormationClosed) {
-		j.violated("%s is decided beside a formation record that was restored and is %q", a, record.Data[member.FormationStateKey])
+	if len(record.OwnerReferences) == 0 && record.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
+		j.violated("%s is decided beside a formation record that was restored and is %q", a, record.Data[agentapi.FormationStateKey])
 	}
 }
 
@@ -134,7 +134,7 @@ func restoredOpen(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	objects := h.save(owned()...)
 	record := saved[*corev1.ConfigMap](h.TB, objects, workload.FormationName("zk"))
-	record.Data[member.FormationStateKey] = string(member.FormationOpen)
+	record.Data[agentapi.FormationStateKey] = string(agentapi.FormationOpen)
 	h.invariants.closed = false // it is the test that opens it
 	h.restoredWith(e, objects)
 }

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // sightings remembers since when each member has looked as it does. The times that
@@ -70,7 +70,7 @@ func (w *sightings) update(ensemble types.UID, members []observedMember, now tim
 // the contrary either.
 func (m *observedMember) appearance() string {
 	switch {
-	case m.diagnosis().Reason == member.Reloading: // it gets the full time to rejoin afterwards
+	case m.diagnosis().Reason == agentapi.Reloading: // it gets the full time to rejoin afterwards
 		return "reloading"
 	case m.report.NotServing:
 		return "not serving since its start at " + m.started().String()

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func TestPausedMeansThatOnlyTheStatusIsWritten(t *testing.T) {
@@ -112,7 +112,7 @@ func TestKeptVolumesAreNeverFormedAnew(t *testing.T) {
 	h.ensemble(3)
 	var formation corev1.ConfigMap
 	h.eventually("the formation record exists", func() bool { return h.get("zk-formation", &formation) })
-	if got := formation.Data[member.FormationStateKey]; got != string(member.FormationClosed) {
+	if got := formation.Data[agentapi.FormationStateKey]; got != string(agentapi.FormationClosed) {
 		t.Errorf("beside a kept volume the record must be created closed, not %q", got)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // An old operator that does not know yet that it was replaced, a new one, caches
@@ -119,7 +119,7 @@ func TestAnEmptyCacheIsNoProof(t *testing.T) {
 	h.operators = []*operator{blind}
 	var formation corev1.ConfigMap
 	h.eventually("there is a formation record", func() bool { return h.seen("zk-formation", &formation) })
-	if got := formation.Data[member.FormationStateKey]; got != string(member.FormationClosed) {
+	if got := formation.Data[agentapi.FormationStateKey]; got != string(agentapi.FormationClosed) {
 		t.Errorf("the formation record is %q beside kept volumes", got)
 	}
 	h.operators = seeing

@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -65,7 +65,7 @@ func (r *Reconciler) input(seen *observed) workload.Input {
 	in.PreferClose = r.Settings.Kubernetes.Before(hasPreferSameZone)
 	in.Complete, in.Served = seen.complete(), seen.hasServed()
 	if seen.superuser != nil {
-		in.SuperuserHash = workload.SuperuserHash(string(seen.superuser.Data[member.Digest]))
+		in.SuperuserHash = workload.SuperuserHash(string(seen.superuser.Data[agentapi.Digest]))
 	}
 	in.RequestCap = seen.requestCap()
 	in.Defaults = seen.defaults(in)
@@ -95,7 +95,7 @@ func (seen *observed) mayComeBack(set *appsv1.StatefulSet) bool {
 func (r *Reconciler) clusterDomain(seen *observed) string {
 	domain := workload.DomainOf(seen.ensemble, seen.recorded)
 	if domain == "" && seen.life > 0 && seen.formation != nil { // the disks of before have it too
-		first, _ := zkconfig.ParseMembership(seen.formation.Data[member.FormationServersKey])
+		first, _ := zkconfig.ParseMembership(seen.formation.Data[agentapi.FormationServersKey])
 		domain = workload.DomainOf(seen.ensemble, first)
 	}
 	if domain == "" && seen.serves() {

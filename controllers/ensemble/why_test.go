@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -238,7 +238,7 @@ func TestAClaimThatWaitsForAKeptVolumeIsARemain(t *testing.T) {
 			e := h.ensemble(3)
 			h.eventually("the ensemble starts, and no blank volume may vote", func() bool {
 				var record corev1.ConfigMap
-				if h.get(workload.FormationName("zk"), &record) && record.Data[member.FormationStateKey] != string(member.FormationClosed) {
+				if h.get(workload.FormationName("zk"), &record) && record.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
 					t.Fatal("blank volumes may vote")
 				}
 				return h.seen("zk-1", &corev1.Pod{})

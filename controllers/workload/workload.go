@@ -11,7 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -30,19 +30,19 @@ const (
 
 // Keys of the records and of the superuser Secret.
 const (
-	FormationStateKey   = member.FormationStateKey
-	FormationServersKey = member.FormationServersKey
-	MembershipKey       = member.MembershipKey
-	SuperuserDigestKey  = member.Digest
+	FormationStateKey   = agentapi.FormationStateKey
+	FormationServersKey = agentapi.FormationServersKey
+	MembershipKey       = agentapi.MembershipKey
+	SuperuserDigestKey  = agentapi.Digest
 )
 
 // FormationState is the state of the formation record.
-type FormationState = member.FormationState
+type FormationState = agentapi.FormationState
 
 // Values of [FormationState].
 const (
-	FormationOpen   = member.FormationOpen
-	FormationClosed = member.FormationClosed
+	FormationOpen   = agentapi.FormationOpen
+	FormationClosed = agentapi.FormationClosed
 )
 
 // Input is everything that the objects depend on.

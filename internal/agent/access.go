@@ -13,9 +13,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/sasl"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -32,11 +32,11 @@ type access struct {
 }
 
 func (a *access) addFlags(flags *flag.FlagSet) {
-	flags.StringVar(&a.tunnel, member.FlagTunnel, "", "address at which the operator is let through to the server")
-	flags.StringVar(&a.required, member.FlagRequire, "", "schemes of which a client needs one, such as sasl,x509")
-	flags.StringVar(&a.sasl, member.FlagSASL, "", "how clients log in: users or kerberos")
-	flags.StringVar(&a.principal, member.FlagPrincipal, "", "the server's principal in Kerberos")
-	flags.StringVar(&a.saslDir, "sasl-dir", member.SASLDir, "mount of the users, or of the keytab")
+	flags.StringVar(&a.tunnel, agentapi.FlagTunnel, "", "address at which the operator is let through to the server")
+	flags.StringVar(&a.required, agentapi.FlagRequire, "", "schemes of which a client needs one, such as sasl,x509")
+	flags.StringVar(&a.sasl, agentapi.FlagSASL, "", "how clients log in: users or kerberos")
+	flags.StringVar(&a.principal, agentapi.FlagPrincipal, "", "the server's principal in Kerberos")
+	flags.StringVar(&a.saslDir, "sasl-dir", agentapi.SASLDir, "mount of the users, or of the keytab")
 }
 
 // prepareAccess gives the server the files and properties by which it knows clients.
@@ -55,20 +55,20 @@ func (s *settings) prepareAccess() error {
 	var config string
 	files := sasl.Read(s.saslDir)
 	switch s.sasl {
-	case member.SASLUsers:
+	case agentapi.SASLUsers:
 		var leftOut error
 		if config, leftOut = sasl.Users(files); leftOut != nil {
 			logf("not all users can log in: %v", leftOut)
 		}
 		set("fips-mode", "false") // in which releases after 3.9.5 refuse DIGEST-MD5
-	case member.SASLKerberos:
+	case agentapi.SASLKerberos:
 		config = sasl.Kerberos(s.saslDir, s.principal, s.PodName+"."+s.HostSuffix)
 	default:
-		return fmt.Errorf("%w: --%s=%s", fs.ErrInvalid, member.FlagSASL, s.sasl)
+		return fmt.Errorf("%w: --%s=%s", fs.ErrInvalid, agentapi.FlagSASL, s.sasl)
 	}
-	s.credentials = member.CredentialsHash(s.superuserDigest(), files)
+	s.credentials = agentapi.CredentialsHash(s.superuserDigest(), files)
 	set("authProvider.sasl", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
-	return os.WriteFile(filepath.Join(s.keys.Installed, member.JAAS), []byte(config), 0o600)
+	return os.WriteFile(filepath.Join(s.keys.Installed, agentapi.JAAS), []byte(config), 0o600)
 }
 
 // dialServer connects to the server in plain text, or with the agent's certificate where a session
@@ -94,7 +94,7 @@ func (s *settings) proveCommit(ctx context.Context, addr string) error {
 
 // superuserDigest is the one that is mounted now, "" where there is none.
 func (s *settings) superuserDigest() string {
-	digest, _ := os.ReadFile(filepath.Join(mounted.Dir(s.SuperuserDir), member.Digest))
+	digest, _ := os.ReadFile(filepath.Join(mount.Dir(s.SuperuserDir), agentapi.Digest))
 	return strings.TrimSpace(string(digest))
 }
 

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -28,20 +28,20 @@ type archivePort struct {
 }
 
 func (a *archivePort) addFlags(flags *flag.FlagSet) {
-	flags.BoolVar(&a.open, member.FlagArchive, false, "answer the archiver, and take a backup from a restore")
-	flags.StringVar(&a.address, "archive-listen", fmt.Sprintf(":%d", member.ArchivePort), "address for these")
+	flags.BoolVar(&a.open, agentapi.FlagArchive, false, "answer the archiver, and take a backup from a restore")
+	flags.StringVar(&a.address, "archive-listen", fmt.Sprintf(":%d", agentapi.ArchivePort), "address for these")
 }
 
 // serveArchive answers whoever has the digest of the super user, until the process ends.
-func (s *settings) serveArchive(ctx context.Context, state func() member.State) error {
+func (s *settings) serveArchive(ctx context.Context, state func() agentapi.State) error {
 	if !s.archive.open {
 		return nil
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+member.TransactionsPath, s.sendTransactions)
-	mux.HandleFunc("GET "+member.BackupPath, alone(&s.archive.basing, s.sendBase))
-	mux.HandleFunc("PUT "+member.BackupPath, alone(&s.moving, s.receiveBackup))
-	mux.HandleFunc("GET "+member.DataPath, func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc("GET "+agentapi.TransactionsPath, s.sendTransactions)
+	mux.HandleFunc("GET "+agentapi.BackupPath, alone(&s.archive.basing, s.sendBase))
+	mux.HandleFunc("PUT "+agentapi.BackupPath, alone(&s.moving, s.receiveBackup))
+	mux.HandleFunc("GET "+agentapi.DataPath, func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, string(s.data(state()))) // whoever asked is gone if this fails
 	})
 	return listen(ctx, s.archive.address, &http.Server{
@@ -51,14 +51,14 @@ func (s *settings) serveArchive(ctx context.Context, state func() member.State) 
 }
 
 // data tells whether the member takes a backup.
-func (s *settings) data(state member.State) member.Data {
+func (s *settings) data(state agentapi.State) agentapi.Data {
 	switch {
 	case s.volumes.awaitsBackup():
-		return member.DataAwaited
-	case state.Phase == member.Running && !state.Blank:
-		return member.DataPresent
+		return agentapi.DataAwaited
+	case state.Phase == agentapi.Running && !state.Blank:
+		return agentapi.DataPresent
 	default:
-		return member.DataUndecided
+		return agentapi.DataUndecided
 	}
 }
 
@@ -81,7 +81,7 @@ func (s *settings) asLeader(w http.ResponseWriter, r *http.Request) (upTo zkfile
 func (s *settings) sendBase(w http.ResponseWriter, r *http.Request) {
 	if _, version, leads := s.asLeader(w, r); leads {
 		plain := r.Clone(r.Context())
-		plain.URL.RawQuery = url.Values{member.BackupVersion: {version}}.Encode()
+		plain.URL.RawQuery = url.Values{agentapi.BackupVersion: {version}}.Encode()
 		s.saveBackup(w, plain)
 	}
 }
@@ -108,7 +108,7 @@ func (s *settings) sendTransactions(w http.ResponseWriter, r *http.Request) {
 	s.archive.tailing.Lock()
 	defer s.archive.tailing.Unlock()
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(tailTimeout)) // fails only with the connection
-	w.Header().Set(member.TransactionsCommitted, wanted.UpTo.String())
+	w.Header().Set(agentapi.TransactionsCommitted, wanted.UpTo.String())
 	w.Header().Set("Content-Type", "application/octet-stream")
 	data, logs := s.Files()
 	switch err := s.archive.tail.Copy(w, data, logs, wanted); {
@@ -123,11 +123,11 @@ func (s *settings) sendTransactions(w http.ResponseWriter, r *http.Request) {
 }
 
 func parseWanted(query url.Values) (wanted zkfiles.Wanted, err error) {
-	wanted.Bytes = member.TransactionsLimit
-	if wanted.After, err = zkfiles.ParseZxid(query.Get(member.TransactionsAfter)); err != nil {
+	wanted.Bytes = agentapi.TransactionsLimit
+	if wanted.After, err = zkfiles.ParseZxid(query.Get(agentapi.TransactionsAfter)); err != nil {
 		return wanted, err
 	}
-	if text := query.Get(member.TransactionsTime); text != "" {
+	if text := query.Get(agentapi.TransactionsTime); text != "" {
 		wanted.Time, err = time.Parse(time.RFC3339, text)
 	}
 	return wanted, err

@@ -14,14 +14,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // openArchive has the member answer the archiver, and returns where.
-func (k *keeper) openArchive(state func() member.State) string {
+func (k *keeper) openArchive(state func() agentapi.State) string {
 	k.Helper()
 	k.archive.open, k.archive.address = true, freeAddress(k.T)
 	k.must(k.serveArchive(k.Context(), state))
@@ -29,7 +29,7 @@ func (k *keeper) openArchive(state func() member.State) string {
 }
 
 func clientOf(password string) link.Client {
-	return link.Client{Digest: func() string { return member.SuperuserDigest(password) }}
+	return link.Client{Digest: func() string { return agentapi.SuperuserDigest(password) }}
 }
 
 func TestTheArchivePortIsClosedWithoutItsFlag(t *testing.T) {
@@ -45,7 +45,7 @@ func TestTheArchivePortIsClosedWithoutItsFlag(t *testing.T) {
 func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
-	address := k.openArchive(func() member.State { return member.State{} })
+	address := k.openArchive(func() agentapi.State { return agentapi.State{} })
 	lets := func(c link.Client) bool { return second(c.Data(t.Context(), address)) == nil }
 	if !lets(clientOf(password)) || lets(clientOf("guess")) {
 		t.Error("the digest does not decide")
@@ -55,12 +55,12 @@ func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
 	k.must(err)
 	for _, shown := range [][]tls.Certificate{nil, foreign.Certificates} {
 		stranger := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: shown}}}
-		if response, err := stranger.Get("https://" + address + member.DataPath); err == nil {
+		if response, err := stranger.Get("https://" + address + agentapi.DataPath); err == nil {
 			t.Errorf("a stranger with %d keys gets %s", len(shown), response.Status)
 		}
 	}
-	digest := filepath.Join(k.SuperuserDir, member.Digest)
-	k.must(os.WriteFile(digest, []byte(member.SuperuserDigest("new")), 0o600))
+	digest := filepath.Join(k.SuperuserDir, agentapi.Digest)
+	k.must(os.WriteFile(digest, []byte(agentapi.SuperuserDigest("new")), 0o600))
 	if lets(clientOf(password)) || !lets(clientOf("new")) {
 		t.Error("a new digest does not count")
 	}
@@ -116,12 +116,12 @@ func TestABaseKeepsNobodyWaiting(t *testing.T) {
 		return nil
 	}
 	address, client := k.openArchive(nil), clientOf(password)
-	base := make(chan backup.Manifest)
+	base := make(chan backupfile.Manifest)
 	go func() {
 		defer close(base)
 		if tar, err := client.Base(t.Context(), address); err == nil {
 			defer tar.Close()
-			m, _ := backup.Peek(bufio.NewReader(tar))
+			m, _ := backupfile.Peek(bufio.NewReader(tar))
 			base <- m
 		}
 	}()
@@ -148,28 +148,28 @@ func TestARestoreIsToldWhetherToSend(t *testing.T) {
 	saved, err := io.ReadAll(tar)
 	from.must(errors.Join(err, tar.Close()))
 
-	var state atomic.Pointer[member.State]
-	address := to.openArchive(func() member.State { return *state.Load() })
-	is := func(s member.State, want member.Data) {
+	var state atomic.Pointer[agentapi.State]
+	address := to.openArchive(func() agentapi.State { return *state.Load() })
+	is := func(s agentapi.State, want agentapi.Data) {
 		t.Helper()
 		state.Store(&s)
 		if got, err := client.Data(t.Context(), address); got != want {
 			t.Errorf("%+v: %q, %v", s, got, err)
 		}
 	}
-	is(member.State{Phase: member.Preparing}, member.DataUndecided)
-	is(member.State{Phase: member.Running, Blank: true}, member.DataUndecided)
+	is(agentapi.State{Phase: agentapi.Preparing}, agentapi.DataUndecided)
+	is(agentapi.State{Phase: agentapi.Running, Blank: true}, agentapi.DataUndecided)
 	if _, err := client.Send(t.Context(), address, "0", bytes.NewReader(saved)); err == nil {
 		t.Error("a member takes a backup that it does not await")
 	}
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
-	is(member.State{Phase: member.Waiting, Blank: true, AwaitsBackup: true}, member.DataAwaited)
+	is(agentapi.State{Phase: agentapi.Waiting, Blank: true, AwaitsBackup: true}, agentapi.DataAwaited)
 	if _, err := client.Send(t.Context(), address, "7", bytes.NewReader(saved)); err == nil {
 		t.Error("the backup of another life is taken")
 	}
 	if taken, err := client.Send(t.Context(), address, "0", bytes.NewReader(saved)); err != nil || taken.Zxid != "0x200000004" {
 		t.Errorf("%+v, %v", taken, err)
 	}
-	is(member.State{Phase: member.Waiting, Blank: true, AwaitsBackup: true}, member.DataUndecided)
-	is(member.State{Phase: member.Running}, member.DataPresent)
+	is(agentapi.State{Phase: agentapi.Waiting, Blank: true, AwaitsBackup: true}, agentapi.DataUndecided)
+	is(agentapi.State{Phase: agentapi.Running}, agentapi.DataPresent)
 }

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -58,8 +58,8 @@ func (v *volumes) awaitsBackup() bool {
 // serveBackups answers the super user, one request at a time: each reads or writes all the data.
 func (s *settings) serveBackups(ctx context.Context) error {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+member.BackupPath, s.saveBackup)
-	mux.HandleFunc("PUT "+member.BackupPath, s.receiveBackup)
+	mux.HandleFunc("GET "+agentapi.BackupPath, s.saveBackup)
+	mux.HandleFunc("PUT "+agentapi.BackupPath, s.receiveBackup)
 	return listen(ctx, s.backups, &http.Server{ReadHeaderTimeout: headTimeout, Handler: s.forSuperuser(alone(&s.moving, mux.ServeHTTP))})
 }
 
@@ -110,7 +110,7 @@ func (p *idleGuard) Write(text []byte) (int, error) {
 func (s *settings) forSuperuser(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name, password, _ := r.BasicAuth()
-		if name != member.Superuser || subtle.ConstantTimeCompare([]byte(s.superuserDigest()), []byte(member.SuperuserDigest(password))) != 1 {
+		if name != agentapi.Superuser || subtle.ConstantTimeCompare([]byte(s.superuserDigest()), []byte(agentapi.SuperuserDigest(password))) != 1 {
 			w.Header().Set("WWW-Authenticate", `Basic realm="super user"`)
 			http.Error(w, "this is for the super user of the ensemble", http.StatusUnauthorized)
 			return
@@ -123,7 +123,7 @@ func (s *settings) forSuperuser(next http.Handler) http.Handler {
 // checked again while it is read; a connection that is cut off tells that it is not whole.
 func (s *settings) saveBackup(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
-	if query.Get(member.BackupUncommitted) == "true" {
+	if query.Get(agentapi.BackupUncommitted) == "true" {
 		s.rescuing.Lock()
 		defer s.rescuing.Unlock()
 	}
@@ -133,7 +133,7 @@ func (s *settings) saveBackup(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/x-tar")
-	if err := backup.Write(w, manifest, cut); err != nil {
+	if err := backupfile.Write(w, manifest, cut); err != nil {
 		logf("a backup was cut off: %v", err)
 		panic(http.ErrAbortHandler)
 	}
@@ -141,14 +141,14 @@ func (s *settings) saveBackup(w http.ResponseWriter, r *http.Request) {
 
 // planBackup finds the files that hold all that was committed when it was asked for, or all
 // that is on this disk.
-func (s *settings) planBackup(ctx context.Context, query url.Values) (backup.Manifest, *zkfiles.Cut, error) {
-	m := backup.Manifest{Member: s.PodName + "." + s.HostSuffix, Version: query.Get(member.BackupVersion), Time: time.Now().UTC().Truncate(time.Second)}
+func (s *settings) planBackup(ctx context.Context, query url.Values) (backupfile.Manifest, *zkfiles.Cut, error) {
+	m := backupfile.Manifest{Member: s.PodName + "." + s.HostSuffix, Version: query.Get(agentapi.BackupVersion), Time: time.Now().UTC().Truncate(time.Second)}
 	data, logs := s.Files()
 	plan := zkfiles.PlanCut
-	if query.Get(member.BackupHistory) == "true" {
+	if query.Get(agentapi.BackupHistory) == "true" {
 		plan = zkfiles.PlanHistory
 	}
-	if m.Uncommitted = query.Get(member.BackupUncommitted) == "true"; m.Uncommitted {
+	if m.Uncommitted = query.Get(agentapi.BackupUncommitted) == "true"; m.Uncommitted {
 		cut, last, err := zkfiles.PlanLast(data, logs, plan)
 		if last.Damage != nil {
 			m.Damage = fmt.Sprintf("%s, offset %d: %s", last.Damage.File, last.Damage.Offset, last.Damage.Detail)
@@ -235,7 +235,7 @@ func awaitLogged(ctx context.Context, data, logs fs.FS, upTo zkfiles.Zxid) (zkfi
 // receiveBackup gives a blank member that waits for it the data of a backup, and answers with
 // the transaction whose state that is.
 func (s *settings) receiveBackup(w http.ResponseWriter, r *http.Request) {
-	to, err := backup.ParsePoint(r.URL.Query().Get(member.BackupUntil))
+	to, err := backupfile.ParsePoint(r.URL.Query().Get(agentapi.BackupUntil))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -244,12 +244,12 @@ func (s *settings) receiveBackup(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, errNotAwaited.Error(), http.StatusConflict)
 		return
 	}
-	if life := r.URL.Query().Get(member.BackupLife); life != "" && life != s.Life.String() {
+	if life := r.URL.Query().Get(agentapi.BackupLife); life != "" && life != s.Life.String() {
 		http.Error(w, fmt.Sprintf("the backup is for life %.10s, and this member waits for that of life %s", life, s.Life), http.StatusConflict)
 		return
 	}
 	now := time.Now()
-	if theirs, err := time.Parse(time.RFC3339, r.URL.Query().Get(member.BackupNow)); err == nil && theirs.After(now) {
+	if theirs, err := time.Parse(time.RFC3339, r.URL.Query().Get(agentapi.BackupNow)); err == nil && theirs.After(now) {
 		now = theirs // of two clocks one may be behind
 	}
 	received, err := prepare.Receive(s.Options, r.Body, to, now)
@@ -267,5 +267,5 @@ func (s *settings) receiveBackup(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	// The client is gone if this fails; there is nobody to tell.
-	_ = json.NewEncoder(w).Encode(member.BackupTaken{Zxid: received.At.String(), ClosedNodes: len(received.ClosedNodes)})
+	_ = json.NewEncoder(w).Encode(agentapi.BackupTaken{Zxid: received.At.String(), ClosedNodes: len(received.ClosedNodes)})
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -39,7 +39,7 @@ func newKeeper(t *testing.T, files string, formation map[string]string) *keeper 
 	for _, folder := range []string{"data", "log", "members", "state"} {
 		k.must(os.MkdirAll(filepath.Join(root, folder), 0o700))
 	}
-	mounted := map[string]string{"config/zoo.cfg": "tickTime=2000\nextendedTypesEnabled=true\n", "superuser/digest": member.SuperuserDigest(password)}
+	mounted := map[string]string{"config/zoo.cfg": "tickTime=2000\nextendedTypesEnabled=true\n", "superuser/digest": agentapi.SuperuserDigest(password)}
 	for key, value := range formation {
 		mounted["formation/"+key] = value
 	}
@@ -84,9 +84,9 @@ func (k *keeper) says(mode string, zxid zkfiles.Zxid) {
 // asks sends a request with a password, and returns the answer.
 func (k *keeper) asks(method, query, password string, body io.Reader) (int, []byte) {
 	k.Helper()
-	request, err := http.NewRequestWithContext(k.Context(), method, "http://"+k.backups+member.BackupPath+"?"+query, body)
+	request, err := http.NewRequestWithContext(k.Context(), method, "http://"+k.backups+agentapi.BackupPath+"?"+query, body)
 	k.must(err)
-	request.SetBasicAuth(member.Superuser, password)
+	request.SetBasicAuth(agentapi.Superuser, password)
 	response, err := http.DefaultClient.Do(request)
 	k.must(err)
 	defer response.Body.Close()
@@ -99,8 +99,8 @@ const realFiles = "../../zkfiles/testdata/3.9.5"
 
 // awaited is the formation record of an ensemble that begins with a backup.
 var awaited = map[string]string{
-	member.FormationStateKey: string(member.FormationClosed), member.FormationDataKey: member.FormationBackup,
-	member.FormationServersKey: "server.1=zk-0.zk-servers.ns.svc:2888:3888:participant;0.0.0.0:2181\n",
+	agentapi.FormationStateKey: string(agentapi.FormationClosed), agentapi.FormationDataKey: agentapi.FormationBackup,
+	agentapi.FormationServersKey: "server.1=zk-0.zk-servers.ns.svc:2888:3888:participant;0.0.0.0:2181\n",
 }
 
 // A backup of a leader is the beginning of another ensemble, once.
@@ -172,7 +172,7 @@ func TestWhoGetsABackup(t *testing.T) {
 func newKeeperWithoutSuperuser(t *testing.T) *keeper {
 	t.Helper()
 	k := newKeeper(t, realFiles, nil)
-	k.must(os.Remove(filepath.Join(k.SuperuserDir, member.Digest)))
+	k.must(os.Remove(filepath.Join(k.SuperuserDir, agentapi.Digest)))
 	return k
 }
 

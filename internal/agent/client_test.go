@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 // A client starts with its credentials in the forms that it reads, or does not start.
 func TestAClientIsGivenItsCredentials(t *testing.T) {
 	t.Parallel()
-	company, err := authority.New("company")
+	company, err := certs.New("company")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,7 +22,7 @@ func TestAClientIsGivenItsCredentials(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := map[string]string{member.Certificate: string(pair.Certificate), member.PrivateKey: string(pair.Key), "alice": `a "b"`, "bob": "his\n"}
+	all := map[string]string{agentapi.Certificate: string(pair.Certificate), agentapi.PrivateKey: string(pair.Key), "alice": `a "b"`, "bob": "his\n"}
 	for name, c := range map[string]struct {
 		flag, says string
 		mounted    map[string]string
@@ -40,7 +40,7 @@ func TestAClientIsGivenItsCredentials(t *testing.T) {
 			for file, content := range c.mounted {
 				p.write(file, content, 0o600)
 			}
-			agent := exec.CommandContext(t.Context(), os.Args[0], member.Client, c.flag,
+			agent := exec.CommandContext(t.Context(), os.Args[0], agentapi.Client, c.flag,
 				"--client-tls-dir="+p.root, "--sasl-dir="+p.root, "--tls-dir="+dir, "--", "sh", "-c", `cat "$0"/*`, dir)
 			agent.Env = append(os.Environ(), asAgent+"=1")
 			if out, err := agent.CombinedOutput(); (err == nil) != c.starts || !strings.Contains(string(out), c.says) {

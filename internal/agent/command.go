@@ -11,7 +11,7 @@ import (
 	"os"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 const usage = `usage:
@@ -28,18 +28,18 @@ const exitUsage = 2
 // that of the server once one ran, or one of those of [member].
 func Command(ctx context.Context, args []string) int {
 	switch {
-	case len(args) == 2 && args[0] == member.Install:
+	case len(args) == 2 && args[0] == agentapi.Install:
 		if err := install(args[1]); err != nil {
 			return fail(err)
 		}
 		return 0
-	case len(args) > 0 && args[0] == member.Run:
+	case len(args) > 0 && args[0] == agentapi.Run:
 		code, err := runMember(ctx, args[1:])
 		if err != nil {
 			return fail(err)
 		}
 		return code
-	case len(args) > 0 && args[0] == member.Client:
+	case len(args) > 0 && args[0] == agentapi.Client:
 		return fail(runClient(args[1:]))
 	default:
 		fmt.Fprint(os.Stderr, usage)
@@ -60,7 +60,7 @@ func fail(err error) int {
 	}
 	switch {
 	case errors.Is(err, prepare.ErrNeedsNewPod):
-		return member.ExitNeedsNewPod
+		return agentapi.ExitNeedsNewPod
 	case errors.Is(err, fs.ErrInvalid):
 		return exitUsage
 	default:

@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -115,7 +115,7 @@ func (p *pod) get(address, path string) ([]byte, error) {
 	return io.ReadAll(response.Body)
 }
 
-func (p *pod) state() (state member.State, err error) {
+func (p *pod) state() (state agentapi.State, err error) {
 	body, err := p.get(p.listen, "/state")
 	if err != nil {
 		return state, err
@@ -127,7 +127,7 @@ func (p *pod) state() (state member.State, err error) {
 func (p *pod) awaitMetric(line string) {
 	p.t.Helper()
 	p.await(func() error {
-		body, err := p.get(p.metrics, member.MetricsPath)
+		body, err := p.get(p.metrics, agentapi.MetricsPath)
 		if err != nil || !strings.Contains(string(body), line+"\n") {
 			return fmt.Errorf("no line %q in %s, %w", line, body, err)
 		}
@@ -162,7 +162,7 @@ func (p *pod) await(done func() error) {
 	}
 }
 
-func (p *pod) awaitPhase(want member.Phase) {
+func (p *pod) awaitPhase(want agentapi.Phase) {
 	p.t.Helper()
 	p.await(func() error {
 		if state, err := p.state(); err != nil || state.Phase != want {
@@ -178,13 +178,13 @@ func TestLifeOfAMember(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	command := p.start()
-	p.awaitPhase(member.Waiting)
+	p.awaitPhase(agentapi.Waiting)
 	if _, err := os.Stat(p.path("started")); err == nil {
 		t.Error("the server was started without a list")
 	}
 	p.awaitMetric(`zookeeper_member_state{state="waiting"} 1`)
 	p.open()
-	p.awaitPhase(member.Running)
+	p.awaitPhase(agentapi.Running)
 	p.awaitMetric(`zookeeper_member_state{state="not_serving"} 1`)
 	state, err := p.state()
 	if err != nil || !state.Granted || !state.Blank || state.ID != 1 || state.Waiting != "" {
@@ -224,7 +224,7 @@ func TestMetricsPortIsTaken(t *testing.T) {
 	p.metrics = p.listen
 	p.open()
 	p.start()
-	p.awaitPhase(member.Running)
+	p.awaitPhase(agentapi.Running)
 	if log := p.logged(); !strings.Contains(log, "agent: no metrics: ") {
 		t.Errorf("log: %s", log)
 	}
@@ -234,7 +234,7 @@ func TestStopWhileWaiting(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	command := p.start()
-	p.awaitPhase(member.Waiting)
+	p.awaitPhase(agentapi.Waiting)
 	if err := command.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -252,7 +252,7 @@ func TestExitCodes(t *testing.T) {
 		want   int
 	}{
 		{"the server's own", func(p *pod) { p.open(); p.write("server", "#!/bin/sh\nexit 10\n", 0o755) }, 10},
-		{"the grant is used up", func(p *pod) { p.open(); p.write("state/granted", "pod-a\n", 0o644) }, member.ExitNeedsNewPod},
+		{"the grant is used up", func(p *pod) { p.open(); p.write("state/granted", "pod-a\n", 0o644) }, agentapi.ExitNeedsNewPod},
 		{"the volume is another's", func(p *pod) { p.write("data/myid", "7\n", 0o644) }, 1},
 		{"there is no server", func(p *pod) { _ = os.Remove(p.path("server")) }, exitUsage},
 	} {
@@ -322,7 +322,7 @@ func TestAnyServes(t *testing.T) {
 		t.Error("a server that is not there serves")
 	}
 	ready := http.NewServeMux()
-	ready.HandleFunc(member.ReadyPath, func(http.ResponseWriter, *http.Request) {})
+	ready.HandleFunc(agentapi.ReadyPath, func(http.ResponseWriter, *http.Request) {})
 	agent, err := net.Listen("tcp", e.AgentAddr(9))
 	if err != nil {
 		t.Fatal(err)

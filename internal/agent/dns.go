@@ -11,7 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/resolve"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // readinessDelayLimit outlasts a DNS cache of 30 s that was filled just before the server started.
@@ -38,7 +38,7 @@ func (s *settings) withDNSReport(ctx context.Context, others http.Handler) http.
 	}
 	mux := http.NewServeMux()
 	mux.Handle("/", others)
-	mux.Handle("GET "+member.DNSPath, names.Peers(ctx, s.PodUID, s.hostOf, s.podIP.Is6()))
+	mux.Handle("GET "+agentapi.DNSPath, names.Peers(ctx, s.PodUID, s.hostOf, s.podIP.Is6()))
 	return mux
 }
 
@@ -52,7 +52,7 @@ func (s *settings) delayReadiness(ctx context.Context, probed *probe.Member) {
 		if host := voter.Addresses[0].Host; host == gate.Host {
 			votes = true
 		} else { // the final dot keeps the resolver from trying the search domains
-			peers = append(peers, net.JoinHostPort(host+".", strconv.Itoa(member.AgentPort)))
+			peers = append(peers, net.JoinHostPort(host+".", strconv.Itoa(agentapi.AgentPort)))
 		}
 	}
 	if votes && s.resolvConf != "" {

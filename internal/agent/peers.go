@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -25,9 +25,9 @@ func anyServes(ctx context.Context, servers []zkconfig.Server) bool {
 	answers := make(chan bool, 2*len(servers))
 	for _, server := range servers {
 		at := func(port int) string { return net.JoinHostPort(server.Addresses[0].Host, strconv.Itoa(port)) }
-		go func() { answers <- zkclient.IsReady(ctx, at(member.AgentPort)) }()
+		go func() { answers <- zkclient.IsReady(ctx, at(agentapi.AgentPort)) }()
 		go func() {
-			monitor, err := fourletter.Mntr(ctx, at(cmp.Or(server.ClientPort, member.ClientPort)))
+			monitor, err := fourletter.Mntr(ctx, at(cmp.Or(server.ClientPort, agentapi.ClientPort)))
 			answers <- err == nil && monitor.Serving()
 		}()
 	}

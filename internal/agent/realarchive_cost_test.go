@@ -16,9 +16,9 @@ import (
 	"github.com/go-zookeeper/zk"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // TestWhatAnArchiveCosts measures, and proves nothing. It needs a quiet machine, and runs where
@@ -29,7 +29,7 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 		t.Skip("measures: set ZK_ARCHIVE_MB=200")
 	}
 	const nodeSize = 2000
-	a := newArchived(t, realserver.Releases[len(realserver.Releases)-1], "")
+	a := newArchived(t, zkserver.Releases[len(zkserver.Releases)-1], "")
 	a.heap = fmt.Sprintf("%dm", 128+4*megabytes)
 	a.start(0, 1, 2)
 	leader, _ := a.leader()
@@ -117,7 +117,7 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 	a.kill(0, 1, 2)
 
 	to := newKeeper(t, "", awaited)
-	restore := a.command(contract.Restore, "--member", to.openArchive(func() member.State { return member.State{} }))
+	restore := a.command(contract.Restore, "--member", to.openArchive(func() agentapi.State { return agentapi.State{} }))
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
 	began = time.Now()
 	a.must(restore.Run())

@@ -21,9 +21,9 @@ import (
 	"filippo.io/age"
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -34,8 +34,8 @@ type archived struct {
 	*testing.T
 	release, program, settings, heap string
 	members                          [3]*keeper
-	servers                          [3]*realserver.Server
-	store                            *realserver.S3
+	servers                          [3]*zkserver.Server
+	store                            *zkserver.S3
 	config                           contract.Config
 	written                          int
 	identities                       string // the file with every private key that there has been
@@ -43,7 +43,7 @@ type archived struct {
 
 func newArchived(t *testing.T, release, more string) *archived {
 	t.Helper()
-	a := &archived{T: t, release: release, heap: "128m", program: filepath.Join(t.TempDir(), contract.Program), store: realserver.LaunchS3(t)}
+	a := &archived{T: t, release: release, heap: "128m", program: filepath.Join(t.TempDir(), contract.Program), store: zkserver.LaunchS3(t)}
 	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
@@ -51,9 +51,9 @@ func newArchived(t *testing.T, release, more string) *archived {
 	a.settings = "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n" + more
 	var agents []string
 	for i := range a.members {
-		k, p := newKeeper(t, "", nil), realserver.FreePorts(t)
+		k, p := newKeeper(t, "", nil), zkserver.FreePorts(t)
 		k.clientAddr, k.prove = fmt.Sprintf("127.0.0.1:%d", p.Client), new(zkclient.Client).ProveCommit
-		a.members[i], agents = k, append(agents, k.openArchive(func() member.State { return member.State{} }))
+		a.members[i], agents = k, append(agents, k.openArchive(func() agentapi.State { return agentapi.State{} }))
 		a.settings += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;%s\n", i+1, p.Quorum, p.Election, k.clientAddr)
 	}
 	a.config = contract.Config{
@@ -76,7 +76,7 @@ func (a *archived) start(ordinals ...int) {
 	for _, i := range ordinals {
 		k := a.members[i]
 		config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\n%s", k.DataDir, k.LogDir, a.settings)
-		a.servers[i] = realserver.Launch(a.T, realserver.Jars(a.T, a.release), filepath.Dir(k.DataDir), config, i+1,
+		a.servers[i] = zkserver.Launch(a.T, zkserver.Jars(a.T, a.release), filepath.Dir(k.DataDir), config, i+1,
 			"-Dzookeeper.forceSnapshotSync=true", "-Xmx"+a.heap)
 	}
 	for _, i := range ordinals {
@@ -96,7 +96,7 @@ func (a *archived) kill(ordinals ...int) {
 
 func (a *archived) await(what string, is func() bool) {
 	a.Helper()
-	realserver.Await(a.T, 3*time.Minute, what, is)
+	zkserver.Await(a.T, 3*time.Minute, what, is)
 }
 
 // leader waits for one, and returns its ordinal and its zxid.
@@ -247,7 +247,7 @@ func TestRealServersAreArchived(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		t.Run(release, archiveRealServers)
 	}
 }
@@ -351,7 +351,7 @@ func archiveRealServers(t *testing.T) {
 	r.kill()
 	purgedFrom := a.written
 	a.write(1200) // six logs at least
-	purge := exec.CommandContext(t.Context(), "java", "-cp", realserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
+	purge := exec.CommandContext(t.Context(), "java", "-cp", zkserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
 		a.members[ghostly].LogDir, a.members[ghostly].DataDir, "-n", "3")
 	a.must(purge.Run())
 	r = a.archive("100ms")
@@ -394,7 +394,7 @@ func archiveRealServers(t *testing.T) {
 
 	t.Log("a member begins with a state that spans three epochs, and is encrypted in part")
 	to := newKeeper(t, "", awaited)
-	address := to.openArchive(func() member.State { return member.State{} })
+	address := to.openArchive(func() agentapi.State { return agentapi.State{} })
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
 	if result := a.do(contract.Restore, "--member", address, "--base", s.Bases[1].Name, "--to", live[names[gapFrom-1]].String()); result.Error != "" || result.Version != release {
 		t.Fatalf("%+v", result)
@@ -407,9 +407,9 @@ func archiveRealServers(t *testing.T) {
 	}
 
 	t.Log("a plain server has what the files of the latest state say")
-	dir, port := t.TempDir(), realserver.FreePorts(t).Client
+	dir, port := t.TempDir(), zkserver.FreePorts(t).Client
 	latest := a.do(contract.Unpack, dir)
-	realserver.Launch(t, realserver.Jars(t, release), t.TempDir(),
+	zkserver.Launch(t, zkserver.Jars(t, release), t.TempDir(),
 		fmt.Sprintf("dataDir=%s\nclientPort=%d\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n", dir, port), 1)
 	if result := a.do(contract.Verify, "--server", fmt.Sprintf("127.0.0.1:%d", port), "--wait", "2m", dir); result != latest || result.Nodes != int64(a.written+1) {
 		t.Errorf("%+v, after %+v", result, latest)

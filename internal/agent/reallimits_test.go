@@ -15,9 +15,9 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 const (
@@ -62,7 +62,7 @@ func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
 	if checked.TTLNodes != 4 || checked.LargestRecordBytes < 18_000_000 {
 		t.Errorf("the check of the archive found %+v", checked)
 	}
-	for config, fix := range map[string]string{ttlConfig: member.ExtraSizeKey, largeConfig: member.ExtendedTypesKey} {
+	for config, fix := range map[string]string{ttlConfig: agentapi.ExtraSizeKey, largeConfig: agentapi.ExtendedTypesKey} {
 		to := awaitingKeeper(t, config)
 		to.JVMFlags = map[string]string{largeConfig: largeFlag}[config]
 		if code, answer := to.asks(http.MethodPut, "", password, bytes.NewReader(saved)); code != http.StatusUnprocessableEntity || !bytes.Contains(answer, []byte("set "+fix)) {
@@ -74,7 +74,7 @@ func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
 	if code, answer := fromFile.asks(http.MethodPut, "", password, bytes.NewReader(saved)); code != http.StatusOK {
 		t.Fatalf("%d: %s", code, answer)
 	}
-	if result := a.do(contract.Restore, "--member", fromArchive.openArchive(func() member.State { return member.State{} })); result.Error != "" {
+	if result := a.do(contract.Restore, "--member", fromArchive.openArchive(func() agentapi.State { return agentapi.State{} })); result.Error != "" {
 		t.Fatal(result.Error)
 	}
 	for source, to := range map[string]*keeper{"file": fromFile, "archive": fromArchive} {
@@ -90,15 +90,15 @@ func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
 	// This is why a restore without the setting is refused, and why the setting cannot be removed.
 	fromFile.launch(limitsRelease, largeConfig, largeFlag, "-Xmx384m")
 	if exists, _, err := fromFile.connect().Exists("/in-log/long-ttl"); exists || err != nil {
-		t.Errorf("a leader without %s keeps a TTL znode: %v", member.ExtendedTypesKey, err)
+		t.Errorf("a leader without %s keeps a TTL znode: %v", agentapi.ExtendedTypesKey, err)
 	}
 }
 
-func (k *keeper) launchLarge() *realserver.Server {
+func (k *keeper) launchLarge() *zkserver.Server {
 	return k.launch(limitsRelease, ttlConfig+largeConfig, largeFlag, "-Xmx384m", "-Dznode.container.checkIntervalMs=200")
 }
 
-func stopServer(server *realserver.Server) {
+func stopServer(server *zkserver.Server) {
 	_ = server.Command.Process.Kill()
 	<-server.Done
 }
@@ -108,7 +108,7 @@ func awaitingKeeper(t *testing.T, config string) *keeper {
 	t.Helper()
 	k := newKeeper(t, "", awaited)
 	k.JVMFlags = largeFlag
-	k.must(os.WriteFile(filepath.Join(k.ConfigDir, member.ZooCfg), []byte(config), 0o600))
+	k.must(os.WriteFile(filepath.Join(k.ConfigDir, agentapi.ZooCfg), []byte(config), 0o600))
 	if result, _ := k.volumes.prepare(t.Context(), k.Options); !result.AwaitsBackup {
 		t.Fatal("the member does not wait for a backup")
 	}
@@ -117,13 +117,13 @@ func awaitingKeeper(t *testing.T, config string) *keeper {
 
 // archivedToFolder builds the archiver for a single member.
 func archivedToFolder(k *keeper) *archived {
-	a := &archived{T: k.T, program: filepath.Join(k.TempDir(), contract.Program), members: [3]*keeper{k, k, k}, store: &realserver.S3{}}
+	a := &archived{T: k.T, program: filepath.Join(k.TempDir(), contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
 	if output, err := exec.CommandContext(k.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
 		k.Fatalf("%v: %s", err, output)
 	}
 	a.config = contract.Config{
 		Store: contract.Store{Folder: k.TempDir()}, Ensemble: contract.Ensemble{Namespace: "ns", Name: "zk", UID: "1c2d3e4f-aaaa"},
-		Version: limitsRelease, Servers: k.openArchive(func() member.State { return member.State{} }), Continuous: true,
+		Version: limitsRelease, Servers: k.openArchive(func() agentapi.State { return agentapi.State{} }), Continuous: true,
 	}
 	return a
 }
@@ -156,7 +156,7 @@ func (k *keeper) exitWithEphemerals(count int) {
 
 func (k *keeper) awaitDeleted(znode string) {
 	client := k.connect()
-	realserver.Await(k.T, time.Minute, fmt.Sprintf("%.40s is deleted", znode), func() bool {
+	zkserver.Await(k.T, time.Minute, fmt.Sprintf("%.40s is deleted", znode), func() bool {
 		exists, _, err := client.Exists(znode)
 		return err == nil && !exists
 	})

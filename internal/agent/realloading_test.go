@@ -16,8 +16,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/catchup"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
@@ -33,22 +33,22 @@ func realConfig(t *testing.T, folder string) string {
 
 func newestJars(t *testing.T) string {
 	t.Helper()
-	return realserver.Jars(t, realserver.Releases[len(realserver.Releases)-1])
+	return zkserver.Jars(t, zkserver.Releases[len(zkserver.Releases)-1])
 }
 
 // TestRealServersAreAliveWhileTheyLoad blocks the load on a FIFO with the name of a snapshot.
 func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 	for _, factory := range []string{"NIO", "Netty"} {
 		t.Run(factory, func(t *testing.T) {
-			folder, p := t.TempDir(), realserver.FreePorts(t)
+			folder, p := t.TempDir(), zkserver.FreePorts(t)
 			config := realConfig(t, folder) + fmt.Sprintf("serverCnxnFactory=org.apache.zookeeper.server.%sServerCnxnFactory\n"+
 				"server.1=127.0.0.1:%d:%d;127.0.0.1:%d\n", factory, p.Quorum, p.Election, p.Client)
 			fifo := filepath.Join(folder, "data/version-2/snapshot.ffff00000000")
 			noError(t, os.MkdirAll(filepath.Dir(fifo), 0o700))
 			noError(t, syscall.Mkfifo(fifo, 0o600))
-			server := realserver.Launch(t, newestJars(t), folder, config, 1)
-			probed := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod", func(*member.State) {})
-			probed.Update(func(s *member.State) { s.Phase = member.Running })
+			server := zkserver.Launch(t, newestJars(t), folder, config, 1)
+			probed := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod", func(*agentapi.State) {})
+			probed.Update(func(s *agentapi.State) { s.Phase = agentapi.Running })
 			go logLoading(t.Context(), probed)
 			passes := func(path string) bool {
 				answer := httptest.NewRecorder()
@@ -56,15 +56,15 @@ func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 				return answer.Code == http.StatusOK
 			}
 
-			realserver.Await(t, 2*time.Minute, "it begins to load", func() bool { return server.Logged("zookeeper.snapshot.compression.method") }, server)
-			conn, err := realserver.Dial(t.Context(), p.Client)
+			zkserver.Await(t, 2*time.Minute, "it begins to load", func() bool { return server.Logged("zookeeper.snapshot.compression.method") }, server)
+			conn, err := zkserver.Dial(t.Context(), p.Client)
 			if err == nil {
 				noError(t, conn.Close())
 			}
 			if listens := err == nil; listens != (factory == "NIO") {
 				t.Errorf("a connection to the loading server: %v", err)
 			}
-			if live, ready, d := passes(member.LivePath), passes(member.ReadyPath), probed.State().Diagnosis; !live || ready || d == nil || d.Reason != member.Loading {
+			if live, ready, d := passes(agentapi.LivePath), passes(agentapi.ReadyPath), probed.State().Diagnosis; !live || ready || d == nil || d.Reason != agentapi.Loading {
 				t.Fatalf("while it loads: live %t, ready %t, diagnosis %+v", live, ready, d)
 			}
 
@@ -72,11 +72,11 @@ func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 			noError(t, err)
 			noError(t, os.Remove(fifo))
 			noError(t, writer.Close())
-			realserver.Await(t, time.Minute, "loading ends without any probe", func() bool { return probed.State().Diagnosis == nil }, server)
-			realserver.Await(t, time.Minute, "it is ready", func() bool { return passes(member.ReadyPath) }, server)
+			zkserver.Await(t, time.Minute, "loading ends without any probe", func() bool { return probed.State().Diagnosis == nil }, server)
+			zkserver.Await(t, time.Minute, "it is ready", func() bool { return passes(agentapi.ReadyPath) }, server)
 
 			noError(t, server.Command.Process.Signal(syscall.SIGSTOP))
-			realserver.Await(t, 15*time.Second, "the frozen server fails the liveness probe", func() bool { return !passes(member.LivePath) }, server)
+			zkserver.Await(t, 15*time.Second, "the frozen server fails the liveness probe", func() bool { return !passes(agentapi.LivePath) }, server)
 		})
 	}
 }
@@ -84,7 +84,7 @@ func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 // TestRealServersAreSeenToSynchronize holds back what the leader sends to an observer.
 func TestRealServersAreSeenToSynchronize(t *testing.T) {
 	leaderFolder, folder := t.TempDir(), t.TempDir()
-	leader, own := realserver.FreePorts(t), realserver.FreePorts(t)
+	leader, own := zkserver.FreePorts(t), zkserver.FreePorts(t)
 	relay, err := net.Listen("tcp", "127.0.0.1:0")
 	noError(t, err)
 	defer relay.Close()
@@ -94,27 +94,27 @@ func TestRealServersAreSeenToSynchronize(t *testing.T) {
 			quorumPort, leader.Election, leader.Client, own.Quorum, own.Election, own.Client)
 	}
 	config := realConfig(t, folder) + "peerType=observer\n" + list(relayPort)
-	server := realserver.Launch(t, newestJars(t), folder, config, 2)
+	server := zkserver.Launch(t, newestJars(t), folder, config, 2)
 	detector, pid := &catchup.Detector{QuorumPorts: []int{relayPort}}, server.Command.Process.Pid
 	answers := func(word string) bool {
 		_, err := fourletter.Ask(t.Context(), fmt.Sprintf("127.0.0.1:%d", own.Client), word)
 		return err == nil
 	}
-	realserver.Await(t, 2*time.Minute, "it has loaded", func() bool { return answers("ruok") }, server)
+	zkserver.Await(t, 2*time.Minute, "it has loaded", func() bool { return answers("ruok") }, server)
 	if d := detector.Diagnose(pid, time.Now()); d != nil {
 		t.Fatalf("a server without a leader: %+v", d)
 	}
 
-	first := realserver.Launch(t, newestJars(t), leaderFolder, realConfig(t, leaderFolder)+list(leader.Quorum), 1)
-	realserver.Await(t, 2*time.Minute, "it synchronizes", func() bool {
+	first := zkserver.Launch(t, newestJars(t), leaderFolder, realConfig(t, leaderFolder)+list(leader.Quorum), 1)
+	zkserver.Await(t, 2*time.Minute, "it synchronizes", func() bool {
 		d := detector.Diagnose(pid, time.Now())
-		return d != nil && d.Reason == member.Synchronizing
+		return d != nil && d.Reason == agentapi.Synchronizing
 	}, server, first)
 	if !answers("ruok") || answers("mntr") {
 		t.Error("a synchronizing server must be alive and must not serve")
 	}
 
-	realserver.Await(t, time.Minute, "the leader serves", func() bool { return realserver.HasSession(t.Context(), leader.Client) }, first)
+	zkserver.Await(t, time.Minute, "the leader serves", func() bool { return zkserver.HasSession(t.Context(), leader.Client) }, first)
 	from, err := relay.Accept()
 	noError(t, err)
 	defer from.Close()
@@ -123,12 +123,12 @@ func TestRealServersAreSeenToSynchronize(t *testing.T) {
 	defer to.Close()
 	go func() { _, _ = io.Copy(to, from) }()
 	go func() { _, _ = io.Copy(from, to) }()
-	realserver.Await(t, time.Minute, "it serves", func() bool { return realserver.HasSession(t.Context(), own.Client) }, server, first)
+	zkserver.Await(t, time.Minute, "it serves", func() bool { return zkserver.HasSession(t.Context(), own.Client) }, server, first)
 
 	noError(t, first.Command.Process.Kill())
 	noError(t, from.Close())
 	noError(t, relay.Close())
-	realserver.Await(t, time.Minute, "it looks for a leader, with no diagnosis", func() bool {
+	zkserver.Await(t, time.Minute, "it looks for a leader, with no diagnosis", func() bool {
 		return answers("ruok") && !answers("mntr") && detector.Diagnose(pid, time.Now()) == nil
 	}, server)
 }

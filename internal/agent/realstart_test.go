@@ -15,7 +15,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -26,8 +26,8 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	newest := realserver.Releases[len(realserver.Releases)-1]
-	for _, release := range realserver.AllReleases {
+	newest := zkserver.Releases[len(zkserver.Releases)-1]
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			from := newKeeper(t, "", nil)
 			from.launch(release, "")
@@ -85,15 +85,15 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 func second[T any](_ T, err error) error { return err }
 
 // launch starts a server on the volumes of a member.
-func (k *keeper) launch(release, more string, flags ...string) *realserver.Server {
+func (k *keeper) launch(release, more string, flags ...string) *zkserver.Server {
 	k.Helper()
-	p := realserver.FreePorts(k.T)
+	p := zkserver.FreePorts(k.T)
 	k.clientAddr, k.prove = net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Client)), new(zkclient.Client).ProveCommit
 	config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\ntickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=600000\nstandaloneEnabled=false\n"+
 		"admin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n%s",
 		k.DataDir, k.LogDir, p.Quorum, p.Election, p.Client, more)
-	server := realserver.Launch(k.T, realserver.Jars(k.T, release), filepath.Dir(k.DataDir), config, 1, flags...)
-	realserver.Await(k.T, time.Minute, "the server serves", func() bool { return realserver.HasSession(k.Context(), p.Client) }, server)
+	server := zkserver.Launch(k.T, zkserver.Jars(k.T, release), filepath.Dir(k.DataDir), config, 1, flags...)
+	zkserver.Await(k.T, time.Minute, "the server serves", func() bool { return zkserver.HasSession(k.Context(), p.Client) }, server)
 	return server
 }
 

@@ -26,7 +26,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/resolve"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/supervise"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -65,36 +65,36 @@ const (
 )
 
 func parseSettings(args []string) (*settings, error) {
-	s := &settings{Options: prepare.Options{PodName: os.Getenv(member.EnvPodName), PodUID: os.Getenv(member.EnvPodUID), AnyServes: anyServes}}
-	s.prove, s.JVMFlags = s.proveCommit, os.Getenv(member.EnvJVMFlags)
+	s := &settings{Options: prepare.Options{PodName: os.Getenv(agentapi.EnvPodName), PodUID: os.Getenv(agentapi.EnvPodUID), AnyServes: anyServes}}
+	s.prove, s.JVMFlags = s.proveCommit, os.Getenv(agentapi.EnvJVMFlags)
 	flags := flag.NewFlagSet("run", flag.ContinueOnError)
 	s.addFlags(flags)
 	s.archive.addFlags(flags)
-	flags.BoolVar(&s.TLSOnly, member.FlagTLSOnly, false, "the server takes plain text on the loopback alone")
-	flags.Int64Var(&s.IDOffset, member.FlagIDOffset, 1, "server id minus Pod ordinal")
-	flags.StringVar(&s.HostSuffix, member.FlagHostSuffix, "", "what follows the Pod's name in its host name")
-	flags.Func(member.FlagLife, "the life for which the Pod was made (default: the first)", func(text string) (err error) {
-		s.Life, err = member.ParseLife(text)
+	flags.BoolVar(&s.TLSOnly, agentapi.FlagTLSOnly, false, "the server takes plain text on the loopback alone")
+	flags.Int64Var(&s.IDOffset, agentapi.FlagIDOffset, 1, "server id minus Pod ordinal")
+	flags.StringVar(&s.HostSuffix, agentapi.FlagHostSuffix, "", "what follows the Pod's name in its host name")
+	flags.Func(agentapi.FlagLife, "the life for which the Pod was made (default: the first)", func(text string) (err error) {
+		s.Life, err = agentapi.ParseLife(text)
 		return err
 	})
-	flags.StringVar(&s.family, member.FlagIPFamily, "", "IPv4 or IPv6: which address in POD_IP the others dial (default: the first)")
-	flags.StringVar(&s.DataDir, member.FlagDataDir, member.DataDir, "data volume")
-	flags.StringVar(&s.LogDir, member.FlagLogDir, "", "volume of the transaction log (default: the data volume)")
-	flags.StringVar(&s.ConfigDir, "config-dir", member.ConfigDir, "mount of the checked zoo.cfg")
-	flags.StringVar(&s.MembersDir, "members-dir", member.MembersDir, "mount of the members record")
-	flags.StringVar(&s.FormationDir, "formation-dir", member.FormationDir, "mount of the formation record")
-	flags.StringVar(&s.SuperuserDir, "superuser-dir", member.SuperuserDir, "mount of the super-user's digest")
-	flags.StringVar(&s.StateDir, "state-dir", member.StateDir, "directory that lives as long as the Pod")
-	flags.TextVar(&s.quorumTLS, member.FlagQuorumTLS, zkconfig.QuorumPlain, "how the server speaks with the others: Plain, Accept, Speak or Only")
-	flags.StringVar(&s.keys.Staged, "staged-tls-dir", member.StagedTLSDir, "mount of the keys and certificates")
-	flags.BoolVar(&s.clientTLS, member.FlagClientTLS, false, "the server speaks TLS with clients as well")
-	flags.BoolVar(&s.clients.Asked, member.FlagClientCAs, false, "clients are asked for certificates")
-	flags.StringVar(&s.clients.Mounted, "client-tls-dir", member.ClientTLSDir, "mount of the certificate for clients")
-	flags.StringVar(&s.keys.Installed, "tls-dir", member.TLSDir, "directory in memory from which the server reads them")
-	flags.StringVar(&s.listen, "listen", fmt.Sprintf(":%d", member.AgentPort), "address for probes and for the operator")
-	flags.StringVar(&s.metrics, "metrics-listen", fmt.Sprintf(":%d", member.MetricsPort), "address for Prometheus")
-	flags.StringVar(&s.backups, "backup-listen", fmt.Sprintf("127.0.0.1:%d", member.BackupPort), "address for backups, on the loopback")
-	flags.StringVar(&s.clientAddr, "client-addr", fmt.Sprintf("127.0.0.1:%d", member.ClientPort), "address at which the server answers four-letter words")
+	flags.StringVar(&s.family, agentapi.FlagIPFamily, "", "IPv4 or IPv6: which address in POD_IP the others dial (default: the first)")
+	flags.StringVar(&s.DataDir, agentapi.FlagDataDir, agentapi.DataDir, "data volume")
+	flags.StringVar(&s.LogDir, agentapi.FlagLogDir, "", "volume of the transaction log (default: the data volume)")
+	flags.StringVar(&s.ConfigDir, "config-dir", agentapi.ConfigDir, "mount of the checked zoo.cfg")
+	flags.StringVar(&s.MembersDir, "members-dir", agentapi.MembersDir, "mount of the members record")
+	flags.StringVar(&s.FormationDir, "formation-dir", agentapi.FormationDir, "mount of the formation record")
+	flags.StringVar(&s.SuperuserDir, "superuser-dir", agentapi.SuperuserDir, "mount of the super-user's digest")
+	flags.StringVar(&s.StateDir, "state-dir", agentapi.StateDir, "directory that lives as long as the Pod")
+	flags.TextVar(&s.quorumTLS, agentapi.FlagQuorumTLS, zkconfig.QuorumPlain, "how the server speaks with the others: Plain, Accept, Speak or Only")
+	flags.StringVar(&s.keys.Staged, "staged-tls-dir", agentapi.StagedTLSDir, "mount of the keys and certificates")
+	flags.BoolVar(&s.clientTLS, agentapi.FlagClientTLS, false, "the server speaks TLS with clients as well")
+	flags.BoolVar(&s.clients.Asked, agentapi.FlagClientCAs, false, "clients are asked for certificates")
+	flags.StringVar(&s.clients.Mounted, "client-tls-dir", agentapi.ClientTLSDir, "mount of the certificate for clients")
+	flags.StringVar(&s.keys.Installed, "tls-dir", agentapi.TLSDir, "directory in memory from which the server reads them")
+	flags.StringVar(&s.listen, "listen", fmt.Sprintf(":%d", agentapi.AgentPort), "address for probes and for the operator")
+	flags.StringVar(&s.metrics, "metrics-listen", fmt.Sprintf(":%d", agentapi.MetricsPort), "address for Prometheus")
+	flags.StringVar(&s.backups, "backup-listen", fmt.Sprintf("127.0.0.1:%d", agentapi.BackupPort), "address for backups, on the loopback")
+	flags.StringVar(&s.clientAddr, "client-addr", fmt.Sprintf("127.0.0.1:%d", agentapi.ClientPort), "address at which the server answers four-letter words")
 	flags.StringVar(&s.resolvConf, "resolv-conf", "/etc/resolv.conf", "file with the name servers; empty: do not wait for names")
 	flags.StringVar(&s.server, "server", "zkServer.sh", "program that starts the server")
 	if err := flags.Parse(args); err != nil {
@@ -110,11 +110,11 @@ func (s *settings) complete() (err error) {
 	if s.PodName == "" || s.PodUID == "" || s.HostSuffix == "" {
 		return fmt.Errorf("%w: POD_NAME, POD_UID and --host-suffix are required", fs.ErrInvalid)
 	}
-	if s.podIP, err = member.AddressOf(s.family, strings.Split(os.Getenv(member.EnvPodIP), ",")); err != nil {
+	if s.podIP, err = agentapi.AddressOf(s.family, strings.Split(os.Getenv(agentapi.EnvPodIP), ",")); err != nil {
 		return fmt.Errorf("%w: POD_IP: %w", fs.ErrInvalid, err)
 	}
-	s.keys.Election = netip.AddrPortFrom(s.podIP, member.ElectionPort).String()
-	s.clients.Installed, s.clients.Address = s.keys.Installed, fmt.Sprintf("127.0.0.1:%d", member.SecurePort)
+	s.keys.Election = netip.AddrPortFrom(s.podIP, agentapi.ElectionPort).String()
+	s.clients.Installed, s.clients.Address = s.keys.Installed, fmt.Sprintf("127.0.0.1:%d", agentapi.SecurePort)
 	quorum := s.quorumTLS != zkconfig.QuorumPlain
 	watchable := keys.Watchable(quorum, s.clientTLS)
 	if !watchable {
@@ -170,12 +170,12 @@ func runMember(ctx context.Context, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	probed.Update(func(state *member.State) {
-		state.Phase, state.Waiting, state.Credentials = member.Running, "", s.credentials
+	probed.Update(func(state *agentapi.State) {
+		state.Phase, state.Waiting, state.Credentials = agentapi.Running, "", s.credentials
 	})
 	if s.quorumTLS != zkconfig.QuorumPlain {
-		go s.keys.Follow(ctx, func(seen member.Certificates) {
-			probed.Update(func(state *member.State) { state.Quorum = &seen })
+		go s.keys.Follow(ctx, func(seen agentapi.Certificates) {
+			probed.Update(func(state *agentapi.State) { state.Quorum = &seen })
 		}, func(err error) { logf("install certificates: %v", err) })
 	}
 	s.delayReadiness(ctx, probed)
@@ -197,8 +197,8 @@ func runMember(ctx context.Context, args []string) (int, error) {
 // probed is the member as the kubelet and the operator see it.
 func (s *settings) probed() (probed *probe.Member) {
 	disk := &survey{stamp: s.Stamp, read: s.Survey}
-	catchUp := &catchup.Detector{QuorumPorts: []int{member.QuorumPort, member.HandoverPort}}
-	probed = probe.NewMember(s.clientAddr, s.PodUID, func(state *member.State) {
+	catchUp := &catchup.Detector{QuorumPorts: []int{agentapi.QuorumPort, agentapi.HandoverPort}}
+	probed = probe.NewMember(s.clientAddr, s.PodUID, func(state *agentapi.State) {
 		state.Saved, state.ConfigVersion = prepare.Saved(s.DataDir), prepare.ConfigVersion(s.DataDir)
 		state.Free = s.Free()
 		if !probed.Idle() {
@@ -239,8 +239,8 @@ func (s *settings) serveClients(ctx context.Context, probed *probe.Member) {
 	if !s.clientTLS {
 		return
 	}
-	tell := func(shown member.ClientCertificate) {
-		probed.Update(func(state *member.State) { state.Client = &shown })
+	tell := func(shown agentapi.ClientCertificate) {
+		probed.Update(func(state *agentapi.State) { state.Client = &shown })
 	}
 	tell(s.clients.Install())
 	go s.clients.Follow(ctx, tell)
@@ -312,7 +312,7 @@ func (s *settings) prepareOnce(ctx context.Context) (prepare.Result, error) {
 
 func wait(probed *probe.Member, reason string) {
 	logf("waiting: %s", reason)
-	probed.Update(func(state *member.State) { state.Phase, state.Waiting = member.Waiting, reason })
+	probed.Update(func(state *agentapi.State) { state.Phase, state.Waiting = agentapi.Waiting, reason })
 }
 
 func announce(probed *probe.Member, r prepare.Result) {
@@ -321,11 +321,11 @@ func announce(probed *probe.Member, r prepare.Result) {
 		logf("kept, but not used: %s", path)
 	}
 	record(probed, r)
-	probed.Update(func(state *member.State) { state.Phase, state.Waiting = member.Preparing, "" })
+	probed.Update(func(state *agentapi.State) { state.Phase, state.Waiting = agentapi.Preparing, "" })
 }
 
 func record(probed *probe.Member, r prepare.Result) {
-	probed.Update(func(state *member.State) {
+	probed.Update(func(state *agentapi.State) {
 		state.ID, state.Blank, state.Granted, state.AwaitsBackup = r.ID, r.Blank, r.Granted, r.AwaitsBackup
 		state.Joiner, state.List, state.MovedAside, state.PlaintextOpen = r.Joiner, r.List, r.MovedAside, r.PlaintextOpen
 	})

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -22,8 +22,8 @@ func TestOnlyAReadyMemberDelaysItsShutdown(t *testing.T) {
 			}
 			p.open()
 			command := p.start()
-			p.awaitPhase(member.Running)
-			if _, err := p.get(p.listen, member.ReadyPath); err != nil {
+			p.awaitPhase(agentapi.Running)
+			if _, err := p.get(p.listen, agentapi.ReadyPath); err != nil {
 				t.Fatal(err)
 			}
 			start := time.Now()

@@ -4,26 +4,26 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // survey tells what the volumes hold. That takes a reading of the whole tree, so it is done once, in
 // the background, and only for files that have stayed as they are for longer than an election.
 type survey struct {
 	stamp func() string // changes whenever the files do
-	read  func() *member.Disk
+	read  func() *agentapi.Disk
 
 	mu      sync.Mutex
 	files   string // the last stamp
 	since   time.Time
-	disk    *member.Disk // of these files
+	disk    *agentapi.Disk // of these files
 	reading bool
 }
 
 const stillFor = 3 * time.Second
 
 // tell returns what the volumes hold now, or nil where that is not known yet.
-func (s *survey) tell(now time.Time) *member.Disk {
+func (s *survey) tell(now time.Time) *agentapi.Disk {
 	files := s.stamp()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // What a survey tells is of the files as they are, and is read once.
@@ -13,9 +13,9 @@ func TestASurveyIsOfTheFilesAsTheyAre(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		files, answers, readings := "one", make(chan string), 0
-		s := &survey{stamp: func() string { return files }, read: func() *member.Disk {
+		s := &survey{stamp: func() string { return files }, read: func() *agentapi.Disk {
 			readings++
-			return &member.Disk{Last: <-answers}
+			return &agentapi.Disk{Last: <-answers}
 		}}
 		now := time.Now()
 		tells := func(after time.Duration, want string, read int) {

@@ -17,8 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -32,7 +32,7 @@ type shelf struct {
 	Archive
 	root string
 	// to is for whom it stores, and identities are what it reads with.
-	to         encryption.Recipients
+	to         backupcrypto.Recipients
 	identities []age.Identity
 }
 
@@ -97,9 +97,9 @@ func (s *shelf) refuses(target Target, says string) {
 	}
 }
 
-func zxid(z zkfiles.Zxid) Target { return Target{To: backup.Point{Zxid: z}} }
+func zxid(z zkfiles.Zxid) Target { return Target{To: backupfile.Point{Zxid: z}} }
 
-func moment(t time.Time) Target { return Target{To: backup.Point{Time: t}} }
+func moment(t time.Time) Target { return Target{To: backupfile.Point{Time: t}} }
 
 func twoEpochs() archivetest.History { return archivetest.History{}.Then(e1+1, 10).Then(e2+1, 10) }
 
@@ -116,7 +116,7 @@ func TestEveryStateIsRestoredByZxidAndByTime(t *testing.T) {
 		want := h[:i+2]
 		s.gives(zxid(txn.Zxid), want)
 		s.gives(moment(txn.Time), want)
-		s.gives(Target{Base: "first", To: backup.Point{Zxid: txn.Zxid}}, want)
+		s.gives(Target{Base: "first", To: backupfile.Point{Zxid: txn.Zxid}}, want)
 		if txn.Zxid != h.Last() {
 			s.gives(moment(txn.Time.Add(999*time.Millisecond)), want)
 		}
@@ -129,7 +129,7 @@ func TestEveryStateIsRestoredByZxidAndByTime(t *testing.T) {
 	s.refuses(moment(h[0].Time), has)
 	s.refuses(moment(h[19].Time.Add(time.Millisecond)), has)
 	s.refuses(zxid(e1+11), "no transaction 0x10000000b; the last before it is 0x10000000a")
-	s.refuses(Target{Base: "second", To: backup.Point{Zxid: e1 + 5}}, has)
+	s.refuses(Target{Base: "second", To: backupfile.Point{Zxid: e1 + 5}}, has)
 	s.refuses(Target{Base: "third"}, "has no base third")
 }
 
@@ -231,7 +231,7 @@ func TestWhatIsNotWholeIsNotStored(t *testing.T) {
 	h := twoEpochs()
 	log, tar := h[2:].Log(), h.Backup(t)
 	for name, log := range map[string][]byte{"cut off": log[:len(log)-1], "with a hole": slices.Concat(h[2:4], h[5:]).Log(), "too late": h[3:].Log(), "empty": log[:16]} {
-		if _, err := NewBatch(e1+2, log, encryption.Recipients{}); err == nil {
+		if _, err := NewBatch(e1+2, log, backupcrypto.Recipients{}); err == nil {
 			t.Errorf("a log %s is a segment", name)
 		}
 	}
@@ -241,7 +241,7 @@ func TestWhatIsNotWholeIsNotStored(t *testing.T) {
 		"with a wrong snapshot": bytes.Replace(tar, []byte("ZKSN\x00\x00\x00\x02\xff"), []byte("ZKSN\x00\x00\x00\x02\x00"), 1),
 		"of another zxid":       bytes.Replace(tar, []byte(`"0x20000000a"`), []byte(`"0x20000000b"`), 1),
 	} {
-		if _, err := NewDraft(scratch, bytes.NewReader(tar), encryption.Recipients{}); err == nil {
+		if _, err := NewDraft(scratch, bytes.NewReader(tar), backupcrypto.Recipients{}); err == nil {
 			t.Errorf("a backup %s is a base", name)
 		}
 	}

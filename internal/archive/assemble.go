@@ -17,8 +17,8 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -27,7 +27,7 @@ import (
 type State struct {
 	Point
 	Base     Base
-	Manifest backup.Manifest // that of the base
+	Manifest backupfile.Manifest // that of the base
 	Cut      *zkfiles.Cut
 }
 
@@ -109,7 +109,7 @@ func fits(wrote, reads string) error {
 }
 
 // fetchBase unpacks a base while it arrives. Nothing looks into the files before its hash is known.
-func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m backup.Manifest, err error) {
+func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m backupfile.Manifest, err error) {
 	unpack := newSink(func(r io.Reader) error {
 		content, err := a.decrypt(base.key(), base.Recipients, r, how.Identities)
 		if err != nil {
@@ -117,7 +117,7 @@ func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m back
 		}
 		tar, err := gzip.NewReader(content)
 		if err == nil {
-			m, err = backup.Read(tar, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(how.Dir, name)) })
+			m, err = backupfile.Read(tar, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(how.Dir, name)) })
 		}
 		return err
 	})
@@ -171,7 +171,7 @@ type wrongSegment struct{ error }
 type bounded struct{ buffer *bytes.Buffer }
 
 func (b *bounded) Write(p []byte) (int, error) {
-	if int64(b.buffer.Len()) > member.TransactionsMaxBytes {
+	if int64(b.buffer.Len()) > agentapi.TransactionsMaxBytes {
 		return 0, wrongSegment{errors.New("it is larger than any segment")}
 	}
 	return b.buffer.Write(p)
@@ -180,7 +180,7 @@ func (b *bounded) Write(p []byte) (int, error) {
 // joiner makes one log of segments, which come in the order of their beginnings.
 type joiner struct {
 	dir  string
-	to   backup.Point
+	to   backupfile.Point
 	base zkfiles.Zxid
 	end  zkfiles.Zxid // the last transaction that was read
 	kept Point        // the last that was written

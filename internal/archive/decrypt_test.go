@@ -13,8 +13,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 )
 
 // newKey has all that follows encrypted to a new key, which it returns.
@@ -22,7 +22,7 @@ func (s *shelf) newKey() age.Identity {
 	s.Helper()
 	private, public := archivetest.NewKey(s.T)
 	var err error
-	s.to, err = encryption.ParseRecipients([]string{public})
+	s.to, err = backupcrypto.ParseRecipients([]string{public})
 	s.must(err)
 	return private
 }
@@ -38,7 +38,7 @@ func TestAnEncryptedBaseIsAFileOfAge(t *testing.T) {
 	s.must(err)
 	tar, err := gzip.NewReader(decrypted)
 	s.must(err)
-	m, err := backup.Read(tar, func(string) (io.WriteCloser, error) { return os.Create(t.TempDir() + "/file") })
+	m, err := backupfile.Read(tar, func(string) (io.WriteCloser, error) { return os.Create(t.TempDir() + "/file") })
 	if err != nil || m.Zxid != e1+2 || !strings.HasSuffix(file, ".tar.gz."+s.to.Fingerprint()+".age") {
 		t.Errorf("%s is the backup of %s: %v", file, m.Zxid, err)
 	}
@@ -70,7 +70,7 @@ func TestAMixedChainIsRestoredAsFarAsTheIdentitiesReach(t *testing.T) {
 	s.refuses(zxid(e2+1), "the recipients "+oldOnes)
 	s.identities = []age.Identity{old, current}
 	for i, txn := range h[1:] {
-		s.gives(Target{Base: "clear", To: backup.Point{Zxid: txn.Zxid}}, h[:i+2])
+		s.gives(Target{Base: "clear", To: backupfile.Point{Zxid: txn.Zxid}}, h[:i+2])
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -83,7 +83,7 @@ func ending(recipients string) string {
 	if recipients == "" {
 		return ".gz"
 	}
-	return ".gz." + recipients + encryption.Ending
+	return ".gz." + recipients + backupcrypto.Ending
 }
 
 var (

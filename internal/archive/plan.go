@@ -7,14 +7,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 )
 
 // Target is a state to restore. The zero value is the latest.
 type Target struct {
 	// Base is the name of the one to begin with. Without To the state is that of the base.
 	Base string
-	To   backup.Point
+	To   backupfile.Point
 }
 
 // String is for people.
@@ -35,13 +35,13 @@ func (t Target) String() string {
 }
 
 // isAfter reports whether a point is too late for a target.
-func isAfter(p Point, to backup.Point) bool {
+func isAfter(p Point, to backupfile.Point) bool {
 	return to.Zxid != 0 && p.Zxid > to.Zxid || !to.Time.IsZero() && p.Time.After(to.Time)
 }
 
 // reaches reports whether a chain that ends at a point holds a target. At the very time of the
 // target more transactions may follow, so a chain is read until it is after it.
-func reaches(p Point, to backup.Point) bool {
+func reaches(p Point, to backupfile.Point) bool {
 	return to.Zxid != 0 && p.Zxid >= to.Zxid || !to.Time.IsZero() && !p.Time.Before(to.Time)
 }
 
@@ -50,7 +50,7 @@ type plan struct {
 	base Base
 	// segments are in the order of their beginnings, with those that only overlap others.
 	segments []Segment
-	to       backup.Point
+	to       backupfile.Point
 }
 
 // plan chooses the objects for a target, but for those that are known to be unreadable.
@@ -70,7 +70,7 @@ func (a Archive) plan(ctx context.Context, target Target, avoided unreadable) (*
 		}
 	}
 	named = slices.DeleteFunc(named, func(b Base) bool { return avoided.has(b.key(), b.Recipients) || isAfter(b.Point, p.to) })
-	if len(named) > 0 && p.to == (backup.Point{}) {
+	if len(named) > 0 && p.to == (backupfile.Point{}) {
 		p.base, p.to.Zxid = named[0], named[0].Zxid // the first of its name
 		return p, nil
 	}
@@ -85,15 +85,15 @@ func (a Archive) plan(ctx context.Context, target Target, avoided unreadable) (*
 
 // latest returns the last transaction that the archive names, whether a chain leads there or not:
 // a restore must not end early in silence because an object is missing.
-func (a Archive) latest(ctx context.Context, newest Base) (backup.Point, error) {
+func (a Archive) latest(ctx context.Context, newest Base) (backupfile.Point, error) {
 	last := newest.Zxid
 	for segment, err := range a.Segments(ctx, last) {
 		if err != nil {
-			return backup.Point{}, err
+			return backupfile.Point{}, err
 		}
 		last = segment.Zxid
 	}
-	return backup.Point{Zxid: last}, nil
+	return backupfile.Point{Zxid: last}, nil
 }
 
 // lookAhead is how many segments after the target are looked at, for those of a second archiver

@@ -11,8 +11,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -26,7 +26,7 @@ type Batch struct {
 }
 
 // NewBatch checks, compresses and encrypts a log of the transactions after a zxid.
-func NewBatch(after zkfiles.Zxid, log []byte, to encryption.Recipients) (*Batch, error) {
+func NewBatch(after zkfiles.Zxid, log []byte, to backupcrypto.Recipients) (*Batch, error) {
 	b := &Batch{Segment: Segment{After: after, Recipients: to.Fingerprint()}}
 	err := readSegment(bytes.NewReader(log), after, func(txn *zkfiles.Txn) error {
 		if b.Zxid == 0 {
@@ -91,7 +91,7 @@ type Draft struct {
 
 // NewDraft checks a backup, and compresses and encrypts it into a directory. The leader that sends it
 // thus never waits for the store.
-func NewDraft(scratch string, tar io.Reader, to encryption.Recipients) (*Draft, error) {
+func NewDraft(scratch string, tar io.Reader, to backupcrypto.Recipients) (*Draft, error) {
 	file, err := namelessFile(scratch)
 	if err != nil {
 		return nil, err
@@ -135,7 +135,7 @@ func (a Archive) AddBase(ctx context.Context, d *Draft) error {
 // checkBackup reads every file of a backup as a server would, and returns its last transaction.
 func checkBackup(tar io.Reader) (Point, error) {
 	var last Point
-	m, err := backup.Read(tar, func(name string) (io.WriteCloser, error) {
+	m, err := backupfile.Read(tar, func(name string) (io.WriteCloser, error) {
 		return newSink(func(r io.Reader) error {
 			if parsed, _ := zkfiles.ParseName(name); parsed.Kind == zkfiles.Snapshot {
 				_, err := zkfiles.ReadSnapshot(r, name, zkfiles.Visitor{})

@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/transport"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 func must(t *testing.T, err error) {
@@ -23,9 +23,9 @@ func must(t *testing.T, err error) {
 }
 
 // issue returns a new authority and a certificate of it.
-func issue(t *testing.T) ([]byte, authority.Pair) {
+func issue(t *testing.T) ([]byte, certs.Pair) {
 	t.Helper()
-	a, err := authority.New("metrics")
+	a, err := certs.New("metrics")
 	must(t, err)
 	pair, err := a.Issue("metrics", time.Hour, "metrics")
 	must(t, err)
@@ -57,7 +57,7 @@ func TestMetricsAreForClientsOfTheAuthority(t *testing.T) {
 	for name, content := range map[string][]byte{"tls.crt": known.Certificate, "tls.key": known.Key, "ca.crt": ca} {
 		must(t, os.WriteFile(filepath.Join(o.metricsCertDir, name), content, 0o600))
 	}
-	reads := func(url string, own authority.Pair) bool {
+	reads := func(url string, own certs.Pair) bool {
 		config, err := transport.TLSConfigFor(&transport.Config{TLS: transport.TLSConfig{CAData: ca, ServerName: "metrics", CertData: own.Certificate, KeyData: own.Key}})
 		must(t, err)
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+"/metrics", nil)
@@ -65,12 +65,12 @@ func TestMetricsAreForClientsOfTheAuthority(t *testing.T) {
 		response, err := (&http.Transport{TLSClientConfig: config, DisableKeepAlives: true}).RoundTrip(request)
 		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
 	}
-	if open := serveMetrics(t, o); !reads("https://"+open, authority.Pair{}) || reads("http://"+open, authority.Pair{}) {
+	if open := serveMetrics(t, o); !reads("https://"+open, certs.Pair{}) || reads("http://"+open, certs.Pair{}) {
 		t.Error("without authorities everybody must read the metrics, and only by TLS")
 	}
 	o.metricsClientCA = filepath.Join(o.metricsCertDir, "ca.crt")
 	url := "https://" + serveMetrics(t, o)
-	if !reads(url, known) || reads(url, stranger) || reads(url, authority.Pair{}) {
+	if !reads(url, known) || reads(url, stranger) || reads(url, certs.Pair{}) {
 		t.Error("a client of the authority must read the metrics, and no other")
 	}
 	must(t, os.WriteFile(o.metricsClientCA, otherCA, 0o600))

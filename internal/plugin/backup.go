@@ -22,10 +22,10 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // backupOptions are the flags of backup.
@@ -67,7 +67,7 @@ func newBackupCommand(s streams) *cobra.Command {
 }
 
 func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble) error {
-	recipients, err := encryption.ParseRecipients(o.recipients)
+	recipients, err := backupcrypto.ParseRecipients(o.recipients)
 	if err != nil {
 		return fmt.Errorf("--recipient %w", err)
 	}
@@ -80,7 +80,7 @@ func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alp
 		return err
 	}
 	defer body.Close()
-	var m backup.Manifest
+	var m backupfile.Manifest
 	counted := &counter{}
 	err = s.saveAs(path, func(file io.Writer) (err error) {
 		counted.Writer = file
@@ -116,18 +116,18 @@ func (o backupOptions) place(name string, now time.Time) (string, error) {
 	}
 	path := filepath.Join(o.output, name+"-"+now.UTC().Format(backupTime)+backupEnding)
 	if len(o.recipients) > 0 {
-		path += encryption.Ending
+		path += backupcrypto.Ending
 	}
 	return path, removeParts(o.output, name, now)
 }
 
 // tellFlaws says what a backup may lack.
-func (s streams) tellFlaws(m backup.Manifest) {
+func (s streams) tellFlaws(m backupfile.Manifest) {
 	if m.Uncommitted {
-		fmt.Fprintln(s.out, s.wrapped("It is what "+member.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
+		fmt.Fprintln(s.out, s.wrapped("It is what "+agentapi.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
 	}
 	if m.Damage != "" {
-		fmt.Fprintln(s.out, s.wrapped("Not all of that disk could be read, and what was written last may be missing: "+member.Plain(m.Damage), ""))
+		fmt.Fprintln(s.out, s.wrapped("Not all of that disk could be read, and what was written last may be missing: "+agentapi.Plain(m.Damage), ""))
 	}
 }
 
@@ -164,7 +164,7 @@ func (o backupOptions) prune(s streams, name, saved string) error {
 	var backups []string
 	for _, entry := range entries { // by name
 		rest, ours := strings.CutPrefix(entry.Name(), name+"-")
-		at, whole := strings.CutSuffix(strings.TrimSuffix(rest, encryption.Ending), backupEnding)
+		at, whole := strings.CutSuffix(strings.TrimSuffix(rest, backupcrypto.Ending), backupEnding)
 		if _, err := time.Parse(backupTime, at); ours && whole && err == nil && entry.Name() != saved {
 			backups = append(backups, entry.Name())
 		}
@@ -182,8 +182,8 @@ func (o backupOptions) prune(s streams, name, saved string) error {
 // leader, so the others are asked after the one that it names.
 func (o backupOptions) ask(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble) (io.ReadCloser, error) {
 	query := url.Values{
-		member.BackupHistory: {strconv.FormatBool(o.history)}, member.BackupUncommitted: {strconv.FormatBool(o.member != "")},
-		member.BackupVersion: {cmp.Or(e.Status.Version, e.Spec.Version)},
+		agentapi.BackupHistory: {strconv.FormatBool(o.history)}, agentapi.BackupUncommitted: {strconv.FormatBool(o.member != "")},
+		agentapi.BackupVersion: {cmp.Or(e.Status.Version, e.Spec.Version)},
 	}
 	var members []string
 	for _, m := range e.Status.Members {
@@ -259,15 +259,15 @@ func (c *cluster) askForBackup(
 	if err != nil {
 		return nil, err
 	}
-	addr, err := c.reach.forward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: pod}, member.BackupPort)
+	addr, err := c.reach.forward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: pod}, agentapi.BackupPort)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w: %w", pod, errNoAnswer, err)
 	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+member.BackupPath+"?"+query.Encode(), body)
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+agentapi.BackupPath+"?"+query.Encode(), body)
 	if err != nil {
 		return nil, err
 	}
-	request.SetBasicAuth(member.Superuser, password)
+	request.SetBasicAuth(agentapi.Superuser, password)
 	response, err := direct.Do(request)
 	if errors.Is(err, errUnreadable) {
 		return nil, err // nothing is wrong with the member
@@ -280,7 +280,7 @@ func (c *cluster) askForBackup(
 	}
 	defer response.Body.Close()
 	why, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
-	return nil, errors.Join(fmt.Errorf("%s: %s", pod, member.Plain(string(why))), err)
+	return nil, errors.Join(fmt.Errorf("%s: %s", pod, agentapi.Plain(string(why))), err)
 }
 
 // saveAs writes a file, which has its name once all of it is there, or standard output for -.
@@ -304,14 +304,14 @@ func (s streams) saveAs(path string, write func(io.Writer) error) error {
 
 // compress writes a backup, encrypted where there are recipients, and finds out whether it is whole.
 // One that is not lacks the end of its compression, so nobody takes it for a backup.
-func (s streams) compress(body io.Reader, to io.Writer, recipients encryption.Recipients) (m backup.Manifest, err error) {
+func (s streams) compress(body io.Reader, to io.Writer, recipients backupcrypto.Recipients) (m backupfile.Manifest, err error) {
 	sealed, err := recipients.Encrypt(to)
 	if err != nil {
 		return m, err
 	}
 	compressed := gzip.NewWriter(sealed)
 	from := io.TeeReader(&progress{Reader: body, streams: s, what: "received", told: s.now()}, compressed)
-	if m, err = backup.Read(from, func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }); err != nil {
+	if m, err = backupfile.Read(from, func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }); err != nil {
 		return m, err
 	}
 	return m, errors.Join(compressed.Close(), sealed.Close())

@@ -19,8 +19,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -33,7 +33,7 @@ func archive(t *testing.T) []byte {
 		t.Fatal(err)
 	}
 	var text bytes.Buffer
-	if err := backup.Write(&text, backup.Manifest{Member: "zk-1", Version: "3.9.5", Time: time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)}, cut); err != nil {
+	if err := backupfile.Write(&text, backupfile.Manifest{Member: "zk-1", Version: "3.9.5", Time: time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)}, cut); err != nil {
 		t.Fatal(err)
 	}
 	return text.Bytes()
@@ -49,7 +49,7 @@ func (d *desk) keeps(pods *podsOf, saved []byte) (received *bytes.Buffer) {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			name, password, _ := r.BasicAuth()
 			switch {
-			case name != member.Superuser || password != superuser.Password:
+			case name != agentapi.Superuser || password != superuser.Password:
 				http.Error(w, "who are you?", http.StatusUnauthorized)
 			case r.Method == http.MethodPut && i == 0:
 				received.Reset()

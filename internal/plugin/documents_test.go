@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/zkensemble/zookeeper-operator/internal/pages"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
 // Every "kubectl zk" of the documents is a command line that the plugin takes.
 func TestDocumentsCallCommandsThatExist(t *testing.T) {
 	t.Parallel()
-	commands, err := pages.All("../..")
+	commands, err := doccommands.All("../..")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -42,7 +42,7 @@ func newExportCommand(s streams) *cobra.Command {
 	flags.StringVar(&o.to, "to", "", "the last transaction to take, as a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z; all when left out")
 	flags.StringVarP(&o.output, "output", "o", "-", "the file to write, which must not exist; - for standard output")
 	requireFlag(command, "path")
-	var point backup.Point
+	var point backupfile.Point
 	fromCluster := onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
@@ -82,7 +82,7 @@ func (o *exportOptions) check(arguments []string) error {
 	return nil
 }
 
-func (o *exportOptions) fromFiles(ctx context.Context, s streams, point backup.Point) error {
+func (o *exportOptions) fromFiles(ctx context.Context, s streams, point backupfile.Point) error {
 	plain, err := o.open(s)
 	if err != nil {
 		return err
@@ -118,8 +118,8 @@ func (o *exportOptions) write(s streams, export subtree.Export) error {
 
 // exportOfEnsemble reads a part of the tree from the leader's files. A client that walks the tree
 // would see each node at another moment.
-func (s streams) exportOfEnsemble(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, root string, point backup.Point) (subtree.Export, error) {
-	body, err := backupOptions{history: point != backup.Point{}}.ask(ctx, s, c, e)
+func (s streams) exportOfEnsemble(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, root string, point backupfile.Point) (subtree.Export, error) {
+	body, err := backupOptions{history: point != backupfile.Point{}}.ask(ctx, s, c, e)
 	if err != nil {
 		return subtree.Export{}, err
 	}
@@ -129,7 +129,7 @@ func (s streams) exportOfEnsemble(ctx context.Context, c *cluster, e *v1alpha1.Z
 
 // exportOf reads a part of the tree in a backup, which it unpacks into a temporary folder. The folder
 // has every znode in plain text, so an interruption waits until it is removed.
-func (s streams) exportOf(ctx context.Context, archive io.Reader, root string, point backup.Point) (_ subtree.Export, err error) {
+func (s streams) exportOf(ctx context.Context, archive io.Reader, root string, point backupfile.Point) (_ subtree.Export, err error) {
 	ctx, stop := untilInterrupted(ctx)
 	defer stop()
 	folder := &scratchFolder{}
@@ -171,8 +171,8 @@ func (f *scratchFolder) remove() error {
 }
 
 // unpackUntil unpacks a backup, and finds and checks the files that are the state of a point.
-func (s streams) unpackUntil(archive io.Reader, folder *scratchFolder, point backup.Point) (backup.Manifest, *zkfiles.Cut, error) {
-	m, err := backup.Read(&progress{Reader: archive, streams: s, what: "read", told: s.now()}, folder.create)
+func (s streams) unpackUntil(archive io.Reader, folder *scratchFolder, point backupfile.Point) (backupfile.Manifest, *zkfiles.Cut, error) {
+	m, err := backupfile.Read(&progress{Reader: archive, streams: s, what: "read", told: s.now()}, folder.create)
 	if err != nil {
 		return m, nil, err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
 func TestExportDiffAndImport(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
@@ -71,7 +71,7 @@ func onExport(
 		if err != nil {
 			return err
 		}
-		is, err := s.exportOfEnsemble(ctx, c, e, wanted.Root, backup.Point{})
+		is, err := s.exportOfEnsemble(ctx, c, e, wanted.Root, backupfile.Point{})
 		if err != nil {
 			return err
 		}

@@ -17,8 +17,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -26,14 +26,14 @@ import (
 // replaceWithFile restores a backup in place. All of it is read and checked before a member is stopped.
 // The temporary folder has every znode in plain text, so an interruption waits until it is removed.
 func (o restoreOptions) replaceWithFile(
-	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, archive io.Reader, point backup.Point,
+	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, archive io.Reader, point backupfile.Point,
 ) (err error) {
 	folder := &scratchFolder{}
 	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, folder.remove()) }()
-	var m backup.Manifest
+	var m backupfile.Manifest
 	var cut *zkfiles.Cut
 	err = interruptible(ctx, func() (err error) {
 		m, cut, err = s.unpackUntil(archive, folder, point)
@@ -56,7 +56,7 @@ func (o restoreOptions) replaceWithFile(
 	defer checked.Close()
 	m.Uncommitted, m.Damage, o.to = false, "", "" // that was told, and the files are cut
 	o.life = strconv.Itoa(int(restore.Status.Life))
-	go func() { into.CloseWithError(backup.Write(into, m, cut)) }()
+	go func() { into.CloseWithError(backupfile.Write(into, m, cut)) }()
 	if err := o.restore(ctx, s, c, e, checked); err != nil {
 		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or go back to the data of before as kubectl zk status %s says", err, e.Name)
 	}
@@ -74,9 +74,9 @@ func (c *cluster) hasRoom(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, cu
 		return err
 	}
 	room := workload.Capacity{
-		Config: workload.ConfigOf(e), Serves: meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable), Free: map[string]*member.Free{},
+		Config: workload.ConfigOf(e), Serves: meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable), Free: map[string]*agentapi.Free{},
 	}
-	for _, r := range askMembers(ctx, c, e, member.AgentPort, zkclient.AskAgent) {
+	for _, r := range askMembers(ctx, c, e, agentapi.AgentPort, zkclient.AskAgent) {
 		if r.err == nil {
 			room.Free[r.pod] = r.answer.Free
 		}
@@ -109,7 +109,7 @@ func untilInterrupted(ctx context.Context) (context.Context, context.CancelFunc)
 }
 
 // replaceWithArchive restores in place what the ensemble's own archiver has stored.
-func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backup.Point) error {
+func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
 	if e.Spec.Backup == nil {
 		return fmt.Errorf("%s/%s has no spec.backup, and so no archive; name a file with -f", e.Namespace, e.Name)
 	}

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func (d *desk) restores() []v1alpha1.ZooKeeperRestore {
@@ -82,7 +82,7 @@ func TestRestoreInPlace(t *testing.T) {
 			t.Errorf("%s: exit status %d, %d restores: %s", line, got.code, len(d.restores()), got.err)
 		}
 	}
-	pods.SetAgent(2, &member.State{Free: &member.Free{Data: 100}})
+	pods.SetAgent(2, &agentapi.State{Free: &agentapi.Free{Data: 100}})
 	if got := d.types("", "restore zk --in-place --yes --timeout=1s -f "+path); got.code != exitFailed || strings.Contains(got.err, "created") ||
 		!strings.Contains(strings.Join(strings.Fields(got.err), " "), "and zk-1 needs at least 1 MiB on its data volume and has 0 MiB free") {
 		t.Errorf("of a tree that does not fit: %+v", got)

@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -44,11 +44,11 @@ func (p *podsOf) forward(_ context.Context, pod client.ObjectKey, port int32) (s
 	switch {
 	case port == v1alpha1.ClientPort:
 		return p.ClientAddr(int64(ordinal) + 1), nil
-	case port == member.AgentPort:
+	case port == agentapi.AgentPort:
 		return p.AgentAddr(int64(ordinal) + 1), nil
 	case port == v1alpha1.MetricsPort && p.metrics[ordinal] != "":
 		return p.metrics[ordinal], nil
-	case port == member.BackupPort && p.backups[ordinal] != "":
+	case port == agentapi.BackupPort && p.backups[ordinal] != "":
 		return p.backups[ordinal], nil
 	}
 	return "", errors.New("the Pod is not running")

@@ -17,8 +17,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -89,7 +89,7 @@ func (o restoreOptions) check() error {
 	}
 }
 
-func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backup.Point) error {
+func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
 	if o.inPlace {
 		var stop context.CancelFunc
 		ctx, stop = untilInterrupted(ctx)
@@ -110,8 +110,8 @@ func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alp
 }
 
 // pointOf reads the flag --to. An empty one is refused, since a script's variable may be empty by mistake.
-func pointOf(command *cobra.Command, to string) (backup.Point, error) {
-	point, err := backup.ParsePoint(to)
+func pointOf(command *cobra.Command, to string) (backupfile.Point, error) {
+	point, err := backupfile.ParsePoint(to)
 	switch {
 	case err != nil:
 		return point, fmt.Errorf("--to: %w", err)
@@ -141,7 +141,7 @@ func (f archiveFile) Read(buffer []byte) (int, error) {
 
 func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, plain io.Reader) error {
 	archive := bufio.NewReaderSize(plain, 1<<20)
-	m, err := backup.Peek(archive)
+	m, err := backupfile.Peek(archive)
 	if err == nil {
 		err = fits(m, e)
 	}
@@ -154,7 +154,7 @@ func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v
 	s.stderr().tellFlaws(m)
 	first := workload.PodName(e.Name, 0)
 	sent := &progress{Reader: archive, streams: s, what: "sent", told: s.now()}
-	query := url.Values{member.BackupUntil: {o.to}, member.BackupLife: {o.life}, member.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
+	query := url.Values{agentapi.BackupUntil: {o.to}, agentapi.BackupLife: {o.life}, agentapi.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
 	response, err := c.askForBackup(ctx, e, first, http.MethodPut, query, sent)
 	switch {
 	case errors.Is(err, errNoAnswer) && !errors.Is(err, errUnreadable):
@@ -163,11 +163,11 @@ func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v
 		return fmt.Errorf("the backup was not taken, and nothing was changed: %w", err)
 	}
 	defer response.Body.Close()
-	var taken member.BackupTaken
+	var taken agentapi.BackupTaken
 	if err := json.NewDecoder(response.Body).Decode(&taken); err != nil {
 		return fmt.Errorf("%s took the backup, and does not say which state it has: %w", first, err)
 	}
-	restored := fmt.Sprintf("%s/%s: %s has the tree of %s, and the other members join it", e.Namespace, e.Name, first, member.Plain(taken.Zxid))
+	restored := fmt.Sprintf("%s/%s: %s has the tree of %s, and the other members join it", e.Namespace, e.Name, first, agentapi.Plain(taken.Zxid))
 	fmt.Fprintf(s.out, "%s\nTo watch: kubectl zk status %s --watch\n", s.fitted(restored), e.Name)
 	if taken.ClosedNodes > 0 {
 		fmt.Fprintln(s.out, s.wrapped(fmt.Sprintf("The backup lacks the ACL of %s, which only the super user can use until it sets another. "+
@@ -178,7 +178,7 @@ func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v
 
 // fits finds out whether servers of an ensemble can read a backup. Newer ones read the files of
 // every older one that is supported.
-func fits(m backup.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
+func fits(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
 	from, err := zkconfig.ParseVersion(m.Version)
 	if err != nil {
 		return nil //nolint:nilerr // Nobody knows the version, so nothing speaks against it.

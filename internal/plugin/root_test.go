@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
 const mistakes = `dataDir=/data

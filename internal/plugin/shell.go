@@ -18,7 +18,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
@@ -121,7 +121,7 @@ func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name strin
 func (p *shellPod) allowLargeZnodes(members *corev1.PodSpec) {
 	for i := range members.Containers {
 		for _, v := range members.Containers[i].Env {
-			if flag := member.MaxBufferFlagIn(v.Value); v.Name == member.EnvJVMFlags && flag != "" {
+			if flag := agentapi.MaxBufferFlagIn(v.Value); v.Name == agentapi.EnvJVMFlags && flag != "" {
 				p.jvm = append(p.jvm, flag)
 			}
 		}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Flags of the shell that kubectl does not know.
@@ -102,27 +102,27 @@ func (p *shellPod) admit(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec,
 
 // logIn mounts the credentials, and returns the command of the agent that converts them for zkCli.sh.
 func (p *shellPod) logIn(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, l identity) []string {
-	p.mount("agent", member.ProgramDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
+	p.mount("agent", agentapi.ProgramDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	for i := range members.InitContainers {
 		if c := &members.InitContainers[i]; c.Name == workload.AgentContainer {
 			p.InitContainers = []corev1.Container{{
 				Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: c.Command, SecurityContext: c.SecurityContext,
-				VolumeMounts: []corev1.VolumeMount{{Name: "agent", MountPath: member.ProgramDir}},
+				VolumeMounts: []corev1.VolumeMount{{Name: "agent", MountPath: agentapi.ProgramDir}},
 			}}
 		}
 	}
-	p.mount("credentials", member.TLSDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{Medium: corev1.StorageMediumMemory}})
-	command := []string{member.ProgramDir + "/" + member.Program, member.Client}
+	p.mount("credentials", agentapi.TLSDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{Medium: corev1.StorageMediumMemory}})
+	command := []string{agentapi.ProgramDir + "/" + agentapi.Program, agentapi.Client}
 	if l.certificate != "" {
-		p.mount("certificate", member.ClientTLSDir, keysOf(l.certificate, member.Certificate, member.PrivateKey))
-		p.jvm = append(p.jvm, "-Dzookeeper.ssl.keyStore.location="+member.TLSDir+"/"+member.ClientPair)
-		command = append(command, "--"+member.FlagCertificate)
+		p.mount("certificate", agentapi.ClientTLSDir, keysOf(l.certificate, agentapi.Certificate, agentapi.PrivateKey))
+		p.jvm = append(p.jvm, "-Dzookeeper.ssl.keyStore.location="+agentapi.TLSDir+"/"+agentapi.ClientPair)
+		command = append(command, "--"+agentapi.FlagCertificate)
 	}
 	if l.user != "" {
-		p.mount("password", member.SASLDir, keysOf(e.Spec.Authentication.SASL.UsersSecretName, l.user))
-		p.jvm = append(p.jvm, "-Djava.security.auth.login.config="+member.TLSDir+"/"+member.JAAS,
+		p.mount("password", agentapi.SASLDir, keysOf(e.Spec.Authentication.SASL.UsersSecretName, l.user))
+		p.jvm = append(p.jvm, "-Djava.security.auth.login.config="+agentapi.TLSDir+"/"+agentapi.JAAS,
 			"-Dzookeeper.fips-mode=false") // or it sends no password
-		command = append(command, "--"+member.FlagUser+"="+l.user)
+		command = append(command, "--"+agentapi.FlagUser+"="+l.user)
 	}
 	return append(command, "--")
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -74,7 +74,7 @@ func (c *cluster) look(ctx context.Context, now, next *v1alpha1.ZooKeeperEnsembl
 		if _, err := c.find(ctx, next.Namespace, workload.MembersName(next.Name), record); err != nil {
 			return nil, err
 		}
-		listed, _ := zkconfig.ParseMembership(record.Data[member.MembershipKey]) // the status tells of one that is unreadable
+		listed, _ := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey]) // the status tells of one that is unreadable
 		s.portsListed = listed.ListsClientPorts()
 	}
 	return s, c.lookAtClaims(ctx, s)

@@ -12,8 +12,8 @@ import (
 	"filippo.io/age"
 	"github.com/spf13/pflag"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -84,7 +84,7 @@ func (b *backupSource) decrypt(file *bufio.Reader) (io.Reader, error) {
 		return nil, fmt.Errorf("--identity: %w", err)
 	}
 	defer keys.Close()
-	identities, err := encryption.ParseIdentities(keys)
+	identities, err := backupcrypto.ParseIdentities(keys)
 	if err != nil {
 		return nil, fmt.Errorf("--identity: %s is %w", b.identity, err)
 	}
@@ -122,6 +122,8 @@ func (b *backupSource) openFolders(s streams) (io.ReadCloser, error) {
 		fmt.Fprintf(s.err, "what can be read is taken, up to %s\n", last.Zxid)
 	}
 	r, w := io.Pipe()
-	go func() { w.CloseWithError(backup.Write(w, backup.Manifest{Member: data.folder, Time: last.Time}, cut)) }()
+	go func() {
+		w.CloseWithError(backupfile.Write(w, backupfile.Manifest{Member: data.folder, Time: last.Time}, cut))
+	}()
 	return r, nil
 }

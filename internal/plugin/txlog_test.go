@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
 func TestVersion(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -26,7 +26,7 @@ const (
 const (
 	hostSuffix = "zk-servers.default.svc.cluster.local"
 	// laterLife is the life of a volume that was restored in place.
-	laterLife member.Life = 30_000_000
+	laterLife agentapi.Life = 30_000_000
 )
 
 // znode is a znode as a client reads it.

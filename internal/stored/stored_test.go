@@ -16,21 +16,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/command"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // lives has each released commit, with the life of its volumes.
-var lives = map[string]member.Life{"fa7494f": 0, "e89f0bc": laterLife}
+var lives = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife}
 
 // backups is the folder of the first commit that could write backups.
 const backups = "testdata/e89f0bc/"
 
-func podIn(t *testing.T, root string, life member.Life) prepare.Options {
+func podIn(t *testing.T, root string, life agentapi.Life) prepare.Options {
 	t.Helper()
 	for _, volume := range []string{"data", "datalog", "state"} {
 		must(t, os.MkdirAll(filepath.Join(root, volume), 0o755))
@@ -53,7 +53,7 @@ func TestVolumesOpen(t *testing.T) {
 
 			result, err := prepare.Run(t.Context(), pod)
 			must(t, err)
-			if result.ID != 1 || result.Blank || result.Joiner || result.Granted || result.AwaitsBackup || result.List != member.FromVolume {
+			if result.ID != 1 || result.Blank || result.Joiner || result.Granted || result.AwaitsBackup || result.List != agentapi.FromVolume {
 				t.Errorf("the member does not start as the voter that it was: %+v", result)
 			}
 			after := filesIn(t, root)
@@ -68,7 +68,7 @@ func TestVolumesOpen(t *testing.T) {
 			file, _ := config.Get("dynamicConfigFile")
 			servers, err := zkconfig.ParseMembership(readFile(t, file))
 			must(t, err)
-			recorded, err := zkconfig.ParseMembership(records["members"].Data[member.MembershipKey])
+			recorded, err := zkconfig.ParseMembership(records["members"].Data[agentapi.MembershipKey])
 			must(t, err)
 			want := "server.1=zk-0." + hostSuffix + ":2888:3888:participant;0.0.0.0:2181\n" +
 				"server.101=zk-observers-0." + hostSuffix + ":2888:3888:observer;0.0.0.0:2181\n"
@@ -92,10 +92,10 @@ func TestRecordsKeepTheirNamesAndContent(t *testing.T) {
 	e.Name, e.Namespace = "zk", "default"
 	for commit, life := range lives {
 		records := mountRecords(t, filepath.Join("testdata", commit, recordsFile), t.TempDir())
-		first, errFirst := zkconfig.ParseMembership(records["formation"].Data[member.FormationServersKey])
-		committed, errCommitted := zkconfig.ParseMembership(records["members"].Data[member.MembershipKey])
+		first, errFirst := zkconfig.ParseMembership(records["formation"].Data[agentapi.FormationServersKey])
+		committed, errCommitted := zkconfig.ParseMembership(records["members"].Data[agentapi.MembershipKey])
 		must(t, errors.Join(errFirst, errCommitted))
-		formation, members := workload.FormationRecord(e, member.FormationClosed, first), workload.MembersRecord(e, committed)
+		formation, members := workload.FormationRecord(e, agentapi.FormationClosed, first), workload.MembersRecord(e, committed)
 		workload.InLife(formation, life)
 		workload.InLife(members, life)
 		want := map[string]map[string]string{records["formation"].Name: records["formation"].Data, records["members"].Name: records["members"].Data}
@@ -112,7 +112,7 @@ func TestABackupIsRestored(t *testing.T) {
 	pod := podIn(t, root, 0)
 	tar, err := gzip.NewReader(strings.NewReader(readFile(t, backups+"backup.tar.gz")))
 	must(t, err)
-	received, err := prepare.Receive(pod, tar, backup.Point{}, time.Now())
+	received, err := prepare.Receive(pod, tar, backupfile.Point{}, time.Now())
 	must(t, err)
 	must(t, received.Install())
 	data, logs := pod.Files()

@@ -20,8 +20,8 @@ import (
 	"filippo.io/age"
 	"github.com/go-zookeeper/zk"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -31,7 +31,7 @@ const password = "correct-horse"
 type writer struct {
 	*testing.T
 	root, programs, output string
-	life                   member.Life
+	life                   agentapi.Life
 	agent                  *exec.Cmd
 	client                 *zk.Conn
 }
@@ -46,7 +46,7 @@ func TestWriteFixtures(t *testing.T) {
 	for _, volume := range []string{"data", "datalog", "state"} {
 		must(t, os.Mkdir(filepath.Join(w.root, volume), 0o755))
 	}
-	writeFile(t, w.root+"/superuser/digest", member.SuperuserDigest(password))
+	writeFile(t, w.root+"/superuser/digest", agentapi.SuperuserDigest(password))
 	writeFile(t, w.root+"/hosts", "127.0.0.1 localhost zk-0."+hostSuffix+"\n")
 	writeFile(t, w.root+"/server", fmt.Sprintf("#!/bin/sh\nexec java -Xmx128m -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Djdk.net.hosts.file=%s/hosts "+
 		"-cp '%s/*' org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\" >/dev/null\n", w.root, os.Getenv("JARS")))
@@ -107,10 +107,10 @@ func (w *writer) stop() {
 }
 
 func (w *writer) connect() {
-	realserver.Await(w.T, 3*time.Minute, "the server serves", func() bool { return realserver.HasSession(w.Context(), member.ClientPort) })
+	zkserver.Await(w.T, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(w.Context(), agentapi.ClientPort) })
 	client, _, err := zk.Connect([]string{"127.0.0.1:2181"}, 40*time.Second, zk.WithLogger(log.New(io.Discard, "", 0)))
 	must(w.T, err)
-	must(w.T, client.AddAuth("digest", []byte(member.Superuser+":"+password)))
+	must(w.T, client.AddAuth("digest", []byte(agentapi.Superuser+":"+password)))
 	w.client = client
 }
 
@@ -170,7 +170,7 @@ func (w *writer) writeTree(name string) {
 func (w *writer) request(method, url string, body []byte) []byte {
 	request, err := http.NewRequestWithContext(w.Context(), method, url, bytes.NewReader(body))
 	must(w.T, err)
-	request.SetBasicAuth(member.Superuser, password)
+	request.SetBasicAuth(agentapi.Superuser, password)
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil
@@ -193,7 +193,7 @@ func (w *writer) writeBackups() []byte {
 	recipient := key.Recipient().String()
 	archivers := map[string]*exec.Cmd{}
 	awaitArchived := func(address, text string) {
-		realserver.Await(w.T, 3*time.Minute, "the archive has "+text, func() bool {
+		zkserver.Await(w.T, 3*time.Minute, "the archive has "+text, func() bool {
 			return bytes.Contains(w.request(http.MethodGet, "http://"+address+"/state", nil), []byte(text))
 		})
 	}
@@ -231,7 +231,7 @@ func (w *writer) restoreInPlace(saved []byte) {
 	w.life = laterLife
 	w.records("")
 	w.start()
-	realserver.Await(w.T, time.Minute, "the member takes the backup", func() bool { return w.request(http.MethodPut, backupURL, saved) != nil })
+	zkserver.Await(w.T, time.Minute, "the member takes the backup", func() bool { return w.request(http.MethodPut, backupURL, saved) != nil })
 	w.connect()
 }
 

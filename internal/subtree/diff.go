@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -103,12 +103,12 @@ func Writes(is, wanted []zkfiles.Znode, o Options) (writes []zkclient.Write, lef
 }
 
 // CheckLimits refuses writes that the servers would reject halfway through an import.
-func CheckLimits(writes []zkclient.Write, limits member.Limits) error {
+func CheckLimits(writes []zkclient.Write, limits agentapi.Limits) error {
 	for i := range writes {
 		switch w := &writes[i]; {
 		case w.Op == zkclient.Create && w.TTL > 0 && !limits.TTL:
 			return fmt.Errorf(`%.200q has a TTL, and the ensemble has no TTL znodes enabled: set %s: "true" in spec.config, or remove its ttlMillis from the file`,
-				w.Path, member.ExtendedTypesKey)
+				w.Path, agentapi.ExtendedTypesKey)
 		case w.Op != zkclient.SetACL && int64(len(w.Path)+len(w.Data)) > limits.MaxBuffer:
 			return fmt.Errorf(`%.200q needs a request of about %d bytes, and the servers accept %d: set jute.maxbuffer: "%[2]d" or more in spec.config`,
 				w.Path, w.Size(), limits.MaxBuffer)

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -133,7 +133,7 @@ func TestWhatIsAskedOrRefusedBeforeTheFirstWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for limits, want := range map[member.Limits]string{
+	for limits, want := range map[agentapi.Limits]string{
 		{MaxBuffer: 1000, TTL: true}: "<nil>",
 		{MaxBuffer: 1000}:            `"/app/ttl" has a TTL, and the ensemble has no TTL znodes enabled: set extendedTypesEnabled`,
 		{MaxBuffer: 15, TTL: true}:   `"/app/text" needs a request of about`,
@@ -163,11 +163,11 @@ func TestARealServerGetsWhatIsWanted(t *testing.T) {
 		t.Skip("needs the jars of ZooKeeper")
 	}
 	const password = "correct-horse"
-	folder, port := t.TempDir(), realserver.FreePorts(t).Client
-	server := realserver.Launch(t, realserver.Jars(t, "3.9.5"), folder, fmt.Sprintf(
+	folder, port := t.TempDir(), zkserver.FreePorts(t).Client
+	server := zkserver.Launch(t, zkserver.Jars(t, "3.9.5"), folder, fmt.Sprintf(
 		"dataDir=%s/data\nclientPort=%d\nadmin.enableServer=false\npreAllocSize=64\nextendedTypesEnabled=true\nDigestAuthenticationProvider.superDigest=%s\n",
-		folder, port, member.SuperuserDigest(password)), 1, "-Djute.maxbuffer=10485760")
-	realserver.Await(t, 3*time.Minute, "the server serves", func() bool { return realserver.HasSession(t.Context(), port) }, server)
+		folder, port, agentapi.SuperuserDigest(password)), 1, "-Djute.maxbuffer=10485760")
+	zkserver.Await(t, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(t.Context(), port) }, server)
 	tree := func() []zkfiles.Znode {
 		files := os.DirFS(filepath.Join(folder, "data", "version-2"))
 		cut, _, err := zkfiles.PlanLast(files, files, zkfiles.PlanCut)

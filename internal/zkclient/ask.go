@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
@@ -84,9 +84,9 @@ const (
 var stateBuffers = sync.Pool{New: func() any { return new([stateLimit]byte) }}
 
 // AskAgent returns what the agent at addr tells of its member.
-func AskAgent(ctx context.Context, addr string) (*member.State, error) {
-	var state *member.State
-	err := get(ctx, addr, member.StatePath, func(body io.Reader) (err error) {
+func AskAgent(ctx context.Context, addr string) (*agentapi.State, error) {
+	var state *agentapi.State
+	err := get(ctx, addr, agentapi.StatePath, func(body io.Reader) (err error) {
 		state, err = readState(body)
 		return err
 	})
@@ -99,7 +99,7 @@ func AskAgent(ctx context.Context, addr string) (*member.State, error) {
 
 // IsReady reports whether the agent at addr says that its server serves.
 func IsReady(ctx context.Context, addr string) bool {
-	return get(ctx, addr, member.ReadyPath, func(io.Reader) error { return nil }) == nil
+	return get(ctx, addr, agentapi.ReadyPath, func(io.Reader) error { return nil }) == nil
 }
 
 // get asks an agent, and has read take the body of a good answer. It keeps no connection: a member is
@@ -132,7 +132,7 @@ func get(ctx context.Context, addr, path string, read func(body io.Reader) error
 	return read(response.Body)
 }
 
-func readState(answer io.Reader) (*member.State, error) {
+func readState(answer io.Reader) (*agentapi.State, error) {
 	body, _ := stateBuffers.Get().(*[stateLimit]byte)
 	defer stateBuffers.Put(body)
 	switch n, err := io.ReadFull(answer, body[:]); {
@@ -141,7 +141,7 @@ func readState(answer io.Reader) (*member.State, error) {
 	case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, err
 	default:
-		return member.Parse(body[:n])
+		return agentapi.Parse(body[:n])
 	}
 }
 
@@ -149,7 +149,7 @@ func readState(answer io.Reader) (*member.State, error) {
 type agentError struct{ cause error }
 
 // Error is the beginning of what happened.
-func (e agentError) Error() string { return member.Plain(e.cause.Error()) }
+func (e agentError) Error() string { return agentapi.Plain(e.cause.Error()) }
 
 // Unwrap returns what happened.
 func (e agentError) Unwrap() error { return e.cause }

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
@@ -34,7 +34,7 @@ type Client struct {
 func (c *Client) ThroughTunnels(password string) *Client {
 	through := *c
 	through.Dial = func(ctx context.Context, addr string, purpose tunnel.Purpose) (net.Conn, error) {
-		if _, port, _ := net.SplitHostPort(addr); port == strconv.Itoa(member.TunnelPort) {
+		if _, port, _ := net.SplitHostPort(addr); port == strconv.Itoa(agentapi.TunnelPort) {
 			return tunnel.Dial(ctx, addr, password, purpose)
 		}
 		return c.dialer(purpose)(ctx, addr)

@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -54,7 +54,7 @@ func TestAskSettledEnsemble(t *testing.T) {
 		if report.Err != nil || report.Duration <= 0 || report.ClientAddr != e.ClientAddr(id) {
 			t.Errorf("report %d: %+v", i, report)
 		}
-		if report.Agent == nil || report.Agent.ID != id || report.Agent.Phase != member.Running {
+		if report.Agent == nil || report.Agent.ID != id || report.Agent.Phase != agentapi.Running {
 			t.Errorf("report %d: agent %+v", i, report.Agent)
 		}
 	}
@@ -146,7 +146,7 @@ func TestAgentIsSilent(t *testing.T) {
 	if report := quick.Ask(t.Context(), targets(e, 1))[0]; report.Agent != nil || report.Err == nil || !report.Serving {
 		t.Errorf("%+v", report)
 	}
-	e.SetAgent(1, &member.State{ID: 1, PodUID: "a", Phase: member.Waiting, Waiting: "for a list", Blank: true})
+	e.SetAgent(1, &agentapi.State{ID: 1, PodUID: "a", Phase: agentapi.Waiting, Waiting: "for a list", Blank: true})
 	if report := quick.Ask(t.Context(), targets(e, 1))[0]; report.Err != nil || report.Agent.Waiting != "for a list" {
 		t.Errorf("%+v", report)
 	}
@@ -311,7 +311,7 @@ func TestTheEndOfAnAgentsAnswer(t *testing.T) {
 			target := targets(zkclienttest.New(t, 1), 1)
 			target[0].AgentAddr = serve(t, func(conn net.Conn) {
 				request, err := http.ReadRequest(bufio.NewReader(conn))
-				if err != nil || request.URL.Path != member.StatePath || !request.Close {
+				if err != nil || request.URL.Path != agentapi.StatePath || !request.Close {
 					t.Errorf("the request is %+v: %v", request, err)
 				}
 				if _, _ = io.WriteString(conn, c.says); c.stays {
@@ -340,7 +340,7 @@ func TestARedirectOfAnAgentIsNotFollowed(t *testing.T) {
 	for _, status := range []int{
 		http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect,
 	} {
-		agent := httptest.NewServer(http.RedirectHandler(other.URL+member.StatePath, status))
+		agent := httptest.NewServer(http.RedirectHandler(other.URL+agentapi.StatePath, status))
 		t.Cleanup(agent.Close)
 		target := targets(e, 1)
 		target[0].AgentAddr = agent.Listener.Addr().String()

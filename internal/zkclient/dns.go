@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // ErrNoDNSReport means that an agent is too old to report how it resolves other members.
@@ -23,18 +23,18 @@ func (e statusError) Error() string { return fmt.Sprintf("it answers with the st
 
 // AskDNS asks the agent at addr how it resolves the members of its StatefulSet that have
 // the given ordinals.
-func (c *Client) AskDNS(ctx context.Context, addr string, ordinals []int32) (*member.DNSReport, error) {
+func (c *Client) AskDNS(ctx context.Context, addr string, ordinals []int32) (*agentapi.DNSReport, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.askTimeout())
 	defer cancel()
 	query := url.Values{}
 	for _, ordinal := range ordinals {
-		query.Add(member.DNSOrdinal, strconv.Itoa(int(ordinal)))
+		query.Add(agentapi.DNSOrdinal, strconv.Itoa(int(ordinal)))
 	}
-	var report *member.DNSReport
-	err := get(ctx, addr, member.DNSPath+"?"+query.Encode(), func(body io.Reader) error {
+	var report *agentapi.DNSReport
+	err := get(ctx, addr, agentapi.DNSPath+"?"+query.Encode(), func(body io.Reader) error {
 		answer, err := io.ReadAll(io.LimitReader(body, stateLimit))
 		if err == nil {
-			report, err = member.ParseDNSReport(answer)
+			report, err = agentapi.ParseDNSReport(answer)
 		}
 		return err
 	})

@@ -3,7 +3,7 @@ package zkclient
 import (
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Role is what a server says that it does now. It is empty while the server
@@ -51,7 +51,7 @@ type Report struct {
 	LeaderUptime time.Duration
 
 	// Agent is nil if the agent did not answer.
-	Agent *member.State
+	Agent *agentapi.State
 
 	// Err is why the server, or else the agent, gave no usable answer.
 	Err error

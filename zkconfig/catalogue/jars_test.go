@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
@@ -20,7 +20,7 @@ func TestCatalogueAgreesWithJars(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs the jars of ZooKeeper")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			version, err := zkconfig.ParseVersion(release)
@@ -56,7 +56,7 @@ func assembled(d Definition) bool {
 // the other.
 func classesOf(t *testing.T, release string) []byte {
 	t.Helper()
-	jars := realserver.Jars(t, release)
+	jars := zkserver.Jars(t, release)
 	var classes []byte
 	for _, name := range []string{"zookeeper-" + release + ".jar", "zookeeper-jute-" + release + ".jar"} {
 		jar, err := zip.OpenReader(filepath.Join(jars, name))

@@ -17,7 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/syntax"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
@@ -32,7 +32,7 @@ func TestReadAgreesWithZooKeeper(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs a JVM and the jars of ZooKeeper")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			version, err := zkconfig.ParseVersion(release)

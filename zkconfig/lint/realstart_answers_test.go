@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
-func adminAnswers(t *testing.T, p realserver.Ports) {
+func adminAnswers(t *testing.T, p zkserver.Ports) {
 	t.Helper()
 	response, err := getAdmin(t, p)
 	if err != nil {
@@ -21,7 +21,7 @@ func adminAnswers(t *testing.T, p realserver.Ports) {
 	defer response.Body.Close()
 }
 
-func adminIsMissing(t *testing.T, p realserver.Ports) {
+func adminIsMissing(t *testing.T, p zkserver.Ports) {
 	t.Helper()
 	response, err := getAdmin(t, p)
 	if err == nil {
@@ -30,7 +30,7 @@ func adminIsMissing(t *testing.T, p realserver.Ports) {
 	}
 }
 
-func getAdmin(t *testing.T, p realserver.Ports) (*http.Response, error) {
+func getAdmin(t *testing.T, p zkserver.Ports) (*http.Response, error) {
 	t.Helper()
 	url := "http://" + net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Admin)) + "/commands"
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, http.NoBody)
@@ -40,9 +40,9 @@ func getAdmin(t *testing.T, p realserver.Ports) (*http.Response, error) {
 	return http.DefaultClient.Do(request)
 }
 
-func handshakeFails(t *testing.T, p realserver.Ports) {
+func handshakeFails(t *testing.T, p zkserver.Ports) {
 	t.Helper()
-	connection, err := realserver.Dial(t.Context(), p.Secure)
+	connection, err := zkserver.Dial(t.Context(), p.Secure)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,9 +54,9 @@ func handshakeFails(t *testing.T, p realserver.Ports) {
 	}
 }
 
-func ruokIsRefused(t *testing.T, p realserver.Ports) {
+func ruokIsRefused(t *testing.T, p zkserver.Ports) {
 	t.Helper()
-	connection, err := realserver.Dial(t.Context(), p.Client)
+	connection, err := zkserver.Dial(t.Context(), p.Client)
 	if err != nil {
 		t.Fatal(err)
 	}

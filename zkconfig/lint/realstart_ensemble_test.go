@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
@@ -21,7 +21,7 @@ import (
 type realEnsemble struct {
 	name string
 	// line returns the line of a server in the file of the server that reads it.
-	line func(id, reader int, p realserver.Ports) string
+	line func(id, reader int, p zkserver.Ports) string
 	ids  []int
 	more string // lines of every file
 	// modes are what srvr must say of single servers.
@@ -36,12 +36,12 @@ type realEnsemble struct {
 	rule    Rule // "" when nothing is wrong
 }
 
-func plainLine(id, _ int, p realserver.Ports) string {
+func plainLine(id, _ int, p zkserver.Ports) string {
 	return fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d", id, p.Quorum, p.Election, p.Client)
 }
 
 // wildcardLine gives each server the wildcard address in its own line.
-func wildcardLine(id, reader int, p realserver.Ports) string {
+func wildcardLine(id, reader int, p zkserver.Ports) string {
 	line := plainLine(id, reader, p)
 	if id == reader {
 		return strings.Replace(line, "127.0.0.1", "0.0.0.0", 1)
@@ -54,7 +54,7 @@ var realEnsembles = []realEnsemble{
 	{name: "nothing wrong", ids: []int{1, 2, 3}, line: plainLine, serves: true},
 	{
 		name: "an observer whose quorum port is the port of clients", ids: []int{1, 2, 3, 4}, modes: map[int]string{4: "observer"}, serves: true,
-		line: func(id, reader int, p realserver.Ports) string {
+		line: func(id, reader int, p zkserver.Ports) string {
 			if id < 4 {
 				return plainLine(id, reader, p)
 			}
@@ -84,7 +84,7 @@ func TestRealEnsembles(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := realserver.Jars(t, "3.9.5")
+	jars := zkserver.Jars(t, "3.9.5")
 	for _, ensemble := range realEnsembles {
 		t.Run(ensemble.name, func(t *testing.T) {
 			running := ensemble.start(t, jars)
@@ -111,8 +111,8 @@ func TestRealEnsembles(t *testing.T) {
 
 // realMember is one running server of an ensemble.
 type realMember struct {
-	*realserver.Server
-	ports  realserver.Ports
+	*zkserver.Server
+	ports  zkserver.Ports
 	folder string
 	text   string
 }
@@ -121,9 +121,9 @@ type runningEnsemble struct{ members map[int]*realMember }
 
 func (e realEnsemble) start(t *testing.T, jars string) runningEnsemble {
 	t.Helper()
-	all := map[int]realserver.Ports{}
+	all := map[int]zkserver.Ports{}
 	for _, id := range e.ids {
-		all[id] = realserver.FreePorts(t)
+		all[id] = zkserver.FreePorts(t)
 	}
 	running := runningEnsemble{members: map[int]*realMember{}}
 	for _, reader := range e.ids {
@@ -136,7 +136,7 @@ func (e realEnsemble) start(t *testing.T, jars string) runningEnsemble {
 			"DATA", filepath.Join(folder, "data"), "LOG", filepath.Join(folder, "log"), "ADMIN", fmt.Sprint(p.Admin),
 		).Replace(realStartBase + lines)
 		e.checkRule(t, text, reader)
-		running.members[reader] = &realMember{realserver.Launch(t, jars, folder, text, reader), p, folder, text}
+		running.members[reader] = &realMember{zkserver.Launch(t, jars, folder, text, reader), p, folder, text}
 	}
 	return running
 }
@@ -199,7 +199,7 @@ func (r runningEnsemble) neverServes(t *testing.T, quiet time.Duration) {
 func (r runningEnsemble) serving(ctx context.Context) int {
 	n := 0
 	for _, member := range r.members {
-		if realserver.HasSession(ctx, member.ports.Client) {
+		if zkserver.HasSession(ctx, member.ports.Client) {
 			n++
 		}
 	}
@@ -251,7 +251,7 @@ func (r runningEnsemble) lose(t *testing.T, id int) {
 
 // mode returns what srvr says about the role of a server.
 func (m *realMember) mode(ctx context.Context) string {
-	connection, err := realserver.Dial(ctx, m.ports.Client)
+	connection, err := zkserver.Dial(ctx, m.ports.Client)
 	if err != nil {
 		return ""
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
@@ -27,7 +27,7 @@ type realStart struct {
 	// never serve from a slow one.
 	log string
 	// also checks more of a server that serves.
-	also func(*testing.T, realserver.Ports)
+	also func(*testing.T, zkserver.Ports)
 	rule Rule // "" when nothing is wrong
 }
 
@@ -101,7 +101,7 @@ func TestRealStarts(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := realserver.Jars(t, "3.9.5")
+	jars := zkserver.Jars(t, "3.9.5")
 	slots := make(chan struct{}, 2) // a JVM for each core of a small machine
 	for _, start := range realStarts {
 		t.Run(start.name, func(t *testing.T) {
@@ -115,10 +115,10 @@ func TestRealStarts(t *testing.T) {
 
 func (s realStart) check(t *testing.T, jars string) {
 	t.Helper()
-	folder, p := t.TempDir(), realserver.FreePorts(t)
+	folder, p := t.TempDir(), zkserver.FreePorts(t)
 	text := s.text(folder, p)
 	s.checkRule(t, text)
-	server := realserver.Launch(t, jars, folder, text, s.ownID())
+	server := zkserver.Launch(t, jars, folder, text, s.ownID())
 	deadline := time.After(realStartDeadline)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -133,7 +133,7 @@ func (s realStart) check(t *testing.T, jars string) {
 		case <-deadline:
 			t.Fatalf("no outcome in %s\n%s\n%s", realStartDeadline, text, server.Tail())
 		case now := <-tick.C:
-			session := realserver.HasSession(t.Context(), p.Client)
+			session := zkserver.HasSession(t.Context(), p.Client)
 			switch {
 			case session && s.serves:
 				if s.also != nil {
@@ -151,7 +151,7 @@ func (s realStart) check(t *testing.T, jars string) {
 	}
 }
 
-func (s realStart) text(folder string, p realserver.Ports) string {
+func (s realStart) text(folder string, p zkserver.Ports) string {
 	lines := s.lines
 	if !strings.Contains("\n"+lines, "\nserver.") || strings.HasPrefix(lines, "multiAddress") {
 		lines += fmt.Sprintf("server.%d=127.0.0.1:QUORUM:ELECTION;127.0.0.1:CLIENT\n", s.ownID())

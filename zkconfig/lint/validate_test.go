@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )

@@ -4,31 +4,31 @@
 package agentstate
 
 import (
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // ExitNeedsNewPod is the exit code of an agent that can only continue in a new Pod.
-const ExitNeedsNewPod = member.ExitNeedsNewPod
+const ExitNeedsNewPod = agentapi.ExitNeedsNewPod
 
 // State is what the agent reports.
-type State = member.State
+type State = agentapi.State
 
 // Phase is how far the agent has come since its container started.
-type Phase = member.Phase
+type Phase = agentapi.Phase
 
 // Source is where the server list of a member came from.
-type Source = member.Source
+type Source = agentapi.Source
 
 // Values of [Phase].
 const (
-	Preparing = member.Preparing
-	Waiting   = member.Waiting
-	Running   = member.Running
+	Preparing = agentapi.Preparing
+	Waiting   = agentapi.Waiting
+	Running   = agentapi.Running
 )
 
 // Values of [Source].
 const (
-	FromFormation = member.FromFormation
-	FromVolume    = member.FromVolume
-	FromMembers   = member.FromMembers
+	FromFormation = agentapi.FromFormation
+	FromVolume    = agentapi.FromVolume
+	FromMembers   = agentapi.FromMembers
 )

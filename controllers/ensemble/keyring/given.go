@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Wish says which key the members are to show. The zero value asks for one that the operator
@@ -45,12 +45,12 @@ func (w Wish) takesBack(k *Key) bool {
 // All members change to a key within minutes, and no roll stops at the first of them. So
 // nothing passes but the usual kinds of keys and signatures.
 func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
-	if len(data[member.Certificate]) == 0 || len(data[member.PrivateKey]) == 0 {
-		return nil, fmt.Errorf("it is missing, or lacks %s or %s", member.Certificate, member.PrivateKey)
+	if len(data[agentapi.Certificate]) == 0 || len(data[agentapi.PrivateKey]) == 0 {
+		return nil, fmt.Errorf("it is missing, or lacks %s or %s", agentapi.Certificate, agentapi.PrivateKey)
 	}
-	pair, err := tls.X509KeyPair(data[member.Certificate], data[member.PrivateKey])
+	pair, err := tls.X509KeyPair(data[agentapi.Certificate], data[agentapi.PrivateKey])
 	if err != nil {
-		return nil, fmt.Errorf("%s and %s are no certificate with its key, in PEM and without a password", member.Certificate, member.PrivateKey)
+		return nil, fmt.Errorf("%s and %s are no certificate with its key, in PEM and without a password", agentapi.Certificate, agentapi.PrivateKey)
 	}
 	if err := cmp.Or(checkAlgorithms(pair.Leaf), checkNames(pair.Leaf), checkUse(pair.Leaf, now)); err != nil {
 		return nil, err
@@ -104,8 +104,8 @@ func checkUse(leaf *x509.Certificate, now time.Time) error {
 		return errors.New("the certificate needs the usages digital signature, server auth and client auth")
 	case leaf.IsCA:
 		return errors.New("the certificate is that of an authority, and all that it signed would be a member")
-	case len(leaf.Raw) > member.CertificateLimit:
-		return fmt.Errorf("the certificate is longer than %d bytes; it needs no names", member.CertificateLimit)
+	case len(leaf.Raw) > agentapi.CertificateLimit:
+		return fmt.Errorf("the certificate is longer than %d bytes; it needs no names", agentapi.CertificateLimit)
 	case now.Before(leaf.NotBefore):
 		return fmt.Errorf("the certificate begins at %s", leaf.NotBefore.UTC().Format(time.RFC3339))
 	case now.After(leaf.NotAfter):

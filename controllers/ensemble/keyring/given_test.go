@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func rsaKey(t *testing.T, bits int) crypto.Signer {
@@ -69,7 +69,7 @@ func (i issuer) secret(key crypto.Signer, changes ...func(*x509.Certificate)) ma
 	if err != nil {
 		i.Fatal(err)
 	}
-	return map[string][]byte{member.Certificate: encode(certificateBlock, der), member.PrivateKey: encode(privateBlock, private)}
+	return map[string][]byte{agentapi.Certificate: encode(certificateBlock, der), agentapi.PrivateKey: encode(privateBlock, private)}
 }
 
 func (i issuer) key(private crypto.Signer, changes ...func(*x509.Certificate)) *Key {
@@ -89,7 +89,7 @@ func TestUnfitKeysAreRefused(t *testing.T) {
 	good, edwards := ecdsaKey(t, elliptic.P256()), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	company := issuerWith(t, good)
 	mixed := company.secret(good)
-	mixed[member.PrivateKey] = company.secret(ecdsaKey(t, elliptic.P256()))[member.PrivateKey]
+	mixed[agentapi.PrivateKey] = company.secret(ecdsaKey(t, elliptic.P256()))[agentapi.PrivateKey]
 	for i, c := range []struct {
 		secret map[string][]byte
 		says   string

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Key is a private key with its certificate.
@@ -66,7 +66,7 @@ func (k *Key) isOld(now time.Time) bool {
 const nextKey = "quorum-next.pem"
 
 // ours are the keys of the Secret that belong to the ring.
-var ours = []string{member.QuorumPair, member.QuorumTrust, nextKey}
+var ours = []string{agentapi.QuorumPair, agentapi.QuorumTrust, nextKey}
 
 // Types of PEM blocks.
 const (
@@ -82,13 +82,13 @@ func (r Ring) Data(others map[string][]byte) map[string][]byte {
 			data[name] = text
 		}
 	}
-	for name, key := range map[string]*Key{member.QuorumPair: r.Shown, nextKey: r.Next} {
+	for name, key := range map[string]*Key{agentapi.QuorumPair: r.Shown, nextKey: r.Next} {
 		if key != nil {
 			data[name] = append(encode(privateBlock, key.private), encode(certificateBlock, key.Certificate)...)
 		}
 	}
 	for _, certificate := range r.trusted() {
-		data[member.QuorumTrust] = append(data[member.QuorumTrust], encode(certificateBlock, certificate)...)
+		data[agentapi.QuorumTrust] = append(data[agentapi.QuorumTrust], encode(certificateBlock, certificate)...)
 	}
 	return data
 }
@@ -101,7 +101,7 @@ func encode(kind string, der []byte) []byte {
 // lost, and is made anew.
 func Read(data map[string][]byte) Ring {
 	var r Ring
-	for rest := data[member.QuorumTrust]; ; {
+	for rest := data[agentapi.QuorumTrust]; ; {
 		var block *pem.Block
 		if block, rest = pem.Decode(rest); block == nil {
 			break
@@ -110,7 +110,7 @@ func Read(data map[string][]byte) Ring {
 			r.Accepted = append(r.Accepted, block.Bytes)
 		}
 	}
-	r.Shown, r.Next = readKey(data[member.QuorumPair]), readKey(data[nextKey])
+	r.Shown, r.Next = readKey(data[agentapi.QuorumPair]), readKey(data[nextKey])
 	for _, key := range []*Key{r.Shown, r.Next} {
 		if key != nil && !contains(r.Accepted, key.Certificate) {
 			return Ring{}

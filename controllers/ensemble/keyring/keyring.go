@@ -18,7 +18,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Ring is what is staged for the members.
@@ -37,10 +37,10 @@ const mostAccepted = 8
 
 // Member is what is known of a member whose server may run and speak TLS: nothing of one that
 // does not say.
-type Member struct{ *member.Certificates }
+type Member struct{ *agentapi.Certificates }
 
 func (m Member) accepts(k *Key) bool {
-	return m.Certificates != nil && slices.Contains(m.Accepted, member.Fingerprint(markOf(k.leaf)))
+	return m.Certificates != nil && slices.Contains(m.Accepted, agentapi.Fingerprint(markOf(k.leaf)))
 }
 
 func (m Member) shows(k *Key) bool {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 // model is an ensemble whose members install keys at times of their own. Keys are numbers
@@ -53,11 +53,11 @@ var someKeys = sync.OnceValue(func() (made [14]*Key) {
 		}
 		made[i] = key
 	}
-	company, err := authority.New("company")
+	company, err := certs.New("company")
 	for i := firstGiven; i <= secondGiven && err == nil; i++ {
-		var pair authority.Pair
+		var pair certs.Pair
 		if pair, err = company.Issue("zookeeper", time.Hour); err == nil {
-			made[i], err = ReadGiven(map[string][]byte{member.Certificate: pair.Certificate, member.PrivateKey: pair.Key}, time.Now())
+			made[i], err = ReadGiven(map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key}, time.Now())
 		}
 	}
 	if err != nil {
@@ -96,9 +96,9 @@ func (s server) says() Member {
 	if m, is := known.(Member); is {
 		return m
 	}
-	m := Member{&member.Certificates{Shown: keyOf(s.shown).Certificate}}
+	m := Member{&agentapi.Certificates{Shown: keyOf(s.shown).Certificate}}
 	for _, c := range parse(Ring{Accepted: certificatesOf(s.accepted)}.trusted()) {
-		m.Accepted = append(m.Accepted, member.Fingerprint(c.RawSubject))
+		m.Accepted = append(m.Accepted, agentapi.Fingerprint(c.RawSubject))
 	}
 	said.Store(s, m)
 	return m
@@ -348,11 +348,11 @@ func TestARingIsReadAsItWasWritten(t *testing.T) {
 		}
 	}
 	for name, change := range map[string]func(map[string][]byte){
-		"no certificates": func(data map[string][]byte) { delete(data, member.QuorumTrust) },
+		"no certificates": func(data map[string][]byte) { delete(data, agentapi.QuorumTrust) },
 		"others": func(data map[string][]byte) {
-			data[member.QuorumTrust] = Ring{Accepted: [][]byte{{1}}}.Data(nil)[member.QuorumTrust]
+			data[agentapi.QuorumTrust] = Ring{Accepted: [][]byte{{1}}}.Data(nil)[agentapi.QuorumTrust]
 		},
-		"half a key": func(data map[string][]byte) { data[member.QuorumPair] = data[member.QuorumPair][:100] },
+		"half a key": func(data map[string][]byte) { data[agentapi.QuorumPair] = data[agentapi.QuorumPair][:100] },
 	} {
 		data := ring.Data(nil)
 		change(data)
@@ -379,7 +379,7 @@ func TestAKeyIsGoodForBothSides(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pair := Ring{Shown: key, Accepted: [][]byte{key.Certificate}}.Data(nil)[member.QuorumPair]
+	pair := Ring{Shown: key, Accepted: [][]byte{key.Certificate}}.Data(nil)[agentapi.QuorumPair]
 	loaded, err := tls.X509KeyPair(pair, pair)
 	if err != nil {
 		t.Fatal(err)

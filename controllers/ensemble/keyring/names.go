@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Common names of the certificates that the operator makes.
@@ -29,7 +29,7 @@ func markOf(c *x509.Certificate) []byte {
 	if isOurs(c) {
 		return c.RawSubject
 	}
-	name := pkix.Name{CommonName: signName, SerialNumber: member.Fingerprint(c.Raw)}
+	name := pkix.Name{CommonName: signName, SerialNumber: agentapi.Fingerprint(c.Raw)}
 	mark, _ := asn1.Marshal(name.ToRDNSequence()) // of two strings, which cannot fail
 	return mark
 }

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -25,7 +25,7 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			ring, _, err := Ring{}.Turn(nil, Wish{}, time.Now(), NewKey)
 			if err != nil {
@@ -70,7 +70,7 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 		byRSA.key(ecdsaKey(t, elliptic.P384()), nameless, signed(x509.SHA384WithRSA)),
 		issuer{T: t}.key(rsaKey(t, 4096), signed(x509.SHA512WithRSA)),
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			ring := Ring{Shown: given[0], Accepted: [][]byte{given[0].Certificate}}
 			s := start(t, release, ring)
@@ -101,7 +101,7 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 // admits reports whether the first server completes a handshake with somebody who has a key.
 func (s *encrypted) admits(key *Key) bool {
 	s.Helper()
-	text := Ring{Shown: key}.Data(nil)[member.QuorumPair]
+	text := Ring{Shown: key}.Data(nil)[agentapi.QuorumPair]
 	pair, err := tls.X509KeyPair(text, text)
 	if err != nil {
 		s.Fatal(err)
@@ -133,9 +133,9 @@ type encrypted struct {
 	*testing.T
 	staged  string
 	keys    []*keys.Keys
-	ports   []realserver.Ports
-	running []*realserver.Server
-	launch  []func() *realserver.Server
+	ports   []zkserver.Ports
+	running []*zkserver.Server
+	launch  []func() *zkserver.Server
 }
 
 func start(t *testing.T, release string, ring Ring) *encrypted {
@@ -144,14 +144,14 @@ func start(t *testing.T, release string, ring Ring) *encrypted {
 	s.stage(ring)
 	var list string
 	for id := range 3 {
-		p := realserver.FreePorts(t)
+		p := zkserver.FreePorts(t)
 		list += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", id+1, p.Quorum, p.Election, p.Client)
 		s.ports = append(s.ports, p)
 		s.keys = append(s.keys, &keys.Keys{
 			Staged: s.staged, Installed: t.TempDir(), Election: net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Election)),
 		})
 	}
-	jars := realserver.Jars(t, release)
+	jars := zkserver.Jars(t, release)
 	for id, k := range s.keys {
 		if _, err := k.Install(); err != nil {
 			t.Fatal(err)
@@ -159,7 +159,7 @@ func start(t *testing.T, release string, ring Ring) *encrypted {
 		folder := t.TempDir()
 		config := "tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=" + filepath.Join(folder, "data") + "\n" +
 			k.Properties(zkconfig.QuorumOnly, keys.Watchable(true, false)).Render() + list
-		s.launch = append(s.launch, func() *realserver.Server { return realserver.Launch(t, jars, folder, config, id+1) })
+		s.launch = append(s.launch, func() *zkserver.Server { return zkserver.Launch(t, jars, folder, config, id+1) })
 		s.running = append(s.running, s.launch[id]())
 	}
 	s.await("all serve", func() bool { return s.serves(0) && s.serves(1) && s.serves(2) })
@@ -191,9 +191,9 @@ func (s *encrypted) look() (members []Member) {
 	return members
 }
 
-func (s *encrypted) serves(i int) bool { return realserver.HasSession(s.Context(), s.ports[i].Client) }
+func (s *encrypted) serves(i int) bool { return zkserver.HasSession(s.Context(), s.ports[i].Client) }
 
 func (s *encrypted) await(what string, is func() bool) {
 	s.Helper()
-	realserver.Await(s.T, 2*time.Minute, what, is, s.running...)
+	zkserver.Await(s.T, 2*time.Minute, what, is, s.running...)
 }

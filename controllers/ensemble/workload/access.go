@@ -10,7 +10,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -36,9 +36,9 @@ func WantedAccess(e *v1alpha1.ZooKeeperEnsemble) zkconfig.ClientAccess {
 // AccessOf is how the server of a Pod lets clients in. With TLS its agent has a tunnel for the operator.
 func AccessOf(pod *corev1.PodSpec) zkconfig.ClientAccess {
 	access := zkconfig.ClientAccess{
-		TLS:           argument(pod, member.FlagTunnel) != "",
-		TLSOnly:       argument(pod, member.FlagTLSOnly) == "true",
-		Authenticated: argument(pod, member.FlagRequire) != "",
+		TLS:           argument(pod, agentapi.FlagTunnel) != "",
+		TLSOnly:       argument(pod, agentapi.FlagTLSOnly) == "true",
+		Authenticated: argument(pod, agentapi.FlagRequire) != "",
 	}
 	access.Unadvertised = access.TLS && !access.TLSOnly && !slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
 		return slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == clientPort })
@@ -79,11 +79,11 @@ func addFlag(server *corev1ac.ContainerApplyConfiguration, flag, value string) {
 func addAccess(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	server, asked := &spec.Containers[0], &in.Ensemble.Spec.Authentication
 	if WantsClientTLS(in.Ensemble) {
-		addFlag(server, member.FlagTunnel, fmt.Sprintf(":%d", member.TunnelPort))
-		server.WithPorts(containerPort(tunnelPort, member.TunnelPort))
+		addFlag(server, agentapi.FlagTunnel, fmt.Sprintf(":%d", agentapi.TunnelPort))
+		server.WithPorts(containerPort(tunnelPort, agentapi.TunnelPort))
 	}
 	if in.Access.TLSOnly {
-		addFlag(server, member.FlagTLSOnly, "true")
+		addFlag(server, agentapi.FlagTLSOnly, "true")
 	}
 	if in.Access.TLSOnly || in.Access.Unadvertised { // Services and the network policy know the port by its name
 		server.Ports = slices.DeleteFunc(server.Ports, func(p corev1ac.ContainerPortApplyConfiguration) bool { return *p.Name == clientPort })
@@ -93,7 +93,7 @@ func addAccess(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 		if slices.Contains(asked.RequireAnyOf, v1alpha1.SchemeSASL) {
 			schemes = "sasl,x509"
 		}
-		addFlag(server, member.FlagRequire, schemes)
+		addFlag(server, agentapi.FlagRequire, schemes)
 	}
 	if asked.SASL != nil {
 		addSASL(spec, asked.SASL)
@@ -105,17 +105,17 @@ func addSASL(spec *corev1ac.PodSpecApplyConfiguration, sasl *v1alpha1.SASL) {
 	server, secret := &spec.Containers[0], corev1ac.SecretProjection().WithOptional(true)
 	sources := corev1ac.ProjectedVolumeSource().WithSources(corev1ac.VolumeProjection().WithSecret(secret))
 	if k := sasl.Kerberos; k == nil {
-		addFlag(server, member.FlagSASL, member.SASLUsers)
+		addFlag(server, agentapi.FlagSASL, agentapi.SASLUsers)
 		secret.WithName(sasl.UsersSecretName)
 	} else {
-		addFlag(server, member.FlagSASL, member.SASLKerberos)
-		addFlag(server, member.FlagPrincipal, k.Principal)
-		secret.WithName(k.KeytabSecretName).WithItems(corev1ac.KeyToPath().WithKey(member.Keytab).WithPath(member.Keytab))
+		addFlag(server, agentapi.FlagSASL, agentapi.SASLKerberos)
+		addFlag(server, agentapi.FlagPrincipal, k.Principal)
+		secret.WithName(k.KeytabSecretName).WithItems(corev1ac.KeyToPath().WithKey(agentapi.Keytab).WithPath(agentapi.Keytab))
 		sources.WithSources(corev1ac.VolumeProjection().WithConfigMap(corev1ac.ConfigMapProjection().WithName(k.Krb5ConfigMapName).
-			WithOptional(true).WithItems(corev1ac.KeyToPath().WithKey(member.Krb5Conf).WithPath(member.Krb5Conf))))
+			WithOptional(true).WithItems(corev1ac.KeyToPath().WithKey(agentapi.Krb5Conf).WithPath(agentapi.Krb5Conf))))
 	}
 	spec.WithVolumes(corev1ac.Volume().WithName(saslVolume).WithProjected(sources))
-	server.WithVolumeMounts(mount(saslVolume, member.SASLDir).WithReadOnly(true))
+	server.WithVolumeMounts(mount(saslVolume, agentapi.SASLDir).WithReadOnly(true))
 }
 
 // saslFlags tell the JVM where the files of SASL are.
@@ -124,9 +124,9 @@ func saslFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	if sasl == nil {
 		return nil
 	}
-	flags := []string{"-Djava.security.auth.login.config=" + member.TLSDir + "/" + member.JAAS}
+	flags := []string{"-Djava.security.auth.login.config=" + agentapi.TLSDir + "/" + agentapi.JAAS}
 	if sasl.Kerberos != nil {
-		flags = append(flags, "-Djava.security.krb5.conf="+member.SASLDir+"/"+member.Krb5Conf)
+		flags = append(flags, "-Djava.security.krb5.conf="+agentapi.SASLDir+"/"+agentapi.Krb5Conf)
 	}
 	return flags
 }

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // CheckAdoption says what of a StatefulSet is not as the ensemble's own would be,
@@ -22,7 +22,7 @@ func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) erro
 	if live.Name == ObserversName(e.Name) {
 		g = observers(e.Name)
 	}
-	differs, firstID := "", argument(&live.Spec.Template.Spec, member.FlagIDOffset)
+	differs, firstID := "", argument(&live.Spec.Template.Spec, agentapi.FlagIDOffset)
 	switch {
 	case !equality.Semantic.DeepEqual(live.Spec.Selector, &metav1.LabelSelector{MatchLabels: g.selection()}):
 		differs = "spec.selector"

@@ -14,8 +14,8 @@ import (
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -30,7 +30,7 @@ func hasStore(e *v1alpha1.ZooKeeperEnsemble) bool {
 // archiveIngress lets the ensemble's own archiver and Jobs to the agents.
 func archiveIngress(ensemble string) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
 	return networkingv1ac.NetworkPolicyIngressRule().
-		WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(member.ArchivePort))).
+		WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(agentapi.ArchivePort))).
 		WithFrom(networkingv1ac.NetworkPolicyPeer().
 			WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(map[string]string{v1alpha1.LabelArchiveOf: ensemble})))
 }
@@ -75,7 +75,7 @@ func checkEncryption(path *field.Path, e *v1alpha1.BackupEncryption) field.Error
 	if e == nil {
 		return nil
 	}
-	if _, err := encryption.ParseRecipients(e.Recipients); err != nil {
+	if _, err := backupcrypto.ParseRecipients(e.Recipients); err != nil {
 		return field.ErrorList{field.Invalid(path.Child("recipients"), field.OmitValueType{}, err.Error())}
 	}
 	return nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // What a znode takes at least beside its path and its data. A restore that is refused in a disaster
@@ -24,7 +24,7 @@ type Capacity struct {
 	// first member has to take the tree.
 	Serves bool
 	// Free is what the agents tell, by the names of their Pods. A member that tells nothing lacks nothing.
-	Free map[string]*member.Free
+	Free map[string]*agentapi.Free
 }
 
 // Lack says why a state certainly does not fit and what a person can do, or "".
@@ -54,13 +54,13 @@ func (c Capacity) lackOfDisk(size v1alpha1.RestoreSize) string {
 	if method, _ := c.Config.Properties.Get("snapshot.compression.method"); method != "" {
 		snapshot = 0 // nobody knows how small it gets
 	}
-	first := member.Free{Data: snapshot + size.SnapshotBytes, Log: size.LogBytes}
+	first := agentapi.Free{Data: snapshot + size.SnapshotBytes, Log: size.LogBytes}
 	if e.Spec.Storage.Log == nil {
-		first = member.Free{Data: first.Data + first.Log}
+		first = agentapi.Free{Data: first.Data + first.Log}
 	}
 	short := c.shortVolumes(PodName(e.Name, 0), first)
 	for _, pod := range c.joiners() {
-		short = append(short, c.shortVolumes(pod, member.Free{Data: snapshot})...)
+		short = append(short, c.shortVolumes(pod, agentapi.Free{Data: snapshot})...)
 	}
 	if len(short) == 0 {
 		return ""
@@ -84,7 +84,7 @@ func (c Capacity) joiners() (pods []string) {
 	return pods
 }
 
-func (c Capacity) shortVolumes(pod string, needed member.Free) (short []string) {
+func (c Capacity) shortVolumes(pod string, needed agentapi.Free) (short []string) {
 	free := c.Free[pod]
 	if free == nil {
 		return nil

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
@@ -13,7 +13,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 	// Its snapshot has 176 MiB, and it takes 300 MiB of heap.
 	size := v1alpha1.RestoreSize{SnapshotBytes: 150 * mebi, LogBytes: 40 * mebi, TreeBytes: 100 * mebi, Nodes: mebi}
 	type change = func(*v1alpha1.ZooKeeperEnsembleSpec, *Capacity)
-	logVolume := func(free member.Free) change {
+	logVolume := func(free agentapi.Free) change {
 		return func(s *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) {
 			s.Storage.Log, r.Free["zk-0"] = &v1alpha1.Volume{}, &free
 		}
@@ -24,7 +24,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 	}{
 		"just enough":       {func(*v1alpha1.ZooKeeperEnsembleSpec, *Capacity) {}, ""},
 		"older agents":      {func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Free = nil }, ""},
-		"a voter that goes": {func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Free["zk-3"] = &member.Free{} }, ""},
+		"a voter that goes": {func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Free["zk-3"] = &agentapi.Free{} }, ""},
 		"the first member": {
 			func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Serves = false; r.Free["zk-0"].Data-- },
 			"zk-0 needs at least 366 MiB on its data volume and has 360 MiB free: raise the size in spec.storage, or delete version-2.before-*",
@@ -43,8 +43,8 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 			s.Config = ensembleWith(map[string]string{"snapshot.compression.method": "gz"}).Spec.Config
 			r.Free["zk-0"].Data, r.Free["zk-1"].Data = 190*mebi, mebi
 		}, ""},
-		"two volumes":        {logVolume(member.Free{Data: 326 * mebi, Log: 40 * mebi}), ""},
-		"a small log volume": {logVolume(member.Free{Data: 999 * mebi, Log: 39 * mebi}), "zk-0 needs at least 40 MiB on its log volume and has 39 MiB free"},
+		"two volumes":        {logVolume(agentapi.Free{Data: 326 * mebi, Log: 40 * mebi}), ""},
+		"a small log volume": {logVolume(agentapi.Free{Data: 999 * mebi, Log: 39 * mebi}), "zk-0 needs at least 40 MiB on its log volume and has 39 MiB free"},
 		"the voters' heap": {
 			func(s *v1alpha1.ZooKeeperEnsembleSpec, _ *Capacity) { s.JVM.HeapMiB-- },
 			"at least 300 MiB of heap, and the voters have 299 MiB: raise spec.jvm.heapMiB",
@@ -56,7 +56,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 	} {
 		e := ensembleWith(nil)
 		e.Name, e.Spec.Replicas, e.Spec.Observers.Replicas, e.Spec.JVM.HeapMiB = "zk", 3, 1, 300
-		room := Capacity{Serves: true, Free: map[string]*member.Free{
+		room := Capacity{Serves: true, Free: map[string]*agentapi.Free{
 			"zk-0": {Data: 366 * mebi}, "zk-1": {Data: 176 * mebi}, "zk-2": {Data: 176 * mebi}, "zk-observers-0": {Data: 176 * mebi},
 		}}
 		c.change(&e.Spec, &room)

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
@@ -36,7 +36,7 @@ func CheckVersion(from []string, to string) error {
 // ConfigMap on volumes that hold data, or that servers of before and after could
 // not talk to each other with.
 func (c *Config) CheckChange(live *corev1.ConfigMap) error {
-	if live.Data[member.ZooCfg] == c.rendered()[member.ZooCfg] {
+	if live.Data[agentapi.ZooCfg] == c.rendered()[agentapi.ZooCfg] {
 		return nil
 	}
 	version, err := zkconfig.ParseVersion(c.ensemble.Spec.Version)
@@ -66,7 +66,7 @@ func (c *Config) CheckChange(live *corev1.ConfigMap) error {
 
 // PropertiesOf are those that a live ConfigMap gives to its servers.
 func PropertiesOf(live *corev1.ConfigMap) (zkconfig.Properties, error) {
-	properties, err := zkconfig.Parse(live.Data[member.ZooCfg])
+	properties, err := zkconfig.Parse(live.Data[agentapi.ZooCfg])
 	if err != nil {
 		return nil, fmt.Errorf("read the properties in ConfigMap %s: %w", live.Name, err)
 	}

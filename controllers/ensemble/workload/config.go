@@ -13,7 +13,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -42,8 +42,8 @@ func ConfigMapWith(e *v1alpha1.ZooKeeperEnsemble, name string, data map[string]s
 // files are the content of the ConfigMap.
 func (c *Config) files() map[string]string {
 	files := map[string]string{
-		member.ZooCfg:       c.Properties.Render(),
-		member.JavaSecurity: javaSecurity,
+		agentapi.ZooCfg:       c.Properties.Render(),
+		agentapi.JavaSecurity: javaSecurity,
 	}
 	maps.Copy(files, loggingFiles(c.ensemble))
 	return files

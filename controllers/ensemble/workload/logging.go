@@ -11,7 +11,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -74,7 +74,7 @@ func loggingFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	if library == nil {
 		return nil
 	}
-	folder := member.ConfigDir
+	folder := agentapi.ConfigDir
 	if e.Spec.Logging.ConfigMapKeyRef != nil {
 		folder = loggingDir
 	}

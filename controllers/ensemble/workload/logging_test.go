@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // logging is an ensemble whose servers log warnings, and more of one class.
@@ -64,22 +64,22 @@ func TestRealServersLogAsSpecified(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		for format, before := range map[v1alpha1.LogFormat]string{v1alpha1.LogFormatText: "] - ", v1alpha1.LogFormatJSON: `"level":"`} {
 			if format == v1alpha1.LogFormatJSON && !logsJSON(release) {
 				continue
 			}
 			t.Run(release+" "+string(format), func(t *testing.T) {
-				e, folder, port := logging(release, format), t.TempDir(), realserver.FreePorts(t).Client
+				e, folder, port := logging(release, format), t.TempDir(), zkserver.FreePorts(t).Client
 				for name, text := range loggingFiles(e) {
 					if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
 						t.Fatal(err)
 					}
 				}
 				config := fmt.Sprintf("dataDir=%s/data\nclientPort=%d\nadmin.enableServer=false\n", folder, port)
-				server := realserver.Launch(t, realserver.Jars(t, release), folder, config, 1, strings.Replace(loggingFlags(e)[0], member.ConfigDir, folder, 1))
-				realserver.Await(t, time.Minute, "the one class tells of a session", func() bool {
-					return realserver.HasSession(t.Context(), port) && server.Logged(before+"DEBUG")
+				server := zkserver.Launch(t, zkserver.Jars(t, release), folder, config, 1, strings.Replace(loggingFlags(e)[0], agentapi.ConfigDir, folder, 1))
+				zkserver.Await(t, time.Minute, "the one class tells of a session", func() bool {
+					return zkserver.HasSession(t.Context(), port) && server.Logged(before+"DEBUG")
 				}, server)
 				if !server.Logged(before+"WARN") || server.Logged(before+"INFO") {
 					t.Errorf("all other classes log warnings and nothing less:\n%s", server.Tail())

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
@@ -19,9 +19,9 @@ import (
 const (
 	// maxBufferKey is accepted in spec.config and passed to the JVM as a flag: zoo.cfg cannot set it.
 	maxBufferKey  = "jute.maxbuffer"
-	maxBufferFlag = member.MaxBufferFlag
-	extraSizeKey  = member.ExtraSizeKey
-	jvmFlagsVar   = member.EnvJVMFlags
+	maxBufferFlag = agentapi.MaxBufferFlag
+	extraSizeKey  = agentapi.ExtraSizeKey
+	jvmFlagsVar   = agentapi.EnvJVMFlags
 
 	// defaultExtraSize has room for the paths of about 160,000 ephemeral znodes, which the servers
 	// put into one transaction when their session ends (ZOOKEEPER-4306). It is not larger because
@@ -73,7 +73,7 @@ func SetsMaxBuffer(v corev1.EnvVar) bool {
 }
 
 func limitsWith(jvmFlags string, properties zkconfig.Properties) BufferLimits {
-	l := member.LimitsOf(jvmFlags, properties.Get)
+	l := agentapi.LimitsOf(jvmFlags, properties.Get)
 	return BufferLimits{Request: l.MaxBuffer, Record: min(l.MaxBuffer+l.ExtraSize, math.MaxInt32)}
 }
 
@@ -88,7 +88,7 @@ func parseSize(text string, otherwise int64) int64 {
 
 // maxBufferFlagIn returns the value of the last flag that sets jute.maxbuffer, which is the one that counts.
 func maxBufferFlagIn(flags []string) (value string, set bool) {
-	return strings.CutPrefix(member.MaxBufferFlagIn(strings.Join(flags, " ")), maxBufferFlag)
+	return strings.CutPrefix(agentapi.MaxBufferFlagIn(strings.Join(flags, " ")), maxBufferFlag)
 }
 
 // maxBuffer returns jute.maxbuffer from spec.jvm.flags, spec.config or spec.profile, in that order.

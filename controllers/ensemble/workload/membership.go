@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -32,7 +32,7 @@ func WantsClientPorts(e *v1alpha1.ZooKeeperEnsemble) (listed, specified bool) {
 func WithClientPorts(list zkconfig.Membership) []zkconfig.Server {
 	servers := slices.Clone(list.Servers)
 	for i := range servers {
-		servers[i].ClientHost, servers[i].ClientPort = anyAddress, member.ClientPort
+		servers[i].ClientHost, servers[i].ClientPort = anyAddress, agentapi.ClientPort
 	}
 	return servers
 }
@@ -58,22 +58,22 @@ func server(in Input, g group, ordinal int32) zkconfig.Server {
 		ID: g.id(in.Ensemble, ordinal),
 		Addresses: []zkconfig.Address{{
 			Host:         g.podName(ordinal) + "." + HostSuffix(in),
-			QuorumPort:   member.QuorumPort,
-			ElectionPort: member.ElectionPort,
+			QuorumPort:   agentapi.QuorumPort,
+			ElectionPort: agentapi.ElectionPort,
 		}},
 		Role:       g.role,
 		ClientHost: anyAddress,
-		ClientPort: member.ClientPort,
+		ClientPort: agentapi.ClientPort,
 	}
 }
 
 // FormationRecord is the record that permits or forbids blank disks to vote.
 // The initial list is empty when the record is made again without knowledge of
 // it.
-func FormationRecord(e *v1alpha1.ZooKeeperEnsemble, state member.FormationState, initial zkconfig.Membership) *corev1.ConfigMap {
+func FormationRecord(e *v1alpha1.ZooKeeperEnsemble, state agentapi.FormationState, initial zkconfig.Membership) *corev1.ConfigMap {
 	return record(e, FormationName(e.Name), map[string]string{
-		member.FormationStateKey:   string(state),
-		member.FormationServersKey: initial.Lines(),
+		agentapi.FormationStateKey:   string(state),
+		agentapi.FormationServersKey: initial.Lines(),
 	})
 }
 
@@ -85,7 +85,7 @@ func BackupRecord(in Input) *corev1.ConfigMap {
 
 // MembersRecord keeps the membership as the servers committed it.
 func MembersRecord(e *v1alpha1.ZooKeeperEnsemble, committed zkconfig.Membership) *corev1.ConfigMap {
-	return record(e, MembersName(e.Name), map[string]string{member.MembershipKey: committed.String()})
+	return record(e, MembersName(e.Name), map[string]string{agentapi.MembershipKey: committed.String()})
 }
 
 // record is an object to create, not to apply: of two operators that find none,

@@ -10,7 +10,7 @@ import (
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -143,7 +143,7 @@ func DomainOfSet(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) string
 	if live == nil {
 		return ""
 	}
-	return domainIn(e, argument(&live.Spec.Template.Spec, member.FlagHostSuffix))
+	return domainIn(e, argument(&live.Spec.Template.Spec, agentapi.FlagHostSuffix))
 }
 
 // domainIn is the cluster domain at the end of a [HostSuffix], "" where it is that of

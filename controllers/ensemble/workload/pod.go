@@ -12,7 +12,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Names of the containers.
@@ -71,13 +71,13 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 		WithContainers(server).
 		WithVolumes(volumes(e, config)...)
 	if family := e.Spec.Network.IPFamily; family != "" {
-		addFlag(&spec.Containers[0], member.FlagIPFamily, string(family))
+		addFlag(&spec.Containers[0], agentapi.FlagIPFamily, string(family))
 	}
 	if hasStore(e) {
-		addFlag(&spec.Containers[0], member.FlagArchive, "true")
+		addFlag(&spec.Containers[0], agentapi.FlagArchive, "true")
 	}
 	if in.Life > 0 {
-		addFlag(&spec.Containers[0], member.FlagLife, in.Life.String())
+		addFlag(&spec.Containers[0], agentapi.FlagLife, in.Life.String())
 	}
 	addTLS(spec, in)
 	addAccess(spec, in)
@@ -147,10 +147,10 @@ func agentContainer(in Input, resources *corev1ac.ResourceRequirementsApplyConfi
 	return corev1ac.Container().
 		WithName(AgentContainer).
 		WithImage(in.AgentImage).
-		WithCommand("/"+member.Program, member.Install, member.ProgramDir).
+		WithCommand("/"+agentapi.Program, agentapi.Install, agentapi.ProgramDir).
 		WithResources(resources).
 		WithSecurityContext(containerSecurity()).
-		WithVolumeMounts(mount(agentVolume, member.ProgramDir))
+		WithVolumeMounts(mount(agentVolume, agentapi.ProgramDir))
 }
 
 func serverContainer(in Input, g group, resources *corev1ac.ResourceRequirementsApplyConfiguration) (*corev1ac.ContainerApplyConfiguration, error) {
@@ -162,18 +162,18 @@ func serverContainer(in Input, g group, resources *corev1ac.ResourceRequirements
 	return corev1ac.Container().
 		WithName(ServerContainer).
 		WithImage(image(e)).
-		WithCommand(member.ProgramDir+"/"+member.Program, member.Run,
-			fmt.Sprintf("--%s=%d", member.FlagIDOffset, g.id(e, 0)),
-			"--"+member.FlagHostSuffix+"="+HostSuffix(in),
-			"--"+member.FlagDataDir+"="+member.DataDir,
-			"--"+member.FlagLogDir+"="+logDir(e)).
+		WithCommand(agentapi.ProgramDir+"/"+agentapi.Program, agentapi.Run,
+			fmt.Sprintf("--%s=%d", agentapi.FlagIDOffset, g.id(e, 0)),
+			"--"+agentapi.FlagHostSuffix+"="+HostSuffix(in),
+			"--"+agentapi.FlagDataDir+"="+agentapi.DataDir,
+			"--"+agentapi.FlagLogDir+"="+logDir(e)).
 		WithEnv(env...).
 		WithPorts(
-			containerPort(clientPort, member.ClientPort),
-			containerPort(quorumPort, member.QuorumPort),
-			containerPort(electionPort, member.ElectionPort),
-			containerPort(agentPort, member.AgentPort),
-			containerPort(metricsPort, member.MetricsPort)).
+			containerPort(clientPort, agentapi.ClientPort),
+			containerPort(quorumPort, agentapi.QuorumPort),
+			containerPort(electionPort, agentapi.ElectionPort),
+			containerPort(agentPort, agentapi.AgentPort),
+			containerPort(metricsPort, agentapi.MetricsPort)).
 		WithResources(resources).
 		WithSecurityContext(containerSecurity()).
 		WithStartupProbe(startupProbe()).
@@ -199,19 +199,19 @@ const jmxDisable = "JMXDISABLE"
 func environment(e *v1alpha1.ZooKeeperEnsemble) ([]*corev1ac.EnvVarApplyConfiguration, error) {
 	flags := slices.Concat([]string{
 		"-XX:+ExitOnOutOfMemoryError",
-		"-Djava.security.properties=" + member.ConfigDir + "/" + member.JavaSecurity,
+		"-Djava.security.properties=" + agentapi.ConfigDir + "/" + agentapi.JavaSecurity,
 	}, bufferFlags(e), loggingFlags(e), saslFlags(e), maxBufferFlags(e), e.Spec.JVM.Flags)
 	addresses := "status.podIP"
 	if e.Spec.Network.IPFamily != "" {
 		addresses = "status.podIPs"
 	}
 	env := []*corev1ac.EnvVarApplyConfiguration{
-		fieldVar(member.EnvPodName, "metadata.name"),
-		fieldVar(member.EnvPodUID, "metadata.uid"),
-		fieldVar(member.EnvPodIP, addresses),
+		fieldVar(agentapi.EnvPodName, "metadata.name"),
+		fieldVar(agentapi.EnvPodUID, "metadata.uid"),
+		fieldVar(agentapi.EnvPodIP, addresses),
 		corev1ac.EnvVar().WithName(jvmFlagsVar).WithValue(strings.Join(flags, " ")),
 		corev1ac.EnvVar().WithName("ZK_SERVER_HEAP").WithValue(fmt.Sprint(heapMiB(e))),
-		corev1ac.EnvVar().WithName("ZOO_LOG_DIR").WithValue(member.ServerLogDir),
+		corev1ac.EnvVar().WithName("ZOO_LOG_DIR").WithValue(agentapi.ServerLogDir),
 	}
 	if !slices.ContainsFunc(e.Spec.Pod.Env, func(v corev1.EnvVar) bool { return v.Name == jmxDisable }) {
 		env = append(env, corev1ac.EnvVar().WithName(jmxDisable).WithValue("true"))
@@ -233,7 +233,7 @@ func AddressOf(pod *corev1.Pod) string {
 	for _, ip := range pod.Status.PodIPs {
 		all = append(all, ip.IP)
 	}
-	if address, err := member.AddressOf(argument(&pod.Spec, member.FlagIPFamily), all); err == nil {
+	if address, err := agentapi.AddressOf(argument(&pod.Spec, agentapi.FlagIPFamily), all); err == nil {
 		return address.String()
 	}
 	return pod.Status.PodIP
@@ -250,20 +250,20 @@ func containerPort(name string, port int32) *corev1ac.ContainerPortApplyConfigur
 
 // readinessProbe passes while the server leads, follows in sync, or observes.
 func readinessProbe() *corev1ac.ProbeApplyConfiguration {
-	return probe(member.ReadyPath).WithPeriodSeconds(5).WithTimeoutSeconds(3).WithFailureThreshold(2)
+	return probe(agentapi.ReadyPath).WithPeriodSeconds(5).WithTimeoutSeconds(3).WithFailureThreshold(2)
 }
 
 // livenessProbe fails only for a server that accepts connections and answers
 // none, and restarts it after a minute. A lost quorum restarts nobody.
 func livenessProbe() *corev1ac.ProbeApplyConfiguration {
-	return probe(member.LivePath).WithPeriodSeconds(10).WithTimeoutSeconds(5).WithFailureThreshold(6)
+	return probe(agentapi.LivePath).WithPeriodSeconds(10).WithTimeoutSeconds(5).WithFailureThreshold(6)
 }
 
 // startupProbe allows a start an hour before the liveness probe counts. It asks
 // whether the member is alive and not whether it is ready: members without a
 // quorum are never ready, and must not be killed for that.
 func startupProbe() *corev1ac.ProbeApplyConfiguration {
-	return probe(member.LivePath).WithPeriodSeconds(1).WithTimeoutSeconds(5).WithFailureThreshold(3600)
+	return probe(agentapi.LivePath).WithPeriodSeconds(1).WithTimeoutSeconds(5).WithFailureThreshold(3600)
 }
 
 func probe(path string) *corev1ac.ProbeApplyConfiguration {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -190,7 +190,7 @@ func everyObject(t *testing.T, in workload.Input) map[string]object {
 		"StatefulSet":   built.StatefulSet, "StatefulSet ": built.Observers, "PodDisruptionBudget": built.Budget, "PodDisruptionBudget ": built.ObserversBudget,
 		"Secret":      workload.SuperuserSecret(e, workload.NewSuperuser()),
 		"Secret ":     workload.StagedTLSSecret(e, nil),
-		"ConfigMap ":  workload.FormationRecord(e, member.FormationOpen, workload.FormationMembership(in)),
+		"ConfigMap ":  workload.FormationRecord(e, agentapi.FormationOpen, workload.FormationMembership(in)),
 		"ConfigMap  ": workload.MembersRecord(e, workload.FormationMembership(in)),
 	} {
 		collect(t, all, strings.TrimSpace(kind), o)

@@ -11,7 +11,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // addVolumes gives the server the volumes that the spec adds. It can write to those alone that
@@ -43,7 +43,7 @@ var ownVolumes = []string{
 // taken are folders that the server's container needs as they are: those of the operator, of the
 // image, and of the system.
 var taken = []string{
-	member.DataDir, member.LogDir, "/etc/zookeeper", member.ProgramDir, member.StateDir, member.TLSDir, member.ServerLogDir, member.TempDir,
+	agentapi.DataDir, agentapi.LogDir, "/etc/zookeeper", agentapi.ProgramDir, agentapi.StateDir, agentapi.TLSDir, agentapi.ServerLogDir, agentapi.TempDir,
 	"/conf", "/bin", "/dev", "/lib", "/lib64", "/proc", "/sbin", "/sys", "/usr", "/opt/java",
 	"/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/etc/passwd", "/etc/group",
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
 var allProfiles = []v1alpha1.Profile{

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
@@ -118,7 +118,7 @@ func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, late
 		}
 	}
 	values[whitelistKey] = whitelist(values[whitelistKey], e, later)
-	values["dataDir"], values["dataLogDir"] = member.DataDir, logDir(e)
+	values["dataDir"], values["dataLogDir"] = agentapi.DataDir, logDir(e)
 	return zkconfig.PropertiesOf(values)
 }
 

@@ -16,16 +16,16 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
 // TestRealServersCloseTheirDoors runs the real agent and a real server with the operator's Pod
 // template. No certificate is ever mounted: the operator has to get in without one.
 func TestRealServersCloseTheirDoors(t *testing.T) {
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			m := newRealMember(t, release)
 			m.start(secure)
@@ -56,12 +56,12 @@ func TestRealServersCloseTheirDoors(t *testing.T) {
 
 // TestRealServersTakePasswords also shows why the operator gives none to older releases.
 func TestRealServersTakePasswords(t *testing.T) {
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			const user, odd = "1st.user-a", `a "b" \c; $d`
 			m := newRealMember(t, release)
-			m.write(member.SASLDir+"/"+user, odd)
-			m.write(member.SASLDir+"/super", "guess")
+			m.write(agentapi.SASLDir+"/"+user, odd)
+			m.write(agentapi.SASLDir+"/super", "guess")
 			m.start(func(s *v1alpha1.ZooKeeperEnsembleSpec) { locked(s); s.Version = "3.9.5" })
 			login := func(want bool, user, password string) {
 				t.Helper()
@@ -78,19 +78,19 @@ func TestRealServersTakePasswords(t *testing.T) {
 
 // TestRealServersTakeTickets needs the Debian packages krb5-kdc and krb5-admin-server, which hack/e2e.sh installs.
 func TestRealServersTakeTickets(t *testing.T) {
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			m := newRealMember(t, release)
 			m.start(kerberized) // without keytab and realm: the member's vote is needed
 
-			port, config := realserver.FreePorts(t).Admin, member.SASLDir+"/"+member.Krb5Conf
+			port, config := zkserver.FreePorts(t).Admin, agentapi.SASLDir+"/"+agentapi.Krb5Conf
 			m.write(config, fmt.Sprintf("[libdefaults]\ndefault_realm = EXAMPLE.ORG\nudp_preference_limit = 1\n[realms]\nEXAMPLE.ORG = {\n"+
 				"kdc = 127.0.0.1:%[1]d\nkdc_listen = %[1]d\nkdc_tcp_listen = %[1]d\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", port, m.root))
 			t.Setenv("KRB5_CONFIG", m.root+config)
 			t.Setenv("KRB5_KDC_PROFILE", m.root+config)
 			m.run("/usr/sbin/kdb5_util", "create", "-s", "-P", "master")
 			const server = "zookeeper/zk-0.localhost"
-			for principal, keytab := range map[string]string{server: member.SASLDir + "/" + member.Keytab, "alice": "/alice", "zookeeper/other": "/other"} {
+			for principal, keytab := range map[string]string{server: agentapi.SASLDir + "/" + agentapi.Keytab, "alice": "/alice", "zookeeper/other": "/other"} {
 				m.run("/usr/sbin/kadmin.local", "addprinc", "-randkey", principal)
 				m.run("/usr/sbin/kadmin.local", "ktadd", "-k", m.root+keytab, principal)
 			}
@@ -99,7 +99,7 @@ func TestRealServersTakeTickets(t *testing.T) {
 			kdc := exec.CommandContext(t.Context(), "/usr/sbin/krb5kdc", "-n")
 			m.must(kdc.Start())
 			t.Cleanup(func() { _ = kdc.Wait() })
-			realserver.Await(t, time.Minute, "the KDC listens", func() bool { return connects(fmt.Sprint("127.0.0.1:", port)) == nil })
+			zkserver.Await(t, time.Minute, "the KDC listens", func() bool { return connects(fmt.Sprint("127.0.0.1:", port)) == nil })
 			login := fmt.Sprintf(`com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="%s/alice" principal="alice"`, m.root)
 			for service, want := range map[string]bool{server: true, "zookeeper/other": false} {
 				m.expectLogin(want, login, "-Djava.security.krb5.conf="+m.root+config, "-Dzookeeper.server.principal="+service)
@@ -117,18 +117,18 @@ func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), m.within[0], m.within[1:]...).CombinedOutput(); err != nil {
 		t.Skipf("this machine allows no user namespace: %v: %s", err, out)
 	}
-	company, err := authority.New("company")
+	company, err := certs.New("company")
 	m.must(err)
-	m.write(member.ClientTLSDir+"/"+member.ClientCAs, string(company.PEM))
+	m.write(agentapi.ClientTLSDir+"/"+agentapi.ClientCAs, string(company.PEM))
 	certify := func(life time.Duration) {
 		pair, err := company.Issue("zookeeper", life)
 		m.must(err)
-		m.write(member.ClientTLSDir+"/"+member.Certificate, string(pair.Certificate))
-		m.write(member.ClientTLSDir+"/"+member.PrivateKey, string(pair.Key))
+		m.write(agentapi.ClientTLSDir+"/"+agentapi.Certificate, string(pair.Certificate))
+		m.write(agentapi.ClientTLSDir+"/"+agentapi.PrivateKey, string(pair.Key))
 	}
-	tells := func(what string, is func(*member.ClientCertificate) bool) {
+	tells := func(what string, is func(*agentapi.ClientCertificate) bool) {
 		t.Helper()
-		realserver.Await(t, 30*time.Second, "the agent tells "+what, func() bool {
+		zkserver.Await(t, 30*time.Second, "the agent tells "+what, func() bool {
 			state := m.ask().Agent
 			return state != nil && state.Client != nil && is(state.Client)
 		})
@@ -137,14 +137,14 @@ func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
 		secure(s)
 		s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired}
 	}
-	stageKey(t, m.root+member.StagedTLSDir)
+	stageKey(t, m.root+agentapi.StagedTLSDir)
 	certify(time.Hour)
 	m.start(encrypted)
-	tells("of the first certificate", func(c *member.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
+	tells("of the first certificate", func(c *agentapi.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
 	certify(3 * time.Hour)
-	tells("that a restart is needed", func(c *member.ClientCertificate) bool { return strings.Contains(c.Problem, "until it is restarted") })
+	tells("that a restart is needed", func(c *agentapi.ClientCertificate) bool { return strings.Contains(c.Problem, "until it is restarted") })
 	m.start(encrypted)
-	tells("of the renewed one", func(c *member.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
+	tells("of the renewed one", func(c *agentapi.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
 }
 
 // realMember is the only member of an ensemble, with the folders of its Pod below a root. It has
@@ -163,9 +163,9 @@ const superPassword = "of the super user"
 
 // folders are those of a Pod, by the agent's flags.
 var folders = map[string]string{
-	"data-dir": member.DataDir, "config-dir": member.ConfigDir, "members-dir": member.MembersDir, "formation-dir": member.FormationDir,
-	"superuser-dir": member.SuperuserDir, "state-dir": member.StateDir, "client-tls-dir": member.ClientTLSDir, "tls-dir": member.TLSDir, "sasl-dir": member.SASLDir,
-	"staged-tls-dir": member.StagedTLSDir,
+	"data-dir": agentapi.DataDir, "config-dir": agentapi.ConfigDir, "members-dir": agentapi.MembersDir, "formation-dir": agentapi.FormationDir,
+	"superuser-dir": agentapi.SuperuserDir, "state-dir": agentapi.StateDir, "client-tls-dir": agentapi.ClientTLSDir, "tls-dir": agentapi.TLSDir, "sasl-dir": agentapi.SASLDir,
+	"staged-tls-dir": agentapi.StagedTLSDir,
 }
 
 func newRealMember(t *testing.T, release string) *realMember {
@@ -179,9 +179,9 @@ func newRealMember(t *testing.T, release string) *realMember {
 	}
 	m.run("go", "build", "-o", m.root+"/agent", "../../../cmd/zookeeper-agent")
 	m.write("/server", fmt.Sprintf("#!/bin/sh\nexec %s $SERVER_JVMFLAGS org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n", strings.Join(m.java(), " ")))
-	m.write(member.SuperuserDir+"/"+member.Digest, member.SuperuserDigest(superPassword))
-	m.write(member.FormationDir+"/"+member.FormationStateKey, string(member.FormationOpen))
-	m.write(member.FormationDir+"/"+member.FormationServersKey, "server.1=127.0.0.1:2888:3888:participant;0.0.0.0:2181\n")
+	m.write(agentapi.SuperuserDir+"/"+agentapi.Digest, agentapi.SuperuserDigest(superPassword))
+	m.write(agentapi.FormationDir+"/"+agentapi.FormationStateKey, string(agentapi.FormationOpen))
+	m.write(agentapi.FormationDir+"/"+agentapi.FormationServersKey, "server.1=127.0.0.1:2888:3888:participant;0.0.0.0:2181\n")
 	t.Cleanup(m.stop)
 	return m
 }
@@ -189,7 +189,7 @@ func newRealMember(t *testing.T, release string) *realMember {
 func (m *realMember) java() []string {
 	logging, err := filepath.Abs("../../../hack/lib/zookeeper/conf/logback.xml")
 	m.must(err)
-	return []string{"java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=" + logging, "-cp", realserver.Jars(m.T, m.release) + "/*:"}
+	return []string{"java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=" + logging, "-cp", zkserver.Jars(m.T, m.release) + "/*:"}
 }
 
 func (m *realMember) must(err error) {
@@ -222,21 +222,21 @@ func (m *realMember) stop() {
 func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	m.Helper()
 	m.stop()
-	m.must(errors.Join(os.RemoveAll(m.root+member.TLSDir), os.Mkdir(m.root+member.TLSDir, 0o700)))
+	m.must(errors.Join(os.RemoveAll(m.root+agentapi.TLSDir), os.Mkdir(m.root+agentapi.TLSDir, 0o700)))
 	in := admitting(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = m.release; change(s) })
 	in.QuorumTLS = workload.WantedQuorumTLS(in.Ensemble)
 	objects, err := workload.Build(in)
 	m.must(err)
 	below := strings.NewReplacer("=/", "="+m.root+"/").Replace
 	for name, content := range objects.ConfigMap.Data {
-		m.write(member.ConfigDir+"/"+name, below(content))
+		m.write(agentapi.ConfigDir+"/"+name, below(content))
 	}
 	container := objects.StatefulSet.Spec.Template.Spec.Containers[0]
 	line := strings.Join(container.Command[1:], " ") + " --host-suffix=localhost --resolv-conf= --server=/server"
 	for flag, folder := range folders {
 		line += " --" + flag + "=" + folder
 	}
-	log := &realserver.Server{}
+	log := &zkserver.Server{}
 	command := slices.Concat(m.within, []string{m.root + "/agent"}, strings.Fields(below(line)))
 	m.agent = exec.Command(command[0], command[1:]...)
 	m.agent.Stdout, m.agent.Stderr, m.agent.Env = log, log, append(os.Environ(), "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1")
@@ -249,7 +249,7 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	if m.addr = "127.0.0.2:2181"; in.Access.TLS {
 		m.addr = "127.0.0.2:8077"
 	}
-	realserver.Await(m.T, time.Minute, "the operator sees it lead, and commits", func() bool {
+	zkserver.Await(m.T, time.Minute, "the operator sees it lead, and commits", func() bool {
 		return m.ask().Role == zkclient.Leader && m.operator.ProveCommit(m.Context(), m.addr) == nil
 	}, log)
 }

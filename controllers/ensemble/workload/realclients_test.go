@@ -11,7 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -56,7 +56,7 @@ func TestRealServersRunEachProfile(t *testing.T) {
 
 // TestRealServersKeepTheirClientsWhenTheServerLinesChange covers the NIO server and, with TLS, Netty.
 func TestRealServersKeepTheirClientsWhenTheServerLinesChange(t *testing.T) {
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			m := newRealMember(t, release)
 			for _, change := range []func(*v1alpha1.ZooKeeperEnsembleSpec){func(*v1alpha1.ZooKeeperEnsembleSpec) {}, secure} {

@@ -17,8 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -59,7 +59,7 @@ type realQuorum struct {
 
 	jars    string
 	keys    keys.Keys
-	ports   realserver.Ports // of every server, at an address of its own
+	ports   zkserver.Ports // of every server, at an address of its own
 	list    zkconfig.Membership
 	all     []*quorumServer // by id
 	leader  *quorumServer
@@ -70,7 +70,7 @@ type quorumServer struct {
 	id           int64
 	folder, addr string
 	way          zkconfig.QuorumTLS
-	process      *realserver.Server // nil while it does not run
+	process      *zkserver.Server // nil while it does not run
 }
 
 // startQuorum starts a server for each way. Those after the voters observe.
@@ -80,7 +80,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
 	q := &realQuorum{
-		T: t, jars: realserver.Jars(t, input().Ensemble.Spec.Version), keys: keys.Keys{Installed: t.TempDir()}, ports: realserver.FreePorts(t),
+		T: t, jars: zkserver.Jars(t, input().Ensemble.Spec.Version), keys: keys.Keys{Installed: t.TempDir()}, ports: zkserver.FreePorts(t),
 	}
 	stageKey(t, q.keys.Installed)
 	for i := range ways {
@@ -127,7 +127,7 @@ func (q *realQuorum) must(err error) {
 func (q *realQuorum) launch(s *quorumServer, way zkconfig.QuorumTLS) {
 	q.Helper()
 	properties := append(workload.Defaults(), zkconfig.PropertiesOf(map[string]string{
-		"dataDir": s.folder + "/data", "DigestAuthenticationProvider.superDigest": member.SuperuserDigest(superPassword),
+		"dataDir": s.folder + "/data", "DigestAuthenticationProvider.superDigest": agentapi.SuperuserDigest(superPassword),
 	})...)
 	if way != zkconfig.QuorumPlain {
 		properties = append(properties, q.keys.Properties(way, keys.Watchable(true, false))...)
@@ -138,7 +138,7 @@ func (q *realQuorum) launch(s *quorumServer, way zkconfig.QuorumTLS) {
 		q.must(os.WriteFile(file, []byte(list), 0o600))
 		list = "dynamicConfigFile=" + file + "\n"
 	}
-	s.process = realserver.Launch(q.T, q.jars, s.folder, properties.Render()+list, int(s.id))
+	s.process = zkserver.Launch(q.T, q.jars, s.folder, properties.Render()+list, int(s.id))
 }
 
 func (q *realQuorum) kill(s *quorumServer) {
@@ -249,11 +249,11 @@ func (q *realQuorum) running() []*quorumServer {
 
 func (q *realQuorum) await(what string, is func() bool) {
 	q.Helper()
-	processes := make([]*realserver.Server, 0, len(q.all))
+	processes := make([]*zkserver.Server, 0, len(q.all))
 	for _, s := range q.running() {
 		processes = append(processes, s.process)
 	}
-	realserver.Await(q.T, patience, fmt.Sprintf("%s: %s", what, q), is, processes...)
+	zkserver.Await(q.T, patience, fmt.Sprintf("%s: %s", what, q), is, processes...)
 }
 
 // String names the servers that run, with their ways. The last known leader has a star.

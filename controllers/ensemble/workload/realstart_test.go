@@ -18,9 +18,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // TestRealServersSpeakTLSWithClients starts real servers with the properties of an ensemble, and
@@ -30,10 +30,10 @@ func TestRealServersSpeakTLSWithClients(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			s := startSecure(t, release)
-			authorities := map[string]*authority.Authority{}
+			authorities := map[string]*certs.Authority{}
 			clients := map[string]tls.Certificate{}
 			for _, name := range []string{"servers", "alice", "bob"} {
 				authorities[name], clients[name] = s.client(name)
@@ -65,7 +65,7 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		for asked, others := range map[v1alpha1.ClientCertificates]string{v1alpha1.ClientCertificatesIgnored: "server", v1alpha1.ClientCertificatesRequired: ""} {
 			t.Run(release+" "+string(asked), func(t *testing.T) {
 				s := startSecure(t, release)
@@ -93,7 +93,7 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 				defer following.Wait()
 				defer stop()
 				following.Go(func() {
-					s.keys.Follow(ctx, func(told member.ClientCertificate) { shown.Store(told.Problem == "" && !told.Until.IsZero()) })
+					s.keys.Follow(ctx, func(told agentapi.ClientCertificate) { shown.Store(told.Problem == "" && !told.Until.IsZero()) })
 				})
 				s.await("the agent has seen the certificate", shown.Load)
 			})
@@ -102,9 +102,9 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 }
 
 // client is a new authority, and a certificate of it.
-func (s *secured) client(name string) (*authority.Authority, tls.Certificate) {
+func (s *secured) client(name string) (*certs.Authority, tls.Certificate) {
 	s.Helper()
-	by, err := authority.New("company") // all have one name, as after renewals
+	by, err := certs.New("company") // all have one name, as after renewals
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -123,10 +123,10 @@ type secured struct {
 	release  string
 	asked    v1alpha1.ClientCertificates
 	keys     *keys.Clients
-	ports    realserver.Ports
+	ports    zkserver.Ports
 	trusted  *x509.CertPool
 	protocol uint16 // of the last client
-	server   *realserver.Server
+	server   *zkserver.Server
 }
 
 func startSecure(t *testing.T, release string) *secured {
@@ -134,11 +134,11 @@ func startSecure(t *testing.T, release string) *secured {
 	return &secured{
 		T: t, release: release, asked: v1alpha1.ClientCertificatesOptional,
 		keys:  &keys.Clients{Mounted: t.TempDir(), Installed: t.TempDir(), Asked: true},
-		ports: realserver.FreePorts(t), trusted: x509.NewCertPool(), protocol: tls.VersionTLS12,
+		ports: zkserver.FreePorts(t), trusted: x509.NewCertPool(), protocol: tls.VersionTLS12,
 	}
 }
 
-func (s *secured) issue(by *authority.Authority, name string) authority.Pair {
+func (s *secured) issue(by *certs.Authority, name string) certs.Pair {
 	s.Helper()
 	pair, err := by.Issue(name, time.Hour, "localhost")
 	if err != nil {
@@ -148,13 +148,13 @@ func (s *secured) issue(by *authority.Authority, name string) authority.Pair {
 }
 
 // keep changes what the server is given.
-func (s *secured) keep(pair authority.Pair, authorities ...*authority.Authority) {
+func (s *secured) keep(pair certs.Pair, authorities ...*certs.Authority) {
 	s.Helper()
 	var known []byte
 	for _, one := range authorities {
 		known = append(known, one.PEM...)
 	}
-	for name, content := range map[string][]byte{member.Certificate: pair.Certificate, member.PrivateKey: pair.Key, member.ClientCAs: known} {
+	for name, content := range map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key, agentapi.ClientCAs: known} {
 		if err := os.WriteFile(filepath.Join(s.keys.Mounted, name), content, 0o600); err != nil {
 			s.Fatal(err)
 		}
@@ -182,11 +182,11 @@ func (s *secured) launch() {
 		case "db.autocreate":
 			p.Value = "true"
 		}
-		fmt.Fprintf(&config, "%s=%s\n", p.Key, strings.ReplaceAll(p.Value, member.TLSDir, s.keys.Installed))
+		fmt.Fprintf(&config, "%s=%s\n", p.Key, strings.ReplaceAll(p.Value, agentapi.TLSDir, s.keys.Installed))
 	}
 	fmt.Fprintf(&config, "server.1=127.0.0.1:%d:%d;127.0.0.1:%d\n", s.ports.Quorum, s.ports.Election, s.ports.Client)
-	s.server = realserver.Launch(s.T, realserver.Jars(s.T, s.release), folder, config.String(), 1)
-	s.await("the server serves in plain text", func() bool { return realserver.HasSession(s.Context(), s.ports.Client) })
+	s.server = zkserver.Launch(s.T, zkserver.Jars(s.T, s.release), folder, config.String(), 1)
+	s.await("the server serves in plain text", func() bool { return zkserver.HasSession(s.Context(), s.ports.Client) })
 }
 
 // shows is the name in the certificate that the server shows a client to which it speaks, "" where
@@ -198,7 +198,7 @@ func (s *secured) shows(client tls.Certificate) string {
 	if client.Certificate != nil {
 		config.Certificates = []tls.Certificate{client}
 	}
-	plain, err := realserver.Dial(s.Context(), s.ports.Secure)
+	plain, err := zkserver.Dial(s.Context(), s.ports.Secure)
 	if err != nil {
 		return ""
 	}
@@ -215,5 +215,5 @@ func (s *secured) shows(client tls.Certificate) string {
 
 func (s *secured) await(what string, is func() bool) {
 	s.Helper()
-	realserver.Await(s.T, time.Minute, what, is, s.server)
+	zkserver.Await(s.T, time.Minute, what, is, s.server)
 }

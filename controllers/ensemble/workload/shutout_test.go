@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
@@ -51,7 +51,7 @@ func TestNothingAcceptedShutsTheOperatorOut(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := realserver.Jars(t, newest)
+	jars := zkserver.Jars(t, newest)
 	for batch := range slices.Chunk(acceptedExtremes(t), 10) {
 		if culprits := shutOutBy(t, jars, batch); len(culprits) > 0 {
 			t.Errorf("accepted, and nobody can ask the server: %v", culprits)
@@ -116,7 +116,7 @@ func shutOutBy(t *testing.T, jars string, batch []extreme) []extreme {
 // reports whether it tells the agent that it leads, and gives a session.
 func answersEverybody(t *testing.T, jars string, batch []extreme) bool {
 	t.Helper()
-	folder, p := t.TempDir(), realserver.FreePorts(t)
+	folder, p := t.TempDir(), zkserver.FreePorts(t)
 	merged := map[string]string{}
 	for _, property := range Defaults() {
 		merged[property.Key] = property.Value
@@ -126,11 +126,11 @@ func answersEverybody(t *testing.T, jars string, batch []extreme) bool {
 		"dataDir": filepath.Join(folder, "data"), "dataLogDir": filepath.Join(folder, "log"), "db.autocreate": "true",
 		"server.1": fmt.Sprintf("127.0.0.1:%d:%d;127.0.0.1:%d", p.Quorum, p.Election, p.Client),
 	})
-	server := realserver.Launch(t, jars, folder, zkconfig.PropertiesOf(merged).Render(), 1)
+	server := zkserver.Launch(t, jars, folder, zkconfig.PropertiesOf(merged).Render(), 1)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	for ctx.Err() == nil {
-		if leads(ctx, p.Client) && realserver.HasSession(ctx, p.Client) {
+		if leads(ctx, p.Client) && zkserver.HasSession(ctx, p.Client) {
 			return true
 		}
 		select {
@@ -147,7 +147,7 @@ func answersEverybody(t *testing.T, jars string, batch []extreme) bool {
 
 // leads asks for the state as the agent does.
 func leads(ctx context.Context, port int) bool {
-	connection, err := realserver.Dial(ctx, port)
+	connection, err := zkserver.Dial(ctx, port)
 	if err != nil {
 		return false
 	}

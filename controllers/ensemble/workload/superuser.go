@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // SuperuserPasswordKey is the key of the password in the super-user Secret. It
@@ -25,7 +25,7 @@ type Superuser struct {
 func NewSuperuser() Superuser { return Superuser{Password: rand.Text()} }
 
 // Digest is the value of ZooKeeper's superDigest property.
-func (s Superuser) Digest() string { return member.SuperuserDigest(s.Password) }
+func (s Superuser) Digest() string { return agentapi.SuperuserDigest(s.Password) }
 
 // SuperuserHash tells one digest from the next without giving it away. It is
 // part of the Pod template, so that a new Secret reaches every member.
@@ -42,7 +42,7 @@ func SuperuserSecret(e *v1alpha1.ZooKeeperEnsemble, su Superuser) *corev1.Secret
 		Type:       corev1.SecretTypeOpaque,
 		Data: map[string][]byte{
 			SuperuserPasswordKey: []byte(su.Password),
-			member.Digest:        []byte(su.Digest()),
+			agentapi.Digest:      []byte(su.Digest()),
 		},
 	}
 }

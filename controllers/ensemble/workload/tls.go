@@ -12,7 +12,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
@@ -44,7 +44,7 @@ func QuorumSecretName(e *v1alpha1.ZooKeeperEnsemble) string {
 // QuorumTLSOf is how the server of a Pod speaks with the others. An unreadable setting counts
 // as plain text: no agent starts a server with it.
 func QuorumTLSOf(pod *corev1.PodSpec) (way zkconfig.QuorumTLS) {
-	if err := way.UnmarshalText([]byte(argument(pod, member.FlagQuorumTLS))); err != nil {
+	if err := way.UnmarshalText([]byte(argument(pod, agentapi.FlagQuorumTLS))); err != nil {
 		return zkconfig.QuorumPlain
 	}
 	return way
@@ -75,19 +75,19 @@ func addTLS(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	among, clients := in.QuorumTLS != zkconfig.QuorumPlain, secureClients(in.Ensemble)
 	if among {
 		staged := corev1ac.SecretVolumeSource().WithSecretName(StagedTLSName(in.Ensemble.Name)).WithOptional(true)
-		for _, name := range []string{member.QuorumPair, member.QuorumTrust} {
+		for _, name := range []string{agentapi.QuorumPair, agentapi.QuorumTrust} {
 			staged.WithItems(corev1ac.KeyToPath().WithKey(name).WithPath(name))
 		}
 		spec.WithVolumes(corev1ac.Volume().WithName(stagedTLSVolume).WithSecret(staged))
-		addFlag(server, member.FlagQuorumTLS, in.QuorumTLS.String())
-		server.WithVolumeMounts(mount(stagedTLSVolume, member.StagedTLSDir).WithReadOnly(true))
+		addFlag(server, agentapi.FlagQuorumTLS, in.QuorumTLS.String())
+		server.WithVolumeMounts(mount(stagedTLSVolume, agentapi.StagedTLSDir).WithReadOnly(true))
 	}
 	if clients != nil {
 		spec.WithVolumes(corev1ac.Volume().WithName(clientTLSVolume).WithProjected(clientTLSSources(in.Ensemble)))
-		addFlag(server, member.FlagClientTLS, "true")
-		addFlag(server, member.FlagClientCAs, strconv.FormatBool(clients.ClientCAs != nil))
-		server.WithVolumeMounts(mount(clientTLSVolume, member.ClientTLSDir).WithReadOnly(true))
-		server.WithPorts(containerPort(securePort, member.SecurePort))
+		addFlag(server, agentapi.FlagClientTLS, "true")
+		addFlag(server, agentapi.FlagClientCAs, strconv.FormatBool(clients.ClientCAs != nil))
+		server.WithVolumeMounts(mount(clientTLSVolume, agentapi.ClientTLSDir).WithReadOnly(true))
+		server.WithPorts(containerPort(securePort, agentapi.SecurePort))
 	}
 	users := clients != nil || in.Ensemble.Spec.Authentication.SASL != nil
 	if users {
@@ -97,7 +97,7 @@ func addTLS(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 		memory := scratch(tlsVolume, size)
 		memory.EmptyDir.WithMedium(corev1.StorageMediumMemory)
 		spec.WithVolumes(memory)
-		server.WithVolumeMounts(mount(tlsVolume, member.TLSDir))
+		server.WithVolumeMounts(mount(tlsVolume, agentapi.TLSDir))
 	}
 }
 
@@ -117,7 +117,7 @@ func (in Input) offersTLS() bool { return in.ClientTLS || WantsClientTLS(in.Ense
 func WantsClientTLS(e *v1alpha1.ZooKeeperEnsemble) bool { return secureClients(e) != nil }
 
 // HasClientTLS reports whether the server of a Pod speaks TLS with clients.
-func HasClientTLS(pod *corev1.PodSpec) bool { return argument(pod, member.FlagClientTLS) == "true" }
+func HasClientTLS(pod *corev1.PodSpec) bool { return argument(pod, agentapi.FlagClientTLS) == "true" }
 
 // MountsCertificate reports whether a Pod gets its certificate for clients from the Secret that is specified.
 func MountsCertificate(e *v1alpha1.ZooKeeperEnsemble, pod *corev1.PodSpec) bool {
@@ -131,7 +131,7 @@ func MountsCertificate(e *v1alpha1.ZooKeeperEnsemble, pod *corev1.PodSpec) bool 
 // theirs, in one mount. A Pod is started also while they are missing.
 func clientTLSSources(e *v1alpha1.ZooKeeperEnsemble) *corev1ac.ProjectedVolumeSourceApplyConfiguration {
 	certificate := corev1ac.SecretProjection().WithName(CertificateSecretName(e)).WithOptional(true)
-	for _, name := range []string{member.Certificate, member.PrivateKey} {
+	for _, name := range []string{agentapi.Certificate, agentapi.PrivateKey} {
 		certificate.WithItems(corev1ac.KeyToPath().WithKey(name).WithPath(name))
 	}
 	sources := corev1ac.ProjectedVolumeSource().WithSources(corev1ac.VolumeProjection().WithSecret(certificate))
@@ -139,7 +139,7 @@ func clientTLSSources(e *v1alpha1.ZooKeeperEnsemble) *corev1ac.ProjectedVolumeSo
 	if bundle == nil {
 		return sources
 	}
-	item, authorities := corev1ac.KeyToPath().WithKey(cmp.Or(bundle.Key, member.ClientCAs)).WithPath(member.ClientCAs), corev1ac.VolumeProjection()
+	item, authorities := corev1ac.KeyToPath().WithKey(cmp.Or(bundle.Key, agentapi.ClientCAs)).WithPath(agentapi.ClientCAs), corev1ac.VolumeProjection()
 	if bundle.Kind == v1alpha1.BundleSecret {
 		authorities.WithSecret(corev1ac.SecretProjection().WithName(bundle.Name).WithOptional(true).WithItems(item))
 	} else {
@@ -156,10 +156,10 @@ func clientTLSProperties(e *v1alpha1.ZooKeeperEnsemble) map[string]string {
 	}
 	properties := map[string]string{
 		"serverCnxnFactory":       "org.apache.zookeeper.server.NettyServerCnxnFactory", // the one that speaks TLS
-		"secureClientPort":        strconv.Itoa(member.SecurePort),
+		"secureClientPort":        strconv.Itoa(agentapi.SecurePort),
 		"client.certReload":       "true",
-		"ssl.keyStore.location":   member.TLSDir + "/" + member.ClientPair,
-		"ssl.trustStore.location": member.TLSDir + "/" + member.ClientTrust,
+		"ssl.keyStore.location":   agentapi.TLSDir + "/" + agentapi.ClientPair,
+		"ssl.trustStore.location": agentapi.TLSDir + "/" + agentapi.ClientTrust,
 		"ssl.clientAuth":          clientAuth[clients.ClientCertificates],
 	}
 	if WantedAccess(e).Authenticated && clients.ClientCAs == nil {

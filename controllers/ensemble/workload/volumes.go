@@ -9,7 +9,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // DataVolume and LogVolume are the names of the volumes that a member keeps. The
@@ -37,9 +37,9 @@ const DefaultVolumeSize = "10Gi"
 // logDir is where the transaction log of an ensemble's members is.
 func logDir(e *v1alpha1.ZooKeeperEnsemble) string {
 	if e.Spec.Storage.Log == nil {
-		return member.DataDir
+		return agentapi.DataDir
 	}
-	return member.LogDir
+	return agentapi.LogDir
 }
 
 // specOfVolume is the part of the spec about a volume, data or log; empty where there is none.
@@ -126,7 +126,7 @@ func volumes(e *v1alpha1.ZooKeeperEnsemble, config string) []*corev1ac.VolumeApp
 		corev1ac.Volume().WithName(superuserVolume).WithSecret(corev1ac.SecretVolumeSource().
 			WithSecretName(SuperuserName(e.Name)).
 			WithOptional(true).
-			WithItems(corev1ac.KeyToPath().WithKey(member.Digest).WithPath(member.Digest))),
+			WithItems(corev1ac.KeyToPath().WithKey(agentapi.Digest).WithPath(agentapi.Digest))),
 		scratch(agentVolume, "64Mi"),
 		scratch(stateVolume, "1Mi"),
 		scratch(tmpVolume, "128Mi"),
@@ -151,20 +151,20 @@ func scratch(name, limit string) *corev1ac.VolumeApplyConfiguration {
 // directories: a mounted single file would never change again.
 func mounts(e *v1alpha1.ZooKeeperEnsemble) []*corev1ac.VolumeMountApplyConfiguration {
 	mounts := []*corev1ac.VolumeMountApplyConfiguration{
-		mount(DataVolume, member.DataDir),
+		mount(DataVolume, agentapi.DataDir),
 	}
 	if e.Spec.Storage.Log != nil {
-		mounts = append(mounts, mount(LogVolume, member.LogDir))
+		mounts = append(mounts, mount(LogVolume, agentapi.LogDir))
 	}
 	return append(mounts,
-		mount(configVolume, member.ConfigDir).WithReadOnly(true),
-		mount(membersVolume, member.MembersDir).WithReadOnly(true),
-		mount(formationVolume, member.FormationDir).WithReadOnly(true),
-		mount(superuserVolume, member.SuperuserDir).WithReadOnly(true),
-		mount(agentVolume, member.ProgramDir).WithReadOnly(true),
-		mount(stateVolume, member.StateDir),
-		mount(tmpVolume, member.TempDir),
-		mount(logsVolume, member.ServerLogDir))
+		mount(configVolume, agentapi.ConfigDir).WithReadOnly(true),
+		mount(membersVolume, agentapi.MembersDir).WithReadOnly(true),
+		mount(formationVolume, agentapi.FormationDir).WithReadOnly(true),
+		mount(superuserVolume, agentapi.SuperuserDir).WithReadOnly(true),
+		mount(agentVolume, agentapi.ProgramDir).WithReadOnly(true),
+		mount(stateVolume, agentapi.StateDir),
+		mount(tmpVolume, agentapi.TempDir),
+		mount(logsVolume, agentapi.ServerLogDir))
 }
 
 func mount(volume, path string) *corev1ac.VolumeMountApplyConfiguration {

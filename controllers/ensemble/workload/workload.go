@@ -8,7 +8,7 @@ import (
 	policyv1ac "k8s.io/client-go/applyconfigurations/policy/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -58,7 +58,7 @@ type Input struct {
 	// PreferClose says that the API server knows the traffic distribution PreferSameZone only by that older name.
 	PreferClose bool
 	// Life is that of the ensemble.
-	Life member.Life
+	Life agentapi.Life
 	// Defaults are those that the ensemble runs with. They are the caller's decision, see [NextDefaults].
 	Defaults DefaultSet
 	// RequestCap replaces the jute.maxbuffer of the spec unless it is 0, see [RequestCap].

@@ -11,8 +11,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -28,12 +28,12 @@ func quorumTLS(folder string) (zkconfig.Properties, error) {
 
 // clientTLS has servers speak TLS with clients, with the operator's properties.
 func clientTLS(folder string) (zkconfig.Properties, error) {
-	company, err := authority.New("company")
+	company, err := certs.New("company")
 	if err != nil {
 		return nil, err
 	}
 	pair, err := company.Issue("zookeeper", time.Hour)
-	if err = errors.Join(err, writeAll(folder, map[string][]byte{member.Certificate: pair.Certificate, member.PrivateKey: pair.Key})); err != nil {
+	if err = errors.Join(err, writeAll(folder, map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key})); err != nil {
 		return nil, err
 	}
 	if told := (&keys.Clients{Mounted: folder, Installed: folder}).Install(); told.Problem != "" {
@@ -43,8 +43,8 @@ func clientTLS(folder string) (zkconfig.Properties, error) {
 	e.Spec.TLS.Client = &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSOptional}
 	properties := zkconfig.Properties{{Key: "secureClientPortAddress"}} // each server fills in its own
 	for _, p := range workload.ConfigOf(e).Properties {
-		if p.Value != member.DataDir {
-			properties = append(properties, zkconfig.Property{Key: p.Key, Value: strings.Replace(p.Value, member.TLSDir, folder, 1)})
+		if p.Value != agentapi.DataDir {
+			properties = append(properties, zkconfig.Property{Key: p.Key, Value: strings.Replace(p.Value, agentapi.TLSDir, folder, 1)})
 		}
 	}
 	return properties, nil

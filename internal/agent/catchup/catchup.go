@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Detector observes one server. It is safe for concurrent use.
@@ -23,7 +23,7 @@ type Detector struct {
 	QuorumPorts []int
 
 	mu      sync.Mutex
-	reason  member.Reason
+	reason  agentapi.Reason
 	since   time.Time // when it first had a reason after it last served
 	reloads int       // since then
 }
@@ -35,23 +35,23 @@ const maxReloads = 2
 // Diagnose describes what the server with this process id does. It returns nil if the server neither
 // reloads nor synchronizes, keeps starting over, or began more than [member.LoadAllowance] ago. Call it
 // only for a server that does not serve: one that serves has the same files and sockets open.
-func (d *Detector) Diagnose(pid int, now time.Time) *member.Diagnosis {
+func (d *Detector) Diagnose(pid int, now time.Time) *agentapi.Diagnosis {
 	reason := d.inspect(filepath.Join("/proc", strconv.Itoa(pid)))
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if reason == member.Reloading && d.reason != reason {
+	if reason == agentapi.Reloading && d.reason != reason {
 		d.reloads++
 	}
 	if d.reason = reason; reason != "" && d.since.IsZero() {
 		d.since = now
 	}
 	switch {
-	case reason == "" || d.reloads > maxReloads || now.Sub(d.since) > member.LoadAllowance:
+	case reason == "" || d.reloads > maxReloads || now.Sub(d.since) > agentapi.LoadAllowance:
 		return nil
-	case reason == member.Reloading:
-		return &member.Diagnosis{Reason: reason, Message: "loading its data from disk again"}
+	case reason == agentapi.Reloading:
+		return &agentapi.Diagnosis{Reason: reason, Message: "loading its data from disk again"}
 	default:
-		return &member.Diagnosis{Reason: reason, Message: "synchronizing its data with the leader"}
+		return &agentapi.Diagnosis{Reason: reason, Message: "synchronizing its data with the leader"}
 	}
 }
 
@@ -63,7 +63,7 @@ func (d *Detector) Reset() {
 }
 
 // inspect returns "" also when the process cannot be inspected.
-func (d *Detector) inspect(process string) member.Reason {
+func (d *Detector) inspect(process string) agentapi.Reason {
 	descriptors, _ := filepath.Glob(filepath.Join(process, "fd", "*")) // the pattern is well formed
 	open, saves := map[string]bool{}, false
 	for _, descriptor := range descriptors {
@@ -76,12 +76,12 @@ func (d *Detector) inspect(process string) member.Reason {
 		}
 		// The newest log stays open for writing while the server is idle.
 		if readOnly(descriptor) {
-			return member.Reloading
+			return agentapi.Reloading
 		}
 		saves = saves || snapshot
 	}
 	if saves || slices.ContainsFunc(d.leaderSockets(process), func(socket string) bool { return open[socket] }) {
-		return member.Synchronizing
+		return agentapi.Synchronizing
 	}
 	return ""
 }

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/catchup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // These tests inspect their own process, so they do not run in parallel.
 
-func reasonAt(d *catchup.Detector, now time.Time) member.Reason {
+func reasonAt(d *catchup.Detector, now time.Time) agentapi.Reason {
 	if diagnosis := d.Diagnose(os.Getpid(), now); diagnosis != nil {
 		return diagnosis.Reason
 	}
@@ -39,11 +39,11 @@ func TestOpenFiles(t *testing.T) {
 	for _, c := range []struct {
 		file string
 		mode int
-		want member.Reason
+		want agentapi.Reason
 	}{
-		{"version-2/snapshot.100000000", os.O_RDONLY, member.Reloading},
-		{"version-2/log.100000001", os.O_RDONLY, member.Reloading},
-		{"version-2/snapshot.200000000.tmp", os.O_WRONLY, member.Synchronizing},
+		{"version-2/snapshot.100000000", os.O_RDONLY, agentapi.Reloading},
+		{"version-2/log.100000001", os.O_RDONLY, agentapi.Reloading},
+		{"version-2/snapshot.200000000.tmp", os.O_WRONLY, agentapi.Synchronizing},
 		{"version-2/log.100000001", os.O_WRONLY, ""},
 		{"version-2/currentEpoch", os.O_RDONLY, ""},
 		{"lib/log.jar", os.O_RDONLY, ""},
@@ -72,7 +72,7 @@ func TestAConnectionToTheLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if got := reasonAt(d, time.Now()); got != member.Synchronizing {
+	if got := reasonAt(d, time.Now()); got != agentapi.Synchronizing {
 		t.Errorf("with a connection: %q", got)
 	}
 }
@@ -81,7 +81,7 @@ func TestAReloadThatNeverEndsIsReportedForTheAllowance(t *testing.T) {
 	keepOpen(t, "version-2/snapshot.0", os.O_RDONLY)
 	d, start := &catchup.Detector{}, time.Now()
 	for _, after := range []time.Duration{0, 59 * time.Minute} {
-		if got := reasonAt(d, start.Add(after)); got != member.Reloading {
+		if got := reasonAt(d, start.Add(after)); got != agentapi.Reloading {
 			t.Errorf("after %v: %q", after, got)
 		}
 	}
@@ -89,7 +89,7 @@ func TestAReloadThatNeverEndsIsReportedForTheAllowance(t *testing.T) {
 	if got := reasonAt(d, late); got != "" {
 		t.Errorf("after the allowance: %q", got)
 	}
-	if d.Reset(); reasonAt(d, late) != member.Reloading {
+	if d.Reset(); reasonAt(d, late) != agentapi.Reloading {
 		t.Error("a later reload gets no allowance of its own")
 	}
 }
@@ -103,7 +103,7 @@ func TestASynchronizationThatKeepsFailingIsNotReported(t *testing.T) {
 		})
 		t.Run("synchronization", func(t *testing.T) {
 			keepOpen(t, "version-2/snapshot.1.tmp", os.O_WRONLY)
-			if got := reasonAt(d, time.Now()); (got == member.Synchronizing) != want {
+			if got := reasonAt(d, time.Now()); (got == agentapi.Synchronizing) != want {
 				t.Errorf("attempt %d: %q", attempt+1, got)
 			}
 		})

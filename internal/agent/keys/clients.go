@@ -22,8 +22,8 @@ import (
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
 
 // Clients gives the server the certificate that it shows to clients, and the authorities of
@@ -66,10 +66,10 @@ var (
 
 // Install gives the server what is mounted, in the forms that it reads, and returns what clients
 // are shown.
-func (c *Clients) Install() member.ClientCertificate { return c.status(c.install()) }
+func (c *Clients) Install() agentapi.ClientCertificate { return c.status(c.install()) }
 
 // status says what clients are shown.
-func (c *Clients) status(problem error) (told member.ClientCertificate) {
+func (c *Clients) status(problem error) (told agentapi.ClientCertificate) {
 	if c.shown != nil && c.shown.NotAfter.After(c.shown.NotBefore) { // or it is nobody's
 		told.From, told.Until = c.shown.NotBefore, c.shown.NotAfter
 	}
@@ -82,7 +82,7 @@ func (c *Clients) status(problem error) (told member.ClientCertificate) {
 
 // Follow installs what is mounted from now on, until the context ends, and tells what clients
 // are shown.
-func (c *Clients) Follow(ctx context.Context, tell func(member.ClientCertificate)) {
+func (c *Clients) Follow(ctx context.Context, tell func(agentapi.ClientCertificate)) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	c.since = time.Now()
@@ -97,7 +97,7 @@ func (c *Clients) Follow(ctx context.Context, tell func(member.ClientCertificate
 }
 
 // next installs what is mounted by now, and looks whether the server shows it.
-func (c *Clients) next(ctx context.Context) member.ClientCertificate {
+func (c *Clients) next(ctx context.Context) agentapi.ClientCertificate {
 	problem := c.install()
 	if known := errors.Is(c.behind, errNotReloaded); !c.settled && c.leaf != nil && (!known || time.Since(c.looked) > reloadWithin) {
 		c.look(ctx)
@@ -129,7 +129,7 @@ func (c *Clients) look(ctx context.Context) {
 // remind has the server read its files again: where two of them change at once, some versions
 // keep what they read of the first.
 func (c *Clients) remind() {
-	for _, name := range []string{member.ClientTrust, member.ClientPair} {
+	for _, name := range []string{agentapi.ClientTrust, agentapi.ClientPair} {
 		path := filepath.Join(c.Installed, name)
 		if content, err := os.ReadFile(path); err == nil {
 			_ = replace(path, content) // it is tried again
@@ -142,15 +142,15 @@ func (c *Clients) remind() {
 func (c *Clients) install() error {
 	var authorities []byte
 	var unfit error
-	dir := mounted.Dir(c.Mounted)
+	dir := mount.Dir(c.Mounted)
 	if c.Asked {
 		authorities, unfit = c.trustIn(dir)
 		c.trusts = c.trusts || unfit == nil
 	}
-	problem := c.give(member.ClientTrust, authorities, unfit)
+	problem := c.give(agentapi.ClientTrust, authorities, unfit)
 	pair, unfit := PairIn(dir)
-	problem = cmp.Or(c.give(member.ClientPair, pair, unfit), problem)
-	if path := filepath.Join(c.Installed, member.ClientPair); c.leaf == nil {
+	problem = cmp.Or(c.give(agentapi.ClientPair, pair, unfit), problem)
+	if path := filepath.Join(c.Installed, agentapi.ClientPair); c.leaf == nil {
 		if installed, err := tls.LoadX509KeyPair(path, path); err == nil {
 			c.leaf = installed.Leaf // also that of before the container was started again
 		}
@@ -185,11 +185,11 @@ func (c *Clients) give(name string, content []byte, unfit error) error {
 // PairIn is the key with its certificates in the one form that the server reads: a single file,
 // in which the key is in PKCS #8.
 func PairIn(dir string) ([]byte, error) {
-	certificates, err := readIn(dir, member.Certificate, member.Certificate)
+	certificates, err := readIn(dir, agentapi.Certificate, agentapi.Certificate)
 	if err != nil {
 		return nil, err
 	}
-	key, err := readIn(dir, member.PrivateKey, member.PrivateKey)
+	key, err := readIn(dir, agentapi.PrivateKey, agentapi.PrivateKey)
 	if err != nil {
 		return nil, err
 	}
@@ -201,7 +201,7 @@ func PairIn(dir string) ([]byte, error) {
 		err = fits(pair)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s and %s cannot be used: %w", member.Certificate, member.PrivateKey, err)
+		return nil, fmt.Errorf("%s and %s cannot be used: %w", agentapi.Certificate, agentapi.PrivateKey, err)
 	}
 	return encodePair(pair)
 }
@@ -241,7 +241,7 @@ func encodePair(pair tls.Certificate) ([]byte, error) {
 // trustIn is a trust store of the authorities of clients.
 func (c *Clients) trustIn(dir string) ([]byte, error) {
 	const field = "clientCAs" // by which its owner knows it
-	text, err := readIn(dir, member.ClientCAs, field)
+	text, err := readIn(dir, agentapi.ClientCAs, field)
 	if err != nil {
 		return nil, err
 	}
@@ -265,7 +265,7 @@ func (c *Clients) trustStore(authorities []*x509.Certificate) ([]byte, error) {
 		entry := keystore.TrustedCertificateEntry{
 			CreationTime: authority.NotBefore, Certificate: keystore.Certificate{Type: "X.509", Content: authority.Raw},
 		}
-		if err := store.SetTrustedCertificateEntry(member.Fingerprint(authority.Raw), entry); err != nil {
+		if err := store.SetTrustedCertificateEntry(agentapi.Fingerprint(authority.Raw), entry); err != nil {
 			return nil, err
 		}
 	}
@@ -293,7 +293,7 @@ func (c *Clients) nobodys(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if name == member.ClientPair {
+	if name == agentapi.ClientPair {
 		return encodePair(pair)
 	}
 	return c.trustStore([]*x509.Certificate{pair.Leaf})

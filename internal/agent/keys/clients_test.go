@@ -18,20 +18,20 @@ import (
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 
-	"github.com/zkensemble/zookeeper-operator/internal/authority"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
-func newAuthority(t *testing.T, name string) *authority.Authority {
+func newAuthority(t *testing.T, name string) *certs.Authority {
 	t.Helper()
-	a, err := authority.New(name)
+	a, err := certs.New(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return a
 }
 
-func issue(t *testing.T, by *authority.Authority, life time.Duration) authority.Pair {
+func issue(t *testing.T, by *certs.Authority, life time.Duration) certs.Pair {
 	t.Helper()
 	pair, err := by.Issue("server", life, "localhost")
 	if err != nil {
@@ -41,10 +41,10 @@ func issue(t *testing.T, by *authority.Authority, life time.Duration) authority.
 }
 
 // files are those of a mount.
-func files(pair authority.Pair, authorities ...*authority.Authority) map[string]string {
-	files := map[string]string{member.Certificate: string(pair.Certificate), member.PrivateKey: string(pair.Key)}
+func files(pair certs.Pair, authorities ...*certs.Authority) map[string]string {
+	files := map[string]string{agentapi.Certificate: string(pair.Certificate), agentapi.PrivateKey: string(pair.Key)}
 	for _, a := range authorities {
-		files[member.ClientCAs] += string(a.PEM)
+		files[agentapi.ClientCAs] += string(a.PEM)
 	}
 	return files
 }
@@ -58,7 +58,7 @@ func newClients(t *testing.T, asked bool) (*Clients, *mount) {
 // shows is the certificate that the server reads now.
 func (c *Clients) shows(t *testing.T) *x509.Certificate {
 	t.Helper()
-	file := filepath.Join(c.Installed, member.ClientPair)
+	file := filepath.Join(c.Installed, agentapi.ClientPair)
 	pair, err := tls.LoadX509KeyPair(file, file)
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +81,7 @@ func TestCertificatesAreInstalledInTheFormOfTheServer(t *testing.T) {
 	ca := newAuthority(t, "ca")
 	good, other := issue(t, ca, time.Hour), issue(t, ca, time.Hour)
 	curve := ellipticPair(t)
-	shown := func(pair authority.Pair) *x509.Certificate {
+	shown := func(pair certs.Pair) *x509.Certificate {
 		block, _ := pem.Decode(pair.Certificate)
 		certificate, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -90,18 +90,18 @@ func TestCertificatesAreInstalledInTheFormOfTheServer(t *testing.T) {
 		return certificate
 	}
 	last := good
-	damaged := authority.Pair{Certificate: append(bytes.Clone(other.Certificate), pemOf("CERTIFICATE", []byte("x"))...), Key: other.Key}
+	damaged := certs.Pair{Certificate: append(bytes.Clone(other.Certificate), pemOf("CERTIFICATE", []byte("x"))...), Key: other.Key}
 	for _, step := range []struct {
 		name, problem string
 		files         map[string]string
-		shows         *authority.Pair
+		shows         *certs.Pair
 	}{
 		{"an RSA key as cert-manager writes it", "", files(good), &good},
-		{"no key", "tls.key is missing", map[string]string{member.Certificate: string(other.Certificate)}, nil},
-		{"the key of another", "tls: private key does not match", files(authority.Pair{Certificate: other.Certificate, Key: good.Key}), nil},
-		{"no PEM", "tls.crt and tls.key cannot be used: ", files(authority.Pair{Certificate: []byte("x"), Key: []byte("y")}), nil},
+		{"no key", "tls.key is missing", map[string]string{agentapi.Certificate: string(other.Certificate)}, nil},
+		{"the key of another", "tls: private key does not match", files(certs.Pair{Certificate: other.Certificate, Key: good.Key}), nil},
+		{"no PEM", "tls.crt and tls.key cannot be used: ", files(certs.Pair{Certificate: []byte("x"), Key: []byte("y")}), nil},
 		{"a damaged certificate behind a good one", "x509: malformed", files(damaged), nil},
-		{"two without a line break between them", "only 1 of 3 blocks can be read", files(authority.Pair{
+		{"two without a line break between them", "only 1 of 3 blocks can be read", files(certs.Pair{
 			Certificate: bytes.Join([][]byte{other.Certificate, bytes.TrimSpace(ca.PEM), ca.PEM}, nil), Key: other.Key,
 		}), nil},
 		{"one that is over", "the certificate ended at", files(issue(t, ca, -time.Second)), nil},
@@ -132,17 +132,17 @@ func pemOf(kind string, der []byte) []byte {
 }
 
 // ellipticPair is one that was made by openssl, with the key in its own form.
-func ellipticPair(t *testing.T) authority.Pair {
+func ellipticPair(t *testing.T) certs.Pair {
 	t.Helper()
 	own := newPair(t, "curve")
 	der, err := x509.MarshalECPrivateKey(own.PrivateKey.(*ecdsa.PrivateKey))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return authority.Pair{Certificate: []byte(own.certificate), Key: pemOf("EC PRIVATE KEY", der)}
+	return certs.Pair{Certificate: []byte(own.certificate), Key: pemOf("EC PRIVATE KEY", der)}
 }
 
-func edwardsPair(t *testing.T) authority.Pair {
+func edwardsPair(t *testing.T) certs.Pair {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -157,7 +157,7 @@ func edwardsPair(t *testing.T) authority.Pair {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return authority.Pair{Certificate: pemOf("CERTIFICATE", der), Key: pemOf("PRIVATE KEY", key)}
+	return certs.Pair{Certificate: pemOf("CERTIFICATE", der), Key: pemOf("PRIVATE KEY", key)}
 }
 
 // An authority and its renewal have one name, and both are known.
@@ -167,7 +167,7 @@ func TestAllAuthoritiesOfANameAreKnown(t *testing.T) {
 	ca, renewed := newAuthority(t, "ca"), newAuthority(t, "ca")
 	pair := issue(t, ca, time.Hour)
 	known := func() int {
-		file, err := os.ReadFile(filepath.Join(c.Installed, member.ClientTrust))
+		file, err := os.ReadFile(filepath.Join(c.Installed, agentapi.ClientTrust))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -186,10 +186,10 @@ func TestAllAuthoritiesOfANameAreKnown(t *testing.T) {
 		{"one", "", files(pair, ca), 1},
 		{"one and its renewal", "", files(pair, ca, renewed), 2},
 		{"one that is cut off", "clientCAs cannot be used: only 1 of 2 blocks can be read; is a line break missing between two of them?", map[string]string{
-			member.Certificate: string(pair.Certificate), member.PrivateKey: string(pair.Key), member.ClientCAs: string(ca.PEM) + string(renewed.PEM[:100]),
+			agentapi.Certificate: string(pair.Certificate), agentapi.PrivateKey: string(pair.Key), agentapi.ClientCAs: string(ca.PEM) + string(renewed.PEM[:100]),
 		}, 2},
 		{"an empty bundle", "clientCAs holds no certificate in PEM", map[string]string{
-			member.Certificate: string(pair.Certificate), member.PrivateKey: string(pair.Key), member.ClientCAs: "# none",
+			agentapi.Certificate: string(pair.Certificate), agentapi.PrivateKey: string(pair.Key), agentapi.ClientCAs: "# none",
 		}, 2},
 		{"the renewal alone", "", files(pair, renewed), 1},
 	} {
@@ -211,7 +211,7 @@ func TestAServerThatStaysBehindIsToldOf(t *testing.T) {
 	var loaded *tls.Certificate
 	c.Address = answering(t, &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		if loaded == nil || reloads.Load() {
-			file := filepath.Join(c.Installed, member.ClientPair)
+			file := filepath.Join(c.Installed, agentapi.ClientPair)
 			pair, err := tls.LoadX509KeyPair(file, file)
 			if err != nil {
 				return nil, err
@@ -266,13 +266,13 @@ func TestTheServerAlwaysAcceptsItsAgent(t *testing.T) {
 	first, _ := newClients(t, true)
 	for _, bundle := range []string{"", string(newAuthority(t, "company").PEM), "garbage"} {
 		c := &Clients{Mounted: first.Mounted, Installed: first.Installed, Asked: true}
-		if err := errors.Join(os.WriteFile(filepath.Join(c.Mounted, member.ClientCAs), []byte(bundle), 0o600), c.AdmitAgent()); err != nil {
+		if err := errors.Join(os.WriteFile(filepath.Join(c.Mounted, agentapi.ClientCAs), []byte(bundle), 0o600), c.AdmitAgent()); err != nil {
 			t.Fatal(err)
 		}
 		if told := c.Install(); told.NoAuthority == strings.Contains(bundle, "CERTIFICATE") {
 			t.Errorf("with %.20q it tells %+v", bundle, told)
 		}
-		if store, err := os.ReadFile(filepath.Join(c.Installed, member.ClientTrust)); !bytes.Contains(store, c.agent.Certificate[0]) {
+		if store, err := os.ReadFile(filepath.Join(c.Installed, agentapi.ClientTrust)); !bytes.Contains(store, c.agent.Certificate[0]) {
 			t.Errorf("with %.20q the agent is not accepted: %v", bundle, err)
 		}
 	}

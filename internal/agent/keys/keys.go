@@ -21,8 +21,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -41,8 +41,8 @@ type Keys struct {
 // restart; where it cannot, it would not start.
 func (k *Keys) Properties(way zkconfig.QuorumTLS, watches bool) zkconfig.Properties {
 	return append(way.Properties(), zkconfig.PropertiesOf(map[string]string{
-		"ssl.quorum.keyStore.location":   k.path(member.QuorumPair),
-		"ssl.quorum.trustStore.location": k.path(member.QuorumTrust),
+		"ssl.quorum.keyStore.location":   k.path(agentapi.QuorumPair),
+		"ssl.quorum.trustStore.location": k.path(agentapi.QuorumTrust),
 		"sslQuorumReloadCertFiles":       strconv.FormatBool(watches),
 		"ssl.quorum.clientAuth":          "need",
 		// Only members have the key, so a name would prove nothing more.
@@ -81,8 +81,8 @@ const handshakeTimeout = 2 * time.Second
 // certificates come before the server's own. A file that is staged no more stays: after a
 // loss of the Secret the server goes on with its key until all accept the next one.
 func (k *Keys) Install() (changed bool, err error) {
-	dir := mounted.Dir(k.Staged)
-	for _, name := range []string{member.QuorumTrust, member.QuorumPair} {
+	dir := mount.Dir(k.Staged)
+	for _, name := range []string{agentapi.QuorumTrust, agentapi.QuorumPair} {
 		staged, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return changed, err
@@ -115,7 +115,7 @@ func replace(path string, content []byte) error {
 
 // Follow installs what is staged from now on, until the context ends. After each change, and
 // at first, it looks until the server uses what is installed, and tells what it saw.
-func (k *Keys) Follow(ctx context.Context, tell func(member.Certificates), fail func(error)) {
+func (k *Keys) Follow(ctx context.Context, tell func(agentapi.Certificates), fail func(error)) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for settled := false; ; {
@@ -139,22 +139,22 @@ func (k *Keys) Follow(ctx context.Context, tell func(member.Certificates), fail 
 }
 
 // uses reports whether a server uses all that is installed.
-func (k *Keys) uses(seen member.Certificates) bool {
+func (k *Keys) uses(seen agentapi.Certificates) bool {
 	pair, trust, err := k.read()
 	if err != nil || !bytes.Equal(pair.Certificate[0], seen.Shown) || len(trust) != len(seen.Accepted) {
 		return false
 	}
 	return !slices.ContainsFunc(trust, func(c *x509.Certificate) bool {
-		return !slices.Contains(seen.Accepted, member.Fingerprint(c.RawSubject))
+		return !slices.Contains(seen.Accepted, agentapi.Fingerprint(c.RawSubject))
 	})
 }
 
 // read reads what is installed.
 func (k *Keys) read() (pair tls.Certificate, trust []*x509.Certificate, err error) {
-	if pair, err = tls.LoadX509KeyPair(k.path(member.QuorumPair), k.path(member.QuorumPair)); err != nil {
+	if pair, err = tls.LoadX509KeyPair(k.path(agentapi.QuorumPair), k.path(agentapi.QuorumPair)); err != nil {
 		return pair, nil, err
 	}
-	text, err := os.ReadFile(k.path(member.QuorumTrust))
+	text, err := os.ReadFile(k.path(agentapi.QuorumTrust))
 	if err != nil {
 		return pair, nil, err
 	}
@@ -184,7 +184,7 @@ func certificatesIn(text []byte) (found []*x509.Certificate, err error) {
 // Look makes a handshake with the server, and returns the certificate that it shows and which it
 // accepts. A server names the issuers that it accepts, and each of our certificates is its own
 // issuer with a name of its own.
-func (k *Keys) Look(ctx context.Context) (seen member.Certificates, err error) {
+func (k *Keys) Look(ctx context.Context) (seen agentapi.Certificates, err error) {
 	pair, _, err := k.read()
 	if err != nil {
 		return seen, err
@@ -193,7 +193,7 @@ func (k *Keys) Look(ctx context.Context) (seen member.Certificates, err error) {
 		MaxVersion: tls.VersionTLS12,
 		GetClientCertificate: func(asked *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			for _, issuer := range asked.AcceptableCAs {
-				seen.Accepted = append(seen.Accepted, member.Fingerprint(issuer))
+				seen.Accepted = append(seen.Accepted, agentapi.Fingerprint(issuer))
 			}
 			return &pair, nil
 		},

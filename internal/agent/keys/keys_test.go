@@ -20,7 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // pair is a key with a certificate of its own.
@@ -116,7 +116,7 @@ func TestWhatIsStagedIsInstalled(t *testing.T) {
 	if _, err := k.Install(); !errors.Is(err, ErrMissing) {
 		t.Errorf("without a key: %v", err)
 	}
-	m.update(map[string]string{member.QuorumTrust: "a"})
+	m.update(map[string]string{agentapi.QuorumTrust: "a"})
 	if _, err := k.Install(); !errors.Is(err, ErrMissing) {
 		t.Errorf("without a pair: %v", err)
 	}
@@ -124,11 +124,11 @@ func TestWhatIsStagedIsInstalled(t *testing.T) {
 		staged, want map[string]string
 		changed      bool
 	}{
-		{map[string]string{member.QuorumTrust: "a", member.QuorumPair: "1"}, nil, true},
-		{map[string]string{member.QuorumTrust: "a", member.QuorumPair: "1"}, nil, false},
-		{map[string]string{member.QuorumTrust: "a b", member.QuorumPair: "1"}, nil, true},
-		{map[string]string{member.QuorumTrust: "b"}, map[string]string{member.QuorumTrust: "b", member.QuorumPair: "1"}, true},
-		{nil, map[string]string{member.QuorumTrust: "b", member.QuorumPair: "1"}, false},
+		{map[string]string{agentapi.QuorumTrust: "a", agentapi.QuorumPair: "1"}, nil, true},
+		{map[string]string{agentapi.QuorumTrust: "a", agentapi.QuorumPair: "1"}, nil, false},
+		{map[string]string{agentapi.QuorumTrust: "a b", agentapi.QuorumPair: "1"}, nil, true},
+		{map[string]string{agentapi.QuorumTrust: "b"}, map[string]string{agentapi.QuorumTrust: "b", agentapi.QuorumPair: "1"}, true},
+		{nil, map[string]string{agentapi.QuorumTrust: "b", agentapi.QuorumPair: "1"}, false},
 	} {
 		m.update(step.staged)
 		changed, err := k.Install()
@@ -181,13 +181,13 @@ func TestTheServerShowsWhatItUses(t *testing.T) {
 	t.Parallel()
 	old, next, stranger := newPair(t, "old"), newPair(t, "next"), newPair(t, "stranger")
 	k, m := newKeys(t)
-	m.update(map[string]string{member.QuorumTrust: old.certificate + next.certificate, member.QuorumPair: old.key + old.certificate})
+	m.update(map[string]string{agentapi.QuorumTrust: old.certificate + next.certificate, agentapi.QuorumPair: old.key + old.certificate})
 	if _, err := k.Install(); err != nil {
 		t.Fatal(err)
 	}
 	fingerprints := func(of ...pair) (all []string) {
 		for _, p := range of {
-			all = append(all, member.Fingerprint(p.subject))
+			all = append(all, agentapi.Fingerprint(p.subject))
 		}
 		return all
 	}
@@ -212,7 +212,7 @@ func TestTheServerShowsWhatItUses(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(member.Certificates{Shown: c.shown.Certificate.Certificate[0], Accepted: c.want}, seen); diff != "" {
+			if diff := cmp.Diff(agentapi.Certificates{Shown: c.shown.Certificate.Certificate[0], Accepted: c.want}, seen); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 			if of.uses(seen) != c.uses {
@@ -227,7 +227,7 @@ func TestAServerWithoutTLSSaysNothing(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "own")
 	k, m := newKeys(t)
-	m.update(map[string]string{member.QuorumTrust: p.certificate, member.QuorumPair: p.key + p.certificate})
+	m.update(map[string]string{agentapi.QuorumTrust: p.certificate, agentapi.QuorumPair: p.key + p.certificate})
 	if _, err := k.Install(); err != nil {
 		t.Fatal(err)
 	}
@@ -248,14 +248,14 @@ func TestChangesAreFollowed(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		k, m := newKeys(t)
-		m.update(map[string]string{member.QuorumTrust: "a", member.QuorumPair: "1"})
+		m.update(map[string]string{agentapi.QuorumTrust: "a", agentapi.QuorumPair: "1"})
 		ctx, cancel := context.WithCancel(t.Context())
-		go k.Follow(ctx, func(member.Certificates) {}, func(err error) { t.Error(err) })
+		go k.Follow(ctx, func(agentapi.Certificates) {}, func(err error) { t.Error(err) })
 		for _, trust := range []string{"a", "b"} {
-			m.update(map[string]string{member.QuorumTrust: trust, member.QuorumPair: "1"})
+			m.update(map[string]string{agentapi.QuorumTrust: trust, agentapi.QuorumPair: "1"})
 			<-time.After(interval + time.Second)
 			synctest.Wait()
-			if got := m.installed(k)[member.QuorumTrust]; got != trust {
+			if got := m.installed(k)[agentapi.QuorumTrust]; got != trust {
 				t.Errorf("%q is installed, not %q", got, trust)
 			}
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
@@ -59,7 +59,7 @@ const (
 
 // states are all that a member can do.
 var states = []string{
-	string(member.Preparing), string(member.Waiting), notServing, syncing, leading, following, observing, unknown,
+	string(agentapi.Preparing), string(agentapi.Waiting), notServing, syncing, leading, following, observing, unknown,
 }
 
 // collector tells what is known of a member at the moment of the question.
@@ -123,9 +123,9 @@ func (s Source) volumes() []volume {
 
 // doing is what a member does, by how far its agent has come and by what its server
 // says of itself.
-func doing(phase member.Phase, monitor fourletter.Monitor, err error) string {
+func doing(phase agentapi.Phase, monitor fourletter.Monitor, err error) string {
 	switch {
-	case phase != member.Running:
+	case phase != agentapi.Running:
 		return string(phase)
 	case errors.Is(err, fourletter.ErrNotServing), errors.Is(err, syscall.ECONNREFUSED):
 		return notServing

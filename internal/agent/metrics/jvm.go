@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 func jvmDesc(name, help string, labels ...string) *prometheus.Desc {
@@ -34,7 +34,7 @@ func (c collector) collectJVM(ch chan<- prometheus.Metric) {
 	if c.PID == nil {
 		return
 	}
-	files, _ := filepath.Glob(filepath.Join(member.TempDir, "hsperfdata_*", strconv.Itoa(c.PID()))) // the pattern is well formed
+	files, _ := filepath.Glob(filepath.Join(agentapi.TempDir, "hsperfdata_*", strconv.Itoa(c.PID()))) // the pattern is well formed
 	if len(files) == 0 {
 		return
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/cached"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
-	"github.com/zkensemble/zookeeper-operator/internal/agent/shared"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // fresh is for how long an answer is given to whoever asks.
@@ -43,12 +43,12 @@ type answer struct {
 func (s Source) Handler() http.Handler {
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(collector{Source: s, started: time.Now()})
-	shared := &shared.Answer[answer]{Keep: fresh, Ask: func() answer {
+	shared := &cached.Answer[answer]{Keep: fresh, Ask: func() answer {
 		text, err := render(registry)
 		return answer{text, err}
 	}}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+member.MetricsPath, func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc("GET "+agentapi.MetricsPath, func(w http.ResponseWriter, _ *http.Request) {
 		got := shared.Get()
 		if got.err != nil {
 			http.Error(w, got.err.Error(), http.StatusInternalServerError)

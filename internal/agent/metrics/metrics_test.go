@@ -19,16 +19,16 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
 // running is the first member of an ensemble, with one empty volume.
 func running(t *testing.T, e *zkclienttest.Ensemble) metrics.Source {
 	t.Helper()
-	m := probe.NewMember(e.ClientAddr(1), "pod-a", func(*member.State) {})
-	m.Update(func(s *member.State) { s.ID, s.Phase = 1, member.Running })
+	m := probe.NewMember(e.ClientAddr(1), "pod-a", func(*agentapi.State) {})
+	m.Update(func(s *agentapi.State) { s.ID, s.Phase = 1, agentapi.Running })
 	dir := t.TempDir()
 	return metrics.Source{Member: m, DataDir: dir, LogDir: dir}
 }
@@ -86,10 +86,10 @@ func TestStates(t *testing.T) {
 		{"unknown", func(e *zkclienttest.Ensemble, _ *probe.Member) { e.Set(1, zkclienttest.Hung) }},
 		{"unknown", func(e *zkclienttest.Ensemble, _ *probe.Member) { e.Set(1, zkclienttest.Garbage) }},
 		{"preparing", func(_ *zkclienttest.Ensemble, m *probe.Member) {
-			m.Update(func(s *member.State) { s.Phase = member.Preparing })
+			m.Update(func(s *agentapi.State) { s.Phase = agentapi.Preparing })
 		}},
 		{"waiting", func(_ *zkclienttest.Ensemble, m *probe.Member) {
-			m.Update(func(s *member.State) { s.Phase = member.Waiting })
+			m.Update(func(s *agentapi.State) { s.Phase = agentapi.Waiting })
 		}},
 	} {
 		t.Run(c.want, func(t *testing.T) {
@@ -122,7 +122,7 @@ func TestVolumes(t *testing.T) {
 	e := zkclienttest.New(t, 3)
 	e.Set(1, zkclienttest.Closed)
 	source := running(t, e)
-	source.Member.Update(func(s *member.State) { s.Blank = true })
+	source.Member.Update(func(s *agentapi.State) { s.Blank = true })
 	for _, name := range []string{"zookeeper_member_voting", "zookeeper_member_last_snapshot_timestamp_seconds"} {
 		if value, told := scrape(t, source.Handler())[name]; told {
 			t.Errorf("on a blank volume %s is %v", name, value)
@@ -246,19 +246,19 @@ func TestEveryMetricIsThere(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.AllReleases {
+	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			folder, p := t.TempDir(), realserver.FreePorts(t)
+			folder, p := t.TempDir(), zkserver.FreePorts(t)
 			data := filepath.Join(folder, "data")
-			server := realserver.Launch(t, realserver.Jars(t, release), folder, fmt.Sprintf("dataDir=%s\ninitLimit=30\nsyncLimit=5\nstandaloneEnabled=false\n"+
+			server := zkserver.Launch(t, zkserver.Jars(t, release), folder, fmt.Sprintf("dataDir=%s\ninitLimit=30\nsyncLimit=5\nstandaloneEnabled=false\n"+
 				"reconfigEnabled=true\nadmin.enableServer=false\n4lw.commands.whitelist=mntr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n",
 				data, p.Quorum, p.Election, p.Client), 1)
 			if err := os.Symlink(filepath.Join(folder, "conf"), filepath.Join(data, "conf")); err != nil { // where a member has it
 				t.Fatal(err)
 			}
-			m := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod-a", func(*member.State) {})
-			m.Update(func(s *member.State) { s.ID, s.Phase = 1, member.Running })
+			m := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod-a", func(*agentapi.State) {})
+			m.Update(func(s *agentapi.State) { s.ID, s.Phase = 1, agentapi.Running })
 			deadline := time.Now().Add(time.Minute)
 			for monitor, _ := m.Monitor(); !monitor.Serving(); monitor, _ = m.Monitor() {
 				if time.Now().After(deadline) {

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -36,11 +36,11 @@ type Received struct {
 
 // Receive writes a backup beside the data of a disk, cuts it at a point, and adds the
 // log that ends all sessions. The server knows nothing of it before [Received.Install].
-func Receive(o Options, in io.Reader, to backup.Point, now time.Time) (*Received, error) {
+func Receive(o Options, in io.Reader, to backupfile.Point, now time.Time) (*Received, error) {
 	return receive(o, disk{}, in, to, now)
 }
 
-func receive(o Options, d disk, in io.Reader, to backup.Point, now time.Time) (_ *Received, err error) {
+func receive(o Options, d disk, in io.Reader, to backupfile.Point, now time.Time) (_ *Received, err error) {
 	r := &Received{options: o, disk: d}
 	if err := r.Discard(); err != nil { // what was cut off before
 		return nil, err
@@ -55,7 +55,7 @@ func receive(o Options, d disk, in io.Reader, to backup.Point, now time.Time) (_
 			return nil, err
 		}
 	}
-	manifest, err := backup.Read(in, func(name string) (io.WriteCloser, error) { return d.create(r.path(name)) })
+	manifest, err := backupfile.Read(in, func(name string) (io.WriteCloser, error) { return d.create(r.path(name)) })
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (r *Received) Discard() error {
 }
 
 // cut leaves the state of one transaction, and begins a new life after it.
-func (r *Received) cut(m backup.Manifest, to backup.Point, now time.Time) error {
+func (r *Received) cut(m backupfile.Manifest, to backupfile.Point, now time.Time) error {
 	data := os.DirFS(filepath.Join(r.options.DataDir, receivedDir))
 	logs := os.DirFS(filepath.Join(r.options.LogDir, receivedDir))
 	var err error
@@ -139,7 +139,7 @@ func (r *Received) repair(cut *zkfiles.Cut) error {
 }
 
 // keep removes what is later than a cut, and what it does not need.
-func (r *Received) keep(m backup.Manifest, cut *zkfiles.Cut) error {
+func (r *Received) keep(m backupfile.Manifest, cut *zkfiles.Cut) error {
 	kept := append([]zkfiles.File{cut.Base}, cut.Logs...)
 	for _, name := range m.Files {
 		if slices.ContainsFunc(kept, func(file zkfiles.File) bool { return file.String() == name }) {

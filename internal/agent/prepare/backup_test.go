@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -35,7 +35,7 @@ func backupOf(t *testing.T, folder string, plan func(data, logs fs.FS, at zkfile
 		t.Fatal(err)
 	}
 	var archive bytes.Buffer
-	if err := backup.Write(&archive, backup.Manifest{}, cut); err != nil {
+	if err := backupfile.Write(&archive, backupfile.Manifest{}, cut); err != nil {
 		t.Fatal(err)
 	}
 	return archive.Bytes()
@@ -52,7 +52,7 @@ func beginning(t *testing.T, twoVolumes bool, data string) *diskDir {
 	s := build(t, filepath.Join(scratch(t), "member"), diskCase{
 		twoVolumes: twoVolumes, data: data, log: absent, ids: "none", formation: "closed", members: absent, list: absent, marker: absent,
 	})
-	for name, text := range map[string]string{member.FormationDataKey: member.FormationBackup, member.FormationServersKey: self} {
+	for name, text := range map[string]string{agentapi.FormationDataKey: agentapi.FormationBackup, agentapi.FormationServersKey: self} {
 		if err := os.WriteFile(s.path("formation", name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +76,7 @@ func (s *diskDir) awaits(t *testing.T) {
 func (s *diskDir) begins(t *testing.T, at zkfiles.Zxid) {
 	t.Helper()
 	result, err := Run(t.Context(), s.options())
-	if err != nil || result.AwaitsBackup || result.Blank || result.Granted || result.Joiner || result.List != member.FromFormation {
+	if err != nil || result.AwaitsBackup || result.Blank || result.Granted || result.Joiner || result.List != agentapi.FromFormation {
 		t.Fatalf("the member does not begin with the backup: %+v, %v", result, err)
 	}
 	data, logs := s.options().Files()
@@ -127,7 +127,7 @@ func withoutAnACL(t *testing.T) []byte {
 func TestAMemberBeginsWithAnACLForEachNode(t *testing.T) {
 	t.Parallel()
 	s := beginning(t, true, absent)
-	received, err := Receive(s.options(), bytes.NewReader(withoutAnACL(t)), backup.Point{}, time.Now())
+	received, err := Receive(s.options(), bytes.NewReader(withoutAnACL(t)), backupfile.Point{}, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +149,7 @@ func TestAMemberBeginsWithABackup(t *testing.T) {
 	t.Parallel()
 	for _, twoVolumes := range []bool{false, true} {
 		for _, data := range []string{absent, "empty", "epochs"} {
-			for to, at := range map[backup.Point]zkfiles.Zxid{{}: savedLast, {Zxid: earlier}: earlier, {Zxid: 0x200000003}: 0x200000003} {
+			for to, at := range map[backupfile.Point]zkfiles.Zxid{{}: savedLast, {Zxid: earlier}: earlier, {Zxid: 0x200000003}: 0x200000003} {
 				s := beginning(t, twoVolumes, data)
 				received, err := Receive(s.options(), bytes.NewReader(savedAt(t, savedLast)), to, time.Now())
 				if err != nil {
@@ -171,7 +171,7 @@ func TestABackupSurvivesEveryCrash(t *testing.T) {
 	t.Parallel()
 	archive := savedAt(t, savedLast)
 	for _, twoVolumes := range []bool{false, true} {
-		for _, to := range []backup.Point{{}, {Zxid: earlier}} {
+		for _, to := range []backupfile.Point{{}, {Zxid: earlier}} {
 			crashes := 0
 			for ; ; crashes++ {
 				s := beginning(t, twoVolumes, "epochs")
@@ -187,7 +187,7 @@ func TestABackupSurvivesEveryCrash(t *testing.T) {
 						t.Fatalf("after %d changes the backup is not taken again", crashes)
 					}
 				}
-				s.begins(t, map[bool]zkfiles.Zxid{true: savedLast, false: earlier}[to == backup.Point{}])
+				s.begins(t, map[bool]zkfiles.Zxid{true: savedLast, false: earlier}[to == backupfile.Point{}])
 			}
 			if crashes < 7 {
 				t.Errorf("there are only %d changes", crashes)
@@ -197,7 +197,7 @@ func TestABackupSurvivesEveryCrash(t *testing.T) {
 }
 
 // dies takes a backup, and dies before the nth change.
-func dies(o Options, archive []byte, to backup.Point, n int) bool {
+func dies(o Options, archive []byte, to backupfile.Point, n int) bool {
 	d := disk{before: func(string) error {
 		if n--; n < 0 {
 			return errCrash
@@ -219,13 +219,13 @@ func TestWhatIsNoBackupIsNotTaken(t *testing.T) {
 	damaged[bytes.Index(damaged, []byte("ZKSN"))+100]++
 	for name, c := range map[string]struct {
 		archive []byte
-		to      backup.Point
+		to      backupfile.Point
 		want    string
 	}{
-		"half of one":       {archive[:len(archive)/2], backup.Point{}, "not whole"},
-		"a damaged one":     {damaged, backup.Point{}, "checksum"},
-		"after its end":     {archive, backup.Point{Zxid: 0x300000001}, "the backup ends with"},
-		"before everything": {archive, backup.Point{Time: time.Unix(1, 0)}, "it begins later"},
+		"half of one":       {archive[:len(archive)/2], backupfile.Point{}, "not whole"},
+		"a damaged one":     {damaged, backupfile.Point{}, "checksum"},
+		"after its end":     {archive, backupfile.Point{Zxid: 0x300000001}, "the backup ends with"},
+		"before everything": {archive, backupfile.Point{Time: time.Unix(1, 0)}, "it begins later"},
 	} {
 		s := beginning(t, true, absent)
 		before := look(t, s.root)
@@ -237,7 +237,7 @@ func TestWhatIsNoBackupIsNotTaken(t *testing.T) {
 		}
 	}
 	s := beginning(t, false, absent)
-	received, err := Receive(s.options(), bytes.NewReader(archive), backup.Point{}, time.Now())
+	received, err := Receive(s.options(), bytes.NewReader(archive), backupfile.Point{}, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -30,7 +30,7 @@ func (m *preparation) render(list serverList) error {
 		return err
 	}
 	if !m.listsClientPort(list) {
-		properties = append(properties, zkconfig.Property{Key: "clientPort", Value: strconv.Itoa(member.ClientPort)})
+		properties = append(properties, zkconfig.Property{Key: "clientPort", Value: strconv.Itoa(agentapi.ClientPort)})
 		if m.TLSOnly {
 			properties = append(properties, zkconfig.Property{Key: "clientPortAddress", Value: "127.0.0.1"})
 		}
@@ -50,7 +50,7 @@ func (m *preparation) render(list serverList) error {
 // checkedProperties are what the operator checked, the super-user's digest, and what
 // further is needed in this Pod.
 func (m *preparation) checkedProperties() (zkconfig.Properties, error) {
-	text, exists, err := readMounted(mounted.Dir(m.ConfigDir), member.ZooCfg)
+	text, exists, err := readMounted(mount.Dir(m.ConfigDir), agentapi.ZooCfg)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (m *preparation) checkedProperties() (zkconfig.Properties, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the mounted zoo.cfg: %w", err)
 	}
-	digest, exists, err := readMounted(mounted.Dir(m.SuperuserDir), member.Digest)
+	digest, exists, err := readMounted(mount.Dir(m.SuperuserDir), agentapi.Digest)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -46,7 +46,7 @@ func FuzzMounts(f *testing.F) {
 		}
 		result, err := Run(t.Context(), s.options())
 		fail := failure(t, s, result, err)
-		open := strings.TrimSpace(state) == string(member.FormationOpen)
+		open := strings.TrimSpace(state) == string(agentapi.FormationOpen)
 		if result.Granted && (!open || result.Blank && members != "") {
 			fail("nobody is granted a vote while the record is not open, nor a blank disk beside a members record")
 		}

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -68,7 +68,7 @@ func (o Options) isEarlier() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	life, err := member.ParseLife(text)
+	life, err := agentapi.ParseLife(text)
 	switch {
 	case err != nil:
 		return false, &WaitError{fmt.Sprintf("%s on the data volume cannot be read: %v", lifeFile, err)}
@@ -163,8 +163,8 @@ func (m *preparation) found() error {
 	}
 	archive, into := io.Pipe()
 	defer archive.Close()
-	go func() { into.CloseWithError(backup.Write(into, backup.Manifest{}, cut)) }()
-	received, err := receive(m.Options, m.disk, archive, backup.Point{}, time.Now())
+	go func() { into.CloseWithError(backupfile.Write(into, backupfile.Manifest{}, cut)) }()
+	received, err := receive(m.Options, m.disk, archive, backupfile.Point{}, time.Now())
 	switch {
 	case errors.Is(err, ErrNoRoom): // a container that ends is of no use to a person who makes room
 		why := fmt.Sprintf("the new life begins with a copy of %d MiB of its disk; %v", (cut.Base.Size+cut.LogBytes())>>20+1, ErrNoRoom)
@@ -198,17 +198,17 @@ func (m *preparation) survivingCut() (*zkfiles.Cut, error) {
 }
 
 // Survey reads all that a life would begin with on this disk. No server may write meanwhile.
-func (o Options) Survey() *member.Disk {
+func (o Options) Survey() *agentapi.Disk {
 	disk, err := o.survey()
 	if err != nil {
-		return &member.Disk{Problem: err.Error()}
+		return &agentapi.Disk{Problem: err.Error()}
 	}
 	return disk
 }
 
-func (o Options) survey() (*member.Disk, error) {
+func (o Options) survey() (*agentapi.Disk, error) {
 	if _, found, err := o.newestName(); err != nil || !found {
-		return &member.Disk{}, err
+		return &agentapi.Disk{}, err
 	}
 	earlier, err := o.isEarlier()
 	if err != nil {
@@ -222,7 +222,7 @@ func (o Options) survey() (*member.Disk, error) {
 	if err == nil {
 		_, err = zkfiles.PlanCut(data, logs, last.Zxid)
 	}
-	disk := &member.Disk{Last: last.Zxid.String(), Time: last.Time.UTC(), Earlier: earlier}
+	disk := &agentapi.Disk{Last: last.Zxid.String(), Time: last.Time.UTC(), Earlier: earlier}
 	list, _ := Committed(o.DataDir)
 	for _, voter := range list.Voters() {
 		disk.Voters = append(disk.Voters, voter.ID)

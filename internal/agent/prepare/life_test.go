@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // thisLife is that of the Pods of these tests.
-const thisLife member.Life = 1 << 20
+const thisLife agentapi.Life = 1 << 20
 
 // lifeCase is what a start in a later life can find.
 type lifeCase struct {
@@ -88,7 +88,7 @@ func (l *living) volumes(t *testing.T) map[string]string {
 	case "raised", "this", "later":
 		files[l.logVolume()+"/version-2/"+zkfiles.Name{Kind: zkfiles.Log, Zxid: zkfiles.Zxid(thisLife+1)<<32 | 1}.String()] = ""
 	}
-	if life, has := map[string]member.Life{"copied": thisLife, "earlier": thisLife - 1, "this": thisLife, "later": thisLife + 1}[l.lifeCase.disk]; has {
+	if life, has := map[string]agentapi.Life{"copied": thisLife, "earlier": thisLife - 1, "this": thisLife, "later": thisLife + 1}[l.lifeCase.disk]; has {
 		files["data/"+lifeFile] = life.String()
 	}
 	for name, content := range look(t, realFiles) {
@@ -154,10 +154,10 @@ func outcomeOf(result Result, err error) string {
 		return fmt.Sprintf("%+v, %v", result, err)
 	case result.Joiner && result.Blank:
 		return "joins"
-	case result.List == member.FromFormation && !result.Joiner && !result.Blank:
+	case result.List == agentapi.FromFormation && !result.Joiner && !result.Blank:
 		return "founds"
 	default:
-		return map[bool]string{true: "continues"}[result.List == member.FromVolume]
+		return map[bool]string{true: "continues"}[result.List == agentapi.FromVolume]
 	}
 }
 
@@ -286,7 +286,7 @@ func (l *living) beginWith(t *testing.T, d disk, archive []byte, at zkfiles.Zxid
 	if !result.AwaitsBackup {
 		return err
 	}
-	received, err := receive(l.options(), d, bytes.NewReader(archive), backup.Point{Zxid: at}, time.Now())
+	received, err := receive(l.options(), d, bytes.NewReader(archive), backupfile.Point{Zxid: at}, time.Now())
 	if err == nil {
 		err = received.Install()
 	}
@@ -303,7 +303,7 @@ func TestABadBackupLeavesTheDataOfBeforeInPlace(t *testing.T) {
 		t.Fatalf("it %s", got)
 	}
 	before, archive := look(t, l.root), savedAt(t, savedLast)
-	if _, err := Receive(l.options(), bytes.NewReader(archive[:len(archive)/2]), backup.Point{}, time.Now()); err == nil || !maps.Equal(before, look(t, l.root)) {
+	if _, err := Receive(l.options(), bytes.NewReader(archive[:len(archive)/2]), backupfile.Point{}, time.Now()); err == nil || !maps.Equal(before, look(t, l.root)) {
 		t.Errorf("half of a backup changes the disk: %v", err)
 	}
 }
@@ -322,7 +322,7 @@ func TestATreeThatDoesNotFitChangesNothing(t *testing.T) {
 		before := look(t, l.root)
 		result, err := run(t.Context(), l.options(), full)
 		if waits, is := errors.AsType[*WaitError](err); result.AwaitsBackup {
-			_, err = receive(l.options(), full, bytes.NewReader(savedAt(t, savedLast)), backup.Point{}, time.Now())
+			_, err = receive(l.options(), full, bytes.NewReader(savedAt(t, savedLast)), backupfile.Point{}, time.Now())
 		} else if !is || !strings.Contains(waits.Reason, "a copy of 1 MiB") || !strings.Contains(waits.Reason, "spec.storage") {
 			t.Errorf("the survivor does not wait for room: %v", err)
 		}

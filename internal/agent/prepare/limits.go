@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -14,16 +14,16 @@ import (
 var ErrLimits = errors.New("the ensemble is not configured for this data")
 
 // limits returns those of the server that this Pod starts.
-func (o Options) limits() (member.Limits, error) {
-	text, exists, err := readMounted(mounted.Dir(o.ConfigDir), member.ZooCfg)
+func (o Options) limits() (agentapi.Limits, error) {
+	text, exists, err := readMounted(mount.Dir(o.ConfigDir), agentapi.ZooCfg)
 	if err != nil {
-		return member.Limits{}, err
+		return agentapi.Limits{}, err
 	}
 	if !exists {
-		return member.Limits{}, &WaitError{"zoo.cfg is not mounted"}
+		return agentapi.Limits{}, &WaitError{"zoo.cfg is not mounted"}
 	}
 	properties, err := zkconfig.Parse(text)
-	return member.LimitsOf(o.JVMFlags, properties.Get), err
+	return agentapi.LimitsOf(o.JVMFlags, properties.Get), err
 }
 
 // checkLimits refuses a state that the server would fail to load, or from which it would drop znodes.
@@ -51,7 +51,7 @@ func (m *preparation) keepTTLNodes() error {
 		return err
 	}
 	previous, _ := zkconfig.Parse(text) // a file that cannot be parsed has no settings
-	if !member.LimitsOf("", previous.Get).TTL {
+	if !agentapi.LimitsOf("", previous.Get).TTL {
 		return nil
 	}
 	limits, err := m.limits()
@@ -66,7 +66,7 @@ func (m *preparation) keepTTLNodes() error {
 	}
 	why := limits.Lack(needs.TTLNodes, 0)
 	if err != nil {
-		why = fmt.Sprintf(`the volume may have TTL znodes: set %s: "true" in spec.config again; it could not be checked: %v`, member.ExtendedTypesKey, err)
+		why = fmt.Sprintf(`the volume may have TTL znodes: set %s: "true" in spec.config again; it could not be checked: %v`, agentapi.ExtendedTypesKey, err)
 	}
 	if why == "" {
 		return nil

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 )
 
 const (
@@ -30,11 +30,11 @@ func TestABackupWithTTLNodesNeedsTheSetting(t *testing.T) {
 	s := beginning(t, true, absent)
 	s.configure(t, withoutTTL)
 	before := look(t, s.root)
-	_, err := Receive(s.options(), bytes.NewReader(savedAt(t, savedLast)), backup.Point{}, time.Now())
+	_, err := Receive(s.options(), bytes.NewReader(savedAt(t, savedLast)), backupfile.Point{}, time.Now())
 	if !errors.Is(err, ErrLimits) || !strings.Contains(err.Error(), ttlFix) || !maps.Equal(before, look(t, s.root)) {
 		t.Errorf("got %v, want a refusal that changes nothing", err)
 	}
-	if _, err := Receive(s.options(), bytes.NewReader(savedAt(t, savedLast)), backup.Point{Zxid: earlier}, time.Now()); err != nil {
+	if _, err := Receive(s.options(), bytes.NewReader(savedAt(t, savedLast)), backupfile.Point{Zxid: earlier}, time.Now()); err != nil {
 		t.Errorf("the state before the first TTL znode: %v", err)
 	}
 }
@@ -42,7 +42,7 @@ func TestABackupWithTTLNodesNeedsTheSetting(t *testing.T) {
 // An ensemble may be created again on its retained PVCs, with another spec.
 func TestNoServerWithoutTheSettingStartsOnTTLNodes(t *testing.T) {
 	t.Parallel()
-	for point, waits := range map[backup.Point]bool{{Zxid: earlier}: false, {Zxid: savedLast}: true} {
+	for point, waits := range map[backupfile.Point]bool{{Zxid: earlier}: false, {Zxid: savedLast}: true} {
 		s := beginning(t, true, absent)
 		received, err := Receive(s.options(), bytes.NewReader(savedAt(t, savedLast)), point, time.Now())
 		if err != nil {

@@ -3,14 +3,14 @@ package prepare
 import (
 	"path/filepath"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // serverList is what the server is to start with: either the file on the volume
 // that holds a committed list, or a list that is not committed yet.
 type serverList struct {
-	source member.Source
+	source agentapi.Source
 	file   string
 	inline zkconfig.Membership
 	joiner bool
@@ -24,19 +24,19 @@ func (m *preparation) chooseList(granted bool) (serverList, error) {
 	case m.holdsOldData():
 		return serverList{}, &WaitError{"its volume holds the data of an earlier ensemble, and this one begins with a backup: give it an empty volume"}
 	case m.trustsVolume():
-		return serverList{source: member.FromVolume, file: filepath.Join(m.confDir(), m.dynamic[0])}, nil
+		return serverList{source: agentapi.FromVolume, file: filepath.Join(m.confDir(), m.dynamic[0])}, nil
 	case m.recordIsOlder():
 		return serverList{}, &WaitError{m.whyOlder()}
 	case m.awaitsBackup():
 		return serverList{}, &WaitError{whyAwaitsBackup}
 	case m.members.exists:
-		return m.joining(member.FromMembers, m.members.Membership)
+		return m.joining(agentapi.FromMembers, m.members.Membership)
 	case len(m.formation.list.Servers) == 0:
 		return serverList{}, &WaitError{m.whyNoList()}
 	case m.founding(granted):
-		return serverList{source: member.FromFormation, inline: m.formation.list}, nil
+		return serverList{source: agentapi.FromFormation, inline: m.formation.list}, nil
 	default:
-		return m.joining(member.FromFormation, m.formation.list)
+		return m.joining(agentapi.FromFormation, m.formation.list)
 	}
 }
 
@@ -105,7 +105,7 @@ func (m *preparation) founding(granted bool) bool {
 
 // joining makes this server an observer of a list. It waits for a person where
 // nobody is left to join, since a server that was alone holds all there was.
-func (m *preparation) joining(source member.Source, list zkconfig.Membership) (serverList, error) {
+func (m *preparation) joining(source agentapi.Source, list zkconfig.Membership) (serverList, error) {
 	self := m.own(zkconfig.Observer)
 	if !list.ListsClientPorts() {
 		self.ClientHost, self.ClientPort = "", 0
@@ -141,10 +141,10 @@ func (m *preparation) listsClientPort(list serverList) bool {
 func (m *preparation) own(role zkconfig.Role) zkconfig.Server {
 	return zkconfig.Server{
 		ID:         m.id,
-		Addresses:  []zkconfig.Address{{Host: m.host(), QuorumPort: member.QuorumPort, ElectionPort: member.ElectionPort}},
+		Addresses:  []zkconfig.Address{{Host: m.host(), QuorumPort: agentapi.QuorumPort, ElectionPort: agentapi.ElectionPort}},
 		Role:       role,
 		ClientHost: "0.0.0.0",
-		ClientPort: member.ClientPort,
+		ClientPort: agentapi.ClientPort,
 	}
 }
 

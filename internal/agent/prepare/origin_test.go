@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // TestWhoseVolumeItIs goes through the names by which a volume can know this
@@ -47,7 +47,7 @@ func TestWhoseVolumeItIs(t *testing.T) {
 			if want := "the list on the volume names " + c.host + ", this member is zk-1." + suffix + ": "; !strings.HasPrefix(wait.Reason, want) {
 				t.Errorf("%q does not begin with %q", wait.Reason, want)
 			}
-			if told := member.Plain(wait.Reason); told != wait.Reason {
+			if told := agentapi.Plain(wait.Reason); told != wait.Reason {
 				t.Errorf("people get to see %q only", told)
 			}
 			if !strings.Contains(wait.Reason, c.want) {

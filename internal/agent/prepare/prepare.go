@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -21,7 +21,7 @@ type Options struct {
 	// HostSuffix is what the Pod's name lacks to its host name.
 	HostSuffix string
 	// Life is the one for which the Pod was made.
-	Life member.Life
+	Life agentapi.Life
 
 	// DataDir and LogDir are the volumes, the same directory if there is one.
 	DataDir, LogDir string
@@ -53,7 +53,7 @@ type Result struct {
 	ConfigFile string
 	// Blank, Granted, Joiner, AwaitsBackup, List and MovedAside are for [member.State].
 	Blank, Granted, Joiner, AwaitsBackup bool
-	List                                 member.Source
+	List                                 agentapi.Source
 	MovedAside                           []string
 	// PlaintextOpen is for [member.State] too.
 	PlaintextOpen bool
@@ -151,7 +151,7 @@ func (o Options) host() string { return o.PodName + "." + o.HostSuffix }
 // beside its zoo.cfg and they must outlive the Pod.
 func (o Options) confDir() string { return filepath.Join(o.DataDir, "conf") }
 
-func (o Options) configFile() string { return filepath.Join(o.confDir(), member.ZooCfg) }
+func (o Options) configFile() string { return filepath.Join(o.confDir(), agentapi.ZooCfg) }
 
 // readMounted reads a file of a mount that the member can wait for.
 func readMounted(dir, name string) (content string, exists bool, err error) {

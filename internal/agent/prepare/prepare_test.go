@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 var founder = diskCase{data: absent, log: absent, ids: "none", formation: "open", members: absent, list: absent, marker: absent}
@@ -41,7 +41,7 @@ func TestFirstStart(t *testing.T) {
 	}
 	want := Result{
 		ID: 2, Host: "zk-1.zk-servers.ns.svc", ConfigFile: s.path("data/conf/zoo.cfg"),
-		Blank: true, Granted: true, List: member.FromFormation,
+		Blank: true, Granted: true, List: agentapi.FromFormation,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -223,7 +223,7 @@ func TestPruning(t *testing.T) {
 	lists["data/conf/zoo.cfg.dynamic.next"] = first + self + third + "version=300000000\n"
 	lists["data/conf/zoo.cfg.bak"] = "tickTime=1\n"
 	s, got, err := prepareCase(t, sc, lists)
-	if err != nil || got.List != member.FromVolume {
+	if err != nil || got.List != agentapi.FromVolume {
 		t.Fatalf("%+v, %v", got, err)
 	}
 	files := look(t, s.path("data/conf"))
@@ -375,7 +375,7 @@ func TestWipedUnderARunningPod(t *testing.T) {
 // A server refuses a zoo.cfg that contradicts its line, and has no port for clients where neither names one.
 func TestTheClientPortIsNamedOnce(t *testing.T) {
 	t.Parallel()
-	for _, from := range []struct{ file, ids string }{{"formation/servers", "123"}, {"members/" + member.MembershipKey, "123"}, {"members/" + member.MembershipKey, "13"}} {
+	for _, from := range []struct{ file, ids string }{{"formation/servers", "123"}, {"members/" + agentapi.MembershipKey, "123"}, {"members/" + agentapi.MembershipKey, "13"}} {
 		for _, port := range []string{"", ";0.0.0.0:2181"} {
 			for _, only := range []bool{false, true} {
 				var list strings.Builder

@@ -18,8 +18,8 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -32,7 +32,7 @@ func TestRealServersStartAfterEveryCrash(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	for _, release := range realserver.Releases {
+	for _, release := range zkserver.Releases {
 		for name, twoVolumes := range map[string]bool{"one volume": false, "two volumes": true} {
 			t.Run(release+"/"+name, func(t *testing.T) {
 				m := newRealMember(t, release, twoVolumes)
@@ -81,7 +81,7 @@ func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
 	t.Helper()
 	m := &realMember{
 		living: &living{diskDir: build(t, filepath.Join(scratch(t), "member"), diskCase{twoVolumes: twoVolumes})},
-		t:      t, jars: realserver.Jars(t, release), loaded: map[string]tree{}, led: map[string]tree{},
+		t:      t, jars: zkserver.Jars(t, release), loaded: map[string]tree{}, led: map[string]tree{},
 	}
 	m.write(map[string]string{"formation/state": "open", "formation/servers": alone, "config/zoo.cfg": m.folders() +
 		"tickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=600000\nsnapCount=20\nstandaloneEnabled=false\nreconfigEnabled=true\n"})
@@ -93,7 +93,7 @@ func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
 	for i := range 50 {
 		m.check(second(client.Create(fmt.Sprintf("/kept-%d", i), []byte("first"), 0, open)))
 	}
-	realserver.Await(t, time.Minute, "a snapshot has a part of the tree", func() bool {
+	zkserver.Await(t, time.Minute, "a snapshot has a part of the tree", func() bool {
 		return len(must(filepath.Glob(m.path("data", dataVersion, "snapshot.1*")))) > 0
 	}, server.Server)
 	m.saved = treeAt{server.read(client), server.zxid()}
@@ -113,7 +113,7 @@ func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
 	m.check(copyVolumes(m.old, m.root))
 	data, logs := m.options().Files()
 	var archive bytes.Buffer
-	m.check(backup.Write(&archive, backup.Manifest{}, must(zkfiles.PlanHistory(data, logs, m.last.zxid))))
+	m.check(backupfile.Write(&archive, backupfile.Manifest{}, must(zkfiles.PlanHistory(data, logs, m.last.zxid))))
 	m.archive = archive.Bytes()
 	return m
 }
@@ -263,7 +263,7 @@ func second[T any](_ T, err error) error { return err }
 
 // realServer runs on the volumes of a member.
 type realServer struct {
-	*realserver.Server
+	*zkserver.Server
 	m       *realMember
 	address string
 }
@@ -277,12 +277,12 @@ const (
 
 // launch starts a server with its zoo.cfg beside the lists of the data volume, and waits until it serves or refuses.
 func (m *realMember) launch(config string) realServer {
-	p := realserver.FreePorts(m.t)
+	p := zkserver.FreePorts(m.t)
 	config = strings.NewReplacer(
 		":2888:3888:", fmt.Sprintf(":%d:%d:", p.Quorum, p.Election), "2181\n", fmt.Sprintln(p.Client),
 	).Replace(config)
-	s := realServer{realserver.Launch(m.t, m.jars, m.path("data"), config, 2), m, fmt.Sprint("127.0.0.1:", p.Client)}
-	realserver.Await(m.t, 2*time.Minute, "the server serves", func() bool {
+	s := realServer{zkserver.Launch(m.t, m.jars, m.path("data"), config, 2), m, fmt.Sprint("127.0.0.1:", p.Client)}
+	zkserver.Await(m.t, 2*time.Minute, "the server serves", func() bool {
 		return s.Logged(refusal) || strings.Contains(s.askWithin(3*time.Second), "Mode: ") // one that starts may never answer
 	}, s.Server)
 	return s

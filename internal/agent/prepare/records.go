@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -14,7 +14,7 @@ import (
 type formation struct {
 	open, fromBackup bool
 	list             zkconfig.Membership
-	life             member.Life
+	life             agentapi.Life
 	survivor         string // the zxid at which the disk of the first server ends, where the life begins with it
 }
 
@@ -22,27 +22,27 @@ type formation struct {
 // from the ensemble.
 type members struct {
 	exists bool
-	life   member.Life
+	life   agentapi.Life
 	zkconfig.Membership
 }
 
 // readFormation takes anything but the word "open" for closed, because that
 // is the side on which nothing can be lost.
 func (m *preparation) readFormation() error {
-	dir := mounted.Dir(m.FormationDir)
-	state, _, err := readMounted(dir, member.FormationStateKey)
+	dir := mount.Dir(m.FormationDir)
+	state, _, err := readMounted(dir, agentapi.FormationStateKey)
 	if err != nil {
 		return err
 	}
-	servers, _, err := readMounted(dir, member.FormationServersKey)
+	servers, _, err := readMounted(dir, agentapi.FormationServersKey)
 	if err != nil {
 		return err
 	}
-	data, _, err := readMounted(dir, member.FormationDataKey)
+	data, _, err := readMounted(dir, agentapi.FormationDataKey)
 	if err != nil {
 		return err
 	}
-	survivor, _, err := readMounted(dir, member.FormationSurvivorKey)
+	survivor, _, err := readMounted(dir, agentapi.FormationSurvivorKey)
 	if err != nil {
 		return err
 	}
@@ -59,19 +59,19 @@ func (m *preparation) readFormation() error {
 		return &WaitError{m.whyElsewhere("the formation record", host)}
 	}
 	m.formation = formation{
-		open: member.FormationState(strings.TrimSpace(state)) == member.FormationOpen, fromBackup: strings.TrimSpace(data) == member.FormationBackup,
+		open: agentapi.FormationState(strings.TrimSpace(state)) == agentapi.FormationOpen, fromBackup: strings.TrimSpace(data) == agentapi.FormationBackup,
 		list: list, life: life, survivor: strings.TrimSpace(survivor),
 	}
 	return nil
 }
 
 // readLife reads the life of a record.
-func readLife(dir string) (member.Life, error) {
-	text, _, err := readMounted(dir, member.LifeKey)
+func readLife(dir string) (agentapi.Life, error) {
+	text, _, err := readMounted(dir, agentapi.LifeKey)
 	if err != nil {
 		return 0, err
 	}
-	life, err := member.ParseLife(text)
+	life, err := agentapi.ParseLife(text)
 	if err != nil {
 		return 0, &WaitError{fmt.Sprintf("a record cannot be read: %v", err)}
 	}
@@ -82,8 +82,8 @@ func readLife(dir string) (member.Life, error) {
 // the list on the volume would be trusted, and it may be stale. One that holds
 // something else cannot be read either.
 func (m *preparation) readMembers() error {
-	dir := mounted.Dir(m.MembersDir)
-	text, exists, err := readMounted(dir, member.MembershipKey)
+	dir := mount.Dir(m.MembersDir)
+	text, exists, err := readMounted(dir, agentapi.MembershipKey)
 	if err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ func half(dir string) error {
 	}
 	for _, name := range names {
 		if !strings.HasPrefix(name, "..") { // what the kubelet keeps there
-			return &WaitError{fmt.Sprintf("the members record cannot be read: it holds %q and not %q", name, member.MembershipKey)}
+			return &WaitError{fmt.Sprintf("the members record cannot be read: it holds %q and not %q", name, agentapi.MembershipKey)}
 		}
 	}
 	return nil

@@ -5,17 +5,17 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Free is the room that is left on the volumes, nil where a file system does not tell its size.
-func (o Options) Free() *member.Free {
+func (o Options) Free() *agentapi.Free {
 	data, knowsData := available(o.DataDir)
 	log, knowsLog := available(o.LogDir)
 	if !knowsData || !knowsLog {
 		return nil
 	}
-	return &member.Free{Data: data, Log: log}
+	return &agentapi.Free{Data: data, Log: log}
 }
 
 func available(volume string) (bytes int64, known bool) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
@@ -45,7 +45,7 @@ func (m *Member) noteAnswer(err error) {
 }
 
 // loading describes a server that was started and has not answered yet. It is nil for any other.
-func (m *Member) loading() *member.Diagnosis {
+func (m *Member) loading() *agentapi.Diagnosis {
 	m.mu.Lock()
 	started := m.started
 	m.mu.Unlock()
@@ -53,12 +53,12 @@ func (m *Member) loading() *member.Diagnosis {
 		return nil
 	}
 	since := started.UTC().Format(time.RFC3339)
-	if time.Since(started) > member.LoadAllowance {
-		return &member.Diagnosis{Reason: member.LoadTimeout, Message: fmt.Sprintf(
+	if time.Since(started) > agentapi.LoadAllowance {
+		return &agentapi.Diagnosis{Reason: agentapi.LoadTimeout, Message: fmt.Sprintf(
 			"has not loaded its data within %.0f minutes of its start at %s and is restarted; check its log, its heap and its volume",
-			member.LoadAllowance.Minutes(), since)}
+			agentapi.LoadAllowance.Minutes(), since)}
 	}
-	return &member.Diagnosis{Reason: member.Loading, Message: "loading its data since " + since}
+	return &agentapi.Diagnosis{Reason: agentapi.Loading, Message: "loading its data since " + since}
 }
 
 // respondWhileLoading is the liveness of a server that has not answered yet.
@@ -67,7 +67,7 @@ func (m *Member) respondWhileLoading(ctx context.Context) error {
 	defer cancel()
 	_, err := fourletter.Ask(ctx, m.clientAddr, "ruok")
 	m.noteAnswer(err)
-	if d := m.loading(); d != nil && d.Reason == member.LoadTimeout {
+	if d := m.loading(); d != nil && d.Reason == agentapi.LoadTimeout {
 		return errors.New("the server " + d.Message)
 	}
 	return nil

@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
 // expectLiveness checks the liveness probe and the diagnosis; "" is none.
-func expectLiveness(t *testing.T, m *probe.Member, wantCode int, want member.Reason) {
+func expectLiveness(t *testing.T, m *probe.Member, wantCode int, want agentapi.Reason) {
 	t.Helper()
 	if code, body := ask(t, m, "/livez"); code != wantCode {
 		t.Errorf("live: %d %q, want %d", code, body, wantCode)
 	}
-	var got member.Reason
+	var got agentapi.Reason
 	if d := m.State().Diagnosis; d != nil {
 		got = d.Reason
 	}
@@ -35,11 +35,11 @@ func TestALoadingServerIsAliveForTheAllowance(t *testing.T) {
 		for _, c := range []struct {
 			running time.Duration
 			live    int
-			reason  member.Reason
+			reason  agentapi.Reason
 		}{
-			{0, http.StatusOK, member.Loading},
-			{59 * time.Minute, http.StatusOK, member.Loading},
-			{61 * time.Minute, http.StatusServiceUnavailable, member.LoadTimeout},
+			{0, http.StatusOK, agentapi.Loading},
+			{59 * time.Minute, http.StatusOK, agentapi.Loading},
+			{61 * time.Minute, http.StatusServiceUnavailable, agentapi.LoadTimeout},
 		} {
 			t.Run(name+" after "+c.running.String(), func(t *testing.T) {
 				t.Parallel()

@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/shared"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/cached"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
@@ -32,14 +32,14 @@ const fresh = time.Second
 // Member is what the probes look at. It is safe for concurrent use.
 type Member struct {
 	clientAddr string
-	monitored  shared.Answer[monitored]
-	responds   shared.Answer[error]
-	looked     shared.Answer[member.State]
+	monitored  cached.Answer[monitored]
+	responds   cached.Answer[error]
+	looked     cached.Answer[agentapi.State]
 	electing   atomic.Bool // the server said last that it serves nobody
 	answered   atomic.Bool // the server has answered since it was started
 
 	mu        sync.Mutex
-	state     member.State
+	state     agentapi.State
 	started   time.Time    // when the phase became Running
 	gate      func() error // see GateReadiness
 	lastReady time.Time    // when the readiness probe last passed
@@ -53,12 +53,12 @@ type monitored struct {
 
 // NewMember returns a member that is preparing. The server will listen for
 // clients at clientAddr; look fills in what the volumes say now.
-func NewMember(clientAddr, podUID string, look func(*member.State)) *Member {
-	m := &Member{clientAddr: clientAddr, state: member.State{PodUID: podUID, Phase: member.Preparing}}
-	m.monitored = shared.Answer[monitored]{Ask: within(readyTimeout, m.monitor), Keep: fresh}
-	m.responds = shared.Answer[error]{Ask: within(liveTimeout, m.respond), Keep: fresh}
+func NewMember(clientAddr, podUID string, look func(*agentapi.State)) *Member {
+	m := &Member{clientAddr: clientAddr, state: agentapi.State{PodUID: podUID, Phase: agentapi.Preparing}}
+	m.monitored = cached.Answer[monitored]{Ask: within(readyTimeout, m.monitor), Keep: fresh}
+	m.responds = cached.Answer[error]{Ask: within(liveTimeout, m.respond), Keep: fresh}
 	// The reading of the volumes is never older than the question.
-	m.looked = shared.Answer[member.State]{Ask: func() member.State {
+	m.looked = cached.Answer[agentapi.State]{Ask: func() agentapi.State {
 		state := m.told()
 		state.Diagnosis = m.loading()
 		look(&state)
@@ -77,17 +77,17 @@ func within[T any](timeout time.Duration, ask func(context.Context) T) func() T 
 }
 
 // Update changes the state.
-func (m *Member) Update(change func(*member.State)) {
+func (m *Member) Update(change func(*agentapi.State)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	change(&m.state)
-	if m.state.Phase == member.Running && m.started.IsZero() {
+	if m.state.Phase == agentapi.Running && m.started.IsZero() {
 		m.started = time.Now()
 	}
 }
 
 // State returns the state as it is now.
-func (m *Member) State() member.State { return m.looked.Get() }
+func (m *Member) State() agentapi.State { return m.looked.Get() }
 
 // Monitor returns what the server says of itself, or why it says nothing: it was not
 // started, or one of the errors of [fourletter.Mntr].
@@ -111,7 +111,7 @@ func (m *Member) Measure(keys map[string]bool) (map[string]float64, error) {
 }
 
 // told is the state without a look at the volumes, which may be slow.
-func (m *Member) told() member.State {
+func (m *Member) told() agentapi.State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state
@@ -120,9 +120,9 @@ func (m *Member) told() member.State {
 // Handler serves /readyz, /livez and /state.
 func (m *Member) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+member.ReadyPath, verdict(m.ready))
-	mux.HandleFunc("GET "+member.LivePath, verdict(m.live))
-	mux.HandleFunc("GET "+member.StatePath, func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc("GET "+agentapi.ReadyPath, verdict(m.ready))
+	mux.HandleFunc("GET "+agentapi.LivePath, verdict(m.live))
+	mux.HandleFunc("GET "+agentapi.StatePath, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		// The reader is gone if this fails; there is nobody to tell.
 		_ = json.NewEncoder(w).Encode(m.State())
@@ -163,13 +163,13 @@ func (m *Member) monitor(ctx context.Context) monitored {
 
 // Idle reports whether the agent waits, or the server told the last probe that it serves nobody.
 // It asks nobody.
-func (m *Member) Idle() bool { return m.told().Phase == member.Waiting || m.electing.Load() }
+func (m *Member) Idle() bool { return m.told().Phase == agentapi.Waiting || m.electing.Load() }
 
 // live is nil unless the server is certainly frozen: it has answered before, and now
 // accepts connections but says nothing. A server that has never answered is loading
 // its data, and is alive for [member.LoadAllowance].
 func (m *Member) live() error {
-	if m.told().Phase != member.Running {
+	if m.told().Phase != agentapi.Running {
 		return nil
 	}
 	return m.responds.Get()
@@ -188,9 +188,9 @@ func (m *Member) respond(ctx context.Context) error {
 
 func (m *Member) notRunning() error {
 	switch state := m.told(); state.Phase {
-	case member.Running:
+	case agentapi.Running:
 		return nil
-	case member.Waiting:
+	case agentapi.Waiting:
 		return fmt.Errorf("waiting: %s", state.Waiting)
 	default:
 		return errors.New("preparing")

@@ -13,7 +13,7 @@ import (
 	"github.com/miekg/dns"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/resolve"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -107,7 +107,7 @@ func TestAFailingNameServerIsReported(t *testing.T) {
 func TestInvalidOrdinalsCauseNoQueries(t *testing.T) {
 	t.Parallel()
 	p := newPeer(t, func(int32, *dns.Msg) {})
-	for _, ordinal := range []int32{-1, member.MaxVoters} {
+	for _, ordinal := range []int32{-1, agentapi.MaxVoters} {
 		if _, err := new(zkclient.Client).AskDNS(t.Context(), p.addr, []int32{0, ordinal}); err == nil || !strings.Contains(err.Error(), "400") {
 			t.Errorf("ordinal %d: got %v", ordinal, err)
 		}

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // gatedPeer is an agent that resolves a gate's member to an old address until it is told otherwise.
@@ -25,7 +25,7 @@ func watched(t *testing.T, p *gatedPeer, limit time.Duration) *Gate {
 	t.Helper()
 	g := &Gate{Host: "zk-0.zk-servers", Addr: netip.MustParseAddr("10.0.0.2"), Interval: time.Millisecond, Limit: limit}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == member.ReadyPath {
+		if r.URL.Path == agentapi.ReadyPath {
 			if p.unready.Load() {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
@@ -39,7 +39,7 @@ func watched(t *testing.T, p *gatedPeer, limit time.Duration) *Gate {
 		if p.old.Load() {
 			w.WriteHeader(http.StatusNotFound)
 		}
-		_ = json.NewEncoder(w).Encode(member.DNSReport{Lookups: []member.Lookup{{Name: g.Host, Addresses: []netip.Addr{addr}}}})
+		_ = json.NewEncoder(w).Encode(agentapi.DNSReport{Lookups: []agentapi.Lookup{{Name: g.Host, Addresses: []netip.Addr{addr}}}})
 	}))
 	t.Cleanup(server.Close)
 	p.done = make(chan struct{})

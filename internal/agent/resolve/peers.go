@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/shared"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/cached"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 const (
@@ -34,34 +34,34 @@ const (
 // sends queries only on request, because each query makes a cache keep the current address.
 type Peers struct {
 	podUID string
-	names  [member.MaxVoters]shared.Answer[member.Lookup]
+	names  [agentapi.MaxVoters]cached.Answer[agentapi.Lookup]
 }
 
 // Peers returns the handler for [member.DNSPath]. host returns the name for an ordinal, and
 // six selects IPv6 addresses. Queries end when ctx does.
 func (w *Waiter) Peers(ctx context.Context, podUID string, host func(ordinal int32) string, six bool) *Peers {
 	p := &Peers{podUID: podUID}
-	for ordinal := range int32(member.MaxVoters) {
+	for ordinal := range int32(agentapi.MaxVoters) {
 		name := &peerName{servers: w.Servers, ordinal: ordinal, name: host(ordinal), six: six, seen: map[netip.Addr]time.Time{}}
 		p.names[ordinal].Keep = reuse
-		p.names[ordinal].Ask = func() member.Lookup { return name.lookup(ctx) }
+		p.names[ordinal].Ask = func() agentapi.Lookup { return name.lookup(ctx) }
 	}
 	return p
 }
 
 // ServeHTTP answers with a [member.DNSReport].
 func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	asked := r.URL.Query()[member.DNSOrdinal]
+	asked := r.URL.Query()[agentapi.DNSOrdinal]
 	ordinals := map[uint64]bool{}
 	for _, text := range asked {
 		ordinal, err := strconv.ParseUint(text, 10, 8)
-		if err != nil || ordinal >= member.MaxVoters {
-			http.Error(w, fmt.Sprintf("%s must be a number from 0 to %d", member.DNSOrdinal, member.MaxVoters-1), http.StatusBadRequest)
+		if err != nil || ordinal >= agentapi.MaxVoters {
+			http.Error(w, fmt.Sprintf("%s must be a number from 0 to %d", agentapi.DNSOrdinal, agentapi.MaxVoters-1), http.StatusBadRequest)
 			return
 		}
 		ordinals[ordinal] = true
 	}
-	report := member.DNSReport{PodUID: p.podUID, Lookups: make([]member.Lookup, len(ordinals))}
+	report := agentapi.DNSReport{PodUID: p.podUID, Lookups: make([]agentapi.Lookup, len(ordinals))}
 	var group sync.WaitGroup
 	for i, ordinal := range slices.Sorted(maps.Keys(ordinals)) {
 		group.Go(func() { report.Lookups[i] = p.names[ordinal].Get() })
@@ -82,7 +82,7 @@ type peerName struct {
 }
 
 // lookup samples the name servers. Lost queries are ignored unless all are lost.
-func (n *peerName) lookup(ctx context.Context) member.Lookup {
+func (n *peerName) lookup(ctx context.Context) agentapi.Lookup {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	var answers [samples][]netip.Addr
@@ -93,7 +93,7 @@ func (n *peerName) lookup(ctx context.Context) member.Lookup {
 	}
 	group.Wait()
 
-	result, now := member.Lookup{Ordinal: n.ordinal, Name: n.name}, time.Now()
+	result, now := agentapi.Lookup{Ordinal: n.ordinal, Name: n.name}, time.Now()
 	if !slices.Contains(errs[:], nil) {
 		result.Error = errs[0].Error()
 	}

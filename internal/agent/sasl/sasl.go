@@ -13,15 +13,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
 
 const digestModule = "org.apache.zookeeper.server.auth.DigestLoginModule"
 
 // Read returns the files of a mount that can be read, by their names.
 func Read(mount string) map[string][]byte {
-	dir, files := mounted.Dir(mount), map[string][]byte{}
+	dir, files := mount.Dir(mount), map[string][]byte{}
 	entries, _ := os.ReadDir(dir) // what is missing shows in the hash of the files
 	for _, entry := range entries {
 		if content, err := os.ReadFile(filepath.Join(dir, entry.Name())); err == nil {
@@ -36,7 +36,7 @@ func Read(mount string) map[string][]byte {
 func Users(passwords map[string][]byte) (config string, leftOut error) {
 	var options []string
 	for _, user := range slices.Sorted(maps.Keys(passwords)) {
-		if err := member.CheckUser(user, string(passwords[user])); err != nil {
+		if err := agentapi.CheckUser(user, string(passwords[user])); err != nil {
 			leftOut = errors.Join(leftOut, fmt.Errorf("user %s: %w", user, err))
 			continue
 		}
@@ -51,7 +51,7 @@ func Login(user string, passwords map[string][]byte) ([]byte, error) {
 	if !known {
 		return nil, fmt.Errorf("the Secret of users has no user %s", user)
 	}
-	if err := member.CheckUser(user, string(password)); err != nil {
+	if err := agentapi.CheckUser(user, string(password)); err != nil {
 		return nil, fmt.Errorf("user %s: %w", user, err)
 	}
 	return []byte(section("Client", digestModule, fmt.Sprintf("username=%q", user), fmt.Sprintf("password=%q", password))), nil
@@ -61,7 +61,7 @@ func Login(user string, passwords map[string][]byte) ([]byte, error) {
 func Kerberos(mount, principal, host string) string {
 	return section("Server", "com.sun.security.auth.module.Krb5LoginModule",
 		fmt.Sprintf("principal=%q", strings.Replace(principal, "/_HOST@", "/"+host+"@", 1)),
-		fmt.Sprintf("keyTab=%q", filepath.Join(mount, member.Keytab)),
+		fmt.Sprintf("keyTab=%q", filepath.Join(mount, agentapi.Keytab)),
 		"useKeyTab=true", "storeKey=true", "doNotPrompt=true",
 		"isInitiator=false") // or the server would not start while the KDC is away
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -51,7 +51,7 @@ type Archiver struct {
 	Options
 	archive    archive.Archive
 	members    link.Members
-	recipients encryption.Recipients
+	recipients backupcrypto.Recipients
 	schedule   cron.Schedule // nil for none
 	wake       chan struct{} // a base may be due
 	checked    archive.Base  // the last that retention read back
@@ -91,7 +91,7 @@ func New(o Options) (*Archiver, error) {
 		return nil, errors.New("the configuration names no servers")
 	}
 	var err error
-	if a.recipients, err = encryption.ParseRecipients(o.Config.Recipients); err != nil {
+	if a.recipients, err = backupcrypto.ParseRecipients(o.Config.Recipients); err != nil {
 		return nil, fmt.Errorf("the recipient %w", err)
 	}
 	if o.Config.Schedule != "" {

@@ -24,7 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -124,7 +124,7 @@ func (w *world) restores(h archivetest.History) {
 	a := w.archiver()
 	a.Store.Patience = time.Minute
 	state, err := a.archive.Assemble(w.Context(), archive.Assembly{
-		Target: archive.Target{To: backup.Point{Zxid: h.Last()}}, Dir: w.TempDir(), Identities: w.identities, Log: slog.New(slog.DiscardHandler),
+		Target: archive.Target{To: backupfile.Point{Zxid: h.Last()}}, Dir: w.TempDir(), Identities: w.identities, Log: slog.New(slog.DiscardHandler),
 	})
 	if err != nil || !h.Is(state.Cut) {
 		w.Errorf("%s is not restored: %v", h.Last(), err)

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -69,7 +69,7 @@ func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 			return false, err
 		}
 	}
-	return len(log) >= member.TransactionsLimit, a.storeBatch(ctx, committed)
+	return len(log) >= agentapi.TransactionsLimit, a.storeBatch(ctx, committed)
 }
 
 // position is where shipping goes on, and the time of that transaction, zero where it is not known.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
 )
 
 // Handler answers the operator and the kubelet. No answer waits for the store or for a member.
@@ -64,7 +64,7 @@ func (a *Archiver) State() contract.State {
 		if s.Listed && a.has(name) {
 			continue
 		}
-		wish := contract.Wish{Name: name, Problem: member.Plain(a.problems[basing].Message)}
+		wish := contract.Wish{Name: name, Problem: agentapi.Plain(a.problems[basing].Message)}
 		if wish.Problem == "" && s.Problem != nil && (!s.Listed || a.contradicts(shipping)) {
 			wish.Problem = s.Problem.Message
 		}
@@ -100,7 +100,7 @@ func (a *Archiver) gravest() *contract.Problem {
 	for _, kind := range gravity {
 		for _, j := range []job{shipping, basing, listing, retaining} {
 			if problem := a.problems[j]; problem.Kind == kind {
-				return &contract.Problem{Kind: kind, Message: member.Plain(problem.Message)}
+				return &contract.Problem{Kind: kind, Message: agentapi.Plain(problem.Message)}
 			}
 		}
 		// Nothing ends a call to a file system that hangs.

@@ -12,7 +12,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -81,7 +81,7 @@ func (h History) Backup(t *testing.T) []byte {
 	var tar bytes.Buffer
 	cut, err := zkfiles.PlanCut(files, files, h.Last())
 	if err == nil {
-		err = backup.Write(&tar, backup.Manifest{Time: time.Now(), Version: "3.9.5"}, cut)
+		err = backupfile.Write(&tar, backupfile.Manifest{Time: time.Now(), Version: "3.9.5"}, cut)
 	}
 	if err != nil {
 		t.Error(err)

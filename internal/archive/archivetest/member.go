@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -28,7 +28,7 @@ type Member struct {
 	// Purged is the last transaction that its logs have lost.
 	Purged zkfiles.Zxid
 	// Data is whether it takes a backup. The files of one go to Received.
-	Data     member.Data
+	Data     agentapi.Data
 	Received string
 	// Stall keeps bases from being sent until it is closed.
 	Stall chan struct{}
@@ -44,12 +44,12 @@ type Member struct {
 // NewMember starts one that ends with the test.
 func NewMember(t *testing.T, history History) *Member {
 	t.Helper()
-	m := &Member{t: t, History: history, Data: member.DataUndecided, Received: t.TempDir()}
+	m := &Member{t: t, History: history, Data: agentapi.DataUndecided, Received: t.TempDir()}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+member.TransactionsPath, m.transactions)
-	mux.HandleFunc("GET "+member.BackupPath, m.base)
-	mux.HandleFunc("PUT "+member.BackupPath, m.receive)
-	mux.HandleFunc("GET "+member.DataPath, func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc("GET "+agentapi.TransactionsPath, m.transactions)
+	mux.HandleFunc("GET "+agentapi.BackupPath, m.base)
+	mux.HandleFunc("PUT "+agentapi.BackupPath, m.receive)
+	mux.HandleFunc("GET "+agentapi.DataPath, func(w http.ResponseWriter, _ *http.Request) {
 		m.Do(func() { _, _ = io.WriteString(w, string(m.Data)) })
 	})
 	server := httptest.NewUnstartedServer(mux)
@@ -80,8 +80,8 @@ func (m *Member) transactions(w http.ResponseWriter, r *http.Request) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.Polls++
-	after, _ := zkfiles.ParseZxid(r.URL.Query().Get(member.TransactionsAfter))
-	at, _ := time.Parse(time.RFC3339, r.URL.Query().Get(member.TransactionsTime))
+	after, _ := zkfiles.ParseZxid(r.URL.Query().Get(agentapi.TransactionsAfter))
+	at, _ := time.Parse(time.RFC3339, r.URL.Query().Get(agentapi.TransactionsTime))
 	switch same := m.History.Between(after-1, after); {
 	case len(m.History) == 0:
 		http.Error(w, "this member does not lead", http.StatusMisdirectedRequest)
@@ -92,7 +92,7 @@ func (m *Member) transactions(w http.ResponseWriter, r *http.Request) {
 	case !at.IsZero() && !same[0].Time.Equal(at):
 		http.Error(w, "it has another history", http.StatusConflict)
 	default:
-		w.Header().Set(member.TransactionsCommitted, m.History.Last().String())
+		w.Header().Set(agentapi.TransactionsCommitted, m.History.Last().String())
 		_, _ = w.Write(m.History.Between(after, m.History.Last()).Log())
 	}
 }
@@ -120,15 +120,15 @@ func (m *Member) base(w http.ResponseWriter, r *http.Request) {
 func (m *Member) receive(w http.ResponseWriter, r *http.Request) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.Data != member.DataAwaited {
+	if m.Data != agentapi.DataAwaited {
 		http.Error(w, "this member does not wait for a backup", http.StatusConflict)
 		return
 	}
-	manifest, err := backup.Read(r.Body, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(m.Received, name)) })
+	manifest, err := backupfile.Read(r.Body, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(m.Received, name)) })
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
 		return
 	}
-	m.Data = member.DataPresent
-	_ = json.NewEncoder(w).Encode(member.BackupTaken{Zxid: manifest.Zxid.String()})
+	m.Data = agentapi.DataPresent
+	_ = json.NewEncoder(w).Encode(agentapi.BackupTaken{Zxid: manifest.Zxid.String()})
 }

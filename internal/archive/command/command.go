@@ -18,14 +18,14 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archiver"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
 
 const usage = `usage, with the configuration in the variable ` + contract.EnvConfig + `:
@@ -81,7 +81,7 @@ func Run(ctx context.Context, args []string, p Process) int {
 	code := exitCode(err)
 	if err != nil {
 		v.log.Error("Failed", "why", err)
-		result.Error, result.Final = member.Plain(err.Error()), code != contract.ExitFailed
+		result.Error, result.Final = agentapi.Plain(err.Error()), code != contract.ExitFailed
 	}
 	if result != (contract.Result{}) {
 		v.tell(result)
@@ -149,7 +149,7 @@ func (v *invocation) complete(args []string, to string) (err error) {
 	case v.name == contract.Verify && v.server == "":
 		return fmt.Errorf("--%s is required", contract.FlagServer)
 	}
-	v.target.To, err = backup.ParsePoint(to)
+	v.target.To, err = backupfile.ParsePoint(to)
 	return err
 }
 
@@ -204,7 +204,7 @@ func (v *invocation) tell(result contract.Result) {
 // client reads the digest for each connection, so a new Secret needs no new Pod.
 func (v *invocation) client() link.Client {
 	return link.Client{Digest: func() string {
-		digest, _ := os.ReadFile(filepath.Join(mounted.Dir(v.superuser), contract.Digest)) // the client tells that there is none
+		digest, _ := os.ReadFile(filepath.Join(mount.Dir(v.superuser), contract.Digest)) // the client tells that there is none
 		return strings.TrimSpace(string(digest))
 	}}
 }

@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // pod is what the program finds around it.
@@ -66,13 +66,13 @@ func newPod(t *testing.T, recipients ...string) *pod {
 		Version: "3.9.5", Servers: leader.Address, Continuous: true, Recipients: recipients,
 	}}
 	p.must(os.WriteFile(filepath.Join(p.dir, contract.Digest), []byte(archivetest.Digest+"\n"), 0o600))
-	address := fmt.Sprintf("127.0.0.1:%d", realserver.FreePorts(t).Client)
+	address := fmt.Sprintf("127.0.0.1:%d", zkserver.FreePorts(t).Client)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan int, 1)
 	go func() { ended <- p.run(ctx, io.Discard, io.Discard, contract.Run, "--listen", address) }()
 	for _, n := range []int{0, 5} {
 		p.history = leader.Write(n)
-		realserver.Await(t, 2*time.Minute, "all is archived", func() bool {
+		zkserver.Await(t, 2*time.Minute, "all is archived", func() bool {
 			response, err := http.Get("http://" + address + contract.StatePath)
 			if err != nil {
 				return false
@@ -104,7 +104,7 @@ func TestARestoreSendsWhatACheckFoundOnce(t *testing.T) {
 	if r := p.do(contract.ExitFailed, append(restore, "--wait", "30ms")...); !strings.Contains(r.Error, "until the member awaits a backup") {
 		t.Errorf("%+v", r)
 	}
-	founder.Do(func() { founder.Data = member.DataAwaited })
+	founder.Do(func() { founder.Data = agentapi.DataAwaited })
 	if r := p.do(0, restore...); r != checked || !p.history[:6].IsIn(founder.Received) {
 		t.Errorf("%+v, after %+v", r, checked)
 	}
@@ -119,7 +119,7 @@ func TestNothingIsSentOfADamagedArchive(t *testing.T) {
 	segments, _ := filepath.Glob(p.config.Store.Folder + "/ns/zk/11111111/log/*")
 	p.must(os.Truncate(segments[0], 20))
 	founder := archivetest.NewMember(t, nil)
-	founder.Do(func() { founder.Data = member.DataAwaited })
+	founder.Do(func() { founder.Data = agentapi.DataAwaited })
 	r := p.do(contract.ExitFinal, contract.Restore, "--member", founder.Address)
 	if got, _ := os.ReadDir(founder.Received); len(got) > 0 || !strings.Contains(r.Error, "is damaged") {
 		t.Errorf("%v was sent: %+v", got, r)
@@ -132,7 +132,7 @@ func TestAnEncryptedArchiveNeedsItsIdentity(t *testing.T) {
 	p := newPod(t, public)
 	file := filepath.Join(t.TempDir(), contract.Identity)
 	founder := archivetest.NewMember(t, nil)
-	founder.Do(func() { founder.Data = member.DataAwaited })
+	founder.Do(func() { founder.Data = agentapi.DataAwaited })
 	for _, c := range []struct{ identity, want string }{
 		{"", "no identity was found"}, {other.String(), "does not decrypt"}, {private.String() + "Q", "no file of private keys"},
 	} {

@@ -11,12 +11,12 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
-	"github.com/zkensemble/zookeeper-operator/internal/backup"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -68,7 +68,7 @@ func (v *invocation) identities() ([]age.Identity, error) {
 		return nil, err
 	}
 	defer file.Close()
-	identities, err := encryption.ParseIdentities(file)
+	identities, err := backupcrypto.ParseIdentities(file)
 	if err != nil {
 		return nil, &archive.Refusal{Reason: fmt.Sprintf("the identity is %v: correct %s", err, archive.IdentityHelp)}
 	}
@@ -79,7 +79,7 @@ func (v *invocation) identities() ([]age.Identity, error) {
 // not at all where that has its data.
 func (v *invocation) restore(ctx context.Context) (contract.Result, error) {
 	address, client := link.Address(v.member), v.client()
-	if data, _ := client.Data(ctx, address); data == member.DataPresent { // it is asked again below
+	if data, _ := client.Data(ctx, address); data == agentapi.DataPresent { // it is asked again below
 		return contract.Result{AlreadyThere: true}, nil
 	}
 	work, err := os.MkdirTemp(v.scratch, "state-")
@@ -91,14 +91,14 @@ func (v *invocation) restore(ctx context.Context) (contract.Result, error) {
 	if err != nil {
 		return state.Result, err
 	}
-	var data member.Data
+	var data agentapi.Data
 	err = v.await(ctx, "the member awaits a backup", func() (err error) {
-		if data, err = client.Data(ctx, address); err == nil && data != member.DataAwaited && data != member.DataPresent {
+		if data, err = client.Data(ctx, address); err == nil && data != agentapi.DataAwaited && data != agentapi.DataPresent {
 			err = errors.New("it does not, and has no data either")
 		}
 		return err
 	})
-	if state.Result.AlreadyThere = data == member.DataPresent; err != nil || state.Result.AlreadyThere {
+	if state.Result.AlreadyThere = data == agentapi.DataPresent; err != nil || state.Result.AlreadyThere {
 		return state.Result, err
 	}
 	return state.Result, v.send(ctx, address, state.State)
@@ -110,10 +110,10 @@ func (v *invocation) send(ctx context.Context, address string, state *archive.St
 	defer r.Close()
 	m := state.Manifest
 	m.Time = state.Time
-	go func() { w.CloseWithError(backup.Write(w, m, state.Cut)) }()
+	go func() { w.CloseWithError(backupfile.Write(w, m, state.Cut)) }()
 	taken, err := v.client().Send(ctx, address, v.life, r)
 	if err == nil && taken.Zxid != state.Zxid.String() {
-		err = fmt.Errorf("the member has taken %s, and was sent %s", member.Plain(taken.Zxid), state.Zxid)
+		err = fmt.Errorf("the member has taken %s, and was sent %s", agentapi.Plain(taken.Zxid), state.Zxid)
 	}
 	if err == nil {
 		v.log.Info("The member has the data", "zxid", state.Zxid, "nodesWithoutACL", taken.ClosedNodes)

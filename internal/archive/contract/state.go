@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Kind is a kind of [Problem].
@@ -159,6 +159,6 @@ func ParseResult(message []byte) (*Result, error) {
 
 func clean(texts ...*string) {
 	for _, text := range texts {
-		*text = member.Plain(*text)
+		*text = agentapi.Plain(*text)
 	}
 }

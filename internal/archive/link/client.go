@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -94,7 +94,7 @@ func (c Client) ask(ctx context.Context, method, address, target string, body io
 	}
 	defer response.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(response.Body, 4<<10)) // the status says enough where this fails
-	return nil, &refusal{address + ": " + member.Plain(string(text)), kinds[response.StatusCode]}
+	return nil, &refusal{address + ": " + agentapi.Plain(string(text)), kinds[response.StatusCode]}
 }
 
 // Transactions returns a log of the next transactions after one, and the zxid that the leader
@@ -102,11 +102,11 @@ func (c Client) ask(ctx context.Context, method, address, target string, body io
 func (c Client) Transactions(ctx context.Context, address string, after zkfiles.Zxid, at time.Time) ([]byte, zkfiles.Zxid, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	query := url.Values{member.TransactionsAfter: {after.String()}}
+	query := url.Values{agentapi.TransactionsAfter: {after.String()}}
 	if !at.IsZero() {
-		query.Set(member.TransactionsTime, at.Format(time.RFC3339Nano))
+		query.Set(agentapi.TransactionsTime, at.Format(time.RFC3339Nano))
 	}
-	response, err := c.ask(ctx, http.MethodGet, address, member.TransactionsPath+"?"+query.Encode(), nil, map[int]error{
+	response, err := c.ask(ctx, http.MethodGet, address, agentapi.TransactionsPath+"?"+query.Encode(), nil, map[int]error{
 		http.StatusMisdirectedRequest: ErrNoLeader, http.StatusRequestedRangeNotSatisfiable: ErrBehind,
 		http.StatusGone: zkfiles.ErrGap, http.StatusConflict: zkfiles.ErrOtherHistory,
 	})
@@ -114,17 +114,17 @@ func (c Client) Transactions(ctx context.Context, address string, after zkfiles.
 		return nil, 0, err
 	}
 	defer response.Body.Close()
-	committed, err := zkfiles.ParseZxid(response.Header.Get(member.TransactionsCommitted))
+	committed, err := zkfiles.ParseZxid(response.Header.Get(agentapi.TransactionsCommitted))
 	if err != nil {
 		return nil, 0, err
 	}
-	log, err := io.ReadAll(io.LimitReader(response.Body, member.TransactionsMaxBytes))
+	log, err := io.ReadAll(io.LimitReader(response.Body, agentapi.TransactionsMaxBytes))
 	return log, committed, err
 }
 
 // Base returns a backup of the leader, not compressed.
 func (c Client) Base(ctx context.Context, address string) (io.ReadCloser, error) {
-	response, err := c.ask(ctx, http.MethodGet, address, member.BackupPath, nil, map[int]error{http.StatusMisdirectedRequest: ErrNoLeader})
+	response, err := c.ask(ctx, http.MethodGet, address, agentapi.BackupPath, nil, map[int]error{http.StatusMisdirectedRequest: ErrNoLeader})
 	if err != nil {
 		return nil, err
 	}
@@ -132,23 +132,23 @@ func (c Client) Base(ctx context.Context, address string) (io.ReadCloser, error)
 }
 
 // Data tells whether a member takes a backup.
-func (c Client) Data(ctx context.Context, address string) (member.Data, error) {
+func (c Client) Data(ctx context.Context, address string) (agentapi.Data, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	response, err := c.ask(ctx, http.MethodGet, address, member.DataPath, nil, nil)
+	response, err := c.ask(ctx, http.MethodGet, address, agentapi.DataPath, nil, nil)
 	if err != nil {
 		return "", err
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, 64))
-	return member.Data(strings.TrimSpace(string(text))), err
+	return agentapi.Data(strings.TrimSpace(string(text))), err
 }
 
 // Send gives a backup to a member that awaits one in a life, or for "" in any.
-func (c Client) Send(ctx context.Context, address, life string, backup io.Reader) (member.BackupTaken, error) {
-	var taken member.BackupTaken
-	query := url.Values{member.BackupNow: {time.Now().UTC().Format(time.RFC3339)}, member.BackupLife: {life}}
-	response, err := c.ask(ctx, http.MethodPut, address, member.BackupPath+"?"+query.Encode(), backup, nil)
+func (c Client) Send(ctx context.Context, address, life string, backup io.Reader) (agentapi.BackupTaken, error) {
+	var taken agentapi.BackupTaken
+	query := url.Values{agentapi.BackupNow: {time.Now().UTC().Format(time.RFC3339)}, agentapi.BackupLife: {life}}
+	response, err := c.ask(ctx, http.MethodPut, address, agentapi.BackupPath+"?"+query.Encode(), backup, nil)
 	if err != nil {
 		return taken, err
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Address is a host with the archive port, unless it has a port.
@@ -18,7 +18,7 @@ func Address(host string) string {
 	if _, _, err := net.SplitHostPort(host); err == nil {
 		return host
 	}
-	return net.JoinHostPort(host, strconv.Itoa(member.ArchivePort))
+	return net.JoinHostPort(host, strconv.Itoa(agentapi.ArchivePort))
 }
 
 // Members finds the leader of an ensemble.

@@ -18,8 +18,8 @@ import (
 	"gocloud.dev/blob"
 	"gocloud.dev/blob/s3blob"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/mounted"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
 
 func (s *Store) openBucket(ctx context.Context, bucket contract.S3, mounts Mounts) error {
@@ -65,7 +65,7 @@ func (s *Store) readCredentials(context.Context) (aws.Credentials, error) {
 }
 
 func (s *Store) mountedCredentials() aws.Credentials {
-	dir := mounted.Dir(s.credentials)
+	dir := mount.Dir(s.credentials)
 	read := func(name string) string {
 		text, _ := os.ReadFile(filepath.Join(dir, name)) // what cannot be read is missing
 		return strings.TrimSpace(string(text))

@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
-	"github.com/zkensemble/zookeeper-operator/internal/realserver"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 func must(t *testing.T, err error) {
@@ -95,7 +95,7 @@ func TestARealBucketKeepsThePromises(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts a real store: set ZK_REAL_STARTS=1")
 	}
-	server := realserver.LaunchS3(t)
+	server := zkserver.LaunchS3(t)
 	config := contract.Store{S3: &contract.S3{Bucket: server.Bucket, Endpoint: server.Endpoint, PathStyle: true}}
 	keepsItsPromises(t, open(t, config, store.Mounts{Credentials: server.Credentials}), 1010)
 	config.S3.Bucket = "another"

@@ -22,7 +22,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // Purpose is what a connection is for. A request is its purpose, the password and a zero byte.
@@ -63,7 +63,7 @@ func Dial(ctx context.Context, addr, password string, purpose Purpose) (net.Conn
 	if password == "" {
 		return nil, ErrNoPassword
 	}
-	known, _ := keyOf(member.SuperuserDigest(password)).Public().(ed25519.PublicKey)
+	known, _ := keyOf(agentapi.SuperuserDigest(password)).Public().(ed25519.PublicKey)
 	dialer := tls.Dialer{NetDialer: &net.Dialer{KeepAlive: -1}, Config: &tls.Config{
 		MinVersion:         tls.VersionTLS13,
 		InsecureSkipVerify: true, //nolint:gosec // The key is compared below; no authority signed it.
@@ -128,7 +128,7 @@ func Serve(ctx context.Context, raw net.Conn, digest string, dial Dialer) {
 	_ = conn.SetDeadline(time.Now().Add(requestTimeout))
 	in := bufio.NewReader(conn)
 	asked, err := in.ReadSlice(0) // which ends with the buffer
-	if err != nil || len(asked) < 2 || !hmac.Equal([]byte(digest), []byte(member.SuperuserDigest(string(asked[1:len(asked)-1])))) {
+	if err != nil || len(asked) < 2 || !hmac.Equal([]byte(digest), []byte(agentapi.SuperuserDigest(string(asked[1:len(asked)-1])))) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 const password = "of the super user"
 
-var digest = member.SuperuserDigest(password)
+var digest = agentapi.SuperuserDigest(password)
 
 // listening gives the first connection to a function.
 func listening(t *testing.T, handle func(net.Conn)) (addr string) {
@@ -93,7 +93,7 @@ func TestWhyThereIsNoConnection(t *testing.T) {
 		addr string
 		want error // nil for any other
 	}{
-		"another ensemble":       {agent(t, member.SuperuserDigest("another"), echo), ErrStranger},
+		"another ensemble":       {agent(t, agentapi.SuperuserDigest("another"), echo), ErrStranger},
 		"no digest":              {agent(t, "", echo), nil},
 		"a server that is down":  {agent(t, digest, failing(syscall.ECONNREFUSED)), syscall.ECONNREFUSED},
 		"a server that fails":    {agent(t, digest, failing(io.EOF)), nil},
@@ -114,7 +114,7 @@ func TestWhyThereIsNoConnection(t *testing.T) {
 
 func TestNobodyIsBelievedWithoutAPassword(t *testing.T) {
 	t.Parallel()
-	impostor := agent(t, member.SuperuserDigest(""), echo)
+	impostor := agent(t, agentapi.SuperuserDigest(""), echo)
 	if _, err := Dial(t.Context(), impostor, "", Word); !errors.Is(err, ErrNoPassword) {
 		t.Errorf("got %v", err)
 	}

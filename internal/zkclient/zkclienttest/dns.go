@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // SetResolver sets how the agent of a running member resolves other members. Without a
 // resolver it returns 404, as an older agent does.
-func (e *Ensemble) SetResolver(id int64, resolve func(ordinal int32) member.Lookup) {
+func (e *Ensemble) SetResolver(id int64, resolve func(ordinal int32) agentapi.Lookup) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.running(id).resolve = resolve
@@ -24,8 +24,8 @@ func (m *fakeMember) serveDNS(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	report := member.DNSReport{PodUID: state.PodUID}
-	for _, text := range r.URL.Query()[member.DNSOrdinal] {
+	report := agentapi.DNSReport{PodUID: state.PodUID}
+	for _, text := range r.URL.Query()[agentapi.DNSOrdinal] {
 		ordinal, err := strconv.ParseInt(text, 10, 32)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // The ports of every member.
 const (
-	ClientPort = member.ClientPort
-	AgentPort  = member.AgentPort
+	ClientPort = agentapi.ClientPort
+	AgentPort  = agentapi.AgentPort
 )
 
 // Mode is what becomes of a server.
@@ -102,7 +102,7 @@ func (e *Ensemble) AgentAddr(id int64) string { return fmt.Sprintf("%s:%d", e.Ho
 func (e *Ensemble) line(id int64, role zkconfig.Role) zkconfig.Server {
 	return zkconfig.Server{
 		ID:         id,
-		Addresses:  []zkconfig.Address{{Host: e.Host(id), QuorumPort: member.QuorumPort, ElectionPort: member.ElectionPort}},
+		Addresses:  []zkconfig.Address{{Host: e.Host(id), QuorumPort: agentapi.QuorumPort, ElectionPort: agentapi.ElectionPort}},
 		Role:       role,
 		ClientHost: "0.0.0.0",
 		ClientPort: ClientPort,
@@ -119,8 +119,8 @@ func (e *Ensemble) Start(id int64) {
 	if e.members[id] != nil {
 		e.tb.Fatalf("member %d runs already", id)
 	}
-	m := &fakeMember{ensemble: e, id: id, state: &member.State{
-		ID: id, PodUID: fmt.Sprintf("uid-%d", id), Phase: member.Running, Saved: true, List: member.FromVolume,
+	m := &fakeMember{ensemble: e, id: id, state: &agentapi.State{
+		ID: id, PodUID: fmt.Sprintf("uid-%d", id), Phase: agentapi.Running, Saved: true, List: agentapi.FromVolume,
 	}}
 	e.members[id] = m
 	e.tb.Logf("member %d starts at %s", id, e.Host(id))
@@ -165,7 +165,7 @@ func (e *Ensemble) changed(id int64, mode Mode) *fakeMember {
 
 // SetAgent changes what a member's agent tells; nil makes it answer with an
 // error.
-func (e *Ensemble) SetAgent(id int64, state *member.State) {
+func (e *Ensemble) SetAgent(id int64, state *agentapi.State) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.running(id).state = state
@@ -179,7 +179,7 @@ func (e *Ensemble) LoseAnswers(id int64, n int) {
 }
 
 // Agent returns what a member's agent tells.
-func (e *Ensemble) Agent(id int64) *member.State {
+func (e *Ensemble) Agent(id int64) *agentapi.State {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.running(id).state

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -126,7 +126,7 @@ func TestOnReconfig(t *testing.T) {
 	}
 }
 
-func agentSays(t *testing.T, e *zkclienttest.Ensemble, id int64) member.State {
+func agentSays(t *testing.T, e *zkclienttest.Ensemble, id int64) agentapi.State {
 	t.Helper()
 	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Get("http://" + e.AgentAddr(id) + "/state")
@@ -134,7 +134,7 @@ func agentSays(t *testing.T, e *zkclienttest.Ensemble, id int64) member.State {
 		t.Fatal(err)
 	}
 	defer response.Body.Close()
-	var state member.State
+	var state agentapi.State
 	if err := json.NewDecoder(response.Body).Decode(&state); err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +159,7 @@ func TestConfigVersion(t *testing.T) {
 	if got := agentSays(t, e, 1).ConfigVersion; got != second {
 		t.Errorf("in sync again: %q, want %q", got, second)
 	}
-	e.SetAgent(1, &member.State{ID: 1, ConfigVersion: "abc"})
+	e.SetAgent(1, &agentapi.State{ID: 1, ConfigVersion: "abc"})
 	if got := agentSays(t, e, 1).ConfigVersion; got != "abc" {
 		t.Errorf("what the test says is changed to %q", got)
 	}

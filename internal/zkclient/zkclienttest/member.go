@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
 
@@ -26,14 +26,14 @@ type fakeMember struct {
 	id       int64
 	mode     Mode
 	lies     Lies
-	state    *member.State
+	state    *agentapi.State
 	// losing is how many answers of the agent are still to be lost.
 	losing int
 	// committed is the version of the newest configuration on the disk; 0 if
 	// there is none.
 	committed uint64
 	// resolve answers DNS lookups; nil for an agent that does not report them.
-	resolve func(ordinal int32) member.Lookup
+	resolve func(ordinal int32) agentapi.Lookup
 
 	server *listener
 	tunnel listener
@@ -87,7 +87,7 @@ func (e *Ensemble) OpenTunnel(id int64, digest func() string, only bool) {
 		m.server.addr = net.JoinHostPort(e.Host(id), "12181") // stands for the Pod's loopback
 		m.restartServer(m.mode != Closed)
 	}
-	m.tunnel.addr = net.JoinHostPort(e.Host(id), strconv.Itoa(member.TunnelPort))
+	m.tunnel.addr = net.JoinHostPort(e.Host(id), strconv.Itoa(agentapi.TunnelPort))
 	m.tunnel.handle = func(conn net.Conn) {
 		tunnel.Serve(e.tb.Context(), conn, digest(), func(context.Context, tunnel.Purpose) (net.Conn, error) { return net.Dial("tcp", m.server.addr) })
 	}
@@ -117,12 +117,12 @@ func (m *fakeMember) restartServer(open bool) {
 }
 
 func (m *fakeMember) serveAgent(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == member.DNSPath {
+	if r.URL.Path == agentapi.DNSPath {
 		m.serveDNS(w, r)
 		return
 	}
 	state := m.agentState()
-	if state == nil || r.URL.Path != member.StatePath {
+	if state == nil || r.URL.Path != agentapi.StatePath {
 		http.Error(w, "no state", http.StatusServiceUnavailable)
 		return
 	}
@@ -131,7 +131,7 @@ func (m *fakeMember) serveAgent(w http.ResponseWriter, r *http.Request) {
 
 // agentState adds what the disk holds to what the test said, where it said
 // nothing else.
-func (m *fakeMember) agentState() *member.State {
+func (m *fakeMember) agentState() *agentapi.State {
 	m.ensemble.mu.Lock()
 	defer m.ensemble.mu.Unlock()
 	if m.losing > 0 {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/encryption"
-	"github.com/zkensemble/zookeeper-operator/internal/member"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -23,13 +23,13 @@ func TestWriteRecords(t *testing.T) {
 	e.Name, e.Namespace, e.UID = "zk", "default", "1c2d3e4f-0000-4000-8000-000000000001"
 	e.Spec.Version, e.Spec.Replicas, e.Spec.Storage.Log = "3.9.5", 1, &v1alpha1.Volume{}
 	e.Spec.Config = map[string]string{"preAllocSize": "4"}
-	life, err := member.ParseLife(os.Getenv("LIFE"))
+	life, err := agentapi.ParseLife(os.Getenv("LIFE"))
 	failOn(t, err)
 	in := workload.Input{Ensemble: e, Replicas: 1, Life: life}
 	list := workload.FormationMembership(in)
 	maps := map[string]*corev1.ConfigMap{
-		"config":    {Data: map[string]string{member.ZooCfg: workload.ConfigOf(e).Properties.Render()}},
-		"formation": workload.FormationRecord(e, member.FormationOpen, list),
+		"config":    {Data: map[string]string{agentapi.ZooCfg: workload.ConfigOf(e).Properties.Render()}},
+		"formation": workload.FormationRecord(e, agentapi.FormationOpen, list),
 	}
 	if life > 0 {
 		maps["formation"] = workload.LifeRecord(in, 0, "")
@@ -37,7 +37,7 @@ func TestWriteRecords(t *testing.T) {
 	if text := os.Getenv("COMMITTED"); text != "" {
 		committed, err := zkconfig.ParseMembership(text)
 		failOn(t, err)
-		maps["formation"] = workload.InLife(workload.FormationRecord(e, member.FormationClosed, list), life)
+		maps["formation"] = workload.InLife(workload.FormationRecord(e, agentapi.FormationClosed, list), life)
 		maps["members"] = workload.InLife(workload.MembersRecord(e, committed), life)
 	}
 	text, err := json.MarshalIndent(maps, "", "  ")
@@ -47,7 +47,7 @@ func TestWriteRecords(t *testing.T) {
 
 // TestWriteBackup does what kubectl zk backup does with the answer of an agent.
 func TestWriteBackup(t *testing.T) {
-	recipients, err := encryption.ParseRecipients(strings.Fields(os.Getenv("RECIPIENT")))
+	recipients, err := backupcrypto.ParseRecipients(strings.Fields(os.Getenv("RECIPIENT")))
 	failOn(t, err)
 	file, err := os.Create(os.Getenv("OUTPUT"))
 	failOn(t, err)

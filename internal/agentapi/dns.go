@@ -1,0 +1,81 @@
+package agentapi
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// DNSPath is where the agent, at [AgentPort], returns a [DNSReport] as JSON. Each
+// [DNSOrdinal] parameter names a Pod of the agent's own StatefulSet. Older agents return 404.
+const (
+	DNSPath    = "/dns"
+	DNSOrdinal = "ordinal"
+)
+
+// MaxVoters is the API's limit for spec.replicas. It bounds the ordinals of [DNSPath].
+const MaxVoters = 15
+
+// addressLimit is how many addresses of one name are taken from an agent.
+const addressLimit = 4
+
+// DNSReport says how the name servers of one Pod resolve other members.
+type DNSReport struct {
+	// PodUID is the Pod that answers.
+	PodUID  string   `json:"podUID"`
+	Lookups []Lookup `json:"lookups"`
+}
+
+// Lookup holds every answer for one member's name from the last few seconds. Name
+// server replicas have separate caches, so the answers can differ.
+type Lookup struct {
+	Ordinal   int32        `json:"ordinal"`
+	Name      string       `json:"name"`
+	Addresses []netip.Addr `json:"addresses,omitempty"`
+	// NotFound means that at least one answer had no address.
+	NotFound bool `json:"notFound,omitempty"`
+	// Error is why the latest queries got no answer at all.
+	Error string `json:"error,omitempty"`
+}
+
+// Mismatch returns "" if every answer was the given address. Otherwise it describes the
+// difference, as a phrase that follows the name of the member that did the lookup.
+func (l Lookup) Mismatch(want netip.Addr) string {
+	var wrong []string
+	for _, addr := range l.Addresses {
+		if addr != want {
+			wrong = append(wrong, addr.String())
+		}
+	}
+	switch {
+	case len(wrong) > 0:
+		return fmt.Sprintf("resolves %s to %s instead of %s", l.Name, strings.Join(wrong, " and "), want)
+	case l.Error != "":
+		return fmt.Sprintf("cannot resolve %s to %s: %s", l.Name, want, l.Error)
+	case l.NotFound || len(l.Addresses) == 0:
+		return fmt.Sprintf("resolves %s to no address instead of %s", l.Name, want)
+	default:
+		return ""
+	}
+}
+
+// ParseDNSReport reads an answer at [DNSPath]. Like [Parse], it bounds the content and
+// makes its text printable.
+func ParseDNSReport(answer []byte) (*DNSReport, error) {
+	var r DNSReport
+	if err := json.Unmarshal(answer, &r); err != nil {
+		return nil, err
+	}
+	r.PodUID, r.Lookups = Plain(r.PodUID), slices.Clone(r.Lookups[:min(len(r.Lookups), MaxVoters)])
+	for i := range r.Lookups {
+		l := &r.Lookups[i]
+		l.Name, l.Error = Plain(l.Name), Plain(l.Error)
+		l.Addresses = slices.Clone(l.Addresses[:min(len(l.Addresses), addressLimit)])
+		for j, addr := range l.Addresses {
+			l.Addresses[j] = addr.WithZone("")
+		}
+	}
+	return &r, nil
+}

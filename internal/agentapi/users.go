@@ -1,0 +1,38 @@
+package agentapi
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// CheckUser says why a server cannot be given a user of SASL, nil where it can. The name is the key
+// of a Secret. The error holds nothing of the password.
+func CheckUser(name, password string) error {
+	switch {
+	case name == Superuser:
+		return errors.New("ZooKeeper keeps this name for the super user; use another one")
+	case password == "":
+		return errors.New("the password is empty; give it one")
+	case strings.ContainsFunc(password, func(r rune) bool { return r > unicode.MaxASCII || unicode.IsControl(r) }):
+		return errors.New("the password has a line break, or another character that is not printable ASCII; take it out")
+	case strings.Contains(password, "${"):
+		return errors.New("Java reads ${ in a password as the beginning of a property; use another password") //nolint:staticcheck // A name.
+	}
+	return nil
+}
+
+// CredentialsHash tells one content of [SASLDir] from the next. Many may read it, so it is keyed with
+// the digest of the super user: nobody else can try passwords against it.
+func CredentialsHash(digest string, files map[string][]byte) string {
+	sum := hmac.New(sha256.New, []byte(strings.TrimSpace(digest)))
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		fmt.Fprintf(sum, "%s=%x\n", name, files[name])
+	}
+	return fmt.Sprintf("%.8x", sum.Sum(nil))
+}

@@ -1,0 +1,70 @@
+// Package backupcrypto encrypts backups with age. No error of it quotes a key: a private one may
+// have been given in the place of a public one.
+package backupcrypto
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"filippo.io/age"
+)
+
+// Ending is that of the name of an encrypted file.
+const Ending = ".age"
+
+// Recipients are the public keys to which a file is encrypted. The zero value encrypts nothing.
+type Recipients struct {
+	keys        []age.Recipient
+	fingerprint string
+}
+
+// ParseRecipients reads public keys. Its error follows the name of the flag or the field.
+func ParseRecipients[Key ~string](keys []Key) (Recipients, error) {
+	var r Recipients
+	lines := make([]string, len(keys))
+	for i, key := range keys {
+		parsed, err := age.ParseRecipients(strings.NewReader(string(key)))
+		if err != nil {
+			return Recipients{}, fmt.Errorf("number %d is no public key of age: it begins with age1, and age-keygen -y prints it", i+1)
+		}
+		r.keys, lines[i] = append(r.keys, parsed...), string(key)+"\n"
+		if _, err := r.Encrypt(io.Discard); err != nil {
+			return Recipients{}, fmt.Errorf("number %d cannot be used; replace it: %w", i+1, err)
+		}
+	}
+	if len(keys) > 0 {
+		slices.Sort(lines)
+		r.fingerprint = fmt.Sprintf("%.4x", sha256.Sum256([]byte(strings.Join(lines, ""))))
+	}
+	return r, nil
+}
+
+// Fingerprint is eight hexadecimal digits that tell one set of keys from another, "" for none. A
+// file of age does not tell to whom it is encrypted.
+func (r Recipients) Fingerprint() string { return r.fingerprint }
+
+// Encrypt returns a writer whose Close ends the encryption, and leaves the other writer open.
+func (r Recipients) Encrypt(to io.Writer) (io.WriteCloser, error) {
+	if len(r.keys) == 0 {
+		return unencrypted{to}, nil
+	}
+	return age.Encrypt(to, r.keys...)
+}
+
+type unencrypted struct{ io.Writer }
+
+// Close does nothing.
+func (unencrypted) Close() error { return nil }
+
+// ParseIdentities reads a file of private keys.
+func ParseIdentities(file io.Reader) ([]age.Identity, error) {
+	identities, err := age.ParseIdentities(file)
+	if err != nil { // which may quote a key
+		return nil, errors.New("no file of private keys as age-keygen writes it")
+	}
+	return identities, nil
+}

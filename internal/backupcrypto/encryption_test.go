@@ -1,0 +1,43 @@
+package backupcrypto_test
+
+import (
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+)
+
+// Public keys whose private ones nobody has kept.
+const (
+	first  = "age14693k0zrt2dea7m9kfkef0hqgz5r0575jddhpl9hd4ug29qapugse59twk"
+	second = "age1jrfrlud8c55qxtjfrpzejhearez8c93ad3fmjvlejanea9etvugsf6jztt"
+)
+
+// The fingerprint is in the names of stored objects, and the reference tells how to compute it.
+func TestAFingerprintIsOfTheSetOfKeys(t *testing.T) {
+	t.Parallel()
+	for keys, want := range map[string]string{"": "", first: "7a26d50c", first + " " + second: "df97a901", second + " " + first: "df97a901"} {
+		if r, err := backupcrypto.ParseRecipients(strings.Fields(keys)); err != nil || r.Fingerprint() != want {
+			t.Errorf("%q has %q, want %q: %v", keys, r.Fingerprint(), want, err)
+		}
+	}
+}
+
+func TestAWrongKeyIsNotQuoted(t *testing.T) {
+	t.Parallel()
+	private, err := age.GenerateHybridIdentity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct{ key, want string }{
+		"a private one":           {private.String(), "number 2 is no public key"},
+		"one that is cut off":     {second[:len(second)-1], "number 2 is no public key"},
+		"a kind that mixes badly": {private.Recipient().String(), "number 2 cannot be used"},
+	} {
+		if _, err := backupcrypto.ParseRecipients([]string{first, c.key}); err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), c.key) {
+			t.Errorf("%s: got %v, want %s", name, err, c.want)
+		}
+	}
+}

@@ -1,0 +1,200 @@
+// Package backupfile is the file in which the tree of an ensemble is kept: a tar archive with
+// the snapshot and the logs that lead to one transaction, below version-2, and a manifest.
+// A ZooKeeper server starts from what it is unpacked to.
+package backupfile
+
+import (
+	"archive/tar"
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Manifest is the first file of a backup.
+type Manifest struct {
+	// Format is that of the archive, which is read only if it is known.
+	Format int `json:"format"`
+	// Zxid is the last transaction that the backup holds.
+	Zxid zkfiles.Zxid `json:"zxid"`
+	// Time is when it was the last one, by the clock of the member.
+	Time time.Time `json:"time"`
+	// Member is the host name of the member whose files these are.
+	Member string `json:"member"`
+	// Version is the ZooKeeper version of its server, "" where that gave no answer.
+	Version string `json:"version,omitempty"`
+	// Uncommitted says that no quorum vouched for the last transactions.
+	Uncommitted bool `json:"uncommitted,omitempty"`
+	// Damage is what kept later transactions from being read, "" where there were none.
+	Damage string `json:"damage,omitempty"`
+	// Files are the names of the others below version-2.
+	Files []string `json:"files"`
+}
+
+const (
+	format       = 1
+	manifestName = "backup.json"
+	folder       = "version-2/"
+	// manifestLimit is more than a manifest with all files of a server has.
+	manifestLimit = 1 << 20
+)
+
+// Write writes the files of a cut as a backup. Format, Zxid and Files of the manifest
+// follow from the cut. Output that was written before an error is no backup, and is not
+// read as one.
+func Write(w io.Writer, m Manifest, cut *zkfiles.Cut) error {
+	m.Format, m.Zxid, m.Files = format, cut.At, nil
+	sizes := map[string]int64{}
+	for _, file := range append([]zkfiles.File{cut.Base}, cut.Logs...) {
+		m.Files, sizes[file.String()] = append(m.Files, file.String()), file.Size
+	}
+	text, err := json.MarshalIndent(m, "", "  ")
+	if err != nil {
+		return err
+	}
+	archive := tar.NewWriter(w)
+	begin := func(name string, size int64) error {
+		return archive.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: name, Size: size, Mode: 0o600, ModTime: m.Time})
+	}
+	if err := begin(manifestName, int64(len(text))); err != nil {
+		return err
+	}
+	if _, err := archive.Write(text); err != nil {
+		return err
+	}
+	err = cut.Write(func(name string) (io.WriteCloser, error) {
+		return entry{archive}, begin(folder+name, sizes[name])
+	})
+	if err != nil {
+		return err
+	}
+	return archive.Close()
+}
+
+// entry is a file of an archive that is being written.
+type entry struct{ *tar.Writer }
+
+// Close ends the file, which fails unless all of it was written.
+func (e entry) Close() error { return e.Flush() }
+
+// Peek returns the manifest of a backup, which is still to be read.
+func Peek(r *bufio.Reader) (Manifest, error) {
+	begin, err := r.Peek(r.Size())
+	if err != nil && !errors.Is(err, io.EOF) {
+		return Manifest{}, err
+	}
+	return readManifest(tar.NewReader(bytes.NewReader(begin)))
+}
+
+// Read reads a backup to its end. The files are not looked into; their names are those of
+// logs and snapshots.
+func Read(r io.Reader, create func(name string) (io.WriteCloser, error)) (Manifest, error) {
+	archive := tar.NewReader(r)
+	m, err := readManifest(archive)
+	if err != nil {
+		return m, err
+	}
+	missing := slices.Clone(m.Files)
+	for {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return m, damaged(err)
+		}
+		name := strings.TrimPrefix(header.Name, folder)
+		at := slices.Index(missing, name)
+		if _, known := zkfiles.ParseName(name); !known || at < 0 || header.Typeflag != tar.TypeReg {
+			return m, fmt.Errorf("the backup holds %q, which is none of its files", header.Name)
+		}
+		missing = slices.Delete(missing, at, at+1)
+		file, err := create(name)
+		if err != nil {
+			return m, err
+		}
+		_, err = io.CopyN(file, archive, header.Size)
+		if err = errors.Join(err, file.Close()); err != nil {
+			return m, damaged(err)
+		}
+	}
+	if len(missing) > 0 {
+		return m, damaged(fmt.Errorf("%s is missing: %w", missing[0], io.ErrUnexpectedEOF))
+	}
+	_, err = io.Copy(io.Discard, r) // what a compression has behind the archive, such as its checksum
+	return m, damaged(err)
+}
+
+func readManifest(archive *tar.Reader) (Manifest, error) {
+	var m Manifest
+	header, err := archive.Next()
+	if err != nil || header.Name != manifestName {
+		return m, errors.Join(fmt.Errorf("this is no backup of kubectl zk: it does not begin with %s", manifestName), err)
+	}
+	if err := json.NewDecoder(io.LimitReader(archive, manifestLimit)).Decode(&m); err != nil {
+		return m, damaged(err)
+	}
+	if m.Format != format {
+		return m, fmt.Errorf("the backup has the format %d, which a newer kubectl zk wrote; this one knows %d", m.Format, format)
+	}
+	return m, nil
+}
+
+// damaged tells that a backup ends too early, where that is so.
+func damaged(err error) error {
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return fmt.Errorf("the backup is not whole: %w", err)
+	}
+	return err
+}
+
+// Point is a state among those that a backup holds: a transaction, or the last one until a
+// time. The zero value is the last of all.
+type Point struct {
+	Zxid zkfiles.Zxid
+	Time time.Time
+}
+
+// ParsePoint reads a zxid such as 0x500000007, a time such as 2026-11-26T14:02:11Z, or
+// nothing.
+func ParsePoint(text string) (Point, error) {
+	if text == "" {
+		return Point{}, nil
+	}
+	if zxid, err := zkfiles.ParseZxid(text); err == nil && zxid > 0 {
+		return Point{Zxid: zxid}, nil
+	}
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return Point{}, fmt.Errorf("%q is neither a zxid such as 0x500000007 nor a time such as 2026-11-26T14:02:11Z", text)
+	}
+	return Point{Time: at}, nil
+}
+
+// In returns the transaction that a point is in a backup with the given logs.
+func (p Point) In(m Manifest, logs fs.FS) (zkfiles.Zxid, error) {
+	switch {
+	case p.Zxid > m.Zxid:
+		return 0, fmt.Errorf("the backup ends with %s, before %s", m.Zxid, p.Zxid)
+	case p.Zxid > 0:
+		return p.Zxid, nil
+	case p.Time.IsZero():
+		return m.Zxid, nil
+	case !m.Time.IsZero() && p.Time.After(m.Time):
+		return 0, fmt.Errorf("the backup ends at %s, before %s: leave the time out to take all of it, or take a later backup",
+			m.Time.UTC().Format(time.RFC3339), p.Time.UTC().Format(time.RFC3339))
+	}
+	zxid, found, err := zkfiles.LastUntil(logs, p.Time)
+	if err == nil && !found {
+		err = fmt.Errorf("the backup has no transaction until %s: it begins later", p.Time.Format(time.RFC3339))
+	}
+	return zxid, err
+}
