@@ -157,6 +157,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/api
             - sigs.k8s.io/controller-runtime/pkg/client
             - sigs.k8s.io/controller-runtime/pkg/envtest
+            - github.com/zkensemble/zookeeper-operator/internal/testing
         member:
           list-mode: strict
           files: ["**/internal/agentapi/*.go", "!$test"]
@@ -194,6 +195,7 @@ linters:
           allow:
             - github.com/zkensemble/zookeeper-operator/api
             - github.com/zkensemble/zookeeper-operator/internal/drift
+            - github.com/zkensemble/zookeeper-operator/internal/testing
         ensemble:
           list-mode: lax
           files: ["**/controllers/ensemble/*.go", "!**/controllers/ensemble/forecast_test.go"]
@@ -207,11 +209,10 @@ linters:
             - github.com/zkensemble/zookeeper-operator/controllers/archiver
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube
-            - github.com/zkensemble/zookeeper-operator/internal/testing/certs
             - github.com/zkensemble/zookeeper-operator/internal/drift
-            - github.com/zkensemble/zookeeper-operator/internal/testing/golden
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
+            - github.com/zkensemble/zookeeper-operator/internal/testing
         kinds:
           list-mode: lax
           files: ["**/controllers/**", "!**/controllers/ensemble/**", "!**/controllers/*.go", "!**/controllers/plan/**", "!**/controllers/workload/**"]
@@ -236,6 +237,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
+            - github.com/zkensemble/zookeeper-operator/internal/testing
         client:
           list-mode: lax
           files: ["**/*.go", "!**/internal/zkclient/*.go", "!**/e2e/**", "!$test"]
@@ -253,15 +255,14 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agent
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
-            - github.com/zkensemble/zookeeper-operator/internal/testing/certs
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
-            - github.com/zkensemble/zookeeper-operator/internal/testing/zkserver
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/zkfiles
+            - github.com/zkensemble/zookeeper-operator/internal/testing
         archiver:
           list-mode: lax
           files: ["**/internal/archive/**", "**/cmd/zookeeper-archiver/**"]
@@ -301,13 +302,12 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/backupcrypto
-            - github.com/zkensemble/zookeeper-operator/internal/testing/golden
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
-            - github.com/zkensemble/zookeeper-operator/internal/testing/doccommands
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/subtree
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
+            - github.com/zkensemble/zookeeper-operator/internal/testing
         e2e:
           list-mode: lax
           # The benchmarks compare, and prove nothing.
@@ -320,8 +320,12 @@ linters:
             - github.com/zkensemble/zookeeper-operator/zkconfig
             - github.com/zkensemble/zookeeper-operator/e2e
             - github.com/zkensemble/zookeeper-operator/internal/releases
-            - github.com/zkensemble/zookeeper-operator/internal/testing/certs
-            - github.com/zkensemble/zookeeper-operator/internal/testing/doccommands
+            - github.com/zkensemble/zookeeper-operator/internal/testing
+        helpers:
+          list-mode: lax
+          files: ["**/*.go", "!$test", "!**/e2e/**", "!**/internal/testing/**", "!**/*test/*.go"]
+          deny:
+            - {pkg: github.com/zkensemble/zookeeper-operator/internal/testing, desc: only tests import test helpers}
         unit:
           list-mode: lax
           files: ["$test", "!**/e2e/**"]
