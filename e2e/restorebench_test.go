@@ -24,7 +24,7 @@ import (
 )
 
 // A benchmark, and no promise: it is declared only where ZK_ARCHIVE_MB is the size of a tree.
-// docs/benchmarks/archive.md has what it measured.
+// docs/benchmarks.md has what it measured.
 var _ = Describe("The time of a restore", Serial, Label("bench"), func() {
 	megabytes := setting("ZK_ARCHIVE_MB", "0", strconv.Atoi)
 	if megabytes == 0 {

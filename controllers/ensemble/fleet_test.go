@@ -27,7 +27,7 @@ var (
 )
 
 // BenchmarkFleet measures one operator with 10, 100 and 1,000 ensembles of three, each in a
-// namespace of its own. docs/benchmarks/fleet.md explains the columns. It keeps all ensembles of
+// namespace of its own. docs/benchmarks.md has the results. It keeps all ensembles of
 // the API server, so no test may run before it.
 func BenchmarkFleet(b *testing.B) {
 	f, program := &fleet{TB: b}, buildOperator(b)

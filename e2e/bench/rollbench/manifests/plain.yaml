@@ -1,7 +1,7 @@
 # ZooKeeper as in the Kubernetes tutorial (Running ZooKeeper, A Distributed
 # System Coordinator): two Services, a disruption budget, and a StatefulSet with
 # ordered Pods, the default rolling update and a probe that asks ruok. What
-# differs from the tutorial is told in docs/benchmarks/rolling.md.
+# differs from the tutorial is described in docs/benchmarks.md.
 apiVersion: v1
 kind: Service
 metadata:
