@@ -76,7 +76,6 @@ func (d *desk) keeps(pods *podsOf, saved []byte) (received *bytes.Buffer) {
 }
 
 func TestBackup(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	pods, saved, folder := d.reaches(), archive(t), t.TempDir()
 	d.keeps(pods, saved)
@@ -153,7 +152,6 @@ func (d *desk) keepsHalf(pods *podsOf, saved []byte) {
 }
 
 func TestRestore(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	pods, saved := d.reaches(), archive(t)
 	received := d.keeps(pods, saved)

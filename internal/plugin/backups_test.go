@@ -25,7 +25,6 @@ type onePod struct {
 func (p onePod) forward(context.Context, client.ObjectKey, int32) (string, error) { return p.addr, nil }
 
 func TestBackupsAreThoseThatTheArchiverTells(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	e := d.ensembleOf("zk")
 	refused := func(words string) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -40,7 +38,6 @@ func onBothScreens(t *testing.T, test func(*testing.T, *desk)) {
 	t.Helper()
 	for name, width := range map[string]int{"pipe": 0, "terminal": standardWidth} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			d := newDesk(t)
 			d.width, d.plain = width, true
 			test(t, d)
@@ -50,27 +47,7 @@ func onBothScreens(t *testing.T, test func(*testing.T, *desk)) {
 
 func newDesk(t *testing.T) *desk {
 	t.Helper()
-	env := &envtest.Environment{
-		CRDDirectoryPaths: []string{filepath.Join("..", "..", "charts", "zookeeper-operator", "files", "crds")}, ErrorIfCRDPathMissing: true,
-	}
-	config, err := env.Start()
-	if err != nil {
-		t.Fatalf("start the API server (is KUBEBUILDER_ASSETS set?): %v", err)
-	}
-	t.Cleanup(func() {
-		if err := env.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
-	scheme, err := newScheme()
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, err := client.New(config, client.Options{Scheme: scheme})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &desk{T: t, cluster: &cluster{Client: c, namespace: "default"}, now: time.Now()}
+	return &desk{T: t, cluster: &cluster{Client: useAPIServer(t), namespace: "default"}, now: time.Now()}
 }
 
 // types runs a command as a person types it, who answers what is asked.
@@ -185,7 +162,6 @@ func (d *desk) waits(e *v1alpha1.ZooKeeperEnsemble, reason, message string, sile
 
 // What a person sees of ensembles that are well and of one that is not.
 func TestCommandsOnACluster(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	if got := d.types("", "status"); got.code != exitOK || !strings.Contains(got.err, "There is no ZooKeeperEnsemble in the namespace default.") {
 		t.Errorf("without any ensemble: %+v", got)
@@ -222,7 +198,6 @@ func TestCommandsOnACluster(t *testing.T) {
 		"explain-reason":  {"explain VolumesTerminating", exitOK},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			d.shows(t, name, c.line, c.code)
 		})
 	}
@@ -243,10 +218,9 @@ func TestCommandsOnACluster(t *testing.T) {
 }
 
 func TestStatusForScripts(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	zk := d.ensembleOf("zk")
-	d.must(d.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "other"}}))
+	d.must(client.IgnoreAlreadyExists(d.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "other"}})))
 	d.must(d.Create(t.Context(), &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: "theirs"}, Spec: zk.Spec}))
 	if here, all := d.types("", "status"), d.types("", "status -A"); strings.Contains(here.out, "theirs") || !regexp.MustCompile(`(?s)default +zk.*other +theirs`).MatchString(all.out) {
 		t.Errorf("here: %+v\nin all namespaces: %+v", here, all)
@@ -262,7 +236,6 @@ func TestStatusForScripts(t *testing.T) {
 // Where the operator builds other templates than this program, a change that leaves the
 // members' Pods alone is not told as a restart of them all.
 func TestAnOperatorOfAnotherVersion(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	set := &appsv1.StatefulSet{}
 	d.must(d.Get(t.Context(), client.ObjectKeyFromObject(d.ensembleOf("zk")), set))
@@ -276,7 +249,6 @@ func TestAnOperatorOfAnotherVersion(t *testing.T) {
 
 // The life is in the template and not in the specification. It makes the operator no other version.
 func TestAPlanInALaterLife(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	objects, err := workload.Build(workload.Input{Ensemble: d.ensembleOf("zk"), Replicas: 3, AgentImage: "agent", Life: 7, Defaults: workload.AllDefaults()})
 	d.must(err)
@@ -339,7 +311,6 @@ func TestThePageShowsWhatCommandsPrint(t *testing.T) {
 // Every steering command changes one field, says so, and asks first where clients lose
 // something.
 func TestSteering(t *testing.T) {
-	t.Parallel()
 	onBothScreens(t, testSteering)
 }
 

@@ -7,7 +7,6 @@ import (
 )
 
 func TestKubectlCompletes(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	d.ensembleOf("zk")
 	for typed, want := range map[string]string{"status z": "zk", "explain tick": "tickTime", "appr": "approve"} {

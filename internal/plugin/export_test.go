@@ -14,7 +14,6 @@ import (
 )
 
 func TestExportDiffAndImport(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	d.keeps(d.reaches(), archive(t))
 	exported := d.types("", "export zk --path /first")
@@ -52,7 +51,6 @@ func TestExportDiffAndImport(t *testing.T) {
 }
 
 func TestAnEncryptedBackup(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	d.keeps(d.reaches(), archive(t))
 	d.now = time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)

@@ -45,7 +45,6 @@ func (d *desk) answersRestore(line string, operator func(*v1alpha1.ZooKeeperRest
 }
 
 func TestRestoreInPlace(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	pods, saved := d.reaches(), archive(t)
 	received := d.keeps(pods, saved)
@@ -111,7 +110,6 @@ func TestRestoreInPlace(t *testing.T) {
 }
 
 func TestARestoreOfTheArchiveNamesItsIdentity(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	e := d.ensembleOf("zk")
 	e.Spec.Backup = &v1alpha1.Backup{Store: v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "nfs"}}}

@@ -117,7 +117,6 @@ func measured(ordinal int, n int64) string {
 
 // What a person sees who asks the members themselves.
 func TestCommandsOnMembers(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	pods := d.reaches()
 	pods.logged = map[string]string{
@@ -130,7 +129,6 @@ func TestCommandsOnMembers(t *testing.T) {
 		"mntr": "mntr zk ver", "srvr": "srvr zk", "ruok": "ruok zk", "isro-json": "isro zk -o json", "logs": "logs zk",
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			d.shows(t, name, line, exitOK)
 		})
 	}
@@ -146,7 +144,6 @@ func TestCommandsOnMembers(t *testing.T) {
 // The rates are those of the time between two looks, and a member that gives no answer hides
 // none of the others.
 func TestTop(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	pods := d.reaches()
 	looks := 0
@@ -186,7 +183,6 @@ func TestTopTellsASmallTreeInKiB(t *testing.T) {
 
 // A bundle has everything that a bug report needs, and nothing that is secret.
 func TestBundle(t *testing.T) {
-	t.Parallel()
 	onBothScreens(t, testBundle)
 }
 
@@ -276,7 +272,6 @@ func TestTextsWithoutSecrets(t *testing.T) {
 // A followed log goes on with the container that comes after a restart, and tells no line
 // twice.
 func TestAFollowedLogOutlivesItsContainer(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	pods := d.reaches()
 	pods.logged = map[string]string{"zk-0": "2026-12-20T10:00:00.1Z first\n2026-12-20T10:00:00.2Z ends\n", "zk-1": "", "zk-2": ""}
@@ -305,7 +300,6 @@ func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
 // What is missing without which no ensemble is looked after is a finding, and what else is
 // unwise is told.
 func TestCheckInstall(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	if got := d.types("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "FAILED   there is none: install the chart") ||
 		!strings.Contains(got.out, "no default StorageClass") || !strings.Contains(got.out, "0 nodes take Pods") {
@@ -469,7 +463,6 @@ func TestConvertRefusesWhatItCannotCount(t *testing.T) {
 
 // The status may be old. A member that it calls serving, and that does not answer, is a finding.
 func TestVerboseStatusAsksTheMembers(t *testing.T) {
-	t.Parallel()
 	onBothScreens(t, testVerboseStatusAsksTheMembers)
 }
 

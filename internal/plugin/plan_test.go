@@ -11,7 +11,6 @@ import (
 )
 
 func TestPlanAsksTheStorageClassAboutLargerVolumes(t *testing.T) {
-	t.Parallel()
 	d := newDesk(t)
 	e := d.ensembleOf("zk")
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: "example.com/disks"}

@@ -8,7 +8,6 @@ import (
 )
 
 func TestVersion(t *testing.T) {
-	t.Parallel()
 	onBothScreens(t, testVersion)
 }
 
