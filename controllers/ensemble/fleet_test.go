@@ -30,6 +30,7 @@ var (
 // namespace of its own. docs/benchmarks.md has the results. It keeps all ensembles of
 // the API server, so no test may run before it.
 func BenchmarkFleet(b *testing.B) {
+	needAPIServer(b)
 	f, program := &fleet{TB: b}, buildOperator(b)
 	fmt.Fprintln(os.Stdout, "| operator | ensembles | all true again | watched | writes | passes/s | CPU a pass | memory | at most | open files |"+
 		" a change | a lost leader | a change beside hung members |")

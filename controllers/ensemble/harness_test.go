@@ -3,6 +3,7 @@ package ensemble
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,6 +56,7 @@ func newHarness(tb testing.TB) *harness {
 
 func newIdleHarness(tb testing.TB) *harness {
 	tb.Helper()
+	needAPIServer(tb)
 	c, err := client.New(apiServer, client.Options{Scheme: testScheme})
 	if err != nil {
 		tb.Fatal(err)
@@ -245,12 +247,46 @@ func (h *harness) dump() string {
 	return b.String()
 }
 
-// untouched makes sure that no Pod was replaced.
+// untouched checks that the same Pods exist as before, and that none of them began to terminate.
 func (h *harness) untouched(before map[string]*corev1.Pod) {
 	h.Helper()
-	for name, pod := range h.pods() {
-		if before[name] == nil || before[name].UID != pod.UID {
-			h.Errorf("%s must not be replaced", name)
+	for _, change := range podChanges(before, h.pods()) {
+		h.Errorf("the Pods must stay as they are, but %s", change)
+	}
+}
+
+// podChanges describes each Pod that was created, replaced or deleted between two listings.
+func podChanges(before, after map[string]*corev1.Pod) []string {
+	var changes []string
+	for name, was := range before {
+		switch is := after[name]; {
+		case is == nil:
+			changes = append(changes, name+" is missing")
+		case is.UID != was.UID:
+			changes = append(changes, name+" was replaced")
+		case is.DeletionTimestamp != nil && was.DeletionTimestamp == nil:
+			changes = append(changes, name+" is terminating")
 		}
+	}
+	for name := range after {
+		if before[name] == nil {
+			changes = append(changes, name+" is new")
+		}
+	}
+	slices.Sort(changes)
+	return changes
+}
+
+func TestPodChanges(t *testing.T) {
+	t.Parallel()
+	running := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "1"}}
+	terminating := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "1", DeletionTimestamp: new(metav1.Now())}}
+	other := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "2"}}
+	got := podChanges(
+		map[string]*corev1.Pod{"a": running, "b": terminating, "c": running, "d": running, "e": running},
+		map[string]*corev1.Pod{"a": running, "b": terminating, "d": other, "e": terminating, "f": running},
+	)
+	if want := []string{"c is missing", "d was replaced", "e is terminating", "f is new"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -64,10 +64,6 @@ var (
 	errDead  = errors.New("the operator is dead")
 )
 
-func (f faults) String() string {
-	return fmt.Sprintf("write %d of every %d fails, deadly: %t", f.at, f.every, f.deadly)
-}
-
 // errPolicy is why a write is permanently refused.
 var errPolicy = errors.New("the policy of the house forbids it")
 

@@ -25,6 +25,7 @@ func TestTheControllerOfStatefulSets(t *testing.T) {
 	if program == "" {
 		t.Skip("starts a real controller manager: set KUBE_CONTROLLER_MANAGER to what hack/lib/binaries.sh kube-controller-manager prints")
 	}
+	needAPIServer(t) // for the version of Kubernetes
 	for name, gates := range map[string]string{
 		"as it is":                       "MaxUnavailableStatefulSet=false",
 		"with MaxUnavailableStatefulSet": "MaxUnavailableStatefulSet=true",

@@ -1,6 +1,7 @@
 package ensemble
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -41,8 +42,30 @@ const spacing = 10
 // scenario is run that often, so that there is a death after every write.
 const lifetime = 4
 
-// run runs a scenario in all ways.
-func (s scenario) run(t *testing.T) {
+// faultMode is one way to disturb a scenario.
+type faultMode struct {
+	name   string
+	faults faults
+	stale  *rand.Rand // makes the cache lag behind, unless it is nil
+}
+
+// faultModes are all ways to disturb a scenario.
+func faultModes() []faultMode {
+	var modes []faultMode
+	for k := range spacing {
+		modes = append(modes, faultMode{name: fmt.Sprintf("failed write %d", k), faults: faults{at: k, every: spacing}})
+	}
+	for k := range lifetime {
+		modes = append(modes, faultMode{name: fmt.Sprintf("crash after write %d", k), faults: faults{at: k, every: lifetime, deadly: true}})
+	}
+	for seed := range uint64(staleRuns) {
+		modes = append(modes, faultMode{name: fmt.Sprintf("stale cache %d", seed), stale: rand.New(rand.NewPCG(seed, 0))})
+	}
+	return modes
+}
+
+// run runs a scenario without faults and then in each of the modes, as subtests that share one ensemble.
+func (s scenario) run(t *testing.T, modes []faultMode) {
 	t.Helper()
 	h := newSteppedHarness(t)
 	e := h.ensemble(s.replicas, func(e *v1alpha1.ZooKeeperEnsemble) {
@@ -51,44 +74,54 @@ func (s scenario) run(t *testing.T) {
 		}
 	})
 	h.awaitSettled(e)
-	elections := h.invariants.elections
-	writes := s.once(h, e, faults{})
-	if got := h.invariants.elections - elections; s.elections >= 0 && got != s.elections {
-		t.Errorf("another member led %d times, and should %d times", got, s.elections)
-	}
-	for k := range spacing {
-		s.once(h, e, faults{at: k, every: spacing})
-	}
-	for k := range lifetime {
-		s.once(h, e, faults{at: k, every: lifetime, deadly: true})
-	}
-	for seed := range uint64(staleRuns) {
-		if t.Failed() {
-			return
+	h.subtest(t, "no faults", func() {
+		elections := h.invariants.elections
+		s.once(h, e, faultMode{})
+		if got := h.invariants.elections - elections; s.elections >= 0 && got != s.elections {
+			h.Errorf("another member led %d times, and should %d times", got, s.elections)
 		}
-		h.phase = fmt.Sprintf("stale %d", seed)
-		h.operators[0].cache.lag(rand.New(rand.NewPCG(seed, 0)))
-		s.cycle(h, e)
-		h.awaitSettled(e) // a cycle may return before the operator has taken a turn
-		h.operators[0].cache.lag(nil)
-		h.awaitSettled(e)
+	})
+	for _, mode := range modes {
+		h.subtest(t, mode.name, func() { s.once(h, e, mode) })
 	}
-	t.Logf("%s: %d writes", s.name, writes)
 }
 
-// once runs a scenario with some writes failing, and returns how many were made.
-func (s scenario) once(h *harness, e *v1alpha1.ZooKeeperEnsemble, how faults) int {
-	h.Helper()
-	f := h.operators[0].faults
-	*f = how
-	if h.phase = how.String(); h.Failed() {
-		return 0
+// subtest runs do as a subtest of t, to which the harness reports meanwhile. After a failure
+// the state of the ensemble is unknown, so no further subtest runs.
+func (h *harness) subtest(t *testing.T, name string, do func()) {
+	t.Helper()
+	if t.Failed() {
+		return
 	}
+	t.Run(name, func(sub *testing.T) {
+		h.TB, h.phase = subtestOf{sub, t}, name
+		defer func() { h.TB = t }()
+		do()
+	})
+}
+
+// subtestOf is a subtest with the context of its parent, which the fake servers keep using.
+type subtestOf struct {
+	*testing.T
+	parent *testing.T
+}
+
+func (s subtestOf) Context() context.Context { return s.parent.Context() }
+
+// once runs a scenario in one mode.
+func (s scenario) once(h *harness, e *v1alpha1.ZooKeeperEnsemble, mode faultMode) {
+	h.Helper()
+	o := h.operators[0]
+	*o.faults = mode.faults
+	o.cache.lag(mode.stale)
 	s.cycle(h, e)
-	h.awaitSettled(e)
-	writes := len(f.done)
-	*f = faults{}
-	return writes
+	h.awaitSettled(e) // a cycle may return before the operator has taken a turn
+	h.Logf("%d writes", len(o.faults.done))
+	*o.faults = faults{}
+	if mode.stale != nil {
+		o.cache.lag(nil)
+		h.awaitSettled(e)
+	}
 }
 
 // awaitSettled waits until the ensemble is Ready and nothing is written any more, and

@@ -15,9 +15,10 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// scenarios are run in every way by [TestScenarios].
+// scenarios are run by [TestScenarios].
 var scenarios = []scenario{
 	{name: "formed on blank volumes", replicas: 3, elections: -1, cycle: formed},
 	{name: "scaled before it was ever Ready", replicas: 3, elections: -1, cycle: scaledWhileForming},
@@ -72,12 +73,18 @@ var scenarios = []scenario{
 
 // Every write may fail, the operator may die after every write, and its cache
 // may lag behind: each scenario comes to the same end and breaks no rule.
+//
+// By default the scenarios take turns with the fault modes, one each. ZK_TEST_EXHAUSTIVE=1 runs each in all modes.
 func TestScenarios(t *testing.T) {
 	t.Parallel()
-	for _, s := range scenarios {
+	for i, s := range scenarios {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			s.run(t)
+			modes := faultModes()
+			if !prereq.Exhaustive() {
+				modes = []faultMode{modes[i%len(modes)]}
+			}
+			s.run(t, modes)
 		})
 	}
 }

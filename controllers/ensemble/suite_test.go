@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -17,6 +18,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -29,10 +31,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube/kubetest"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // apiServer is a real API server with etcd, shared by all tests; each test has
-// a namespace of its own.
+// a namespace of its own. [needAPIServer] sets this variable and the next four.
 var apiServer *rest.Config
 
 // asOperator reaches that API server with the permissions that the chart grants.
@@ -69,24 +72,31 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 	}
-	os.Exit(withAPIServer(m.Run))
-}
-
-func withAPIServer(run func() int) int {
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		fmt.Fprintln(os.Stderr, "KUBEBUILDER_ASSETS is not set: run the tests with 'make unit', or set it to what hack/lib/envtest-assets.sh prints")
-		return 1
-	}
 	log.SetLogger(zap.New(zap.WriteTo(io.Discard)))
 	if verbose() {
 		log.SetLogger(zap.New(zap.UseDevMode(true), zap.WriteTo(os.Stderr)))
 	}
-	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
-		if err := add(testScheme); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
-		}
+	utilruntime.Must(clientgoscheme.AddToScheme(testScheme))
+	utilruntime.Must(v1alpha1.AddToScheme(testScheme))
+	defer func() { stopAPIServer() }()
+	m.Run()
+}
+
+// needAPIServer starts the shared API server unless it runs already. It ends a test that cannot have one.
+func needAPIServer(tb testing.TB) {
+	tb.Helper()
+	prereq.Envtest(tb)
+	if err := startAPIServerOnce(); err != nil {
+		tb.Fatal(err)
 	}
+}
+
+var (
+	startAPIServerOnce = sync.OnceValue(startAPIServer)
+	stopAPIServer      = func() {}
+)
+
+func startAPIServer() error {
 	env := &envtest.Environment{
 		CRDDirectoryPaths:     []string{filepath.Join("..", "..", "charts", "zookeeper-operator", "files", "crds")},
 		ErrorIfCRDPathMissing: true,
@@ -98,31 +108,28 @@ func withAPIServer(run func() int) int {
 	kubetest.EnforceOwnerReferences(env)
 	var err error
 	if apiServer, err = env.Start(); err != nil {
-		fmt.Fprintln(os.Stderr, "starting the API server:", err)
-		return 1
+		return fmt.Errorf("start the API server: %w", err)
 	}
-	defer func() {
+	ctx, cancel := context.WithCancel(ctrl.SetupSignalHandler())
+	stopAPIServer = func() {
+		cancel()
 		if err := env.Stop(); err != nil {
 			fmt.Fprintln(os.Stderr, "stopping the API server:", err)
 		}
-	}()
+	}
 	kubeconfig = env.KubeConfig
 	apiServer.QPS, apiServer.Burst = -1, -1
 	debug.SetGCPercent(400) // many small harnesses make much garbage
-	ctx, cancel := context.WithCancel(ctrl.SetupSignalHandler())
-	defer cancel()
 	if asOperator, err = kubetest.Operator(ctx, apiServer, "operator", "certManager.enabled=true"); err == nil {
 		kubernetes, err = kube.ServerVersion(asOperator)
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "connecting as the operator:", err)
-		return 1
+		return fmt.Errorf("connect as the operator: %w", err)
 	}
 	if err := fillCache(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "watching the API server:", err)
-		return 1
+		return fmt.Errorf("watch the API server: %w", err)
 	}
-	return run()
+	return nil
 }
 
 // fillCache fills the cache and keeps it up to date.
