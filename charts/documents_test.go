@@ -205,14 +205,13 @@ func TestDocumentsNameTheServersOfTheTests(t *testing.T) {
 	}
 }
 
-// documents are the pages of the project by their paths. Decisions keep the words
-// of their time.
+// documents are the pages of the project by their paths.
 func documents(t *testing.T) map[string]string {
 	t.Helper()
 	return textsOf(t, ".md")
 }
 
-// textsOf returns the files of the project whose names have an ending, but for decisions.
+// textsOf returns the files of the project whose names have an ending.
 func textsOf(t *testing.T, ending string) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
@@ -220,7 +219,7 @@ func textsOf(t *testing.T, ending string) map[string]string {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && (entry.Name() == "decisions" || len(entry.Name()) > 2 && entry.Name()[0] == '.'):
+		case entry.IsDir() && len(entry.Name()) > 2 && entry.Name()[0] == '.':
 			return fs.SkipDir
 		case !strings.HasSuffix(path, ending):
 			return nil

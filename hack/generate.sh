@@ -9,7 +9,7 @@ log "generating deep copies and the CRD"
 "$controller_gen" object paths=./api/...
 go generate ./hack/gendocs # the CRD takes the rules for spec.config from it
 "$controller_gen" crd paths=./api/... output:crd:dir=charts/zookeeper-operator/files/crds
-# No marker reaches the values of a map of strings. Why they get this schema: docs/decisions/0052.
+# No marker reaches the values of a map of strings. Why they get this schema: docs/design/api.md.
 # The API server takes == between types for too costly.
 sed -i -E '/^ {14}config:$/,/type: string$/ s/^( +)type: string$/\1x-kubernetes-int-or-string: true\
 \1x-kubernetes-validations:\

@@ -40,8 +40,8 @@ type Call struct {
 // Place is the page and the line.
 func (c Command) Place() string { return fmt.Sprintf("%s:%d", c.Page, c.Line) }
 
-// All returns the commands of all pages below a folder. Decisions and the changelog keep
-// the commands of their time, and are left out.
+// All returns the commands of all pages below a folder. The changelog keeps
+// the commands of its time, and is left out.
 func All(root string) ([]Command, error) {
 	var all []Command
 	tree := os.DirFS(root)
@@ -49,7 +49,7 @@ func All(root string) ([]Command, error) {
 		switch {
 		case err != nil:
 			return err
-		case slices.Contains([]string{".git", "artifacts", "dist", "docs/decisions"}, name) && entry.IsDir():
+		case slices.Contains([]string{".git", "artifacts", "dist"}, name) && entry.IsDir():
 			return fs.SkipDir
 		case path.Ext(name) != ".md" || name == "CHANGELOG.md":
 			return nil
