@@ -24,7 +24,7 @@ var fourLetterWords = []struct{ word, short, long string }{
 	{"isro", "Ask all members whether they take writes", "Ask all members whether they take writes: rw, or ro for one that only reads."},
 }
 
-func newAskCommands(s streams) []*cobra.Command {
+func newAskCommands(s streams, dial dial) []*cobra.Command {
 	commands := make([]*cobra.Command, 0, len(fourLetterWords))
 	for _, w := range fourLetterWords {
 		output := ""
@@ -38,7 +38,7 @@ func newAskCommands(s streams) []*cobra.Command {
 			command.Example += "\n  kubectl zk mntr zk latency\n  kubectl zk mntr zk -o json"
 		}
 		command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; for people when left out")
-		commands = append(commands, onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+		commands = append(commands, onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 			if output != "" && output != "json" && output != "yaml" {
 				return fmt.Errorf("-o %s: write json or yaml", output)
 			}

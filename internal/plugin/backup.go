@@ -36,7 +36,7 @@ type backupOptions struct {
 	recipients     []string
 }
 
-func newBackupCommand(s streams) *cobra.Command {
+func newBackupCommand(s streams, dial dial) *cobra.Command {
 	var o backupOptions
 	command := &cobra.Command{
 		Use:   "backup NAME",
@@ -57,7 +57,7 @@ func newBackupCommand(s streams) *cobra.Command {
 	flags.StringVar(&o.member, "member", "", "save what is on the disk of this member, also where there is no quorum: it may lack writes that were acknowledged, and have some that were not")
 	flags.IntVar(&o.keep, "keep", 0, "keep only so many backups of the ensemble in the folder, the newest; older ones are deleted once the new one is saved")
 	flags.StringArrayVarP(&o.recipients, "recipient", "r", nil, "encrypt it to this public key of age, such as age1…; may be given several times")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err

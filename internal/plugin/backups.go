@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-func newBackupsCommand(s streams) *cobra.Command {
+func newBackupsCommand(s streams, dial dial) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "backups NAME",
 		Short: "List the moments that the store can restore",
@@ -25,7 +25,7 @@ func newBackupsCommand(s streams) *cobra.Command {
 		Example: "  kubectl zk backups zk",
 		Args:    cobra.ExactArgs(1),
 	}
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err

@@ -28,7 +28,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func newBundleCommand(s streams) *cobra.Command {
+func newBundleCommand(s streams, dial dial) *cobra.Command {
 	file, since := "", 24*time.Hour
 	command := &cobra.Command{
 		Use:   "bundle NAME",
@@ -41,7 +41,7 @@ func newBundleCommand(s streams) *cobra.Command {
 	}
 	command.Flags().StringVarP(&file, "output", "o", "", "the file to write, which must not exist; by default named after the ensemble and the time")
 	command.Flags().DurationVar(&since, "since", since, "for how long back logs are collected")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err

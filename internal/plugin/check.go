@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-func newCheckCommand(s streams) *cobra.Command {
+func newCheckCommand(s streams, dial dial) *cobra.Command {
 	install := &cobra.Command{
 		Use:   "install",
 		Short: "Check the operator, and what ensembles need of the cluster",
@@ -30,18 +30,19 @@ func newCheckCommand(s streams) *cobra.Command {
 		Example: "  kubectl zk check install",
 		Args:    cobra.NoArgs,
 	}
+	checks := checker{s}
 	check := &cobra.Command{Use: "check", Short: "Check an installation of the operator", Long: "Check an installation of the operator."}
-	check.AddCommand(onCluster(install, s, func(ctx context.Context, c *cluster, _ []string) error {
+	check.AddCommand(onCluster(install, dial, func(ctx context.Context, c *cluster, _ []string) error {
 		table, failed := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0), false
 		for _, look := range []struct {
 			at string
 			do func(context.Context, *cluster) (outcome, string, error)
 		}{
-			{"definition", s.checkDefinition},
-			{"operator", s.checkOperators},
-			{"ensembles", s.checkEnsembles},
-			{"storage", s.checkStorage},
-			{"nodes", s.checkNodes},
+			{"definition", checks.checkDefinition},
+			{"operator", checks.checkOperators},
+			{"ensembles", checks.checkEnsembles},
+			{"storage", checks.checkStorage},
+			{"nodes", checks.checkNodes},
 		} {
 			result, why, err := look.do(ctx, c)
 			switch {
@@ -63,6 +64,9 @@ func newCheckCommand(s streams) *cobra.Command {
 	}))
 	return check
 }
+
+// checker runs the checks of "check install".
+type checker struct{ streams }
 
 // outcome is what a check found.
 type outcome string
@@ -93,7 +97,7 @@ func (c *cluster) operators(ctx context.Context) (operators []appsv1.Deployment,
 	}), all, err
 }
 
-func (s streams) checkDefinition(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkDefinition(ctx context.Context, c *cluster) (outcome, string, error) {
 	const name = "zookeeperensembles.zkensemble.dev"
 	_, err := c.listAll(ctx, &v1alpha1.ZooKeeperEnsembleList{}, client.Limit(1))
 	if isUnknownKind(err) {
@@ -106,7 +110,7 @@ func isUnknownKind(err error) bool { return meta.IsNoMatchError(err) || apierror
 
 // checkOperators looks for one that works: its Pods are available, and one of them was
 // elected and says so again and again.
-func (s streams) checkOperators(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkOperators(ctx context.Context, c *cluster) (outcome, string, error) {
 	operators, all, err := c.operators(ctx)
 	switch {
 	case err != nil:
@@ -138,7 +142,7 @@ func (s streams) checkOperators(ctx context.Context, c *cluster) (outcome, strin
 const idleAfter = time.Minute
 
 // idle is why an operator does not work, "" where it does.
-func (s streams) idle(ctx context.Context, c *cluster, o *appsv1.Deployment) (string, error) {
+func (s checker) idle(ctx context.Context, c *cluster, o *appsv1.Deployment) (string, error) {
 	if o.Status.AvailableReplicas == 0 {
 		return fmt.Sprintf("has no available Pod: kubectl describe pods -n %s -l app.kubernetes.io/name=zookeeper-operator", o.Namespace), nil
 	}
@@ -161,7 +165,7 @@ func (s streams) idle(ctx context.Context, c *cluster, o *appsv1.Deployment) (st
 }
 
 // checkEnsembles looks for ensembles that no operator looks after.
-func (s streams) checkEnsembles(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkEnsembles(ctx context.Context, c *cluster) (outcome, string, error) {
 	var list v1alpha1.ZooKeeperEnsembleList
 	if _, err := c.listAll(ctx, &list); err != nil {
 		if isUnknownKind(err) {
@@ -183,7 +187,7 @@ func (s streams) checkEnsembles(ctx context.Context, c *cluster) (outcome, strin
 
 // waitsForAnOperator reports whether what is asked of an ensemble has not been looked at for
 // a while, or is left to an operator that is gone.
-func (s streams) waitsForAnOperator(e *v1alpha1.ZooKeeperEnsemble) bool {
+func (s checker) waitsForAnOperator(e *v1alpha1.ZooKeeperEnsemble) bool {
 	asked := e.CreationTimestamp.Time
 	for _, f := range e.ManagedFields {
 		if f.Subresource == "" && f.Time != nil && f.Time.After(asked) {
@@ -203,7 +207,7 @@ func (s streams) waitsForAnOperator(e *v1alpha1.ZooKeeperEnsemble) bool {
 // defaultClass marks the StorageClass of claims that name none.
 const defaultClass = "storageclass.kubernetes.io/is-default-class"
 
-func (s streams) checkStorage(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkStorage(ctx context.Context, c *cluster) (outcome, string, error) {
 	var classes storagev1.StorageClassList
 	if err := c.List(ctx, &classes); err != nil {
 		return "", "", err
@@ -219,7 +223,7 @@ func (s streams) checkStorage(ctx context.Context, c *cluster) (outcome, string,
 // wantedNodes is on how many nodes an ensemble of three survives the loss of one.
 const wantedNodes = 3
 
-func (s streams) checkNodes(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkNodes(ctx context.Context, c *cluster) (outcome, string, error) {
 	var nodes corev1.NodeList
 	if err := c.List(ctx, &nodes); err != nil {
 		return "", "", err

@@ -66,11 +66,11 @@ func newScheme() (*runtime.Scheme, error) {
 }
 
 // onCluster gives a command the flags of kubectl, and what it does a cluster.
-func onCluster(command *cobra.Command, s streams, do func(ctx context.Context, c *cluster, arguments []string) error) *cobra.Command {
+func onCluster(command *cobra.Command, dial dial, do func(ctx context.Context, c *cluster, arguments []string) error) *cobra.Command {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.AddFlags(command.Flags())
 	command.RunE = func(command *cobra.Command, arguments []string) error {
-		c, err := s.dial(flags)
+		c, err := dial(flags)
 		if err != nil {
 			return err
 		}
@@ -81,15 +81,15 @@ func onCluster(command *cobra.Command, s streams, do func(ctx context.Context, c
 			if len(arguments) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return ensembleNames(command.Context(), s, flags), cobra.ShellCompDirectiveNoFileComp
+			return ensembleNames(command.Context(), dial, flags), cobra.ShellCompDirectiveNoFileComp
 		}
 	}
 	return command
 }
 
 // ensembleNames are those that a shell can complete; none where the cluster gives none.
-func ensembleNames(ctx context.Context, s streams, flags *genericclioptions.ConfigFlags) []string {
-	c, err := s.dial(flags)
+func ensembleNames(ctx context.Context, dial dial, flags *genericclioptions.ConfigFlags) []string {
+	c, err := dial(flags)
 	if err != nil {
 		return nil
 	}

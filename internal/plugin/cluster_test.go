@@ -50,6 +50,8 @@ func newDesk(t *testing.T) *desk {
 	return &desk{T: t, cluster: &cluster{Client: useAPIServer(t), namespace: "default"}, now: time.Now()}
 }
 
+func (d *desk) connect(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil }
+
 // types runs a command as a person types it, who answers what is asked.
 func (d *desk) types(answer, line string) result {
 	d.Helper()
@@ -61,9 +63,8 @@ func (d *desk) types(answer, line string) result {
 	code := run(strings.Fields(line), streams{
 		in: strings.NewReader(answer), out: &out, err: &err, asks: answer != "", width: d.width, colour: d.width > 0 && !d.plain,
 		errWidth: d.width, errColour: d.width > 0 && !d.plain,
-		dial: func(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil },
-		now:  clock,
-	})
+		now: clock,
+	}, d.connect)
 	return result{code, out.String(), err.String()}
 }
 
@@ -342,7 +343,9 @@ func testSteering(t *testing.T, d *desk) {
 		{"", "scale zk --replicas=3", "2 of 5 voters", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Spec.Replicas == 5 }},
 		{"", "scale zk --replicas=3 --yes", "spec.replicas: 5 → 3", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Spec.Replicas == 3 }},
 		{"", "scale zk --replicas=0", "kubectl zk stop", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Spec.Replicas == 3 }},
-		{"", "restart zk", "one by one", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Spec.Pod.Annotations[restartedAt] != "" }},
+		{"", "restart zk", "one by one", func(e *v1alpha1.ZooKeeperEnsemble) bool {
+			return e.Spec.Pod.Annotations["kubectl.kubernetes.io/restartedAt"] != ""
+		}},
 		{"", "approve zk", "does not wait for an approval", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Annotations[v1alpha1.AnnotationApprove] == "" }},
 		{"", "pause zk --dry-run=maybe", "write none, client or server", func(e *v1alpha1.ZooKeeperEnsemble) bool { return !e.Spec.Update.Paused }},
 	} {

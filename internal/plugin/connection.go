@@ -10,7 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func newConnectionCommand(s streams) *cobra.Command {
+func newConnectionCommand(s streams, dial dial) *cobra.Command {
 	secure := false
 	command := &cobra.Command{
 		Use: "connection NAME", Aliases: []string{"connect"},
@@ -21,7 +21,7 @@ func newConnectionCommand(s streams) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	command.Flags().BoolVar(&secure, "tls", false, "for clients that speak TLS")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err

@@ -47,7 +47,7 @@ func TestWrongCallsOfThePluginAreFound(t *testing.T) {
 // accepts checks a command line as cobra does before it runs the command. A part of one may lack
 // arguments and values.
 func accepts(arguments []string, partial bool) error {
-	command, rest, err := newRootCommand(streams{}).Find(arguments)
+	command, rest, err := newRootCommand(streams{}, nil).Find(arguments)
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ type exportOptions struct {
 	path, to, output string
 }
 
-func newExportCommand(s streams) *cobra.Command {
+func newExportCommand(s streams, dial dial) *cobra.Command {
 	var o exportOptions
 	command := &cobra.Command{
 		Use:   "export (NAME | -f FILE) --path PATH",
@@ -43,7 +43,7 @@ func newExportCommand(s streams) *cobra.Command {
 	flags.StringVarP(&o.output, "output", "o", "-", "the file to write, which must not exist; - for standard output")
 	requireFlag(command, "path")
 	var point backupfile.Point
-	fromCluster := onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	fromCluster := onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err

@@ -65,7 +65,7 @@ func TestAnEncryptedBackup(t *testing.T) {
 	d.must(os.WriteFile(older, nil, 0o600))
 	got := d.types("", "backup zk --keep=1 -o "+folder+" -r "+keys[0].Recipient().String()+" -r "+keys[1].Recipient().String())
 	content, err := os.ReadFile(path)
-	if err != nil || !bytes.HasPrefix(content, []byte(ageHeader)) || !strings.Contains(got.out, older+": deleted") {
+	if err != nil || !bytes.HasPrefix(content, []byte("age-encryption.org/")) || !strings.Contains(got.out, older+": deleted") {
 		t.Fatalf("%+v, %v", got, err)
 	}
 

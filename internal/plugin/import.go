@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
 
-func newDiffCommand(s streams) *cobra.Command {
+func newDiffCommand(s streams, dial dial) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "diff NAME -f FILE",
 		Short: "Show how an ensemble differs from an export",
@@ -28,7 +28,7 @@ func newDiffCommand(s streams) *cobra.Command {
 			"only the ensemble has, ~ for one that differs. No data is printed. It ends with exit status 1 where there is a difference.",
 		Example: "  kubectl zk diff zk -f topics.json",
 	}
-	return onExport(command, s, func(_ context.Context, _ *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error {
+	return onExport(command, s, dial, func(_ context.Context, _ *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error {
 		differences := subtree.Diff(is.Znodes, wanted.Znodes)
 		p := painter(s.colour)
 		for _, d := range differences {
@@ -51,13 +51,13 @@ func newDiffCommand(s streams) *cobra.Command {
 
 // onExport gives a command an export, and the same part of an ensemble's tree as it is now.
 func onExport(
-	command *cobra.Command, s streams, do func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error,
+	command *cobra.Command, s streams, dial dial, do func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error,
 ) *cobra.Command {
 	var name string
 	command.Args = cobra.ExactArgs(1)
 	command.Flags().StringVarP(&name, "filename", "f", "", "the file of kubectl zk export, - for standard input")
 	requireFlag(command, "filename")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		file, err := s.openInput(name)
 		if err != nil {
 			return err
@@ -85,7 +85,7 @@ type importOptions struct {
 	dryRun, yes bool
 }
 
-func newImportCommand(s streams) *cobra.Command {
+func newImportCommand(s streams, dial dial) *cobra.Command {
 	var o importOptions
 	command := &cobra.Command{
 		Use:   "import NAME -f FILE",
@@ -101,7 +101,7 @@ func newImportCommand(s streams) *cobra.Command {
 	flags.BoolVar(&o.Prune, "prune", false, "also delete the znodes below the path of the export that it does not have")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "print the writes, and make none")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask, also where znodes are changed or deleted")
-	return onExport(command, s, func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error {
+	return onExport(command, s, dial, func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error {
 		writes, left, err := subtree.Writes(is.Znodes, wanted.Znodes, o.Options)
 		if err == nil {
 			err = subtree.CheckLimits(writes, workload.ConfigOf(e).Limits())

@@ -23,7 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func newLogsCommand(s streams) *cobra.Command {
+func newLogsCommand(s streams, dial dial) *cobra.Command {
 	options := corev1.PodLogOptions{Container: workload.ServerContainer, Timestamps: true}
 	var since time.Duration
 	tail := int64(-1)
@@ -40,7 +40,7 @@ func newLogsCommand(s streams) *cobra.Command {
 	flags.BoolVarP(&options.Previous, "previous", "p", false, "what the containers logged that ran before the present ones")
 	flags.DurationVar(&since, "since", 0, "only what is newer than this, such as 10m")
 	flags.Int64Var(&tail, "tail", tail, "only so many lines of each member, all when -1")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.running(ctx, arguments[0])
 		if err != nil {
 			return err

@@ -94,6 +94,7 @@ func TestLintKnowsOurResource(t *testing.T) {
 }
 
 func TestLintOfAManifest(t *testing.T) {
+	const ensembleHead = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n"
 	const message = "error: <stdin> is a Kubernetes manifest, not a zoo.cfg, and holds no ZooKeeperEnsemble\n"
 	for name, text := range map[string]string{
 		"another kind":     "# a comment\napiVersion: apps/v1\nkind: StatefulSet\n",

@@ -276,18 +276,19 @@ func TestAFollowedLogOutlivesItsContainer(t *testing.T) {
 	pods := d.reaches()
 	pods.logged = map[string]string{"zk-0": "2026-12-20T10:00:00.1Z first\n2026-12-20T10:00:00.2Z ends\n", "zk-1": "", "zk-2": ""}
 	pods.later = map[string]string{"zk-0": "2026-12-20T10:00:09Z starts again\n"}
-	e, err := d.running(t.Context(), "zk")
-	d.must(err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var said strings.Builder
-	_ = streams{out: writerFunc(func(p []byte) (int, error) {
+	out := writerFunc(func(p []byte) (int, error) {
 		said.Write(p)
 		if strings.Contains(said.String(), "starts again") {
 			return 0, io.ErrClosedPipe // the person has seen enough
 		}
 		return len(p), nil
-	}), err: io.Discard, now: time.Now}.logs(ctx, d.cluster, e, &corev1.PodLogOptions{Follow: true, Timestamps: true})
+	})
+	root := newRootCommand(streams{out: out, err: io.Discard, now: time.Now}, d.connect)
+	root.SetArgs([]string{"logs", "zk", "--follow"})
+	_ = root.ExecuteContext(ctx)
 	if diff := cmp.Diff("zk-0  first\nzk-0  ends\nzk-0  starts again\n", said.String()); diff != "" {
 		t.Errorf("the log (-want +got):\n%s", diff)
 	}
@@ -308,7 +309,7 @@ func TestCheckInstall(t *testing.T) {
 	d.ensembleOf("zk")
 	operator := d.operator()
 	d.must(d.Create(t.Context(), &storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: "standard", Annotations: map[string]string{defaultClass: "true"}}, Provisioner: "example.com/disks",
+		ObjectMeta: metav1.ObjectMeta{Name: "standard", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}}, Provisioner: "example.com/disks",
 	}))
 	for i := range 4 {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("worker-%d", i)}, Spec: corev1.NodeSpec{Unschedulable: i == 3}}
@@ -384,7 +385,7 @@ func TestShell(t *testing.T) {
 // The shell is one of the cluster that was typed, by whichever of kubectl's flags.
 func TestTheShellIsOfTheSameCluster(t *testing.T) {
 	t.Parallel()
-	flags := newShellCommand(streams{}).Flags()
+	flags := newShellCommand(streams{}, nil).Flags()
 	want := []string{"--as=ann", "--as-group=a,b", "--as-group=c", "--context=other", "--server=https://other", "--token=t"}
 	if err := flags.Parse(append([]string{"--certificate-secret=ours", "--sasl-user=ours"}, want...)); err != nil {
 		t.Fatal(err)
@@ -433,9 +434,8 @@ func TestConvert(t *testing.T) {
 			}
 			d := &desk{T: t}
 			d.shows(t, name, "convert -f "+file, exitOK)
-			report, err := lintManifest("zk.yaml", d.types("", "convert -f "+file).out)
-			if err != nil || report.Errors > 0 {
-				t.Errorf("lint says %v, %+v", err, report.Findings)
+			if got := runWith(d.types("", "convert -f "+file).out, "lint", "-f", "-"); got.code != exitOK {
+				t.Errorf("lint rejects the manifest: %+v", got)
 			}
 		})
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-func newPlanCommand(s streams) *cobra.Command {
+func newPlanCommand(s streams, dial dial) *cobra.Command {
 	var file, output string
 	var exitCode bool
 	command := &cobra.Command{
@@ -36,7 +36,7 @@ func newPlanCommand(s streams) *cobra.Command {
 	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; for people when left out")
 	command.Flags().BoolVar(&exitCode, "exit-code", false, "end with exit status 1 where a member would be restarted or taken out")
 	requireFlag(command, "filename")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, _ []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, _ []string) error {
 		text, _, err := readText(file, s.in)
 		if err != nil {
 			return err

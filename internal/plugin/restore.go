@@ -33,7 +33,7 @@ type restoreOptions struct {
 	life                      string // that was begun for the backup, "" where any may take it
 }
 
-func newRestoreCommand(s streams) *cobra.Command {
+func newRestoreCommand(s streams, dial dial) *cobra.Command {
 	o := restoreOptions{timeout: 10 * time.Minute}
 	command := &cobra.Command{
 		Use:   "restore NAME (-f FILE | --from-archive)",
@@ -61,7 +61,7 @@ func newRestoreCommand(s streams) *cobra.Command {
 	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place: take what the archiver of spec.backup has stored, and no file")
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive: the Secret with the private key of age; that of spec.backup.encryption when left out")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask before the data is replaced")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		point, err := pointOf(command, o.to)
 		if err = cmp.Or(o.check(), err); err != nil {
 			return err

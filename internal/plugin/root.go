@@ -35,9 +35,8 @@ type streams struct {
 	in       io.Reader
 	out, err io.Writer
 	colour   bool
-	width    int  // of the terminal, 0 where there is none
-	asks     bool // somebody answers, although this is no terminal
-	dial     dial
+	width    int              // of the terminal, 0 where there is none
+	asks     bool             // somebody answers, although this is no terminal
 	now      func() time.Time // which tests hold still
 
 	// Standard error may go to a file while the output goes to a terminal, or the reverse.
@@ -54,10 +53,15 @@ func (s streams) stderr() streams {
 // Run runs the plugin with the arguments of a command line, and returns its exit status:
 // 0, 1 for findings, or 2 for what could not be read or done.
 func Run(arguments []string, in io.Reader, out, err io.Writer) int {
-	return run(arguments, streams{
-		in: in, out: out, err: err, colour: wantsColour(out), width: terminalWidth(out), dial: connect, now: time.Now,
+	return run(arguments, newStreams(in, out, err), connect)
+}
+
+// newStreams detects whether out and err are terminals, and their width and colour support.
+func newStreams(in io.Reader, out, err io.Writer) streams {
+	return streams{
+		in: in, out: out, err: err, colour: wantsColour(out), width: terminalWidth(out), now: time.Now,
 		errColour: wantsColour(err), errWidth: terminalWidth(err),
-	})
+	}
 }
 
 // Arguments returns what [Run] takes of a whole command line. kubectl completes a plugin by running
@@ -86,7 +90,7 @@ func terminalWidth(out io.Writer) int {
 }
 
 // newRootCommand has all commands below it.
-func newRootCommand(s streams) *cobra.Command {
+func newRootCommand(s streams, dial dial) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-zk",
 		Short: "Show and steer ZooKeeper ensembles, and check their configuration",
@@ -112,11 +116,11 @@ func newRootCommand(s streams) *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	add("cluster", newStatusCommand(s), newWhyCommand(s), newTopCommand(s), newLogsCommand(s), newBundleCommand(s))
-	add("cluster", newAskCommands(s)...)
-	add("cluster", newPlanCommand(s), newConnectionCommand(s), newShellCommand(s), newVersionCommand(s), newCheckCommand(s))
-	add("cluster", newSteeringCommands(s)...)
-	add("cluster", newBackupCommand(s), newBackupsCommand(s), newRestoreCommand(s), newExportCommand(s), newDiffCommand(s), newImportCommand(s))
+	add("cluster", newStatusCommand(s, dial), newWhyCommand(s, dial), newTopCommand(s, dial), newLogsCommand(s, dial), newBundleCommand(s, dial))
+	add("cluster", newAskCommands(s, dial)...)
+	add("cluster", newPlanCommand(s, dial), newConnectionCommand(s, dial), newShellCommand(s, dial), newVersionCommand(s, dial), newCheckCommand(s, dial))
+	add("cluster", newSteeringCommands(s, dial)...)
+	add("cluster", newBackupCommand(s, dial), newBackupsCommand(s, dial), newRestoreCommand(s, dial), newExportCommand(s, dial), newDiffCommand(s, dial), newImportCommand(s, dial))
 	add("files", newLintCommand(s), newConvertCommand(s), newExplainCommand(s), newTxlogCommand(s))
 	s.wrapDescriptions(root)
 	return root
@@ -142,8 +146,8 @@ func requireFlag(command *cobra.Command, name string) {
 	}
 }
 
-func run(arguments []string, s streams) int {
-	root := newRootCommand(s)
+func run(arguments []string, s streams, dial dial) int {
+	root := newRootCommand(s, dial)
 	root.SetArgs(append([]string{}, arguments...)) // for nil, cobra takes those of the process
 	root.SetIn(s.in)
 	root.SetOut(s.out)

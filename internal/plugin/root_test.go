@@ -55,7 +55,7 @@ type result struct {
 
 func runWith(input string, arguments ...string) result {
 	var out, err bytes.Buffer
-	code := run(arguments, streams{in: strings.NewReader(input), out: &out, err: &err})
+	code := run(arguments, streams{in: strings.NewReader(input), out: &out, err: &err}, nil)
 	return result{code, out.String(), err.String()}
 }
 
@@ -153,7 +153,7 @@ func TestLintReadsMembershipAndMyID(t *testing.T) {
 
 func TestColour(t *testing.T) {
 	var out bytes.Buffer
-	code := run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader(mistakes), out: &out, err: &out, colour: true})
+	code := run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader(mistakes), out: &out, err: &out, colour: true}, nil)
 	if code != 1 || !strings.Contains(out.String(), "\x1b[31;1merror\x1b[0m") {
 		t.Errorf("exit status %d, no red error in\n%q", code, out.String())
 	}
@@ -232,12 +232,12 @@ func TestFindingsAndHelpFitATerminal(t *testing.T) {
 	t.Parallel()
 	const config = "dataDir=/data\nclientPort=2181\n"
 	lines := [][]string{{"lint", "-f", "-"}, {"--help"}}
-	for _, command := range newRootCommand(streams{}).Commands() {
+	for _, command := range newRootCommand(streams{}, nil).Commands() {
 		lines = append(lines, []string{command.Name(), "--help"})
 	}
 	for _, arguments := range lines {
 		var screen bytes.Buffer
-		run(arguments, streams{in: strings.NewReader(config), out: &screen, err: &screen, width: standardWidth})
+		run(arguments, streams{in: strings.NewReader(config), out: &screen, err: &screen, width: standardWidth}, nil)
 		if piped := runWith(config, arguments...).out; piped == "" || !slices.Equal(strings.Fields(piped), strings.Fields(screen.String())) {
 			t.Errorf("%v shows other words at a terminal:\n%s\nthan in a pipe:\n%s", arguments, &screen, piped)
 		}
@@ -254,7 +254,7 @@ func TestATerminalShowsTheBlanksOfAValue(t *testing.T) {
 	t.Parallel()
 	for width := 40; width <= standardWidth; width++ {
 		var screen bytes.Buffer
-		run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader("group.1=1\nweight.1=1   \n"), out: &screen, err: &screen, width: width})
+		run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader("group.1=1\nweight.1=1   \n"), out: &screen, err: &screen, width: width}, nil)
 		if !strings.Contains(screen.String(), `"1   "`) {
 			t.Fatalf("%d columns show:\n%s", width, &screen)
 		}

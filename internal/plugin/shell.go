@@ -22,7 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
-func newShellCommand(s streams) *cobra.Command {
+func newShellCommand(s streams, dial dial) *cobra.Command {
 	var who identity
 	command := &cobra.Command{
 		Use:   "shell NAME [-- COMMAND...]",
@@ -36,7 +36,7 @@ func newShellCommand(s streams) *cobra.Command {
 	}
 	command.Flags().StringVar(&who.certificate, certificateFlag, "", "Secret with tls.crt and tls.key of a client, which the shell shows")
 	command.Flags().StringVar(&who.user, userFlag, "", "user of spec.authentication.sasl.usersSecretName, as whom the shell logs in")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err

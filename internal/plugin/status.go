@@ -39,7 +39,7 @@ func (o statusOptions) row(table io.Writer, columns []string, wide ...string) {
 	fmt.Fprintln(table, strings.Join(columns, "\t"))
 }
 
-func newStatusCommand(s streams) *cobra.Command {
+func newStatusCommand(s streams, dial dial) *cobra.Command {
 	var o statusOptions
 	var watches bool
 	command := &cobra.Command{
@@ -54,7 +54,7 @@ func newStatusCommand(s streams) *cobra.Command {
 	command.Flags().StringVarP(&o.output, "output", "o", "", "json, yaml, name or wide")
 	command.Flags().BoolVarP(&o.verbose, "verbose", "v", false, "also ask each member what it does, which needs no operator")
 	command.Flags().BoolVarP(&watches, "watch", "w", false, "show it again whenever it changes, until you press Ctrl-C")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		if len(arguments) == 1 && o.everywhere {
 			return fmt.Errorf("name an ensemble, or ask for all with -A, not both")
 		}

@@ -40,7 +40,7 @@ type steering struct {
 	of               func(*v1alpha1.ZooKeeperEnsemble) (change, error)
 }
 
-func newSteeringCommands(s streams) []*cobra.Command {
+func newSteeringCommands(s streams, dial dial) []*cobra.Command {
 	replicas := int32(0)
 	commands := make([]*cobra.Command, 0, 7)
 	for _, c := range []steering{
@@ -81,12 +81,12 @@ func newSteeringCommands(s streams) []*cobra.Command {
 			of:    func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return scale(e, replicas) },
 		},
 	} {
-		commands = append(commands, newSteeringCommand(s, c))
+		commands = append(commands, newSteeringCommand(s, dial, c))
 	}
 	return commands
 }
 
-func newSteeringCommand(s streams, c steering) *cobra.Command {
+func newSteeringCommand(s streams, dial dial, c steering) *cobra.Command {
 	var yes bool
 	dryRun := "none"
 	command := &cobra.Command{
@@ -98,7 +98,7 @@ func newSteeringCommand(s streams, c steering) *cobra.Command {
 	if c.flags != nil {
 		c.flags(command)
 	}
-	return onCluster(command, s, func(ctx context.Context, on *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, on *cluster, arguments []string) error {
 		if dryRun != "none" && dryRun != "client" && dryRun != "server" {
 			return fmt.Errorf("--dry-run=%s: write none, client or server", dryRun)
 		}

@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-func newTopCommand(s streams) *cobra.Command {
+func newTopCommand(s streams, dial dial) *cobra.Command {
 	watches, interval := false, 2*time.Second
 	command := &cobra.Command{
 		Use:   "top NAME",
@@ -30,7 +30,7 @@ func newTopCommand(s streams) *cobra.Command {
 	}
 	command.Flags().BoolVarP(&watches, "watch", "w", false, "go on, until you press Ctrl-C")
 	command.Flags().DurationVar(&interval, "interval", interval, "the time that rates are taken over")
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		if interval <= 0 {
 			return fmt.Errorf("--interval=%s: write a time above zero, such as 2s", interval)
 		}

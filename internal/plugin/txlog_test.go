@@ -298,7 +298,7 @@ func TestDamageFitsATerminal(t *testing.T) {
 	t.Chdir(folder)
 	const width = 40
 	var screen strings.Builder
-	run([]string{"txlog", "--check", "."}, streams{out: io.Discard, err: &screen, errWidth: width})
+	run([]string{"txlog", "--check", "."}, streams{out: io.Discard, err: &screen, errWidth: width}, nil)
 	piped := runWith("", "txlog", "--check", ".").err
 	if !strings.Contains(piped, "fix:") || !slices.Equal(strings.Fields(piped), strings.Fields(screen.String())) {
 		t.Errorf("a terminal shows:\n%s\nand a pipe:\n%s", &screen, piped)
@@ -309,7 +309,7 @@ func TestDamageFitsATerminal(t *testing.T) {
 		}
 	}
 	var file strings.Builder
-	run([]string{"txlog", "--check", "."}, streams{out: io.Discard, err: &file, width: width, colour: true})
+	run([]string{"txlog", "--check", "."}, streams{out: io.Discard, err: &file, width: width, colour: true}, nil)
 	if file.String() != piped {
 		t.Errorf("beside a terminal, a file gets:\n%s\nand a pipe:\n%s", &file, piped)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func newVersionCommand(s streams) *cobra.Command {
+func newVersionCommand(s streams, dial dial) *cobra.Command {
 	clientOnly := false
 	command := &cobra.Command{
 		Use:     "version",
@@ -34,7 +34,7 @@ func newVersionCommand(s streams) *cobra.Command {
 		}
 		return table.Flush()
 	}
-	onCluster(command, s, ask)
+	onCluster(command, dial, ask)
 	asked := command.RunE
 	command.RunE = func(command *cobra.Command, arguments []string) error {
 		fmt.Fprintf(table, "kubectl zk\t%s\n", ownVersion())

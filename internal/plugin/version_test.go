@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -16,5 +17,9 @@ func testVersion(t *testing.T, d *desk) {
 	screens := d.types("", "version --client").out + "\n" + d.types("", "version").out + "\n"
 	d.operator()
 	screens += d.types("", "version").out
-	golden.Compare(t, "testdata/version.txt", strings.ReplaceAll(screens, "zk  "+ownVersion(), "zk  VERSION"))
+	build, ok := debug.ReadBuildInfo()
+	if !ok {
+		t.Fatal("the test binary has no build information")
+	}
+	golden.Compare(t, "testdata/version.txt", strings.ReplaceAll(screens, "zk  "+build.Main.Version, "zk  VERSION"))
 }

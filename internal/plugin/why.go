@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/docs/operations"
 )
 
-func newWhyCommand(s streams) *cobra.Command {
+func newWhyCommand(s streams, dial dial) *cobra.Command {
 	command := &cobra.Command{
 		Use:     "why NAME",
 		Aliases: []string{"explain-wait"},
@@ -24,7 +24,7 @@ func newWhyCommand(s streams) *cobra.Command {
 		Example: "  kubectl zk why zk",
 		Args:    cobra.ExactArgs(1),
 	}
-	return onCluster(command, s, func(ctx context.Context, c *cluster, arguments []string) error {
+	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
 		e, err := c.ensemble(ctx, arguments[0])
 		if err != nil {
 			return err
