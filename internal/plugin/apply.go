@@ -18,9 +18,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// manifestsIn are the ensembles of a text, as they would be sent to the API server.
-func manifestsIn(text string) ([]*unstructured.Unstructured, error) {
-	nodes, err := ensemblesIn(text)
+// parseManifests are the ensembles of a text, as they would be sent to the API server.
+func parseManifests(text string) ([]*unstructured.Unstructured, error) {
+	nodes, err := findEnsembles(text)
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +29,7 @@ func manifestsIn(text string) ([]*unstructured.Unstructured, error) {
 	}
 	manifests := make([]*unstructured.Unstructured, 0, len(nodes))
 	for _, node := range nodes {
-		text, err := jsonOf(node)
+		text, err := toJSON(node)
 		if err != nil {
 			return nil, err
 		}
@@ -54,40 +54,40 @@ func manifestsIn(text string) ([]*unstructured.Unstructured, error) {
 	return manifests, nil
 }
 
-// applied asks the API server what an ensemble would be once a manifest is applied: by
+// dryRunApply asks the API server what an ensemble would be once a manifest is applied: by
 // "kubectl apply", or by the server-side apply of whoever applied it so before. Nothing is
 // changed. now is nil where there is no such ensemble yet.
-func (c *cluster) applied(ctx context.Context, manifest *unstructured.Unstructured) (now, next *v1alpha1.ZooKeeperEnsemble, err error) {
-	live, would := &unstructured.Unstructured{}, manifest.DeepCopy()
+func (c *cluster) dryRunApply(ctx context.Context, manifest *unstructured.Unstructured) (current, next *v1alpha1.ZooKeeperEnsemble, err error) {
+	live, result := &unstructured.Unstructured{}, manifest.DeepCopy()
 	live.SetGroupVersionKind(manifest.GroupVersionKind())
 	err = c.Get(ctx, client.ObjectKeyFromObject(manifest), live)
 	isNew := apierrors.IsNotFound(err)
 	last := live.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
-	switch manager := appliedBy(live); {
+	switch manager := serverSideApplyManager(live); {
 	case isNew:
-		err = c.Create(ctx, would, client.DryRunAll, client.FieldOwner(fieldOwner))
+		err = c.Create(ctx, result, client.DryRunAll, client.FieldOwner(fieldOwner))
 	case err != nil:
 	case last == "" && manager != "":
-		err = c.Apply(ctx, client.ApplyConfigurationFromUnstructured(would), client.DryRunAll, client.ForceOwnership, client.FieldOwner(manager))
+		err = c.Apply(ctx, client.ApplyConfigurationFromUnstructured(result), client.DryRunAll, client.ForceOwnership, client.FieldOwner(manager))
 	default:
 		var patch []byte
 		if patch, err = mergePatch(last, manifest, live); err == nil {
-			would = live.DeepCopy()
-			err = c.Patch(ctx, would, client.RawPatch(types.MergePatchType, patch), client.DryRunAll, client.FieldOwner(fieldOwner))
+			result = live.DeepCopy()
+			err = c.Patch(ctx, result, client.RawPatch(types.MergePatchType, patch), client.DryRunAll, client.FieldOwner(fieldOwner))
 		}
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if next, err = typed(would); err != nil || isNew {
+	if next, err = toEnsemble(result); err != nil || isNew {
 		return nil, next, err
 	}
-	now, err = typed(live)
-	return now, next, err
+	current, err = toEnsemble(live)
+	return current, next, err
 }
 
-// appliedBy is who applied an object by server-side apply, the operator aside.
-func appliedBy(o *unstructured.Unstructured) string {
+// serverSideApplyManager is who applied an object by server-side apply, the operator aside.
+func serverSideApplyManager(o *unstructured.Unstructured) string {
 	for _, entry := range o.GetManagedFields() {
 		if entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == "" && entry.Manager != v1alpha1.FieldOwner {
 			return entry.Manager
@@ -98,23 +98,23 @@ func appliedBy(o *unstructured.Unstructured) string {
 
 // mergePatch is the patch of "kubectl apply": it removes what the manifest had when it was
 // last applied and has no more, and leaves alone what others have set.
-func mergePatch(last string, manifest, live *unstructured.Unstructured) ([]byte, error) {
-	is, err := manifest.MarshalJSON()
+func mergePatch(lastApplied string, manifest, live *unstructured.Unstructured) ([]byte, error) {
+	modified, err := manifest.MarshalJSON()
 	if err != nil {
 		return nil, err
 	}
-	was, err := live.MarshalJSON()
+	current, err := live.MarshalJSON()
 	if err != nil {
 		return nil, err
 	}
-	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch([]byte(last), is, was)
+	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch([]byte(lastApplied), modified, current)
 	if err != nil {
 		return nil, fmt.Errorf("compare the manifest with the ensemble: %w", err)
 	}
 	return patch, nil
 }
 
-func typed(o *unstructured.Unstructured) (*v1alpha1.ZooKeeperEnsemble, error) {
+func toEnsemble(o *unstructured.Unstructured) (*v1alpha1.ZooKeeperEnsemble, error) {
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	return e, runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, e)
 }

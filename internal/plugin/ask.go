@@ -24,7 +24,7 @@ var fourLetterWords = []struct{ word, short, long string }{
 	{"isro", "Ask all members whether they take writes", "Ask all members whether they take writes: rw, or ro for one that only reads."},
 }
 
-func newAskCommands(s streams, dial dial) []*cobra.Command {
+func newFourLetterCommands(s streams, connect connector) []*cobra.Command {
 	commands := make([]*cobra.Command, 0, len(fourLetterWords))
 	for _, w := range fourLetterWords {
 		output := ""
@@ -38,47 +38,47 @@ func newAskCommands(s streams, dial dial) []*cobra.Command {
 			command.Example += "\n  kubectl zk mntr zk latency\n  kubectl zk mntr zk -o json"
 		}
 		command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; for people when left out")
-		commands = append(commands, onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
+		commands = append(commands, withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
 			if output != "" && output != "json" && output != "yaml" {
 				return fmt.Errorf("-o %s: write json or yaml", output)
 			}
-			e, err := c.running(ctx, arguments[0])
+			e, err := c.getEnsembleWithMembers(ctx, arguments[0])
 			if err != nil {
 				return err
 			}
-			replies := askMembers(ctx, c, e, v1alpha1.ClientPort, func(ctx context.Context, addr string) (map[string]string, error) {
-				return answerTo(ctx, addr, w.word)
+			replies := queryMembers(ctx, c, e, v1alpha1.ClientPort, func(ctx context.Context, addr string) (map[string]string, error) {
+				return sendFourLetterWord(ctx, addr, w.word)
 			})
 			if len(arguments) == 2 {
 				for _, r := range replies {
-					maps.DeleteFunc(r.answer, func(key, _ string) bool { return !strings.Contains(key, arguments[1]) })
+					maps.DeleteFunc(r.value, func(key, _ string) bool { return !strings.Contains(key, arguments[1]) })
 				}
 			}
-			return s.writeAnswers(replies, output)
+			return s.writeReplies(replies, output)
 		}))
 	}
 	return commands
 }
 
-// errSilent is what a connection tells that leads to a port where nobody listens.
-var errSilent = errors.New("its server gives no answer")
+// errNoResponse is what a connection tells that leads to a port where nobody listens.
+var errNoResponse = errors.New("its server gives no answer")
 
-// mostKeys bounds what is kept of an answer. A server has a few hundred.
-const mostKeys = 10_000
+// maxKeys bounds what is kept of an answer. A server has a few hundred.
+const maxKeys = 10_000
 
-// answerTo is what a member says to a four-letter word, by its own keys. An answer of one
+// sendFourLetterWord is what a member says to a four-letter word, by its own keys. An answer of one
 // word has the word that was asked for its key. Numbers of single znodes, of which there are
 // as many as clients like, are left out.
-func answerTo(ctx context.Context, addr, word string) (values map[string]string, err error) {
+func sendFourLetterWord(ctx context.Context, addr, word string) (values map[string]string, err error) {
 	values = map[string]string{}
 	defer func() {
 		if _, unreachable := errors.AsType[*net.OpError](err); unreachable || err == nil && len(values) == 0 {
-			err = errSilent
+			err = errNoResponse
 		}
 	}()
 	if word == "mntr" {
 		return values, fourletter.Each(ctx, addr, func(key, value string) {
-			if len(values) < mostKeys && !strings.HasSuffix(key, "_per_namespace") {
+			if len(values) < maxKeys && !strings.HasSuffix(key, "_per_namespace") {
 				values[printable(key)] = printable(value)
 			}
 		})
@@ -94,63 +94,63 @@ func answerTo(ctx context.Context, addr, word string) (values map[string]string,
 	return values, err
 }
 
-func (s streams) writeAnswers(replies []reply[map[string]string], output string) error {
+func (s streams) writeReplies(replies []reply[map[string]string], output string) error {
 	if output != "" {
 		answers := map[string]map[string]string{}
 		for _, r := range replies {
 			if r.err == nil {
-				answers[r.pod] = r.answer
+				answers[r.pod] = r.value
 			}
 		}
 		if err := encode(s.out, answers, output); err != nil {
 			return err
 		}
-		return tellSilent(s, replies)
+		return reportFailedMembers(s, replies)
 	}
 	all := map[string]string{}
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
 	fmt.Fprint(table, "KEY")
 	for _, r := range replies {
-		maps.Copy(all, r.answer)
+		maps.Copy(all, r.value)
 		fmt.Fprintf(table, "\t%s", r.pod)
 	}
 	fmt.Fprintln(table)
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		fmt.Fprint(table, key)
 		for _, r := range replies {
-			fmt.Fprintf(table, "\t%s", dash(brief(key, r.answer[key])))
+			fmt.Fprintf(table, "\t%s", orDash(trimBuildInfo(key, r.value[key])))
 		}
 		fmt.Fprintln(table)
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return tellSilent(s, replies)
+	return reportFailedMembers(s, replies)
 }
 
-// brief is a version without its build, which is longer than a terminal is wide.
-func brief(key, value string) string {
+// trimBuildInfo is a version without its build, which is longer than a terminal is wide.
+func trimBuildInfo(key, value string) string {
 	if strings.HasSuffix(strings.ToLower(key), "version") {
 		value, _, _ = strings.Cut(value, "-")
 	}
 	return value
 }
 
-// tellSilent names the members that gave no answer. It returns errFindings where there are any.
-func tellSilent[T any](s streams, replies []reply[T]) error {
-	silent := 0
+// reportFailedMembers names the members that gave no answer. It returns errFindings where there are any.
+func reportFailedMembers[T any](s streams, replies []reply[T]) error {
+	failed := 0
 	for _, r := range replies {
 		if r.err == nil {
 			continue
 		}
-		silent++
-		why := r.err.Error()
+		failed++
+		message := r.err.Error()
 		if errors.Is(r.err, fourletter.ErrNotServing) {
-			why = "it runs, and is part of no quorum"
+			message = "it runs, and is part of no quorum"
 		}
-		fmt.Fprintln(s.err, s.stderr().wrapped(r.pod+": "+why, "  "))
+		fmt.Fprintln(s.err, s.stderr().wrap(r.pod+": "+message, "  "))
 	}
-	if silent > 0 {
+	if failed > 0 {
 		return errFindings
 	}
 	return nil

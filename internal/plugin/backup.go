@@ -36,7 +36,7 @@ type backupOptions struct {
 	recipients     []string
 }
 
-func newBackupCommand(s streams, dial dial) *cobra.Command {
+func newBackupCommand(s streams, connect connector) *cobra.Command {
 	var o backupOptions
 	command := &cobra.Command{
 		Use:   "backup NAME",
@@ -57,8 +57,8 @@ func newBackupCommand(s streams, dial dial) *cobra.Command {
 	flags.StringVar(&o.member, "member", "", "save what is on the disk of this member, also where there is no quorum: it may lack writes that were acknowledged, and have some that were not")
 	flags.IntVar(&o.keep, "keep", 0, "keep only so many backups of the ensemble in the folder, the newest; older ones are deleted once the new one is saved")
 	flags.StringArrayVarP(&o.recipients, "recipient", "r", nil, "encrypt it to this public key of age, such as age1…; may be given several times")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
@@ -71,17 +71,17 @@ func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alp
 	if err != nil {
 		return fmt.Errorf("--recipient %w", err)
 	}
-	path, err := o.place(e.Name, s.now())
+	path, err := o.outputPath(e.Name, s.now())
 	if err != nil {
 		return err
 	}
-	body, err := o.ask(ctx, s, c, e)
+	body, err := o.download(ctx, s, c, e)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
 	var m backupfile.Manifest
-	counted := &counter{}
+	counted := &countingWriter{}
 	err = s.saveAs(path, func(file io.Writer) (err error) {
 		counted.Writer = file
 		m, err = s.compress(body, counted, recipients)
@@ -95,52 +95,52 @@ func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alp
 		summary = s.stderr()
 	}
 	fmt.Fprintf(summary.out, "%s: %s, the tree of %s at %s\n", path, byteSize(counted.bytes), m.Zxid, m.Time.Format(time.RFC3339))
-	summary.tellFlaws(m)
+	summary.warnIncomplete(m)
 	if o.keep == 0 {
 		return nil
 	}
 	return o.prune(s, e.Name, filepath.Base(path))
 }
 
-// place returns the path that the backup of an ensemble gets.
-func (o backupOptions) place(name string, now time.Time) (string, error) {
+// outputPath returns the path that the backup of an ensemble gets.
+func (o backupOptions) outputPath(name string, now time.Time) (string, error) {
 	info, err := os.Stat(o.output)
-	isFolder := err == nil && info.IsDir()
+	isDirectory := err == nil && info.IsDir()
 	switch {
-	case o.keep < 0 || o.keep > 0 && !isFolder:
+	case o.keep < 0 || o.keep > 0 && !isDirectory:
 		return "", errors.New("--keep takes a number of backups, and --output a folder with them")
-	case err == nil && !isFolder:
+	case err == nil && !isDirectory:
 		return "", fmt.Errorf("--output: %s exists", o.output)
-	case !isFolder:
+	case !isDirectory:
 		return o.output, nil
 	}
-	path := filepath.Join(o.output, name+"-"+now.UTC().Format(backupTime)+backupEnding)
+	path := filepath.Join(o.output, name+"-"+now.UTC().Format(backupTimeLayout)+backupSuffix)
 	if len(o.recipients) > 0 {
 		path += backupcrypto.Ending
 	}
-	return path, removeParts(o.output, name, now)
+	return path, removePartialFiles(o.output, name, now)
 }
 
-// tellFlaws says what a backup may lack.
-func (s streams) tellFlaws(m backupfile.Manifest) {
+// warnIncomplete says what a backup may lack.
+func (s streams) warnIncomplete(m backupfile.Manifest) {
 	if m.Uncommitted {
-		fmt.Fprintln(s.out, s.wrapped("It is what "+agentapi.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
+		fmt.Fprintln(s.out, s.wrap("It is what "+agentapi.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
 	}
 	if m.Damage != "" {
-		fmt.Fprintln(s.out, s.wrapped("Not all of that disk could be read, and what was written last may be missing: "+agentapi.Plain(m.Damage), ""))
+		fmt.Fprintln(s.out, s.wrap("Not all of that disk could be read, and what was written last may be missing: "+agentapi.Plain(m.Damage), ""))
 	}
 }
 
-// backupTime and backupEnding are in the names of backups, which sort by time.
+// backupTimeLayout and backupEnding are in the names of backups, which sort by time.
 const (
-	backupTime   = "20060102-150405"
-	backupEnding = ".tar.gz"
-	partEnding   = ".part" // until all of it is there
+	backupTimeLayout = "20060102-150405"
+	backupSuffix     = ".tar.gz"
+	partialSuffix    = ".part" // until all of it is there
 )
 
-// removeParts removes what backups of an ensemble left that were cut off, as by a lack of memory.
-func removeParts(folder, name string, now time.Time) error {
-	parts, err := filepath.Glob(filepath.Join(folder, name+"-*"+backupEnding+"*"+partEnding))
+// removePartialFiles removes what backups of an ensemble left that were cut off, as by a lack of memory.
+func removePartialFiles(folder, name string, now time.Time) error {
+	parts, err := filepath.Glob(filepath.Join(folder, name+"-*"+backupSuffix+"*"+partialSuffix))
 	if err != nil {
 		return err
 	}
@@ -163,9 +163,9 @@ func (o backupOptions) prune(s streams, name, saved string) error {
 	}
 	var backups []string
 	for _, entry := range entries { // by name
-		rest, ours := strings.CutPrefix(entry.Name(), name+"-")
-		at, whole := strings.CutSuffix(strings.TrimSuffix(rest, backupcrypto.Ending), backupEnding)
-		if _, err := time.Parse(backupTime, at); ours && whole && err == nil && entry.Name() != saved {
+		rest, hasPrefix := strings.CutPrefix(entry.Name(), name+"-")
+		at, hasSuffix := strings.CutSuffix(strings.TrimSuffix(rest, backupcrypto.Ending), backupSuffix)
+		if _, err := time.Parse(backupTimeLayout, at); hasPrefix && hasSuffix && err == nil && entry.Name() != saved {
 			backups = append(backups, entry.Name())
 		}
 	}
@@ -178,9 +178,9 @@ func (o backupOptions) prune(s streams, name, saved string) error {
 	return nil
 }
 
-// ask finds the member that gives the backup. The status may lag behind a change of the
+// download finds the member that gives the backup. The status may lag behind a change of the
 // leader, so the others are asked after the one that it names.
-func (o backupOptions) ask(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble) (io.ReadCloser, error) {
+func (o backupOptions) download(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble) (io.ReadCloser, error) {
 	query := url.Values{
 		agentapi.BackupHistory: {strconv.FormatBool(o.history)}, agentapi.BackupUncommitted: {strconv.FormatBool(o.member != "")},
 		agentapi.BackupVersion: {cmp.Or(e.Status.Version, e.Spec.Version)},
@@ -202,11 +202,11 @@ func (o backupOptions) ask(ctx context.Context, s streams, c *cluster, e *v1alph
 		return nil, fmt.Errorf("%s/%s has no such member; see kubectl zk status %s", e.Namespace, e.Name, e.Name)
 	}
 	if o.member != "" {
-		return o.rescue(ctx, s, c, e, query)
+		return o.downloadFromMember(ctx, s, c, e, query)
 	}
 	errs := []error{errors.New("no member gives a backup")}
 	for _, pod := range members {
-		response, err := c.askForBackup(ctx, e, pod, http.MethodGet, query, nil)
+		response, err := c.backupRequest(ctx, e, pod, http.MethodGet, query, nil)
 		if err == nil {
 			return response.Body, nil
 		}
@@ -215,34 +215,34 @@ func (o backupOptions) ask(ctx context.Context, s streams, c *cluster, e *v1alph
 	return nil, errors.Join(errs...)
 }
 
-// rescueTimeout is longer than Kubernetes waits before it starts a container again that ends
+// memberBackupTimeout is longer than Kubernetes waits before it starts a container again that ends
 // each time.
-const rescueTimeout = 10 * time.Minute
+const memberBackupTimeout = 10 * time.Minute
 
-// rescue asks one member until it answers: its server may end whenever it is started.
-func (o backupOptions) rescue(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, query url.Values) (io.ReadCloser, error) {
-	until, told := s.now().Add(rescueTimeout), false
+// downloadFromMember asks one member until it answers: its server may end whenever it is started.
+func (o backupOptions) downloadFromMember(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, query url.Values) (io.ReadCloser, error) {
+	deadline, reported := s.now().Add(memberBackupTimeout), false
 	for {
-		response, err := c.askForBackup(ctx, e, o.member, http.MethodGet, query, nil)
+		response, err := c.backupRequest(ctx, e, o.member, http.MethodGet, query, nil)
 		switch {
 		case err == nil:
 			return response.Body, nil
-		case !errors.Is(err, errNoAnswer):
+		case !errors.Is(err, errAgentUnreachable):
 			return nil, fmt.Errorf("%w. Do not delete or empty any volume while there is no quorum, even if this message suggests it", err)
-		case s.now().After(until):
+		case s.now().After(deadline):
 			return nil, err
-		case !told:
-			told = true
+		case !reported:
+			reported = true
 			fmt.Fprintf(s.err, "%s gives no answer; it is asked until its container runs\n", o.member)
 		}
-		if err := pause(ctx, time.Second); err != nil {
+		if err := sleep(ctx, time.Second); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// errNoAnswer says that no agent answered at the port for backups.
-var errNoAnswer = errors.New("no answer from its agent")
+// errAgentUnreachable says that no agent answered at the port for backups.
+var errAgentUnreachable = errors.New("no answer from its agent")
 
 func (c *cluster) superuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (string, error) {
 	secret := &corev1.Secret{}
@@ -250,37 +250,37 @@ func (c *cluster) superuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEn
 	return string(secret.Data[workload.SuperuserPasswordKey]), err
 }
 
-// askForBackup asks a member at its port for backups, with the password of the super user. An
+// backupRequest asks a member at its port for backups, with the password of the super user. An
 // answer that is no success is an error.
-func (c *cluster) askForBackup(
+func (c *cluster) backupRequest(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, pod, method string, query url.Values, body io.Reader,
 ) (*http.Response, error) {
 	password, err := c.superuserPassword(ctx, e)
 	if err != nil {
 		return nil, err
 	}
-	addr, err := c.reach.forward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: pod}, agentapi.BackupPort)
+	addr, err := c.pods.portForward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: pod}, agentapi.BackupPort)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %w", pod, errNoAnswer, err)
+		return nil, fmt.Errorf("%s: %w: %w", pod, errAgentUnreachable, err)
 	}
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+agentapi.BackupPath+"?"+query.Encode(), body)
 	if err != nil {
 		return nil, err
 	}
 	request.SetBasicAuth(agentapi.Superuser, password)
-	response, err := direct.Do(request)
+	response, err := httpClient.Do(request)
 	if errors.Is(err, errUnreadable) {
 		return nil, err // nothing is wrong with the member
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w, which may be older than this command; kubectl zk restart %s gives the members the newest one: %w", pod, errNoAnswer, e.Name, err)
+		return nil, fmt.Errorf("%s: %w, which may be older than this command; kubectl zk restart %s gives the members the newest one: %w", pod, errAgentUnreachable, e.Name, err)
 	}
 	if response.StatusCode == http.StatusOK {
 		return response, nil
 	}
 	defer response.Body.Close()
-	why, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
-	return nil, errors.Join(fmt.Errorf("%s: %s", pod, agentapi.Plain(string(why))), err)
+	message, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
+	return nil, errors.Join(fmt.Errorf("%s: %s", pod, agentapi.Plain(string(message))), err)
 }
 
 // saveAs writes a file, which has its name once all of it is there, or standard output for -.
@@ -288,7 +288,7 @@ func (s streams) saveAs(path string, write func(io.Writer) error) error {
 	if path == "-" {
 		return write(s.out)
 	}
-	part := path + partEnding
+	part := path + partialSuffix
 	if err := os.Remove(part); err != nil && !errors.Is(err, os.ErrNotExist) { // of one that was cut off
 		return err
 	}
@@ -305,16 +305,16 @@ func (s streams) saveAs(path string, write func(io.Writer) error) error {
 // compress writes a backup, encrypted where there are recipients, and finds out whether it is whole.
 // One that is not lacks the end of its compression, so nobody takes it for a backup.
 func (s streams) compress(body io.Reader, to io.Writer, recipients backupcrypto.Recipients) (m backupfile.Manifest, err error) {
-	sealed, err := recipients.Encrypt(to)
+	encrypted, err := recipients.Encrypt(to)
 	if err != nil {
 		return m, err
 	}
-	compressed := gzip.NewWriter(sealed)
-	from := io.TeeReader(&progress{Reader: body, streams: s, what: "received", told: s.now()}, compressed)
+	compressed := gzip.NewWriter(encrypted)
+	from := io.TeeReader(&progressReader{Reader: body, streams: s, verb: "received", lastReport: s.now()}, compressed)
 	if m, err = backupfile.Read(from, func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }); err != nil {
 		return m, err
 	}
-	return m, errors.Join(compressed.Close(), sealed.Close())
+	return m, errors.Join(compressed.Close(), encrypted.Close())
 }
 
 type nopCloser struct{ io.Writer }
@@ -322,35 +322,35 @@ type nopCloser struct{ io.Writer }
 // Close does nothing.
 func (nopCloser) Close() error { return nil }
 
-// counter counts what is written.
-type counter struct {
+// countingWriter counts what is written.
+type countingWriter struct {
 	io.Writer
 	bytes int64
 }
 
 // Write counts what is written.
-func (c *counter) Write(p []byte) (int, error) {
+func (c *countingWriter) Write(p []byte) (int, error) {
 	n, err := c.Writer.Write(p)
 	c.bytes += int64(n)
 	return n, err
 }
 
-// progress tells every few seconds how much was read.
-type progress struct {
+// progressReader tells every few seconds how much was read.
+type progressReader struct {
 	io.Reader
 	streams
-	what  string
-	bytes int64
-	told  time.Time
+	verb       string
+	bytes      int64
+	lastReport time.Time
 }
 
 // Read tells now and then how much was read.
-func (p *progress) Read(buffer []byte) (int, error) {
+func (p *progressReader) Read(buffer []byte) (int, error) {
 	n, err := p.Reader.Read(buffer)
 	p.bytes += int64(n)
-	if now := p.now(); now.Sub(p.told) >= 5*time.Second {
-		p.told = now
-		fmt.Fprintf(p.err, "%s %s\n", p.what, byteSize(p.bytes))
+	if now := p.now(); now.Sub(p.lastReport) >= 5*time.Second {
+		p.lastReport = now
+		fmt.Fprintf(p.err, "%s %s\n", p.verb, byteSize(p.bytes))
 	}
 	return n, err
 }

@@ -24,8 +24,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// archive is a backup as a member sends it.
-func archive(t *testing.T) []byte {
+// backupArchive is a backup as a member sends it.
+func backupArchive(t *testing.T) []byte {
 	t.Helper()
 	files := os.DirFS("../../zkfiles/testdata/3.9.5")
 	cut, err := zkfiles.PlanCut(files, files, 0x200000004)
@@ -39,9 +39,9 @@ func archive(t *testing.T) []byte {
 	return text.Bytes()
 }
 
-// keeps has the agents of the members answer the super user. Only one of them leads, and the
+// serveBackup has the agents of the members answer the super user. Only one of them leads, and the
 // first one waits for a backup.
-func (d *desk) keeps(pods *podsOf, saved []byte) (received *bytes.Buffer) {
+func (d *fixture) serveBackup(pods *fakePods, saved []byte) (received *bytes.Buffer) {
 	d.Helper()
 	superuser := workload.Superuser{Password: "correct-horse"}
 	received = &bytes.Buffer{}
@@ -76,16 +76,16 @@ func (d *desk) keeps(pods *podsOf, saved []byte) (received *bytes.Buffer) {
 }
 
 func TestBackup(t *testing.T) {
-	d := newDesk(t)
-	pods, saved, folder := d.reaches(), archive(t), t.TempDir()
-	d.keeps(pods, saved)
+	d := newFixture(t)
+	pods, saved, folder := d.startMembers(), backupArchive(t), t.TempDir()
+	d.serveBackup(pods, saved)
 	d.now = time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)
 	for _, older := range []string{"zk-20261218-100000.tar.gz", "zk-20261219-100000.tar.gz", "zk-old-20261201-100000.tar.gz", "zk-notes.tar.gz"} {
 		d.must(os.WriteFile(filepath.Join(folder, older), nil, 0o600))
 	}
 	d.must(os.Mkdir(filepath.Join(folder, "zk-20261217-100000"), 0o700)) // one that somebody unpacked
 	// The status names another leader, as it does for a while after an election.
-	got := d.types("", "backup zk --keep=2 -o "+folder)
+	got := d.run("", "backup zk --keep=2 -o "+folder)
 	path := filepath.Join(folder, "zk-20261220-100000.tar.gz")
 	written, err := os.Stat(path)
 	if err != nil || got.code != exitOK ||
@@ -112,13 +112,13 @@ func TestBackup(t *testing.T) {
 
 	clockBehind := filepath.Join(folder, "zk-20200101-000000.tar.gz")
 	d.now = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
-	if got := d.types("", "backup zk --keep=3 -o "+folder); got.code != exitOK || strings.Contains(got.out, "deleted") {
+	if got := d.run("", "backup zk --keep=3 -o "+folder); got.code != exitOK || strings.Contains(got.out, "deleted") {
 		t.Errorf("where the clock is behind: %+v", got)
 	}
 	d.must(os.Remove(clockBehind))
 	d.now = time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)
 
-	if got := d.types("", "backup zk -o -"); got.code != exitOK || !strings.HasPrefix(got.out, "\x1f\x8b") || !strings.HasPrefix(got.err, "-: ") {
+	if got := d.run("", "backup zk -o -"); got.code != exitOK || !strings.HasPrefix(got.out, "\x1f\x8b") || !strings.HasPrefix(got.err, "-: ") {
 		t.Errorf("to standard output: %d, %q", got.code, got.err)
 	}
 	for line, want := range map[string]string{
@@ -127,13 +127,13 @@ func TestBackup(t *testing.T) {
 		"backup zk --member=zk-9":                "has no such member",
 		"backup zk --member=zk-2 -o " + folder:   "zk-2: this member does not lead",
 	} {
-		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
+		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d: %s", line, got.code, got.err)
 		}
 	}
 	d.now = d.now.Add(time.Hour)
-	d.keepsHalf(pods, saved)
-	if got := d.types("", "backup zk -o "+folder); got.code != exitFailed || !strings.Contains(got.err, "not whole") {
+	d.serveTruncatedBackup(pods, saved)
+	if got := d.run("", "backup zk -o "+folder); got.code != exitFailed || !strings.Contains(got.err, "not whole") {
 		t.Errorf("half of a backup: %+v", got)
 	}
 	if now, err := os.ReadDir(folder); err != nil || len(now) != len(entries) {
@@ -141,8 +141,8 @@ func TestBackup(t *testing.T) {
 	}
 }
 
-// keepsHalf has the leader be cut off.
-func (d *desk) keepsHalf(pods *podsOf, saved []byte) {
+// serveTruncatedBackup has the leader be cut off.
+func (d *fixture) serveTruncatedBackup(pods *fakePods, saved []byte) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write(saved[:len(saved)/2])
 		panic(http.ErrAbortHandler)
@@ -152,9 +152,9 @@ func (d *desk) keepsHalf(pods *podsOf, saved []byte) {
 }
 
 func TestRestore(t *testing.T) {
-	d := newDesk(t)
-	pods, saved := d.reaches(), archive(t)
-	received := d.keeps(pods, saved)
+	d := newFixture(t)
+	pods, saved := d.startMembers(), backupArchive(t)
+	received := d.serveBackup(pods, saved)
 	path := filepath.Join(t.TempDir(), "zk.tar.gz")
 	var compressed bytes.Buffer
 	w := gzip.NewWriter(&compressed)
@@ -174,13 +174,13 @@ func TestRestore(t *testing.T) {
 		"restore zk -f backup_test.go":        "is no backup",
 		"restore zk":                          "name either a backup with -f",
 	} {
-		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
+		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d: %s", line, got.code, got.err)
 		}
 	}
 	next.Spec.Version = "3.9.5"
 	d.must(d.Update(t.Context(), next))
-	if got := d.types("", restore+" --timeout=3s"); got.code != exitFailed || !strings.Contains(got.err, "did not start within 3s") {
+	if got := d.run("", restore+" --timeout=3s"); got.code != exitFailed || !strings.Contains(got.err, "did not start within 3s") {
 		t.Errorf("before the first member waits: %+v", got)
 	}
 	waits := next.DeepCopy()
@@ -189,22 +189,22 @@ func TestRestore(t *testing.T) {
 		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupAwaited, LastTransitionTime: metav1.Now(),
 	}}
 	d.must(d.Status().Patch(t.Context(), next, client.MergeFrom(waits)))
-	got := d.types("", restore+" --to=0x200000004")
+	got := d.run("", restore+" --to=0x200000004")
 	if got.code != exitOK || !strings.Contains(got.out, "default/next: next-0 has the tree of 0x200000004") || !bytes.Equal(received.Bytes(), saved) {
 		t.Errorf("%d bytes were sent: %+v", received.Len(), got)
 	}
 	cutShort := filepath.Join(t.TempDir(), "short.tar.gz")
 	d.must(os.WriteFile(cutShort, compressed.Bytes()[:compressed.Len()/2], 0o600))
-	if got := d.types("", "restore next -f "+cutShort); got.code != exitFailed || !strings.Contains(got.err, cutShort+" cannot be read: unexpected EOF") {
+	if got := d.run("", "restore next -f "+cutShort); got.code != exitFailed || !strings.Contains(got.err, cutShort+" cannot be read: unexpected EOF") {
 		t.Errorf("of a file that was cut off: %+v", got)
 	}
 	// The files of any server will do.
-	got = d.types("", "restore next -f ../../zkfiles/testdata/3.8.6")
+	got = d.run("", "restore next -f ../../zkfiles/testdata/3.8.6")
 	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000011"`)) || !bytes.Contains(received.Bytes(), []byte("version-2/snapshot.0\x00")) {
 		t.Errorf("of a folder %d bytes were sent: %+v", received.Len(), got)
 	}
 	d.must(d.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "next-superuser"}}))
-	if got := d.types("", restore); got.code != exitFailed || !strings.Contains(got.err, `"next-superuser" not found`) {
+	if got := d.run("", restore); got.code != exitFailed || !strings.Contains(got.err, `"next-superuser" not found`) {
 		t.Errorf("without the Secret: %+v", got)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-func newBackupsCommand(s streams, dial dial) *cobra.Command {
+func newBackupsCommand(s streams, connect connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "backups NAME",
 		Short: "List the moments that the store can restore",
@@ -25,12 +25,12 @@ func newBackupsCommand(s streams, dial dial) *cobra.Command {
 		Example: "  kubectl zk backups zk",
 		Args:    cobra.ExactArgs(1),
 	}
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
-		state, err := c.askArchiver(ctx, e)
+		state, err := c.queryArchiver(ctx, e)
 		if err != nil {
 			return err
 		}
@@ -38,8 +38,8 @@ func newBackupsCommand(s streams, dial dial) *cobra.Command {
 	})
 }
 
-// askArchiver returns what the archiver of an ensemble says of its store.
-func (c *cluster) askArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
+// queryArchiver returns what the archiver of an ensemble says of its store.
+func (c *cluster) queryArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
 	if e.Spec.Backup == nil {
 		return nil, fmt.Errorf("%s/%s has no spec.backup: see docs/operations/archive.md", e.Namespace, e.Name)
 	}
@@ -52,33 +52,33 @@ func (c *cluster) askArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	if i < 0 {
 		return nil, fmt.Errorf("no archiver of %s/%s runs: kubectl zk status %[2]s tells why", e.Namespace, e.Name)
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("no answer within %s", answerTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, queryTimeout, fmt.Errorf("no answer within %s", queryTimeout))
 	defer cancel()
-	addr, err := c.reach.forward(ctx, client.ObjectKeyFromObject(&pods.Items[i]), contract.Port)
+	addr, err := c.pods.portForward(ctx, client.ObjectKeyFromObject(&pods.Items[i]), contract.Port)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := textAt(ctx, "http://"+addr+contract.StatePath)
+	body, err := httpGet(ctx, "http://"+addr+contract.StatePath)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", pods.Items[i].Name, err)
 	}
-	return contract.Parse([]byte(answer))
+	return contract.Parse([]byte(body))
 }
 
 // writeBackups writes a line for each base, the newest last. Recipients have a column where any base is encrypted.
 func (s streams) writeBackups(state *contract.State) error {
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
 	encrypted := slices.ContainsFunc(state.Bases, func(b contract.Base) bool { return b.Recipients != "" })
-	ending := func(cells string) string {
+	endRow := func(cells string) string {
 		if encrypted {
 			return cells + "\n"
 		}
 		return "\n"
 	}
-	fmt.Fprint(table, "BASE\tSIZE\tFROM\t\tUNTIL", ending("\t\tRECIPIENTS"))
+	fmt.Fprint(table, "BASE\tSIZE\tFROM\t\tUNTIL", endRow("\t\tRECIPIENTS"))
 	for _, b := range slices.Backward(state.Bases) {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s", b.Name, byteSize(b.Bytes),
-			b.Time.UTC().Format(time.RFC3339), b.Zxid, b.UntilTime.UTC().Format(time.RFC3339), b.UntilZxid, ending("\t"+cmp.Or(b.Recipients, "none")))
+			b.Time.UTC().Format(time.RFC3339), b.Zxid, b.UntilTime.UTC().Format(time.RFC3339), b.UntilZxid, endRow("\t"+cmp.Or(b.Recipients, "none")))
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (s streams) writeBackups(state *contract.State) error {
 	}
 	switch {
 	case state.Problem != nil:
-		fmt.Fprintln(s.err, s.stderr().wrapped("! "+state.Problem.Message, "  "))
+		fmt.Fprintln(s.err, s.stderr().wrap("! "+state.Problem.Message, "  "))
 	case !state.Listed:
 		fmt.Fprintln(s.err, "! The archiver has not read its store yet.")
 	default:

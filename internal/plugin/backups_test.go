@@ -22,21 +22,23 @@ type onePod struct {
 	addr string
 }
 
-func (p onePod) forward(context.Context, client.ObjectKey, int32) (string, error) { return p.addr, nil }
+func (p onePod) portForward(context.Context, client.ObjectKey, int32) (string, error) {
+	return p.addr, nil
+}
 
-func TestBackupsAreThoseThatTheArchiverTells(t *testing.T) {
-	d := newDesk(t)
-	e := d.ensembleOf("zk")
-	refused := func(words string) {
+func TestBackups(t *testing.T) {
+	d := newFixture(t)
+	e := d.createEnsemble("zk")
+	expectError := func(message string) {
 		t.Helper()
-		if got := d.types("", "backups zk"); got.code != exitFailed || !strings.Contains(got.err, words) {
-			t.Errorf("exit status %d: %s, want %s", got.code, got.err, words)
+		if got := d.run("", "backups zk"); got.code != exitFailed || !strings.Contains(got.err, message) {
+			t.Errorf("exit status %d: %s, want %s", got.code, got.err, message)
 		}
 	}
-	refused("has no spec.backup")
+	expectError("has no spec.backup")
 	e.Spec.Backup = &v1alpha1.Backup{Store: v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "nfs"}}}
 	d.must(d.Update(t.Context(), e))
-	refused("no archiver of default/zk runs")
+	expectError("no archiver of default/zk runs")
 
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
@@ -53,17 +55,17 @@ func TestBackupsAreThoseThatTheArchiverTells(t *testing.T) {
 			{"name": "zk-1", "bytes": 1024, "zxid": "0x100000001", "time": "2026-12-22T06:00:00Z", "untilZxid": "0x100000005", "untilTime": "2026-12-22T07:00:00Z"}]}`)
 	}))
 	defer server.Close()
-	d.reach = onePod{addr: server.Listener.Addr().String()}
+	d.pods = onePod{addr: server.Listener.Addr().String()}
 	const want = `BASE  SIZE     FROM                               UNTIL
 zk-1  1.0 KiB  2026-12-22T06:00:00Z  0x100000001  2026-12-22T07:00:00Z  0x100000005
 now   2.0 KiB  2026-12-22T12:00:00Z  0x200000001  2026-12-22T13:00:00Z  0x200000009
 `
-	if got := d.types("", "backups zk"); got.out != want || got.code != exitFindings || got.err != "! the bucket is full\n" {
+	if got := d.run("", "backups zk"); got.out != want || got.code != exitFindings || got.err != "! the bucket is full\n" {
 		t.Errorf("exit status %d: %s\n%s", got.code, got.err, got.out)
 	}
 }
 
-func TestBackupsTellTheirRecipients(t *testing.T) {
+func TestWriteBackups_Recipients(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
 	err := streams{out: &out}.writeBackups(&contract.State{Listed: true, Bases: []contract.Base{

@@ -28,7 +28,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func newBundleCommand(s streams, dial dial) *cobra.Command {
+func newBundleCommand(s streams, connect connector) *cobra.Command {
 	file, since := "", 24*time.Hour
 	command := &cobra.Command{
 		Use:   "bundle NAME",
@@ -41,8 +41,8 @@ func newBundleCommand(s streams, dial dial) *cobra.Command {
 	}
 	command.Flags().StringVarP(&file, "output", "o", "", "the file to write, which must not exist; by default named after the ensemble and the time")
 	command.Flags().DurationVar(&since, "since", since, "for how long back logs are collected")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
@@ -58,8 +58,8 @@ func newBundleCommand(s streams, dial dial) *cobra.Command {
 			return errors.Join(err, os.Remove(file))
 		}
 		fmt.Fprintf(s.out, "%s: %s, %s removed\n", file, plural(b.files, "file"), plural(b.removed, "value"))
-		for _, missing := range b.missing {
-			fmt.Fprintln(s.out, s.wrapped("left out: "+missing, "  "))
+		for _, omitted := range b.omitted {
+			fmt.Fprintln(s.out, s.wrap("left out: "+omitted, "  "))
 		}
 		fmt.Fprintf(s.out, "Look through it before you send it: unzip -l %s\n", file)
 		return nil
@@ -75,7 +75,7 @@ type bundle struct {
 	since    time.Duration
 	zip      *zip.Writer
 	files    int
-	missing  []string // what could not be read, and why
+	omitted  []string // what could not be read, and why
 	err      error    // the first that came when the file was written
 }
 
@@ -83,7 +83,7 @@ type bundle struct {
 func (b *bundle) collect(ctx context.Context) error {
 	b.overview(ctx)
 	b.object("ensemble", b.ensemble)
-	namespace, ours := client.InNamespace(b.ensemble.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: b.ensemble.Name}
+	namespace, selector := client.InNamespace(b.ensemble.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: b.ensemble.Name}
 	for _, kind := range []struct {
 		name string
 		list client.ObjectList
@@ -95,24 +95,24 @@ func (b *bundle) collect(ctx context.Context) error {
 		{"poddisruptionbudgets", &policyv1.PodDisruptionBudgetList{}},
 		{"networkpolicies", &networkingv1.NetworkPolicyList{}},
 	} {
-		b.list(ctx, kind.name, kind.list, namespace, ours)
+		b.list(ctx, kind.name, kind.list, namespace, selector)
 	}
-	b.configMaps(ctx, namespace, ours)
+	b.configMaps(ctx, namespace, selector)
 	b.events(ctx, namespace)
 	b.list(ctx, "nodes", &corev1.NodeList{})
 	b.members(ctx)
-	b.archive(ctx, namespace, ours)
+	b.archive(ctx, namespace, selector)
 	b.operator(ctx)
 	b.write("README.txt", "What kubectl zk collected of the ensemble "+b.ensemble.Namespace+"/"+b.ensemble.Name+" at "+b.now().UTC().Format(time.RFC3339)+".\n"+
-		"Secrets and znodes were not read. Values that may be secret were replaced by "+removed+".\n\n"+leftOut(b.missing))
+		"Secrets and znodes were not read. Values that may be secret were replaced by "+redacted+".\n\n"+omissionsText(b.omitted))
 	return b.err
 }
 
-func leftOut(missing []string) string {
-	if len(missing) == 0 {
+func omissionsText(omitted []string) string {
+	if len(omitted) == 0 {
 		return "Nothing is missing.\n"
 	}
-	return "What could not be read:\n- " + strings.Join(missing, "\n- ") + "\n"
+	return "What could not be read:\n- " + strings.Join(omitted, "\n- ") + "\n"
 }
 
 // overview is what "kubectl zk status" and "kubectl zk why" print.
@@ -120,15 +120,15 @@ func (b *bundle) overview(ctx context.Context) {
 	var text bytes.Buffer
 	plain := b.streams
 	plain.out, plain.colour, plain.width = &text, false, 0
-	pods, refused := b.pods(ctx, b.ensemble)
-	b.keep(plain.writeStatus(b.ensemble, pods, refused, statusOptions{output: "wide"}))
+	pods, podsErr := b.listPods(ctx, b.ensemble)
+	b.recordError(plain.writeStatus(b.ensemble, pods, podsErr, statusOptions{output: "wide"}))
 	text.WriteString("\n")
-	b.keep(plain.explainWait(b.ensemble))
+	b.recordError(plain.writeWhy(b.ensemble))
 	b.write("status.txt", b.text(text.String()))
 }
 
-// keep keeps the first error of the file that is written.
-func (b *bundle) keep(err error) {
+// recordError keeps the first error of the file that is written.
+func (b *bundle) recordError(err error) {
 	if b.err == nil {
 		b.err = err
 	}
@@ -139,17 +139,17 @@ func (b *bundle) write(name, text string) {
 	if err == nil {
 		_, err = io.WriteString(w, text)
 	}
-	b.keep(err)
+	b.recordError(err)
 	b.files++
 }
 
-func (b *bundle) leaveOut(what string, err error) {
-	b.missing = append(b.missing, what+": "+err.Error())
+func (b *bundle) omit(description string, err error) {
+	b.omitted = append(b.omitted, description+": "+err.Error())
 }
 
 func (b *bundle) list(ctx context.Context, name string, list client.ObjectList, options ...client.ListOption) {
 	if err := b.List(ctx, list, options...); err != nil {
-		b.leaveOut(name, err)
+		b.omit(name, err)
 		return
 	}
 	b.object(name, list)
@@ -160,14 +160,14 @@ func (b *bundle) list(ctx context.Context, name string, list client.ObjectList, 
 func (b *bundle) configMaps(ctx context.Context, options ...client.ListOption) {
 	var list corev1.ConfigMapList
 	if err := b.List(ctx, &list, options...); err != nil {
-		b.leaveOut("configmaps", err)
+		b.omit("configmaps", err)
 		return
 	}
 	for i := range list.Items {
 		if config := &list.Items[i]; !metav1.IsControlledBy(config, b.ensemble) {
 			for key := range config.Data {
 				b.removed++
-				config.Data[key] = removed
+				config.Data[key] = redacted
 			}
 		}
 	}
@@ -178,7 +178,7 @@ func (b *bundle) configMaps(ctx context.Context, options ...client.ListOption) {
 func (b *bundle) events(ctx context.Context, options ...client.ListOption) {
 	var list corev1.EventList
 	if err := b.List(ctx, &list, options...); err != nil {
-		b.leaveOut("events", err)
+		b.omit("events", err)
 		return
 	}
 	list.Items = slices.DeleteFunc(list.Items, func(e corev1.Event) bool {
@@ -190,54 +190,54 @@ func (b *bundle) events(ctx context.Context, options ...client.ListOption) {
 func (b *bundle) object(name string, o runtime.Object) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 	if err != nil {
-		b.leaveOut(name, err)
+		b.omit(name, err)
 		return
 	}
 	text, err := yaml.Marshal(b.redactor.object(fields))
-	b.keep(err)
+	b.recordError(err)
 	b.write("objects/"+name+".yaml", string(text))
 }
 
 // members adds what the members log and measure, and what ran in their Pods before.
 func (b *bundle) members(ctx context.Context) {
 	for _, m := range b.ensemble.Status.Members {
-		b.logsOf(ctx, "members", client.ObjectKey{Namespace: b.ensemble.Namespace, Name: m.Pod}, workload.ServerContainer)
+		b.containerLogs(ctx, "members", client.ObjectKey{Namespace: b.ensemble.Namespace, Name: m.Pod}, workload.ServerContainer)
 	}
-	for _, of := range []struct {
-		name     string
-		port     int32
-		question func(context.Context, string) (string, error)
-	}{{"metrics", v1alpha1.MetricsPort, metricsText}, {"mntr", v1alpha1.ClientPort, monitorText}} {
-		for _, r := range askMembers(ctx, b.cluster, b.ensemble, of.port, of.question) {
+	for _, endpoint := range []struct {
+		name  string
+		port  int32
+		query func(context.Context, string) (string, error)
+	}{{"metrics", v1alpha1.MetricsPort, metricsText}, {"mntr", v1alpha1.ClientPort, mntrText}} {
+		for _, r := range queryMembers(ctx, b.cluster, b.ensemble, endpoint.port, endpoint.query) {
 			if r.err != nil {
-				b.leaveOut(of.name+" of "+r.pod, r.err)
+				b.omit(endpoint.name+" of "+r.pod, r.err)
 				continue
 			}
-			b.write("members/"+r.pod+"-"+of.name+".txt", r.answer)
+			b.write("members/"+r.pod+"-"+endpoint.name+".txt", r.value)
 		}
 	}
 }
 
 // archive adds the archiver and the Jobs of an ensemble that names a store, with their logs.
-func (b *bundle) archive(ctx context.Context, namespace, ours client.ListOption) {
+func (b *bundle) archive(ctx context.Context, namespace, selector client.ListOption) {
 	if spec := &b.ensemble.Spec; spec.Backup == nil && spec.Bootstrap.Archive == nil {
 		return
 	}
-	b.list(ctx, "deployments", &appsv1.DeploymentList{}, namespace, ours)
-	b.list(ctx, "jobs", &batchv1.JobList{}, namespace, ours)
-	b.list(ctx, "backups", &v1alpha1.ZooKeeperBackupList{}, namespace, ours)
+	b.list(ctx, "deployments", &appsv1.DeploymentList{}, namespace, selector)
+	b.list(ctx, "jobs", &batchv1.JobList{}, namespace, selector)
+	b.list(ctx, "backups", &v1alpha1.ZooKeeperBackupList{}, namespace, selector)
 	var pods corev1.PodList
 	b.list(ctx, "archive-pods", &pods, namespace, client.MatchingLabels{v1alpha1.LabelArchiveOf: b.ensemble.Name})
 	for _, pod := range pods.Items {
 		for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-			b.logsOf(ctx, "archive/"+c.Name, client.ObjectKeyFromObject(&pod), c.Name)
+			b.containerLogs(ctx, "archive/"+c.Name, client.ObjectKeyFromObject(&pod), c.Name)
 		}
 	}
 }
 
-// monitorText is what a member says to the word mntr.
-func monitorText(ctx context.Context, addr string) (string, error) {
-	values, err := answerTo(ctx, addr, "mntr")
+// mntrText is what a member says to the word mntr.
+func mntrText(ctx context.Context, addr string) (string, error) {
+	values, err := sendFourLetterWord(ctx, addr, "mntr")
 	var text strings.Builder
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		fmt.Fprintf(&text, "%s\t%s\n", key, values[key])
@@ -245,31 +245,31 @@ func monitorText(ctx context.Context, addr string) (string, error) {
 	return text.String(), err
 }
 
-// mostLog bounds the log of a container, in bytes.
-const mostLog = 32 << 20
+// maxLogBytes bounds the log of a container, in bytes.
+const maxLogBytes = 32 << 20
 
-// logsOf adds what a container logs, and what the one before it did, where there was one.
-func (b *bundle) logsOf(ctx context.Context, folder string, pod client.ObjectKey, container string) {
+// containerLogs adds what a container logs, and what the one before it did, where there was one.
+func (b *bundle) containerLogs(ctx context.Context, folder string, pod client.ObjectKey, container string) {
 	for _, previous := range []bool{false, true} {
 		name := pod.Name
 		if previous {
 			name += "-previous"
 		}
-		log, err := b.reach.logs(ctx, pod, &corev1.PodLogOptions{
+		log, err := b.pods.logs(ctx, pod, &corev1.PodLogOptions{
 			Container: container, Previous: previous, Timestamps: true, SinceSeconds: new(max(1, int64(b.since.Seconds()))),
-			LimitBytes: new(int64(mostLog)),
+			LimitBytes: new(int64(maxLogBytes)),
 		})
 		if err != nil {
 			if !previous { // most have none, which is an error
-				b.leaveOut("log of "+name, err)
+				b.omit("log of "+name, err)
 			}
 			continue
 		}
-		text, err := io.ReadAll(io.LimitReader(log, mostLog))
+		text, err := io.ReadAll(io.LimitReader(log, maxLogBytes))
 		if err = errors.Join(err, log.Close()); err != nil {
-			b.leaveOut("a part of the log of "+name, err)
-		} else if len(text) == mostLog {
-			b.leaveOut("the end of the log of "+name, fmt.Errorf("it has more than %d MiB; a shorter --since shows the newest part", mostLog>>20))
+			b.omit("a part of the log of "+name, err)
+		} else if len(text) == maxLogBytes {
+			b.omit("the end of the log of "+name, fmt.Errorf("it has more than %d MiB; a shorter --since shows the newest part", maxLogBytes>>20))
 		}
 		b.write(folder+"/"+name+".log", b.text(string(text)))
 	}
@@ -286,10 +286,10 @@ func (b *bundle) operator(ctx context.Context) {
 	b.list(ctx, "operators", &appsv1.DeploymentList{}, operatorLabels)
 	var pods corev1.PodList
 	if err := b.List(ctx, &pods, operatorLabels); err != nil {
-		b.leaveOut("logs of the operator", err)
+		b.omit("logs of the operator", err)
 		return
 	}
 	for i := range pods.Items {
-		b.logsOf(ctx, "operator", client.ObjectKeyFromObject(&pods.Items[i]), operatorContainer)
+		b.containerLogs(ctx, "operator", client.ObjectKeyFromObject(&pods.Items[i]), operatorContainer)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-func newCheckCommand(s streams, dial dial) *cobra.Command {
+func newCheckCommand(s streams, connect connector) *cobra.Command {
 	install := &cobra.Command{
 		Use:   "install",
 		Short: "Check the operator, and what ensembles need of the cluster",
@@ -32,27 +32,27 @@ func newCheckCommand(s streams, dial dial) *cobra.Command {
 	}
 	checks := checker{s}
 	check := &cobra.Command{Use: "check", Short: "Check an installation of the operator", Long: "Check an installation of the operator."}
-	check.AddCommand(onCluster(install, dial, func(ctx context.Context, c *cluster, _ []string) error {
+	check.AddCommand(withCluster(install, connect, func(ctx context.Context, c *cluster, _ []string) error {
 		table, failed := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0), false
-		for _, look := range []struct {
-			at string
-			do func(context.Context, *cluster) (outcome, string, error)
+		for _, item := range []struct {
+			name string
+			run  func(context.Context, *cluster) (checkResult, string, error)
 		}{
-			{"definition", checks.checkDefinition},
+			{"definition", checks.checkCRD},
 			{"operator", checks.checkOperators},
 			{"ensembles", checks.checkEnsembles},
 			{"storage", checks.checkStorage},
 			{"nodes", checks.checkNodes},
 		} {
-			result, why, err := look.do(ctx, c)
+			result, message, err := item.run(ctx, c)
 			switch {
 			case apierrors.IsForbidden(err):
-				result, why = open, "you are not allowed to read it"
+				result, message = checkUnknown, "you are not allowed to read it"
 			case err != nil:
-				return fmt.Errorf("%s: %w", look.at, err)
+				return fmt.Errorf("%s: %w", item.name, err)
 			}
-			failed = failed || result == missing
-			fmt.Fprintf(table, "%s\t%s\t%s\n", look.at, result, why)
+			failed = failed || result == checkFailed
+			fmt.Fprintf(table, "%s\t%s\t%s\n", item.name, result, message)
 		}
 		if err := table.Flush(); err != nil {
 			return err
@@ -68,14 +68,14 @@ func newCheckCommand(s streams, dial dial) *cobra.Command {
 // checker runs the checks of "check install".
 type checker struct{ streams }
 
-// outcome is what a check found.
-type outcome string
+// checkResult is what a check found.
+type checkResult string
 
 const (
-	fine    outcome = "ok"
-	unwise  outcome = "warning"
-	missing outcome = "FAILED"
-	open    outcome = "unknown"
+	checkOK      checkResult = "ok"
+	checkWarning checkResult = "warning"
+	checkFailed  checkResult = "FAILED"
+	checkUnknown checkResult = "unknown"
 )
 
 // listAll lists what the whole cluster has, or one namespace where no more may be seen.
@@ -87,9 +87,9 @@ func (c *cluster) listAll(ctx context.Context, list client.ObjectList, options .
 	return err == nil, err
 }
 
-// operators are those that the chart installed, as far as they may be seen. Charts of others
+// listOperators are those that the chart installed, as far as they may be seen. Charts of others
 // use the same label.
-func (c *cluster) operators(ctx context.Context) (operators []appsv1.Deployment, all bool, err error) {
+func (c *cluster) listOperators(ctx context.Context) (operators []appsv1.Deployment, all bool, err error) {
 	var list appsv1.DeploymentList
 	all, err = c.listAll(ctx, &list, operatorLabels)
 	return slices.DeleteFunc(list.Items, func(o appsv1.Deployment) bool {
@@ -97,52 +97,52 @@ func (c *cluster) operators(ctx context.Context) (operators []appsv1.Deployment,
 	}), all, err
 }
 
-func (s checker) checkDefinition(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkCRD(ctx context.Context, c *cluster) (checkResult, string, error) {
 	const name = "zookeeperensembles.zkensemble.dev"
 	_, err := c.listAll(ctx, &v1alpha1.ZooKeeperEnsembleList{}, client.Limit(1))
 	if isUnknownKind(err) {
-		return missing, name + " is not there: install the chart with crds.enabled", nil
+		return checkFailed, name + " is not there: install the chart with crds.enabled", nil
 	}
-	return fine, name + " is served", err
+	return checkOK, name + " is served", err
 }
 
 func isUnknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }
 
 // checkOperators looks for one that works: its Pods are available, and one of them was
 // elected and says so again and again.
-func (s checker) checkOperators(ctx context.Context, c *cluster) (outcome, string, error) {
-	operators, all, err := c.operators(ctx)
+func (s checker) checkOperators(ctx context.Context, c *cluster) (checkResult, string, error) {
+	operators, all, err := c.listOperators(ctx)
 	switch {
 	case err != nil:
 		return "", "", err
 	case len(operators) == 0 && all:
-		return missing, "there is none: install the chart", nil
+		return checkFailed, "there is none: install the chart", nil
 	case len(operators) == 0:
-		return open, fmt.Sprintf("there is none in the namespace %s, and you are not allowed to look into others", c.namespace), nil
+		return checkUnknown, fmt.Sprintf("there is none in the namespace %s, and you are not allowed to look into others", c.namespace), nil
 	}
-	result, words := fine, make([]string, 0, len(operators))
+	result, messages := checkOK, make([]string, 0, len(operators))
 	for i := range operators {
 		o := &operators[i]
-		why, err := s.idle(ctx, c, o)
+		message, err := s.operatorProblem(ctx, c, o)
 		if err != nil {
 			return "", "", err
 		}
-		if why == "" {
-			why = "works"
+		if message == "" {
+			message = "works"
 		} else {
-			result = missing
+			result = checkFailed
 		}
-		words = append(words, fmt.Sprintf("%s/%s %s %s", o.Namespace, o.Name, o.Labels["app.kubernetes.io/version"], why))
+		messages = append(messages, fmt.Sprintf("%s/%s %s %s", o.Namespace, o.Name, o.Labels["app.kubernetes.io/version"], message))
 	}
-	return result, strings.Join(words, "; "), nil
+	return result, strings.Join(messages, "; "), nil
 }
 
-// idleAfter is how long an operator may not have said that it works. It does every two
+// staleAfter is how long an operator may not have said that it works. It does every two
 // seconds, by a clock that may differ from ours.
-const idleAfter = time.Minute
+const staleAfter = time.Minute
 
-// idle is why an operator does not work, "" where it does.
-func (s checker) idle(ctx context.Context, c *cluster, o *appsv1.Deployment) (string, error) {
+// operatorProblem is why an operator does not work, "" where it does.
+func (s checker) operatorProblem(ctx context.Context, c *cluster, o *appsv1.Deployment) (string, error) {
 	if o.Status.AvailableReplicas == 0 {
 		return fmt.Sprintf("has no available Pod: kubectl describe pods -n %s -l app.kubernetes.io/name=zookeeper-operator", o.Namespace), nil
 	}
@@ -150,7 +150,7 @@ func (s checker) idle(ctx context.Context, c *cluster, o *appsv1.Deployment) (st
 		return "", nil
 	}
 	lease := &coordinationv1.Lease{}
-	exists, err := c.find(ctx, o.Namespace, o.Labels["app.kubernetes.io/instance"]+".zkensemble.dev", lease)
+	exists, err := c.getIfExists(ctx, o.Namespace, o.Labels["app.kubernetes.io/instance"]+".zkensemble.dev", lease)
 	switch {
 	case apierrors.IsForbidden(err): // its Pods say enough
 		return "", nil
@@ -158,99 +158,99 @@ func (s checker) idle(ctx context.Context, c *cluster, o *appsv1.Deployment) (st
 		return "", err
 	case !exists || lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "" || lease.Spec.RenewTime == nil:
 		return "has no elected Pod: kubectl logs -n " + o.Namespace + " deployment/" + o.Name, nil
-	case s.now().Sub(lease.Spec.RenewTime.Time) > idleAfter:
-		return fmt.Sprintf("has not said for %s that it works: kubectl logs -n %s deployment/%s", s.since(metav1.Time(*lease.Spec.RenewTime)), o.Namespace, o.Name), nil
+	case s.now().Sub(lease.Spec.RenewTime.Time) > staleAfter:
+		return fmt.Sprintf("has not said for %s that it works: kubectl logs -n %s deployment/%s", s.age(metav1.Time(*lease.Spec.RenewTime)), o.Namespace, o.Name), nil
 	}
 	return "", nil
 }
 
 // checkEnsembles looks for ensembles that no operator looks after.
-func (s checker) checkEnsembles(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkEnsembles(ctx context.Context, c *cluster) (checkResult, string, error) {
 	var list v1alpha1.ZooKeeperEnsembleList
 	if _, err := c.listAll(ctx, &list); err != nil {
 		if isUnknownKind(err) {
-			return open, "there is no definition", nil
+			return checkUnknown, "there is no definition", nil
 		}
 		return "", "", err
 	}
-	var alone []string
+	var unreconciled []string
 	for i := range list.Items {
-		if e := &list.Items[i]; s.waitsForAnOperator(e) {
-			alone = append(alone, e.Namespace+"/"+e.Name)
+		if e := &list.Items[i]; s.isUnreconciled(e) {
+			unreconciled = append(unreconciled, e.Namespace+"/"+e.Name)
 		}
 	}
-	if alone != nil {
-		return missing, "no operator looks after " + strings.Join(alone, ", ") + ": see kubectl zk status", nil
+	if unreconciled != nil {
+		return checkFailed, "no operator looks after " + strings.Join(unreconciled, ", ") + ": see kubectl zk status", nil
 	}
-	return fine, plural(len(list.Items), "ensemble") + ", none waits for an operator", nil
+	return checkOK, plural(len(list.Items), "ensemble") + ", none waits for an operator", nil
 }
 
-// waitsForAnOperator reports whether what is asked of an ensemble has not been looked at for
+// isUnreconciled reports whether what is asked of an ensemble has not been looked at for
 // a while, or is left to an operator that is gone.
-func (s checker) waitsForAnOperator(e *v1alpha1.ZooKeeperEnsemble) bool {
-	asked := e.CreationTimestamp.Time
+func (s checker) isUnreconciled(e *v1alpha1.ZooKeeperEnsemble) bool {
+	lastChange := e.CreationTimestamp.Time
 	for _, f := range e.ManagedFields {
-		if f.Subresource == "" && f.Time != nil && f.Time.After(asked) {
-			asked = f.Time.Time
+		if f.Subresource == "" && f.Time != nil && f.Time.After(lastChange) {
+			lastChange = f.Time.Time
 		}
 	}
 	switch conditionOf(e, v1alpha1.ConditionReady).Reason {
 	case v1alpha1.ReasonOtherOperator:
 		return true
 	case notObserved:
-		return e.DeletionTimestamp == nil && s.now().Sub(asked) > idleAfter
+		return e.DeletionTimestamp == nil && s.now().Sub(lastChange) > staleAfter
 	default:
 		return false
 	}
 }
 
-// defaultClass marks the StorageClass of claims that name none.
-const defaultClass = "storageclass.kubernetes.io/is-default-class"
+// defaultClassAnnotation marks the StorageClass of claims that name none.
+const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 
-func (s checker) checkStorage(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkStorage(ctx context.Context, c *cluster) (checkResult, string, error) {
 	var classes storagev1.StorageClassList
 	if err := c.List(ctx, &classes); err != nil {
 		return "", "", err
 	}
 	for i := range classes.Items {
-		if classes.Items[i].Annotations[defaultClass] == "true" {
-			return fine, classes.Items[i].Name + " is the default StorageClass", nil
+		if classes.Items[i].Annotations[defaultClassAnnotation] == "true" {
+			return checkOK, classes.Items[i].Name + " is the default StorageClass", nil
 		}
 	}
-	return unwise, "there is no default StorageClass: name one in spec.storage.data.storageClassName", nil
+	return checkWarning, "there is no default StorageClass: name one in spec.storage.data.storageClassName", nil
 }
 
-// wantedNodes is on how many nodes an ensemble of three survives the loss of one.
-const wantedNodes = 3
+// recommendedNodes is on how many nodes an ensemble of three survives the loss of one.
+const recommendedNodes = 3
 
-func (s checker) checkNodes(ctx context.Context, c *cluster) (outcome, string, error) {
+func (s checker) checkNodes(ctx context.Context, c *cluster) (checkResult, string, error) {
 	var nodes corev1.NodeList
 	if err := c.List(ctx, &nodes); err != nil {
 		return "", "", err
 	}
 	n := 0
 	for i := range nodes.Items {
-		if takesPods(&nodes.Items[i]) {
+		if isSchedulable(&nodes.Items[i]) {
 			n++
 		}
 	}
-	if n < wantedNodes {
-		return unwise, fmt.Sprintf("%s Pods: three members share them, and the loss of one may take the quorum", takes(n)), nil
+	if n < recommendedNodes {
+		return checkWarning, fmt.Sprintf("%s Pods: three members share them, and the loss of one may take the quorum", formatNodeCount(n)), nil
 	}
-	return fine, takes(n) + " Pods", nil
+	return checkOK, formatNodeCount(n) + " Pods", nil
 }
 
-func takes(nodes int) string {
+func formatNodeCount(nodes int) string {
 	if nodes == 1 {
 		return "1 node takes"
 	}
 	return fmt.Sprintf("%d nodes take", nodes)
 }
 
-// takesPods reports whether a node takes Pods that tolerate nothing.
-func takesPods(node *corev1.Node) bool {
-	closed := slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule })
-	return !node.Spec.Unschedulable && !closed && slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+// isSchedulable reports whether a node takes Pods that tolerate nothing.
+func isSchedulable(node *corev1.Node) bool {
+	tainted := slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule })
+	return !node.Spec.Unschedulable && !tainted && slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 	})
 }

@@ -18,26 +18,26 @@ import (
 // fieldOwner is what the API server calls this program in the objects that it changes.
 const fieldOwner = "kubectl-zk"
 
-// deadline bounds each question to the API server, unless --request-timeout does.
-const deadline = 30 * time.Second
+// requestTimeout bounds each question to the API server, unless --request-timeout does.
+const requestTimeout = 30 * time.Second
 
 // cluster is the cluster that a command is about, as the flags of kubectl name it.
 type cluster struct {
 	client.Client
 	namespace string
-	reach     podAccess
+	pods      podAccess
 }
 
-// dial finds the cluster that some flags name. Tests have another one.
-type dial func(*genericclioptions.ConfigFlags) (*cluster, error)
+// connector finds the cluster that some flags name. Tests have another one.
+type connector func(*genericclioptions.ConfigFlags) (*cluster, error)
 
-func connect(flags *genericclioptions.ConfigFlags) (*cluster, error) {
+func connectWithFlags(flags *genericclioptions.ConfigFlags) (*cluster, error) {
 	config, err := flags.ToRESTConfig()
 	if err != nil {
 		return nil, err
 	}
 	if config.Timeout == 0 {
-		config.Timeout = deadline
+		config.Timeout = requestTimeout
 	}
 	namespace, _, err := flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
@@ -65,12 +65,12 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// onCluster gives a command the flags of kubectl, and what it does a cluster.
-func onCluster(command *cobra.Command, dial dial, do func(ctx context.Context, c *cluster, arguments []string) error) *cobra.Command {
+// withCluster gives a command the flags of kubectl, and what it does a cluster.
+func withCluster(command *cobra.Command, connect connector, do func(ctx context.Context, c *cluster, arguments []string) error) *cobra.Command {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.AddFlags(command.Flags())
 	command.RunE = func(command *cobra.Command, arguments []string) error {
-		c, err := dial(flags)
+		c, err := connect(flags)
 		if err != nil {
 			return err
 		}
@@ -81,15 +81,15 @@ func onCluster(command *cobra.Command, dial dial, do func(ctx context.Context, c
 			if len(arguments) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return ensembleNames(command.Context(), dial, flags), cobra.ShellCompDirectiveNoFileComp
+			return ensembleNames(command.Context(), connect, flags), cobra.ShellCompDirectiveNoFileComp
 		}
 	}
 	return command
 }
 
 // ensembleNames are those that a shell can complete; none where the cluster gives none.
-func ensembleNames(ctx context.Context, dial dial, flags *genericclioptions.ConfigFlags) []string {
-	c, err := dial(flags)
+func ensembleNames(ctx context.Context, connect connector, flags *genericclioptions.ConfigFlags) []string {
+	c, err := connect(flags)
 	if err != nil {
 		return nil
 	}
@@ -104,12 +104,12 @@ func ensembleNames(ctx context.Context, dial dial, flags *genericclioptions.Conf
 	return names
 }
 
-// ensemble reads an ensemble by the name that was typed, with or without its type, as
+// getEnsemble reads an ensemble by the name that was typed, with or without its type, as
 // "kubectl get -o name" prints it.
-func (c *cluster) ensemble(ctx context.Context, typed string) (*v1alpha1.ZooKeeperEnsemble, error) {
-	kind, name, hasKind := strings.Cut(typed, "/")
+func (c *cluster) getEnsemble(ctx context.Context, argument string) (*v1alpha1.ZooKeeperEnsemble, error) {
+	kind, name, hasKind := strings.Cut(argument, "/")
 	if !hasKind {
-		name = typed
+		name = argument
 	} else if short, _, _ := strings.Cut(strings.ToLower(kind), "."); short != "zke" && strings.TrimSuffix(short, "s") != "zookeeperensemble" {
 		return nil, fmt.Errorf("%s is no ZooKeeperEnsemble", kind)
 	}
@@ -119,9 +119,9 @@ func (c *cluster) ensemble(ctx context.Context, typed string) (*v1alpha1.ZooKeep
 	return e, err
 }
 
-// running reads an ensemble whose members are to be asked. One that has none is an error.
-func (c *cluster) running(ctx context.Context, typed string) (*v1alpha1.ZooKeeperEnsemble, error) {
-	e, err := c.ensemble(ctx, typed)
+// getEnsembleWithMembers reads an ensemble whose members are to be asked. One that has none is an error.
+func (c *cluster) getEnsembleWithMembers(ctx context.Context, argument string) (*v1alpha1.ZooKeeperEnsemble, error) {
+	e, err := c.getEnsemble(ctx, argument)
 	if err == nil && len(e.Status.Members) == 0 {
 		err = fmt.Errorf("%s/%s has no members yet; see kubectl zk status %s", e.Namespace, e.Name, e.Name)
 	}

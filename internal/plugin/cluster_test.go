@@ -23,37 +23,37 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
-// desk is a real API server, and the terminal of a person who works with it.
-type desk struct {
+// fixture is a real API server, and the terminal of a person who works with it.
+type fixture struct {
 	*testing.T
 	*cluster
-	now   time.Time
-	clock func() time.Time // now stands still without one
-	width int              // of the terminal; 0 for a pipe
-	plain bool             // the terminal has no colours
+	now      time.Time
+	clock    func() time.Time // now stands still without one
+	width    int              // of the terminal; 0 for a pipe
+	noColour bool             // the terminal has no colours
 }
 
-// onBothScreens runs a test in a pipe and at a terminal of 80 columns, which must show the same.
-func onBothScreens(t *testing.T, test func(*testing.T, *desk)) {
+// inPipeAndTerminal runs a test in a pipe and at a terminal of 80 columns, which must show the same.
+func inPipeAndTerminal(t *testing.T, test func(*testing.T, *fixture)) {
 	t.Helper()
-	for name, width := range map[string]int{"pipe": 0, "terminal": standardWidth} {
+	for name, width := range map[string]int{"pipe": 0, "terminal": defaultWidth} {
 		t.Run(name, func(t *testing.T) {
-			d := newDesk(t)
-			d.width, d.plain = width, true
+			d := newFixture(t)
+			d.width, d.noColour = width, true
 			test(t, d)
 		})
 	}
 }
 
-func newDesk(t *testing.T) *desk {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	return &desk{T: t, cluster: &cluster{Client: useAPIServer(t), namespace: "default"}, now: time.Now()}
+	return &fixture{T: t, cluster: &cluster{Client: useAPIServer(t), namespace: "default"}, now: time.Now()}
 }
 
-func (d *desk) connect(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil }
+func (d *fixture) connect(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil }
 
-// types runs a command as a person types it, who answers what is asked.
-func (d *desk) types(answer, line string) result {
+// run runs a command as a person types it, who answers what is asked.
+func (d *fixture) run(answer, line string) result {
 	d.Helper()
 	var out, err bytes.Buffer
 	clock := d.clock
@@ -61,31 +61,31 @@ func (d *desk) types(answer, line string) result {
 		clock = func() time.Time { return d.now }
 	}
 	code := run(strings.Fields(line), streams{
-		in: strings.NewReader(answer), out: &out, err: &err, asks: answer != "", width: d.width, colour: d.width > 0 && !d.plain,
-		errWidth: d.width, errColour: d.width > 0 && !d.plain,
+		in: strings.NewReader(answer), out: &out, err: &err, interactive: answer != "", width: d.width, colour: d.width > 0 && !d.noColour,
+		errWidth: d.width, errColour: d.width > 0 && !d.noColour,
 		now: clock,
 	}, d.connect)
 	return result{code, out.String(), err.String()}
 }
 
-// shows compares what a command prints with a golden file: in a pipe, and but for its colours at a
+// expectGolden compares what a command prints with a golden file: in a pipe, and but for its colours at a
 // terminal of 80 columns.
-func (d *desk) shows(t *testing.T, name, line string, code int) {
+func (d *fixture) expectGolden(t *testing.T, name, line string, code int) {
 	t.Helper()
-	got := d.types("", line)
+	got := d.run("", line)
 	if got.code != code || got.err != "" {
 		t.Errorf("%s: exit status %d, want %d: %s", line, got.code, code, got.err)
 	}
 	golden.Compare(t, "testdata/"+name+".txt", got.out)
 	terminal := *d
-	terminal.width = standardWidth
-	if screen := colours.ReplaceAllString(terminal.types("", line).out, ""); screen != got.out {
+	terminal.width = defaultWidth
+	if screen := ansiEscape.ReplaceAllString(terminal.run("", line).out, ""); screen != got.out {
 		t.Errorf("%s shows something else at a terminal:\n%s", line, screen)
 	}
 }
 
-// ensembleOf makes an ensemble of three members, as it is while everything is well.
-func (d *desk) ensembleOf(name string) *v1alpha1.ZooKeeperEnsemble {
+// createEnsemble makes an ensemble of three members, as it is while everything is well.
+func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 	d.Helper()
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
 	e.Spec.Version, e.Spec.Replicas = "3.9.5", 3
@@ -134,23 +134,23 @@ func (d *desk) ensembleOf(name string) *v1alpha1.ZooKeeperEnsemble {
 	return e
 }
 
-func (d *desk) must(err error) {
+func (d *fixture) must(err error) {
 	d.Helper()
 	if err != nil {
 		d.Fatal(err)
 	}
 }
 
-// waits gives an ensemble another reason than that all is as specified, and has some of its
+// setNotReady gives an ensemble another reason than that all is as specified, and has some of its
 // members not answer.
-func (d *desk) waits(e *v1alpha1.ZooKeeperEnsemble, reason, message string, silent ...int) {
+func (d *fixture) setNotReady(e *v1alpha1.ZooKeeperEnsemble, reason, message string, unreachable ...int) {
 	d.Helper()
 	before := e.DeepCopy()
-	for _, ordinal := range silent {
+	for _, ordinal := range unreachable {
 		e.Status.Members[ordinal].Health = v1alpha1.MemberHealthUnknown
 	}
 	e.Status.ObservedGeneration = e.Generation
-	e.Status.ReadyVoters = fmt.Sprintf("%d/3", 3-len(silent))
+	e.Status.ReadyVoters = fmt.Sprintf("%d/3", 3-len(unreachable))
 	for i := range e.Status.Conditions {
 		if c := &e.Status.Conditions[i]; c.Type == v1alpha1.ConditionReady {
 			c.Status, c.Reason, c.Message = metav1.ConditionFalse, reason, message
@@ -162,14 +162,14 @@ func (d *desk) waits(e *v1alpha1.ZooKeeperEnsemble, reason, message string, sile
 }
 
 // What a person sees of ensembles that are well and of one that is not.
-func TestCommandsOnACluster(t *testing.T) {
-	d := newDesk(t)
-	if got := d.types("", "status"); got.code != exitOK || !strings.Contains(got.err, "There is no ZooKeeperEnsemble in the namespace default.") {
+func TestCommands_GoldenOutput(t *testing.T) {
+	d := newFixture(t)
+	if got := d.run("", "status"); got.code != exitOK || !strings.Contains(got.err, "There is no ZooKeeperEnsemble in the namespace default.") {
 		t.Errorf("without any ensemble: %+v", got)
 	}
-	d.ensembleOf("zk")
-	old := d.ensembleOf("old")
-	d.waits(old, v1alpha1.ReasonMembersNotServing, "Waiting for members to serve in sync: old-1 (its node worker-2 does not answer; if that is permanently off: kubectl taint nodes worker-2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute)", 1)
+	d.createEnsemble("zk")
+	old := d.createEnsemble("old")
+	d.setNotReady(old, v1alpha1.ReasonMembersNotServing, "Waiting for members to serve in sync: old-1 (its node worker-2 does not answer; if that is permanently off: kubectl taint nodes worker-2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute)", 1)
 	for name, c := range map[string]struct {
 		line string
 		code int
@@ -199,7 +199,7 @@ func TestCommandsOnACluster(t *testing.T) {
 		"explain-reason":  {"explain VolumesTerminating", exitOK},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d.shows(t, name, c.line, c.code)
+			d.expectGolden(t, name, c.line, c.code)
 		})
 	}
 	for line, want := range map[string]string{
@@ -212,22 +212,22 @@ func TestCommandsOnACluster(t *testing.T) {
 		"plan -f testdata/plan-invalid.yaml": "spec.version",
 		"plan":                               `required flag(s) "filename" not set`,
 	} {
-		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
+		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d, and it says %q, not %q", line, got.code, got.err, want)
 		}
 	}
 }
 
-func TestStatusForScripts(t *testing.T) {
-	d := newDesk(t)
-	zk := d.ensembleOf("zk")
+func TestStatus_AllNamespacesAndStructuredOutput(t *testing.T) {
+	d := newFixture(t)
+	zk := d.createEnsemble("zk")
 	d.must(client.IgnoreAlreadyExists(d.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "other"}})))
 	d.must(d.Create(t.Context(), &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: "theirs"}, Spec: zk.Spec}))
-	if here, all := d.types("", "status"), d.types("", "status -A"); strings.Contains(here.out, "theirs") || !regexp.MustCompile(`(?s)default +zk.*other +theirs`).MatchString(all.out) {
+	if here, all := d.run("", "status"), d.run("", "status -A"); strings.Contains(here.out, "theirs") || !regexp.MustCompile(`(?s)default +zk.*other +theirs`).MatchString(all.out) {
 		t.Errorf("here: %+v\nin all namespaces: %+v", here, all)
 	}
 	for format, begin := range map[string]string{"json": "{", "yaml": "apiVersion: "} {
-		got, read := d.types("", "status zk -o "+format), &v1alpha1.ZooKeeperEnsemble{}
+		got, read := d.run("", "status zk -o "+format), &v1alpha1.ZooKeeperEnsemble{}
 		if err := yaml.UnmarshalStrict([]byte(got.out), read); err != nil || !strings.HasPrefix(got.out, begin) || read.Status.Leader != "zk-2" {
 			t.Errorf("as %s: %+v, %v", format, got, err)
 		}
@@ -236,25 +236,25 @@ func TestStatusForScripts(t *testing.T) {
 
 // Where the operator builds other templates than this program, a change that leaves the
 // members' Pods alone is not told as a restart of them all.
-func TestAnOperatorOfAnotherVersion(t *testing.T) {
-	d := newDesk(t)
+func TestPlan_OtherOperatorVersion(t *testing.T) {
+	d := newFixture(t)
 	set := &appsv1.StatefulSet{}
-	d.must(d.Get(t.Context(), client.ObjectKeyFromObject(d.ensembleOf("zk")), set))
+	d.must(d.Get(t.Context(), client.ObjectKeyFromObject(d.createEnsemble("zk")), set))
 	metav1.SetMetaDataAnnotation(&set.ObjectMeta, "zkensemble.dev/template-hash", "of another version")
 	d.must(d.Update(t.Context(), set))
-	got := d.types("", "plan -f testdata/plan-nothing.yaml --exit-code")
+	got := d.run("", "plan -f testdata/plan-nothing.yaml --exit-code")
 	if got.code != exitOK || !strings.Contains(got.out, "The operator is of another version") || !strings.Contains(got.out, "No member is restarted") {
 		t.Errorf("%+v", got)
 	}
 }
 
 // The life is in the template and not in the specification. It makes the operator no other version.
-func TestAPlanInALaterLife(t *testing.T) {
-	d := newDesk(t)
-	objects, err := workload.Build(workload.Input{Ensemble: d.ensembleOf("zk"), Replicas: 3, AgentImage: "agent", Life: 7, Defaults: workload.AllDefaults()})
+func TestPlan_LaterIncarnation(t *testing.T) {
+	d := newFixture(t)
+	objects, err := workload.Build(workload.Input{Ensemble: d.createEnsemble("zk"), Replicas: 3, AgentImage: "agent", Life: 7, Defaults: workload.AllDefaults()})
 	d.must(err)
 	d.must(d.Apply(t.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
-	got := d.types("", "plan -f testdata/plan-nothing.yaml --exit-code")
+	got := d.run("", "plan -f testdata/plan-nothing.yaml --exit-code")
 	if got.code != exitOK || strings.Contains(got.out, "another version") || !strings.Contains(got.out, "No member is restarted") {
 		t.Errorf("%+v", got)
 	}
@@ -262,7 +262,7 @@ func TestAPlanInALaterLife(t *testing.T) {
 
 // How long restarts take is told by the fastest start, for readiness is lost and found again
 // later as well.
-func TestRestartsTake(t *testing.T) {
+func TestEstimateRestartTime(t *testing.T) {
 	t.Parallel()
 	pod := func(ready time.Duration) *corev1.Pod {
 		at := metav1.Now()
@@ -285,14 +285,14 @@ func TestRestartsTake(t *testing.T) {
 		for i, ready := range c.ready {
 			pods[fmt.Sprint(i)] = pod(ready)
 		}
-		if got := restartsTake(c.steps, pods); got != c.want {
+		if got := estimateRestartTime(c.steps, pods); got != c.want {
 			t.Errorf("%d steps with starts of %v take %q, want %q", len(c.steps), c.ready, got, c.want)
 		}
 	}
 }
 
 // The screens of the documents are what the commands print.
-func TestThePageShowsWhatCommandsPrint(t *testing.T) {
+func TestDocs_MatchGoldenOutput(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../docs/reference/kubectl-zk.md")
 	if err != nil {
@@ -311,22 +311,22 @@ func TestThePageShowsWhatCommandsPrint(t *testing.T) {
 
 // Every steering command changes one field, says so, and asks first where clients lose
 // something.
-func TestSteering(t *testing.T) {
-	onBothScreens(t, testSteering)
+func TestLifecycleCommands(t *testing.T) {
+	inPipeAndTerminal(t, testLifecycleCommands)
 }
 
-func testSteering(t *testing.T, d *desk) {
+func testLifecycleCommands(t *testing.T, d *fixture) {
 	t.Helper()
-	e := d.ensembleOf("zk")
-	now := func() *v1alpha1.ZooKeeperEnsemble {
+	e := d.createEnsemble("zk")
+	current := func() *v1alpha1.ZooKeeperEnsemble {
 		d.must(d.Get(t.Context(), client.ObjectKeyFromObject(e), e))
 		return e
 	}
 	var screens strings.Builder
 	for _, c := range []struct {
 		answer, line string
-		says         string
-		is           func(*v1alpha1.ZooKeeperEnsemble) bool
+		output       string
+		check        func(*v1alpha1.ZooKeeperEnsemble) bool
 	}{
 		{"", "pause zk", "default/zk: spec.update.paused: false → true", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Spec.Update.Paused }},
 		{"", "pause zk", "spec.update.paused is true already", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Spec.Update.Paused }},
@@ -349,31 +349,31 @@ func testSteering(t *testing.T, d *desk) {
 		{"", "approve zk", "does not wait for an approval", func(e *v1alpha1.ZooKeeperEnsemble) bool { return e.Annotations[v1alpha1.AnnotationApprove] == "" }},
 		{"", "pause zk --dry-run=maybe", "write none, client or server", func(e *v1alpha1.ZooKeeperEnsemble) bool { return !e.Spec.Update.Paused }},
 	} {
-		got := d.types(c.answer, c.line)
+		got := d.run(c.answer, c.line)
 		fmt.Fprintf(&screens, "$ kubectl zk %s\n%s\n", c.line, strings.TrimSpace(got.err+got.out))
-		if !strings.Contains(got.out+got.err, c.says) || !c.is(now()) {
-			t.Errorf("%s: it says %q and %q, want %q; the specification is %+v", c.line, got.out, got.err, c.says, e.Spec)
+		if !strings.Contains(got.out+got.err, c.output) || !c.check(current()) {
+			t.Errorf("%s: it says %q and %q, want %q; the specification is %+v", c.line, got.out, got.err, c.output, e.Spec)
 		}
 	}
-	d.waits(now(), v1alpha1.ReasonApprovalNeeded, "The canaries run")
-	approved := d.types("", "approve zk")
-	if approved.code != exitOK || now().Annotations[v1alpha1.AnnotationApprove] != e.Status.UpdateRevision {
+	d.setNotReady(current(), v1alpha1.ReasonApprovalNeeded, "The canaries run")
+	approved := d.run("", "approve zk")
+	if approved.code != exitOK || current().Annotations[v1alpha1.AnnotationApprove] != e.Status.UpdateRevision {
 		t.Errorf("an approval names the revision: %+v, %v", approved, e.Annotations)
 	}
 	golden.Compare(t, "testdata/steering.txt", screens.String()+"$ kubectl zk approve zk\n"+approved.out)
 	e.Spec.Mode = v1alpha1.ModePause
 	d.must(d.Update(t.Context(), e))
-	if got := d.types("", "start zk"); got.code != exitFailed || !strings.Contains(got.err, "not stopped but paused") || now().Spec.Mode != v1alpha1.ModePause {
+	if got := d.run("", "start zk"); got.code != exitFailed || !strings.Contains(got.err, "not stopped but paused") || current().Spec.Mode != v1alpha1.ModePause {
 		t.Errorf("a pause is not ended by start: %+v", got)
 	}
-	if got := d.types("", "status zk"); got.code != exitFindings || !strings.Contains(got.out, "No operator has looked at the newest specification yet") {
+	if got := d.run("", "status zk"); got.code != exitFindings || !strings.Contains(got.out, "No operator has looked at the newest specification yet") {
 		t.Errorf("before the operator looks: %+v", got)
 	}
 }
 
 // Every reason that an ensemble can have is explained without a browser, and without the
 // markup of the page.
-func TestEveryReasonIsExplained(t *testing.T) {
+func TestExplain_EveryReason(t *testing.T) {
 	t.Parallel()
 	markup := regexp.MustCompile("`|\\*\\*|\\]\\(|^#")
 	for _, reason := range plan.Reasons() {
@@ -385,14 +385,14 @@ func TestEveryReasonIsExplained(t *testing.T) {
 			t.Errorf("%s is explained with the markup %q:\n%s", reason, found, text)
 		}
 		for line := range strings.SplitSeq(text, "\n") {
-			if len([]rune(line)) > standardWidth && !strings.HasPrefix(line, "  ") {
+			if len([]rune(line)) > defaultWidth && !strings.HasPrefix(line, "  ") {
 				t.Errorf("%s: a line of %d characters: %s", reason, len([]rune(line)), line)
 			}
 		}
 	}
 }
 
-func TestStatusTellsWhatIsWrongWithBackups(t *testing.T) {
+func TestWriteStatus_BackupFailure(t *testing.T) {
 	t.Parallel()
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	e.Status.Conditions = []metav1.Condition{{

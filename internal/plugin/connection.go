@@ -10,7 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func newConnectionCommand(s streams, dial dial) *cobra.Command {
+func newConnectionCommand(s streams, connect connector) *cobra.Command {
 	secure := false
 	command := &cobra.Command{
 		Use: "connection NAME", Aliases: []string{"connect"},
@@ -21,8 +21,8 @@ func newConnectionCommand(s streams, dial dial) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	command.Flags().BoolVar(&secure, "tls", false, "for clients that speak TLS")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}

@@ -65,9 +65,9 @@ func (s streams) convert(o lintOptions, name string) error {
 	if err := checkServers(config, version, path); err != nil {
 		return err
 	}
-	e, leftOut := ensembleFor(config, version)
+	e, omitted := ensembleFor(config, version)
 	e.Name = name
-	return s.writeConverted(e, leftOut)
+	return s.writeConverted(e, omitted)
 }
 
 // checkServers refuses a configuration whose servers are not all known: the ensemble would
@@ -104,7 +104,7 @@ func ensembleFor(config lint.Config, version zkconfig.Version) (*v1alpha1.ZooKee
 	}
 	e.Spec.Config = map[string]string{}
 	for _, property := range config.Static {
-		if known := catalogue.Find(property.Key); known == nil || !slices.Contains(toldElsewhere, known.Name) {
+		if known := catalogue.Find(property.Key); known == nil || !slices.Contains(mappedProperties, known.Name) {
 			e.Spec.Config[property.Key] = property.Value
 		}
 	}
@@ -116,26 +116,26 @@ func ensembleFor(config lint.Config, version zkconfig.Version) (*v1alpha1.ZooKee
 			delete(e.Spec.Config, property.Key)
 		}
 	}
-	var leftOut []lint.Finding
+	var omitted []lint.Finding
 	for {
-		refused := slices.DeleteFunc(workload.ConfigOf(e).Findings, func(finding lint.Finding) bool {
+		rejected := slices.DeleteFunc(workload.ConfigOf(e).Findings, func(finding lint.Finding) bool {
 			_, has := e.Spec.Config[finding.Key]
 			return finding.Severity != lint.Error || !has
 		})
-		if len(refused) == 0 {
-			return e, leftOut
+		if len(rejected) == 0 {
+			return e, omitted
 		}
-		for _, finding := range refused {
+		for _, finding := range rejected {
 			delete(e.Spec.Config, finding.Key)
 		}
-		leftOut = append(leftOut, refused...)
+		omitted = append(omitted, rejected...)
 	}
 }
 
-// toldElsewhere are the properties that other fields than spec.config tell.
-var toldElsewhere = []string{"server.N", "peerType", "dynamicConfigFile", "dataDir", "dataLogDir"}
+// mappedProperties are the properties that other fields than spec.config tell.
+var mappedProperties = []string{"server.N", "peerType", "dynamicConfigFile", "dataDir", "dataLogDir"}
 
-func (s streams) writeConverted(e *v1alpha1.ZooKeeperEnsemble, leftOut []lint.Finding) error {
+func (s streams) writeConverted(e *v1alpha1.ZooKeeperEnsemble, omitted []lint.Finding) error {
 	spec := map[string]any{"version": e.Spec.Version, "replicas": e.Spec.Replicas}
 	if n := e.Spec.Observers.Replicas; n > 0 {
 		spec["observers"] = map[string]any{"replicas": n}
@@ -153,11 +153,11 @@ func (s streams) writeConverted(e *v1alpha1.ZooKeeperEnsemble, leftOut []lint.Fi
 		return err
 	}
 	var b strings.Builder
-	for i, finding := range leftOut {
+	for i, finding := range omitted {
 		if i == 0 {
 			b.WriteString("# Left out:\n")
 		}
-		text := s.wrapped("# - "+strings.ReplaceAll(finding.String(), "\n", " "), "#   ")
+		text := s.wrap("# - "+strings.ReplaceAll(finding.String(), "\n", " "), "#   ")
 		b.WriteString(text + "\n")
 	}
 	_, err = fmt.Fprint(s.out, b.String()+string(manifest))

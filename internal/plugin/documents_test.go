@@ -12,7 +12,7 @@ import (
 )
 
 // Every "kubectl zk" of the documents is a command line that the plugin takes.
-func TestDocumentsCallCommandsThatExist(t *testing.T) {
+func TestDocs_CommandsAreValid(t *testing.T) {
 	t.Parallel()
 	commands, err := doccommands.All("../..")
 	if err != nil {
@@ -35,7 +35,7 @@ func TestDocumentsCallCommandsThatExist(t *testing.T) {
 	}
 }
 
-func TestWrongCallsOfThePluginAreFound(t *testing.T) {
+func TestDocs_InvalidCommandsAreDetected(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"stats zk", "check instal", "status zk --verbos", "status zk other", "scale zk --replicas=five", "plan -f"} {
 		if accepts(strings.Fields(line), false) == nil {

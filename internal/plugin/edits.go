@@ -11,38 +11,38 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// editsOf are the fields in which two specifications differ, by path. Of a new ensemble
+// specDiff are the fields in which two specifications differ, by path. Of a new ensemble
 // there are none: everything is new.
-func editsOf(now, next *v1alpha1.ZooKeeperEnsemble) ([]edit, error) {
-	if now == nil {
+func specDiff(current, next *v1alpha1.ZooKeeperEnsemble) ([]fieldChange, error) {
+	if current == nil {
 		return nil, nil
 	}
-	was, err := fieldsOf(now.Spec)
+	before, err := flattenSpec(current.Spec)
 	if err != nil {
 		return nil, err
 	}
-	is, err := fieldsOf(next.Spec)
+	after, err := flattenSpec(next.Spec)
 	if err != nil {
 		return nil, err
 	}
-	all := maps.Clone(was)
-	maps.Copy(all, is)
-	var edits []edit
+	all := maps.Clone(before)
+	maps.Copy(all, after)
+	var changes []fieldChange
 	for _, field := range slices.Sorted(maps.Keys(all)) {
-		if was[field] != is[field] && !replaced(was, is, field) {
-			edits = append(edits, edit{field, shown(field, was[field]), shown(field, is[field])})
+		if before[field] != after[field] && !isEmptyParent(before, after, field) {
+			changes = append(changes, fieldChange{field, redactValue(field, before[field]), redactValue(field, after[field])})
 		}
 	}
-	return edits, nil
+	return changes, nil
 }
 
-// replaced reports whether a field was empty and has fields now, or the other way round,
+// isEmptyParent reports whether a field was empty and has fields now, or the other way round,
 // which are told.
-func replaced(was, is map[string]string, field string) bool {
-	return was[field] == "{}" && holds(is, field) || is[field] == "{}" && holds(was, field)
+func isEmptyParent(before, after map[string]string, field string) bool {
+	return before[field] == "{}" && hasChild(after, field) || after[field] == "{}" && hasChild(before, field)
 }
 
-func holds(fields map[string]string, parent string) bool {
+func hasChild(fields map[string]string, parent string) bool {
 	for field := range fields {
 		if strings.HasPrefix(field, parent+".") {
 			return true
@@ -51,8 +51,8 @@ func holds(fields map[string]string, parent string) bool {
 	return false
 }
 
-// shown is a value as people may see it: what is planned is printed in places that many read.
-func shown(field, value string) string {
+// redactValue is a value as people may see it: what is planned is printed in places that many read.
+func redactValue(field, value string) string {
 	property, isProperty := strings.CutPrefix(field, "spec.config[")
 	hidden := isProperty && catalogue.IsSecret(strings.TrimSuffix(property, "]")) ||
 		strings.HasPrefix(field, "spec.pod.env[") && strings.HasSuffix(field, ".value") ||
@@ -63,8 +63,8 @@ func shown(field, value string) string {
 	return value
 }
 
-// fieldsOf are the values of a specification by their path.
-func fieldsOf(spec v1alpha1.ZooKeeperEnsembleSpec) (map[string]string, error) {
+// flattenSpec are the values of a specification by their path.
+func flattenSpec(spec v1alpha1.ZooKeeperEnsembleSpec) (map[string]string, error) {
 	text, err := json.Marshal(spec)
 	if err != nil {
 		return nil, err

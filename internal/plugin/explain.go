@@ -83,25 +83,25 @@ func explain(key, output string, s streams) error {
 
 func (s streams) writeDefinition(d catalogue.Definition) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n%s\n\n", painter(s.colour).paint(bold, d.Name), s.wrapped(d.Breaks, ""))
+	fmt.Fprintf(&b, "%s\n%s\n\n", painter(s.colour).paint(bold, d.Name), s.wrap(d.Breaks, ""))
 	row := func(name, value string) {
 		if value != "" {
-			fmt.Fprintln(&b, s.hanging(fmt.Sprintf("%-16s", name), value))
+			fmt.Fprintln(&b, s.hangingIndent(fmt.Sprintf("%-16s", name), value))
 		}
 	}
-	row("type", strings.TrimSpace(string(d.Type)+" "+unit(d.Unit)))
+	row("type", strings.TrimSpace(string(d.Type)+" "+formatUnit(d.Unit)))
 	row("default", d.Default)
 	row("allowed", strings.Join(d.Allowed, ", "))
-	row("bounds", bounds(d.Bounds))
+	row("bounds", formatBounds(d.Bounds))
 	row("malformed", string(d.Malformed))
 	row("set by", string(d.Source))
 	row("java property", d.Property)
-	row("since", versions(d.Since))
+	row("since", formatVersions(d.Since))
 	if (d.Removed != zkconfig.Version{}) {
 		row("removed", d.Removed.String())
 	}
 	row("a change needs", string(d.Change))
-	row("owner", owner(d))
+	row("owner", formatOwner(d))
 	if d.Secret {
 		row("secret", "yes")
 	}
@@ -109,14 +109,14 @@ func (s streams) writeDefinition(d catalogue.Definition) error {
 	return err
 }
 
-func unit(name string) string {
+func formatUnit(name string) string {
 	if name == "" {
 		return ""
 	}
 	return "(" + name + ")"
 }
 
-func bounds(b catalogue.Bounds) string {
+func formatBounds(b catalogue.Bounds) string {
 	switch {
 	case b.Min != nil && b.Max != nil:
 		return fmt.Sprintf("%d to %d", *b.Min, *b.Max)
@@ -129,7 +129,7 @@ func bounds(b catalogue.Bounds) string {
 	}
 }
 
-func versions(releases []zkconfig.Version) string {
+func formatVersions(releases []zkconfig.Version) string {
 	texts := make([]string, 0, len(releases))
 	for _, release := range releases {
 		texts = append(texts, release.String())
@@ -137,7 +137,7 @@ func versions(releases []zkconfig.Version) string {
 	return strings.Join(texts, ", ")
 }
 
-func owner(d catalogue.Definition) string {
+func formatOwner(d catalogue.Definition) string {
 	switch {
 	case workload.FieldOf(d) != "":
 		return fmt.Sprintf("%s; in a ZooKeeperEnsemble use %s", d.Owner, workload.FieldOf(d))

@@ -23,7 +23,7 @@ type exportOptions struct {
 	path, to, output string
 }
 
-func newExportCommand(s streams, dial dial) *cobra.Command {
+func newExportCommand(s streams, connect connector) *cobra.Command {
 	var o exportOptions
 	command := &cobra.Command{
 		Use:   "export (NAME | -f FILE) --path PATH",
@@ -43,19 +43,19 @@ func newExportCommand(s streams, dial dial) *cobra.Command {
 	flags.StringVarP(&o.output, "output", "o", "-", "the file to write, which must not exist; - for standard output")
 	requireFlag(command, "path")
 	var point backupfile.Point
-	fromCluster := onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	fromCluster := withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
-		export, err := s.exportOfEnsemble(ctx, c, e, o.path, point)
+		export, err := s.exportFromEnsemble(ctx, c, e, o.path, point)
 		if err != nil {
 			return err
 		}
 		return o.write(s, export)
 	}).RunE
 	command.RunE = func(command *cobra.Command, arguments []string) (err error) {
-		if point, err = pointOf(command, o.to); err != nil {
+		if point, err = parsePointFlag(command, o.to); err != nil {
 			return err
 		}
 		if err := o.check(arguments); err != nil {
@@ -88,7 +88,7 @@ func (o *exportOptions) fromFiles(ctx context.Context, s streams, point backupfi
 		return err
 	}
 	defer plain.Close()
-	export, err := s.exportOf(ctx, archiveFile{plain, o.files[0]}, o.path, point)
+	export, err := s.exportFromBackup(ctx, archiveFile{plain, o.files[0]}, o.path, point)
 	if err != nil {
 		return err
 	}
@@ -116,23 +116,23 @@ func (o *exportOptions) write(s streams, export subtree.Export) error {
 	return nil
 }
 
-// exportOfEnsemble reads a part of the tree from the leader's files. A client that walks the tree
+// exportFromEnsemble reads a part of the tree from the leader's files. A client that walks the tree
 // would see each node at another moment.
-func (s streams) exportOfEnsemble(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, root string, point backupfile.Point) (subtree.Export, error) {
-	body, err := backupOptions{history: point != backupfile.Point{}}.ask(ctx, s, c, e)
+func (s streams) exportFromEnsemble(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, root string, point backupfile.Point) (subtree.Export, error) {
+	body, err := backupOptions{history: point != backupfile.Point{}}.download(ctx, s, c, e)
 	if err != nil {
 		return subtree.Export{}, err
 	}
 	defer body.Close()
-	return s.exportOf(ctx, body, root, point)
+	return s.exportFromBackup(ctx, body, root, point)
 }
 
-// exportOf reads a part of the tree in a backup, which it unpacks into a temporary folder. The folder
+// exportFromBackup reads a part of the tree in a backup, which it unpacks into a temporary folder. The folder
 // has every znode in plain text, so an interruption waits until it is removed.
-func (s streams) exportOf(ctx context.Context, archive io.Reader, root string, point backupfile.Point) (_ subtree.Export, err error) {
-	ctx, stop := untilInterrupted(ctx)
+func (s streams) exportFromBackup(ctx context.Context, archive io.Reader, root string, point backupfile.Point) (_ subtree.Export, err error) {
+	ctx, stop := withInterrupt(ctx)
 	defer stop()
-	folder := &scratchFolder{}
+	folder := &tempDir{}
 	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
 		return subtree.Export{}, err
 	}
@@ -152,31 +152,31 @@ func (s streams) exportOf(ctx context.Context, archive io.Reader, root string, p
 	return export, nil
 }
 
-// scratchFolder is a temporary folder. It gets no file while it is removed, which would keep it.
-type scratchFolder struct {
+// tempDir is a temporary folder. It gets no file while it is removed, which would keep it.
+type tempDir struct {
 	mu   sync.Mutex
 	path string
 }
 
-func (f *scratchFolder) create(name string) (io.WriteCloser, error) {
+func (f *tempDir) create(name string) (io.WriteCloser, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return os.Create(filepath.Join(f.path, name))
 }
 
-func (f *scratchFolder) remove() error {
+func (f *tempDir) remove() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return os.RemoveAll(f.path)
 }
 
 // unpackUntil unpacks a backup, and finds and checks the files that are the state of a point.
-func (s streams) unpackUntil(archive io.Reader, folder *scratchFolder, point backupfile.Point) (backupfile.Manifest, *zkfiles.Cut, error) {
-	m, err := backupfile.Read(&progress{Reader: archive, streams: s, what: "read", told: s.now()}, folder.create)
+func (s streams) unpackUntil(archive io.Reader, folder *tempDir, point backupfile.Point) (backupfile.Manifest, *zkfiles.Cut, error) {
+	m, err := backupfile.Read(&progressReader{Reader: archive, streams: s, verb: "read", lastReport: s.now()}, folder.create)
 	if err != nil {
 		return m, nil, err
 	}
-	s.stderr().tellFlaws(m)
+	s.stderr().warnIncomplete(m)
 	files := os.DirFS(folder.path)
 	at, err := point.In(m, files)
 	if err != nil {

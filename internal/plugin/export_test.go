@@ -14,14 +14,14 @@ import (
 )
 
 func TestExportDiffAndImport(t *testing.T) {
-	d := newDesk(t)
-	d.keeps(d.reaches(), archive(t))
-	exported := d.types("", "export zk --path /first")
+	d := newFixture(t)
+	d.serveBackup(d.startMembers(), backupArchive(t))
+	exported := d.run("", "export zk --path /first")
 	if exported.code != exitOK || !strings.HasSuffix(exported.err, " znodes of /first at 0x200000004\n") {
 		t.Fatalf("%+v", exported)
 	}
 	golden.Compare(t, "testdata/export.txt", exported.out)
-	if got := d.types("", "export -f ../../zkfiles/testdata/3.9.5 --path /first --to 0x200000004"); got.out != exported.out {
+	if got := d.run("", "export -f ../../zkfiles/testdata/3.9.5 --path /first --to 0x200000004"); got.out != exported.out {
 		t.Errorf("of the server's folder: %+v", got)
 	}
 
@@ -43,16 +43,16 @@ func TestExportDiffAndImport(t *testing.T) {
 		"export zk --path /nothing":            {exitFailed, ""},
 		"export zk --path /first --to=0xf0000": {exitFailed, ""},
 	} {
-		got := d.types("", line)
+		got := d.run("", line)
 		if got.code != want.code || got.out != want.out || want.code == exitFailed && want.out != "" && !strings.Contains(got.err, "Add --yes") {
 			t.Errorf("%s: %+v", line, got)
 		}
 	}
 }
 
-func TestAnEncryptedBackup(t *testing.T) {
-	d := newDesk(t)
-	d.keeps(d.reaches(), archive(t))
+func TestBackup_Encrypted(t *testing.T) {
+	d := newFixture(t)
+	d.serveBackup(d.startMembers(), backupArchive(t))
 	d.now = time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)
 	keys := make([]*age.X25519Identity, 3)
 	for i := range keys {
@@ -63,7 +63,7 @@ func TestAnEncryptedBackup(t *testing.T) {
 	folder := t.TempDir()
 	older, path := filepath.Join(folder, "zk-20261219-100000.tar.gz.age"), filepath.Join(folder, "zk-20261220-100000.tar.gz.age")
 	d.must(os.WriteFile(older, nil, 0o600))
-	got := d.types("", "backup zk --keep=1 -o "+folder+" -r "+keys[0].Recipient().String()+" -r "+keys[1].Recipient().String())
+	got := d.run("", "backup zk --keep=1 -o "+folder+" -r "+keys[0].Recipient().String()+" -r "+keys[1].Recipient().String())
 	content, err := os.ReadFile(path)
 	if err != nil || !bytes.HasPrefix(content, []byte("age-encryption.org/")) || !strings.Contains(got.out, older+": deleted") {
 		t.Fatalf("%+v, %v", got, err)
@@ -72,7 +72,7 @@ func TestAnEncryptedBackup(t *testing.T) {
 	identity := func(text string) string { return " -i " + writeFile(t, "key.txt", text+"\n") }
 	export, secret := "export --path /first -f ", keys[0].String()
 	for _, key := range keys[:2] {
-		if got := d.types("", export+path+identity(key.String())); got.code != exitOK || !strings.Contains(got.out, `"/first/n0"`) {
+		if got := d.run("", export+path+identity(key.String())); got.code != exitOK || !strings.Contains(got.out, `"/first/n0"`) {
 			t.Errorf("with its key: %+v", got)
 		}
 	}
@@ -86,7 +86,7 @@ func TestAnEncryptedBackup(t *testing.T) {
 		{"backup zk -o " + t.TempDir() + " -r " + secret, "is no public key"},
 		{export + short + identity(secret), "short.age"},
 	} {
-		if got := d.types("", c.line); got.code != exitFailed || got.out != "" || !strings.Contains(got.err, c.want) || strings.Contains(got.err, secret) {
+		if got := d.run("", c.line); got.code != exitFailed || got.out != "" || !strings.Contains(got.err, c.want) || strings.Contains(got.err, secret) {
 			t.Errorf("want %s: %+v", c.want, got)
 		}
 	}

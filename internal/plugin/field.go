@@ -56,7 +56,7 @@ func (s streams) explainField(path, output string) error {
 	field := &crd.Spec.Versions[0].Schema.OpenAPIV3Schema
 	for name := range strings.SplitSeq(path, ".") {
 		if field.fields()[name] == nil {
-			fmt.Fprintln(s.err, s.stderr().wrapped(fmt.Sprintf("ZooKeeperEnsemble has no field %s. Fields in the place of %q: %s", path, name, dash(field.names())), ""))
+			fmt.Fprintln(s.err, s.stderr().wrap(fmt.Sprintf("ZooKeeperEnsemble has no field %s. Fields in the place of %q: %s", path, name, orDash(field.names())), ""))
 			return errFindings
 		}
 		field = field.fields()[name]
@@ -64,7 +64,7 @@ func (s streams) explainField(path, output string) error {
 	if output == "json" {
 		return encode(s.out, field, output)
 	}
-	fmt.Fprintf(s.out, "%s\n%s\n\n", painter(s.colour).paint(bold, path), s.wrapped(field.Description, ""))
+	fmt.Fprintf(s.out, "%s\n%s\n\n", painter(s.colour).paint(bold, path), s.wrap(field.Description, ""))
 	for _, row := range [][2]string{
 		{"type", field.Type},
 		{"default", string(field.Default)},
@@ -74,7 +74,7 @@ func (s streams) explainField(path, output string) error {
 		{"fields", field.names()},
 	} {
 		if row[1] != "" {
-			fmt.Fprintln(s.out, s.hanging(fmt.Sprintf("%-9s", row[0]), row[1]))
+			fmt.Fprintln(s.out, s.hangingIndent(fmt.Sprintf("%-9s", row[0]), row[1]))
 		}
 	}
 	return nil

@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
 
-func newDiffCommand(s streams, dial dial) *cobra.Command {
+func newDiffCommand(s streams, connect connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "diff NAME -f FILE",
 		Short: "Show how an ensemble differs from an export",
@@ -28,8 +28,8 @@ func newDiffCommand(s streams, dial dial) *cobra.Command {
 			"only the ensemble has, ~ for one that differs. No data is printed. It ends with exit status 1 where there is a difference.",
 		Example: "  kubectl zk diff zk -f topics.json",
 	}
-	return onExport(command, s, dial, func(_ context.Context, _ *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error {
-		differences := subtree.Diff(is.Znodes, wanted.Znodes)
+	return withExport(command, s, connect, func(_ context.Context, _ *cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error {
+		differences := subtree.Diff(live.Znodes, desired.Znodes)
 		p := painter(s.colour)
 		for _, d := range differences {
 			switch path := printable(d.Path()); {
@@ -41,7 +41,7 @@ func newDiffCommand(s streams, dial dial) *cobra.Command {
 				fmt.Fprintf(s.out, "%s (%s)\n", p.paint(yellow, "~ "+path), strings.Join(d.Fields(), ", "))
 			}
 		}
-		fmt.Fprintf(s.err, "%s/%s: %s in %s at %s\n", e.Namespace, e.Name, plural(len(differences), "difference"), printable(is.Root), is.Zxid)
+		fmt.Fprintf(s.err, "%s/%s: %s in %s at %s\n", e.Namespace, e.Name, plural(len(differences), "difference"), printable(live.Root), live.Zxid)
 		if len(differences) > 0 {
 			return errFindings
 		}
@@ -49,33 +49,33 @@ func newDiffCommand(s streams, dial dial) *cobra.Command {
 	})
 }
 
-// onExport gives a command an export, and the same part of an ensemble's tree as it is now.
-func onExport(
-	command *cobra.Command, s streams, dial dial, do func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error,
+// withExport gives a command an export, and the same part of an ensemble's tree as it is now.
+func withExport(
+	command *cobra.Command, s streams, connect connector, do func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error,
 ) *cobra.Command {
 	var name string
 	command.Args = cobra.ExactArgs(1)
 	command.Flags().StringVarP(&name, "filename", "f", "", "the file of kubectl zk export, - for standard input")
 	requireFlag(command, "filename")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
 		file, err := s.openInput(name)
 		if err != nil {
 			return err
 		}
 		defer file.Close()
-		wanted, err := subtree.Read(file)
+		desired, err := subtree.Read(file)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		e, err := c.ensemble(ctx, arguments[0])
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
-		is, err := s.exportOfEnsemble(ctx, c, e, wanted.Root, backupfile.Point{})
+		live, err := s.exportFromEnsemble(ctx, c, e, desired.Root, backupfile.Point{})
 		if err != nil {
 			return err
 		}
-		return do(ctx, c, e, is, wanted)
+		return do(ctx, c, e, live, desired)
 	})
 }
 
@@ -85,7 +85,7 @@ type importOptions struct {
 	dryRun, yes bool
 }
 
-func newImportCommand(s streams, dial dial) *cobra.Command {
+func newImportCommand(s streams, connect connector) *cobra.Command {
 	var o importOptions
 	command := &cobra.Command{
 		Use:   "import NAME -f FILE",
@@ -101,8 +101,8 @@ func newImportCommand(s streams, dial dial) *cobra.Command {
 	flags.BoolVar(&o.Prune, "prune", false, "also delete the znodes below the path of the export that it does not have")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "print the writes, and make none")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask, also where znodes are changed or deleted")
-	return onExport(command, s, dial, func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, is, wanted subtree.Export) error {
-		writes, left, err := subtree.Writes(is.Znodes, wanted.Znodes, o.Options)
+	return withExport(command, s, connect, func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error {
+		writes, remaining, err := subtree.Writes(live.Znodes, desired.Znodes, o.Options)
 		if err == nil {
 			err = subtree.CheckLimits(writes, workload.ConfigOf(e).Limits())
 		}
@@ -112,8 +112,8 @@ func newImportCommand(s streams, dial dial) *cobra.Command {
 		if err := o.write(ctx, s, c, e, writes); err != nil {
 			return err
 		}
-		if left > 0 {
-			fmt.Fprintf(s.out, "%s left, see kubectl zk diff\n", plural(left, "difference"))
+		if remaining > 0 {
+			fmt.Fprintf(s.out, "%s left, see kubectl zk diff\n", plural(remaining, "difference"))
 		}
 		return nil
 	})
@@ -129,11 +129,11 @@ func (o *importOptions) write(ctx context.Context, s streams, c *cluster, e *v1a
 		note = " (dry run)"
 	case len(writes) > 0:
 		if risks := subtree.Risks(writes); len(risks) > 0 && !o.yes {
-			if err := s.ask(strings.Join(risks, " ")); err != nil {
+			if err := s.confirm(strings.Join(risks, " ")); err != nil {
 				return err
 			}
 		}
-		if err := s.send(ctx, c, e, writes); err != nil {
+		if err := s.applyWrites(ctx, c, e, writes); err != nil {
 			return err
 		}
 	}
@@ -145,20 +145,20 @@ func (o *importOptions) write(ctx context.Context, s streams, c *cluster, e *v1a
 // user at its port, so the way leads through the agent wherever that has a tunnel, as the operator's does.
 // Each connection has its own port-forward, since an error of one connection ends all that share it.
 func (c *cluster) dialSession(ctx context.Context, pod client.ObjectKey, password string) (net.Conn, error) {
-	if addr, err := c.reach.forward(ctx, pod, v1alpha1.TunnelPort); err == nil {
+	if addr, err := c.pods.portForward(ctx, pod, v1alpha1.TunnelPort); err == nil {
 		if conn, err := tunnel.Dial(ctx, addr, password, tunnel.Session); err == nil {
 			return conn, nil
 		}
 	}
-	addr, err := c.reach.forward(ctx, pod, v1alpha1.ClientPort)
+	addr, err := c.pods.portForward(ctx, pod, v1alpha1.ClientPort)
 	if err != nil {
 		return nil, err
 	}
 	return new(net.Dialer).DialContext(ctx, "tcp", addr)
 }
 
-// send makes writes through the leader.
-func (s streams) send(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
+// applyWrites makes writes through the leader.
+func (s streams) applyWrites(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
 	password, err := c.superuserPassword(ctx, e)
 	if err != nil {
 		return err
@@ -167,10 +167,10 @@ func (s streams) send(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnse
 	servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
 		return c.dialSession(ctx, leader, password)
 	}}
-	told := s.now()
+	lastReport := s.now()
 	done, err := servers.Write(ctx, leader.Name, password, writes, func(done int) {
-		if now := s.now(); now.Sub(told) >= 5*time.Second {
-			told = now
+		if now := s.now(); now.Sub(lastReport) >= 5*time.Second {
+			lastReport = now
 			fmt.Fprintf(s.err, "%d of %d writes are made\n", done, len(writes))
 		}
 	})

@@ -23,12 +23,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// replaceWithFile restores a backup in place. All of it is read and checked before a member is stopped.
+// restoreFileInPlace restores a backup in place. All of it is read and checked before a member is stopped.
 // The temporary folder has every znode in plain text, so an interruption waits until it is removed.
-func (o restoreOptions) replaceWithFile(
+func (o restoreOptions) restoreFileInPlace(
 	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, archive io.Reader, point backupfile.Point,
 ) (err error) {
-	folder := &scratchFolder{}
+	folder := &tempDir{}
 	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
 		return err
 	}
@@ -37,34 +37,34 @@ func (o restoreOptions) replaceWithFile(
 	var cut *zkfiles.Cut
 	err = interruptible(ctx, func() (err error) {
 		m, cut, err = s.unpackUntil(archive, folder, point)
-		if err = errors.Join(err, fits(m, e)); err != nil {
+		if err = errors.Join(err, checkBackupVersion(m, e)); err != nil {
 			return err
 		}
-		return c.hasRoom(ctx, e, cut)
+		return c.checkCapacity(ctx, e, cut)
 	})
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
-	restore, err := o.request(ctx, s, c, e, "the tree of "+cut.At.String(), nil)
+	restore, err := o.createRestore(ctx, s, c, e, "the tree of "+cut.At.String(), nil)
 	if err != nil {
 		return err
 	}
-	if err := o.await(ctx, s, c, restore, func(now *v1alpha1.ZooKeeperRestore) bool { return now.Status.Life > 0 }); err != nil {
+	if err := o.waitOrCancel(ctx, s, c, restore, func(r *v1alpha1.ZooKeeperRestore) bool { return r.Status.Life > 0 }); err != nil {
 		return err
 	}
 	checked, into := io.Pipe()
 	defer checked.Close()
 	m.Uncommitted, m.Damage, o.to = false, "", "" // that was told, and the files are cut
-	o.life = strconv.Itoa(int(restore.Status.Life))
+	o.incarnation = strconv.Itoa(int(restore.Status.Life))
 	go func() { into.CloseWithError(backupfile.Write(into, m, cut)) }()
-	if err := o.restore(ctx, s, c, e, checked); err != nil {
+	if err := o.upload(ctx, s, c, e, checked); err != nil {
 		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or go back to the data of before as kubectl zk status %s says", err, e.Name)
 	}
 	return nil
 }
 
-// hasRoom fails where the volumes, the heap or the settings of an ensemble certainly cannot take a state.
-func (c *cluster) hasRoom(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, cut *zkfiles.Cut) error {
+// checkCapacity fails where the volumes, the heap or the settings of an ensemble certainly cannot take a state.
+func (c *cluster) checkCapacity(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, cut *zkfiles.Cut) error {
 	count, err := cut.Count()
 	if err != nil {
 		return err
@@ -73,20 +73,20 @@ func (c *cluster) hasRoom(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, cu
 	if err != nil {
 		return err
 	}
-	room := workload.Capacity{
+	capacity := workload.Capacity{
 		Config: workload.ConfigOf(e), Serves: meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable), Free: map[string]*agentapi.Free{},
 	}
-	for _, r := range askMembers(ctx, c, e, agentapi.AgentPort, zkclient.AskAgent) {
+	for _, r := range queryMembers(ctx, c, e, agentapi.AgentPort, zkclient.AskAgent) {
 		if r.err == nil {
-			room.Free[r.pod] = r.answer.Free
+			capacity.Free[r.pod] = r.value.Free
 		}
 	}
 	size := v1alpha1.RestoreSize{
 		SnapshotBytes: cut.Base.Size, LogBytes: cut.LogBytes(), Nodes: count.Nodes, TreeBytes: count.Bytes,
 		TTLNodes: needs.TTLNodes, LargestRecordBytes: needs.RecordBytes,
 	}
-	if lack := room.Lack(size); lack != "" {
-		return errors.New(lack)
+	if shortage := capacity.Lack(size); shortage != "" {
+		return errors.New(shortage)
 	}
 	return nil
 }
@@ -103,32 +103,32 @@ func interruptible(ctx context.Context, do func() error) error {
 	}
 }
 
-// untilInterrupted is a context that ends when a person ends the program, which can then clean up.
-func untilInterrupted(ctx context.Context) (context.Context, context.CancelFunc) {
+// withInterrupt is a context that ends when a person ends the program, which can then clean up.
+func withInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 }
 
-// replaceWithArchive restores in place what the ensemble's own archiver has stored.
-func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
+// restoreArchiveInPlace restores in place what the ensemble's own archiver has stored.
+func (o restoreOptions) restoreArchiveInPlace(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
 	if e.Spec.Backup == nil {
 		return fmt.Errorf("%s/%s has no spec.backup, and so no archive; name a file with -f", e.Namespace, e.Name)
 	}
-	source, what := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: e.Name}}, "the last tree in its archive"
+	source, description := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: e.Name}}, "the last tree in its archive"
 	source.IdentitySecret = v1alpha1.IdentitySecret(o.identitySecret)
 	switch {
 	case point.Zxid > 0:
-		source.Target.Zxid, what = point.Zxid.String(), "its archived tree of "+o.to
+		source.Target.Zxid, description = point.Zxid.String(), "its archived tree of "+o.to
 	case !point.Time.Equal(point.Time.Truncate(time.Second)):
 		return errors.New("--to: an archive is restored to a whole second, or to a zxid")
 	case !point.Time.IsZero():
-		source.Target.Time, what = new(metav1.NewTime(point.Time)), "its archived tree of "+o.to
+		source.Target.Time, description = new(metav1.NewTime(point.Time)), "its archived tree of "+o.to
 	}
-	restore, err := o.request(ctx, s, c, e, what, source)
+	restore, err := o.createRestore(ctx, s, c, e, description, source)
 	if err != nil {
 		return err
 	}
-	err = o.await(ctx, s, c, restore, func(now *v1alpha1.ZooKeeperRestore) bool {
-		return meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionComplete)
+	err = o.waitOrCancel(ctx, s, c, restore, func(r *v1alpha1.ZooKeeperRestore) bool {
+		return meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete)
 	})
 	if err == nil {
 		fmt.Fprintf(s.out, "%s/%s serves the tree of %s\n", e.Namespace, e.Name, restore.Status.Source.Target.Zxid)
@@ -136,13 +136,13 @@ func (o restoreOptions) replaceWithArchive(ctx context.Context, s streams, c *cl
 	return err
 }
 
-// request asks a person, and creates the ZooKeeperRestore.
-func (o restoreOptions) request(
-	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, what string, source *v1alpha1.ArchiveSource,
+// createRestore asks a person, and creates the ZooKeeperRestore.
+func (o restoreOptions) createRestore(
+	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, description string, source *v1alpha1.ArchiveSource,
 ) (*v1alpha1.ZooKeeperRestore, error) {
 	if !o.yes {
-		risk := fmt.Sprintf("All members of %s/%s are stopped, all sessions end, and its data is replaced by %s.", e.Namespace, e.Name, what)
-		if err := interruptible(ctx, func() error { return s.ask(risk) }); err != nil {
+		warning := fmt.Sprintf("All members of %s/%s are stopped, all sessions end, and its data is replaced by %s.", e.Namespace, e.Name, description)
+		if err := interruptible(ctx, func() error { return s.confirm(warning) }); err != nil {
 			return nil, err
 		}
 	}
@@ -160,40 +160,40 @@ func (o restoreOptions) request(
 	return restore, nil
 }
 
-// await tells how a restore comes along until it is far enough. One that has not begun when the wait
+// waitOrCancel tells how a restore comes along until it is far enough. One that has not begun when the wait
 // fails is taken back, since it would stop the members when nobody expects it.
-func (o restoreOptions) await(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, enough func(*v1alpha1.ZooKeeperRestore) bool) error {
-	err := o.follow(ctx, s, c, restore, enough)
+func (o restoreOptions) waitOrCancel(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, done func(*v1alpha1.ZooKeeperRestore) bool) error {
+	err := o.waitForRestore(ctx, s, c, restore, done)
 	if err == nil || restore.Status.Life > 0 {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	if failed := client.IgnoreNotFound(c.Delete(ctx, restore)); failed != nil {
-		return fmt.Errorf("%w\nzookeeperrestore/%s may still begin; delete it: %w", err, restore.Name, failed)
+	if deleteErr := client.IgnoreNotFound(c.Delete(ctx, restore)); deleteErr != nil {
+		return fmt.Errorf("%w\nzookeeperrestore/%s may still begin; delete it: %w", err, restore.Name, deleteErr)
 	}
 	return fmt.Errorf("%w\nzookeeperrestore/%s was taken back; kubectl zk status %s tells whether that was in time", err, restore.Name, restore.Spec.Ensemble)
 }
 
-func (o restoreOptions) follow(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, enough func(*v1alpha1.ZooKeeperRestore) bool) error {
+func (o restoreOptions) waitForRestore(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, done func(*v1alpha1.ZooKeeperRestore) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	for said := ""; ; {
+	for lastMessage := ""; ; {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
 			return err
 		}
 		switch stalled := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionStalled); {
-		case enough(restore):
+		case done(restore):
 			return nil
 		case stalled == nil: // no operator has looked at it yet
 		case stalled.Status == metav1.ConditionTrue:
 			return errors.New(stalled.Message)
-		case stalled.Message != said:
-			said = stalled.Message
-			fmt.Fprintln(s.err, s.stderr().wrapped(said, ""))
+		case stalled.Message != lastMessage:
+			lastMessage = stalled.Message
+			fmt.Fprintln(s.err, s.stderr().wrap(lastMessage, ""))
 		}
-		if err := pause(ctx, time.Second); err != nil {
-			return fmt.Errorf("the restore was not waited for any longer (%w): %s", err, said)
+		if err := sleep(ctx, time.Second); err != nil {
+			return fmt.Errorf("the restore was not waited for any longer (%w): %s", err, lastMessage)
 		}
 	}
 }

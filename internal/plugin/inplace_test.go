@@ -17,37 +17,37 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-func (d *desk) restores() []v1alpha1.ZooKeeperRestore {
+func (d *fixture) listRestores() []v1alpha1.ZooKeeperRestore {
 	d.Helper()
 	list := &v1alpha1.ZooKeeperRestoreList{}
 	d.must(d.List(d.Context(), list))
 	return list.Items
 }
 
-// answersRestore types a command, and stands in for the operator once there is a ZooKeeperRestore.
-func (d *desk) answersRestore(line string, operator func(*v1alpha1.ZooKeeperRestore)) result {
+// runWithOperator types a command, and stands in for the operator once there is a ZooKeeperRestore.
+func (d *fixture) runWithOperator(line string, operator func(*v1alpha1.ZooKeeperRestore)) result {
 	d.Helper()
 	done := make(chan result, 1)
-	go func() { done <- d.types("", line) }()
-	for answered := false; ; {
+	go func() { done <- d.run("", line) }()
+	for handled := false; ; {
 		select {
 		case got := <-done:
 			return got
 		case <-time.After(10 * time.Millisecond):
 		}
-		if asked := d.restores(); len(asked) > 0 && !answered {
-			was := asked[0].DeepCopy()
-			operator(&asked[0])
-			d.must(d.Status().Patch(d.Context(), &asked[0], client.MergeFrom(was)))
-			answered = true
+		if restores := d.listRestores(); len(restores) > 0 && !handled {
+			was := restores[0].DeepCopy()
+			operator(&restores[0])
+			d.must(d.Status().Patch(d.Context(), &restores[0], client.MergeFrom(was)))
+			handled = true
 		}
 	}
 }
 
 func TestRestoreInPlace(t *testing.T) {
-	d := newDesk(t)
-	pods, saved := d.reaches(), archive(t)
-	received := d.keeps(pods, saved)
+	d := newFixture(t)
+	pods, saved := d.startMembers(), backupArchive(t)
+	received := d.serveBackup(pods, saved)
 	var compressed bytes.Buffer
 	w := gzip.NewWriter(&compressed)
 	_, err := w.Write(saved)
@@ -61,7 +61,7 @@ func TestRestoreInPlace(t *testing.T) {
 	d.must(d.Create(t.Context(), next))
 
 	restore := "restore next --in-place -f " + path
-	if got := d.types("", restore+" --yes"); got.code != exitFailed || !strings.Contains(got.err, "nothing was changed: the data has TTL znodes") {
+	if got := d.run("", restore+" --yes"); got.code != exitFailed || !strings.Contains(got.err, "nothing was changed: the data has TTL znodes") {
 		t.Errorf("without extendedTypesEnabled: %+v", got)
 	}
 	next.Spec.Config = map[string]string{"extendedTypesEnabled": "true"}
@@ -77,25 +77,25 @@ func TestRestoreInPlace(t *testing.T) {
 		"restore next --from-archive":                       "needs --in-place",
 		"restore next --from-archive --in-place --yes":      "has no spec.backup",
 	} {
-		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) || len(d.restores()) > 0 {
-			t.Errorf("%s: exit status %d, %d restores: %s", line, got.code, len(d.restores()), got.err)
+		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) || len(d.listRestores()) > 0 {
+			t.Errorf("%s: exit status %d, %d restores: %s", line, got.code, len(d.listRestores()), got.err)
 		}
 	}
 	pods.SetAgent(2, &agentapi.State{Free: &agentapi.Free{Data: 100}})
-	if got := d.types("", "restore zk --in-place --yes --timeout=1s -f "+path); got.code != exitFailed || strings.Contains(got.err, "created") ||
+	if got := d.run("", "restore zk --in-place --yes --timeout=1s -f "+path); got.code != exitFailed || strings.Contains(got.err, "created") ||
 		!strings.Contains(strings.Join(strings.Fields(got.err), " "), "and zk-1 needs at least 1 MiB on its data volume and has 0 MiB free") {
 		t.Errorf("of a tree that does not fit: %+v", got)
 	}
-	got := d.answersRestore(restore+" --yes", func(r *v1alpha1.ZooKeeperRestore) {
+	got := d.runWithOperator(restore+" --yes", func(r *v1alpha1.ZooKeeperRestore) {
 		meta.SetStatusCondition(&r.Status.Conditions, metav1.Condition{
 			Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonConfirmMismatch, Message: "another life",
 		})
 	})
-	if got.code != exitFailed || !strings.Contains(got.err, "another life") || len(d.restores()) > 0 || received.Len() > 0 {
+	if got.code != exitFailed || !strings.Contains(got.err, "another life") || len(d.listRestores()) > 0 || received.Len() > 0 {
 		t.Errorf("of a restore that stalls: %+v", got)
 	}
 
-	got = d.answersRestore(restore+" --yes --to=0x200000004", func(r *v1alpha1.ZooKeeperRestore) {
+	got = d.runWithOperator(restore+" --yes --to=0x200000004", func(r *v1alpha1.ZooKeeperRestore) {
 		if r.Spec.Confirm != v1alpha1.Confirmation(next, 0) || r.Spec.From != v1alpha1.BootstrapBackup {
 			t.Errorf("it asks for %+v", r.Spec)
 		}
@@ -104,17 +104,17 @@ func TestRestoreInPlace(t *testing.T) {
 		meta.SetStatusCondition(&waits.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupAwaited})
 		d.must(d.Status().Patch(t.Context(), waits, client.MergeFrom(next)))
 	})
-	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000004"`)) || len(d.restores()) != 1 {
+	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000004"`)) || len(d.listRestores()) != 1 {
 		t.Errorf("%d bytes were sent: %+v", received.Len(), got)
 	}
 }
 
-func TestARestoreOfTheArchiveNamesItsIdentity(t *testing.T) {
-	d := newDesk(t)
-	e := d.ensembleOf("zk")
+func TestRestore_ArchiveIdentitySecret(t *testing.T) {
+	d := newFixture(t)
+	e := d.createEnsemble("zk")
 	e.Spec.Backup = &v1alpha1.Backup{Store: v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "nfs"}}}
 	d.must(d.Update(t.Context(), e))
-	got := d.answersRestore("restore zk --from-archive --in-place --yes --identity-secret=old-key", func(r *v1alpha1.ZooKeeperRestore) {
+	got := d.runWithOperator("restore zk --from-archive --in-place --yes --identity-secret=old-key", func(r *v1alpha1.ZooKeeperRestore) {
 		meta.SetStatusCondition(&r.Status.Conditions, metav1.Condition{
 			Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonCheckFailed, Message: "tried " + string(r.Spec.Archive.IdentitySecret),
 		})

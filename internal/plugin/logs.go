@@ -23,7 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func newLogsCommand(s streams, dial dial) *cobra.Command {
+func newLogsCommand(s streams, connect connector) *cobra.Command {
 	options := corev1.PodLogOptions{Container: workload.ServerContainer, Timestamps: true}
 	var since time.Duration
 	tail := int64(-1)
@@ -40,8 +40,8 @@ func newLogsCommand(s streams, dial dial) *cobra.Command {
 	flags.BoolVarP(&options.Previous, "previous", "p", false, "what the containers logged that ran before the present ones")
 	flags.DurationVar(&since, "since", 0, "only what is newer than this, such as 10m")
 	flags.Int64Var(&tail, "tail", tail, "only so many lines of each member, all when -1")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.running(ctx, arguments[0])
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsembleWithMembers(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
@@ -51,47 +51,47 @@ func newLogsCommand(s streams, dial dial) *cobra.Command {
 		if tail >= 0 {
 			options.TailLines = &tail
 		}
-		return s.logs(ctx, c, e, &options)
+		return s.streamLogs(ctx, c, e, &options)
 	})
 }
 
-// logs writes the lines of all members in the order of their time.
-func (s streams) logs(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, options *corev1.PodLogOptions) error {
+// streamLogs writes the lines of all members in the order of their time.
+func (s streams) streamLogs(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, options *corev1.PodLogOptions) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	lines := make(chan logged)
-	send := func(line logged) {
+	lines := make(chan logLine)
+	send := func(line logLine) {
 		select {
 		case lines <- line:
 		case <-ctx.Done():
 		}
 	}
-	m := merger{follows: options.Follow, open: map[string]int{}}
+	m := merger{follow: options.Follow, open: map[string]int{}}
 	width := 0
 	for i := range e.Status.Members {
 		pod := e.Status.Members[i].Pod
 		width, m.open[pod] = max(width, len(pod)), 0
 		go func() {
 			err := readLog(ctx, c, e, pod, options, send)
-			send(logged{pod: pod, ended: true, err: err})
+			send(logLine{pod: pod, ended: true, err: err})
 		}()
 	}
-	var silent []reply[any]
-	quiet := time.NewTicker(settling / 2)
-	defer quiet.Stop()
+	var failed []reply[any]
+	ticker := time.NewTicker(reorderWindow / 2)
+	defer ticker.Stop()
 	for len(m.open) > 0 {
 		select {
 		case line := <-lines:
-			switch silence := (reply[any]{pod: line.pod, err: line.err}); {
+			switch failure := (reply[any]{pod: line.pod, err: line.err}); {
 			case line.err == nil:
 			case line.ended:
-				silent = append(silent, silence)
+				failed = append(failed, failure)
 			default:
-				_ = tellSilent(s, []reply[any]{silence}) // it may answer yet
+				_ = reportFailedMembers(s, []reply[any]{failure}) // it may answer yet
 				continue
 			}
 			m.add(line)
-		case <-quiet.C:
+		case <-ticker.C:
 		}
 		for line, due := m.next(); due; line, due = m.next() {
 			if _, err := fmt.Fprintf(s.out, "%-*s  %s\n", width, line.pod, line.text); err != nil {
@@ -99,11 +99,11 @@ func (s streams) logs(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnse
 			}
 		}
 	}
-	return tellSilent(s, silent)
+	return reportFailedMembers(s, failed)
 }
 
-// logged is a line that a member logged, or the end of its log.
-type logged struct {
+// logLine is a line that a member logged, or the end of its log.
+type logLine struct {
 	pod   string
 	at    time.Time // that of the first line of a stack trace
 	text  string
@@ -116,13 +116,13 @@ type logged struct {
 
 // merger puts the lines of several logs in one order.
 type merger struct {
-	follows bool
+	follow  bool
 	open    map[string]int // the logs that go on, and how many lines of each wait
-	waiting timeline
+	pending lineHeap
 	added   int
 }
 
-func (m *merger) add(line logged) {
+func (m *merger) add(line logLine) {
 	if line.ended {
 		delete(m.open, line.pod)
 		return
@@ -130,28 +130,28 @@ func (m *merger) add(line logged) {
 	m.added++
 	line.order, line.arrived = m.added, time.Now()
 	m.open[line.pod]++
-	heap.Push(&m.waiting, line)
+	heap.Push(&m.pending, line)
 }
 
-// settling is how long a line that is followed waits for older ones of other members.
-const settling = 500 * time.Millisecond
+// reorderWindow is how long a line that is followed waits for older ones of other members.
+const reorderWindow = 500 * time.Millisecond
 
 // next is the oldest line. It is due once no log that goes on can have an older one, or none
 // came for as long as lines take to settle.
-func (m *merger) next() (line logged, due bool) {
-	if len(m.waiting) == 0 {
-		return logged{}, false
+func (m *merger) next() (line logLine, due bool) {
+	if len(m.pending) == 0 {
+		return logLine{}, false
 	}
-	due = m.follows && time.Since(m.waiting[0].arrived) > settling
+	due = m.follow && time.Since(m.pending[0].arrived) > reorderWindow
 	if !due {
 		for _, lines := range m.open {
 			if lines == 0 {
-				return logged{}, false
+				return logLine{}, false
 			}
 		}
 	}
-	line = heap.Pop(&m.waiting).(logged) //nolint:forcetypeassert // a timeline holds nothing else
-	if _, goesOn := m.open[line.pod]; goesOn {
+	line = heap.Pop(&m.pending).(logLine) //nolint:forcetypeassert // a timeline holds nothing else
+	if _, isOpen := m.open[line.pod]; isOpen {
 		m.open[line.pod]--
 	}
 	return line, true
@@ -159,28 +159,28 @@ func (m *merger) next() (line logged, due bool) {
 
 // readLog reads the log of a member. One that is followed goes on with the container that
 // comes next, be it in another Pod of the same name, until the member is gone or ctx ends.
-func readLog(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, pod string, options *corev1.PodLogOptions, take func(logged)) error {
+func readLog(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, pod string, options *corev1.PodLogOptions, emit func(logLine)) error {
 	key := client.ObjectKey{Namespace: e.Namespace, Name: pod}
 	last, opened := time.Time{}, time.Now()
-	log, err := c.reach.logs(ctx, key, options)
+	log, err := c.pods.logs(ctx, key, options)
 	if err == nil {
-		last, err = readLines(log, pod, last, take)
+		last, err = readLines(log, pod, last, emit)
 	}
 	if !options.Follow || apierrors.IsForbidden(err) {
 		return err
 	}
 	if err != nil {
-		take(logged{pod: pod, err: err}) // it may be about to start
+		emit(logLine{pod: pod, err: err}) // it may be about to start
 	}
 	next := corev1.PodLogOptions{Container: options.Container, Timestamps: true, Follow: true}
-	for pause(ctx, reopening) == nil {
+	for sleep(ctx, reopenInterval) == nil {
 		if last.IsZero() {
 			last = opened
 		}
 		next.SinceTime = &metav1.Time{Time: last}
-		switch log, err := c.reach.logs(ctx, key, &next); {
+		switch log, err := c.pods.logs(ctx, key, &next); {
 		case err == nil:
-			last, _ = readLines(log, pod, last, take) // what is missing comes with the next look
+			last, _ = readLines(log, pod, last, emit) // what is missing comes with the next look
 		case apierrors.IsNotFound(err) && !c.isMember(ctx, e, pod):
 			return nil
 		}
@@ -190,18 +190,18 @@ func readLog(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, pod
 
 // isMember reports whether an ensemble has a member of a name, or may have.
 func (c *cluster) isMember(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, pod string) bool {
-	now := &v1alpha1.ZooKeeperEnsemble{}
-	err := c.Get(ctx, client.ObjectKeyFromObject(e), now)
+	current := &v1alpha1.ZooKeeperEnsemble{}
+	err := c.Get(ctx, client.ObjectKeyFromObject(e), current)
 	return err != nil && !apierrors.IsNotFound(err) ||
-		slices.ContainsFunc(now.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Pod == pod })
+		slices.ContainsFunc(current.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Pod == pod })
 }
 
-// reopening is how long a followed log waits for the container that comes next.
-const reopening = time.Second
+// reopenInterval is how long a followed log waits for the container that comes next.
+const reopenInterval = time.Second
 
 // readLines takes the lines of a log that were logged after a time, and returns when the
 // last of them was.
-func readLines(log io.ReadCloser, pod string, after time.Time, take func(logged)) (time.Time, error) {
+func readLines(log io.ReadCloser, pod string, after time.Time, emit func(logLine)) (time.Time, error) {
 	defer func() { _ = log.Close() }()
 	text := bufio.NewReader(log)
 	last, at := after, time.Time{}
@@ -209,15 +209,15 @@ func readLines(log io.ReadCloser, pod string, after time.Time, take func(logged)
 		line, err := text.ReadString('\n')
 		if line != "" {
 			stamp, rest, _ := strings.Cut(strings.TrimRight(line, "\r\n"), " ")
-			stamped, unstamped := time.Parse(time.RFC3339Nano, stamp)
-			if unstamped == nil && (at.IsZero() || !continued.MatchString(rest)) {
-				at = stamped
+			timestamp, parseErr := time.Parse(time.RFC3339Nano, stamp)
+			if parseErr == nil && (at.IsZero() || !stackTraceLine.MatchString(rest)) {
+				at = timestamp
 			}
-			if stamped.After(after) || unstamped != nil && after.IsZero() { // later on, only the kubelet's own errors have no time
-				take(logged{pod: pod, at: at, text: rest})
+			if timestamp.After(after) || parseErr != nil && after.IsZero() { // later on, only the kubelet's own errors have no time
+				emit(logLine{pod: pod, at: at, text: rest})
 			}
-			if stamped.After(last) {
-				last = stamped
+			if timestamp.After(last) {
+				last = timestamp
 			}
 		}
 		if errors.Is(err, io.EOF) {
@@ -229,30 +229,30 @@ func readLines(log io.ReadCloser, pod string, after time.Time, take func(logged)
 	}
 }
 
-// continued is a line that belongs to the one before: a part of a stack trace.
-var continued = regexp.MustCompile(`^(\s|Caused by: |Suppressed: |[\w.$]+(Exception|Error)\b)`)
+// stackTraceLine is a line that belongs to the one before: a part of a stack trace.
+var stackTraceLine = regexp.MustCompile(`^(\s|Caused by: |Suppressed: |[\w.$]+(Exception|Error)\b)`)
 
-// timeline is a heap of lines, the oldest first. The lines of a stack trace, which have one
+// lineHeap is a heap of lines, the oldest first. The lines of a stack trace, which have one
 // time, keep their order.
-type timeline []logged
+type lineHeap []logLine
 
 // Len is how many lines there are.
-func (t timeline) Len() int { return len(t) }
+func (t lineHeap) Len() int { return len(t) }
 
 // Swap swaps two lines.
-func (t timeline) Swap(i, j int) { t[i], t[j] = t[j], t[i] }
+func (t lineHeap) Swap(i, j int) { t[i], t[j] = t[j], t[i] }
 
 // Less reports whether a line is older than another one.
-func (t timeline) Less(i, j int) bool {
+func (t lineHeap) Less(i, j int) bool {
 	a, b := &t[i], &t[j]
 	return cmp.Or(a.at.Compare(b.at), strings.Compare(a.pod, b.pod), cmp.Compare(a.order, b.order)) < 0
 }
 
 // Push adds a line.
-func (t *timeline) Push(line any) { *t = append(*t, line.(logged)) } //nolint:forcetypeassert // a timeline holds nothing else
+func (t *lineHeap) Push(line any) { *t = append(*t, line.(logLine)) } //nolint:forcetypeassert // a timeline holds nothing else
 
 // Pop removes the last line.
-func (t *timeline) Pop() any {
+func (t *lineHeap) Pop() any {
 	last := (*t)[len(*t)-1]
 	*t = (*t)[:len(*t)-1]
 	return last

@@ -44,7 +44,7 @@ func isManifest(text string) bool {
 // lintManifest judges every ZooKeeperEnsemble of a manifest as the operator
 // would once it is applied.
 func lintManifest(name, text string) (report, error) {
-	ensembles, err := ensemblesIn(text)
+	ensembles, err := findEnsembles(text)
 	if err != nil && strings.Contains(text, "{{") {
 		return report{}, fmt.Errorf("%s is the template of a Kubernetes manifest; check what is made from it, as in: helm template CHART | kubectl zk lint -f -", name)
 	}
@@ -67,8 +67,8 @@ func lintManifest(name, text string) (report, error) {
 	return newReport(sources, strings.Join(slices.Sorted(maps.Keys(versions)), ", "), findings), nil
 }
 
-// ensemblesIn returns the ensembles of all documents, those in lists included.
-func ensemblesIn(text string) ([]*yamlv3.Node, error) {
+// findEnsembles returns the ensembles of all documents, those in lists included.
+func findEnsembles(text string) ([]*yamlv3.Node, error) {
 	var found []*yamlv3.Node
 	documents := yamlv3.NewDecoder(bytes.NewReader([]byte(text)))
 	for {
@@ -81,16 +81,16 @@ func ensemblesIn(text string) ([]*yamlv3.Node, error) {
 			return nil, err
 		}
 		if len(document.Content) == 1 {
-			found = append(found, ensemblesOf(document.Content[0])...)
+			found = append(found, ensemblesInNode(document.Content[0])...)
 		}
 	}
 }
 
-func ensemblesOf(object *yamlv3.Node) []*yamlv3.Node {
+func ensemblesInNode(object *yamlv3.Node) []*yamlv3.Node {
 	if _, items := child(object, "items"); items != nil {
 		found := make([]*yamlv3.Node, 0, len(items.Content))
 		for _, item := range items.Content {
-			found = append(found, ensemblesOf(item)...)
+			found = append(found, ensemblesInNode(item)...)
 		}
 		return found
 	}
@@ -126,7 +126,7 @@ type manifestEnsemble struct {
 }
 
 func (m *manifestEnsemble) check() {
-	m.checkConfigIsText()
+	m.checkConfigStrings()
 	if !m.decode() || !m.checkVersion() {
 		return
 	}
@@ -140,12 +140,12 @@ func (m *manifestEnsemble) check() {
 		finding.File, finding.Key, finding.Line = manifestFile, key, m.line(key)
 		m.findings = append(m.findings, finding)
 	}
-	m.checkAsOperator(config)
+	m.checkSpec(config)
 }
 
-// checkConfigIsText reports the properties that YAML takes for a number or a
+// checkConfigStrings reports the properties that YAML takes for a number or a
 // boolean, and makes texts of them, so that the rest can be judged.
-func (m *manifestEnsemble) checkConfigIsText() {
+func (m *manifestEnsemble) checkConfigStrings() {
 	_, spec := child(m.node, "spec")
 	if spec == nil {
 		return
@@ -156,7 +156,7 @@ func (m *manifestEnsemble) checkConfigIsText() {
 	}
 	for i := 0; i+1 < len(config.Content); i += 2 {
 		key, value := config.Content[i].Value, config.Content[i+1]
-		if value.Kind != yamlv3.ScalarNode || isText(value) {
+		if value.Kind != yamlv3.ScalarNode || isString(value) {
 			continue
 		}
 		fix := fmt.Sprintf("Write %s: %q.", key, value.Value)
@@ -168,9 +168,9 @@ func (m *manifestEnsemble) checkConfigIsText() {
 	}
 }
 
-// isText reports whether a value is a text to kubectl, whose YAML is older than
+// isString reports whether a value is a text to kubectl, whose YAML is older than
 // that of the node: yes and no are booleans to it.
-func isText(value *yamlv3.Node) bool {
+func isString(value *yamlv3.Node) bool {
 	text, err := yamlv3.Marshal(value)
 	var v any
 	if err == nil {
@@ -180,8 +180,8 @@ func isText(value *yamlv3.Node) bool {
 	return err == nil && is
 }
 
-// jsonOf is an object as kubectl sends it.
-func jsonOf(object *yamlv3.Node) ([]byte, error) {
+// toJSON is an object as kubectl sends it.
+func toJSON(object *yamlv3.Node) ([]byte, error) {
 	text, err := yamlv3.Marshal(object)
 	if err != nil {
 		return nil, err
@@ -192,7 +192,7 @@ func jsonOf(object *yamlv3.Node) ([]byte, error) {
 // decode reads the resource as the API server does: fields have exactly one
 // spelling, and numbers are no texts.
 func (m *manifestEnsemble) decode() bool {
-	text, err := jsonOf(m.node)
+	text, err := toJSON(m.node)
 	var unknown []error
 	if err == nil {
 		unknown, err = kjson.UnmarshalStrict(text, &m.spec)
@@ -202,11 +202,11 @@ func (m *manifestEnsemble) decode() bool {
 	}
 	for _, err := range unknown {
 		path := ""
-		if wrong, ok := errors.AsType[kjson.FieldError](err); ok {
-			path = wrong.FieldPath()
-		} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-			path = wrong.Field
-			err = fmt.Errorf("%s where %s is expected", wrong.Value, wrong.Type)
+		if cause, ok := errors.AsType[kjson.FieldError](err); ok {
+			path = cause.FieldPath()
+		} else if cause, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+			path = cause.Field
+			err = fmt.Errorf("%s where %s is expected", cause.Value, cause.Type)
 		}
 		m.report(lint.Error, path, "The resource does not have the form that the API server accepts: "+strings.TrimPrefix(err.Error(), "json: ")+".", "Compare it with kubectl explain zookeeperensemble.spec.")
 	}
@@ -244,9 +244,9 @@ func (m *manifestEnsemble) checkReplicas() {
 	}
 }
 
-// checkAsOperator adds what the operator says of the rest of the spec. Findings about
+// checkSpec adds what the operator says of the rest of the spec. Findings about
 // properties that both of them make are reported already.
-func (m *manifestEnsemble) checkAsOperator(config *workload.Config) {
+func (m *manifestEnsemble) checkSpec(config *workload.Config) {
 	const properties = "spec.config"
 	if all, wrong := errors.AsType[utilerrors.Aggregate](config.Check()); wrong {
 		for _, err := range all.Errors() {

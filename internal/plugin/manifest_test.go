@@ -38,9 +38,9 @@ func TestExamplesHaveNoFindings(t *testing.T) {
 
 const ensembleHead = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n"
 
-// TestLintKnowsOurResource holds what lint says about manifests: one line for
+// TestLintManifest holds what lint says about manifests: one line for
 // each finding, with its line.
-func TestLintKnowsOurResource(t *testing.T) {
+func TestLintManifest(t *testing.T) {
 	secret := "apiVersion: v1\nkind: Secret\nmetadata: {name: x}\n---\n"
 	quickstart, err := os.ReadFile("../../docs/examples/quickstart.yaml")
 	if err != nil {
@@ -93,7 +93,7 @@ func TestLintKnowsOurResource(t *testing.T) {
 	}
 }
 
-func TestLintOfAManifest(t *testing.T) {
+func TestLint_ManifestInput(t *testing.T) {
 	const ensembleHead = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n"
 	const message = "error: <stdin> is a Kubernetes manifest, not a zoo.cfg, and holds no ZooKeeperEnsemble\n"
 	for name, text := range map[string]string{
@@ -115,7 +115,7 @@ func TestLintOfAManifest(t *testing.T) {
 	if got := runWith(chart, "lint", "-f", "-"); got.code != 2 || !strings.Contains(got.err, "is the template of a Kubernetes manifest") {
 		t.Errorf("the template of a manifest: %+v", got)
 	}
-	if isManifest(good) || isManifest("kind=x\napiVersion.y=1\n") {
+	if isManifest(validConfig) || isManifest("kind=x\napiVersion.y=1\n") {
 		t.Error("a zoo.cfg is taken for a manifest")
 	}
 	wrong := ensembleHead + "  version: 3.9.5\n  config: {ssl.keyStore.password: sesame}\n"

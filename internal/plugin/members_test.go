@@ -29,17 +29,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
-// podsOf are the ways to three members on this machine, since an API server for tests has no
+// fakePods are the ways to three members on this machine, since an API server for tests has no
 // Pods to lead to.
-type podsOf struct {
+type fakePods struct {
 	*zkclienttest.Ensemble
-	metrics [3]string // addresses, "" where nobody answers
-	backups [3]string // likewise
-	logged  map[string]string
-	later   map[string]string // what the containers log that come next
+	metrics     [3]string // addresses, "" where nobody answers
+	backups     [3]string // likewise
+	currentLogs map[string]string
+	nextLogs    map[string]string // what the containers log that come next
 }
 
-func (p *podsOf) forward(_ context.Context, pod client.ObjectKey, port int32) (string, error) {
+func (p *fakePods) portForward(_ context.Context, pod client.ObjectKey, port int32) (string, error) {
 	ordinal := pod.Name[len(pod.Name)-1] - '0'
 	switch {
 	case port == v1alpha1.ClientPort:
@@ -54,10 +54,10 @@ func (p *podsOf) forward(_ context.Context, pod client.ObjectKey, port int32) (s
 	return "", errors.New("the Pod is not running")
 }
 
-func (p *podsOf) logs(_ context.Context, pod client.ObjectKey, options *corev1.PodLogOptions) (io.ReadCloser, error) {
-	text, exists := p.logged[pod.Name]
+func (p *fakePods) logs(_ context.Context, pod client.ObjectKey, options *corev1.PodLogOptions) (io.ReadCloser, error) {
+	text, exists := p.currentLogs[pod.Name]
 	if options.SinceTime != nil {
-		text, exists = text+"unable to retrieve container logs\n"+p.later[pod.Name], true
+		text, exists = text+"unable to retrieve container logs\n"+p.nextLogs[pod.Name], true
 	}
 	if !exists || options.Previous {
 		return nil, errors.New("it has no log")
@@ -65,20 +65,20 @@ func (p *podsOf) logs(_ context.Context, pod client.ObjectKey, options *corev1.P
 	return io.NopCloser(strings.NewReader(text)), nil
 }
 
-// reaches gives a desk an ensemble whose members answer.
-func (d *desk) reaches() *podsOf {
+// startMembers gives a desk an ensemble whose members answer.
+func (d *fixture) startMembers() *fakePods {
 	d.Helper()
-	d.ensembleOf("zk")
-	pods := &podsOf{Ensemble: zkclienttest.New(d.T, 3)}
-	d.reach = pods
+	d.createEnsemble("zk")
+	pods := &fakePods{Ensemble: zkclienttest.New(d.T, 3)}
+	d.pods = pods
 	for i := range pods.metrics {
-		var asked atomic.Int64
+		var scrapes atomic.Int64
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path != "/metrics" {
 				http.NotFound(w, r)
 				return
 			}
-			fmt.Fprint(w, measured(i, asked.Add(1)))
+			fmt.Fprint(w, fakeMetrics(i, scrapes.Add(1)))
 		}))
 		d.Cleanup(server.Close)
 		pods.metrics[i] = strings.TrimPrefix(server.URL, "http://")
@@ -86,8 +86,8 @@ func (d *desk) reaches() *podsOf {
 	return pods
 }
 
-// measured is what a member tells when it is asked for the nth time. The third one leads.
-func measured(ordinal int, n int64) string {
+// fakeMetrics is what a member tells when it is asked for the nth time. The third one leads.
+func fakeMetrics(ordinal int, n int64) string {
 	var text strings.Builder
 	write := func(kind, name string, samples ...string) {
 		fmt.Fprintf(&text, "# TYPE %s %s\n", name, kind)
@@ -116,10 +116,10 @@ func measured(ordinal int, n int64) string {
 }
 
 // What a person sees who asks the members themselves.
-func TestCommandsOnMembers(t *testing.T) {
-	d := newDesk(t)
-	pods := d.reaches()
-	pods.logged = map[string]string{
+func TestMemberQueries(t *testing.T) {
+	d := newFixture(t)
+	pods := d.startMembers()
+	pods.currentLogs = map[string]string{
 		"zk-0": "2026-12-20T10:00:00.1Z starts\n2026-12-20T10:00:00.4Z 10:00:00 ERROR it fails\n2026-12-20T10:00:00.5Z java.io.IOException: disk\n" +
 			"2026-12-20T10:00:00.6Z \tat org.apache.zookeeper.Server.run\n2026-12-20T10:00:02Z goes on\n",
 		"zk-1": "2026-12-20T12:00:00.45+02:00 in another zone\n2026-12-20T10:00:01Z last words, without an end of line",
@@ -129,13 +129,13 @@ func TestCommandsOnMembers(t *testing.T) {
 		"mntr": "mntr zk ver", "srvr": "srvr zk", "ruok": "ruok zk", "isro-json": "isro zk -o json", "logs": "logs zk",
 	} {
 		t.Run(name, func(t *testing.T) {
-			d.shows(t, name, line, exitOK)
+			d.expectGolden(t, name, line, exitOK)
 		})
 	}
 	for line, want := range map[string]string{
 		"mntr nobody": `"nobody" not found`, "mntr zk -o wide": "write json or yaml", "top zk --interval=0s": "write a time above zero",
 	} {
-		if got := d.types("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
+		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d, and it says %q, not %q", line, got.code, got.err, want)
 		}
 	}
@@ -144,27 +144,27 @@ func TestCommandsOnMembers(t *testing.T) {
 // The rates are those of the time between two looks, and a member that gives no answer hides
 // none of the others.
 func TestTop(t *testing.T) {
-	d := newDesk(t)
-	pods := d.reaches()
-	looks := 0
+	d := newFixture(t)
+	pods := d.startMembers()
+	samples := 0
 	d.clock = func() time.Time { // two seconds between two looks, however long the test takes
-		looks++
-		return d.now.Add(time.Duration(looks) * 2 * time.Second)
+		samples++
+		return d.now.Add(time.Duration(samples) * 2 * time.Second)
 	}
-	d.shows(t, "top", "top zk --interval=1ms", exitOK)
+	d.expectGolden(t, "top", "top zk --interval=1ms", exitOK)
 
 	pods.metrics[1] = ""
-	got := d.types("", "top zk --interval=1ms")
+	got := d.run("", "top zk --interval=1ms")
 	if got.code != exitFindings || !strings.Contains(got.err, "zk-1: the Pod is not running") || !strings.Contains(got.out, "zk-2    leading") {
 		t.Errorf("with a member away: %+v", got)
 	}
 	pods.Set(2, zkclienttest.Closed)
-	if got := d.types("", "srvr zk"); got.code != exitFindings || !strings.Contains(got.err, "zk-1: its server gives no answer") || !strings.Contains(got.out, "leader") {
+	if got := d.run("", "srvr zk"); got.code != exitFindings || !strings.Contains(got.err, "zk-1: its server gives no answer") || !strings.Contains(got.out, "leader") {
 		t.Errorf("with a server away: %+v", got)
 	}
 }
 
-func TestTopTellsASmallTreeInKiB(t *testing.T) {
+func TestSummary_SmallDataSizeInKiB(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, "# TYPE zookeeper_server_synced_followers gauge\nzookeeper_server_synced_followers 2\n"+
@@ -175,7 +175,7 @@ func TestTopTellsASmallTreeInKiB(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := load{members: []reply[measures]{{answer: leader}}}
+	now := loadSample{members: []reply[memberMetrics]{{value: leader}}}
 	if got := now.summary(); !strings.Contains(got, " of 1.5 KiB,") {
 		t.Errorf("1536 bytes are told as: %s", got)
 	}
@@ -183,14 +183,14 @@ func TestTopTellsASmallTreeInKiB(t *testing.T) {
 
 // A bundle has everything that a bug report needs, and nothing that is secret.
 func TestBundle(t *testing.T) {
-	onBothScreens(t, testBundle)
+	inPipeAndTerminal(t, testBundle)
 }
 
-func testBundle(t *testing.T, d *desk) {
+func testBundle(t *testing.T, d *fixture) {
 	t.Helper()
-	pods := d.reaches()
+	pods := d.startMembers()
 	const secret = "correct-horse"
-	pods.logged = map[string]string{"zk-0": "2026-12-20T10:00:00Z started with -Dzookeeper.ssl.keyStore.password=" + secret + " -Xmx1g\n", "zk-2": "2026-12-20T10:00:00Z well\n"}
+	pods.currentLogs = map[string]string{"zk-0": "2026-12-20T10:00:00Z started with -Dzookeeper.ssl.keyStore.password=" + secret + " -Xmx1g\n", "zk-2": "2026-12-20T10:00:00Z well\n"}
 	pods.metrics[1] = ""
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	d.must(d.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: "zk"}, e))
@@ -218,7 +218,7 @@ func testBundle(t *testing.T, d *desk) {
 	}
 
 	file := filepath.Join(t.TempDir(), "zk.zip")
-	got := d.types("", "bundle zk -o "+file)
+	got := d.run("", "bundle zk -o "+file)
 	if got.code != exitOK || got.err != "" || !strings.Contains(got.out, "left out: metrics of zk-1: the Pod is not running") {
 		t.Errorf("exit status %d: %s\n%s", got.code, got.err, got.out)
 	}
@@ -238,13 +238,13 @@ func testBundle(t *testing.T, d *desk) {
 			t.Errorf("%s tells a secret, or of somebody else:\n%s", name, text)
 		}
 	}
-	if got := d.types("", "bundle zk -o "+file); got.code != exitFailed || !strings.Contains(got.err, "exists") {
+	if got := d.run("", "bundle zk -o "+file); got.code != exitFailed || !strings.Contains(got.err, "exists") {
 		t.Errorf("a file that exists is left alone: %+v", got)
 	}
 }
 
 // Each line has a secret in it, written in a way in which programs write them.
-func TestTextsWithoutSecrets(t *testing.T) {
+func TestRedactor(t *testing.T) {
 	t.Parallel()
 	const secret = "correct-horse"
 	for _, line := range []string{
@@ -264,18 +264,18 @@ func TestTextsWithoutSecrets(t *testing.T) {
 	}
 	r := redactor{}
 	arguments := []any{"--password", secret, "--port", "2181"}
-	if diff := cmp.Diff([]any{"--password", removed, "--port", "2181"}, r.object(arguments)); diff != "" {
+	if diff := cmp.Diff([]any{"--password", redacted, "--port", "2181"}, r.object(arguments)); diff != "" {
 		t.Errorf("the arguments of a program (-want +got):\n%s", diff)
 	}
 }
 
 // A followed log goes on with the container that comes after a restart, and tells no line
 // twice.
-func TestAFollowedLogOutlivesItsContainer(t *testing.T) {
-	d := newDesk(t)
-	pods := d.reaches()
-	pods.logged = map[string]string{"zk-0": "2026-12-20T10:00:00.1Z first\n2026-12-20T10:00:00.2Z ends\n", "zk-1": "", "zk-2": ""}
-	pods.later = map[string]string{"zk-0": "2026-12-20T10:00:09Z starts again\n"}
+func TestLogs_FollowAcrossRestart(t *testing.T) {
+	d := newFixture(t)
+	pods := d.startMembers()
+	pods.currentLogs = map[string]string{"zk-0": "2026-12-20T10:00:00.1Z first\n2026-12-20T10:00:00.2Z ends\n", "zk-1": "", "zk-2": ""}
+	pods.nextLogs = map[string]string{"zk-0": "2026-12-20T10:00:09Z starts again\n"}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var said strings.Builder
@@ -301,13 +301,13 @@ func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
 // What is missing without which no ensemble is looked after is a finding, and what else is
 // unwise is told.
 func TestCheckInstall(t *testing.T) {
-	d := newDesk(t)
-	if got := d.types("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "FAILED   there is none: install the chart") ||
+	d := newFixture(t)
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "FAILED   there is none: install the chart") ||
 		!strings.Contains(got.out, "no default StorageClass") || !strings.Contains(got.out, "0 nodes take Pods") {
 		t.Errorf("an empty cluster: %+v", got)
 	}
-	d.ensembleOf("zk")
-	operator := d.operator()
+	d.createEnsemble("zk")
+	operator := d.createOperator()
 	d.must(d.Create(t.Context(), &storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{Name: "standard", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}}, Provisioner: "example.com/disks",
 	}))
@@ -324,10 +324,10 @@ func TestCheckInstall(t *testing.T) {
 		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("pod_1"), RenewTime: &metav1.MicroTime{Time: d.now}},
 	}
 	d.must(d.Create(t.Context(), lease))
-	d.shows(t, "check", "check install", exitOK)
+	d.expectGolden(t, "check", "check install", exitOK)
 
 	d.now = d.now.Add(5 * time.Minute)
-	if got := d.types("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has not said for 5m that it works") {
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has not said for 5m that it works") {
 		t.Errorf("an operator that hangs: %+v", got)
 	}
 	operator.Status.AvailableReplicas, operator.Status.ReadyReplicas = 0, 0
@@ -335,19 +335,19 @@ func TestCheckInstall(t *testing.T) {
 	alone := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "alone"}}
 	alone.Spec.Version = "3.9.5"
 	d.must(d.Create(t.Context(), alone))
-	if got := d.types("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has no available Pod") ||
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has no available Pod") ||
 		!strings.Contains(got.out, "no operator looks after default/alone") {
 		t.Errorf("an operator without Pods: %+v", got)
 	}
 	operator.Spec.Template.Spec.Containers[0].Name = "zookeeper-operator" // as in the chart of another project
 	d.must(d.Update(t.Context(), operator))
-	if got := d.types("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "there is none: install the chart") {
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "there is none: install the chart") {
 		t.Errorf("the operator of others: %+v", got)
 	}
 }
 
-// operator makes the Deployment of an operator that is available.
-func (d *desk) operator() *appsv1.Deployment {
+// createOperator makes the Deployment of an operator that is available.
+func (d *fixture) createOperator() *appsv1.Deployment {
 	d.Helper()
 	labels := map[string]string{"app.kubernetes.io/name": "zookeeper-operator", "app.kubernetes.io/instance": "zookeeper-operator", "app.kubernetes.io/version": "0.1.0"}
 	o := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "zookeeper-operator", Labels: labels}}
@@ -361,7 +361,7 @@ func (d *desk) operator() *appsv1.Deployment {
 }
 
 // A shell runs with the image of the ensemble, and with what "kubectl run" was told.
-func TestShell(t *testing.T) {
+func TestKubectlRunArguments(t *testing.T) {
 	t.Parallel()
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "zk"}}
 	set.Spec.Template.Spec.SecurityContext = &corev1.PodSecurityContext{
@@ -373,7 +373,7 @@ func TestShell(t *testing.T) {
 	set.Spec.Template.Spec.Containers = []corev1.Container{{Name: "other", Image: "other"}, {Name: "zookeeper", Image: "mirror/zookeeper:3.9.5"}}
 	var all []string
 	for _, command := range [][]string{nil, {"ls", "/"}} {
-		run, err := shellRun(&v1alpha1.ZooKeeperEnsemble{ObjectMeta: set.ObjectMeta}, set, "zk-shell-1", identity{}, command)
+		run, err := kubectlRunArguments(&v1alpha1.ZooKeeperEnsemble{ObjectMeta: set.ObjectMeta}, set, "zk-shell-1", identity{}, command)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -383,14 +383,14 @@ func TestShell(t *testing.T) {
 }
 
 // The shell is one of the cluster that was typed, by whichever of kubectl's flags.
-func TestTheShellIsOfTheSameCluster(t *testing.T) {
+func TestKubectlFlags(t *testing.T) {
 	t.Parallel()
 	flags := newShellCommand(streams{}, nil).Flags()
 	want := []string{"--as=ann", "--as-group=a,b", "--as-group=c", "--context=other", "--server=https://other", "--token=t"}
 	if err := flags.Parse(append([]string{"--certificate-secret=ours", "--sasl-user=ours"}, want...)); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(want, sameFlags(flags)); diff != "" {
+	if diff := cmp.Diff(want, kubectlFlags(flags)); diff != "" {
 		t.Errorf("what kubectl is told (-want +got):\n%s", diff)
 	}
 }
@@ -432,9 +432,9 @@ func TestConvert(t *testing.T) {
 			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			d := &desk{T: t}
-			d.shows(t, name, "convert -f "+file, exitOK)
-			if got := runWith(d.types("", "convert -f "+file).out, "lint", "-f", "-"); got.code != exitOK {
+			d := &fixture{T: t}
+			d.expectGolden(t, name, "convert -f "+file, exitOK)
+			if got := runWith(d.run("", "convert -f "+file).out, "lint", "-f", "-"); got.code != exitOK {
 				t.Errorf("lint rejects the manifest: %+v", got)
 			}
 		})
@@ -442,7 +442,7 @@ func TestConvert(t *testing.T) {
 }
 
 // A zoo.cfg whose servers are not all known makes no ensemble: it would be a smaller one.
-func TestConvertRefusesWhatItCannotCount(t *testing.T) {
+func TestConvert_RejectsIncompleteMembership(t *testing.T) {
 	t.Parallel()
 	const static = "initLimit=10\nsyncLimit=5\ndataDir=/data\n"
 	var many strings.Builder
@@ -454,7 +454,7 @@ func TestConvertRefusesWhatItCannotCount(t *testing.T) {
 		static + "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888\n": "server.3: ",
 		static + many.String(): "16 voters",
 	} {
-		got := (&desk{T: t}).types("", "convert -f "+writeFile(t, "zoo.cfg", text))
+		got := (&fixture{T: t}).run("", "convert -f "+writeFile(t, "zoo.cfg", text))
 		if got.code == exitOK || got.out != "" || !strings.Contains(got.err, want) {
 			t.Errorf("%s\ngives %+v, want a refusal with %q", text, got, want)
 		}
@@ -462,14 +462,14 @@ func TestConvertRefusesWhatItCannotCount(t *testing.T) {
 }
 
 // The status may be old. A member that it calls serving, and that does not answer, is a finding.
-func TestVerboseStatusAsksTheMembers(t *testing.T) {
-	onBothScreens(t, testVerboseStatusAsksTheMembers)
+func TestStatus_Verbose(t *testing.T) {
+	inPipeAndTerminal(t, testVerboseStatus)
 }
 
-func testVerboseStatusAsksTheMembers(t *testing.T, d *desk) {
+func testVerboseStatus(t *testing.T, d *fixture) {
 	t.Helper()
-	d.reaches().metrics[1] = ""
-	got := d.types("", "status zk -v")
+	d.startMembers().metrics[1] = ""
+	got := d.run("", "status zk -v")
 	if got.code != exitFindings {
 		t.Errorf("got %+v", got)
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-func newPlanCommand(s streams, dial dial) *cobra.Command {
+func newPlanCommand(s streams, connect connector) *cobra.Command {
 	var file, output string
 	var exitCode bool
 	command := &cobra.Command{
@@ -36,12 +36,12 @@ func newPlanCommand(s streams, dial dial) *cobra.Command {
 	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; for people when left out")
 	command.Flags().BoolVar(&exitCode, "exit-code", false, "end with exit status 1 where a member would be restarted or taken out")
 	requireFlag(command, "filename")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, _ []string) error {
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, _ []string) error {
 		text, _, err := readText(file, s.in)
 		if err != nil {
 			return err
 		}
-		manifests, err := manifestsIn(text)
+		manifests, err := parseManifests(text)
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
@@ -50,14 +50,14 @@ func newPlanCommand(s streams, dial dial) *cobra.Command {
 			if manifest.GetNamespace() == "" {
 				manifest.SetNamespace(c.namespace)
 			}
-			f, err := c.forecast(ctx, manifest)
+			f, err := c.buildForecast(ctx, manifest)
 			if err != nil {
 				return err
 			}
 			if err := s.printForecast(f, output, i > 0); err != nil {
 				return err
 			}
-			found = found || f.Refused != "" || exitCode && f.disturbs()
+			found = found || f.Rejected != "" || exitCode && f.isDisruptive()
 		}
 		if found {
 			return errFindings
@@ -67,8 +67,8 @@ func newPlanCommand(s streams, dial dial) *cobra.Command {
 }
 
 // printForecast prints one of several forecasts.
-func (s streams) printForecast(f *forecast, output string, further bool) error {
-	if further {
+func (s streams) printForecast(f *forecast, output string, separate bool) error {
+	if separate {
 		fmt.Fprint(s.out, map[string]string{"": "\n", "yaml": "---\n"}[output])
 	}
 	if output == "" {
@@ -80,31 +80,31 @@ func (s streams) printForecast(f *forecast, output string, further bool) error {
 
 // forecast is what would come of a specification.
 type forecast struct {
-	Namespace string   `json:"namespace"`
-	Name      string   `json:"name"`
-	New       bool     `json:"new,omitempty"`
-	Changes   []edit   `json:"changes"`
-	Warnings  []string `json:"warnings,omitempty"`
+	Namespace string        `json:"namespace"`
+	Name      string        `json:"name"`
+	New       bool          `json:"new,omitempty"`
+	Changes   []fieldChange `json:"changes"`
+	Warnings  []string      `json:"warnings,omitempty"`
 	// Profile is what spec.profile sets.
 	Profile []workload.ProfileSetting `json:"profile,omitempty"`
-	// Refused is why the operator would not carry the specification out.
-	Refused string `json:"refused,omitempty"`
-	// Now is why the ensemble is not as specified already, before any change.
-	Now string `json:"now,omitempty"`
+	// Rejected is why the operator would not carry the specification out.
+	Rejected string `json:"refused,omitempty"`
+	// NotReady is why the ensemble is not as specified already, before any change.
+	NotReady string `json:"now,omitempty"`
 	// Starts says that the members of a stopped ensemble are started.
 	Starts bool   `json:"starts,omitempty"`
 	Steps  []step `json:"steps"`
 	// Restarts is how long all restarts take, if members start as fast as they did last time.
 	Restarts string `json:"restarts,omitempty"`
-	// Ends is the reason that the ensemble has at the end.
-	Ends string `json:"ends"`
+	// FinalReason is the reason that the ensemble has at the end.
+	FinalReason string `json:"ends"`
 }
 
-// edit is one changed field of a specification.
-type edit struct {
+// fieldChange is one changed field of a specification.
+type fieldChange struct {
 	Field string `json:"field"`
-	Was   string `json:"was,omitempty"`
-	Is    string `json:"is,omitempty"`
+	Old   string `json:"was,omitempty"`
+	New   string `json:"is,omitempty"`
 }
 
 // step is one step of the operator.
@@ -118,84 +118,84 @@ type step struct {
 	group  plan.Group
 }
 
-// disturbs reports whether clients would notice something.
-func (f *forecast) disturbs() bool {
+// isDisruptive reports whether clients would notice something.
+func (f *forecast) isDisruptive() bool {
 	return slices.ContainsFunc(f.Steps, func(s step) bool { return s.Clients != "" })
 }
 
-// forecast asks the API server what an ensemble would be, and the planner what follows.
-func (c *cluster) forecast(ctx context.Context, manifest *unstructured.Unstructured) (*forecast, error) {
-	now, next, err := c.applied(ctx, manifest)
+// buildForecast asks the API server what an ensemble would be, and the planner what follows.
+func (c *cluster) buildForecast(ctx context.Context, manifest *unstructured.Unstructured) (*forecast, error) {
+	current, next, err := c.dryRunApply(ctx, manifest)
 	if err != nil {
 		return nil, err
 	}
-	f := &forecast{Namespace: next.Namespace, Name: next.Name, New: now == nil, Profile: workload.ProfileSettings(next)}
-	if f.Changes, err = editsOf(now, next); err != nil {
+	f := &forecast{Namespace: next.Namespace, Name: next.Name, New: current == nil, Profile: workload.ProfileSettings(next)}
+	if f.Changes, err = specDiff(current, next); err != nil {
 		return nil, err
 	}
-	seen, err := c.look(ctx, now, next)
+	view, err := c.readClusterView(ctx, current, next)
 	if err != nil {
 		return nil, err
 	}
-	f.Warnings = append(seen.config.Warnings(), closedWays(now, next)...)
-	if f.Refused = seen.refusal(); f.Refused != "" {
+	f.Warnings = append(view.config.Warnings(), accessWarnings(current, next)...)
+	if f.Rejected = view.rejection(); f.Rejected != "" {
 		return f, nil
 	}
-	if ready := conditionOf(seen.now, v1alpha1.ConditionReady); now != nil && ready.Status != metav1.ConditionTrue {
-		f.Now = ready.Reason + ": " + ready.Message
+	if ready := conditionOf(view.current, v1alpha1.ConditionReady); current != nil && ready.Status != metav1.ConditionTrue {
+		f.NotReady = ready.Reason + ": " + ready.Message
 	}
-	f.Starts = now != nil && now.Spec.Mode == v1alpha1.ModeStop && next.Spec.Mode == v1alpha1.ModeRun
-	o, err := seen.observation()
+	f.Starts = current != nil && current.Spec.Mode == v1alpha1.ModeStop && next.Spec.Mode == v1alpha1.ModeRun
+	o, err := view.observation()
 	if err != nil {
 		return nil, err
 	}
-	if seen.otherVersion {
+	if view.otherVersion {
 		f.Warnings = append(f.Warnings, "The operator is of another version than this kubectl zk: whether members are restarted is told from the change of the specification alone")
 	}
-	steps, last := plan.Forecast(o, next.Spec.Storage.Retention == v1alpha1.RetentionDelete, seen.rolls()-1)
+	steps, last := plan.Forecast(o, next.Spec.Storage.Retention == v1alpha1.RetentionDelete, view.rolloutCount()-1)
 	for _, s := range steps {
 		f.Steps = append(f.Steps, stepOf(next, s, o))
 	}
-	f.Ends, f.Warnings = string(last.Reason), append(f.Warnings, seen.templateNotes(o)...)
-	if now != nil {
-		pods, _ := c.pods(ctx, now) // who may not list them is not told how long it takes
-		f.Restarts = restartsTake(f.Steps, pods)
+	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
+	if current != nil {
+		pods, _ := c.listPods(ctx, current) // who may not list them is not told how long it takes
+		f.Restarts = estimateRestartTime(f.Steps, pods)
 	}
 	return f, nil
 }
 
-// closedWays warns of the clients that a change shuts out.
-func closedWays(now, next *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
-	if now == nil {
+// accessWarnings warns of the clients that a change shuts out.
+func accessWarnings(current, next *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
+	if current == nil {
 		return nil
 	}
-	was, is := workload.WantedAccess(now), workload.WantedAccess(next)
-	if was.TLS && !is.TLS {
+	before, after := workload.WantedAccess(current), workload.WantedAccess(next)
+	if before.TLS && !after.TLS {
 		warnings = append(warnings, "Clients that speak TLS are cut off")
 	}
-	if is.TLSOnly && !was.TLSOnly {
+	if after.TLSOnly && !before.TLSOnly {
 		warnings = append(warnings, "Clients that speak plain text are cut off")
 	}
-	if is.Authenticated && !was.Authenticated {
+	if after.Authenticated && !before.Authenticated {
 		warnings = append(warnings, "Clients without credentials are cut off")
 	}
 	return warnings
 }
 
-// longestStart is how long a member may take until it serves. A Pod that became ready later
+// maxStartupTime is how long a member may take until it serves. A Pod that became ready later
 // than that did so after a loss of the quorum, not after its start.
-const longestStart = time.Hour
+const maxStartupTime = time.Hour
 
-// restartsTake is how long the restarts among some steps take, if each takes as long as the
+// estimateRestartTime is how long the restarts among some steps take, if each takes as long as the
 // fastest start of the present Pods; "" where there is none, or nothing is known.
-func restartsTake(steps []step, pods map[string]*corev1.Pod) string {
+func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
 	var restarts int
 	for _, s := range steps {
 		if s.Step == plan.RestartMember.String() || s.Step == plan.ReplacePod.String() {
 			restarts++
 		}
 	}
-	fastest := longestStart
+	fastest := maxStartupTime
 	for _, pod := range pods {
 		for _, c := range pod.Status.Conditions {
 			if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
@@ -203,7 +203,7 @@ func restartsTake(steps []step, pods map[string]*corev1.Pod) string {
 			}
 		}
 	}
-	if restarts == 0 || fastest == longestStart {
+	if restarts == 0 || fastest == maxStartupTime {
 		return ""
 	}
 	return duration.HumanDuration(time.Duration(restarts) * fastest)
@@ -211,7 +211,7 @@ func restartsTake(steps []step, pods map[string]*corev1.Pod) string {
 
 // stepOf tells one step to people and programs.
 func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) step {
-	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: notice(d), Voters: d.Voters, group: d.Group}
+	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: clientImpact(d), Voters: d.Voters, group: d.Group}
 	pod := func(ordinal int32) string { return podName(e, d.Group, ordinal) }
 	switch d.Action {
 	case plan.RestartMember, plan.ReplacePod, plan.HandOver, plan.MarkDeparted, plan.DeleteVolumes, plan.ExpandVolumes:
@@ -235,8 +235,8 @@ func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) ste
 	return s
 }
 
-// notice is what clients notice of a step, "" where they notice nothing.
-func notice(s plan.Step) string {
+// clientImpact is what clients notice of a step, "" where they notice nothing.
+func clientImpact(s plan.Step) string {
 	restarts := s.Action == plan.RestartMember || s.Action == plan.ReplacePod
 	switch {
 	case s.Action == plan.Shrink && s.Reason == plan.Stopping:
@@ -254,9 +254,9 @@ func notice(s plan.Step) string {
 	}
 }
 
-// words are what each step does, in the words of the documents, with the members that it is
+// stepDescriptions are what each step does, in the words of the documents, with the members that it is
 // about.
-var words = map[string]string{
+var stepDescriptions = map[string]string{
 	plan.OpenFormation.String(): "begin a new ensemble on blank volumes", plan.CloseFormation.String(): "let no further blank volume vote",
 	plan.RecordMembers.String(): "write down who the members are", plan.ReplacePod.String(): "replace %s", plan.RestartMember.String(): "restart %s",
 	plan.HandOver.String(): "have another voter lead instead of %s", plan.RemoveMembers.String(): "take %s out", plan.AddMembers.String(): "make members of %s",
@@ -280,19 +280,19 @@ func (s streams) forecastText(f *forecast) string {
 	}
 	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
 	for _, c := range f.Changes {
-		fmt.Fprintf(table, "  %s\t%s → %s\n", c.Field, orAbsent(c.Was), orAbsent(c.Is))
+		fmt.Fprintf(table, "  %s\t%s → %s\n", c.Field, orAbsent(c.Old), orAbsent(c.New))
 	}
 	_ = table.Flush() // a builder takes everything
 	writeProfile(&b, f.Profile)
 	for _, warning := range f.Warnings {
-		fmt.Fprintf(&b, "%s\n", s.wrapped("! "+warning, "  "))
+		fmt.Fprintf(&b, "%s\n", s.wrap("! "+warning, "  "))
 	}
-	if f.Refused != "" {
-		fmt.Fprintf(&b, "\n%s\n", s.wrapped("The operator would not carry it out, and leave everything as it is: "+f.Refused, ""))
+	if f.Rejected != "" {
+		fmt.Fprintf(&b, "\n%s\n", s.wrap("The operator would not carry it out, and leave everything as it is: "+f.Rejected, ""))
 		return b.String()
 	}
-	if f.Now != "" {
-		fmt.Fprintf(&b, "\n%s\n", s.wrapped("Not as specified now; the steps begin when every member is well. "+f.Now, ""))
+	if f.NotReady != "" {
+		fmt.Fprintf(&b, "\n%s\n", s.wrap("Not as specified now; the steps begin when every member is well. "+f.NotReady, ""))
 	}
 	if f.Starts {
 		b.WriteString("\nThe members are started, on the volumes that they had.\n")
@@ -307,37 +307,37 @@ func (s streams) writeSteps(b *strings.Builder, f *forecast) {
 		table := tabwriter.NewWriter(b, 0, 8, 2, ' ', 0)
 		fmt.Fprintln(table, "STEP\tREASON\tWHAT\tCLIENTS NOTICE")
 		for i, step := range f.Steps {
-			what := strings.Replace(words[step.Step], "%s", strings.Join(step.Members, ", "), 1)
+			action := strings.Replace(stepDescriptions[step.Step], "%s", strings.Join(step.Members, ", "), 1)
 			clients := step.Clients
 			if clients == "" {
 				clients = "nothing"
 			}
-			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, what, clients)
+			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, action, clients)
 		}
 		_ = table.Flush() // a builder takes everything
 	}
-	if voters := f.rolled(); voters >= 3 {
+	if voters := f.votersDuringRestart(); voters >= 3 {
 		fmt.Fprintf(b, "While members are restarted, %d of %d voters serve; %d are needed.\n", voters-1, voters, zkconfig.Majority(voters))
 	}
 	if f.Restarts != "" {
 		fmt.Fprintf(b, "The restarts take about %s, if members start as fast as they did last time.\n", f.Restarts)
 	}
-	switch f.Ends {
+	switch f.FinalReason {
 	case string(plan.AsSpecified):
 		if len(f.Steps) == 0 && !f.Starts {
-			fmt.Fprintf(b, "\nNo member is restarted, and %s.\n", f.shutOut())
+			fmt.Fprintf(b, "\nNo member is restarted, and %s.\n", f.networkImpact())
 		} else {
 			b.WriteString("Then everything is as specified.\n")
 		}
 	case string(plan.ApprovalNeeded):
 		fmt.Fprintf(b, "Then it waits for you: kubectl zk approve %s\n", f.Name)
 	default:
-		fmt.Fprintf(b, "Then: %s.\nWhat that means: kubectl zk explain %s\n", f.Ends, f.Ends)
+		fmt.Fprintf(b, "Then: %s.\nWhat that means: kubectl zk explain %s\n", f.FinalReason, f.FinalReason)
 	}
 }
 
-// shutOut is what clients notice of a change that restarts nobody.
-func (f *forecast) shutOut() string {
+// networkImpact is what clients notice of a change that restarts nobody.
+func (f *forecast) networkImpact() string {
 	for _, c := range f.Changes {
 		if strings.HasPrefix(c.Field, "spec.network.") || strings.HasPrefix(c.Field, "spec.services.") {
 			return "clients that are no longer allowed to connect are cut off"
@@ -346,8 +346,8 @@ func (f *forecast) shutOut() string {
 	return "clients notice nothing"
 }
 
-// rolled is how many voters there are while they are restarted, 0 where none is.
-func (f *forecast) rolled() int {
+// votersDuringRestart is how many voters there are while they are restarted, 0 where none is.
+func (f *forecast) votersDuringRestart() int {
 	for _, s := range f.Steps {
 		if s.Step == plan.RestartMember.String() && s.group == plan.Voters {
 			return s.Voters

@@ -30,24 +30,24 @@ func writeProfile(w io.Writer, settings []workload.ProfileSetting) {
 }
 
 // observeServerLines notes whether the next spec changes the client ports in the server lines.
-func (s *sight) observeServerLines(o *plan.Observation) {
+func (s *clusterView) observeServerLines(o *plan.Observation) {
 	listed, specified := workload.WantsClientPorts(s.next)
 	o.UnlistsPorts = s.portsListed && workload.WantedAccess(s.next).TLSOnly
 	o.RewritesLines = specified && listed != s.portsListed && !o.UnlistsPorts
 }
 
 // templateLimits returns the buffer limits of the voters' newest Pod template, if there is one.
-func (s *sight) templateLimits() (workload.BufferLimits, bool) {
+func (s *clusterView) templateLimits() (workload.BufferLimits, bool) {
 	set := s.sets[plan.Voters]
 	i := slices.IndexFunc(s.configs, func(c *corev1.ConfigMap) bool { return c.Name == workload.ConfigMapOf(set) })
-	if i < 0 || s.record() == nil {
+	if i < 0 || s.membership() == nil {
 		return workload.BufferLimits{}, false
 	}
 	return workload.BufferLimitsOf(&set.Spec.Template.Spec, s.configs[i]), true
 }
 
 // requestCap returns [workload.RequestCap] for the first Pod template of a spec.
-func (s *sight) requestCap(config *workload.Config) int64 {
+func (s *clusterView) requestCap(config *workload.Config) int64 {
 	template, known := s.templateLimits()
 	if !known {
 		return 0
@@ -56,7 +56,7 @@ func (s *sight) requestCap(config *workload.Config) int64 {
 }
 
 // checkBufferLimits returns why the operator would refuse the buffer limits of the next spec.
-func (s *sight) checkBufferLimits() error {
+func (s *clusterView) checkBufferLimits() error {
 	template, known := s.templateLimits()
 	if !known {
 		return nil
@@ -68,8 +68,8 @@ func (s *sight) checkBufferLimits() error {
 	return workload.CheckBufferLimits(s.next, s.config.With(workload.AllDefaults()).BufferLimits(), []workload.BufferLimits{template})
 }
 
-// rolls returns how many Pod templates lead to the next spec.
-func (s *sight) rolls() int {
+// rolloutCount returns how many Pod templates lead to the next spec.
+func (s *clusterView) rolloutCount() int {
 	if s.requestCap(s.config) > 0 {
 		return max(2, len(s.stages(s.next)))
 	}
@@ -77,7 +77,7 @@ func (s *sight) rolls() int {
 }
 
 // templateNotes tells what a rolling update does beyond the changes of the spec.
-func (s *sight) templateNotes(o *plan.Observation) (notes []string) {
+func (s *clusterView) templateNotes(o *plan.Observation) (notes []string) {
 	if !o.Groups[plan.Voters].Hold.Changes {
 		return nil
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func TestPlanAsksTheStorageClassAboutLargerVolumes(t *testing.T) {
-	d := newDesk(t)
-	e := d.ensembleOf("zk")
+func TestPlan_VolumeExpansion(t *testing.T) {
+	d := newFixture(t)
+	e := d.createEnsemble("zk")
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: "example.com/disks"}
 	d.must(d.Create(t.Context(), class))
 	for _, m := range e.Status.Members {
@@ -24,8 +24,8 @@ func TestPlanAsksTheStorageClassAboutLargerVolumes(t *testing.T) {
 			},
 		}))
 	}
-	d.shows(t, "plan-volumes-fixed", "plan -f testdata/plan-volumes.yaml", exitOK)
+	d.expectGolden(t, "plan-volumes-fixed", "plan -f testdata/plan-volumes.yaml", exitOK)
 	class.AllowVolumeExpansion = new(true)
 	d.must(d.Update(t.Context(), class))
-	d.shows(t, "plan-volumes", "plan -f testdata/plan-volumes.yaml", exitOK)
+	d.expectGolden(t, "plan-volumes", "plan -f testdata/plan-volumes.yaml", exitOK)
 }

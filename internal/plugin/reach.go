@@ -23,9 +23,9 @@ import (
 // podAccess is how commands get to Pods: through the API server, with the rights that the
 // person has.
 type podAccess interface {
-	// forward opens a port of this machine that leads to one of a Pod, and returns its
+	// portForward opens a port of this machine that leads to one of a Pod, and returns its
 	// address. It is closed when ctx ends.
-	forward(ctx context.Context, pod client.ObjectKey, port int32) (addr string, err error)
+	portForward(ctx context.Context, pod client.ObjectKey, port int32) (addr string, err error)
 	// logs reads what a container prints.
 	logs(ctx context.Context, pod client.ObjectKey, options *corev1.PodLogOptions) (io.ReadCloser, error)
 }
@@ -46,7 +46,7 @@ func (s apiServer) logs(ctx context.Context, pod client.ObjectKey, options *core
 	return s.core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 }
 
-func (s apiServer) forward(ctx context.Context, pod client.ObjectKey, port int32) (string, error) {
+func (s apiServer) portForward(ctx context.Context, pod client.ObjectKey, port int32) (string, error) {
 	dialer, err := s.dialer(pod)
 	if err != nil {
 		return "", err
@@ -78,7 +78,7 @@ func (s apiServer) forward(ctx context.Context, pod client.ObjectKey, port int32
 // on the way, knows no other.
 func (s apiServer) dialer(pod client.ObjectKey) (httpstream.Dialer, error) {
 	url := s.core.RESTClient().Post().Resource("pods").Namespace(pod.Namespace).Name(pod.Name).SubResource("portforward").URL()
-	web, err := portforward.NewSPDYOverWebsocketDialerForStreaming(url, s.config)
+	webSocket, err := portforward.NewSPDYOverWebsocketDialerForStreaming(url, s.config)
 	if err != nil {
 		return nil, err
 	}
@@ -86,39 +86,39 @@ func (s apiServer) dialer(pod client.ObjectKey) (httpstream.Dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	old := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
-	return portforward.NewFallbackDialerForStreaming(web, old, func(err error) bool {
+	fallback := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
+	return portforward.NewFallbackDialerForStreaming(webSocket, fallback, func(err error) bool {
 		return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
 	}), nil
 }
 
-// answerTimeout bounds the answer of a member. One that is well answers in milliseconds.
-const answerTimeout = 10 * time.Second
+// queryTimeout bounds the answer of a member. One that is well answers in milliseconds.
+const queryTimeout = 10 * time.Second
 
 // reply is what a member answered, or why it did not.
 type reply[T any] struct {
-	pod    string
-	answer T
-	err    error
+	pod   string
+	value T
+	err   error
 }
 
-// askMembers asks all members of an ensemble at once, each at one of its ports, and returns
+// queryMembers asks all members of an ensemble at once, each at one of its ports, and returns
 // their replies in the order of the status.
-func askMembers[T any](ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, port int32, question func(ctx context.Context, addr string) (T, error)) []reply[T] {
-	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("no answer within %s", answerTimeout))
+func queryMembers[T any](ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, port int32, query func(ctx context.Context, addr string) (T, error)) []reply[T] {
+	ctx, cancel := context.WithTimeoutCause(ctx, queryTimeout, fmt.Errorf("no answer within %s", queryTimeout))
 	defer cancel()
 	replies := make([]reply[T], len(e.Status.Members))
-	var asked sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range replies {
-		asked.Go(func() {
+		wg.Go(func() {
 			r := &replies[i]
 			r.pod = e.Status.Members[i].Pod
 			var addr string
-			if addr, r.err = c.reach.forward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: r.pod}, port); r.err == nil {
-				r.answer, r.err = question(ctx, addr)
+			if addr, r.err = c.pods.portForward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: r.pod}, port); r.err == nil {
+				r.value, r.err = query(ctx, addr)
 			}
 		})
 	}
-	asked.Wait()
+	wg.Wait()
 	return replies
 }

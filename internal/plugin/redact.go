@@ -8,8 +8,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// removed is what stands where a secret may have been.
-const removed = "(removed)"
+// redacted is what stands where a secret may have been.
+const redacted = "(removed)"
 
 // redactor takes out of objects and texts what may be a secret, and counts it.
 type redactor struct{ removed int }
@@ -37,7 +37,7 @@ func (r *redactor) items(list []any) []any {
 		text, isText := list[i].(string)
 		if secret && isText {
 			r.removed++
-			clean[i], secret = removed, false
+			clean[i], secret = redacted, false
 			continue
 		}
 		clean[i] = r.object(list[i])
@@ -56,9 +56,9 @@ func (r *redactor) fields(object map[string]any) map[string]any {
 		case key == "managedFields" || strings.HasPrefix(text, "{"): // what was applied: it says nothing more
 		case key == "env" && isList:
 			clean[key] = r.variables(variables)
-		case hides(name, key, value):
+		case isSensitive(name, key, value):
 			r.removed++
-			clean[key] = removed
+			clean[key] = redacted
 		default:
 			clean[key] = r.object(value)
 		}
@@ -66,8 +66,8 @@ func (r *redactor) fields(object map[string]any) map[string]any {
 	return clean
 }
 
-// hides reports whether the value of a field may be a secret, in an object of some name.
-func hides(name, key string, value any) bool {
+// isSensitive reports whether the value of a field may be a secret, in an object of some name.
+func isSensitive(name, key string, value any) bool {
 	text, isText := value.(string)
 	switch key {
 	case workload.SuperuserHashAnnotation, "binaryData":
@@ -89,7 +89,7 @@ func (r *redactor) variables(variables []any) []any {
 		for key, value := range variable {
 			if key == "value" {
 				r.removed++
-				value = removed
+				value = redacted
 			}
 			with[key] = value
 		}
@@ -119,9 +119,9 @@ var logArguments = regexp.MustCompile(`"arguments": *\[(?:"(?:[^"\\]|\\.)*"|[^"\
 func (r *redactor) text(text string) string {
 	if strings.Contains(text, "PRIVATE KEY-----") {
 		r.removed++
-		return removed
+		return redacted
 	}
-	for found, without := range map[*regexp.Regexp]string{bearer: "$1 " + removed, login: "://" + removed + "@"} {
+	for found, without := range map[*regexp.Regexp]string{bearer: "$1 " + redacted, login: "://" + redacted + "@"} {
 		if n := len(found.FindAllStringIndex(text, -1)); n > 0 {
 			r.removed += n
 			text = found.ReplaceAllString(text, without)
@@ -134,12 +134,12 @@ func (r *redactor) text(text string) string {
 	for i, line := range lines {
 		if key, _, is := strings.Cut(line, "="); is && !strings.ContainsAny(strings.TrimSpace(key), " \t") && catalogue.IsSecret(strings.TrimPrefix(strings.TrimSpace(key), "-D")) {
 			r.removed++
-			lines[i] = key + "=" + removed
+			lines[i] = key + "=" + redacted
 			continue
 		}
 		if catalogue.NamesSecret(line) && logArguments.MatchString(line) {
 			r.removed++
-			line = logArguments.ReplaceAllLiteralString(line, `"arguments":["`+removed+`"]`)
+			line = logArguments.ReplaceAllLiteralString(line, `"arguments":["`+redacted+`"]`)
 		}
 		lines[i] = r.line(line)
 	}
@@ -160,7 +160,7 @@ func (r *redactor) line(line string) string {
 		if catalogue.IsSecret(strings.TrimPrefix(key, "-D")) {
 			if secret := assigned.FindString(rest); secret != "" {
 				r.removed++
-				clean.WriteString(removed)
+				clean.WriteString(redacted)
 				rest = rest[len(secret):]
 			}
 		}

@@ -30,10 +30,10 @@ type restoreOptions struct {
 	timeout        time.Duration
 
 	inPlace, fromArchive, yes bool
-	life                      string // that was begun for the backup, "" where any may take it
+	incarnation               string // that was begun for the backup, "" where any may take it
 }
 
-func newRestoreCommand(s streams, dial dial) *cobra.Command {
+func newRestoreCommand(s streams, connect connector) *cobra.Command {
 	o := restoreOptions{timeout: 10 * time.Minute}
 	command := &cobra.Command{
 		Use:   "restore NAME (-f FILE | --from-archive)",
@@ -61,12 +61,12 @@ func newRestoreCommand(s streams, dial dial) *cobra.Command {
 	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place: take what the archiver of spec.backup has stored, and no file")
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive: the Secret with the private key of age; that of spec.backup.encryption when left out")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask before the data is replaced")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		point, err := pointOf(command, o.to)
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		point, err := parsePointFlag(command, o.to)
 		if err = cmp.Or(o.check(), err); err != nil {
 			return err
 		}
-		e, err := c.ensemble(ctx, arguments[0])
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
@@ -92,11 +92,11 @@ func (o restoreOptions) check() error {
 func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
 	if o.inPlace {
 		var stop context.CancelFunc
-		ctx, stop = untilInterrupted(ctx)
+		ctx, stop = withInterrupt(ctx)
 		defer stop()
 	}
 	if o.fromArchive {
-		return o.replaceWithArchive(ctx, s, c, e, point)
+		return o.restoreArchiveInPlace(ctx, s, c, e, point)
 	}
 	plain, err := o.open(s)
 	if err != nil {
@@ -104,13 +104,13 @@ func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alp
 	}
 	defer plain.Close()
 	if o.inPlace {
-		return o.replaceWithFile(ctx, s, c, e, archiveFile{plain, o.files[0]}, point)
+		return o.restoreFileInPlace(ctx, s, c, e, archiveFile{plain, o.files[0]}, point)
 	}
-	return o.restore(ctx, s, c, e, archiveFile{plain, o.files[0]})
+	return o.upload(ctx, s, c, e, archiveFile{plain, o.files[0]})
 }
 
-// pointOf reads the flag --to. An empty one is refused, since a script's variable may be empty by mistake.
-func pointOf(command *cobra.Command, to string) (backupfile.Point, error) {
+// parsePointFlag reads the flag --to. An empty one is refused, since a script's variable may be empty by mistake.
+func parsePointFlag(command *cobra.Command, to string) (backupfile.Point, error) {
 	point, err := backupfile.ParsePoint(to)
 	switch {
 	case err != nil:
@@ -139,46 +139,46 @@ func (f archiveFile) Read(buffer []byte) (int, error) {
 	return n, err
 }
 
-func (o restoreOptions) restore(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, plain io.Reader) error {
+func (o restoreOptions) upload(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, plain io.Reader) error {
 	archive := bufio.NewReaderSize(plain, 1<<20)
 	m, err := backupfile.Peek(archive)
 	if err == nil {
-		err = fits(m, e)
+		err = checkBackupVersion(m, e)
 	}
 	if err == nil {
-		err = s.awaitsBackup(ctx, c, e, o.timeout)
+		err = s.waitForBackupAwaited(ctx, c, e, o.timeout)
 	}
 	if err != nil {
 		return err
 	}
-	s.stderr().tellFlaws(m)
+	s.stderr().warnIncomplete(m)
 	first := workload.PodName(e.Name, 0)
-	sent := &progress{Reader: archive, streams: s, what: "sent", told: s.now()}
-	query := url.Values{agentapi.BackupUntil: {o.to}, agentapi.BackupLife: {o.life}, agentapi.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
-	response, err := c.askForBackup(ctx, e, first, http.MethodPut, query, sent)
+	sent := &progressReader{Reader: archive, streams: s, verb: "sent", lastReport: s.now()}
+	query := url.Values{agentapi.BackupUntil: {o.to}, agentapi.BackupLife: {o.incarnation}, agentapi.BackupNow: {s.now().UTC().Format(time.RFC3339)}}
+	response, err := c.backupRequest(ctx, e, first, http.MethodPut, query, sent)
 	switch {
-	case errors.Is(err, errNoAnswer) && !errors.Is(err, errUnreadable):
+	case errors.Is(err, errAgentUnreachable) && !errors.Is(err, errUnreadable):
 		return fmt.Errorf("whether %s has taken the backup is not known; kubectl zk status %s tells: %w", first, e.Name, err)
 	case err != nil:
 		return fmt.Errorf("the backup was not taken, and nothing was changed: %w", err)
 	}
 	defer response.Body.Close()
-	var taken agentapi.BackupTaken
-	if err := json.NewDecoder(response.Body).Decode(&taken); err != nil {
+	var accepted agentapi.BackupTaken
+	if err := json.NewDecoder(response.Body).Decode(&accepted); err != nil {
 		return fmt.Errorf("%s took the backup, and does not say which state it has: %w", first, err)
 	}
-	restored := fmt.Sprintf("%s/%s: %s has the tree of %s, and the other members join it", e.Namespace, e.Name, first, agentapi.Plain(taken.Zxid))
-	fmt.Fprintf(s.out, "%s\nTo watch: kubectl zk status %s --watch\n", s.fitted(restored), e.Name)
-	if taken.ClosedNodes > 0 {
-		fmt.Fprintln(s.out, s.wrapped(fmt.Sprintf("The backup lacks the ACL of %s, which only the super user can use until it sets another. "+
-			"The log of %s has the paths.", plural(taken.ClosedNodes, "znode"), first), ""))
+	restored := fmt.Sprintf("%s/%s: %s has the tree of %s, and the other members join it", e.Namespace, e.Name, first, agentapi.Plain(accepted.Zxid))
+	fmt.Fprintf(s.out, "%s\nTo watch: kubectl zk status %s --watch\n", s.wrapAtTerminal(restored), e.Name)
+	if accepted.ClosedNodes > 0 {
+		fmt.Fprintln(s.out, s.wrap(fmt.Sprintf("The backup lacks the ACL of %s, which only the super user can use until it sets another. "+
+			"The log of %s has the paths.", plural(accepted.ClosedNodes, "znode"), first), ""))
 	}
 	return nil
 }
 
-// fits finds out whether servers of an ensemble can read a backup. Newer ones read the files of
+// checkBackupVersion finds out whether servers of an ensemble can read a backup. Newer ones read the files of
 // every older one that is supported.
-func fits(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
+func checkBackupVersion(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
 	from, err := zkconfig.ParseVersion(m.Version)
 	if err != nil {
 		return nil //nolint:nilerr // Nobody knows the version, so nothing speaks against it.
@@ -194,32 +194,32 @@ func fits(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
 	return nil
 }
 
-// awaitsBackup waits until the first member of an ensemble waits for a backup.
-func (s streams) awaitsBackup(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, answerTimeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+// waitForBackupAwaited waits until the first member of an ensemble waits for a backup.
+func (s streams) waitForBackupAwaited(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	said := ""
+	lastMessage := ""
 	for {
-		now, err := c.ensemble(ctx, e.Name)
+		current, err := c.getEnsemble(ctx, e.Name)
 		if err != nil {
 			return err
 		}
-		ready, stalled := conditionOf(now, v1alpha1.ConditionReady), conditionOf(now, v1alpha1.ConditionStalled)
+		ready, stalled := conditionOf(current, v1alpha1.ConditionReady), conditionOf(current, v1alpha1.ConditionStalled)
 		switch {
 		case ready.Reason == v1alpha1.ReasonBackupAwaited:
 			return nil
-		case now.Spec.Bootstrap.From != v1alpha1.BootstrapBackup && now.Status.RestoreUID == "",
-			conditionOf(now, v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue:
+		case current.Spec.Bootstrap.From != v1alpha1.BootstrapBackup && current.Status.RestoreUID == "",
+			conditionOf(current, v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue:
 			return fmt.Errorf("%s/%s does not wait for a backup. To replace its data add --in-place; to keep it, "+
 				"create another ensemble with spec.bootstrap.from: Backup", e.Namespace, e.Name)
 		case stalled.Status == metav1.ConditionTrue:
 			return fmt.Errorf("%s/%s does not come to wait for a backup: %s", e.Namespace, e.Name, stalled.Message)
-		case ready.Message != said:
-			said = ready.Message
-			fmt.Fprintln(s.err, s.stderr().wrapped(said, ""))
+		case ready.Message != lastMessage:
+			lastMessage = ready.Message
+			fmt.Fprintln(s.err, s.stderr().wrap(lastMessage, ""))
 		}
-		if pause(ctx, time.Second) != nil {
-			return fmt.Errorf("the first member of %s/%s did not start within %s: %s", e.Namespace, e.Name, answerTimeout, said)
+		if sleep(ctx, time.Second) != nil {
+			return fmt.Errorf("the first member of %s/%s did not start within %s: %s", e.Namespace, e.Name, timeout, lastMessage)
 		}
 	}
 }

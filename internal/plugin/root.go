@@ -32,12 +32,12 @@ var errFindings = errors.New("findings")
 
 // streams are the ends of the program, so that tests can hold them.
 type streams struct {
-	in       io.Reader
-	out, err io.Writer
-	colour   bool
-	width    int              // of the terminal, 0 where there is none
-	asks     bool             // somebody answers, although this is no terminal
-	now      func() time.Time // which tests hold still
+	in          io.Reader
+	out, err    io.Writer
+	colour      bool
+	width       int              // of the terminal, 0 where there is none
+	interactive bool             // somebody answers, although this is no terminal
+	now         func() time.Time // which tests hold still
 
 	// Standard error may go to a file while the output goes to a terminal, or the reverse.
 	errColour bool
@@ -53,7 +53,7 @@ func (s streams) stderr() streams {
 // Run runs the plugin with the arguments of a command line, and returns its exit status:
 // 0, 1 for findings, or 2 for what could not be read or done.
 func Run(arguments []string, in io.Reader, out, err io.Writer) int {
-	return run(arguments, newStreams(in, out, err), connect)
+	return run(arguments, newStreams(in, out, err), connectWithFlags)
 }
 
 // newStreams detects whether out and err are terminals, and their width and colour support.
@@ -90,7 +90,7 @@ func terminalWidth(out io.Writer) int {
 }
 
 // newRootCommand has all commands below it.
-func newRootCommand(s streams, dial dial) *cobra.Command {
+func newRootCommand(s streams, connect connector) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-zk",
 		Short: "Show and steer ZooKeeper ensembles, and check their configuration",
@@ -116,11 +116,11 @@ func newRootCommand(s streams, dial dial) *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	add("cluster", newStatusCommand(s, dial), newWhyCommand(s, dial), newTopCommand(s, dial), newLogsCommand(s, dial), newBundleCommand(s, dial))
-	add("cluster", newAskCommands(s, dial)...)
-	add("cluster", newPlanCommand(s, dial), newConnectionCommand(s, dial), newShellCommand(s, dial), newVersionCommand(s, dial), newCheckCommand(s, dial))
-	add("cluster", newSteeringCommands(s, dial)...)
-	add("cluster", newBackupCommand(s, dial), newBackupsCommand(s, dial), newRestoreCommand(s, dial), newExportCommand(s, dial), newDiffCommand(s, dial), newImportCommand(s, dial))
+	add("cluster", newStatusCommand(s, connect), newWhyCommand(s, connect), newTopCommand(s, connect), newLogsCommand(s, connect), newBundleCommand(s, connect))
+	add("cluster", newFourLetterCommands(s, connect)...)
+	add("cluster", newPlanCommand(s, connect), newConnectionCommand(s, connect), newShellCommand(s, connect), newVersionCommand(s, connect), newCheckCommand(s, connect))
+	add("cluster", newLifecycleCommands(s, connect)...)
+	add("cluster", newBackupCommand(s, connect), newBackupsCommand(s, connect), newRestoreCommand(s, connect), newExportCommand(s, connect), newDiffCommand(s, connect), newImportCommand(s, connect))
 	add("files", newLintCommand(s), newConvertCommand(s), newExplainCommand(s), newTxlogCommand(s))
 	s.wrapDescriptions(root)
 	return root
@@ -131,7 +131,7 @@ func newRootCommand(s streams, dial dial) *cobra.Command {
 func (s streams) wrapDescriptions(command *cobra.Command) {
 	paragraphs := strings.Split(command.Long, "\n\n")
 	for i := range paragraphs {
-		paragraphs[i] = s.wrapped(paragraphs[i], "")
+		paragraphs[i] = s.wrap(paragraphs[i], "")
 	}
 	command.Long = strings.Join(paragraphs, "\n\n")
 	for _, below := range command.Commands() {
@@ -146,8 +146,8 @@ func requireFlag(command *cobra.Command, name string) {
 	}
 }
 
-func run(arguments []string, s streams, dial dial) int {
-	root := newRootCommand(s, dial)
+func run(arguments []string, s streams, connect connector) int {
+	root := newRootCommand(s, connect)
 	root.SetArgs(append([]string{}, arguments...)) // for nil, cobra takes those of the process
 	root.SetIn(s.in)
 	root.SetOut(s.out)

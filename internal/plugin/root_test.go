@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
-const mistakes = `dataDir=/data
+const invalidConfig = `dataDir=/data
 dataLogDir=/datalog
 clientPort=2181
 initLimit=10
@@ -26,7 +26,7 @@ server.2=b:2888:3888
 server.3=c:2888:3888
 `
 
-const good = `dataDir=/data
+const validConfig = `dataDir=/data
 dataLogDir=/datalog
 clientPort=2181
 initLimit=10
@@ -38,10 +38,10 @@ server.2=b:2888:3888
 server.3=c:2888:3888
 `
 
-func TestLintScreen(t *testing.T) {
+func TestLint_GoldenOutput(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	if code := Run([]string{"lint", "-f", "-"}, strings.NewReader(mistakes), &out, &out); code != exitFindings {
+	if code := Run([]string{"lint", "-f", "-"}, strings.NewReader(invalidConfig), &out, &out); code != exitFindings {
 		t.Errorf("exit status %d", code)
 	}
 	golden.Compare(t, "testdata/lint.txt", out.String())
@@ -68,8 +68,8 @@ func writeFile(t *testing.T, name, text string) string {
 	return path
 }
 
-func TestLintSpeaksLikeACompiler(t *testing.T) {
-	path := writeFile(t, "zoo.cfg", mistakes)
+func TestLint_CompilerFormat(t *testing.T) {
+	path := writeFile(t, "zoo.cfg", invalidConfig)
 	got := runWith("", "lint", "-f", path)
 	want := result{code: 1, out: strings.ReplaceAll(`ZOO.CFG:5: error: syncLimit: 2000 ticks of 3000 ms are 1h40m0s: for so long a hung leader stops all writes and a hung follower stays in the quorum. [timing]
     syncLimit=2000
@@ -92,22 +92,22 @@ func TestLintExitStatus(t *testing.T) {
 		code      int
 		out, err  string // the end of each
 	}{
-		{"no findings", good, []string{"lint", "-f", "-"}, 0, "no findings for ZooKeeper 3.9.7\n", ""},
-		{"warnings only", strings.Replace(good, "server.3=c:2888:3888\n", "", 1), []string{"lint", "-f", "-"}, 0, "0 errors, 1 warning for ZooKeeper 3.9.7\n", ""},
-		{"addresses without the flag", strings.Replace(good, "a:2888:3888", "a:2888:3888|d:2888:3888", 1), []string{"lint", "-f", "-"}, 1, "for ZooKeeper 3.9.7\n", ""},
+		{"no findings", validConfig, []string{"lint", "-f", "-"}, 0, "no findings for ZooKeeper 3.9.7\n", ""},
+		{"warnings only", strings.Replace(validConfig, "server.3=c:2888:3888\n", "", 1), []string{"lint", "-f", "-"}, 0, "0 errors, 1 warning for ZooKeeper 3.9.7\n", ""},
+		{"addresses without the flag", strings.Replace(validConfig, "a:2888:3888", "a:2888:3888|d:2888:3888", 1), []string{"lint", "-f", "-"}, 1, "for ZooKeeper 3.9.7\n", ""},
 		{
-			"addresses with the flag", strings.Replace(good, "a:2888:3888", "a:2888:3888|d:2888:3888", 1),
+			"addresses with the flag", strings.Replace(validConfig, "a:2888:3888", "a:2888:3888|d:2888:3888", 1),
 			[]string{"lint", "-f", "-", "--jvm-flags", "-Xmx1g -Dzookeeper.multiAddress.enabled=true"},
 			0, "no findings for ZooKeeper 3.9.7\n", "",
 		},
-		{"a hint", strings.Replace(good, "autopurge.purgeInterval=1\n", "", 1), []string{"lint", "-f", "-"}, 0, "0 errors, 0 warnings, 1 hint for ZooKeeper 3.9.7\n", ""},
-		{"errors", mistakes, []string{"lint", "-f", "-", "--version", "3.8"}, 1, "2 errors, 0 warnings for ZooKeeper 3.8.7\n", ""},
+		{"a hint", strings.Replace(validConfig, "autopurge.purgeInterval=1\n", "", 1), []string{"lint", "-f", "-"}, 0, "0 errors, 0 warnings, 1 hint for ZooKeeper 3.9.7\n", ""},
+		{"errors", invalidConfig, []string{"lint", "-f", "-", "--version", "3.8"}, 1, "2 errors, 0 warnings for ZooKeeper 3.8.7\n", ""},
 		{"no properties file", `a=\u1`, []string{"lint", "-f", "-"}, 1, "1 error, 0 warnings for ZooKeeper 3.9.7\n", ""},
 		{"a missing file", "", []string{"lint", "-f", "/nowhere/zoo.cfg"}, 2, "", "error: open /nowhere/zoo.cfg: no such file or directory\n"},
-		{"a missing membership file", good, []string{"lint", "-f", "-", "--dynamic", "/nowhere/members"}, 2, "", "error: open /nowhere/members: no such file or directory\n"},
-		{"a version that is none", good, []string{"lint", "-f", "-", "--version", "new"}, 2, "", "error: the version \"new\" is not like 3.9.5 or 3.9\n"},
-		{"an unknown format", good, []string{"lint", "-f", "-", "-o", "xml"}, 2, "", "error: unknown output format \"xml\": use text or json\n"},
-		{"an unknown flag", good, []string{"lint", "--colour"}, 2, "", "error: unknown flag: --colour\n"},
+		{"a missing membership file", validConfig, []string{"lint", "-f", "-", "--dynamic", "/nowhere/members"}, 2, "", "error: open /nowhere/members: no such file or directory\n"},
+		{"a version that is none", validConfig, []string{"lint", "-f", "-", "--version", "new"}, 2, "", "error: the version \"new\" is not like 3.9.5 or 3.9\n"},
+		{"an unknown format", validConfig, []string{"lint", "-f", "-", "-o", "xml"}, 2, "", "error: unknown output format \"xml\": use text or json\n"},
+		{"an unknown flag", validConfig, []string{"lint", "--colour"}, 2, "", "error: unknown flag: --colour\n"},
 		{"an unknown command", "", []string{"mend"}, 2, "", "error: unknown command \"mend\" for \"kubectl zk\"\n"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -153,11 +153,11 @@ func TestLintReadsMembershipAndMyID(t *testing.T) {
 
 func TestColour(t *testing.T) {
 	var out bytes.Buffer
-	code := run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader(mistakes), out: &out, err: &out, colour: true}, nil)
+	code := run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader(invalidConfig), out: &out, err: &out, colour: true}, nil)
 	if code != 1 || !strings.Contains(out.String(), "\x1b[31;1merror\x1b[0m") {
 		t.Errorf("exit status %d, no red error in\n%q", code, out.String())
 	}
-	if got := runWith(mistakes, "lint", "-f", "-"); strings.Contains(got.out, "\x1b") {
+	if got := runWith(invalidConfig, "lint", "-f", "-"); strings.Contains(got.out, "\x1b") {
 		t.Errorf("colour without a terminal: %q", got.out)
 	}
 }
@@ -181,7 +181,7 @@ owner           user
 	}
 }
 
-func TestExplainNamesTheRightKey(t *testing.T) {
+func TestExplain_SuggestsKey(t *testing.T) {
 	got := runWith("", "explain", "maxClientCnxn")
 	if got.code != 1 || got.err != "ZooKeeper has no property \"maxClientCnxn\"; did you mean maxClientCnxns?\n" || !strings.HasPrefix(got.out, "maxClientCnxns\n") {
 		t.Errorf("got %+v", got)
@@ -192,7 +192,7 @@ func TestExplainNamesTheRightKey(t *testing.T) {
 	}
 }
 
-func TestExplainNamesTheFieldsThatExist(t *testing.T) {
+func TestExplain_SuggestsFields(t *testing.T) {
 	if got := runWith("", "explain", "spec.update.canaries"); got.code != exitFindings || got.out != "" || !strings.Contains(got.err, "canary,") {
 		t.Errorf("got %+v", got)
 	}
@@ -219,7 +219,7 @@ func TestLintHidesSecrets(t *testing.T) {
 		"DigestAuthenticationProvider.superdigest", "my.own.password", "sasl.Secret",
 	} {
 		t.Run(key, func(t *testing.T) {
-			got := runWith(good+key+"=sesame\n", "lint", "-f", "-")
+			got := runWith(validConfig+key+"=sesame\n", "lint", "-f", "-")
 			if !strings.Contains(got.out, key) || strings.Contains(got.out, "sesame") {
 				t.Errorf("got %+v", got)
 			}
@@ -237,22 +237,22 @@ func TestFindingsAndHelpFitATerminal(t *testing.T) {
 	}
 	for _, arguments := range lines {
 		var screen bytes.Buffer
-		run(arguments, streams{in: strings.NewReader(config), out: &screen, err: &screen, width: standardWidth}, nil)
+		run(arguments, streams{in: strings.NewReader(config), out: &screen, err: &screen, width: defaultWidth}, nil)
 		if piped := runWith(config, arguments...).out; piped == "" || !slices.Equal(strings.Fields(piped), strings.Fields(screen.String())) {
 			t.Errorf("%v shows other words at a terminal:\n%s\nthan in a pipe:\n%s", arguments, &screen, piped)
 		}
 		prose, _, _ := strings.Cut(screen.String(), "\nFlags:")
 		for line := range strings.SplitSeq(prose, "\n") {
-			if !strings.Contains(line, "kubectl zk ") && len([]rune(line)) > standardWidth {
-				t.Errorf("%v shows a line of more than %d columns: %s", arguments, standardWidth, line)
+			if !strings.Contains(line, "kubectl zk ") && len([]rune(line)) > defaultWidth {
+				t.Errorf("%v shows a line of more than %d columns: %s", arguments, defaultWidth, line)
 			}
 		}
 	}
 }
 
-func TestATerminalShowsTheBlanksOfAValue(t *testing.T) {
+func TestLint_WrappingKeepsQuotedSpaces(t *testing.T) {
 	t.Parallel()
-	for width := 40; width <= standardWidth; width++ {
+	for width := 40; width <= defaultWidth; width++ {
 		var screen bytes.Buffer
 		run([]string{"lint", "-f", "-"}, streams{in: strings.NewReader("group.1=1\nweight.1=1   \n"), out: &screen, err: &screen, width: width}, nil)
 		if !strings.Contains(screen.String(), `"1   "`) {

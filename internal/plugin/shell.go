@@ -22,8 +22,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
-func newShellCommand(s streams, dial dial) *cobra.Command {
-	var who identity
+func newShellCommand(s streams, connect connector) *cobra.Command {
+	var id identity
 	command := &cobra.Command{
 		Use:   "shell NAME [-- COMMAND...]",
 		Short: "Open ZooKeeper's own shell, in a Pod of its own",
@@ -34,10 +34,10 @@ func newShellCommand(s streams, dial dial) *cobra.Command {
 			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka",
 		Args: cobra.MinimumNArgs(1),
 	}
-	command.Flags().StringVar(&who.certificate, certificateFlag, "", "Secret with tls.crt and tls.key of a client, which the shell shows")
-	command.Flags().StringVar(&who.user, userFlag, "", "user of spec.authentication.sasl.usersSecretName, as whom the shell logs in")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	command.Flags().StringVar(&id.certificate, certificateFlag, "", "Secret with tls.crt and tls.key of a client, which the shell shows")
+	command.Flags().StringVar(&id.user, userFlag, "", "user of spec.authentication.sasl.usersSecretName, as whom the shell logs in")
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
@@ -45,11 +45,11 @@ func newShellCommand(s streams, dial dial) *cobra.Command {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(e), set); err != nil {
 			return err
 		}
-		run, err := shellRun(e, set, fmt.Sprintf("%s-shell-%x", e.Name, s.now().UnixMilli()), who, arguments[1:])
+		run, err := kubectlRunArguments(e, set, fmt.Sprintf("%s-shell-%x", e.Name, s.now().UnixMilli()), id, arguments[1:])
 		if err != nil {
 			return err
 		}
-		kubectl := exec.CommandContext(ctx, "kubectl", append(sameFlags(command.Flags()), run...)...)
+		kubectl := exec.CommandContext(ctx, "kubectl", append(kubectlFlags(command.Flags()), run...)...)
 		kubectl.Stdin, kubectl.Stdout, kubectl.Stderr = s.in, s.out, s.err
 		if err = kubectl.Run(); errors.As(err, new(*exec.ExitError)) {
 			return errFindings // kubectl has said why
@@ -58,9 +58,9 @@ func newShellCommand(s streams, dial dial) *cobra.Command {
 	})
 }
 
-// sameFlags are the flags that a person typed, for kubectl, which means the same cluster and
+// kubectlFlags are the flags that a person typed, for kubectl, which means the same cluster and
 // user by them.
-func sameFlags(flags *pflag.FlagSet) []string {
+func kubectlFlags(flags *pflag.FlagSet) []string {
 	var all []string
 	flags.Visit(func(flag *pflag.Flag) {
 		if flag.Name == certificateFlag || flag.Name == userFlag {
@@ -77,9 +77,9 @@ func sameFlags(flags *pflag.FlagSet) []string {
 	return all
 }
 
-// shellRun is what "kubectl run" is told, so that a shell runs beside an ensemble.
-func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name string, who identity, command []string) ([]string, error) {
-	if err := who.check(e, &set.Spec.Template.Spec); err != nil {
+// kubectlRunArguments is what "kubectl run" is told, so that a shell runs beside an ensemble.
+func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name string, id identity, command []string) ([]string, error) {
+	if err := id.check(e, &set.Spec.Template.Spec); err != nil {
 		return nil, err
 	}
 	pod := shellPod{PodSpec: corev1.PodSpec{
@@ -94,7 +94,7 @@ func shellRun(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name strin
 	}}
 	annotations := pod.logWarningsOnly()
 	pod.allowLargeZnodes(&set.Spec.Template.Spec)
-	shell := pod.admit(e, &set.Spec.Template.Spec, who)
+	shell := pod.configureClient(e, &set.Spec.Template.Spec, id)
 	maps.Copy(annotations, mesh.Only(set.Spec.Template.Annotations))
 	metadata := metav1.ObjectMeta{Labels: mesh.Only(set.Spec.Template.Labels), Annotations: annotations}
 	overrides, err := json.Marshal(corev1.PodTemplateSpec{ObjectMeta: metadata, Spec: pod.PodSpec})

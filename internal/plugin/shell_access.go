@@ -26,40 +26,40 @@ type identity struct {
 }
 
 // check refuses an identity that the members would refuse or ignore, and says which one they take.
-func (l identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) error {
-	asked := &e.Spec.Authentication
+func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) error {
+	auth := &e.Spec.Authentication
 	certificates := workload.WantsClientTLS(e) && e.Spec.TLS.Client.ClientCAs != nil
-	users := asked.SASL != nil && asked.SASL.Kerberos == nil
+	users := auth.SASL != nil && auth.SASL.Kerberos == nil
 	switch {
-	case l.certificate != "" && !certificates:
+	case id.certificate != "" && !certificates:
 		return fmt.Errorf("%s asks clients for no certificate: leave out --%s, or set spec.tls.client.clientCAs", e.Name, certificateFlag)
-	case l.user != "" && !users:
+	case id.user != "" && !users:
 		return fmt.Errorf("%s knows no passwords: leave out --%s, or set spec.authentication.sasl.usersSecretName", e.Name, userFlag)
-	case l.certificate != "":
+	case id.certificate != "":
 		return nil // wherever certificates are asked for, one suffices
 	}
-	access, loginSuffices := workload.AccessOf(members), slices.Contains(asked.RequireAnyOf, v1alpha1.SchemeSASL)
+	access, loginSuffices := workload.AccessOf(members), slices.Contains(auth.RequireAnyOf, v1alpha1.SchemeSASL)
 	needsCertificate := hasNoPlaintext(members) && workload.WantsCertificates(e)
-	if !needsCertificate && (!access.Authenticated || loginSuffices && l.user != "") {
+	if !needsCertificate && (!access.Authenticated || loginSuffices && id.user != "") {
 		return nil
 	}
-	return refusal(e.Name, certificates, users && loginSuffices && !needsCertificate)
+	return missingCredentialsError(e.Name, certificates, users && loginSuffices && !needsCertificate)
 }
 
-// refusal names the flags by which a shell gets credentials that an ensemble takes.
-func refusal(ensemble string, certificate, user bool) error {
-	var ways []string
+// missingCredentialsError names the flags by which a shell gets credentials that an ensemble takes.
+func missingCredentialsError(ensemble string, certificate, user bool) error {
+	var options []string
 	if certificate {
-		ways = append(ways, "--"+certificateFlag+" with a Secret that holds a client's tls.crt and tls.key")
+		options = append(options, "--"+certificateFlag+" with a Secret that holds a client's tls.crt and tls.key")
 	}
 	if user {
-		ways = append(ways, "--"+userFlag+" with one of its users")
+		options = append(options, "--"+userFlag+" with one of its users")
 	}
-	if ways == nil {
+	if options == nil {
 		return errors.New(ensemble + " requires credentials that this shell cannot have, such as a ticket of Kerberos: " +
 			"run zkCli.sh with yours, see docs/operations/authentication.md")
 	}
-	return fmt.Errorf("%s requires credentials: add %s", ensemble, strings.Join(ways, ", or "))
+	return fmt.Errorf("%s requires credentials: add %s", ensemble, strings.Join(options, ", or "))
 }
 
 // hasNoPlaintext reports whether the Service leads to no port for plain text.
@@ -68,10 +68,10 @@ func hasNoPlaintext(members *corev1.PodSpec) bool {
 	return access.TLSOnly || access.Unadvertised
 }
 
-// speaksTLS reports whether a shell has to speak TLS, or has a password to protect and can.
-func (l identity) speaksTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
-	protects := l.user != "" && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
-	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || l.certificate != "" || protects)
+// usesTLS reports whether a shell has to speak TLS, or has a password to protect and can.
+func (id identity) usesTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
+	protects := id.user != "" && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
+	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || id.certificate != "" || protects)
 }
 
 // shellPod is the Pod of a shell while it is put together.
@@ -80,10 +80,10 @@ type shellPod struct {
 	jvm []string // flags
 }
 
-// admit gives the Pod what it needs to be let in, and returns the command that opens the shell.
-func (p *shellPod) admit(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, l identity) []string {
+// configureClient gives the Pod what it needs to be let in, and returns the command that opens the shell.
+func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, id identity) []string {
 	port := v1alpha1.ClientPort
-	if l.speaksTLS(e, members) {
+	if id.usesTLS(e, members) {
 		// The shell trusts the certificates in the members' tls.crt, whatever names they have.
 		port = v1alpha1.SecurePort
 		p.mount("trusted", "/trusted", corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
@@ -93,15 +93,15 @@ func (p *shellPod) admit(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec,
 			"-Dzookeeper.ssl.trustStore.location=/trusted/servers.pem", "-Dzookeeper.ssl.hostnameVerification=false")
 	}
 	var command []string
-	if l != (identity{}) {
-		command = p.logIn(e, members, l)
+	if id != (identity{}) {
+		command = p.mountCredentials(e, members, id)
 	}
 	p.Containers[0].Env = []corev1.EnvVar{{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")}}
 	return append(command, "zkCli.sh", "-server", fmt.Sprintf("%s:%d", e.Name, port))
 }
 
-// logIn mounts the credentials, and returns the command of the agent that converts them for zkCli.sh.
-func (p *shellPod) logIn(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, l identity) []string {
+// mountCredentials mounts the credentials, and returns the command of the agent that converts them for zkCli.sh.
+func (p *shellPod) mountCredentials(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, id identity) []string {
 	p.mount("agent", agentapi.ProgramDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	for i := range members.InitContainers {
 		if c := &members.InitContainers[i]; c.Name == workload.AgentContainer {
@@ -113,16 +113,16 @@ func (p *shellPod) logIn(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec,
 	}
 	p.mount("credentials", agentapi.TLSDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{Medium: corev1.StorageMediumMemory}})
 	command := []string{agentapi.ProgramDir + "/" + agentapi.Program, agentapi.Client}
-	if l.certificate != "" {
-		p.mount("certificate", agentapi.ClientTLSDir, keysOf(l.certificate, agentapi.Certificate, agentapi.PrivateKey))
+	if id.certificate != "" {
+		p.mount("certificate", agentapi.ClientTLSDir, secretVolume(id.certificate, agentapi.Certificate, agentapi.PrivateKey))
 		p.jvm = append(p.jvm, "-Dzookeeper.ssl.keyStore.location="+agentapi.TLSDir+"/"+agentapi.ClientPair)
 		command = append(command, "--"+agentapi.FlagCertificate)
 	}
-	if l.user != "" {
-		p.mount("password", agentapi.SASLDir, keysOf(e.Spec.Authentication.SASL.UsersSecretName, l.user))
+	if id.user != "" {
+		p.mount("password", agentapi.SASLDir, secretVolume(e.Spec.Authentication.SASL.UsersSecretName, id.user))
 		p.jvm = append(p.jvm, "-Djava.security.auth.login.config="+agentapi.TLSDir+"/"+agentapi.JAAS,
 			"-Dzookeeper.fips-mode=false") // or it sends no password
-		command = append(command, "--"+agentapi.FlagUser+"="+l.user)
+		command = append(command, "--"+agentapi.FlagUser+"="+id.user)
 	}
 	return append(command, "--")
 }
@@ -132,9 +132,9 @@ func (p *shellPod) mount(name, path string, source corev1.VolumeSource) {
 	p.Containers[0].VolumeMounts = append(p.Containers[0].VolumeMounts, corev1.VolumeMount{Name: name, MountPath: path})
 }
 
-// keysOf is a volume with some keys of a Secret. It is optional: the agent says what is missing,
+// secretVolume is a volume with some keys of a Secret. It is optional: the agent says what is missing,
 // while the kubelet would let the Pod wait without a word to the person.
-func keysOf(secret string, keys ...string) corev1.VolumeSource {
+func secretVolume(secret string, keys ...string) corev1.VolumeSource {
 	source := &corev1.SecretVolumeSource{SecretName: secret, Optional: new(true)}
 	for _, key := range keys {
 		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})

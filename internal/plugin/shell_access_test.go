@@ -14,8 +14,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
-// shellOf opens a shell at an ensemble whose members run as its spec says.
-func shellOf(t *testing.T, spec string, l identity) ([]string, error) {
+// runArgumentsFor opens a shell at an ensemble whose members run as its spec says.
+func runArgumentsFor(t *testing.T, spec string, l identity) ([]string, error) {
 	t.Helper()
 	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
 	if err := yaml.UnmarshalStrict([]byte("{metadata: {name: zk, namespace: data}, spec: {version: 3.9.5, replicas: 3, "+spec+"}}"), e); err != nil {
@@ -33,12 +33,12 @@ func shellOf(t *testing.T, spec string, l identity) ([]string, error) {
 		t.Fatal(err)
 	}
 	set.Spec.Template.Spec.SecurityContext = &corev1.PodSecurityContext{}
-	return shellRun(e, set, "zk-shell-1", l, []string{"ls", "/"})
+	return kubectlRunArguments(e, set, "zk-shell-1", l, []string{"ls", "/"})
 }
 
-func TestAShellReadsTheLargestZnodeOfTheMembers(t *testing.T) {
+func TestShell_InheritsMaxBuffer(t *testing.T) {
 	t.Parallel()
-	run, err := shellOf(t, "jvm: {flags: [-Djute.maxbuffer=10485760]}", identity{})
+	run, err := runArgumentsFor(t, "jvm: {flags: [-Djute.maxbuffer=10485760]}", identity{})
 	if err != nil || !strings.Contains(strings.Join(run, " "), "-Djute.maxbuffer=10485760") {
 		t.Errorf("got %v, %v", run, err)
 	}
@@ -51,12 +51,12 @@ func tlsFor(mode, certificates string) string {
 	return fmt.Sprintf("tls: {client: {mode: %s, secretName: servers%s}}, ", mode, certificates)
 }
 
-func usersAnd(required string) string {
+func saslRequiring(required string) string {
 	return "authentication: {sasl: {usersSecretName: users}, requireAnyOf: [" + required + "]}"
 }
 
 // A shell goes to a port that lets it in, or says what it lacks.
-func TestAShellIsLetInOrSaysWhyNot(t *testing.T) {
+func TestShell_PortAndCredentials(t *testing.T) {
 	t.Parallel()
 	const kerberos = "authentication: {requireAnyOf: [SASL], sasl: {kerberos: {principal: a/b@C, keytabSecretName: k, krb5ConfigMapName: k}}}"
 	const onlyCertificate = "credentials: add --certificate-secret with a Secret that holds a client's tls.crt and tls.key."
@@ -69,22 +69,22 @@ func TestAShellIsLetInOrSaysWhyNot(t *testing.T) {
 		{tlsFor("Optional", "Required"), nobody, "zk:2181"},
 		{tlsFor("Required", "Optional"), nobody, "zk:2281"},
 		{tlsFor("Optional", "Optional"), certified, "zk:2281"},
-		{tlsFor("Required", "Required") + usersAnd("X509"), certified, "zk:2281"},
-		{usersAnd(""), alice, "zk:2181"},
-		{tlsFor("Optional", "") + usersAnd("SASL"), alice, "zk:2281"},
-		{tlsFor("Optional", "Required") + usersAnd("X509, SASL"), alice, "zk:2181"},
+		{tlsFor("Required", "Required") + saslRequiring("X509"), certified, "zk:2281"},
+		{saslRequiring(""), alice, "zk:2181"},
+		{tlsFor("Optional", "") + saslRequiring("SASL"), alice, "zk:2281"},
+		{tlsFor("Optional", "Required") + saslRequiring("X509, SASL"), alice, "zk:2181"},
 
 		{tlsFor("Required", "Required"), nobody, onlyCertificate},
-		{tlsFor("Required", "Required") + usersAnd("X509, SASL"), alice, onlyCertificate},
-		{tlsFor("Optional", "Optional") + usersAnd("X509"), alice, onlyCertificate},
-		{tlsFor("Optional", "Optional") + usersAnd("X509, SASL"), nobody, "tls.key, or --sasl-user"},
-		{tlsFor("Required", "") + usersAnd("SASL"), nobody, "add --sasl-user"},
+		{tlsFor("Required", "Required") + saslRequiring("X509, SASL"), alice, onlyCertificate},
+		{tlsFor("Optional", "Optional") + saslRequiring("X509"), alice, onlyCertificate},
+		{tlsFor("Optional", "Optional") + saslRequiring("X509, SASL"), nobody, "tls.key, or --sasl-user"},
+		{tlsFor("Required", "") + saslRequiring("SASL"), nobody, "add --sasl-user"},
 		{tlsFor("Required", "") + kerberos, nobody, "Kerberos"},
 		{tlsFor("Required", "") + kerberos, alice, "knows no passwords"},
 		{tlsFor("Required", ""), certified, "asks clients for no certificate"},
 		{"", certified, "asks clients for no certificate"},
 	} {
-		run, err := shellOf(t, c.spec, c.identity)
+		run, err := runArgumentsFor(t, c.spec, c.identity)
 		if got := fmt.Sprintf("%v %v.", run[max(0, len(run)-3):], err); !strings.Contains(got, c.want) {
 			t.Errorf("%+v at {%s}: want %q, got %s", c.identity, c.spec, c.want, got)
 		}
@@ -92,9 +92,9 @@ func TestAShellIsLetInOrSaysWhyNot(t *testing.T) {
 }
 
 // The Pod mounts one password, and neither the others nor the key of the members.
-func TestAShellMountsItsOwnCredentials(t *testing.T) {
+func TestShell_MountsOnlyItsCredentials(t *testing.T) {
 	t.Parallel()
-	run, err := shellOf(t, tlsFor("Required", "Required")+usersAnd("X509, SASL"), identity{certificate: "alices", user: "alice"})
+	run, err := runArgumentsFor(t, tlsFor("Required", "Required")+saslRequiring("X509, SASL"), identity{certificate: "alices", user: "alice"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,38 +20,38 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// sight is what the API server shows of an ensemble: enough to tell what the operator
+// clusterView is what the API server shows of an ensemble: enough to tell what the operator
 // would see, if all members were well.
-type sight struct {
-	now, next   *v1alpha1.ZooKeeperEnsemble // now is empty where there is none yet
-	config      *workload.Config            // of next
-	sets        [2]*appsv1.StatefulSet      // by group, nil where there is none
-	configs     []*corev1.ConfigMap         // those that members run with or can be given
-	claims      []claim
-	portsListed bool // the members record names client ports; read only where that may change
+type clusterView struct {
+	current, next *v1alpha1.ZooKeeperEnsemble // now is empty where there is none yet
+	config        *workload.Config            // of next
+	sets          [2]*appsv1.StatefulSet      // by group, nil where there is none
+	configs       []*corev1.ConfigMap         // those that members run with or can be given
+	pvcs          []memberPVC
+	portsListed   bool // the members record names client ports; read only where that may change
 	// otherVersion says that the operator gives the members other templates than this program
 	// would: all of them run what is specified, and it is not what is built here.
 	otherVersion bool
 }
 
-// claim is a volume claim of a member.
-type claim struct {
+// memberPVC is a volume claim of a member.
+type memberPVC struct {
 	*corev1.PersistentVolumeClaim
 	workload.ClaimName
-	fixed bool // its class cannot expand it
+	notExpandable bool // its class cannot expand it
 }
 
-func (c *cluster) look(ctx context.Context, now, next *v1alpha1.ZooKeeperEnsemble) (*sight, error) {
-	s := &sight{now: now, next: next, config: workload.ConfigOf(next)}
-	if now == nil {
-		s.now = &v1alpha1.ZooKeeperEnsemble{}
+func (c *cluster) readClusterView(ctx context.Context, current, next *v1alpha1.ZooKeeperEnsemble) (*clusterView, error) {
+	s := &clusterView{current: current, next: next, config: workload.ConfigOf(next)}
+	if current == nil {
+		s.current = &v1alpha1.ZooKeeperEnsemble{}
 	}
 	for g := range s.sets {
 		set := &appsv1.StatefulSet{}
-		switch exists, err := c.find(ctx, next.Namespace, setName(next, plan.Group(g)), set); {
+		switch exists, err := c.getIfExists(ctx, next.Namespace, statefulSetName(next, plan.Group(g)), set); {
 		case err != nil:
 			return nil, err
-		case exists && metav1.IsControlledBy(set, s.now):
+		case exists && metav1.IsControlledBy(set, s.current):
 			s.sets[g] = set
 		}
 	}
@@ -61,7 +61,7 @@ func (c *cluster) look(ctx context.Context, now, next *v1alpha1.ZooKeeperEnsembl
 			continue
 		}
 		config := &corev1.ConfigMap{}
-		exists, err := c.find(ctx, next.Namespace, name, config)
+		exists, err := c.getIfExists(ctx, next.Namespace, name, config)
 		if err != nil {
 			return nil, err
 		}
@@ -71,22 +71,22 @@ func (c *cluster) look(ctx context.Context, now, next *v1alpha1.ZooKeeperEnsembl
 	}
 	if workload.WantedAccess(next).TLSOnly || next.Spec.ServerLines != "" {
 		record := &corev1.ConfigMap{}
-		if _, err := c.find(ctx, next.Namespace, workload.MembersName(next.Name), record); err != nil {
+		if _, err := c.getIfExists(ctx, next.Namespace, workload.MembersName(next.Name), record); err != nil {
 			return nil, err
 		}
 		listed, _ := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey]) // the status tells of one that is unreadable
 		s.portsListed = listed.ListsClientPorts()
 	}
-	return s, c.lookAtClaims(ctx, s)
+	return s, c.readPVCs(ctx, s)
 }
 
-// find reads an object that may not exist.
-func (c *cluster) find(ctx context.Context, namespace, name string, into client.Object) (exists bool, err error) {
+// getIfExists reads an object that may not exist.
+func (c *cluster) getIfExists(ctx context.Context, namespace, name string, into client.Object) (exists bool, err error) {
 	err = c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
 	return err == nil, client.IgnoreNotFound(err)
 }
 
-func setName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group) string {
+func statefulSetName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group) string {
 	if g == plan.Observers {
 		return workload.ObserversName(e.Name)
 	}
@@ -94,69 +94,69 @@ func setName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group) string {
 }
 
 func podName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) string {
-	return fmt.Sprintf("%s-%d", setName(e, g), ordinal)
+	return fmt.Sprintf("%s-%d", statefulSetName(e, g), ordinal)
 }
 
-func (c *cluster) lookAtClaims(ctx context.Context, s *sight) error {
+func (c *cluster) readPVCs(ctx context.Context, s *clusterView) error {
 	var list corev1.PersistentVolumeClaimList
 	if err := c.List(ctx, &list, client.InNamespace(s.next.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: s.next.Name}); err != nil {
 		return err
 	}
-	fixed := map[string]bool{} // by class
+	notExpandable := map[string]bool{} // by class
 	for i := range list.Items {
 		name, known := workload.ParseClaimName(s.next.Name, list.Items[i].Name)
 		if !known {
 			continue
 		}
-		found := claim{PersistentVolumeClaim: &list.Items[i], ClaimName: name}
+		found := memberPVC{PersistentVolumeClaim: &list.Items[i], ClaimName: name}
 		if class := found.Spec.StorageClassName; class != nil && s.tooSmall(&found) {
-			if _, asked := fixed[*class]; !asked {
+			if _, cached := notExpandable[*class]; !cached {
 				var err error
-				if fixed[*class], err = c.isFixed(ctx, *class); err != nil {
+				if notExpandable[*class], err = c.cannotExpand(ctx, *class); err != nil {
 					return err
 				}
 			}
-			found.fixed = fixed[*class]
+			found.notExpandable = notExpandable[*class]
 		}
-		s.claims = append(s.claims, found)
+		s.pvcs = append(s.pvcs, found)
 	}
 	return nil
 }
 
-// isFixed reports whether a storage class cannot expand volumes. A user who is not allowed
+// cannotExpand reports whether a storage class cannot expand volumes. A user who is not allowed
 // to read classes is told what happens where they can.
-func (c *cluster) isFixed(ctx context.Context, name string) (bool, error) {
+func (c *cluster) cannotExpand(ctx context.Context, name string) (bool, error) {
 	class := &storagev1.StorageClass{}
-	exists, err := c.find(ctx, "", name, class)
+	exists, err := c.getIfExists(ctx, "", name, class)
 	if err != nil && !apierrors.IsForbidden(err) {
 		return false, err
 	}
 	return exists && (class.AllowVolumeExpansion == nil || !*class.AllowVolumeExpansion), nil
 }
 
-func (c *claim) group() plan.Group {
+func (c *memberPVC) group() plan.Group {
 	if c.Observer {
 		return plan.Observers
 	}
 	return plan.Voters
 }
 
-func (c *claim) departed() bool { return c.Labels[v1alpha1.LabelDeparted] != "" }
+func (c *memberPVC) departed() bool { return c.Labels[v1alpha1.LabelDeparted] != "" }
 
-func (s *sight) tooSmall(c *claim) bool {
+func (s *clusterView) tooSmall(c *memberPVC) bool {
 	if c.Volume == workload.LogVolume && s.next.Spec.Storage.Log == nil {
 		return false
 	}
-	asked := c.Spec.Resources.Requests[corev1.ResourceStorage]
-	return !c.departed() && asked.Cmp(workload.ClaimSize(s.next, c.Volume)) < 0
+	requested := c.Spec.Resources.Requests[corev1.ResourceStorage]
+	return !c.departed() && requested.Cmp(workload.ClaimSize(s.next, c.Volume)) < 0
 }
 
-// refusal is why the operator would not carry the next specification out, "" where it
+// rejection is why the operator would not carry the next specification out, "" where it
 // would.
-func (s *sight) refusal() string {
+func (s *clusterView) rejection() string {
 	err := s.config.Check()
-	if s.record() != nil { // what never served can be changed in any way
-		running := []string{s.now.Status.Version, workload.HeldVersionOf(s.sets[plan.Voters])}
+	if s.membership() != nil { // what never served can be changed in any way
+		running := []string{s.current.Status.Version, workload.HeldVersionOf(s.sets[plan.Voters])}
 		err = errors.Join(err, workload.CheckVersion(running, s.next.Spec.Version))
 		for _, config := range s.configs {
 			err = errors.Join(err, s.config.CheckChange(config))
@@ -171,11 +171,11 @@ func (s *sight) refusal() string {
 	return err.Error()
 }
 
-// record is who the members are, nil before there are any.
-func (s *sight) record() *plan.Membership {
+// membership is who the members are, nil before there are any.
+func (s *clusterView) membership() *plan.Membership {
 	record := &plan.Membership{Version: 1}
-	for i := range s.now.Status.Members {
-		switch m := &s.now.Status.Members[i]; m.Role {
+	for i := range s.current.Status.Members {
+		switch m := &s.current.Status.Members[i]; m.Role {
 		case v1alpha1.MemberRoleVoter:
 			record.Voters = record.Voters.With(m.Ordinal)
 		case v1alpha1.MemberRoleObserver:
@@ -190,7 +190,7 @@ func (s *sight) record() *plan.Membership {
 }
 
 // observation is what the planner would see, if all members were well.
-func (s *sight) observation() (*plan.Observation, error) {
+func (s *clusterView) observation() (*plan.Observation, error) {
 	spec, update := &s.next.Spec, &s.next.Spec.Update
 	o := &plan.Observation{
 		Paused: spec.Mode == v1alpha1.ModePause, Stop: spec.Mode == v1alpha1.ModeStop,
@@ -199,8 +199,8 @@ func (s *sight) observation() (*plan.Observation, error) {
 		},
 	}
 	o.Groups[plan.Voters].Desired, o.Groups[plan.Observers].Desired = spec.Replicas, spec.Observers.Replicas
-	for i := range s.claims {
-		c := &s.claims[i]
+	for i := range s.pvcs {
+		c := &s.pvcs[i]
 		switch {
 		case !c.departed() && !c.Observer && c.Volume == workload.DataVolume:
 			o.VolumeSpan = max(o.VolumeSpan, c.Ordinal+1)
@@ -208,7 +208,7 @@ func (s *sight) observation() (*plan.Observation, error) {
 			o.Groups[c.group()].ToDelete = o.Groups[c.group()].ToDelete.With(c.Ordinal)
 		}
 	}
-	record := s.record()
+	record := s.membership()
 	if record == nil {
 		o.FromBackup = spec.Bootstrap.Restores()
 		if set := s.sets[plan.Voters]; set != nil { // it forms
@@ -218,7 +218,7 @@ func (s *sight) observation() (*plan.Observation, error) {
 			}
 			return o, nil
 		}
-		o.Formation, o.EarlierEnsemble = plan.Missing, len(s.claims) > 0
+		o.Formation, o.EarlierEnsemble = plan.Missing, len(s.pvcs) > 0
 		return o, nil
 	}
 	o.Record, o.Committed, o.Founders = record, record, record.Voters.Span()
@@ -243,49 +243,49 @@ func (s *sight) observation() (*plan.Observation, error) {
 
 // keepApproval takes the canary out of a forecast in which the voters keep an approved revision. An
 // approval names that revision, so it outlasts a new one of the observers.
-func (s *sight) keepApproval(o *plan.Observation) {
-	if o.Update.Approved && !o.Groups[plan.Voters].Hold.Changes && s.rolls() == 1 {
+func (s *clusterView) keepApproval(o *plan.Observation) {
+	if o.Update.Approved && !o.Groups[plan.Voters].Hold.Changes && s.rolloutCount() == 1 {
 		o.Update.Canary = 0
 	}
 }
 
-// template is what becomes of the Pod template of a group.
-type template struct {
-	changes bool // it is another one than the StatefulSet has
-	putBack bool // it is the one that all members ran before
+// templateChange is what becomes of the Pod template of a group.
+type templateChange struct {
+	changes  bool // it is another one than the StatefulSet has
+	rollback bool // it is the one that all members ran before
 }
 
 // templates are those of the next specification.
-func (s *sight) templates() (of [2]template, err error) {
+func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 	next, err := s.build(s.next, s.config)
 	if err != nil {
-		return of, err
+		return byGroup, err
 	}
-	if voters := s.sets[plan.Voters]; voters != nil && conditionOf(s.now, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonAsSpecified {
-		now, err := s.build(s.now, workload.ConfigOf(s.now))
+	if voters := s.sets[plan.Voters]; voters != nil && conditionOf(s.current, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonAsSpecified {
+		current, err := s.build(s.current, workload.ConfigOf(s.current))
 		if err != nil {
-			return of, err
+			return byGroup, err
 		}
-		if _, s.otherVersion = workload.NewTemplate(now[plan.Voters], voters); s.otherVersion {
-			for g := range now {
-				was, _ := workload.NewTemplate(now[g], nil)
-				is, _ := workload.NewTemplate(next[g], nil)
-				of[g].changes = was != is && was != ""
+		if _, s.otherVersion = workload.NewTemplate(current[plan.Voters], voters); s.otherVersion {
+			for g := range current {
+				before, _ := workload.NewTemplate(current[g], nil)
+				after, _ := workload.NewTemplate(next[g], nil)
+				byGroup[g].changes = before != after && before != ""
 			}
-			return of, nil
+			return byGroup, nil
 		}
 	}
 	for g, set := range s.sets {
 		if set != nil && next[g] != nil {
-			_, of[g].changes = workload.NewTemplate(next[g], set)
-			of[g].putBack = of[g].changes && workload.IsHeld(next[g], set)
+			_, byGroup[g].changes = workload.NewTemplate(next[g], set)
+			byGroup[g].rollback = byGroup[g].changes && workload.IsHeld(next[g], set)
 		}
 	}
-	return of, nil
+	return byGroup, nil
 }
 
 // build makes the StatefulSets of a specification, on those that are there.
-func (s *sight) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Config) (of [2]*appsv1ac.StatefulSetApplyConfiguration, err error) {
+func (s *clusterView) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Config) (byGroup [2]*appsv1ac.StatefulSetApplyConfiguration, err error) {
 	set, next := s.sets[plan.Voters], s.stages(e)[0]
 	in := workload.Input{
 		Ensemble: e, Config: config, ClusterDomain: workload.DomainOfSet(e, set), Live: set, LiveObservers: s.sets[plan.Observers],
@@ -311,19 +311,19 @@ type stage struct {
 }
 
 // stages are those of the next template and of all that follow it, up to what is specified.
-func (s *sight) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
-	set, wanted := s.sets[plan.Voters], stage{workload.WantedQuorumTLS(e), workload.WantedAccess(e)}
+func (s *clusterView) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
+	set, desired := s.sets[plan.Voters], stage{workload.WantedQuorumTLS(e), workload.WantedAccess(e)}
 	if set == nil {
-		return []stage{wanted}
+		return []stage{desired}
 	}
 	at := stage{workload.QuorumTLSOf(&set.Spec.Template.Spec), workload.AccessOf(&set.Spec.Template.Spec)}
 	clients := plan.Access{
-		Wanted: wanted.clients, Certificates: workload.WantsCertificates(e), PortsListed: s.portsListed,
+		Wanted: desired.clients, Certificates: workload.WantsCertificates(e), PortsListed: s.portsListed,
 		Stopped: *set.Spec.Replicas == 0, Settled: true,
 	}
-	for all == nil || at != wanted {
+	for all == nil || at != desired {
 		clients.Present = []zkconfig.ClientAccess{at.clients}
-		quorum := plan.Encryption{Wanted: wanted.quorum, Settled: !clients.UnlistsPorts()}
+		quorum := plan.Encryption{Wanted: desired.quorum, Settled: !clients.UnlistsPorts()}
 		quorum.Pods[at.quorum] = 1
 		at = stage{quorum.Next(), clients.Next()}
 		all, clients.PortsListed, clients.Stopped = append(all, at), false, false // ports go before the second
@@ -332,7 +332,7 @@ func (s *sight) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 }
 
 // observeGroup adds the members of a group, and how its Pods are made anew.
-func (s *sight) observeGroup(o *plan.Observation, g plan.Group, t template) {
+func (s *clusterView) observeGroup(o *plan.Observation, g plan.Group, t templateChange) {
 	set := s.sets[g]
 	if set == nil {
 		return
@@ -341,8 +341,8 @@ func (s *sight) observeGroup(o *plan.Observation, g plan.Group, t template) {
 	newest := set.Status.UpdateRevision
 	switch {
 	case o.Update.Paused:
-		o.Update.Withheld, t = o.Update.Withheld || t.changes, template{}
-	case t.putBack:
+		o.Update.Withheld, t = o.Update.Withheld || t.changes, templateChange{}
+	case t.rollback:
 		rolledOut, newest, t.changes = true, set.Status.CurrentRevision, false
 	}
 	if g == plan.Voters && rolledOut && !t.changes {
@@ -350,44 +350,44 @@ func (s *sight) observeGroup(o *plan.Observation, g plan.Group, t template) {
 	}
 	o.Groups[g].Live = *set.Spec.Replicas
 	o.Groups[g].Hold = plan.Hold{Exists: true, Changes: t.changes, RolledOut: rolledOut}
-	for i := range s.now.Status.Members {
-		m := &s.now.Status.Members[i]
-		if m.Pod != podName(s.now, g, m.Ordinal) {
+	for i := range s.current.Status.Members {
+		m := &s.current.Status.Members[i]
+		if m.Pod != podName(s.current, g, m.Ordinal) {
 			continue
 		}
-		o.Members = append(o.Members, s.member(g, m, newest, rolledOut))
+		o.Members = append(o.Members, s.healthyMember(g, m, newest, rolledOut))
 	}
 }
 
-// member is a member as it would be if it were well. One without a Pod comes back with the
+// healthyMember is a member as it would be if it were well. One without a Pod comes back with the
 // revision that all members ran last.
-func (s *sight) member(g plan.Group, m *v1alpha1.MemberStatus, newest string, rolledOut bool) plan.Member {
-	away := m.Revision == ""
-	well := plan.Member{
+func (s *clusterView) healthyMember(g plan.Group, m *v1alpha1.MemberStatus, newest string, rolledOut bool) plan.Member {
+	podMissing := m.Revision == ""
+	member := plan.Member{
 		Group: g, Ordinal: m.Ordinal, Pod: plan.Present, Health: plan.Following, Revision: plan.Outdated,
-		Ran: !rolledOut && (away || m.Revision == s.sets[g].Status.CurrentRevision), Volumes: s.volumes(g, m.Ordinal),
+		Ran: !rolledOut && (podMissing || m.Revision == s.sets[g].Status.CurrentRevision), Volumes: s.volumes(g, m.Ordinal),
 	}
-	if m.Revision == newest || away && rolledOut {
-		well.Revision = plan.Current
+	if m.Revision == newest || podMissing && rolledOut {
+		member.Revision = plan.Current
 	}
 	switch {
-	case away:
-		well.Pod, well.Health = plan.NoPod, plan.Down
+	case podMissing:
+		member.Pod, member.Health = plan.NoPod, plan.Down
 	case g == plan.Observers:
-		well.Health = plan.Observing
-	case m.Pod == s.now.Status.Leader:
-		well.Health = plan.Leading
+		member.Health = plan.Observing
+	case m.Pod == s.current.Status.Leader:
+		member.Health = plan.Leading
 	}
-	return well
+	return member
 }
 
 // volumes is what becomes of the volumes of a member.
-func (s *sight) volumes(g plan.Group, ordinal int32) plan.Volumes {
+func (s *clusterView) volumes(g plan.Group, ordinal int32) plan.Volumes {
 	volumes := plan.VolumesFit
-	for i := range s.claims {
-		switch c := &s.claims[i]; {
+	for i := range s.pvcs {
+		switch c := &s.pvcs[i]; {
 		case c.group() != g || c.Ordinal != ordinal || !s.tooSmall(c):
-		case c.fixed:
+		case c.notExpandable:
 			return plan.VolumesFixed
 		default:
 			volumes = plan.VolumesTooSmall

@@ -30,7 +30,7 @@ func (b *backupSource) addFlags(flags *pflag.FlagSet) {
 
 // open returns a backup without its encryption and its compression.
 func (b *backupSource) open(s streams) (io.ReadCloser, error) {
-	if isFolder(b.files[0]) {
+	if isDir(b.files[0]) {
 		return b.openFolders(s)
 	}
 	if len(b.files) > 1 {
@@ -48,7 +48,7 @@ func (b *backupSource) open(s streams) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s is no backup of kubectl zk: %w", b.files[0], err), file.Close())
 	}
-	return compressed{plain, file}, nil
+	return readCloser{plain, file}, nil
 }
 
 // openInput opens a file, or standard input for -.
@@ -59,8 +59,8 @@ func (s streams) openInput(name string) (io.ReadCloser, error) {
 	return os.Open(name)
 }
 
-// compressed is what a file holds.
-type compressed struct {
+// readCloser is what a file holds.
+type readCloser struct {
 	io.Reader
 	io.Closer
 }
@@ -104,26 +104,26 @@ func (b *backupSource) openFolders(s streams) (io.ReadCloser, error) {
 			return nil, err
 		}
 	}
-	data, logs, err := folders(sources, "--filename")
+	data, logs, err := splitSources(sources, "--filename")
 	if err != nil {
 		return nil, err
 	}
 	if found, err := zkfiles.ReadFolder(logs); err != nil || len(found.Logs) == 0 {
-		return nil, errors.Join(fmt.Errorf("%s has no transaction logs, without which the last writes are missing: name their folder with another -f", logs.folder), err)
+		return nil, errors.Join(fmt.Errorf("%s has no transaction logs, without which the last writes are missing: name their folder with another -f", logs.dir), err)
 	}
 	cut, last, err := zkfiles.PlanLast(data, logs, zkfiles.PlanHistory)
 	if err != nil {
 		return nil, err
 	}
 	if last.Damage != nil {
-		if err := s.writeProblem(logs.folder, last.Damage); err != nil {
+		if err := s.writeProblem(logs.dir, last.Damage); err != nil {
 			return nil, err
 		}
 		fmt.Fprintf(s.err, "what can be read is taken, up to %s\n", last.Zxid)
 	}
 	r, w := io.Pipe()
 	go func() {
-		w.CloseWithError(backupfile.Write(w, backupfile.Manifest{Member: data.folder, Time: last.Time}, cut))
+		w.CloseWithError(backupfile.Write(w, backupfile.Manifest{Member: data.dir, Time: last.Time}, cut))
 	}()
 	return r, nil
 }

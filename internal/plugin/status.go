@@ -24,12 +24,12 @@ import (
 
 // statusOptions are the flags of status.
 type statusOptions struct {
-	everywhere, verbose bool
-	output              string
+	allNamespaces, verbose bool
+	output                 string
 }
 
-// forPeople reports whether the output is text with tables.
-func (o statusOptions) forPeople() bool { return o.output == "" || o.output == "wide" }
+// isTable reports whether the output is text with tables.
+func (o statusOptions) isTable() bool { return o.output == "" || o.output == "wide" }
 
 // row writes a line of a table, with further columns for -o wide.
 func (o statusOptions) row(table io.Writer, columns []string, wide ...string) {
@@ -39,9 +39,9 @@ func (o statusOptions) row(table io.Writer, columns []string, wide ...string) {
 	fmt.Fprintln(table, strings.Join(columns, "\t"))
 }
 
-func newStatusCommand(s streams, dial dial) *cobra.Command {
+func newStatusCommand(s streams, connect connector) *cobra.Command {
 	var o statusOptions
-	var watches bool
+	var watch bool
 	command := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show how ensembles are",
@@ -50,44 +50,44 @@ func newStatusCommand(s streams, dial dial) *cobra.Command {
 		Example: "  kubectl zk status\n  kubectl zk status -A\n  kubectl zk status zk",
 		Args:    cobra.MaximumNArgs(1),
 	}
-	command.Flags().BoolVarP(&o.everywhere, "all-namespaces", "A", false, "the ensembles of all namespaces")
+	command.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "the ensembles of all namespaces")
 	command.Flags().StringVarP(&o.output, "output", "o", "", "json, yaml, name or wide")
 	command.Flags().BoolVarP(&o.verbose, "verbose", "v", false, "also ask each member what it does, which needs no operator")
-	command.Flags().BoolVarP(&watches, "watch", "w", false, "show it again whenever it changes, until you press Ctrl-C")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		if len(arguments) == 1 && o.everywhere {
+	command.Flags().BoolVarP(&watch, "watch", "w", false, "show it again whenever it changes, until you press Ctrl-C")
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		if len(arguments) == 1 && o.allNamespaces {
 			return fmt.Errorf("name an ensemble, or ask for all with -A, not both")
 		}
-		if o.verbose && (len(arguments) == 0 || !o.forPeople()) {
+		if o.verbose && (len(arguments) == 0 || !o.isTable()) {
 			return fmt.Errorf("-v asks the members of one ensemble: name it, and leave out -o")
 		}
-		if watches {
-			return s.watch(ctx, refresh, func(s streams) error { return s.status(ctx, c, arguments, o) })
+		if watch {
+			return s.watch(ctx, watchInterval, func(s streams) error { return s.status(ctx, c, arguments, o) })
 		}
 		return s.status(ctx, c, arguments, o)
 	})
 }
 
-// refresh is how often the API server is asked for what a person watches.
-const refresh = 2 * time.Second
+// watchInterval is how often the API server is asked for what a person watches.
+const watchInterval = 2 * time.Second
 
 // status shows one ensemble, or all without a name.
 func (s streams) status(ctx context.Context, c *cluster, arguments []string, o statusOptions) error {
 	if len(arguments) == 0 {
 		return s.statusOfAll(ctx, c, o)
 	}
-	e, err := c.ensemble(ctx, arguments[0])
+	e, err := c.getEnsemble(ctx, arguments[0])
 	if err != nil {
 		return err
 	}
-	if o.forPeople() {
-		pods, refused := c.pods(ctx, e)
-		err = s.writeStatus(e, pods, refused, o)
+	if o.isTable() {
+		pods, podsErr := c.listPods(ctx, e)
+		err = s.writeStatus(e, pods, podsErr, o)
 	} else {
-		err = s.print(e, o.output)
+		err = s.printObject(e, o.output)
 	}
 	if err == nil && o.verbose && len(e.Status.Members) > 0 {
-		err = s.writeStates(askMembers(ctx, c, e, v1alpha1.MetricsPort, scrape))
+		err = s.writeStates(queryMembers(ctx, c, e, v1alpha1.MetricsPort, scrape))
 	}
 	if err != nil {
 		return err
@@ -99,12 +99,12 @@ func (s streams) status(ctx context.Context, c *cluster, arguments []string, o s
 }
 
 // writeStates writes what each member says of itself.
-func (s streams) writeStates(answers []reply[measures]) error {
+func (s streams) writeStates(replies []reply[memberMetrics]) error {
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "\nMEMBER\tSAYS NOW\tDISK")
-	for _, r := range answers {
-		if m := r.answer; r.err == nil {
-			fmt.Fprintf(table, "%s\t%s\t%.0f%%\n", r.pod, m.state(), 100*m.fullness())
+	for _, r := range replies {
+		if m := r.value; r.err == nil {
+			fmt.Fprintf(table, "%s\t%s\t%.0f%%\n", r.pod, m.state(), 100*m.diskUsage())
 		} else {
 			fmt.Fprintf(table, "%s\t-\t-\n", r.pod)
 		}
@@ -112,11 +112,11 @@ func (s streams) writeStates(answers []reply[measures]) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return tellSilent(s, answers)
+	return reportFailedMembers(s, replies)
 }
 
-// print prints an object as programs read it.
-func (s streams) print(o client.Object, output string) error {
+// printObject prints an object as programs read it.
+func (s streams) printObject(o client.Object, output string) error {
 	switch output {
 	case "name":
 		_, err := fmt.Fprintf(s.out, "zookeeperensemble.zkensemble.dev/%s\n", o.GetName())
@@ -144,7 +144,7 @@ func encode(w io.Writer, value any, output string) error {
 
 func (s streams) statusOfAll(ctx context.Context, c *cluster, o statusOptions) error {
 	namespace := c.namespace
-	if o.everywhere {
+	if o.allNamespaces {
 		namespace = metav1.NamespaceAll
 	}
 	var list v1alpha1.ZooKeeperEnsembleList
@@ -161,21 +161,21 @@ func (s streams) statusOfAll(ctx context.Context, c *cluster, o statusOptions) e
 	}
 	if len(list.Items) == 0 {
 		where := "in the namespace " + namespace
-		if o.everywhere {
+		if o.allNamespaces {
 			where = "in this cluster"
 		}
 		fmt.Fprintf(s.err, "There is no ZooKeeperEnsemble %s.\n", where)
 		return nil
 	}
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
-	if o.forPeople() {
+	if o.isTable() {
 		o.row(table, []string{"NAMESPACE", "NAME", "READY", "STATUS", "SINCE", "LEADER", "VERSION"}, "AVAILABLE", "ACTIVITY")
 	}
 	ready := 0
 	for i := range list.Items {
 		e := &list.Items[i]
-		if !o.forPeople() {
-			if err := s.print(e, o.output); err != nil {
+		if !o.isTable() {
+			if err := s.printObject(e, o.output); err != nil {
 				return err
 			}
 			continue
@@ -185,21 +185,21 @@ func (s streams) statusOfAll(ctx context.Context, c *cluster, o statusOptions) e
 			ready++
 		}
 		o.row(table, []string{
-			e.Namespace, e.Name, dash(e.Status.ReadyVoters), dash(c.Reason), s.since(c.LastTransitionTime),
-			dash(e.Status.Leader), dash(cmp.Or(e.Status.Version, e.Spec.Version)),
-		}, string(conditionOf(e, v1alpha1.ConditionAvailable).Status), dash(e.Status.Activity))
+			e.Namespace, e.Name, orDash(e.Status.ReadyVoters), orDash(c.Reason), s.age(c.LastTransitionTime),
+			orDash(e.Status.Leader), orDash(cmp.Or(e.Status.Version, e.Spec.Version)),
+		}, string(conditionOf(e, v1alpha1.ConditionAvailable).Status), orDash(e.Status.Activity))
 	}
-	if err := table.Flush(); err != nil || !o.forPeople() {
+	if err := table.Flush(); err != nil || !o.isTable() {
 		return err
 	}
 	_, err := fmt.Fprintf(s.out, "%s, %d as specified\n", plural(len(list.Items), "ensemble"), ready)
 	return err
 }
 
-func dash(text string) string { return cmp.Or(text, "-") }
+func orDash(text string) string { return cmp.Or(text, "-") }
 
-// since is for how long something has been so, as kubectl tells it.
-func (s streams) since(from metav1.Time) string {
+// age is for how long something has been so, as kubectl tells it.
+func (s streams) age(from metav1.Time) string {
 	if from.IsZero() {
 		return "-"
 	}
@@ -223,9 +223,9 @@ func conditionOf(e *v1alpha1.ZooKeeperEnsemble, kind string) metav1.Condition {
 	}
 }
 
-// pods are the Pods of an ensemble by name, or why they cannot be read: the status tells
+// listPods are the Pods of an ensemble by name, or why they cannot be read: the status tells
 // all that matters without them.
-func (c *cluster) pods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (map[string]*corev1.Pod, error) {
+func (c *cluster) listPods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (map[string]*corev1.Pod, error) {
 	var list corev1.PodList
 	if err := c.List(ctx, &list, client.InNamespace(e.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: e.Name}); err != nil {
 		return nil, err
@@ -237,14 +237,14 @@ func (c *cluster) pods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (map[
 	return pods, nil
 }
 
-func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*corev1.Pod, refused error, o statusOptions) error {
+func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*corev1.Pod, podsErr error, o statusOptions) error {
 	p := painter(s.colour)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s   ZooKeeper %s, %s", p.paint(bold, e.Namespace+"/"+e.Name), cmp.Or(e.Status.Version, e.Spec.Version), plural(int(e.Spec.Replicas), "voter"))
 	if n := int(e.Spec.Observers.Replicas); n > 0 {
 		fmt.Fprintf(&b, ", %s", plural(n, "observer"))
 	}
-	fmt.Fprintf(&b, ", age %s\n\n", s.since(e.CreationTimestamp))
+	fmt.Fprintf(&b, ", age %s\n\n", s.age(e.CreationTimestamp))
 	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
 	kinds := []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionFaultTolerant}
 	for _, kind := range []string{v1alpha1.ConditionSecure, v1alpha1.ConditionBackedUp} {
@@ -254,25 +254,25 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 	}
 	for _, kind := range kinds {
 		c := conditionOf(e, kind)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", kind, c.Status, s.since(c.LastTransitionTime), c.Reason)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", kind, c.Status, s.age(c.LastTransitionTime), c.Reason)
 	}
 	_ = table.Flush() // a builder takes everything
 	activity, ready := e.Status.Activity, conditionOf(e, v1alpha1.ConditionReady)
 	if activity == "" || ready.Reason == notObserved {
 		activity = ready.Message
 	}
-	fmt.Fprintf(&b, "\n%s\n", s.wrapped(activity, ""))
+	fmt.Fprintf(&b, "\n%s\n", s.wrap(activity, ""))
 	if len(e.Status.Members) > 0 {
 		fmt.Fprintln(&b)
 		s.writeMembers(&b, e, pods, o)
 	}
 	for _, warning := range warningsOf(e) {
-		fmt.Fprintf(&b, "\n%s\n", s.wrapped("! "+warning, "  "))
+		fmt.Fprintf(&b, "\n%s\n", s.wrap("! "+warning, "  "))
 	}
-	if apierrors.IsForbidden(refused) {
-		fmt.Fprintf(&b, "\n%s\n", s.wrapped("Nodes and restarts are left out: you are not allowed to list Pods in the namespace "+e.Namespace+".", ""))
-	} else if refused != nil {
-		fmt.Fprintf(&b, "\n%s\n", s.wrapped("Nodes and restarts are left out: "+refused.Error(), ""))
+	if apierrors.IsForbidden(podsErr) {
+		fmt.Fprintf(&b, "\n%s\n", s.wrap("Nodes and restarts are left out: you are not allowed to list Pods in the namespace "+e.Namespace+".", ""))
+	} else if podsErr != nil {
+		fmt.Fprintf(&b, "\n%s\n", s.wrap("Nodes and restarts are left out: "+podsErr.Error(), ""))
 	}
 	if ready.Status != metav1.ConditionTrue && ready.Reason != notObserved {
 		fmt.Fprintf(&b, "\nWhat that means: kubectl zk why %s\n", e.Name)
@@ -313,9 +313,9 @@ func (s streams) writeMembers(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble,
 		}
 		node, age, restarts, ip := "-", "-", "-", "-"
 		if pod := pods[m.Pod]; pod != nil {
-			node, age, restarts, ip = dash(pod.Spec.NodeName), s.since(pod.CreationTimestamp), fmt.Sprint(restartsOf(pod)), dash(pod.Status.PodIP)
+			node, age, restarts, ip = orDash(pod.Spec.NodeName), s.age(pod.CreationTimestamp), fmt.Sprint(restartsOf(pod)), orDash(pod.Status.PodIP)
 		}
-		o.row(table, []string{m.Pod, dash(role), health, revision, node, age, restarts}, fmt.Sprint(m.ID), ip)
+		o.row(table, []string{m.Pod, orDash(role), health, revision, node, age, restarts}, fmt.Sprint(m.ID), ip)
 	}
 	_ = table.Flush() // a builder takes everything
 }
@@ -328,14 +328,14 @@ func restartsOf(pod *corev1.Pod) int32 {
 	return n
 }
 
-// wrapped breaks a text between words, so that no line is longer than the terminal. Every
+// wrap breaks a text between words, so that no line is longer than the terminal. Every
 // line after the first is indented.
-func (s streams) wrapped(text, indent string) string {
-	width := cmp.Or(s.width, standardWidth)
+func (s streams) wrap(text, indent string) string {
+	width := cmp.Or(s.width, defaultWidth)
 	var b strings.Builder
 	at := 0
 	for i, word := range strings.Fields(text) {
-		columns := len([]rune(colours.ReplaceAllString(word, "")))
+		columns := len([]rune(ansiEscape.ReplaceAllString(word, "")))
 		switch {
 		case i == 0:
 		case at+1+columns > width:
@@ -351,11 +351,11 @@ func (s streams) wrapped(text, indent string) string {
 	return b.String()
 }
 
-// hanging is a label with a text to its right, whose lines all begin in the same column.
-func (s streams) hanging(label, text string) string {
-	s.width = max(1, cmp.Or(s.width, standardWidth)-len(label))
-	return label + strings.ReplaceAll(s.wrapped(text, ""), "\n", "\n"+strings.Repeat(" ", len(label)))
+// hangingIndent is a label with a text to its right, whose lines all begin in the same column.
+func (s streams) hangingIndent(label, text string) string {
+	s.width = max(1, cmp.Or(s.width, defaultWidth)-len(label))
+	return label + strings.ReplaceAll(s.wrap(text, ""), "\n", "\n"+strings.Repeat(" ", len(label)))
 }
 
-// standardWidth is that of a terminal which does not say how wide it is, and of a pipe.
-const standardWidth = 80
+// defaultWidth is that of a terminal which does not say how wide it is, and of a pipe.
+const defaultWidth = 80

@@ -20,73 +20,73 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// restartedAt is the annotation by which "kubectl rollout restart" makes a Pod template a
+// restartedAtAnnotation is the annotation by which "kubectl rollout restart" makes a Pod template a
 // new one.
-const restartedAt = "kubectl.kubernetes.io/restartedAt"
+const restartedAtAnnotation = "kubectl.kubernetes.io/restartedAt"
 
-// change is one that a command makes of an ensemble.
+// mutate is one that a command makes of an ensemble.
 type change struct {
-	says   string // what the change is, in the words of the specification
-	done   bool   // it is so already
-	risk   string // what clients lose by it, "" when it asks for no second thought
-	undo   string // the command that takes it back, "" where there is none
-	change func(*v1alpha1.ZooKeeperEnsemble)
+	summary   string // what the change is, in the words of the specification
+	unchanged bool   // it is so already
+	warning   string // what clients lose by it, "" when it asks for no second thought
+	undo      string // the command that takes it back, "" where there is none
+	mutate    func(*v1alpha1.ZooKeeperEnsemble)
 }
 
-// steering is a command that changes one field of one ensemble.
-type steering struct {
+// operation is a command that changes one field of one ensemble.
+type operation struct {
 	use, short, long string
 	flags            func(*cobra.Command)
-	of               func(*v1alpha1.ZooKeeperEnsemble) (change, error)
+	prepare          func(*v1alpha1.ZooKeeperEnsemble) (change, error)
 }
 
-func newSteeringCommands(s streams, dial dial) []*cobra.Command {
+func newLifecycleCommands(s streams, connect connector) []*cobra.Command {
 	replicas := int32(0)
 	commands := make([]*cobra.Command, 0, 7)
-	for _, c := range []steering{
+	for _, c := range []operation{
 		{
 			use: "approve NAME", short: "Approve the revision that the canaries run",
-			long: "Approve the revision that the canaries run, so that all other members get it.",
-			of:   approve,
+			long:    "Approve the revision that the canaries run, so that all other members get it.",
+			prepare: approve,
 		},
 		{
 			use: "pause NAME", short: "Keep members from a newer revision",
-			long: "Keep members from a newer revision, also in the middle of a roll. Members that are down are still repaired.",
-			of:   func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return paused(e, true), nil },
+			long:    "Keep members from a newer revision, also in the middle of a roll. Members that are down are still repaired.",
+			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(e, true), nil },
 		},
 		{
 			use: "resume NAME", short: "Let members have the newest revision again",
-			long: "Let members have the newest revision again, after a pause.",
-			of:   func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return paused(e, false), nil },
+			long:    "Let members have the newest revision again, after a pause.",
+			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(e, false), nil },
 		},
 		{
 			use: "stop NAME", short: "End all members, and keep their volumes",
-			long: "End all members of an ensemble. Its volumes and records stay, and start brings the same members back.",
-			of:   stop,
+			long:    "End all members of an ensemble. Its volumes and records stay, and start brings the same members back.",
+			prepare: stop,
 		},
 		{
 			use: "start NAME", short: "Start the members of an ensemble that was stopped",
-			long: "Start the members of an ensemble that was stopped, on the volumes that they had.",
-			of:   start,
+			long:    "Start the members of an ensemble that was stopped, on the volumes that they had.",
+			prepare: start,
 		},
 		{
 			use: "restart NAME", short: "Restart all members, one at a time and the leader last",
-			long: "Restart all members, one at a time and the leader last. They get the agent of the operator that is installed now.",
-			of:   restart,
+			long:    "Restart all members, one at a time and the leader last. They get the agent of the operator that is installed now.",
+			prepare: restart,
 		},
 		{
 			use: "scale NAME --replicas=N", short: "Change the number of voters",
-			long:  "Change the number of voters. New ones vote once all of them follow in sync; those that leave keep their volumes, unless the ensemble says otherwise.",
-			flags: func(c *cobra.Command) { c.Flags().Int32Var(&replicas, "replicas", 0, "number of voters; an odd one") },
-			of:    func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return scale(e, replicas) },
+			long:    "Change the number of voters. New ones vote once all of them follow in sync; those that leave keep their volumes, unless the ensemble says otherwise.",
+			flags:   func(c *cobra.Command) { c.Flags().Int32Var(&replicas, "replicas", 0, "number of voters; an odd one") },
+			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return scale(e, replicas) },
 		},
 	} {
-		commands = append(commands, newSteeringCommand(s, dial, c))
+		commands = append(commands, newLifecycleCommand(s, connect, c))
 	}
 	return commands
 }
 
-func newSteeringCommand(s streams, dial dial, c steering) *cobra.Command {
+func newLifecycleCommand(s streams, connect connector, c operation) *cobra.Command {
 	var yes bool
 	dryRun := "none"
 	command := &cobra.Command{
@@ -98,49 +98,49 @@ func newSteeringCommand(s streams, dial dial, c steering) *cobra.Command {
 	if c.flags != nil {
 		c.flags(command)
 	}
-	return onCluster(command, dial, func(ctx context.Context, on *cluster, arguments []string) error {
+	return withCluster(command, connect, func(ctx context.Context, target *cluster, arguments []string) error {
 		if dryRun != "none" && dryRun != "client" && dryRun != "server" {
 			return fmt.Errorf("--dry-run=%s: write none, client or server", dryRun)
 		}
-		e, err := on.ensemble(ctx, arguments[0])
+		e, err := target.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
-		change, err := c.of(e)
+		change, err := c.prepare(e)
 		if err != nil {
 			return err
 		}
-		return s.make(ctx, on, e, change, dryRun, yes)
+		return s.applyChange(ctx, target, e, change, dryRun, yes)
 	})
 }
 
-// make makes a change, if it is one and a person agrees, and says how it is taken back.
-func (s streams) make(ctx context.Context, on *cluster, e *v1alpha1.ZooKeeperEnsemble, c change, dryRun string, yes bool) error {
-	if c.done {
-		fmt.Fprintf(s.out, "%s/%s: %s\n", e.Namespace, e.Name, c.says)
+// applyChange makes a change, if it is one and a person agrees, and says how it is taken back.
+func (s streams) applyChange(ctx context.Context, target *cluster, e *v1alpha1.ZooKeeperEnsemble, c change, dryRun string, yes bool) error {
+	if c.unchanged {
+		fmt.Fprintf(s.out, "%s/%s: %s\n", e.Namespace, e.Name, c.summary)
 		return nil
 	}
-	if dryRun == "none" && c.risk != "" && !yes {
-		if err := s.ask(c.risk); err != nil {
+	if dryRun == "none" && c.warning != "" && !yes {
+		if err := s.confirm(c.warning); err != nil {
 			return err
 		}
 	}
 	if dryRun != "client" {
-		if err := on.change(ctx, e, c.change, dryRun == "server"); err != nil {
+		if err := target.patchEnsemble(ctx, e, c.mutate, dryRun == "server"); err != nil {
 			return err
 		}
 	}
 	note := map[string]string{"client": " (dry run)", "server": " (server dry run)"}[dryRun]
-	fmt.Fprintf(s.out, "%s/%s: %s%s\n", e.Namespace, e.Name, c.says, note)
+	fmt.Fprintf(s.out, "%s/%s: %s%s\n", e.Namespace, e.Name, c.summary, note)
 	if c.undo != "" && dryRun == "none" {
 		fmt.Fprintf(s.out, "To take it back: kubectl zk %s\n", c.undo)
 	}
 	return nil
 }
 
-// change changes an ensemble, unless somebody else has changed its specification since it
+// patchEnsemble changes an ensemble, unless somebody else has changed its specification since it
 // was read.
-func (c *cluster) change(ctx context.Context, decided *v1alpha1.ZooKeeperEnsemble, change func(*v1alpha1.ZooKeeperEnsemble), dryRun bool) error {
+func (c *cluster) patchEnsemble(ctx context.Context, original *v1alpha1.ZooKeeperEnsemble, mutate func(*v1alpha1.ZooKeeperEnsemble), dryRun bool) error {
 	options := []client.PatchOption{client.FieldOwner(fieldOwner)}
 	if dryRun {
 		options = append(options, client.DryRunAll)
@@ -148,24 +148,24 @@ func (c *cluster) change(ctx context.Context, decided *v1alpha1.ZooKeeperEnsembl
 	// The status changes all the time, and with it the version of the object.
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		e := &v1alpha1.ZooKeeperEnsemble{}
-		if err := c.Get(ctx, client.ObjectKeyFromObject(decided), e); err != nil {
+		if err := c.Get(ctx, client.ObjectKeyFromObject(original), e); err != nil {
 			return err
 		}
-		if e.UID != decided.UID || e.Generation != decided.Generation {
+		if e.UID != original.UID || e.Generation != original.Generation {
 			return fmt.Errorf("%s/%s was changed by somebody else meanwhile, and nothing was done; look at it and try again", e.Namespace, e.Name)
 		}
 		before := e.DeepCopy()
-		change(e)
+		mutate(e)
 		return c.Patch(ctx, e, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), options...)
 	})
 }
 
-// ask asks a person whether to go on. Where nobody can answer, nothing is done.
-func (s streams) ask(risk string) error {
-	if in, ok := s.in.(*os.File); !s.asks && (!ok || !term.IsTerminal(int(in.Fd()))) {
-		return fmt.Errorf("%s Add --yes to do it without being asked", risk)
+// confirm asks a person whether to go on. Where nobody can answer, nothing is done.
+func (s streams) confirm(warning string) error {
+	if in, ok := s.in.(*os.File); !s.interactive && (!ok || !term.IsTerminal(int(in.Fd()))) {
+		return fmt.Errorf("%s Add --yes to do it without being asked", warning)
 	}
-	fmt.Fprintf(s.err, "%s Go on? [y/N] ", risk)
+	fmt.Fprintf(s.err, "%s Go on? [y/N] ", warning)
 	answer, err := bufio.NewReader(s.in).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
@@ -183,38 +183,38 @@ func approve(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 	}
 	revision := e.Status.UpdateRevision
 	return change{
-		says: "approved revision " + revision,
-		change: func(e *v1alpha1.ZooKeeperEnsemble) {
+		summary: "approved revision " + revision,
+		mutate: func(e *v1alpha1.ZooKeeperEnsemble) {
 			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationApprove, revision)
 		},
 	}, nil
 }
 
-// edited is the change of one field.
-func edited[T comparable](field string, was, is T, with func(*v1alpha1.ZooKeeperEnsemble)) change {
-	if was == is {
-		return change{says: fmt.Sprintf("%s is %v already", field, is), done: true}
+// setField is the change of one field.
+func setField[T comparable](field string, from, to T, mutate func(*v1alpha1.ZooKeeperEnsemble)) change {
+	if from == to {
+		return change{summary: fmt.Sprintf("%s is %v already", field, to), unchanged: true}
 	}
-	return change{says: fmt.Sprintf("%s: %v → %v", field, was, is), change: with}
+	return change{summary: fmt.Sprintf("%s: %v → %v", field, from, to), mutate: mutate}
 }
 
-func paused(e *v1alpha1.ZooKeeperEnsemble, is bool) change {
-	c := edited("spec.update.paused", e.Spec.Update.Paused, is, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = is })
+func setPaused(e *v1alpha1.ZooKeeperEnsemble, is bool) change {
+	c := setField("spec.update.paused", e.Spec.Update.Paused, is, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = is })
 	switch {
-	case c.done:
+	case c.unchanged:
 	case is:
 		c.undo = "resume " + e.Name
 	default:
 		c.undo = "pause " + e.Name
 		if conditionOf(e, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonUpdatePaused {
-			c.risk = outage(e)
+			c.warning = outageWarning(e)
 		}
 	}
 	return c
 }
 
-// outage is what a roll costs where no quorum is left while a member restarts, "" elsewhere.
-func outage(e *v1alpha1.ZooKeeperEnsemble) string {
+// outageWarning is what a roll costs where no quorum is left while a member restarts, "" elsewhere.
+func outageWarning(e *v1alpha1.ZooKeeperEnsemble) string {
 	if e.Spec.Replicas >= 3 || e.Spec.Mode == v1alpha1.ModeStop {
 		return ""
 	}
@@ -222,9 +222,9 @@ func outage(e *v1alpha1.ZooKeeperEnsemble) string {
 }
 
 func stop(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
-	c := mode(e, v1alpha1.ModeStop)
-	if !c.done {
-		c.risk = fmt.Sprintf("This ends all members of %s/%s, and cuts off its clients.", e.Namespace, e.Name)
+	c := setMode(e, v1alpha1.ModeStop)
+	if !c.unchanged {
+		c.warning = fmt.Sprintf("This ends all members of %s/%s, and cuts off its clients.", e.Namespace, e.Name)
 	}
 	if modeOf(e) == v1alpha1.ModeRun {
 		c.undo = "start " + e.Name
@@ -237,8 +237,8 @@ func start(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 		return change{}, fmt.Errorf("%s/%s is not stopped but paused by somebody, who may work on it. To have the operator go on: "+
 			`kubectl patch zke %s --type merge -p '{"spec":{"mode":"Run"}}'`, e.Namespace, e.Name, e.Name)
 	}
-	c := mode(e, v1alpha1.ModeRun)
-	if !c.done {
+	c := setMode(e, v1alpha1.ModeRun)
+	if !c.unchanged {
 		c.undo = "stop " + e.Name
 	}
 	return c, nil
@@ -248,48 +248,48 @@ func modeOf(e *v1alpha1.ZooKeeperEnsemble) v1alpha1.Mode {
 	return cmp.Or(e.Spec.Mode, v1alpha1.ModeRun)
 }
 
-func mode(e *v1alpha1.ZooKeeperEnsemble, to v1alpha1.Mode) change {
-	return edited("spec.mode", modeOf(e), to, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = to })
+func setMode(e *v1alpha1.ZooKeeperEnsemble, to v1alpha1.Mode) change {
+	return setField("spec.mode", modeOf(e), to, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = to })
 }
 
 func restart(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
-	says := "all members are restarted, one by one; watch: kubectl get zke -w"
+	summary := "all members are restarted, one by one; watch: kubectl get zke -w"
 	switch canary := e.Spec.Update.Canary; {
 	case modeOf(e) == v1alpha1.ModeStop:
 		return change{}, fmt.Errorf("%s/%s is stopped: no member runs", e.Namespace, e.Name)
 	case modeOf(e) == v1alpha1.ModePause:
-		says = "all members are restarted once spec.mode is Run"
+		summary = "all members are restarted once spec.mode is Run"
 	case e.Spec.Update.Paused:
-		says = "all members are restarted once that is allowed: kubectl zk resume " + e.Name
+		summary = "all members are restarted once that is allowed: kubectl zk resume " + e.Name
 	case canary > 0:
-		says = fmt.Sprintf("%s restarted, and the others once you approve: kubectl zk approve %s", are(int(canary), "member"), e.Name)
+		summary = fmt.Sprintf("%s restarted, and the others once you approve: kubectl zk approve %s", pluralWithVerb(int(canary), "member"), e.Name)
 	}
-	return change{says: says, risk: outage(e), change: func(e *v1alpha1.ZooKeeperEnsemble) {
+	return change{summary: summary, warning: outageWarning(e), mutate: func(e *v1alpha1.ZooKeeperEnsemble) {
 		if e.Spec.Pod.Annotations == nil {
 			e.Spec.Pod.Annotations = map[string]string{}
 		}
-		e.Spec.Pod.Annotations[restartedAt] = time.Now().UTC().Format(time.RFC3339)
+		e.Spec.Pod.Annotations[restartedAtAnnotation] = time.Now().UTC().Format(time.RFC3339)
 	}}, nil
 }
 
-func are(n int, what string) string {
+func pluralWithVerb(n int, noun string) string {
 	if n == 1 {
-		return "1 " + what + " is"
+		return "1 " + noun + " is"
 	}
-	return plural(n, what) + " are"
+	return plural(n, noun) + " are"
 }
 
 func scale(e *v1alpha1.ZooKeeperEnsemble, to int32) (change, error) {
 	if to < 1 || to > v1alpha1.MaxReplicas {
 		return change{}, fmt.Errorf("--replicas must be from 1 to %d; an ensemble is stopped with kubectl zk stop", v1alpha1.MaxReplicas)
 	}
-	was := e.Spec.Replicas
-	c := edited("spec.replicas", was, to, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas = to })
-	if !c.done {
-		c.undo = fmt.Sprintf("scale %s --replicas=%d", e.Name, was)
+	from := e.Spec.Replicas
+	c := setField("spec.replicas", from, to, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas = to })
+	if !c.unchanged {
+		c.undo = fmt.Sprintf("scale %s --replicas=%d", e.Name, from)
 	}
-	if to < was {
-		c.risk = fmt.Sprintf("This takes %d of %d voters out of %s/%s.", was-to, was, e.Namespace, e.Name)
+	if to < from {
+		c.warning = fmt.Sprintf("This takes %d of %d voters out of %s/%s.", from-to, from, e.Namespace, e.Name)
 	}
 	return c, nil
 }

@@ -49,60 +49,60 @@ func (r report) writeText(s streams) error {
 	return err
 }
 
-// fitted wraps a line at a terminal. For a program that reads a pipe it stays one line.
-func (s streams) fitted(line string) string {
+// wrapAtTerminal wraps a line at a terminal. For a program that reads a pipe it stays one line.
+func (s streams) wrapAtTerminal(line string) string {
 	if s.width == 0 {
 		return line
 	}
-	return unglued(s.wrapped(glued(line), "  "))
+	return restoreSpaces(s.wrap(protectQuotedSpaces(line), "  "))
 }
 
 // quotedValue is what %q writes.
 var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// glued makes one word of each quoted value, whose blanks may be what a finding is about.
-func glued(text string) string {
+// protectQuotedSpaces makes one word of each quoted value, whose blanks may be what a finding is about.
+func protectQuotedSpaces(text string) string {
 	return quotedValue.ReplaceAllStringFunc(text, strings.NewReplacer(" ", "\x00").Replace)
 }
 
-func unglued(text string) string { return strings.ReplaceAll(text, "\x00", " ") }
+func restoreSpaces(text string) string { return strings.ReplaceAll(text, "\x00", " ") }
 
 func (r report) writeFinding(b *strings.Builder, s streams, finding reportFinding) {
 	p := painter(s.colour)
-	place := finding.Path
+	location := finding.Path
 	if finding.Line > 0 {
-		place = fmt.Sprintf("%s:%d", finding.Path, finding.Line)
+		location = fmt.Sprintf("%s:%d", finding.Path, finding.Line)
 	}
 	style := map[lint.Severity]string{lint.Error: red, lint.Warning: yellow, lint.Hint: blue}[finding.Severity]
 	key := ""
 	if finding.Key != "" {
 		key = p.paint(bold, finding.Key) + ": "
 	}
-	headline := fmt.Sprintf("%s: %s: %s%s [%s]", p.paint(bold, place), p.paint(style, string(finding.Severity)), key, finding.Message, finding.Rule)
-	fmt.Fprintln(b, s.fitted(headline))
+	headline := fmt.Sprintf("%s: %s: %s%s [%s]", p.paint(bold, location), p.paint(style, string(finding.Severity)), key, finding.Message, finding.Rule)
+	fmt.Fprintln(b, s.wrapAtTerminal(headline))
 	if line := r.sourceLine(finding); line != "" {
-		fmt.Fprintln(b, belowHeadline+line)
+		fmt.Fprintln(b, findingIndent+line)
 	}
 	if finding.Fix != "" {
-		fmt.Fprintln(b, s.fix(finding.Fix))
+		fmt.Fprintln(b, s.formatFix(finding.Fix))
 	}
 }
 
-// belowHeadline indents what belongs to a finding.
-const belowHeadline = "    "
+// findingIndent indents what belongs to a finding.
+const findingIndent = "    "
 
-// fix is the line that tells how to mend a finding, wrapped at a terminal.
-func (s streams) fix(advice string) string {
+// formatFix is the line that tells how to mend a finding, wrapped at a terminal.
+func (s streams) formatFix(advice string) string {
 	line := painter(s.colour).paint(green, "fix:") + " " + advice
 	if s.width == 0 {
-		return belowHeadline + line
+		return findingIndent + line
 	}
-	return unglued(s.hanging(belowHeadline, glued(line)))
+	return restoreSpaces(s.hangingIndent(findingIndent, protectQuotedSpaces(line)))
 }
 
 // sourceLine returns the line that a finding is about, unless it holds a secret.
 func (r report) sourceLine(finding reportFinding) string {
-	if holdsSecret(finding.Finding) {
+	if containsSecret(finding.Finding) {
 		return ""
 	}
 	lines := r.sources[finding.File].lines
@@ -112,8 +112,8 @@ func (r report) sourceLine(finding reportFinding) string {
 	return strings.TrimSpace(lines[finding.Line-1])
 }
 
-// holdsSecret reports whether the line of a finding may hold a secret.
-func holdsSecret(finding lint.Finding) bool {
+// containsSecret reports whether the line of a finding may hold a secret.
+func containsSecret(finding lint.Finding) bool {
 	return catalogue.IsSecret(strings.TrimSuffix(strings.TrimPrefix(finding.Key, "spec.config["), "]"))
 }
 
@@ -125,5 +125,5 @@ func printable(text string) string {
 	return text
 }
 
-// colours matches what [painter.paint] adds, which takes no column.
-var colours = regexp.MustCompile("\x1b\\[[0-9;]*m")
+// ansiEscape matches what [painter.paint] adds, which takes no column.
+var ansiEscape = regexp.MustCompile("\x1b\\[[0-9;]*m")

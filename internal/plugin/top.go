@@ -17,8 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-func newTopCommand(s streams, dial dial) *cobra.Command {
-	watches, interval := false, 2*time.Second
+func newTopCommand(s streams, connect connector) *cobra.Command {
+	watch, interval := false, 2*time.Second
 	command := &cobra.Command{
 		Use:   "top NAME",
 		Short: "Show what the members do at this moment",
@@ -28,53 +28,53 @@ func newTopCommand(s streams, dial dial) *cobra.Command {
 		Example: "  kubectl zk top zk\n  kubectl zk top zk --watch --interval=10s",
 		Args:    cobra.ExactArgs(1),
 	}
-	command.Flags().BoolVarP(&watches, "watch", "w", false, "go on, until you press Ctrl-C")
+	command.Flags().BoolVarP(&watch, "watch", "w", false, "go on, until you press Ctrl-C")
 	command.Flags().DurationVar(&interval, "interval", interval, "the time that rates are taken over")
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
 		if interval <= 0 {
 			return fmt.Errorf("--interval=%s: write a time above zero, such as 2s", interval)
 		}
-		before, err := s.lookAtLoad(ctx, c, arguments[0])
+		before, err := s.sampleLoad(ctx, c, arguments[0])
 		if err != nil {
 			return err
 		}
-		if err := pause(ctx, interval); err != nil {
+		if err := sleep(ctx, interval); err != nil {
 			return err
 		}
 		show := func(s streams) error {
-			now, err := s.lookAtLoad(ctx, c, arguments[0])
+			now, err := s.sampleLoad(ctx, c, arguments[0])
 			if err != nil {
 				return err
 			}
 			defer func() { before = now }()
 			return s.writeLoad(before, now)
 		}
-		if watches {
+		if watch {
 			return s.watch(ctx, interval, show)
 		}
 		return show(s)
 	})
 }
 
-// load is what the members of an ensemble measured at a time.
-type load struct {
+// loadSample is what the members of an ensemble measured at a time.
+type loadSample struct {
 	ensemble *v1alpha1.ZooKeeperEnsemble
 	at       time.Time
-	members  []reply[measures]
+	members  []reply[memberMetrics]
 }
 
-func (s streams) lookAtLoad(ctx context.Context, c *cluster, name string) (*load, error) {
-	e, err := c.running(ctx, name)
+func (s streams) sampleLoad(ctx context.Context, c *cluster, name string) (*loadSample, error) {
+	e, err := c.getEnsembleWithMembers(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	return &load{e, s.now(), askMembers(ctx, c, e, v1alpha1.MetricsPort, scrape)}, nil
+	return &loadSample{e, s.now(), queryMembers(ctx, c, e, v1alpha1.MetricsPort, scrape)}, nil
 }
 
-// measures are the metrics of a member by their names, see docs/reference/metrics.md.
-type measures map[string]*dto.MetricFamily
+// memberMetrics are the metrics of a member by their names, see docs/reference/metrics.md.
+type memberMetrics map[string]*dto.MetricFamily
 
-func scrape(ctx context.Context, addr string) (measures, error) {
+func scrape(ctx context.Context, addr string) (memberMetrics, error) {
 	text, err := metricsText(ctx, addr)
 	if err != nil {
 		return nil, err
@@ -83,37 +83,37 @@ func scrape(ctx context.Context, addr string) (measures, error) {
 	return parser.TextToMetricFamilies(strings.NewReader(text))
 }
 
-// mostBytes bounds what a member tells Prometheus. One that is well has a few kilobytes.
-const mostBytes = 4 << 20
+// maxResponseBytes bounds what a member tells Prometheus. One that is well has a few kilobytes.
+const maxResponseBytes = 4 << 20
 
-// direct asks a member, and never whoever it sends this program to.
-var direct = http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+// httpClient asks a member, and never whoever it sends this program to.
+var httpClient = http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 
 // metricsText is what a member tells Prometheus.
 func metricsText(ctx context.Context, addr string) (string, error) {
-	return textAt(ctx, "http://"+addr+"/metrics")
+	return httpGet(ctx, "http://"+addr+"/metrics")
 }
 
-// textAt is what a Pod answers at a forwarded port.
-func textAt(ctx context.Context, url string) (string, error) {
+// httpGet is what a Pod answers at a forwarded port.
+func httpGet(ctx context.Context, url string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
 		return "", err
 	}
-	response, err := direct.Do(request)
+	response, err := httpClient.Do(request)
 	if err != nil {
-		return "", errSilent
+		return "", errNoResponse
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
 		return "", fmt.Errorf("it answers %s", printable(response.Status))
 	}
-	text, err := io.ReadAll(io.LimitReader(response.Body, mostBytes))
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	return string(text), err
 }
 
 // number is the value of a metric that has no labels, 0 where it is not there.
-func (m measures) number(name string) float64 {
+func (m memberMetrics) number(name string) float64 {
 	for _, metric := range m[name].GetMetric() {
 		return metric.GetGauge().GetValue() + metric.GetCounter().GetValue()
 	}
@@ -129,7 +129,7 @@ func labelOf(metric *dto.Metric) string {
 }
 
 // state is what the member does.
-func (m measures) state() string {
+func (m memberMetrics) state() string {
 	for _, metric := range m["zookeeper_member_state"].GetMetric() {
 		if metric.GetGauge().GetValue() == 1 {
 			return printable(labelOf(metric))
@@ -138,8 +138,8 @@ func (m measures) state() string {
 	return ""
 }
 
-// fullness is the part of the fullest volume that is in use.
-func (m measures) fullness() (fullest float64) {
+// diskUsage is the part of the fullest volume that is in use.
+func (m memberMetrics) diskUsage() (fullest float64) {
 	available := map[string]float64{}
 	for _, metric := range m["zookeeper_member_volume_available_bytes"].GetMetric() {
 		available[labelOf(metric)] = metric.GetGauge().GetValue()
@@ -152,70 +152,70 @@ func (m measures) fullness() (fullest float64) {
 	return fullest
 }
 
-// since is how often something was done since an earlier look, and how long that took in
+// delta is how often something was done since an earlier look, and how long that took in
 // all. A server that was restarted meanwhile counts from its start, and nothing is known of
 // one that gave no answer then.
-func (m measures) since(before measures, name string) (times float64, took time.Duration) {
+func (m memberMetrics) delta(before memberMetrics, name string) (count float64, total time.Duration) {
 	if before[name] == nil {
 		return 0, 0
 	}
-	of := func(m measures) (float64, float64) {
+	of := func(m memberMetrics) (float64, float64) {
 		for _, metric := range m[name].GetMetric() {
 			return float64(metric.GetSummary().GetSampleCount()), metric.GetSummary().GetSampleSum()
 		}
 		return 0, 0
 	}
-	times, seconds := of(m)
-	if earlier, earlierSeconds := of(before); earlier <= times {
-		times, seconds = times-earlier, seconds-earlierSeconds
+	count, seconds := of(m)
+	if earlier, earlierSeconds := of(before); earlier <= count {
+		count, seconds = count-earlier, seconds-earlierSeconds
 	}
-	return times, time.Duration(seconds * float64(time.Second))
+	return count, time.Duration(seconds * float64(time.Second))
 }
 
-func (s streams) writeLoad(before, now *load) error {
+func (s streams) writeLoad(before, now *loadSample) error {
 	interval := now.at.Sub(before.at).Seconds()
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s   %s\n\n", painter(s.colour).paint(bold, now.ensemble.Namespace+"/"+now.ensemble.Name), now.summary())
 	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "MEMBER\tSTATE\tREAD/S\tTAKES\tWRITE/S\tTAKES\tFSYNC\tQUEUE\tCONNS\tDISK")
-	earlier := map[string]measures{}
+	earlier := map[string]memberMetrics{}
 	for _, r := range before.members {
-		earlier[r.pod] = r.answer
+		earlier[r.pod] = r.value
 	}
 	for _, r := range now.members {
-		was, m := earlier[r.pod], r.answer
+		was, m := earlier[r.pod], r.value
 		switch {
 		case r.err != nil:
 			fmt.Fprintf(table, "%s\t-\n", r.pod)
 			continue
 		case m["zookeeper_server_connections"] == nil: // it is part of no quorum
-			fmt.Fprintf(table, "%s\t%s\t-\t-\t-\t-\t-\t-\t-\t%.0f%%\n", r.pod, m.state(), 100*m.fullness())
+			fmt.Fprintf(table, "%s\t%s\t-\t-\t-\t-\t-\t-\t-\t%.0f%%\n", r.pod, m.state(), 100*m.diskUsage())
 			continue
 		}
 		fmt.Fprintf(table, "%s\t%s", r.pod, m.state())
 		for _, kind := range []string{"read", "write"} {
 			name := "zookeeper_server_" + kind + "_duration_seconds"
-			times, took := m.since(was, name)
+			count, total := m.delta(was, name)
 			rate := "-"
 			if was[name] != nil {
-				rate = fmt.Sprintf("%.0f", times/interval)
+				rate = fmt.Sprintf("%.0f", count/interval)
 			}
-			fmt.Fprintf(table, "\t%s\t%s", rate, mean(times, took))
+			fmt.Fprintf(table, "\t%s\t%s", rate, formatMean(count, total))
 		}
-		fmt.Fprintf(table, "\t%s\t%.0f\t%.0f\t%.0f%%\n", mean(m.since(was, "zookeeper_server_fsync_duration_seconds")),
-			m.number("zookeeper_server_outstanding_requests"), m.number("zookeeper_server_connections"), 100*m.fullness())
+		fmt.Fprintf(table, "\t%s\t%.0f\t%.0f\t%.0f%%\n", formatMean(m.delta(was, "zookeeper_server_fsync_duration_seconds")),
+			m.number("zookeeper_server_outstanding_requests"), m.number("zookeeper_server_connections"), 100*m.diskUsage())
 	}
 	_ = table.Flush() // a builder takes everything
 	if _, err := fmt.Fprint(s.out, b.String()); err != nil {
 		return err
 	}
-	return tellSilent(s, now.members)
+	return reportFailedMembers(s, now.members)
 }
 
 // summary is what the leader knows of the whole ensemble.
-func (l *load) summary() string {
+func (l *loadSample) summary() string {
 	for _, r := range l.members {
-		if m := r.answer; m["zookeeper_server_synced_followers"] != nil {
+		if m := r.value; m["zookeeper_server_synced_followers"] != nil {
 			return fmt.Sprintf("%.0f znodes of %s, %.0f sessions, %.0f followers in sync", m.number("zookeeper_server_znodes"),
 				byteSize(int64(m.number("zookeeper_server_data_bytes"))), m.number("zookeeper_server_sessions"), m.number("zookeeper_server_synced_followers"))
 		}
@@ -223,12 +223,12 @@ func (l *load) summary() string {
 	return "no member leads"
 }
 
-// mean is how long one of some things took, "-" where there was none.
-func mean(times float64, took time.Duration) string {
-	if times == 0 {
+// formatMean is how long one of some things took, "-" where there was none.
+func formatMean(count float64, total time.Duration) string {
+	if count == 0 {
 		return "-"
 	}
-	one := time.Duration(float64(took) / times)
+	one := time.Duration(float64(total) / count)
 	switch {
 	case one < 10*time.Millisecond:
 		return one.Round(100 * time.Microsecond).String()

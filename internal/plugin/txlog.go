@@ -77,7 +77,7 @@ func (o txlogOptions) run(arguments []string, s streams) error {
 
 // txlogSource is a folder of files, or one file of it.
 type txlogSource struct {
-	folder string
+	dir string
 	fs.FS
 	file *zkfiles.File // nil for all
 }
@@ -89,21 +89,21 @@ func newTxlogSource(argument string) (txlogSource, error) {
 	}
 	if info.IsDir() {
 		folder := argument
-		if inner := filepath.Join(folder, "version-2"); isFolder(inner) {
+		if inner := filepath.Join(folder, "version-2"); isDir(inner) {
 			folder = inner
 		}
-		return txlogSource{folder: folder, FS: os.DirFS(folder)}, nil
+		return txlogSource{dir: folder, FS: os.DirFS(folder)}, nil
 	}
 	folder, base := filepath.Split(argument)
-	name, ours := zkfiles.ParseName(base)
-	if !ours {
+	name, valid := zkfiles.ParseName(base)
+	if !valid {
 		return txlogSource{}, fmt.Errorf("%s is not named like log.500000007 or snapshot.500000007: give it back the name that it had", argument)
 	}
 	folder = filepath.Clean(folder)
-	return txlogSource{folder: folder, FS: os.DirFS(folder), file: &zkfiles.File{Name: name, Size: info.Size()}}, nil
+	return txlogSource{dir: folder, FS: os.DirFS(folder), file: &zkfiles.File{Name: name, Size: info.Size()}}, nil
 }
 
-func isFolder(path string) bool {
+func isDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }
@@ -154,7 +154,7 @@ func (o txlogOptions) list(sources []txlogSource, s streams) error {
 
 // listLogs writes transactions and reports whether the logs are whole.
 func (o txlogOptions) listLogs(source txlogSource, logs []zkfiles.File, after, upto zkfiles.Zxid, s streams) (bool, error) {
-	whole := true
+	intact := true
 	var last zkfiles.Zxid
 	for txn, err := range zkfiles.Transactions(source, logs) {
 		var changes []zkfiles.Change
@@ -162,14 +162,14 @@ func (o txlogOptions) listLogs(source txlogSource, logs []zkfiles.File, after, u
 			changes, _, err = txn.Changes()
 		}
 		if err != nil {
-			return false, s.writeProblem(source.folder, err)
+			return false, s.writeProblem(source.dir, err)
 		}
 		if txn.Zxid > upto {
-			return whole, nil
+			return intact, nil
 		}
 		if last > 0 && !last.IsFollowedBy(txn.Zxid) {
-			fmt.Fprintf(s.err, "%s: warning: transactions are missing between %s and %s\n", filepath.Join(source.folder, txn.File), last, txn.Zxid)
-			whole = false
+			fmt.Fprintf(s.err, "%s: warning: transactions are missing between %s and %s\n", filepath.Join(source.dir, txn.File), last, txn.Zxid)
+			intact = false
 		}
 		last = txn.Zxid
 		if txn.Zxid <= after {
@@ -184,7 +184,7 @@ func (o txlogOptions) listLogs(source txlogSource, logs []zkfiles.File, after, u
 			}
 		}
 	}
-	return whole, nil
+	return intact, nil
 }
 
 // txlogLine is one operation of a transaction, in the form of the JSON output.
@@ -269,8 +269,8 @@ func (l *txlogLine) details() string {
 			parts = append(parts, fmt.Sprintf(format, arguments...))
 		}
 	}
-	add(l.Version != nil, "version %d", value(l.Version))
-	add(l.Bytes != nil, "%s", plural(value(l.Bytes), "byte"))
+	add(l.Version != nil, "version %d", valueOrZero(l.Version))
+	add(l.Bytes != nil, "%s", plural(valueOrZero(l.Bytes), "byte"))
 	add(l.Ephemeral, "ephemeral")
 	add(l.TTL > 0, "TTL %s", time.Duration(l.TTL)*time.Millisecond)
 	add(l.Timeout > 0, "timeout %s", time.Duration(l.Timeout)*time.Millisecond)
@@ -287,7 +287,7 @@ func (l *txlogLine) details() string {
 	}
 }
 
-func value[T any](pointer *T) T {
+func valueOrZero[T any](pointer *T) T {
 	if pointer == nil {
 		return *new(T)
 	}
@@ -317,12 +317,12 @@ func (s streams) writeProblem(folder string, err error) error {
 	s = s.stderr()
 	p := painter(s.colour)
 	headline := fmt.Sprintf("%s: %s: offset %d: %s", p.paint(bold, filepath.Join(folder, problem.File)), p.paint(red, "error"), problem.Offset, problem.Detail)
-	_, err = fmt.Fprintf(s.out, "%s\n%s\n", s.fitted(headline), s.fix(problem.Fix))
+	_, err = fmt.Fprintf(s.out, "%s\n%s\n", s.wrapAtTerminal(headline), s.formatFix(problem.Fix))
 	return err
 }
 
-// folders returns the folders of the snapshots and of the logs.
-func folders(sources []txlogSource, flag string) (data, logs txlogSource, err error) {
+// splitSources returns the folders of the snapshots and of the logs.
+func splitSources(sources []txlogSource, flag string) (data, logs txlogSource, err error) {
 	data, logs = sources[0], sources[len(sources)-1]
 	if len(sources) > 2 || data.file != nil || logs.file != nil {
 		return data, logs, fmt.Errorf("%s takes one folder, or that of the snapshots and that of the logs", flag)
@@ -342,16 +342,16 @@ func (o txlogOptions) checkFiles(sources []txlogSource, s streams) error {
 		check.Files = append(check.Files, checked)
 	} else {
 		var err error
-		if data, logs, err = folders(sources, "--check"); err != nil {
+		if data, logs, err = splitSources(sources, "--check"); err != nil {
 			return err
 		}
 		if check, err = zkfiles.CheckFolder(data, logs); err != nil {
 			return err
 		}
 	}
-	wrong := len(check.Problems) > 0
+	corrupt := len(check.Problems) > 0
 	for _, checked := range check.Files {
-		wrong = wrong || checked.Problem != nil
+		corrupt = corrupt || checked.Problem != nil
 		if err := o.writeChecked(checked, s); err != nil {
 			return err
 		}
@@ -360,23 +360,23 @@ func (o txlogOptions) checkFiles(sources []txlogSource, s streams) error {
 		check.Problems = append(check.Problems, checked.Problem)
 	}
 	for _, problem := range check.Problems {
-		if err := s.writeProblem(folderOf(data, logs, problem), problem); err != nil {
+		if err := s.writeProblem(dirOf(data, logs, problem), problem); err != nil {
 			return err
 		}
 	}
-	if wrong {
+	if corrupt {
 		return errFindings
 	}
 	return nil
 }
 
-// folderOf returns the folder of the file that a problem is about.
-func folderOf(data, logs txlogSource, err error) string {
+// dirOf returns the folder of the file that a problem is about.
+func dirOf(data, logs txlogSource, err error) string {
 	var problem *zkfiles.Error
 	if errors.As(err, &problem) && strings.HasPrefix(problem.File, string(zkfiles.Log)+".") {
-		return logs.folder
+		return logs.dir
 	}
-	return data.folder
+	return data.dir
 }
 
 // checkedLine is a file, in the form of the JSON output.
@@ -409,7 +409,7 @@ func (o txlogOptions) writeChecked(checked zkfiles.Checked, s streams) error {
 	if !line.OK {
 		text += ", then damaged"
 	}
-	_, err := fmt.Fprintln(s.out, s.fitted(line.File+": "+text))
+	_, err := fmt.Fprintln(s.out, s.wrapAtTerminal(line.File+": "+text))
 	return err
 }
 
@@ -447,7 +447,7 @@ func (o txlogOptions) copyCut(sources []txlogSource, s streams) error {
 	if err != nil {
 		return err
 	}
-	data, logs, err := folders(sources, "--cut")
+	data, logs, err := splitSources(sources, "--cut")
 	if err != nil {
 		return err
 	}

@@ -199,8 +199,8 @@ func TestTxlogExitStatus(t *testing.T) {
 	}
 }
 
-// TestTxlogReportsHoles takes a log away between two.
-func TestTxlogReportsHoles(t *testing.T) {
+// TestTxlogReportsGaps takes a log away between two.
+func TestTxlogReportsGaps(t *testing.T) {
 	folder := t.TempDir()
 	logs := logsOf(t, serverFiles)
 	at := logs[0].Zxid
@@ -262,9 +262,9 @@ func TestTxlogCuts(t *testing.T) {
 	}
 }
 
-// TestTxlogListsWhatASessionTakesAlong has a line for each ephemeral node of a session
+// TestTxlogLines_CloseSession has a line for each ephemeral node of a session
 // that ends, so that --path finds it.
-func TestTxlogListsWhatASessionTakesAlong(t *testing.T) {
+func TestTxlogLines_CloseSession(t *testing.T) {
 	txn := &zkfiles.Txn{TxnHeader: zkfiles.TxnHeader{Zxid: 0x500000007, Session: 0x10000157d4b0000, Type: zkfiles.OpCloseSession}}
 	lines := txlogLines(txn, []zkfiles.Change{{Type: zkfiles.OpCloseSession, Deleted: []string{"/locks/a", "/members/b"}}})
 	var out strings.Builder
@@ -281,8 +281,8 @@ func TestTxlogListsWhatASessionTakesAlong(t *testing.T) {
 	}
 }
 
-// TestTxlogPrintsPathsSafely quotes what would move a terminal's cursor.
-func TestTxlogPrintsPathsSafely(t *testing.T) {
+// TestPrintable quotes what would move a terminal's cursor.
+func TestPrintable(t *testing.T) {
 	for path, want := range map[string]string{"/a/b": "/a/b", "/ü": "/ü", "/a\x1b[2J": `"/a\x1b[2J"`, "/a\n0x5": `"/a\n0x5"`} {
 		if got := printable(path); got != want {
 			t.Errorf("got %s, want %s", got, want)
@@ -290,7 +290,7 @@ func TestTxlogPrintsPathsSafely(t *testing.T) {
 	}
 }
 
-func TestDamageFitsATerminal(t *testing.T) {
+func TestTxlog_WrapsErrors(t *testing.T) {
 	folder := copyOfFiles(t)
 	if err := os.WriteFile(filepath.Join(folder, logsOf(t, folder)[0].String()), []byte("this is no log of transactions"), 0o600); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func newVersionCommand(s streams, dial dial) *cobra.Command {
+func newVersionCommand(s streams, connect connector) *cobra.Command {
 	clientOnly := false
 	command := &cobra.Command{
 		Use:     "version",
@@ -20,28 +20,28 @@ func newVersionCommand(s streams, dial dial) *cobra.Command {
 	}
 	command.Flags().BoolVar(&clientOnly, "client", false, "only that of this program")
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
-	ask := func(ctx context.Context, c *cluster, _ []string) error {
-		operators, _, err := c.operators(ctx)
+	listVersions := func(ctx context.Context, c *cluster, _ []string) error {
+		operators, _, err := c.listOperators(ctx)
 		if err != nil {
 			return fmt.Errorf("look for operators: %w", err)
 		}
 		for i := range operators {
 			o := &operators[i]
-			fmt.Fprintf(table, "operator\t%s\t%s/%s\n", dash(o.Labels["app.kubernetes.io/version"]), o.Namespace, o.Name)
+			fmt.Fprintf(table, "operator\t%s\t%s/%s\n", orDash(o.Labels["app.kubernetes.io/version"]), o.Namespace, o.Name)
 		}
 		if len(operators) == 0 {
 			fmt.Fprintln(table, "operator\t-\tnone was found")
 		}
 		return table.Flush()
 	}
-	onCluster(command, dial, ask)
-	asked := command.RunE
+	withCluster(command, connect, listVersions)
+	runOnCluster := command.RunE
 	command.RunE = func(command *cobra.Command, arguments []string) error {
-		fmt.Fprintf(table, "kubectl zk\t%s\n", ownVersion())
+		fmt.Fprintf(table, "kubectl zk\t%s\n", clientVersion())
 		if clientOnly {
 			return table.Flush()
 		}
-		if err := asked(command, arguments); err != nil {
+		if err := runOnCluster(command, arguments); err != nil {
 			_ = table.Flush() // the error says more
 			return err
 		}
@@ -50,8 +50,8 @@ func newVersionCommand(s streams, dial dial) *cobra.Command {
 	return command
 }
 
-// ownVersion is that of the module, or of the commit that it was built from.
-func ownVersion() string {
+// clientVersion is that of the module, or of the commit that it was built from.
+func clientVersion() string {
 	info, known := debug.ReadBuildInfo()
 	if !known {
 		return "unknown"

@@ -9,14 +9,14 @@ import (
 )
 
 func TestVersion(t *testing.T) {
-	onBothScreens(t, testVersion)
+	inPipeAndTerminal(t, testVersion)
 }
 
-func testVersion(t *testing.T, d *desk) {
+func testVersion(t *testing.T, d *fixture) {
 	t.Helper()
-	screens := d.types("", "version --client").out + "\n" + d.types("", "version").out + "\n"
-	d.operator()
-	screens += d.types("", "version").out
+	screens := d.run("", "version --client").out + "\n" + d.run("", "version").out + "\n"
+	d.createOperator()
+	screens += d.run("", "version").out
 	build, ok := debug.ReadBuildInfo()
 	if !ok {
 		t.Fatal("the test binary has no build information")

@@ -13,36 +13,36 @@ const clearScreen = "\x1b[H\x1b[2J"
 
 // watch shows a screen again and again, as often as it changes, until it cannot be shown or
 // written any more. A terminal shows the newest one; a pipe gets all of them.
-func (s streams) watch(ctx context.Context, every time.Duration, show func(streams) error) error {
+func (s streams) watch(ctx context.Context, interval time.Duration, render func(streams) error) error {
 	last := []byte(nil)
 	for {
 		var screen bytes.Buffer
 		inner := s
 		inner.out = &screen
-		if err := show(inner); err != nil && !errors.Is(err, errFindings) {
+		if err := render(inner); err != nil && !errors.Is(err, errFindings) {
 			return err
 		}
 		if !bytes.Equal(screen.Bytes(), last) {
-			between := ""
+			separator := ""
 			switch {
 			case s.width > 0:
-				between = clearScreen
+				separator = clearScreen
 			case last != nil:
-				between = "\n"
+				separator = "\n"
 			}
-			if _, err := io.WriteString(s.out, between+screen.String()); err != nil {
+			if _, err := io.WriteString(s.out, separator+screen.String()); err != nil {
 				return err
 			}
 			last = bytes.Clone(screen.Bytes())
 		}
-		if err := pause(ctx, every); err != nil {
+		if err := sleep(ctx, interval); err != nil {
 			return err
 		}
 	}
 }
 
-// pause waits, unless ctx ends before.
-func pause(ctx context.Context, d time.Duration) error {
+// sleep waits, unless ctx ends before.
+func sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
 		return context.Cause(ctx)

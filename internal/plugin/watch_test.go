@@ -10,7 +10,7 @@ import (
 // A terminal shows the newest screen and a pipe gets each, once. Findings end no watch.
 func TestWatch(t *testing.T) {
 	t.Parallel()
-	for width, want := range map[int]string{0: "a\nb", standardWidth: clearScreen + "a" + clearScreen + "b"} {
+	for width, want := range map[int]string{0: "a\nb", defaultWidth: clearScreen + "a" + clearScreen + "b"} {
 		var out strings.Builder
 		screens := strings.NewReader("aabb")
 		err := streams{out: &out, width: width}.watch(t.Context(), 0, func(s streams) error {

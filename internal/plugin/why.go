@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/docs/operations"
 )
 
-func newWhyCommand(s streams, dial dial) *cobra.Command {
+func newWhyCommand(s streams, connect connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:     "why NAME",
 		Aliases: []string{"explain-wait"},
@@ -24,20 +24,20 @@ func newWhyCommand(s streams, dial dial) *cobra.Command {
 		Example: "  kubectl zk why zk",
 		Args:    cobra.ExactArgs(1),
 	}
-	return onCluster(command, dial, func(ctx context.Context, c *cluster, arguments []string) error {
-		e, err := c.ensemble(ctx, arguments[0])
+	return withCluster(command, connect, func(ctx context.Context, c *cluster, arguments []string) error {
+		e, err := c.getEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
 		}
-		return s.explainWait(e)
+		return s.writeWhy(e)
 	})
 }
 
-// explainWait tells for how long an ensemble has had its reason, and what that means.
-func (s streams) explainWait(e *v1alpha1.ZooKeeperEnsemble) error {
+// writeWhy tells for how long an ensemble has had its reason, and what that means.
+func (s streams) writeWhy(e *v1alpha1.ZooKeeperEnsemble) error {
 	ready := conditionOf(e, v1alpha1.ConditionReady)
 	p := painter(s.colour)
-	text := fmt.Sprintf("%s for %s\n\n%s\n", p.paint(bold, ready.Reason), s.since(ready.LastTransitionTime), s.wrapped(ready.Message, ""))
+	text := fmt.Sprintf("%s for %s\n\n%s\n", p.paint(bold, ready.Reason), s.age(ready.LastTransitionTime), s.wrap(ready.Message, ""))
 	if meaning, known := s.reasonText(ready.Reason); known && ready.Status != metav1.ConditionTrue {
 		text += "\n" + meaning + "\n"
 	}
@@ -75,9 +75,9 @@ func (s streams) reasonText(reason string) (string, bool) {
 			item = emphasis.ReplaceAllStringFunc(item, func(text string) string { return p.paint(bold, strings.Trim(text, "*")) })
 			switch item = strings.ReplaceAll(item, "`", ""); {
 			case i > 0:
-				lines = append(lines, s.wrapped("- "+item, "  "))
+				lines = append(lines, s.wrap("- "+item, "  "))
 			case item != "": // what comes before a list, or no list at all
-				lines = append(lines, s.wrapped(item, ""))
+				lines = append(lines, s.wrap(item, ""))
 			}
 		}
 		out = append(out, strings.Join(lines, "\n"))
