@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// parseManifests are the ensembles of a text, as they would be sent to the API server.
+// parseManifests returns the ensembles in a YAML or JSON text, as they would be sent to the API server.
 func parseManifests(text string) ([]*unstructured.Unstructured, error) {
 	nodes, err := findEnsembles(text)
 	if err != nil {
@@ -44,8 +44,7 @@ func parseManifests(text string) ([]*unstructured.Unstructured, error) {
 		if manifest.GetName() == "" {
 			return nil, errors.New("metadata.name is missing")
 		}
-		// The fields that the API server writes itself are in the way, as in the output of "kubectl
-		// get -o yaml".
+		// Drop the server-managed fields that the output of "kubectl get -o yaml" contains.
 		for _, field := range [][]string{{"status"}, {"metadata", "resourceVersion"}, {"metadata", "uid"}, {"metadata", "managedFields"}} {
 			unstructured.RemoveNestedField(manifest.Object, field...)
 		}
@@ -54,9 +53,9 @@ func parseManifests(text string) ([]*unstructured.Unstructured, error) {
 	return manifests, nil
 }
 
-// dryRunApply asks the API server what an ensemble would be once a manifest is applied: by
-// "kubectl apply", or by the server-side apply of whoever applied it so before. Nothing is
-// changed. now is nil where there is no such ensemble yet.
+// dryRunApply returns an ensemble before and after a dry run of applying a manifest. It uses server-side
+// apply if the ensemble was last applied that way, and the patch of "kubectl apply" otherwise. current is
+// nil if the ensemble does not exist yet.
 func (c *cluster) dryRunApply(ctx context.Context, manifest *unstructured.Unstructured) (current, next *v1alpha1.ZooKeeperEnsemble, err error) {
 	live, result := &unstructured.Unstructured{}, manifest.DeepCopy()
 	live.SetGroupVersionKind(manifest.GroupVersionKind())
@@ -86,7 +85,8 @@ func (c *cluster) dryRunApply(ctx context.Context, manifest *unstructured.Unstru
 	return current, next, err
 }
 
-// serverSideApplyManager is who applied an object by server-side apply, the operator aside.
+// serverSideApplyManager returns the field manager, other than the operator, that used server-side apply on
+// o.
 func serverSideApplyManager(o *unstructured.Unstructured) string {
 	for _, entry := range o.GetManagedFields() {
 		if entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == "" && entry.Manager != v1alpha1.FieldOwner {
@@ -96,8 +96,8 @@ func serverSideApplyManager(o *unstructured.Unstructured) string {
 	return ""
 }
 
-// mergePatch is the patch of "kubectl apply": it removes what the manifest had when it was
-// last applied and has no more, and leaves alone what others have set.
+// mergePatch returns the three-way patch of "kubectl apply". It removes the fields that were dropped from
+// the last applied manifest, and keeps the fields that others set.
 func mergePatch(lastApplied string, manifest, live *unstructured.Unstructured) ([]byte, error) {
 	modified, err := manifest.MarshalJSON()
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
-// fourLetterWords are the four-letter words that members answer, and what for.
+// fourLetterWords lists the supported four-letter words with their help.
 var fourLetterWords = []struct{ word, short, long string }{
 	{"mntr", "Show what all members measure, side by side", "Show what the four-letter word mntr tells of all members, side by side."},
 	{"srvr", "Show how all members are, in ZooKeeper's own words", "Show what the four-letter word srvr tells of all members, side by side."},
@@ -60,15 +60,15 @@ func newFourLetterCommands(s streams, connect connector) []*cobra.Command {
 	return commands
 }
 
-// errNoResponse is what a connection tells that leads to a port where nobody listens.
+// errNoResponse means that nothing listens behind a forwarded port.
 var errNoResponse = errors.New("its server gives no answer")
 
-// maxKeys bounds what is kept of an answer. A server has a few hundred.
+// maxKeys limits the keys kept from a response. A server has a few hundred.
 const maxKeys = 10_000
 
-// sendFourLetterWord is what a member says to a four-letter word, by its own keys. An answer of one
-// word has the word that was asked for its key. Numbers of single znodes, of which there are
-// as many as clients like, are left out.
+// sendFourLetterWord returns a member's response to a four-letter word as keys and values. A one-word
+// response is stored under the word that was sent. Per-znode metrics are dropped, because clients can
+// create any number of them.
 func sendFourLetterWord(ctx context.Context, addr, word string) (values map[string]string, err error) {
 	values = map[string]string{}
 	defer func() {
@@ -128,7 +128,7 @@ func (s streams) writeReplies(replies []reply[map[string]string], output string)
 	return reportFailedMembers(s, replies)
 }
 
-// trimBuildInfo is a version without its build, which is longer than a terminal is wide.
+// trimBuildInfo removes the build suffix from a version, which would not fit a terminal.
 func trimBuildInfo(key, value string) string {
 	if strings.HasSuffix(strings.ToLower(key), "version") {
 		value, _, _ = strings.Cut(value, "-")
@@ -136,7 +136,7 @@ func trimBuildInfo(key, value string) string {
 	return value
 }
 
-// reportFailedMembers names the members that gave no answer. It returns errFindings where there are any.
+// reportFailedMembers prints the members whose query failed, and returns errFindings if there are any.
 func reportFailedMembers[T any](s streams, replies []reply[T]) error {
 	failed := 0
 	for _, r := range replies {

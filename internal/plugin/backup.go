@@ -102,7 +102,7 @@ func (o backupOptions) save(ctx context.Context, s streams, c *cluster, e *v1alp
 	return o.prune(s, e.Name, filepath.Base(path))
 }
 
-// outputPath returns the path that the backup of an ensemble gets.
+// outputPath returns the path to write a backup to.
 func (o backupOptions) outputPath(name string, now time.Time) (string, error) {
 	info, err := os.Stat(o.output)
 	isDirectory := err == nil && info.IsDir()
@@ -121,7 +121,7 @@ func (o backupOptions) outputPath(name string, now time.Time) (string, error) {
 	return path, removePartialFiles(o.output, name, now)
 }
 
-// warnIncomplete says what a backup may lack.
+// warnIncomplete warns if a backup may be missing writes.
 func (s streams) warnIncomplete(m backupfile.Manifest) {
 	if m.Uncommitted {
 		fmt.Fprintln(s.out, s.wrap("It is what "+agentapi.Plain(m.Member)+" had on its disk. No quorum says that it is all, or that all of it was acknowledged.", ""))
@@ -131,14 +131,14 @@ func (s streams) warnIncomplete(m backupfile.Manifest) {
 	}
 }
 
-// backupTimeLayout and backupEnding are in the names of backups, which sort by time.
+// Parts of backup file names, which sort by time.
 const (
 	backupTimeLayout = "20060102-150405"
 	backupSuffix     = ".tar.gz"
-	partialSuffix    = ".part" // until all of it is there
+	partialSuffix    = ".part" // until the file is complete
 )
 
-// removePartialFiles removes what backups of an ensemble left that were cut off, as by a lack of memory.
+// removePartialFiles deletes the partial files of interrupted backups, for example after an OOM kill.
 func removePartialFiles(folder, name string, now time.Time) error {
 	parts, err := filepath.Glob(filepath.Join(folder, name+"-*"+backupSuffix+"*"+partialSuffix))
 	if err != nil {
@@ -154,15 +154,15 @@ func removePartialFiles(folder, name string, now time.Time) error {
 	return nil
 }
 
-// prune deletes the oldest backups of an ensemble in the folder. The one that was just saved
-// stays, also where the clock says that it is the oldest.
+// prune deletes the oldest backups of an ensemble in the directory. It keeps the one just saved, even if a
+// wrong clock makes it the oldest.
 func (o backupOptions) prune(s streams, name, saved string) error {
 	entries, err := os.ReadDir(o.output)
 	if err != nil {
 		return err
 	}
 	var backups []string
-	for _, entry := range entries { // by name
+	for _, entry := range entries { // sorted by name
 		rest, hasPrefix := strings.CutPrefix(entry.Name(), name+"-")
 		at, hasSuffix := strings.CutSuffix(strings.TrimSuffix(rest, backupcrypto.Ending), backupSuffix)
 		if _, err := time.Parse(backupTimeLayout, at); hasPrefix && hasSuffix && err == nil && entry.Name() != saved {
@@ -178,8 +178,8 @@ func (o backupOptions) prune(s streams, name, saved string) error {
 	return nil
 }
 
-// download finds the member that gives the backup. The status may lag behind a change of the
-// leader, so the others are asked after the one that it names.
+// download requests a backup from the leader. The status can be stale after an election, so it tries the
+// other voters next.
 func (o backupOptions) download(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble) (io.ReadCloser, error) {
 	query := url.Values{
 		agentapi.BackupHistory: {strconv.FormatBool(o.history)}, agentapi.BackupUncommitted: {strconv.FormatBool(o.member != "")},
@@ -215,11 +215,10 @@ func (o backupOptions) download(ctx context.Context, s streams, c *cluster, e *v
 	return nil, errors.Join(errs...)
 }
 
-// memberBackupTimeout is longer than Kubernetes waits before it starts a container again that ends
-// each time.
+// memberBackupTimeout is longer than the maximum CrashLoopBackOff delay.
 const memberBackupTimeout = 10 * time.Minute
 
-// downloadFromMember asks one member until it answers: its server may end whenever it is started.
+// downloadFromMember retries one member until it responds, because its container may be crash-looping.
 func (o backupOptions) downloadFromMember(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, query url.Values) (io.ReadCloser, error) {
 	deadline, reported := s.now().Add(memberBackupTimeout), false
 	for {
@@ -241,7 +240,7 @@ func (o backupOptions) downloadFromMember(ctx context.Context, s streams, c *clu
 	}
 }
 
-// errAgentUnreachable says that no agent answered at the port for backups.
+// errAgentUnreachable means that no agent responded on the backup port.
 var errAgentUnreachable = errors.New("no answer from its agent")
 
 func (c *cluster) superuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (string, error) {
@@ -250,8 +249,7 @@ func (c *cluster) superuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEn
 	return string(secret.Data[workload.SuperuserPasswordKey]), err
 }
 
-// backupRequest asks a member at its port for backups, with the password of the super user. An
-// answer that is no success is an error.
+// backupRequest sends a request to a member's backup port as the superuser. Any status but 200 is an error.
 func (c *cluster) backupRequest(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, pod, method string, query url.Values, body io.Reader,
 ) (*http.Response, error) {
@@ -270,7 +268,7 @@ func (c *cluster) backupRequest(
 	request.SetBasicAuth(agentapi.Superuser, password)
 	response, err := httpClient.Do(request)
 	if errors.Is(err, errUnreadable) {
-		return nil, err // nothing is wrong with the member
+		return nil, err // the local file is at fault, not the member
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w, which may be older than this command; kubectl zk restart %s gives the members the newest one: %w", pod, errAgentUnreachable, e.Name, err)
@@ -283,13 +281,13 @@ func (c *cluster) backupRequest(
 	return nil, errors.Join(fmt.Errorf("%s: %s", pod, agentapi.Plain(string(message))), err)
 }
 
-// saveAs writes a file, which has its name once all of it is there, or standard output for -.
+// saveAs writes a file atomically, or writes to standard output if path is "-".
 func (s streams) saveAs(path string, write func(io.Writer) error) error {
 	if path == "-" {
 		return write(s.out)
 	}
 	part := path + partialSuffix
-	if err := os.Remove(part); err != nil && !errors.Is(err, os.ErrNotExist) { // of one that was cut off
+	if err := os.Remove(part); err != nil && !errors.Is(err, os.ErrNotExist) { // left by an interrupted run
 		return err
 	}
 	file, err := durable.Create(part)
@@ -302,8 +300,8 @@ func (s streams) saveAs(path string, write func(io.Writer) error) error {
 	return errors.Join(os.Rename(part, path), durable.SyncFolder(filepath.Dir(path)))
 }
 
-// compress writes a backup, encrypted where there are recipients, and finds out whether it is whole.
-// One that is not lacks the end of its compression, so nobody takes it for a backup.
+// compress verifies a backup while it compresses it and, if there are recipients, encrypts it. An
+// incomplete backup gets no gzip trailer, so that it cannot be mistaken for a valid one.
 func (s streams) compress(body io.Reader, to io.Writer, recipients backupcrypto.Recipients) (m backupfile.Manifest, err error) {
 	encrypted, err := recipients.Encrypt(to)
 	if err != nil {
@@ -335,7 +333,7 @@ func (c *countingWriter) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// progressReader tells every few seconds how much was read.
+// progressReader reports the number of bytes read every few seconds.
 type progressReader struct {
 	io.Reader
 	streams
@@ -344,7 +342,7 @@ type progressReader struct {
 	lastReport time.Time
 }
 
-// Read tells now and then how much was read.
+// Read implements [io.Reader].
 func (p *progressReader) Read(buffer []byte) (int, error) {
 	n, err := p.Reader.Read(buffer)
 	p.bytes += int64(n)
@@ -355,7 +353,7 @@ func (p *progressReader) Read(buffer []byte) (int, error) {
 	return n, err
 }
 
-// byteSize tells a small size in KiB, since "0.0 MiB" looks empty.
+// byteSize formats a size. Small sizes are in KiB, because "0.0 MiB" looks empty.
 func byteSize(n int64) string {
 	if n < 1<<20 {
 		return fmt.Sprintf("%.1f KiB", float64(n)/(1<<10))

@@ -24,7 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// backupArchive is a backup as a member sends it.
+// backupArchive returns a backup as a member sends it.
 func backupArchive(t *testing.T) []byte {
 	t.Helper()
 	files := os.DirFS("../../zkfiles/testdata/3.9.5")
@@ -39,8 +39,8 @@ func backupArchive(t *testing.T) []byte {
 	return text.Bytes()
 }
 
-// serveBackup has the agents of the members answer the super user. Only one of them leads, and the
-// first one waits for a backup.
+// serveBackup starts the backup port of each agent. The second member is the leader, and the first accepts
+// a restore.
 func (d *fixture) serveBackup(pods *fakePods, saved []byte) (received *bytes.Buffer) {
 	d.Helper()
 	superuser := workload.Superuser{Password: "correct-horse"}
@@ -83,7 +83,7 @@ func TestBackup(t *testing.T) {
 	for _, older := range []string{"zk-20261218-100000.tar.gz", "zk-20261219-100000.tar.gz", "zk-old-20261201-100000.tar.gz", "zk-notes.tar.gz"} {
 		d.must(os.WriteFile(filepath.Join(folder, older), nil, 0o600))
 	}
-	d.must(os.Mkdir(filepath.Join(folder, "zk-20261217-100000"), 0o700)) // one that somebody unpacked
+	d.must(os.Mkdir(filepath.Join(folder, "zk-20261217-100000"), 0o700)) // an unpacked backup
 	// The status names another leader, as it does for a while after an election.
 	got := d.run("", "backup zk --keep=2 -o "+folder)
 	path := filepath.Join(folder, "zk-20261220-100000.tar.gz")
@@ -141,7 +141,7 @@ func TestBackup(t *testing.T) {
 	}
 }
 
-// serveTruncatedBackup has the leader be cut off.
+// serveTruncatedBackup makes the leader abort in the middle of a backup.
 func (d *fixture) serveTruncatedBackup(pods *fakePods, saved []byte) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write(saved[:len(saved)/2])
@@ -198,7 +198,7 @@ func TestRestore(t *testing.T) {
 	if got := d.run("", "restore next -f "+cutShort); got.code != exitFailed || !strings.Contains(got.err, cutShort+" cannot be read: unexpected EOF") {
 		t.Errorf("of a file that was cut off: %+v", got)
 	}
-	// The files of any server will do.
+	// The data directory of any server is accepted.
 	got = d.run("", "restore next -f ../../zkfiles/testdata/3.8.6")
 	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000011"`)) || !bytes.Contains(received.Bytes(), []byte("version-2/snapshot.0\x00")) {
 		t.Errorf("of a folder %d bytes were sent: %+v", received.Len(), got)

@@ -38,7 +38,7 @@ func newBackupsCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// queryArchiver returns what the archiver of an ensemble says of its store.
+// queryArchiver returns the state of the backup store, as the ensemble's archiver reports it.
 func (c *cluster) queryArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
 	if e.Spec.Backup == nil {
 		return nil, fmt.Errorf("%s/%s has no spec.backup: see docs/operations/archive.md", e.Namespace, e.Name)
@@ -65,7 +65,8 @@ func (c *cluster) queryArchiver(ctx context.Context, e *v1alpha1.ZooKeeperEnsemb
 	return contract.Parse([]byte(body))
 }
 
-// writeBackups writes a line for each base, the newest last. Recipients have a column where any base is encrypted.
+// writeBackups prints one row per base backup, the newest last. The RECIPIENTS column appears only if a
+// base backup is encrypted.
 func (s streams) writeBackups(state *contract.State) error {
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
 	encrypted := slices.ContainsFunc(state.Bases, func(b contract.Base) bool { return b.Recipients != "" })

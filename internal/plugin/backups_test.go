@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// onePod leads to one address, whichever Pod is meant.
+// onePod forwards every Pod to the same address.
 type onePod struct {
 	podAccess
 	addr string

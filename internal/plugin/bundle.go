@@ -66,7 +66,7 @@ func newBundleCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// bundle is a file that is being written.
+// bundle is a support bundle that is being written.
 type bundle struct {
 	streams
 	*cluster
@@ -76,10 +76,10 @@ type bundle struct {
 	zip      *zip.Writer
 	files    int
 	omitted  []string // what could not be read, and why
-	err      error    // the first that came when the file was written
+	err      error    // the first error in writing the zip file
 }
 
-// collect writes all that can be read. The error is one of the file alone.
+// collect adds everything that is readable. It returns only errors in writing the zip file.
 func (b *bundle) collect(ctx context.Context) error {
 	b.overview(ctx)
 	b.object("ensemble", b.ensemble)
@@ -115,7 +115,7 @@ func omissionsText(omitted []string) string {
 	return "What could not be read:\n- " + strings.Join(omitted, "\n- ") + "\n"
 }
 
-// overview is what "kubectl zk status" and "kubectl zk why" print.
+// overview adds the output of "kubectl zk status" and "kubectl zk why".
 func (b *bundle) overview(ctx context.Context) {
 	var text bytes.Buffer
 	plain := b.streams
@@ -127,7 +127,7 @@ func (b *bundle) overview(ctx context.Context) {
 	b.write("status.txt", b.text(text.String()))
 }
 
-// recordError keeps the first error of the file that is written.
+// recordError keeps the first write error.
 func (b *bundle) recordError(err error) {
 	if b.err == nil {
 		b.err = err
@@ -155,8 +155,8 @@ func (b *bundle) list(ctx context.Context, name string, list client.ObjectList, 
 	b.object(name, list)
 }
 
-// configMaps adds those of the ensemble. Data that others put into one with its label may
-// be anything, and is left out.
+// configMaps adds the ensemble's ConfigMaps. Data is redacted in those that only carry its label, because
+// it could be anything.
 func (b *bundle) configMaps(ctx context.Context, options ...client.ListOption) {
 	var list corev1.ConfigMapList
 	if err := b.List(ctx, &list, options...); err != nil {
@@ -174,7 +174,7 @@ func (b *bundle) configMaps(ctx context.Context, options ...client.ListOption) {
 	b.object("configmaps", &list)
 }
 
-// events adds those about the ensemble and its objects, in whose names its own is.
+// events adds the events of objects whose name contains the ensemble's name.
 func (b *bundle) events(ctx context.Context, options ...client.ListOption) {
 	var list corev1.EventList
 	if err := b.List(ctx, &list, options...); err != nil {
@@ -198,7 +198,7 @@ func (b *bundle) object(name string, o runtime.Object) {
 	b.write("objects/"+name+".yaml", string(text))
 }
 
-// members adds what the members log and measure, and what ran in their Pods before.
+// members adds the members' metrics and the logs of their current and previous containers.
 func (b *bundle) members(ctx context.Context) {
 	for _, m := range b.ensemble.Status.Members {
 		b.containerLogs(ctx, "members", client.ObjectKey{Namespace: b.ensemble.Namespace, Name: m.Pod}, workload.ServerContainer)
@@ -218,7 +218,7 @@ func (b *bundle) members(ctx context.Context) {
 	}
 }
 
-// archive adds the archiver and the Jobs of an ensemble that names a store, with their logs.
+// archive adds the archiver, the Jobs and their logs, if the ensemble uses a backup store.
 func (b *bundle) archive(ctx context.Context, namespace, selector client.ListOption) {
 	if spec := &b.ensemble.Spec; spec.Backup == nil && spec.Bootstrap.Archive == nil {
 		return
@@ -235,7 +235,7 @@ func (b *bundle) archive(ctx context.Context, namespace, selector client.ListOpt
 	}
 }
 
-// mntrText is what a member says to the word mntr.
+// mntrText returns a member's response to mntr.
 func mntrText(ctx context.Context, addr string) (string, error) {
 	values, err := sendFourLetterWord(ctx, addr, "mntr")
 	var text strings.Builder
@@ -245,10 +245,10 @@ func mntrText(ctx context.Context, addr string) (string, error) {
 	return text.String(), err
 }
 
-// maxLogBytes bounds the log of a container, in bytes.
+// maxLogBytes limits the log collected from one container.
 const maxLogBytes = 32 << 20
 
-// containerLogs adds what a container logs, and what the one before it did, where there was one.
+// containerLogs adds the log of a container and, if there is one, of its previous instance.
 func (b *bundle) containerLogs(ctx context.Context, folder string, pod client.ObjectKey, container string) {
 	for _, previous := range []bool{false, true} {
 		name := pod.Name
@@ -260,7 +260,7 @@ func (b *bundle) containerLogs(ctx context.Context, folder string, pod client.Ob
 			LimitBytes: new(int64(maxLogBytes)),
 		})
 		if err != nil {
-			if !previous { // most have none, which is an error
+			if !previous { // most containers have no previous instance
 				b.omit("log of "+name, err)
 			}
 			continue
@@ -275,10 +275,10 @@ func (b *bundle) containerLogs(ctx context.Context, folder string, pod client.Ob
 	}
 }
 
-// operatorContainer is the operator's in its Pods.
+// operatorContainer is the name of the container in the operator's Pods.
 const operatorContainer = "operator"
 
-// operatorLabels are those that the chart gives the operator's Deployment and its Pods.
+// operatorLabels are the labels that the chart puts on the operator's Deployment and Pods.
 var operatorLabels = client.MatchingLabels{"app.kubernetes.io/name": "zookeeper-operator"}
 
 // operator adds the operators of the cluster, and their logs.

@@ -68,7 +68,7 @@ func newCheckCommand(s streams, connect connector) *cobra.Command {
 // checker runs the checks of "check install".
 type checker struct{ streams }
 
-// checkResult is what a check found.
+// checkResult is the result of one check.
 type checkResult string
 
 const (
@@ -78,7 +78,7 @@ const (
 	checkUnknown checkResult = "unknown"
 )
 
-// listAll lists what the whole cluster has, or one namespace where no more may be seen.
+// listAll lists objects in all namespaces, or in the current namespace if that is forbidden.
 func (c *cluster) listAll(ctx context.Context, list client.ObjectList, options ...client.ListOption) (all bool, err error) {
 	err = c.List(ctx, list, options...)
 	if apierrors.IsForbidden(err) && c.List(ctx, list, append(options, client.InNamespace(c.namespace))...) == nil {
@@ -87,8 +87,8 @@ func (c *cluster) listAll(ctx context.Context, list client.ObjectList, options .
 	return err == nil, err
 }
 
-// listOperators are those that the chart installed, as far as they may be seen. Charts of others
-// use the same label.
+// listOperators returns the visible Deployments of this operator. Charts of other projects use the same
+// label, so it also checks the container name.
 func (c *cluster) listOperators(ctx context.Context) (operators []appsv1.Deployment, all bool, err error) {
 	var list appsv1.DeploymentList
 	all, err = c.listAll(ctx, &list, operatorLabels)
@@ -108,8 +108,7 @@ func (s checker) checkCRD(ctx context.Context, c *cluster) (checkResult, string,
 
 func isUnknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }
 
-// checkOperators looks for one that works: its Pods are available, and one of them was
-// elected and says so again and again.
+// checkOperators checks that each operator has an available Pod and that its leader renews the Lease.
 func (s checker) checkOperators(ctx context.Context, c *cluster) (checkResult, string, error) {
 	operators, all, err := c.listOperators(ctx)
 	switch {
@@ -137,11 +136,11 @@ func (s checker) checkOperators(ctx context.Context, c *cluster) (checkResult, s
 	return result, strings.Join(messages, "; "), nil
 }
 
-// staleAfter is how long an operator may not have said that it works. It does every two
-// seconds, by a clock that may differ from ours.
+// staleAfter is how old a Lease renewal or an unreconciled change may be. The operator renews its Lease
+// every two seconds, but its clock may differ from ours.
 const staleAfter = time.Minute
 
-// operatorProblem is why an operator does not work, "" where it does.
+// operatorProblem returns why an operator is unhealthy, or "" if it is healthy.
 func (s checker) operatorProblem(ctx context.Context, c *cluster, o *appsv1.Deployment) (string, error) {
 	if o.Status.AvailableReplicas == 0 {
 		return fmt.Sprintf("has no available Pod: kubectl describe pods -n %s -l app.kubernetes.io/name=zookeeper-operator", o.Namespace), nil
@@ -152,7 +151,7 @@ func (s checker) operatorProblem(ctx context.Context, c *cluster, o *appsv1.Depl
 	lease := &coordinationv1.Lease{}
 	exists, err := c.getIfExists(ctx, o.Namespace, o.Labels["app.kubernetes.io/instance"]+".zkensemble.dev", lease)
 	switch {
-	case apierrors.IsForbidden(err): // its Pods say enough
+	case apierrors.IsForbidden(err): // rely on the available Pods
 		return "", nil
 	case err != nil:
 		return "", err
@@ -164,7 +163,7 @@ func (s checker) operatorProblem(ctx context.Context, c *cluster, o *appsv1.Depl
 	return "", nil
 }
 
-// checkEnsembles looks for ensembles that no operator looks after.
+// checkEnsembles checks that an operator reconciles every ensemble.
 func (s checker) checkEnsembles(ctx context.Context, c *cluster) (checkResult, string, error) {
 	var list v1alpha1.ZooKeeperEnsembleList
 	if _, err := c.listAll(ctx, &list); err != nil {
@@ -185,8 +184,8 @@ func (s checker) checkEnsembles(ctx context.Context, c *cluster) (checkResult, s
 	return checkOK, plural(len(list.Items), "ensemble") + ", none waits for an operator", nil
 }
 
-// isUnreconciled reports whether what is asked of an ensemble has not been looked at for
-// a while, or is left to an operator that is gone.
+// isUnreconciled reports whether a spec has gone unobserved for too long, or belongs to an operator that no
+// longer exists.
 func (s checker) isUnreconciled(e *v1alpha1.ZooKeeperEnsemble) bool {
 	lastChange := e.CreationTimestamp.Time
 	for _, f := range e.ManagedFields {
@@ -204,7 +203,7 @@ func (s checker) isUnreconciled(e *v1alpha1.ZooKeeperEnsemble) bool {
 	}
 }
 
-// defaultClassAnnotation marks the StorageClass of claims that name none.
+// defaultClassAnnotation marks the default StorageClass.
 const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 
 func (s checker) checkStorage(ctx context.Context, c *cluster) (checkResult, string, error) {
@@ -220,7 +219,7 @@ func (s checker) checkStorage(ctx context.Context, c *cluster) (checkResult, str
 	return checkWarning, "there is no default StorageClass: name one in spec.storage.data.storageClassName", nil
 }
 
-// recommendedNodes is on how many nodes an ensemble of three survives the loss of one.
+// recommendedNodes is how many nodes three members need to survive the loss of one node.
 const recommendedNodes = 3
 
 func (s checker) checkNodes(ctx context.Context, c *cluster) (checkResult, string, error) {
@@ -247,7 +246,7 @@ func formatNodeCount(nodes int) string {
 	return fmt.Sprintf("%d nodes take", nodes)
 }
 
-// isSchedulable reports whether a node takes Pods that tolerate nothing.
+// isSchedulable reports whether a node accepts Pods without tolerations.
 func isSchedulable(node *corev1.Node) bool {
 	tainted := slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule })
 	return !node.Spec.Unschedulable && !tainted && slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {

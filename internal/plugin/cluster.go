@@ -15,20 +15,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// fieldOwner is what the API server calls this program in the objects that it changes.
+// fieldOwner is the field manager name of this program.
 const fieldOwner = "kubectl-zk"
 
-// requestTimeout bounds each question to the API server, unless --request-timeout does.
+// requestTimeout limits each API request, unless --request-timeout is set.
 const requestTimeout = 30 * time.Second
 
-// cluster is the cluster that a command is about, as the flags of kubectl name it.
+// cluster is a connection to the cluster and namespace that kubectl's flags select.
 type cluster struct {
 	client.Client
 	namespace string
 	pods      podAccess
 }
 
-// connector finds the cluster that some flags name. Tests have another one.
+// connector connects to the cluster that the flags select. Tests provide their own.
 type connector func(*genericclioptions.ConfigFlags) (*cluster, error)
 
 func connectWithFlags(flags *genericclioptions.ConfigFlags) (*cluster, error) {
@@ -65,7 +65,7 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// withCluster gives a command the flags of kubectl, and what it does a cluster.
+// withCluster adds kubectl's flags and name completion to a command, and makes it run do on the cluster.
 func withCluster(command *cobra.Command, connect connector, do func(ctx context.Context, c *cluster, arguments []string) error) *cobra.Command {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.AddFlags(command.Flags())
@@ -87,7 +87,7 @@ func withCluster(command *cobra.Command, connect connector, do func(ctx context.
 	return command
 }
 
-// ensembleNames are those that a shell can complete; none where the cluster gives none.
+// ensembleNames returns the names for shell completion, or none if they cannot be listed.
 func ensembleNames(ctx context.Context, connect connector, flags *genericclioptions.ConfigFlags) []string {
 	c, err := connect(flags)
 	if err != nil {
@@ -104,8 +104,7 @@ func ensembleNames(ctx context.Context, connect connector, flags *genericcliopti
 	return names
 }
 
-// getEnsemble reads an ensemble by the name that was typed, with or without its type, as
-// "kubectl get -o name" prints it.
+// getEnsemble reads the ensemble that an argument names, as NAME or as TYPE/NAME.
 func (c *cluster) getEnsemble(ctx context.Context, argument string) (*v1alpha1.ZooKeeperEnsemble, error) {
 	kind, name, hasKind := strings.Cut(argument, "/")
 	if !hasKind {
@@ -115,11 +114,11 @@ func (c *cluster) getEnsemble(ctx context.Context, argument string) (*v1alpha1.Z
 	}
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	err := c.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, e)
-	e.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind)) // which the client drops
+	e.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind)) // the client clears it
 	return e, err
 }
 
-// getEnsembleWithMembers reads an ensemble whose members are to be asked. One that has none is an error.
+// getEnsembleWithMembers reads an ensemble, and fails if its status lists no members.
 func (c *cluster) getEnsembleWithMembers(ctx context.Context, argument string) (*v1alpha1.ZooKeeperEnsemble, error) {
 	e, err := c.getEnsemble(ctx, argument)
 	if err == nil && len(e.Status.Members) == 0 {

@@ -23,12 +23,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
-// fixture is a real API server, and the terminal of a person who works with it.
+// fixture runs commands against a real API server, in a simulated terminal or pipe.
 type fixture struct {
 	*testing.T
 	*cluster
 	now      time.Time
-	clock    func() time.Time // now stands still without one
+	clock    func() time.Time // if nil, the time is fixed at now
 	width    int              // of the terminal; 0 for a pipe
 	noColour bool             // the terminal has no colours
 }
@@ -52,7 +52,7 @@ func newFixture(t *testing.T) *fixture {
 
 func (d *fixture) connect(*genericclioptions.ConfigFlags) (*cluster, error) { return d.cluster, nil }
 
-// run runs a command as a person types it, who answers what is asked.
+// run runs a command line, with answer as the reply to any prompt.
 func (d *fixture) run(answer, line string) result {
 	d.Helper()
 	var out, err bytes.Buffer
@@ -68,7 +68,7 @@ func (d *fixture) run(answer, line string) result {
 	return result{code, out.String(), err.String()}
 }
 
-// expectGolden compares what a command prints with a golden file: in a pipe, and but for its colours at a
+// expectGolden compares the output of a command with a golden file, in a pipe and, ignoring colours, at a
 // terminal of 80 columns.
 func (d *fixture) expectGolden(t *testing.T, name, line string, code int) {
 	t.Helper()
@@ -84,7 +84,7 @@ func (d *fixture) expectGolden(t *testing.T, name, line string, code int) {
 	}
 }
 
-// createEnsemble makes an ensemble of three members, as it is while everything is well.
+// createEnsemble creates a healthy ensemble of three members.
 func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 	d.Helper()
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
@@ -141,8 +141,7 @@ func (d *fixture) must(err error) {
 	}
 }
 
-// setNotReady gives an ensemble another reason than that all is as specified, and has some of its
-// members not answer.
+// setNotReady sets the Ready condition to False, and marks some members as unreachable.
 func (d *fixture) setNotReady(e *v1alpha1.ZooKeeperEnsemble, reason, message string, unreachable ...int) {
 	d.Helper()
 	before := e.DeepCopy()
@@ -161,7 +160,7 @@ func (d *fixture) setNotReady(e *v1alpha1.ZooKeeperEnsemble, reason, message str
 	d.must(d.Status().Patch(d.Context(), e, client.MergeFrom(before)))
 }
 
-// What a person sees of ensembles that are well and of one that is not.
+// Output for healthy ensembles and for an unhealthy one.
 func TestCommands_GoldenOutput(t *testing.T) {
 	d := newFixture(t)
 	if got := d.run("", "status"); got.code != exitOK || !strings.Contains(got.err, "There is no ZooKeeperEnsemble in the namespace default.") {
@@ -234,8 +233,8 @@ func TestStatus_AllNamespacesAndStructuredOutput(t *testing.T) {
 	}
 }
 
-// Where the operator builds other templates than this program, a change that leaves the
-// members' Pods alone is not told as a restart of them all.
+// If the operator builds other Pod templates than the plugin, a change that does not affect Pods is not
+// reported as a rolling restart.
 func TestPlan_OtherOperatorVersion(t *testing.T) {
 	d := newFixture(t)
 	set := &appsv1.StatefulSet{}
@@ -248,7 +247,7 @@ func TestPlan_OtherOperatorVersion(t *testing.T) {
 	}
 }
 
-// The life is in the template and not in the specification. It makes the operator no other version.
+// status.life is in the Pod template but not in the spec. It must not look like another operator version.
 func TestPlan_LaterIncarnation(t *testing.T) {
 	d := newFixture(t)
 	objects, err := workload.Build(workload.Input{Ensemble: d.createEnsemble("zk"), Replicas: 3, AgentImage: "agent", Life: 7, Defaults: workload.AllDefaults()})
@@ -260,8 +259,7 @@ func TestPlan_LaterIncarnation(t *testing.T) {
 	}
 }
 
-// How long restarts take is told by the fastest start, for readiness is lost and found again
-// later as well.
+// The estimate uses the fastest start, because a Pod can also become ready again long after it started.
 func TestEstimateRestartTime(t *testing.T) {
 	t.Parallel()
 	pod := func(ready time.Duration) *corev1.Pod {
@@ -291,7 +289,7 @@ func TestEstimateRestartTime(t *testing.T) {
 	}
 }
 
-// The screens of the documents are what the commands print.
+// The output shown in the documentation is what the commands print.
 func TestDocs_MatchGoldenOutput(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../docs/reference/kubectl-zk.md")
@@ -309,8 +307,7 @@ func TestDocs_MatchGoldenOutput(t *testing.T) {
 	}
 }
 
-// Every steering command changes one field, says so, and asks first where clients lose
-// something.
+// Each lifecycle command changes one field, prints the change, and prompts first if clients are affected.
 func TestLifecycleCommands(t *testing.T) {
 	inPipeAndTerminal(t, testLifecycleCommands)
 }
@@ -371,8 +368,7 @@ func testLifecycleCommands(t *testing.T, d *fixture) {
 	}
 }
 
-// Every reason that an ensemble can have is explained without a browser, and without the
-// markup of the page.
+// Every reason has an offline explanation without Markdown markup.
 func TestExplain_EveryReason(t *testing.T) {
 	t.Parallel()
 	markup := regexp.MustCompile("`|\\*\\*|\\]\\(|^#")

@@ -70,8 +70,8 @@ func (s streams) convert(o lintOptions, name string) error {
 	return s.writeConverted(e, omitted)
 }
 
-// checkServers refuses a configuration whose servers are not all known: the ensemble would
-// silently be a smaller one.
+// checkServers rejects a configuration with an incomplete server list, which would silently give a smaller
+// ensemble.
 func checkServers(config lint.Config, version zkconfig.Version, path string) error {
 	settings, problems := lint.Read(config, version)
 	if file := settings.DynamicConfig; file != "" && config.Dynamic == nil {
@@ -91,8 +91,8 @@ func checkServers(config lint.Config, version zkconfig.Version, path string) err
 	return nil
 }
 
-// ensembleFor is the ensemble that a configuration describes, and what of the configuration
-// is not in it.
+// ensembleFor returns the ensemble that a configuration describes, and the findings for the omitted
+// properties.
 func ensembleFor(config lint.Config, version zkconfig.Version) (*v1alpha1.ZooKeeperEnsemble, []lint.Finding) {
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	settings, _ := lint.Read(config, version)
@@ -109,7 +109,7 @@ func ensembleFor(config lint.Config, version zkconfig.Version) (*v1alpha1.ZooKee
 		}
 	}
 	if _, set := config.Static.Get("tickTime"); !set && len(config.Static) > 0 {
-		e.Spec.Config["tickTime"] = fmt.Sprint(settings.TickTime) // the default of the server; that of the operator is shorter
+		e.Spec.Config["tickTime"] = fmt.Sprint(settings.TickTime) // the server's default; the operator's is shorter
 	}
 	for _, property := range append(workload.Defaults(), zkconfig.Property{Key: "clientPort", Value: fmt.Sprint(v1alpha1.ClientPort)}) {
 		if e.Spec.Config[property.Key] == property.Value {
@@ -132,7 +132,7 @@ func ensembleFor(config lint.Config, version zkconfig.Version) (*v1alpha1.ZooKee
 	}
 }
 
-// mappedProperties are the properties that other fields than spec.config tell.
+// mappedProperties are the properties that map to fields other than spec.config.
 var mappedProperties = []string{"server.N", "peerType", "dynamicConfigFile", "dataDir", "dataLogDir"}
 
 func (s streams) writeConverted(e *v1alpha1.ZooKeeperEnsemble, omitted []lint.Finding) error {

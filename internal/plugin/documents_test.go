@@ -11,7 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
-// Every "kubectl zk" of the documents is a command line that the plugin takes.
+// Every "kubectl zk" command line in the documentation is valid.
 func TestDocs_CommandsAreValid(t *testing.T) {
 	t.Parallel()
 	commands, err := doccommands.All("../..")
@@ -44,8 +44,7 @@ func TestDocs_InvalidCommandsAreDetected(t *testing.T) {
 	}
 }
 
-// accepts checks a command line as cobra does before it runs the command. A part of one may lack
-// arguments and values.
+// accepts validates a command line as cobra does. A partial one may lack arguments and flag values.
 func accepts(arguments []string, partial bool) error {
 	command, rest, err := newRootCommand(streams{}, nil).Find(arguments)
 	if err != nil {

@@ -11,8 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// specDiff are the fields in which two specifications differ, by path. Of a new ensemble
-// there are none: everything is new.
+// specDiff returns the changed fields of the spec, sorted by path. It returns none for a new ensemble.
 func specDiff(current, next *v1alpha1.ZooKeeperEnsemble) ([]fieldChange, error) {
 	if current == nil {
 		return nil, nil
@@ -36,8 +35,8 @@ func specDiff(current, next *v1alpha1.ZooKeeperEnsemble) ([]fieldChange, error) 
 	return changes, nil
 }
 
-// isEmptyParent reports whether a field was empty and has fields now, or the other way round,
-// which are told.
+// isEmptyParent reports whether an object changed between empty and non-empty. Its children are listed
+// instead.
 func isEmptyParent(before, after map[string]string, field string) bool {
 	return before[field] == "{}" && hasChild(after, field) || after[field] == "{}" && hasChild(before, field)
 }
@@ -51,7 +50,7 @@ func hasChild(fields map[string]string, parent string) bool {
 	return false
 }
 
-// redactValue is a value as people may see it: what is planned is printed in places that many read.
+// redactValue hides secret values, because plans are often printed in CI logs and pull requests.
 func redactValue(field, value string) string {
 	property, isProperty := strings.CutPrefix(field, "spec.config[")
 	hidden := isProperty && catalogue.IsSecret(strings.TrimSuffix(property, "]")) ||
@@ -63,7 +62,7 @@ func redactValue(field, value string) string {
 	return value
 }
 
-// flattenSpec are the values of a specification by their path.
+// flattenSpec returns the values of a spec by field path.
 func flattenSpec(spec v1alpha1.ZooKeeperEnsembleSpec) (map[string]string, error) {
 	text, err := json.Marshal(spec)
 	if err != nil {

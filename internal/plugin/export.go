@@ -116,8 +116,8 @@ func (o *exportOptions) write(s streams, export subtree.Export) error {
 	return nil
 }
 
-// exportFromEnsemble reads a part of the tree from the leader's files. A client that walks the tree
-// would see each node at another moment.
+// exportFromEnsemble reads a subtree from the leader's files. A client that walks the tree would not get a
+// consistent view.
 func (s streams) exportFromEnsemble(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, root string, point backupfile.Point) (subtree.Export, error) {
 	body, err := backupOptions{history: point != backupfile.Point{}}.download(ctx, s, c, e)
 	if err != nil {
@@ -127,8 +127,8 @@ func (s streams) exportFromEnsemble(ctx context.Context, c *cluster, e *v1alpha1
 	return s.exportFromBackup(ctx, body, root, point)
 }
 
-// exportFromBackup reads a part of the tree in a backup, which it unpacks into a temporary folder. The folder
-// has every znode in plain text, so an interruption waits until it is removed.
+// exportFromBackup reads a subtree from a backup, which it unpacks into a temporary directory. That holds
+// every znode unencrypted, so it is removed on an interrupt too.
 func (s streams) exportFromBackup(ctx context.Context, archive io.Reader, root string, point backupfile.Point) (_ subtree.Export, err error) {
 	ctx, stop := withInterrupt(ctx)
 	defer stop()
@@ -152,7 +152,7 @@ func (s streams) exportFromBackup(ctx context.Context, archive io.Reader, root s
 	return export, nil
 }
 
-// tempDir is a temporary folder. It gets no file while it is removed, which would keep it.
+// tempDir is a temporary directory. The lock keeps a concurrent create from making its removal fail.
 type tempDir struct {
 	mu   sync.Mutex
 	path string
@@ -170,7 +170,7 @@ func (f *tempDir) remove() error {
 	return os.RemoveAll(f.path)
 }
 
-// unpackUntil unpacks a backup, and finds and checks the files that are the state of a point.
+// unpackUntil unpacks a backup, and selects and verifies the files that hold the state at a point.
 func (s streams) unpackUntil(archive io.Reader, folder *tempDir, point backupfile.Point) (backupfile.Manifest, *zkfiles.Cut, error) {
 	m, err := backupfile.Read(&progressReader{Reader: archive, streams: s, verb: "read", lastReport: s.now()}, folder.create)
 	if err != nil {

@@ -24,7 +24,7 @@ type fieldSchema struct {
 	Items       *fieldSchema            `json:"items,omitempty"`
 }
 
-// fields are those of an object, or of the items of a list.
+// fields returns the fields of an object, or of the items of a list.
 func (f *fieldSchema) fields() map[string]*fieldSchema {
 	if f.Items != nil {
 		return f.Items.Properties
@@ -34,14 +34,13 @@ func (f *fieldSchema) fields() map[string]*fieldSchema {
 
 func (f *fieldSchema) names() string { return strings.Join(slices.Sorted(maps.Keys(f.fields())), ", ") }
 
-// isField reports whether a key is a path into the resource. No property of zoo.cfg begins like that.
+// isField reports whether a key is a field path of the resource. No zoo.cfg property has such a prefix.
 func isField(key string) bool {
 	first, _, _ := strings.Cut(key, ".")
 	return first == "spec" || first == "status"
 }
 
-// explainField explains a field of ZooKeeperEnsemble by the schema that this program was built with,
-// so it needs no cluster.
+// explainField describes a field of ZooKeeperEnsemble from the embedded CRD, so it needs no cluster.
 func (s streams) explainField(path, output string) error {
 	var crd struct {
 		Spec struct {

@@ -49,7 +49,7 @@ func newDiffCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// withExport gives a command an export, and the same part of an ensemble's tree as it is now.
+// withExport makes a command run do with an export file and the same subtree of the live ensemble.
 func withExport(
 	command *cobra.Command, s streams, connect connector, do func(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error,
 ) *cobra.Command {
@@ -141,9 +141,9 @@ func (o *importOptions) write(ctx context.Context, s streams, c *cluster, e *v1a
 	return nil
 }
 
-// dialSession connects to the server in a Pod. A server that requires credentials takes none of the super
-// user at its port, so the way leads through the agent wherever that has a tunnel, as the operator's does.
-// Each connection has its own port-forward, since an error of one connection ends all that share it.
+// dialSession connects to the server in a Pod. A server that requires authentication rejects the superuser
+// on its client port, so like the operator it prefers the agent's tunnel. Each connection has its own
+// port-forward, because an error on one closes all that share it.
 func (c *cluster) dialSession(ctx context.Context, pod client.ObjectKey, password string) (net.Conn, error) {
 	if addr, err := c.pods.portForward(ctx, pod, v1alpha1.TunnelPort); err == nil {
 		if conn, err := tunnel.Dial(ctx, addr, password, tunnel.Session); err == nil {
@@ -157,7 +157,7 @@ func (c *cluster) dialSession(ctx context.Context, pod client.ObjectKey, passwor
 	return new(net.Dialer).DialContext(ctx, "tcp", addr)
 }
 
-// applyWrites makes writes through the leader.
+// applyWrites sends writes to the leader.
 func (s streams) applyWrites(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
 	password, err := c.superuserPassword(ctx, e)
 	if err != nil {

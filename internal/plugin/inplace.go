@@ -23,8 +23,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// restoreFileInPlace restores a backup in place. All of it is read and checked before a member is stopped.
-// The temporary folder has every znode in plain text, so an interruption waits until it is removed.
+// restoreFileInPlace restores a backup file in place. It verifies the whole backup before any member is
+// stopped. The temporary directory holds every znode unencrypted, so it is removed on an interrupt too.
 func (o restoreOptions) restoreFileInPlace(
 	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, archive io.Reader, point backupfile.Point,
 ) (err error) {
@@ -54,7 +54,7 @@ func (o restoreOptions) restoreFileInPlace(
 	}
 	checked, into := io.Pipe()
 	defer checked.Close()
-	m.Uncommitted, m.Damage, o.to = false, "", "" // that was told, and the files are cut
+	m.Uncommitted, m.Damage, o.to = false, "", "" // already reported, and the files are already truncated
 	o.incarnation = strconv.Itoa(int(restore.Status.Life))
 	go func() { into.CloseWithError(backupfile.Write(into, m, cut)) }()
 	if err := o.upload(ctx, s, c, e, checked); err != nil {
@@ -63,7 +63,7 @@ func (o restoreOptions) restoreFileInPlace(
 	return nil
 }
 
-// checkCapacity fails where the volumes, the heap or the settings of an ensemble certainly cannot take a state.
+// checkCapacity fails if the data certainly exceeds the volumes, the heap or the configured limits.
 func (c *cluster) checkCapacity(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, cut *zkfiles.Cut) error {
 	count, err := cut.Count()
 	if err != nil {
@@ -91,7 +91,7 @@ func (c *cluster) checkCapacity(ctx context.Context, e *v1alpha1.ZooKeeperEnsemb
 	return nil
 }
 
-// interruptible does what knows no context, and returns early where that ends.
+// interruptible runs a function that takes no context, and returns early if ctx is cancelled.
 func interruptible(ctx context.Context, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -103,12 +103,12 @@ func interruptible(ctx context.Context, do func() error) error {
 	}
 }
 
-// withInterrupt is a context that ends when a person ends the program, which can then clean up.
+// withInterrupt returns a context that a termination signal cancels, so that the program can clean up.
 func withInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 }
 
-// restoreArchiveInPlace restores in place what the ensemble's own archiver has stored.
+// restoreArchiveInPlace restores in place from the ensemble's own backup store.
 func (o restoreOptions) restoreArchiveInPlace(ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
 	if e.Spec.Backup == nil {
 		return fmt.Errorf("%s/%s has no spec.backup, and so no archive; name a file with -f", e.Namespace, e.Name)
@@ -136,7 +136,7 @@ func (o restoreOptions) restoreArchiveInPlace(ctx context.Context, s streams, c 
 	return err
 }
 
-// createRestore asks a person, and creates the ZooKeeperRestore.
+// createRestore prompts for confirmation, and creates the ZooKeeperRestore.
 func (o restoreOptions) createRestore(
 	ctx context.Context, s streams, c *cluster, e *v1alpha1.ZooKeeperEnsemble, description string, source *v1alpha1.ArchiveSource,
 ) (*v1alpha1.ZooKeeperRestore, error) {
@@ -160,8 +160,8 @@ func (o restoreOptions) createRestore(
 	return restore, nil
 }
 
-// waitOrCancel tells how a restore comes along until it is far enough. One that has not begun when the wait
-// fails is taken back, since it would stop the members when nobody expects it.
+// waitOrCancel prints the progress of a restore until done returns true. If the wait fails before the
+// restore has begun, it deletes the restore, which would otherwise stop the members unexpectedly.
 func (o restoreOptions) waitOrCancel(ctx context.Context, s streams, c *cluster, restore *v1alpha1.ZooKeeperRestore, done func(*v1alpha1.ZooKeeperRestore) bool) error {
 	err := o.waitForRestore(ctx, s, c, restore, done)
 	if err == nil || restore.Status.Life > 0 {
@@ -185,7 +185,7 @@ func (o restoreOptions) waitForRestore(ctx context.Context, s streams, c *cluste
 		switch stalled := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionStalled); {
 		case done(restore):
 			return nil
-		case stalled == nil: // no operator has looked at it yet
+		case stalled == nil: // not reconciled yet
 		case stalled.Status == metav1.ConditionTrue:
 			return errors.New(stalled.Message)
 		case stalled.Message != lastMessage:

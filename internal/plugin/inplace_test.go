@@ -24,7 +24,7 @@ func (d *fixture) listRestores() []v1alpha1.ZooKeeperRestore {
 	return list.Items
 }
 
-// runWithOperator types a command, and stands in for the operator once there is a ZooKeeperRestore.
+// runWithOperator runs a command, and acts as the operator once a ZooKeeperRestore exists.
 func (d *fixture) runWithOperator(line string, operator func(*v1alpha1.ZooKeeperRestore)) result {
 	d.Helper()
 	done := make(chan result, 1)

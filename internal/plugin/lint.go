@@ -55,7 +55,7 @@ type source struct {
 	lines []string
 }
 
-// newSource cuts a text into lines as the server counts them.
+// newSource splits a text into lines as the server counts them.
 func newSource(path, text string) source {
 	return source{path: path, lines: strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")}
 }
@@ -93,7 +93,7 @@ func lintFile(o lintOptions, hasID bool, s streams) error {
 	return newReport(sources, version.String(), findings).write(o.output, s)
 }
 
-// systemProperties returns what the -D settings among the flags of a JVM set.
+// systemProperties returns the -D settings in JVM flags.
 func systemProperties(flags string) map[string]string {
 	properties := map[string]string{}
 	for flag := range strings.FieldsSeq(flags) {
@@ -125,8 +125,7 @@ func checkOutput(format string) error {
 	return nil
 }
 
-// read parses the text of zoo.cfg and reads the membership file. A text that is no
-// properties file is a finding, not a failure.
+// read parses zoo.cfg and the dynamic configuration file. A syntax error is a finding, not a failure.
 func (o lintOptions) read(static, name string) (map[lint.File]source, lint.Config, []lint.Finding, error) {
 	var config lint.Config
 	var findings []lint.Finding
@@ -153,7 +152,7 @@ func (o lintOptions) read(static, name string) (map[lint.File]source, lint.Confi
 	return sources, config, findings, nil
 }
 
-// readText reads a file, or in for the path "-" where there is one.
+// readText reads a file. The path "-" means in, unless in is nil.
 func readText(path string, in io.Reader) (text, name string, err error) {
 	if path == "-" && in != nil {
 		bytes, err := io.ReadAll(in)
@@ -163,7 +162,7 @@ func readText(path string, in io.Reader) (text, name string, err error) {
 	return string(bytes), path, err
 }
 
-// report is what lint says, in the form of its JSON output.
+// report is the result of lint, in the form of its JSON output.
 type report struct {
 	Version  string          `json:"version"`
 	Errors   int             `json:"errors"`

@@ -55,7 +55,7 @@ func newLogsCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// streamLogs writes the lines of all members in the order of their time.
+// streamLogs prints the logs of all members, merged by timestamp.
 func (s streams) streamLogs(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, options *corev1.PodLogOptions) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -87,7 +87,7 @@ func (s streams) streamLogs(ctx context.Context, c *cluster, e *v1alpha1.ZooKeep
 			case line.ended:
 				failed = append(failed, failure)
 			default:
-				_ = reportFailedMembers(s, []reply[any]{failure}) // it may answer yet
+				_ = reportFailedMembers(s, []reply[any]{failure}) // it may still respond later
 				continue
 			}
 			m.add(line)
@@ -105,19 +105,19 @@ func (s streams) streamLogs(ctx context.Context, c *cluster, e *v1alpha1.ZooKeep
 // logLine is a line that a member logged, or the end of its log.
 type logLine struct {
 	pod   string
-	at    time.Time // that of the first line of a stack trace
+	at    time.Time // for a stack trace, the time of its first line
 	text  string
 	ended bool
-	err   error // why there is nothing of it, or no more
+	err   error // why the log could not be read
 
 	order   int
 	arrived time.Time
 }
 
-// merger puts the lines of several logs in one order.
+// merger orders the lines of several logs by timestamp.
 type merger struct {
 	follow  bool
-	open    map[string]int // the logs that go on, and how many lines of each wait
+	open    map[string]int // the number of pending lines of each open log
 	pending lineHeap
 	added   int
 }
@@ -133,11 +133,10 @@ func (m *merger) add(line logLine) {
 	heap.Push(&m.pending, line)
 }
 
-// reorderWindow is how long a line that is followed waits for older ones of other members.
+// reorderWindow is how long a followed line waits for older lines from other members.
 const reorderWindow = 500 * time.Millisecond
 
-// next is the oldest line. It is due once no log that goes on can have an older one, or none
-// came for as long as lines take to settle.
+// next pops the oldest line. It is due once no open log can have an older one, or after reorderWindow.
 func (m *merger) next() (line logLine, due bool) {
 	if len(m.pending) == 0 {
 		return logLine{}, false
@@ -150,15 +149,15 @@ func (m *merger) next() (line logLine, due bool) {
 			}
 		}
 	}
-	line = heap.Pop(&m.pending).(logLine) //nolint:forcetypeassert // a timeline holds nothing else
+	line = heap.Pop(&m.pending).(logLine) //nolint:forcetypeassert // a lineHeap holds nothing else
 	if _, isOpen := m.open[line.pod]; isOpen {
 		m.open[line.pod]--
 	}
 	return line, true
 }
 
-// readLog reads the log of a member. One that is followed goes on with the container that
-// comes next, be it in another Pod of the same name, until the member is gone or ctx ends.
+// readLog reads the log of a member. A followed log continues across container restarts and Pod
+// replacements, until the member is removed or ctx is cancelled.
 func readLog(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, pod string, options *corev1.PodLogOptions, emit func(logLine)) error {
 	key := client.ObjectKey{Namespace: e.Namespace, Name: pod}
 	last, opened := time.Time{}, time.Now()
@@ -180,7 +179,7 @@ func readLog(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, pod
 		next.SinceTime = &metav1.Time{Time: last}
 		switch log, err := c.pods.logs(ctx, key, &next); {
 		case err == nil:
-			last, _ = readLines(log, pod, last, emit) // what is missing comes with the next look
+			last, _ = readLines(log, pod, last, emit) // the next attempt reads the rest
 		case apierrors.IsNotFound(err) && !c.isMember(ctx, e, pod):
 			return nil
 		}
@@ -188,7 +187,7 @@ func readLog(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, pod
 	return nil
 }
 
-// isMember reports whether an ensemble has a member of a name, or may have.
+// isMember reports whether a Pod is a member of an ensemble. It returns true if that cannot be determined.
 func (c *cluster) isMember(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, pod string) bool {
 	current := &v1alpha1.ZooKeeperEnsemble{}
 	err := c.Get(ctx, client.ObjectKeyFromObject(e), current)
@@ -196,11 +195,10 @@ func (c *cluster) isMember(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, p
 		slices.ContainsFunc(current.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Pod == pod })
 }
 
-// reopenInterval is how long a followed log waits for the container that comes next.
+// reopenInterval is the delay before a followed log is reopened.
 const reopenInterval = time.Second
 
-// readLines takes the lines of a log that were logged after a time, and returns when the
-// last of them was.
+// readLines emits the lines that are newer than after, and returns the last timestamp.
 func readLines(log io.ReadCloser, pod string, after time.Time, emit func(logLine)) (time.Time, error) {
 	defer func() { _ = log.Close() }()
 	text := bufio.NewReader(log)
@@ -213,7 +211,7 @@ func readLines(log io.ReadCloser, pod string, after time.Time, emit func(logLine
 			if parseErr == nil && (at.IsZero() || !stackTraceLine.MatchString(rest)) {
 				at = timestamp
 			}
-			if timestamp.After(after) || parseErr != nil && after.IsZero() { // later on, only the kubelet's own errors have no time
+			if timestamp.After(after) || parseErr != nil && after.IsZero() { // in a reopened log, only the kubelet's errors have no timestamp
 				emit(logLine{pod: pod, at: at, text: rest})
 			}
 			if timestamp.After(last) {
@@ -229,14 +227,14 @@ func readLines(log io.ReadCloser, pod string, after time.Time, emit func(logLine
 	}
 }
 
-// stackTraceLine is a line that belongs to the one before: a part of a stack trace.
+// stackTraceLine matches a continuation line of a Java stack trace.
 var stackTraceLine = regexp.MustCompile(`^(\s|Caused by: |Suppressed: |[\w.$]+(Exception|Error)\b)`)
 
-// lineHeap is a heap of lines, the oldest first. The lines of a stack trace, which have one
-// time, keep their order.
+// lineHeap is a heap of lines, the oldest first. The lines of a stack trace share a timestamp and keep
+// their order.
 type lineHeap []logLine
 
-// Len is how many lines there are.
+// Len returns the number of lines.
 func (t lineHeap) Len() int { return len(t) }
 
 // Swap swaps two lines.
@@ -249,7 +247,7 @@ func (t lineHeap) Less(i, j int) bool {
 }
 
 // Push adds a line.
-func (t *lineHeap) Push(line any) { *t = append(*t, line.(logLine)) } //nolint:forcetypeassert // a timeline holds nothing else
+func (t *lineHeap) Push(line any) { *t = append(*t, line.(logLine)) } //nolint:forcetypeassert // a lineHeap holds nothing else
 
 // Pop removes the last line.
 func (t *lineHeap) Pop() any {

@@ -23,8 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// manifestFile is the part of a configuration that a manifest is, and specRule
-// the rule of everything in it that is no property of zoo.cfg.
+// manifestFile and specRule identify findings in a manifest that are not about a zoo.cfg property.
 const (
 	manifestFile lint.File = "manifest"
 	specRule     lint.Rule = "spec"
@@ -35,14 +34,12 @@ var (
 	kindLine       = regexp.MustCompile(`\bkind"?[ \t]*:[ \t]*\S`)
 )
 
-// isManifest reports whether a text is a Kubernetes manifest, which no zoo.cfg
-// can be taken for.
+// isManifest reports whether a text is a Kubernetes manifest. It is false for any zoo.cfg.
 func isManifest(text string) bool {
 	return apiVersionLine.MatchString(text) && kindLine.MatchString(text)
 }
 
-// lintManifest judges every ZooKeeperEnsemble of a manifest as the operator
-// would once it is applied.
+// lintManifest validates every ZooKeeperEnsemble in a manifest as the operator would.
 func lintManifest(name, text string) (report, error) {
 	ensembles, err := findEnsembles(text)
 	if err != nil && strings.Contains(text, "{{") {
@@ -67,7 +64,7 @@ func lintManifest(name, text string) (report, error) {
 	return newReport(sources, strings.Join(slices.Sorted(maps.Keys(versions)), ", "), findings), nil
 }
 
-// findEnsembles returns the ensembles of all documents, those in lists included.
+// findEnsembles returns the ZooKeeperEnsembles in all YAML documents of a text, including those in lists.
 func findEnsembles(text string) ([]*yamlv3.Node, error) {
 	var found []*yamlv3.Node
 	documents := yamlv3.NewDecoder(bytes.NewReader([]byte(text)))
@@ -143,8 +140,8 @@ func (m *manifestEnsemble) check() {
 	m.checkSpec(config)
 }
 
-// checkConfigStrings reports the properties that YAML takes for a number or a
-// boolean, and makes texts of them, so that the rest can be judged.
+// checkConfigStrings reports spec.config values that YAML parses as numbers or booleans, and quotes them so
+// that validation can continue.
 func (m *manifestEnsemble) checkConfigStrings() {
 	_, spec := child(m.node, "spec")
 	if spec == nil {
@@ -168,8 +165,8 @@ func (m *manifestEnsemble) checkConfigStrings() {
 	}
 }
 
-// isString reports whether a value is a text to kubectl, whose YAML is older than
-// that of the node: yes and no are booleans to it.
+// isString reports whether kubectl parses a value as a string. kubectl uses YAML 1.1, where yes and no are
+// booleans.
 func isString(value *yamlv3.Node) bool {
 	text, err := yamlv3.Marshal(value)
 	var v any
@@ -180,7 +177,7 @@ func isString(value *yamlv3.Node) bool {
 	return err == nil && is
 }
 
-// toJSON is an object as kubectl sends it.
+// toJSON converts an object to the JSON that kubectl would send.
 func toJSON(object *yamlv3.Node) ([]byte, error) {
 	text, err := yamlv3.Marshal(object)
 	if err != nil {
@@ -189,8 +186,7 @@ func toJSON(object *yamlv3.Node) ([]byte, error) {
 	return yaml.YAMLToJSONStrict(text)
 }
 
-// decode reads the resource as the API server does: fields have exactly one
-// spelling, and numbers are no texts.
+// decode parses the resource as the API server does: field names are case-sensitive, and types are strict.
 func (m *manifestEnsemble) decode() bool {
 	text, err := toJSON(m.node)
 	var unknown []error
@@ -213,8 +209,7 @@ func (m *manifestEnsemble) decode() bool {
 	return len(unknown) == 0
 }
 
-// checkVersion says what the schema says about the version, because everything
-// else depends on it.
+// checkVersion applies the CRD's rule for spec.version, on which all other checks depend.
 func (m *manifestEnsemble) checkVersion() bool {
 	version, err := zkconfig.ParseVersion(m.spec.Spec.Version)
 	supported := err == nil && version.String() == m.spec.Spec.Version && supportedVersion.MatchString(m.spec.Spec.Version)
@@ -224,11 +219,11 @@ func (m *manifestEnsemble) checkVersion() bool {
 	return supported
 }
 
-// supportedVersion is the rule of the schema.
+// supportedVersion is the CRD's rule for spec.version.
 var supportedVersion = regexp.MustCompile(`^3[.][789][.]`)
 
-// newestVersion is the one to write where there is none: the newest that is tested and known to
-// have an official image. Images are published later than releases.
+// newestVersion is the default version: the newest that is tested and known to have an official image.
+// Images are published later than releases.
 const newestVersion = "3.9.5"
 
 // The bounds and the default of the schema.
@@ -244,8 +239,8 @@ func (m *manifestEnsemble) checkReplicas() {
 	}
 }
 
-// checkSpec adds what the operator says of the rest of the spec. Findings about
-// properties that both of them make are reported already.
+// checkSpec adds the operator's errors and warnings, except those about spec.config, which are already
+// reported.
 func (m *manifestEnsemble) checkSpec(config *workload.Config) {
 	const properties = "spec.config"
 	if all, wrong := errors.AsType[utilerrors.Aggregate](config.Check()); wrong {
@@ -275,7 +270,7 @@ func (m *manifestEnsemble) report(severity lint.Severity, path, message, fix str
 
 var pathSegment = regexp.MustCompile(`[^.\[\]]+|\[[^\]]*\]`)
 
-// line returns where a field stands, or the nearest one around it.
+// line returns the line of a field, or of its nearest parent that is present.
 func (m *manifestEnsemble) line(path string) int {
 	line, node := m.node.Line, m.node
 	for _, segment := range pathSegment.FindAllString(path, -1) {

@@ -38,8 +38,7 @@ func TestExamplesHaveNoFindings(t *testing.T) {
 
 const ensembleHead = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n"
 
-// TestLintManifest holds what lint says about manifests: one line for
-// each finding, with its line.
+// TestLintManifest checks the findings for manifests, with their line numbers.
 func TestLintManifest(t *testing.T) {
 	secret := "apiVersion: v1\nkind: Secret\nmetadata: {name: x}\n---\n"
 	quickstart, err := os.ReadFile("../../docs/examples/quickstart.yaml")

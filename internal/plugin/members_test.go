@@ -29,14 +29,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
-// fakePods are the ways to three members on this machine, since an API server for tests has no
-// Pods to lead to.
+// fakePods forwards to three local test servers, because envtest runs no Pods.
 type fakePods struct {
 	*zkclienttest.Ensemble
-	metrics     [3]string // addresses, "" where nobody answers
+	metrics     [3]string // addresses; "" if unreachable
 	backups     [3]string // likewise
 	currentLogs map[string]string
-	nextLogs    map[string]string // what the containers log that come next
+	nextLogs    map[string]string // the logs of the containers after a restart
 }
 
 func (p *fakePods) portForward(_ context.Context, pod client.ObjectKey, port int32) (string, error) {
@@ -65,7 +64,7 @@ func (p *fakePods) logs(_ context.Context, pod client.ObjectKey, options *corev1
 	return io.NopCloser(strings.NewReader(text)), nil
 }
 
-// startMembers gives a desk an ensemble whose members answer.
+// startMembers creates an ensemble whose members respond.
 func (d *fixture) startMembers() *fakePods {
 	d.Helper()
 	d.createEnsemble("zk")
@@ -86,7 +85,7 @@ func (d *fixture) startMembers() *fakePods {
 	return pods
 }
 
-// fakeMetrics is what a member tells when it is asked for the nth time. The third one leads.
+// fakeMetrics returns a member's metrics at the nth scrape. The third member is the leader.
 func fakeMetrics(ordinal int, n int64) string {
 	var text strings.Builder
 	write := func(kind, name string, samples ...string) {
@@ -115,7 +114,7 @@ func fakeMetrics(ordinal int, n int64) string {
 	return text.String()
 }
 
-// What a person sees who asks the members themselves.
+// Output of the commands that query the members.
 func TestMemberQueries(t *testing.T) {
 	d := newFixture(t)
 	pods := d.startMembers()
@@ -141,13 +140,12 @@ func TestMemberQueries(t *testing.T) {
 	}
 }
 
-// The rates are those of the time between two looks, and a member that gives no answer hides
-// none of the others.
+// Rates cover the time between two samples, and an unreachable member does not hide the others.
 func TestTop(t *testing.T) {
 	d := newFixture(t)
 	pods := d.startMembers()
 	samples := 0
-	d.clock = func() time.Time { // two seconds between two looks, however long the test takes
+	d.clock = func() time.Time { // two seconds between samples, however long the test takes
 		samples++
 		return d.now.Add(time.Duration(samples) * 2 * time.Second)
 	}
@@ -243,7 +241,7 @@ func testBundle(t *testing.T, d *fixture) {
 	}
 }
 
-// Each line has a secret in it, written in a way in which programs write them.
+// Each line contains a secret in a format that programs commonly use.
 func TestRedactor(t *testing.T) {
 	t.Parallel()
 	const secret = "correct-horse"
@@ -269,8 +267,7 @@ func TestRedactor(t *testing.T) {
 	}
 }
 
-// A followed log goes on with the container that comes after a restart, and tells no line
-// twice.
+// A followed log continues after a container restart, and prints no line twice.
 func TestLogs_FollowAcrossRestart(t *testing.T) {
 	d := newFixture(t)
 	pods := d.startMembers()
@@ -278,18 +275,18 @@ func TestLogs_FollowAcrossRestart(t *testing.T) {
 	pods.nextLogs = map[string]string{"zk-0": "2026-12-20T10:00:09Z starts again\n"}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	var said strings.Builder
+	var printed strings.Builder
 	out := writerFunc(func(p []byte) (int, error) {
-		said.Write(p)
-		if strings.Contains(said.String(), "starts again") {
-			return 0, io.ErrClosedPipe // the person has seen enough
+		printed.Write(p)
+		if strings.Contains(printed.String(), "starts again") {
+			return 0, io.ErrClosedPipe // the reader closes the pipe
 		}
 		return len(p), nil
 	})
 	root := newRootCommand(streams{out: out, err: io.Discard, now: time.Now}, d.connect)
 	root.SetArgs([]string{"logs", "zk", "--follow"})
 	_ = root.ExecuteContext(ctx)
-	if diff := cmp.Diff("zk-0  first\nzk-0  ends\nzk-0  starts again\n", said.String()); diff != "" {
+	if diff := cmp.Diff("zk-0  first\nzk-0  ends\nzk-0  starts again\n", printed.String()); diff != "" {
 		t.Errorf("the log (-want +got):\n%s", diff)
 	}
 }
@@ -298,8 +295,7 @@ type writerFunc func([]byte) (int, error)
 
 func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
 
-// What is missing without which no ensemble is looked after is a finding, and what else is
-// unwise is told.
+// A missing requirement is a finding, and an unmet recommendation is a warning.
 func TestCheckInstall(t *testing.T) {
 	d := newFixture(t)
 	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "FAILED   there is none: install the chart") ||
@@ -314,7 +310,7 @@ func TestCheckInstall(t *testing.T) {
 	for i := range 4 {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("worker-%d", i)}, Spec: corev1.NodeSpec{Unschedulable: i == 3}}
 		d.must(d.Create(t.Context(), node))
-		node.Spec.Taints = nil // a new node is not ready, which a controller would take back
+		node.Spec.Taints = nil // remove the not-ready taint, as the node controller would
 		d.must(d.Update(t.Context(), node))
 		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 		d.must(d.Status().Update(t.Context(), node))
@@ -360,7 +356,7 @@ func (d *fixture) createOperator() *appsv1.Deployment {
 	return o
 }
 
-// A shell runs with the image of the ensemble, and with what "kubectl run" was told.
+// The shell Pod uses the ensemble's image and security context.
 func TestKubectlRunArguments(t *testing.T) {
 	t.Parallel()
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "zk"}}
@@ -382,7 +378,7 @@ func TestKubectlRunArguments(t *testing.T) {
 	golden.Compare(t, "testdata/shell.txt", strings.Join(all, "\n\n")+"\n")
 }
 
-// The shell is one of the cluster that was typed, by whichever of kubectl's flags.
+// kubectl's connection flags are passed on, so that the shell runs in the same cluster.
 func TestKubectlFlags(t *testing.T) {
 	t.Parallel()
 	flags := newShellCommand(streams{}, nil).Flags()
@@ -441,7 +437,7 @@ func TestConvert(t *testing.T) {
 	}
 }
 
-// A zoo.cfg whose servers are not all known makes no ensemble: it would be a smaller one.
+// An incomplete server list is rejected, because it would give a smaller ensemble.
 func TestConvert_RejectsIncompleteMembership(t *testing.T) {
 	t.Parallel()
 	const static = "initLimit=10\nsyncLimit=5\ndataDir=/data\n"
@@ -461,7 +457,7 @@ func TestConvert_RejectsIncompleteMembership(t *testing.T) {
 	}
 }
 
-// The status may be old. A member that it calls serving, and that does not answer, is a finding.
+// The status can be stale. A member that it lists as serving but that does not respond is a finding.
 func TestStatus_Verbose(t *testing.T) {
 	inPipeAndTerminal(t, testVerboseStatus)
 }

@@ -78,7 +78,7 @@ func (s streams) printForecast(f *forecast, output string, separate bool) error 
 	return encode(s.out, f, output)
 }
 
-// forecast is what would come of a specification.
+// forecast is the predicted effect of applying a manifest.
 type forecast struct {
 	Namespace string        `json:"namespace"`
 	Name      string        `json:"name"`
@@ -87,16 +87,16 @@ type forecast struct {
 	Warnings  []string      `json:"warnings,omitempty"`
 	// Profile is what spec.profile sets.
 	Profile []workload.ProfileSetting `json:"profile,omitempty"`
-	// Rejected is why the operator would not carry the specification out.
+	// Rejected is why the operator would reject the spec.
 	Rejected string `json:"refused,omitempty"`
-	// NotReady is why the ensemble is not as specified already, before any change.
+	// NotReady is why the ensemble is not ready before the change.
 	NotReady string `json:"now,omitempty"`
-	// Starts says that the members of a stopped ensemble are started.
+	// Starts is true if the change starts a stopped ensemble.
 	Starts bool   `json:"starts,omitempty"`
 	Steps  []step `json:"steps"`
-	// Restarts is how long all restarts take, if members start as fast as they did last time.
+	// Restarts is the estimated duration of all restarts, from the members' last start.
 	Restarts string `json:"restarts,omitempty"`
-	// FinalReason is the reason that the ensemble has at the end.
+	// FinalReason is the reason of the Ready condition after the last step.
 	FinalReason string `json:"ends"`
 }
 
@@ -118,12 +118,12 @@ type step struct {
 	group  plan.Group
 }
 
-// isDisruptive reports whether clients would notice something.
+// isDisruptive reports whether any step affects clients.
 func (f *forecast) isDisruptive() bool {
 	return slices.ContainsFunc(f.Steps, func(s step) bool { return s.Clients != "" })
 }
 
-// buildForecast asks the API server what an ensemble would be, and the planner what follows.
+// buildForecast applies a manifest as a dry run, and runs the planner on the result.
 func (c *cluster) buildForecast(ctx context.Context, manifest *unstructured.Unstructured) (*forecast, error) {
 	current, next, err := c.dryRunApply(ctx, manifest)
 	if err != nil {
@@ -158,13 +158,13 @@ func (c *cluster) buildForecast(ctx context.Context, manifest *unstructured.Unst
 	}
 	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
 	if current != nil {
-		pods, _ := c.listPods(ctx, current) // who may not list them is not told how long it takes
+		pods, _ := c.listPods(ctx, current) // without permission to list Pods there is no estimate
 		f.Restarts = estimateRestartTime(f.Steps, pods)
 	}
 	return f, nil
 }
 
-// accessWarnings warns of the clients that a change shuts out.
+// accessWarnings lists the clients that a change disconnects.
 func accessWarnings(current, next *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
 	if current == nil {
 		return nil
@@ -182,12 +182,12 @@ func accessWarnings(current, next *v1alpha1.ZooKeeperEnsemble) (warnings []strin
 	return warnings
 }
 
-// maxStartupTime is how long a member may take until it serves. A Pod that became ready later
-// than that did so after a loss of the quorum, not after its start.
+// maxStartupTime is the longest plausible start of a member. A Pod that became ready later than that
+// recovered from a quorum loss.
 const maxStartupTime = time.Hour
 
-// estimateRestartTime is how long the restarts among some steps take, if each takes as long as the
-// fastest start of the present Pods; "" where there is none, or nothing is known.
+// estimateRestartTime multiplies the number of restarts by the fastest start of the current Pods. It
+// returns "" if there are no restarts or no known start.
 func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
 	var restarts int
 	for _, s := range steps {
@@ -209,7 +209,7 @@ func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
 	return duration.HumanDuration(time.Duration(restarts) * fastest)
 }
 
-// stepOf tells one step to people and programs.
+// stepOf converts a planner step to its output form.
 func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) step {
 	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: clientImpact(d), Voters: d.Voters, group: d.Group}
 	pod := func(ordinal int32) string { return podName(e, d.Group, ordinal) }
@@ -235,7 +235,7 @@ func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) ste
 	return s
 }
 
-// clientImpact is what clients notice of a step, "" where they notice nothing.
+// clientImpact describes how a step affects clients, or returns "" if it does not.
 func clientImpact(s plan.Step) string {
 	restarts := s.Action == plan.RestartMember || s.Action == plan.ReplacePod
 	switch {
@@ -254,8 +254,7 @@ func clientImpact(s plan.Step) string {
 	}
 }
 
-// stepDescriptions are what each step does, in the words of the documents, with the members that it is
-// about.
+// stepDescriptions are the descriptions of the steps. %s stands for the affected members.
 var stepDescriptions = map[string]string{
 	plan.OpenFormation.String(): "begin a new ensemble on blank volumes", plan.CloseFormation.String(): "let no further blank volume vote",
 	plan.RecordMembers.String(): "write down who the members are", plan.ReplacePod.String(): "replace %s", plan.RestartMember.String(): "restart %s",
@@ -282,7 +281,7 @@ func (s streams) forecastText(f *forecast) string {
 	for _, c := range f.Changes {
 		fmt.Fprintf(table, "  %s\t%s → %s\n", c.Field, orAbsent(c.Old), orAbsent(c.New))
 	}
-	_ = table.Flush() // a builder takes everything
+	_ = table.Flush() // a strings.Builder cannot fail
 	writeProfile(&b, f.Profile)
 	for _, warning := range f.Warnings {
 		fmt.Fprintf(&b, "%s\n", s.wrap("! "+warning, "  "))
@@ -314,7 +313,7 @@ func (s streams) writeSteps(b *strings.Builder, f *forecast) {
 			}
 			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, action, clients)
 		}
-		_ = table.Flush() // a builder takes everything
+		_ = table.Flush() // a strings.Builder cannot fail
 	}
 	if voters := f.votersDuringRestart(); voters >= 3 {
 		fmt.Fprintf(b, "While members are restarted, %d of %d voters serve; %d are needed.\n", voters-1, voters, zkconfig.Majority(voters))
@@ -336,7 +335,7 @@ func (s streams) writeSteps(b *strings.Builder, f *forecast) {
 	}
 }
 
-// networkImpact is what clients notice of a change that restarts nobody.
+// networkImpact describes how a change without restarts affects clients.
 func (f *forecast) networkImpact() string {
 	for _, c := range f.Changes {
 		if strings.HasPrefix(c.Field, "spec.network.") || strings.HasPrefix(c.Field, "spec.services.") {
@@ -346,7 +345,7 @@ func (f *forecast) networkImpact() string {
 	return "clients notice nothing"
 }
 
-// votersDuringRestart is how many voters there are while they are restarted, 0 where none is.
+// votersDuringRestart returns the number of voters while voters restart, or 0 if none does.
 func (f *forecast) votersDuringRestart() int {
 	for _, s := range f.Steps {
 		if s.Step == plan.RestartMember.String() && s.group == plan.Voters {

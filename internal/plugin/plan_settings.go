@@ -29,7 +29,7 @@ func writeProfile(w io.Writer, settings []workload.ProfileSetting) {
 	_ = table.Flush() // the caller writes to memory
 }
 
-// observeServerLines notes whether the next spec changes the client ports in the server lines.
+// observeServerLines records whether the next spec changes the client ports in the server lines.
 func (s *clusterView) observeServerLines(o *plan.Observation) {
 	listed, specified := workload.WantsClientPorts(s.next)
 	o.UnlistsPorts = s.portsListed && workload.WantedAccess(s.next).TLSOnly
@@ -55,7 +55,7 @@ func (s *clusterView) requestCap(config *workload.Config) int64 {
 	return workload.RequestCap(config.With(workload.AllDefaults()).BufferLimits(), template, nil)
 }
 
-// checkBufferLimits returns why the operator would refuse the buffer limits of the next spec.
+// checkBufferLimits returns why the operator would reject the buffer limits of the next spec.
 func (s *clusterView) checkBufferLimits() error {
 	template, known := s.templateLimits()
 	if !known {
@@ -76,7 +76,7 @@ func (s *clusterView) rolloutCount() int {
 	return len(s.stages(s.next))
 }
 
-// templateNotes tells what a rolling update does beyond the changes of the spec.
+// templateNotes describes what a rolling update changes in addition to the spec.
 func (s *clusterView) templateNotes(o *plan.Observation) (notes []string) {
 	if !o.Groups[plan.Voters].Hold.Changes {
 		return nil

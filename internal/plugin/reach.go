@@ -20,13 +20,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// podAccess is how commands get to Pods: through the API server, with the rights that the
-// person has.
+// podAccess reaches Pods through the API server, with the user's permissions.
 type podAccess interface {
-	// portForward opens a port of this machine that leads to one of a Pod, and returns its
-	// address. It is closed when ctx ends.
+	// portForward forwards a local port to a Pod until ctx is cancelled, and returns the local address.
 	portForward(ctx context.Context, pod client.ObjectKey, port int32) (addr string, err error)
-	// logs reads what a container prints.
+	// logs opens the log of a container.
 	logs(ctx context.Context, pod client.ObjectKey, options *corev1.PodLogOptions) (io.ReadCloser, error)
 }
 
@@ -37,7 +35,7 @@ type apiServer struct {
 
 func newAPIServer(config *rest.Config) (apiServer, error) {
 	config = rest.CopyConfig(config)
-	config.Timeout = 0 // what is followed has no end
+	config.Timeout = 0 // a followed log has no deadline
 	core, err := typedcorev1.NewForConfig(config)
 	return apiServer{config, core}, err
 }
@@ -51,8 +49,7 @@ func (s apiServer) portForward(ctx context.Context, pod client.ObjectKey, port i
 	if err != nil {
 		return "", err
 	}
-	// The library prints what goes wrong with a connection. The code that uses the
-	// connection reports it too.
+	// The library logs connection errors, which the user of the connection already reports.
 	ctx = logr.NewContext(ctx, logr.Discard())
 	ready, ended := make(chan struct{}), make(chan error, 1)
 	forwarder, err := portforward.NewOnAddressesForStreamingWithContext(ctx, dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf(":%d", port)}, ready, nil, nil)
@@ -74,8 +71,8 @@ func (s apiServer) portForward(ctx context.Context, pod client.ObjectKey, port i
 	return fmt.Sprintf("127.0.0.1:%d", ports[0].Local), nil
 }
 
-// dialer dials as kubectl does: by WebSocket, and by SPDY where the API server, or a proxy
-// on the way, knows no other.
+// dialer uses WebSocket like kubectl, and falls back to SPDY if the API server or a proxy does not support
+// it.
 func (s apiServer) dialer(pod client.ObjectKey) (httpstream.Dialer, error) {
 	url := s.core.RESTClient().Post().Resource("pods").Namespace(pod.Namespace).Name(pod.Name).SubResource("portforward").URL()
 	webSocket, err := portforward.NewSPDYOverWebsocketDialerForStreaming(url, s.config)
@@ -92,18 +89,18 @@ func (s apiServer) dialer(pod client.ObjectKey) (httpstream.Dialer, error) {
 	}), nil
 }
 
-// queryTimeout bounds the answer of a member. One that is well answers in milliseconds.
+// queryTimeout limits a query to a member. A healthy member responds in milliseconds.
 const queryTimeout = 10 * time.Second
 
-// reply is what a member answered, or why it did not.
+// reply is the response or the error of a query to one member.
 type reply[T any] struct {
 	pod   string
 	value T
 	err   error
 }
 
-// queryMembers asks all members of an ensemble at once, each at one of its ports, and returns
-// their replies in the order of the status.
+// queryMembers queries a port of all members in parallel, and returns the replies in the order of
+// status.members.
 func queryMembers[T any](ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, port int32, query func(ctx context.Context, addr string) (T, error)) []reply[T] {
 	ctx, cancel := context.WithTimeoutCause(ctx, queryTimeout, fmt.Errorf("no answer within %s", queryTimeout))
 	defer cancel()

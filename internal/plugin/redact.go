@@ -8,14 +8,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// redacted is what stands where a secret may have been.
+// redacted replaces a value that may be secret.
 const redacted = "(removed)"
 
-// redactor takes out of objects and texts what may be a secret, and counts it.
+// redactor removes possible secrets from objects and texts, and counts them.
 type redactor struct{ removed int }
 
-// object returns an object, or a part of one, without secrets. Of variables of a container
-// nobody knows what they hold, so that no value stays.
+// object redacts an object or a part of one. All environment variable values are removed, because they
+// could hold anything.
 func (r *redactor) object(value any) any {
 	switch value := value.(type) {
 	case map[string]any:
@@ -29,8 +29,7 @@ func (r *redactor) object(value any) any {
 	}
 }
 
-// items are those of a list, such as the arguments of a program, where a flag may name what
-// the next one is.
+// items redacts a list. In program arguments, a flag can mark the next item as a secret.
 func (r *redactor) items(list []any) []any {
 	clean, secret := make([]any, len(list)), false
 	for i := range list {
@@ -53,7 +52,7 @@ func (r *redactor) fields(object map[string]any) map[string]any {
 		text, _ := value.(string)
 		variables, isList := value.([]any)
 		switch {
-		case key == "managedFields" || strings.HasPrefix(text, "{"): // what was applied: it says nothing more
+		case key == "managedFields" || strings.HasPrefix(text, "{"): // the last applied configuration adds nothing
 		case key == "env" && isList:
 			clean[key] = r.variables(variables)
 		case isSensitive(name, key, value):
@@ -66,7 +65,7 @@ func (r *redactor) fields(object map[string]any) map[string]any {
 	return clean
 }
 
-// isSensitive reports whether the value of a field may be a secret, in an object of some name.
+// isSensitive reports whether a field may hold a secret. name is the name field of the same object.
 func isSensitive(name, key string, value any) bool {
 	text, isText := value.(string)
 	switch key {
@@ -74,7 +73,7 @@ func isSensitive(name, key string, value any) bool {
 		return true
 	case "secretName":
 		return false
-	case "value": // a header
+	case "value": // an HTTP header
 		return isText && catalogue.IsSecret(name)
 	default:
 		return text != "" && catalogue.IsSecret(key)
@@ -98,24 +97,24 @@ func (r *redactor) variables(variables []any) []any {
 	return clean
 }
 
-// assignment is a key and what stands between it and its value, as in a file of properties,
-// in a flag, in JSON or in a log; assigned is the value, in quotes or not.
+// assignment matches a key and its separator in a properties file, a flag, JSON or a log line. assigned
+// matches the value, quoted or not.
 var (
 	assignment = regexp.MustCompile(`([A-Za-z0-9_.-]+)(?:\\?"|')?[ \t]*[=:][ \t]*`)
 	assigned   = regexp.MustCompile(`^(?:\\"[^"\n]*"?|"(?:[^"\\\n]|\\.)*"?|'[^'\n]*'?|[^\s",;&]+)`)
 )
 
-// bearer is a token in a header, and login a name with a password in a URL.
+// bearer matches a token in a header, and login matches credentials in a URL.
 var (
 	bearer = regexp.MustCompile(`(?i)\b(bearer|basic) +[A-Za-z0-9._~+/=-]{8,}`)
 	login  = regexp.MustCompile(`://[^/\s:@]*:[^/\s@]+@`)
 )
 
-// logArguments are the values of a message in a JSON log, where they stand apart from their keys.
+// logArguments matches the arguments of a JSON log message, which are separate from their keys.
 var logArguments = regexp.MustCompile(`"arguments": *\[(?:"(?:[^"\\]|\\.)*"|[^"\]])+\]`)
 
-// text returns a text without the values of keys that are those of secrets. Where a line
-// begins with such a key, all that follows it is its value.
+// text redacts the values of secret keys. If a line starts with such a key, the rest of the line is its
+// value.
 func (r *redactor) text(text string) string {
 	if strings.Contains(text, "PRIVATE KEY-----") {
 		r.removed++
@@ -146,8 +145,7 @@ func (r *redactor) text(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// line returns a line without the values of secret keys, wherever in it they stand: a value
-// may itself be full of keys.
+// line redacts the values of secret keys anywhere in a line, including keys inside another value.
 func (r *redactor) line(line string) string {
 	var clean strings.Builder
 	for {

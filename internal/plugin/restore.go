@@ -30,7 +30,7 @@ type restoreOptions struct {
 	timeout        time.Duration
 
 	inPlace, fromArchive, yes bool
-	incarnation               string // that was begun for the backup, "" where any may take it
+	incarnation               string // the status.life that must accept the backup, or "" for any
 }
 
 func newRestoreCommand(s streams, connect connector) *cobra.Command {
@@ -109,7 +109,7 @@ func (o restoreOptions) run(ctx context.Context, s streams, c *cluster, e *v1alp
 	return o.upload(ctx, s, c, e, archiveFile{plain, o.files[0]})
 }
 
-// parsePointFlag reads the flag --to. An empty one is refused, since a script's variable may be empty by mistake.
+// parsePointFlag parses --to. It rejects an empty value, which is usually an unset variable in a script.
 func parsePointFlag(command *cobra.Command, to string) (backupfile.Point, error) {
 	point, err := backupfile.ParsePoint(to)
 	switch {
@@ -121,16 +121,16 @@ func parsePointFlag(command *cobra.Command, to string) (backupfile.Point, error)
 	return point, nil
 }
 
-// errUnreadable says that the fault is that of the file, and not of whoever is sent it.
+// errUnreadable marks an error in reading the local file, as opposed to an error of the receiver.
 var errUnreadable = errors.New("cannot be read")
 
-// archiveFile names the file where it cannot be read.
+// archiveFile adds the file name to read errors.
 type archiveFile struct {
 	io.Reader
 	name string
 }
 
-// Read reads the file, whose name is in the error.
+// Read implements [io.Reader].
 func (f archiveFile) Read(buffer []byte) (int, error) {
 	n, err := f.Reader.Read(buffer)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -176,12 +176,12 @@ func (o restoreOptions) upload(ctx context.Context, s streams, c *cluster, e *v1
 	return nil
 }
 
-// checkBackupVersion finds out whether servers of an ensemble can read a backup. Newer ones read the files of
-// every older one that is supported.
+// checkBackupVersion fails if a backup is from a newer minor version than the ensemble. Newer servers read
+// the files of all older supported versions.
 func checkBackupVersion(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
 	from, err := zkconfig.ParseVersion(m.Version)
 	if err != nil {
-		return nil //nolint:nilerr // Nobody knows the version, so nothing speaks against it.
+		return nil //nolint:nilerr // The version is unknown, so there is nothing to check.
 	}
 	to, err := zkconfig.ParseVersion(e.Spec.Version)
 	if err != nil {
@@ -194,7 +194,7 @@ func checkBackupVersion(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) er
 	return nil
 }
 
-// waitForBackupAwaited waits until the first member of an ensemble waits for a backup.
+// waitForBackupAwaited waits until the first member of an ensemble is ready to receive a backup.
 func (s streams) waitForBackupAwaited(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -1,9 +1,9 @@
-// Package plugin is the kubectl plugin "kubectl zk". It shows and steers the ensembles of a
-// cluster, tells what a change would do before it is made, checks and explains ZooKeeper
-// configuration, and reads what servers keep on disk. It works as a plain program too.
+// Package plugin is the kubectl plugin "kubectl zk". This package only assembles the command line.
 //
-// It talks to the API server, and through it to the ports of members, as "kubectl
-// port-forward" does: no command is run in a member.
+// Each command group is a package below it: inspect, preview, lifecycle, shell, data, config and txlog.
+// The groups share cli, kube, manifest, reasons and datadir, and do not import each other.
+//
+// The plugin reaches members by port-forwarding through the API server, and runs no command in a member.
 package plugin
 
 import (
@@ -23,21 +23,22 @@ import (
 // Exit codes. Tools in CI rely on them.
 const (
 	exitOK       = 0
-	exitFindings = 1 // there is something to look at: errors, damage, or an ensemble that is not as specified
+	exitFindings = 1 // lint errors, corrupt files, or an ensemble that is not ready
 	exitFailed   = 2 // something could not be read, or the command line is wrong
 )
 
-// errFindings ends the command with exitFindings; everything is said already.
+// errFindings makes the program exit with status 1. The command has already printed the findings.
 var errFindings = errors.New("findings")
 
-// streams are the ends of the program, so that tests can hold them.
+// streams holds the standard streams, the terminal's properties and the clock, so that tests can replace
+// them.
 type streams struct {
 	in          io.Reader
 	out, err    io.Writer
 	colour      bool
-	width       int              // of the terminal, 0 where there is none
-	interactive bool             // somebody answers, although this is no terminal
-	now         func() time.Time // which tests hold still
+	width       int              // of the terminal, or 0 without one
+	interactive bool             // prompt even if the input is not a terminal
+	now         func() time.Time // the clock
 
 	// Standard error may go to a file while the output goes to a terminal, or the reverse.
 	errColour bool
@@ -64,8 +65,8 @@ func newStreams(in io.Reader, out, err io.Writer) streams {
 	}
 }
 
-// Arguments returns what [Run] takes of a whole command line. kubectl completes a plugin by running
-// kubectl_complete-zk, so a link of that name to this program asks for completions.
+// Arguments returns the arguments for [Run] from os.Args. kubectl completes a plugin by running
+// kubectl_complete-zk, so under that name the program prints completions.
 func Arguments(line []string) []string {
 	if strings.HasPrefix(filepath.Base(line[0]), "kubectl_complete-") {
 		return append([]string{cobra.ShellCompRequestCmd}, line[1:]...)
@@ -89,7 +90,7 @@ func terminalWidth(out io.Writer) int {
 	return 0
 }
 
-// newRootCommand has all commands below it.
+// newRootCommand assembles all commands.
 func newRootCommand(s streams, connect connector) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-zk",
@@ -126,8 +127,8 @@ func newRootCommand(s streams, connect connector) *cobra.Command {
 	return root
 }
 
-// wrapDescriptions fits the descriptions of a command and of those below it to the terminal,
-// which cobra leaves to break their words.
+// wrapDescriptions wraps the long help of a command and its subcommands to the terminal, which cobra does
+// not do.
 func (s streams) wrapDescriptions(command *cobra.Command) {
 	paragraphs := strings.Split(command.Long, "\n\n")
 	for i := range paragraphs {
@@ -139,7 +140,7 @@ func (s streams) wrapDescriptions(command *cobra.Command) {
 	}
 }
 
-// requireFlag makes a flag required. It panics where the command has no such flag.
+// requireFlag marks a flag as required. It panics if the command has no such flag.
 func requireFlag(command *cobra.Command, name string) {
 	if err := command.MarkFlagRequired(name); err != nil {
 		panic(err)
@@ -148,7 +149,7 @@ func requireFlag(command *cobra.Command, name string) {
 
 func run(arguments []string, s streams, connect connector) int {
 	root := newRootCommand(s, connect)
-	root.SetArgs(append([]string{}, arguments...)) // for nil, cobra takes those of the process
+	root.SetArgs(append([]string{}, arguments...)) // with nil, cobra would use os.Args
 	root.SetIn(s.in)
 	root.SetOut(s.out)
 	root.SetErr(s.err)

@@ -47,7 +47,7 @@ func TestLint_GoldenOutput(t *testing.T) {
 	golden.Compare(t, "testdata/lint.txt", out.String())
 }
 
-// result is what a run of the command leaves behind.
+// result is the exit status and output of a command.
 type result struct {
 	code     int
 	out, err string
@@ -90,7 +90,7 @@ func TestLintExitStatus(t *testing.T) {
 		input     string
 		arguments []string
 		code      int
-		out, err  string // the end of each
+		out, err  string // expected suffixes
 	}{
 		{"no findings", validConfig, []string{"lint", "-f", "-"}, 0, "no findings for ZooKeeper 3.9.7\n", ""},
 		{"warnings only", strings.Replace(validConfig, "server.3=c:2888:3888\n", "", 1), []string{"lint", "-f", "-"}, 0, "0 errors, 1 warning for ZooKeeper 3.9.7\n", ""},
@@ -212,7 +212,7 @@ func TestExplainJSON(t *testing.T) {
 	}
 }
 
-// TestLintHidesSecrets gives a secret to keys that hold one, and to others that were meant to.
+// TestLintHidesSecrets puts a secret in secret keys and in misspellings of them.
 func TestLintHidesSecrets(t *testing.T) {
 	for _, key := range []string{
 		"ssl.keyStore.password", "zookeeper.ssl.keyStore.password", "ssl.keystore.password", "ssl.keyStore.pasword",

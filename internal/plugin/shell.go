@@ -52,14 +52,13 @@ func newShellCommand(s streams, connect connector) *cobra.Command {
 		kubectl := exec.CommandContext(ctx, "kubectl", append(kubectlFlags(command.Flags()), run...)...)
 		kubectl.Stdin, kubectl.Stdout, kubectl.Stderr = s.in, s.out, s.err
 		if err = kubectl.Run(); errors.As(err, new(*exec.ExitError)) {
-			return errFindings // kubectl has said why
+			return errFindings // kubectl has printed the error
 		}
 		return err
 	})
 }
 
-// kubectlFlags are the flags that a person typed, for kubectl, which means the same cluster and
-// user by them.
+// kubectlFlags returns the flags to pass on to kubectl, so that it uses the same cluster and user.
 func kubectlFlags(flags *pflag.FlagSet) []string {
 	var all []string
 	flags.Visit(func(flag *pflag.Flag) {
@@ -77,14 +76,14 @@ func kubectlFlags(flags *pflag.FlagSet) []string {
 	return all
 }
 
-// kubectlRunArguments is what "kubectl run" is told, so that a shell runs beside an ensemble.
+// kubectlRunArguments returns the arguments of the "kubectl run" that starts the shell Pod.
 func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name string, id identity, command []string) ([]string, error) {
 	if err := id.check(e, &set.Spec.Template.Spec); err != nil {
 		return nil, err
 	}
 	pod := shellPod{PodSpec: corev1.PodSpec{
 		ImagePullSecrets: set.Spec.Template.Spec.ImagePullSecrets,
-		SecurityContext:  set.Spec.Template.Spec.SecurityContext, // the cluster lets the members run with it
+		SecurityContext:  set.Spec.Template.Spec.SecurityContext, // known to pass the cluster's admission
 		Containers: []corev1.Container{{
 			Name: name,
 			SecurityContext: &corev1.SecurityContext{
@@ -117,7 +116,8 @@ func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet,
 	return slices.Concat(run, []string{"--command", "--"}, shell, command), nil
 }
 
-// allowLargeZnodes gives the shell the members' jute.maxbuffer. A client disconnects on a larger answer than its own.
+// allowLargeZnodes gives the shell the members' jute.maxbuffer. A client disconnects on a response larger
+// than its own limit.
 func (p *shellPod) allowLargeZnodes(members *corev1.PodSpec) {
 	for i := range members.Containers {
 		for _, v := range members.Containers[i].Env {
@@ -128,9 +128,9 @@ func (p *shellPod) allowLargeZnodes(members *corev1.PodSpec) {
 	}
 }
 
-// logWarningsOnly keeps the shell from burying each answer under some thirty lines about its JVM.
-// That takes a file, since the image's logback.xml overrules any flag. The file travels in the
-// annotations that are returned, so the shell needs no object beside its Pod.
+// logWarningsOnly suppresses about thirty lines of JVM information before each result. That needs a file,
+// because the image's logback.xml overrides any flag. The file is passed in the returned annotations, so
+// the shell needs no object other than its Pod.
 func (p *shellPod) logWarningsOnly() (annotations map[string]string) {
 	const folder = "/etc/zookeeper/logging"
 	files, flags := workload.LoggingFrom("WARN", folder)

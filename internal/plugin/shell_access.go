@@ -13,19 +13,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Flags of the shell that kubectl does not know.
+// Flags of the shell command that are not passed on to kubectl.
 const (
 	certificateFlag = "certificate-secret"
 	userFlag        = "sasl-user"
 )
 
-// identity says who a shell is. It holds names only: the kubelet brings what is secret to the Pod.
+// identity names the credentials of a shell. The plugin never reads them: the kubelet mounts them into the
+// Pod.
 type identity struct {
 	certificate string // a Secret
-	user        string // a key of the ensemble's Secret of users
+	user        string // a key in the ensemble's SASL users Secret
 }
 
-// check refuses an identity that the members would refuse or ignore, and says which one they take.
+// check rejects an identity that the members would reject or ignore, and names the credentials that they
+// accept.
 func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) error {
 	auth := &e.Spec.Authentication
 	certificates := workload.WantsClientTLS(e) && e.Spec.TLS.Client.ClientCAs != nil
@@ -36,7 +38,7 @@ func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec)
 	case id.user != "" && !users:
 		return fmt.Errorf("%s knows no passwords: leave out --%s, or set spec.authentication.sasl.usersSecretName", e.Name, userFlag)
 	case id.certificate != "":
-		return nil // wherever certificates are asked for, one suffices
+		return nil // a certificate is enough wherever one is accepted
 	}
 	access, loginSuffices := workload.AccessOf(members), slices.Contains(auth.RequireAnyOf, v1alpha1.SchemeSASL)
 	needsCertificate := hasNoPlaintext(members) && workload.WantsCertificates(e)
@@ -46,7 +48,7 @@ func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec)
 	return missingCredentialsError(e.Name, certificates, users && loginSuffices && !needsCertificate)
 }
 
-// missingCredentialsError names the flags by which a shell gets credentials that an ensemble takes.
+// missingCredentialsError names the flags that provide credentials which the ensemble accepts.
 func missingCredentialsError(ensemble string, certificate, user bool) error {
 	var options []string
 	if certificate {
@@ -62,25 +64,26 @@ func missingCredentialsError(ensemble string, certificate, user bool) error {
 	return fmt.Errorf("%s requires credentials: add %s", ensemble, strings.Join(options, ", or "))
 }
 
-// hasNoPlaintext reports whether the Service leads to no port for plain text.
+// hasNoPlaintext reports whether the Service has no plaintext client port.
 func hasNoPlaintext(members *corev1.PodSpec) bool {
 	access := workload.AccessOf(members)
 	return access.TLSOnly || access.Unadvertised
 }
 
-// usesTLS reports whether a shell has to speak TLS, or has a password to protect and can.
+// usesTLS reports whether the shell must use TLS, or can use it to protect a password.
 func (id identity) usesTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
 	protects := id.user != "" && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
 	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || id.certificate != "" || protects)
 }
 
-// shellPod is the Pod of a shell while it is put together.
+// shellPod is the Pod of a shell under construction.
 type shellPod struct {
 	corev1.PodSpec
 	jvm []string // flags
 }
 
-// configureClient gives the Pod what it needs to be let in, and returns the command that opens the shell.
+// configureClient adds TLS settings and credentials to the Pod, and returns the command that starts the
+// shell.
 func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, id identity) []string {
 	port := v1alpha1.ClientPort
 	if id.usesTLS(e, members) {
@@ -121,7 +124,7 @@ func (p *shellPod) mountCredentials(e *v1alpha1.ZooKeeperEnsemble, members *core
 	if id.user != "" {
 		p.mount("password", agentapi.SASLDir, secretVolume(e.Spec.Authentication.SASL.UsersSecretName, id.user))
 		p.jvm = append(p.jvm, "-Djava.security.auth.login.config="+agentapi.TLSDir+"/"+agentapi.JAAS,
-			"-Dzookeeper.fips-mode=false") // or it sends no password
+			"-Dzookeeper.fips-mode=false") // in FIPS mode the client sends no password
 		command = append(command, "--"+agentapi.FlagUser+"="+id.user)
 	}
 	return append(command, "--")
@@ -132,8 +135,8 @@ func (p *shellPod) mount(name, path string, source corev1.VolumeSource) {
 	p.Containers[0].VolumeMounts = append(p.Containers[0].VolumeMounts, corev1.VolumeMount{Name: name, MountPath: path})
 }
 
-// secretVolume is a volume with some keys of a Secret. It is optional: the agent says what is missing,
-// while the kubelet would let the Pod wait without a word to the person.
+// secretVolume returns a volume with some keys of a Secret. It is optional so that the agent reports a
+// missing key. Otherwise the Pod would wait without a message to the user.
 func secretVolume(secret string, keys ...string) corev1.VolumeSource {
 	source := &corev1.SecretVolumeSource{SecretName: secret, Optional: new(true)}
 	for _, key := range keys {

@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 )
 
-// runArgumentsFor opens a shell at an ensemble whose members run as its spec says.
+// runArgumentsFor returns the "kubectl run" arguments for a shell to an ensemble with the given spec.
 func runArgumentsFor(t *testing.T, spec string, l identity) ([]string, error) {
 	t.Helper()
 	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
@@ -55,7 +55,7 @@ func saslRequiring(required string) string {
 	return "authentication: {sasl: {usersSecretName: users}, requireAnyOf: [" + required + "]}"
 }
 
-// A shell goes to a port that lets it in, or says what it lacks.
+// A shell uses a port that accepts it, or names the missing credentials.
 func TestShell_PortAndCredentials(t *testing.T) {
 	t.Parallel()
 	const kerberos = "authentication: {requireAnyOf: [SASL], sasl: {kerberos: {principal: a/b@C, keytabSecretName: k, krb5ConfigMapName: k}}}"
@@ -91,7 +91,7 @@ func TestShell_PortAndCredentials(t *testing.T) {
 	}
 }
 
-// The Pod mounts one password, and neither the others nor the key of the members.
+// The Pod mounts one password, and neither the other passwords nor the members' private key.
 func TestShell_MountsOnlyItsCredentials(t *testing.T) {
 	t.Parallel()
 	run, err := runArgumentsFor(t, tlsFor("Required", "Required")+saslRequiring("X509, SASL"), identity{certificate: "alices", user: "alice"})

@@ -20,25 +20,25 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// clusterView is what the API server shows of an ensemble: enough to tell what the operator
-// would see, if all members were well.
+// clusterView holds an ensemble's objects from the API server. They are enough to derive what the operator
+// would observe if all members were healthy.
 type clusterView struct {
-	current, next *v1alpha1.ZooKeeperEnsemble // now is empty where there is none yet
+	current, next *v1alpha1.ZooKeeperEnsemble // current is empty for a new ensemble
 	config        *workload.Config            // of next
-	sets          [2]*appsv1.StatefulSet      // by group, nil where there is none
-	configs       []*corev1.ConfigMap         // those that members run with or can be given
+	sets          [2]*appsv1.StatefulSet      // by group; nil if it does not exist
+	configs       []*corev1.ConfigMap         // those of the current and the pinned revision
 	pvcs          []memberPVC
-	portsListed   bool // the members record names client ports; read only where that may change
-	// otherVersion says that the operator gives the members other templates than this program
-	// would: all of them run what is specified, and it is not what is built here.
+	portsListed   bool // the members ConfigMap lists client ports; read only if that may change
+	// otherVersion is true if the operator builds other Pod templates than this program: the ensemble is up to
+	// date, but its template differs from the one built here.
 	otherVersion bool
 }
 
-// memberPVC is a volume claim of a member.
+// memberPVC is a PVC of a member.
 type memberPVC struct {
 	*corev1.PersistentVolumeClaim
 	workload.ClaimName
-	notExpandable bool // its class cannot expand it
+	notExpandable bool // its StorageClass does not allow expansion
 }
 
 func (c *cluster) readClusterView(ctx context.Context, current, next *v1alpha1.ZooKeeperEnsemble) (*clusterView, error) {
@@ -74,7 +74,7 @@ func (c *cluster) readClusterView(ctx context.Context, current, next *v1alpha1.Z
 		if _, err := c.getIfExists(ctx, next.Namespace, workload.MembersName(next.Name), record); err != nil {
 			return nil, err
 		}
-		listed, _ := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey]) // the status tells of one that is unreadable
+		listed, _ := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey]) // the status reports a parse error
 		s.portsListed = listed.ListsClientPorts()
 	}
 	return s, c.readPVCs(ctx, s)
@@ -123,8 +123,8 @@ func (c *cluster) readPVCs(ctx context.Context, s *clusterView) error {
 	return nil
 }
 
-// cannotExpand reports whether a storage class cannot expand volumes. A user who is not allowed
-// to read classes is told what happens where they can.
+// cannotExpand reports whether a StorageClass forbids volume expansion. Without permission to read it,
+// expansion is assumed to work.
 func (c *cluster) cannotExpand(ctx context.Context, name string) (bool, error) {
 	class := &storagev1.StorageClass{}
 	exists, err := c.getIfExists(ctx, "", name, class)
@@ -151,11 +151,10 @@ func (s *clusterView) tooSmall(c *memberPVC) bool {
 	return !c.departed() && requested.Cmp(workload.ClaimSize(s.next, c.Volume)) < 0
 }
 
-// rejection is why the operator would not carry the next specification out, "" where it
-// would.
+// rejection returns why the operator would reject the next spec, or "" if it would accept it.
 func (s *clusterView) rejection() string {
 	err := s.config.Check()
-	if s.membership() != nil { // what never served can be changed in any way
+	if s.membership() != nil { // an ensemble that never served accepts any change
 		running := []string{s.current.Status.Version, workload.HeldVersionOf(s.sets[plan.Voters])}
 		err = errors.Join(err, workload.CheckVersion(running, s.next.Spec.Version))
 		for _, config := range s.configs {
@@ -171,7 +170,7 @@ func (s *clusterView) rejection() string {
 	return err.Error()
 }
 
-// membership is who the members are, nil before there are any.
+// membership returns the current members, or nil before bootstrap.
 func (s *clusterView) membership() *plan.Membership {
 	record := &plan.Membership{Version: 1}
 	for i := range s.current.Status.Members {
@@ -189,7 +188,7 @@ func (s *clusterView) membership() *plan.Membership {
 	return record
 }
 
-// observation is what the planner would see, if all members were well.
+// observation returns the planner's input, assuming that all members are healthy.
 func (s *clusterView) observation() (*plan.Observation, error) {
 	spec, update := &s.next.Spec, &s.next.Spec.Update
 	o := &plan.Observation{
@@ -211,7 +210,7 @@ func (s *clusterView) observation() (*plan.Observation, error) {
 	record := s.membership()
 	if record == nil {
 		o.FromBackup = spec.Bootstrap.Restores()
-		if set := s.sets[plan.Voters]; set != nil { // it forms
+		if set := s.sets[plan.Voters]; set != nil { // bootstrap is in progress
 			o.Formation, o.Founders = plan.Open, *set.Spec.Replicas
 			if o.FromBackup {
 				o.Formation, o.BackupAwaited = plan.Closed, true
@@ -241,21 +240,21 @@ func (s *clusterView) observation() (*plan.Observation, error) {
 	return o, nil
 }
 
-// keepApproval takes the canary out of a forecast in which the voters keep an approved revision. An
-// approval names that revision, so it outlasts a new one of the observers.
+// keepApproval disables the canary if the voters keep an approved revision. An approval names the voters'
+// revision, so it stays valid when only the observers change.
 func (s *clusterView) keepApproval(o *plan.Observation) {
 	if o.Update.Approved && !o.Groups[plan.Voters].Hold.Changes && s.rolloutCount() == 1 {
 		o.Update.Canary = 0
 	}
 }
 
-// templateChange is what becomes of the Pod template of a group.
+// templateChange describes how the Pod template of a group changes.
 type templateChange struct {
-	changes  bool // it is another one than the StatefulSet has
-	rollback bool // it is the one that all members ran before
+	changes  bool // it differs from the StatefulSet's template
+	rollback bool // it is the template that all members ran before
 }
 
-// templates are those of the next specification.
+// templates compares the Pod templates of the next spec with the current ones.
 func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 	next, err := s.build(s.next, s.config)
 	if err != nil {
@@ -284,7 +283,7 @@ func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 	return byGroup, nil
 }
 
-// build makes the StatefulSets of a specification, on those that are there.
+// build returns the desired StatefulSets of a spec, given the live ones.
 func (s *clusterView) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Config) (byGroup [2]*appsv1ac.StatefulSetApplyConfiguration, err error) {
 	set, next := s.sets[plan.Voters], s.stages(e)[0]
 	in := workload.Input{
@@ -304,13 +303,13 @@ func (s *clusterView) build(e *v1alpha1.ZooKeeperEnsemble, config *workload.Conf
 	return [2]*appsv1ac.StatefulSetApplyConfiguration{plan.Voters: objects.StatefulSet, plan.Observers: objects.Observers}, err
 }
 
-// stage is how one template has the members speak with one another, and let clients in.
+// stage is the quorum TLS mode and the client access of one Pod template.
 type stage struct {
 	quorum  zkconfig.QuorumTLS
 	clients zkconfig.ClientAccess
 }
 
-// stages are those of the next template and of all that follow it, up to what is specified.
+// stages returns the stage of each rolling update that is needed to reach the spec.
 func (s *clusterView) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 	set, desired := s.sets[plan.Voters], stage{workload.WantedQuorumTLS(e), workload.WantedAccess(e)}
 	if set == nil {
@@ -326,12 +325,12 @@ func (s *clusterView) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 		quorum := plan.Encryption{Wanted: desired.quorum, Settled: !clients.UnlistsPorts()}
 		quorum.Pods[at.quorum] = 1
 		at = stage{quorum.Next(), clients.Next()}
-		all, clients.PortsListed, clients.Stopped = append(all, at), false, false // ports go before the second
+		all, clients.PortsListed, clients.Stopped = append(all, at), false, false // client ports are unlisted before the second stage
 	}
 	return all
 }
 
-// observeGroup adds the members of a group, and how its Pods are made anew.
+// observeGroup adds the members and the rollout state of a group.
 func (s *clusterView) observeGroup(o *plan.Observation, g plan.Group, t templateChange) {
 	set := s.sets[g]
 	if set == nil {
@@ -359,8 +358,8 @@ func (s *clusterView) observeGroup(o *plan.Observation, g plan.Group, t template
 	}
 }
 
-// healthyMember is a member as it would be if it were well. One without a Pod comes back with the
-// revision that all members ran last.
+// healthyMember returns a member's state, assuming that it is healthy. A member without a Pod returns with
+// the last fully rolled out revision.
 func (s *clusterView) healthyMember(g plan.Group, m *v1alpha1.MemberStatus, newest string, rolledOut bool) plan.Member {
 	podMissing := m.Revision == ""
 	member := plan.Member{
@@ -381,7 +380,7 @@ func (s *clusterView) healthyMember(g plan.Group, m *v1alpha1.MemberStatus, newe
 	return member
 }
 
-// volumes is what becomes of the volumes of a member.
+// volumes returns whether a member's volumes need to be expanded, and can be.
 func (s *clusterView) volumes(g plan.Group, ordinal int32) plan.Volumes {
 	volumes := plan.VolumesFit
 	for i := range s.pvcs {

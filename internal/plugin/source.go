@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// backupSource is where a command reads a backup: a file, standard input, or the folders of a server.
+// backupSource is where a command reads a backup: a file, standard input, or a server's data directories.
 type backupSource struct {
 	files    []string
 	identity string
@@ -28,7 +28,7 @@ func (b *backupSource) addFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&b.identity, "identity", "i", "", "the file with the private key of age, for a backup that is encrypted")
 }
 
-// open returns a backup without its encryption and its compression.
+// open returns the decrypted and decompressed backup.
 func (b *backupSource) open(s streams) (io.ReadCloser, error) {
 	if isDir(b.files[0]) {
 		return b.openFolders(s)
@@ -59,18 +59,18 @@ func (s streams) openInput(name string) (io.ReadCloser, error) {
 	return os.Open(name)
 }
 
-// readCloser is what a file holds.
+// readCloser reads the decoded content of a file, and closes the file.
 type readCloser struct {
 	io.Reader
 	io.Closer
 }
 
-// ageHeader is what every file of age begins with.
+// ageHeader is the prefix of every age-encrypted file.
 const ageHeader = "age-encryption.org/"
 
-// decrypt returns the content of a file that is encrypted, and any other file as it is.
+// decrypt decrypts an encrypted file, and returns any other file unchanged.
 func (b *backupSource) decrypt(file *bufio.Reader) (io.Reader, error) {
-	if begin, _ := file.Peek(len(ageHeader)); string(begin) != ageHeader { // the next read has the error
+	if begin, _ := file.Peek(len(ageHeader)); string(begin) != ageHeader { // the next read returns the error
 		return file, nil
 	}
 	if b.identity == "" {
@@ -95,7 +95,7 @@ func (b *backupSource) decrypt(file *bufio.Reader) (io.Reader, error) {
 	return plain, nil
 }
 
-// openFolders makes a backup of the files of a server.
+// openFolders builds a backup from a server's data directories.
 func (b *backupSource) openFolders(s streams) (io.ReadCloser, error) {
 	sources := make([]txlogSource, len(b.files))
 	for i, folder := range b.files {

@@ -31,7 +31,7 @@ type statusOptions struct {
 // isTable reports whether the output is text with tables.
 func (o statusOptions) isTable() bool { return o.output == "" || o.output == "wide" }
 
-// row writes a line of a table, with further columns for -o wide.
+// row writes a table row, with extra columns for -o wide.
 func (o statusOptions) row(table io.Writer, columns []string, wide ...string) {
 	if o.output == "wide" {
 		columns = append(columns, wide...)
@@ -68,7 +68,7 @@ func newStatusCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// watchInterval is how often the API server is asked for what a person watches.
+// watchInterval is how often --watch polls the API server.
 const watchInterval = 2 * time.Second
 
 // status shows one ensemble, or all without a name.
@@ -98,7 +98,7 @@ func (s streams) status(ctx context.Context, c *cluster, arguments []string, o s
 	return nil
 }
 
-// writeStates writes what each member says of itself.
+// writeStates prints the state that each member reports.
 func (s streams) writeStates(replies []reply[memberMetrics]) error {
 	table := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "\nMEMBER\tSAYS NOW\tDISK")
@@ -115,7 +115,7 @@ func (s streams) writeStates(replies []reply[memberMetrics]) error {
 	return reportFailedMembers(s, replies)
 }
 
-// printObject prints an object as programs read it.
+// printObject prints an object as JSON, as YAML or by name.
 func (s streams) printObject(o client.Object, output string) error {
 	switch output {
 	case "name":
@@ -198,7 +198,7 @@ func (s streams) statusOfAll(ctx context.Context, c *cluster, o statusOptions) e
 
 func orDash(text string) string { return cmp.Or(text, "-") }
 
-// age is for how long something has been so, as kubectl tells it.
+// age formats the time since from, as kubectl does.
 func (s streams) age(from metav1.Time) string {
 	if from.IsZero() {
 		return "-"
@@ -206,11 +206,11 @@ func (s streams) age(from metav1.Time) string {
 	return duration.HumanDuration(s.now().Sub(from.Time))
 }
 
-// notObserved is the reason of a condition that no operator has judged.
+// notObserved is the reason of a condition that the operator has not set yet.
 const notObserved = "NotObserved"
 
-// conditionOf is a condition of an ensemble. One that it does not have yet is unknown, and
-// so is whether it is as specified while no operator has seen what is specified now.
+// conditionOf returns a condition of an ensemble. A missing condition is Unknown, and so is Ready until the
+// operator has observed the current generation.
 func conditionOf(e *v1alpha1.ZooKeeperEnsemble, kind string) metav1.Condition {
 	c := meta.FindStatusCondition(e.Status.Conditions, kind)
 	switch {
@@ -223,8 +223,7 @@ func conditionOf(e *v1alpha1.ZooKeeperEnsemble, kind string) metav1.Condition {
 	}
 }
 
-// listPods are the Pods of an ensemble by name, or why they cannot be read: the status tells
-// all that matters without them.
+// listPods returns the Pods of an ensemble by name.
 func (c *cluster) listPods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (map[string]*corev1.Pod, error) {
 	var list corev1.PodList
 	if err := c.List(ctx, &list, client.InNamespace(e.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: e.Name}); err != nil {
@@ -256,7 +255,7 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 		c := conditionOf(e, kind)
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", kind, c.Status, s.age(c.LastTransitionTime), c.Reason)
 	}
-	_ = table.Flush() // a builder takes everything
+	_ = table.Flush() // a strings.Builder cannot fail
 	activity, ready := e.Status.Activity, conditionOf(e, v1alpha1.ConditionReady)
 	if activity == "" || ready.Reason == notObserved {
 		activity = ready.Message
@@ -281,7 +280,7 @@ func (s streams) writeStatus(e *v1alpha1.ZooKeeperEnsemble, pods map[string]*cor
 	return err
 }
 
-// warningsOf are those of the status, after what is wrong with the backups.
+// warningsOf returns the backup failure, if any, followed by status.warnings.
 func warningsOf(e *v1alpha1.ZooKeeperEnsemble) []string {
 	if c := conditionOf(e, v1alpha1.ConditionBackedUp); c.Status == metav1.ConditionFalse {
 		return append([]string{c.Message}, e.Status.Warnings...)
@@ -317,7 +316,7 @@ func (s streams) writeMembers(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble,
 		}
 		o.row(table, []string{m.Pod, orDash(role), health, revision, node, age, restarts}, fmt.Sprint(m.ID), ip)
 	}
-	_ = table.Flush() // a builder takes everything
+	_ = table.Flush() // a strings.Builder cannot fail
 }
 
 func restartsOf(pod *corev1.Pod) int32 {
@@ -351,11 +350,11 @@ func (s streams) wrap(text, indent string) string {
 	return b.String()
 }
 
-// hangingIndent is a label with a text to its right, whose lines all begin in the same column.
+// hangingIndent returns a label followed by a wrapped text whose lines all start in the same column.
 func (s streams) hangingIndent(label, text string) string {
 	s.width = max(1, cmp.Or(s.width, defaultWidth)-len(label))
 	return label + strings.ReplaceAll(s.wrap(text, ""), "\n", "\n"+strings.Repeat(" ", len(label)))
 }
 
-// defaultWidth is that of a terminal which does not say how wide it is, and of a pipe.
+// defaultWidth is the line width for a pipe, and for a terminal of unknown width.
 const defaultWidth = 80

@@ -20,16 +20,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// restartedAtAnnotation is the annotation by which "kubectl rollout restart" makes a Pod template a
-// new one.
+// restartedAtAnnotation is the annotation that "kubectl rollout restart" sets to change a Pod template.
 const restartedAtAnnotation = "kubectl.kubernetes.io/restartedAt"
 
-// mutate is one that a command makes of an ensemble.
+// change is a pending change to an ensemble.
 type change struct {
-	summary   string // what the change is, in the words of the specification
-	unchanged bool   // it is so already
-	warning   string // what clients lose by it, "" when it asks for no second thought
-	undo      string // the command that takes it back, "" where there is none
+	summary   string // the change, in terms of spec fields
+	unchanged bool   // the ensemble is already in the requested state
+	warning   string // the impact on clients; "" if no confirmation is needed
+	undo      string // the command that reverts it, if there is one
 	mutate    func(*v1alpha1.ZooKeeperEnsemble)
 }
 
@@ -114,7 +113,7 @@ func newLifecycleCommand(s streams, connect connector, c operation) *cobra.Comma
 	})
 }
 
-// applyChange makes a change, if it is one and a person agrees, and says how it is taken back.
+// applyChange confirms and applies a change, and prints how to revert it.
 func (s streams) applyChange(ctx context.Context, target *cluster, e *v1alpha1.ZooKeeperEnsemble, c change, dryRun string, yes bool) error {
 	if c.unchanged {
 		fmt.Fprintf(s.out, "%s/%s: %s\n", e.Namespace, e.Name, c.summary)
@@ -138,14 +137,13 @@ func (s streams) applyChange(ctx context.Context, target *cluster, e *v1alpha1.Z
 	return nil
 }
 
-// patchEnsemble changes an ensemble, unless somebody else has changed its specification since it
-// was read.
+// patchEnsemble patches an ensemble, unless its spec has changed since it was read.
 func (c *cluster) patchEnsemble(ctx context.Context, original *v1alpha1.ZooKeeperEnsemble, mutate func(*v1alpha1.ZooKeeperEnsemble), dryRun bool) error {
 	options := []client.PatchOption{client.FieldOwner(fieldOwner)}
 	if dryRun {
 		options = append(options, client.DryRunAll)
 	}
-	// The status changes all the time, and with it the version of the object.
+	// Status updates change the resourceVersion all the time.
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		e := &v1alpha1.ZooKeeperEnsemble{}
 		if err := c.Get(ctx, client.ObjectKeyFromObject(original), e); err != nil {
@@ -160,7 +158,7 @@ func (c *cluster) patchEnsemble(ctx context.Context, original *v1alpha1.ZooKeepe
 	})
 }
 
-// confirm asks a person whether to go on. Where nobody can answer, nothing is done.
+// confirm prints a warning and prompts for confirmation. Without a terminal it returns an error.
 func (s streams) confirm(warning string) error {
 	if in, ok := s.in.(*os.File); !s.interactive && (!ok || !term.IsTerminal(int(in.Fd()))) {
 		return fmt.Errorf("%s Add --yes to do it without being asked", warning)
@@ -178,7 +176,7 @@ func (s streams) confirm(warning string) error {
 
 func approve(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 	ready := conditionOf(e, v1alpha1.ConditionReady)
-	if ready.Reason != v1alpha1.ReasonApprovalNeeded && ready.Reason != v1alpha1.ReasonQuorumLost { // which an approval may end
+	if ready.Reason != v1alpha1.ReasonApprovalNeeded && ready.Reason != v1alpha1.ReasonQuorumLost { // an approval may restore the quorum
 		return change{}, fmt.Errorf("%s/%s does not wait for an approval: %s", e.Namespace, e.Name, ready.Reason)
 	}
 	revision := e.Status.UpdateRevision
@@ -190,7 +188,7 @@ func approve(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 	}, nil
 }
 
-// setField is the change of one field.
+// setField returns the change of one field.
 func setField[T comparable](field string, from, to T, mutate func(*v1alpha1.ZooKeeperEnsemble)) change {
 	if from == to {
 		return change{summary: fmt.Sprintf("%s is %v already", field, to), unchanged: true}
@@ -198,11 +196,11 @@ func setField[T comparable](field string, from, to T, mutate func(*v1alpha1.ZooK
 	return change{summary: fmt.Sprintf("%s: %v → %v", field, from, to), mutate: mutate}
 }
 
-func setPaused(e *v1alpha1.ZooKeeperEnsemble, is bool) change {
-	c := setField("spec.update.paused", e.Spec.Update.Paused, is, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = is })
+func setPaused(e *v1alpha1.ZooKeeperEnsemble, paused bool) change {
+	c := setField("spec.update.paused", e.Spec.Update.Paused, paused, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = paused })
 	switch {
 	case c.unchanged:
-	case is:
+	case paused:
 		c.undo = "resume " + e.Name
 	default:
 		c.undo = "pause " + e.Name
@@ -213,7 +211,7 @@ func setPaused(e *v1alpha1.ZooKeeperEnsemble, is bool) change {
 	return c
 }
 
-// outageWarning is what a roll costs where no quorum is left while a member restarts, "" elsewhere.
+// outageWarning returns a warning if restarting one member loses the quorum, and "" otherwise.
 func outageWarning(e *v1alpha1.ZooKeeperEnsemble) string {
 	if e.Spec.Replicas >= 3 || e.Spec.Mode == v1alpha1.ModeStop {
 		return ""

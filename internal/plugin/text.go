@@ -29,8 +29,7 @@ func (p painter) paint(style, text string) string {
 	return "\x1b[" + style + "m" + text + "\x1b[0m"
 }
 
-// writeText writes findings as compilers do: place, severity, message, the line
-// itself, and how to mend it.
+// writeText prints findings in compiler format: location, severity, message, source line and fix.
 func (r report) writeText(s streams) error {
 	p := painter(s.colour)
 	var b strings.Builder
@@ -49,7 +48,7 @@ func (r report) writeText(s streams) error {
 	return err
 }
 
-// wrapAtTerminal wraps a line at a terminal. For a program that reads a pipe it stays one line.
+// wrapAtTerminal wraps a line if the output is a terminal. In a pipe it stays one line.
 func (s streams) wrapAtTerminal(line string) string {
 	if s.width == 0 {
 		return line
@@ -57,10 +56,11 @@ func (s streams) wrapAtTerminal(line string) string {
 	return restoreSpaces(s.wrap(protectQuotedSpaces(line), "  "))
 }
 
-// quotedValue is what %q writes.
+// quotedValue matches the output of %q.
 var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// protectQuotedSpaces makes one word of each quoted value, whose blanks may be what a finding is about.
+// protectQuotedSpaces keeps quoted values from being wrapped, because their spaces may be the subject of a
+// finding.
 func protectQuotedSpaces(text string) string {
 	return quotedValue.ReplaceAllStringFunc(text, strings.NewReplacer(" ", "\x00").Replace)
 }
@@ -88,10 +88,10 @@ func (r report) writeFinding(b *strings.Builder, s streams, finding reportFindin
 	}
 }
 
-// findingIndent indents what belongs to a finding.
+// findingIndent indents the lines below the first line of a finding.
 const findingIndent = "    "
 
-// formatFix is the line that tells how to mend a finding, wrapped at a terminal.
+// formatFix returns the "fix:" line of a finding, wrapped at a terminal.
 func (s streams) formatFix(advice string) string {
 	line := painter(s.colour).paint(green, "fix:") + " " + advice
 	if s.width == 0 {
@@ -117,7 +117,7 @@ func containsSecret(finding lint.Finding) bool {
 	return catalogue.IsSecret(strings.TrimSuffix(strings.TrimPrefix(finding.Key, "spec.config["), "]"))
 }
 
-// printable quotes a text of a server or of its clients that would confuse a terminal.
+// printable quotes a text from a server or its clients if it contains control characters or quotes.
 func printable(text string) string {
 	if quoted := strconv.Quote(text); quoted != `"`+text+`"` {
 		return quoted
@@ -125,5 +125,5 @@ func printable(text string) string {
 	return text
 }
 
-// ansiEscape matches what [painter.paint] adds, which takes no column.
+// ansiEscape matches colour escape sequences, which have no width.
 var ansiEscape = regexp.MustCompile("\x1b\\[[0-9;]*m")

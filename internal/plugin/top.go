@@ -56,7 +56,7 @@ func newTopCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// loadSample is what the members of an ensemble measured at a time.
+// loadSample holds the metrics of all members at one time.
 type loadSample struct {
 	ensemble *v1alpha1.ZooKeeperEnsemble
 	at       time.Time
@@ -83,18 +83,18 @@ func scrape(ctx context.Context, addr string) (memberMetrics, error) {
 	return parser.TextToMetricFamilies(strings.NewReader(text))
 }
 
-// maxResponseBytes bounds what a member tells Prometheus. One that is well has a few kilobytes.
+// maxResponseBytes limits an HTTP response from a Pod. A member's metrics are a few kilobytes.
 const maxResponseBytes = 4 << 20
 
-// httpClient asks a member, and never whoever it sends this program to.
+// httpClient does not follow redirects, so that a member cannot send requests elsewhere.
 var httpClient = http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 
-// metricsText is what a member tells Prometheus.
+// metricsText returns a member's metrics in the Prometheus text format.
 func metricsText(ctx context.Context, addr string) (string, error) {
 	return httpGet(ctx, "http://"+addr+"/metrics")
 }
 
-// httpGet is what a Pod answers at a forwarded port.
+// httpGet returns the body of a response from a forwarded port.
 func httpGet(ctx context.Context, url string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
@@ -112,7 +112,7 @@ func httpGet(ctx context.Context, url string) (string, error) {
 	return string(text), err
 }
 
-// number is the value of a metric that has no labels, 0 where it is not there.
+// number returns the value of a metric without labels, or 0 if it is absent.
 func (m memberMetrics) number(name string) float64 {
 	for _, metric := range m[name].GetMetric() {
 		return metric.GetGauge().GetValue() + metric.GetCounter().GetValue()
@@ -128,7 +128,7 @@ func labelOf(metric *dto.Metric) string {
 	return ""
 }
 
-// state is what the member does.
+// state returns the member's state, such as leading or following.
 func (m memberMetrics) state() string {
 	for _, metric := range m["zookeeper_member_state"].GetMetric() {
 		if metric.GetGauge().GetValue() == 1 {
@@ -138,7 +138,7 @@ func (m memberMetrics) state() string {
 	return ""
 }
 
-// diskUsage is the part of the fullest volume that is in use.
+// diskUsage returns the used fraction of the fullest volume.
 func (m memberMetrics) diskUsage() (fullest float64) {
 	available := map[string]float64{}
 	for _, metric := range m["zookeeper_member_volume_available_bytes"].GetMetric() {
@@ -152,9 +152,8 @@ func (m memberMetrics) diskUsage() (fullest float64) {
 	return fullest
 }
 
-// delta is how often something was done since an earlier look, and how long that took in
-// all. A server that was restarted meanwhile counts from its start, and nothing is known of
-// one that gave no answer then.
+// delta returns the increase of a summary's count and sum since an earlier sample. After a server restart
+// it counts from zero. Without an earlier sample it returns zero.
 func (m memberMetrics) delta(before memberMetrics, name string) (count float64, total time.Duration) {
 	if before[name] == nil {
 		return 0, 0
@@ -188,7 +187,7 @@ func (s streams) writeLoad(before, now *loadSample) error {
 		case r.err != nil:
 			fmt.Fprintf(table, "%s\t-\n", r.pod)
 			continue
-		case m["zookeeper_server_connections"] == nil: // it is part of no quorum
+		case m["zookeeper_server_connections"] == nil: // it is not part of a quorum
 			fmt.Fprintf(table, "%s\t%s\t-\t-\t-\t-\t-\t-\t-\t%.0f%%\n", r.pod, m.state(), 100*m.diskUsage())
 			continue
 		}
@@ -205,14 +204,14 @@ func (s streams) writeLoad(before, now *loadSample) error {
 		fmt.Fprintf(table, "\t%s\t%.0f\t%.0f\t%.0f%%\n", formatMean(m.delta(was, "zookeeper_server_fsync_duration_seconds")),
 			m.number("zookeeper_server_outstanding_requests"), m.number("zookeeper_server_connections"), 100*m.diskUsage())
 	}
-	_ = table.Flush() // a builder takes everything
+	_ = table.Flush() // a strings.Builder cannot fail
 	if _, err := fmt.Fprint(s.out, b.String()); err != nil {
 		return err
 	}
 	return reportFailedMembers(s, now.members)
 }
 
-// summary is what the leader knows of the whole ensemble.
+// summary returns the ensemble-wide figures that the leader reports.
 func (l *loadSample) summary() string {
 	for _, r := range l.members {
 		if m := r.value; m["zookeeper_server_synced_followers"] != nil {
@@ -223,7 +222,7 @@ func (l *loadSample) summary() string {
 	return "no member leads"
 }
 
-// formatMean is how long one of some things took, "-" where there was none.
+// formatMean formats the mean duration, or "-" if count is zero.
 func formatMean(count float64, total time.Duration) string {
 	if count == 0 {
 		return "-"

@@ -75,11 +75,11 @@ func (o txlogOptions) run(arguments []string, s streams) error {
 	}
 }
 
-// txlogSource is a folder of files, or one file of it.
+// txlogSource is a data directory of a server, or one file in it.
 type txlogSource struct {
 	dir string
 	fs.FS
-	file *zkfiles.File // nil for all
+	file *zkfiles.File // nil for the whole directory
 }
 
 func newTxlogSource(argument string) (txlogSource, error) {
@@ -152,7 +152,7 @@ func (o txlogOptions) list(sources []txlogSource, s streams) error {
 	return nil
 }
 
-// listLogs writes transactions and reports whether the logs are whole.
+// listLogs prints transactions, and reports whether the logs are intact.
 func (o txlogOptions) listLogs(source txlogSource, logs []zkfiles.File, after, upto zkfiles.Zxid, s streams) (bool, error) {
 	intact := true
 	var last zkfiles.Zxid
@@ -307,8 +307,7 @@ func errorName(code int32) string {
 	return fmt.Sprintf("error %d", code)
 }
 
-// writeProblem writes an error of a file as lint writes a finding. An error that is
-// none of the file's content is returned.
+// writeProblem prints file corruption in the format of a lint finding. It returns any other error.
 func (s streams) writeProblem(folder string, err error) error {
 	var problem *zkfiles.Error
 	if !errors.As(err, &problem) {
@@ -321,7 +320,7 @@ func (s streams) writeProblem(folder string, err error) error {
 	return err
 }
 
-// splitSources returns the folders of the snapshots and of the logs.
+// splitSources returns the snapshot directory and the transaction log directory.
 func splitSources(sources []txlogSource, flag string) (data, logs txlogSource, err error) {
 	data, logs = sources[0], sources[len(sources)-1]
 	if len(sources) > 2 || data.file != nil || logs.file != nil {
@@ -370,7 +369,7 @@ func (o txlogOptions) checkFiles(sources []txlogSource, s streams) error {
 	return nil
 }
 
-// dirOf returns the folder of the file that a problem is about.
+// dirOf returns the directory of the file that an error is about.
 func dirOf(data, logs txlogSource, err error) string {
 	var problem *zkfiles.Error
 	if errors.As(err, &problem) && strings.HasPrefix(problem.File, string(zkfiles.Log)+".") {
@@ -391,7 +390,7 @@ type checkedLine struct {
 	Nodes        *int          `json:"nodes,omitempty"`
 	Ephemerals   *int          `json:"ephemerals,omitempty"`
 	Sessions     *int          `json:"sessions,omitempty"`
-	// HoldsUpTo is where a snapshot ends; absent where it does not say so.
+	// HoldsUpTo is the last zxid in a snapshot, if the snapshot records it.
 	HoldsUpTo *zkfiles.Zxid `json:"holdsUpTo,omitempty"`
 }
 
@@ -441,7 +440,7 @@ func (l *checkedLine) snapshot(checked zkfiles.Checked) string {
 	return text + ", up to " + end.String()
 }
 
-// copyCut makes the folder of a cut.
+// copyCut copies the snapshot and logs up to the zxid of --cut into a new directory.
 func (o txlogOptions) copyCut(sources []txlogSource, s streams) error {
 	at, err := zkfiles.ParseZxid(o.cut)
 	if err != nil {
@@ -466,8 +465,8 @@ func (o txlogOptions) copyCut(sources []txlogSource, s streams) error {
 	return err
 }
 
-// writeCut gives the files their place by one rename, once all of them are on the
-// disk, because a server reads whatever is in version-2.
+// writeCut renames the directory only after all files are synced, because a server reads whatever is in
+// version-2.
 func writeCut(cut *zkfiles.Cut, unfinished, finished string) error {
 	if err := os.Mkdir(unfinished, 0o700); err != nil {
 		return err

@@ -16,10 +16,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// serverFiles are those that a server of 3.9.5 wrote.
+// serverFiles is a data directory that ZooKeeper 3.9.5 wrote.
 const serverFiles = "../../zkfiles/testdata/3.9.5"
 
-// copyOfFiles is a version-2 that a test may damage.
+// copyOfFiles returns a copy of serverFiles that a test may corrupt.
 func copyOfFiles(t *testing.T) string {
 	t.Helper()
 	folder := filepath.Join(t.TempDir(), "version-2")
@@ -128,7 +128,7 @@ func TestTxlogSelects(t *testing.T) {
 	}
 }
 
-// TestTxlogExitStatus damages files in many ways.
+// TestTxlogExitStatus covers corrupt files and invalid arguments.
 func TestTxlogExitStatus(t *testing.T) {
 	change := func(name string, at int) func(*testing.T, string) {
 		return func(t *testing.T, folder string) {
@@ -199,7 +199,7 @@ func TestTxlogExitStatus(t *testing.T) {
 	}
 }
 
-// TestTxlogReportsGaps takes a log away between two.
+// TestTxlogReportsGaps removes transactions between two logs.
 func TestTxlogReportsGaps(t *testing.T) {
 	folder := t.TempDir()
 	logs := logsOf(t, serverFiles)
@@ -242,7 +242,7 @@ func offsetOf(t *testing.T, log zkfiles.File, zxid zkfiles.Zxid) int64 {
 	return 0
 }
 
-// TestTxlogCuts makes a folder that ends at a zxid, whatever there is of the original.
+// TestTxlogCuts checks that the copy ends at the requested zxid.
 func TestTxlogCuts(t *testing.T) {
 	for _, folders := range [][]string{{serverFiles}, {serverFiles, serverFiles}} {
 		to := filepath.Join(t.TempDir(), "restored")
@@ -262,8 +262,7 @@ func TestTxlogCuts(t *testing.T) {
 	}
 }
 
-// TestTxlogLines_CloseSession has a line for each ephemeral node of a session
-// that ends, so that --path finds it.
+// A closed session has a line for each of its ephemeral znodes, so that --path finds them.
 func TestTxlogLines_CloseSession(t *testing.T) {
 	txn := &zkfiles.Txn{TxnHeader: zkfiles.TxnHeader{Zxid: 0x500000007, Session: 0x10000157d4b0000, Type: zkfiles.OpCloseSession}}
 	lines := txlogLines(txn, []zkfiles.Change{{Type: zkfiles.OpCloseSession, Deleted: []string{"/locks/a", "/members/b"}}})

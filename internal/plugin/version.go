@@ -42,7 +42,7 @@ func newVersionCommand(s streams, connect connector) *cobra.Command {
 			return table.Flush()
 		}
 		if err := runOnCluster(command, arguments); err != nil {
-			_ = table.Flush() // the error says more
+			_ = table.Flush() // the other error matters more
 			return err
 		}
 		return nil
@@ -50,7 +50,7 @@ func newVersionCommand(s streams, connect connector) *cobra.Command {
 	return command
 }
 
-// clientVersion is that of the module, or of the commit that it was built from.
+// clientVersion returns the module version, or the commit of a development build.
 func clientVersion() string {
 	info, known := debug.ReadBuildInfo()
 	if !known {

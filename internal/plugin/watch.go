@@ -11,8 +11,8 @@ import (
 // clearScreen moves to the upper left corner of a terminal and removes what is there.
 const clearScreen = "\x1b[H\x1b[2J"
 
-// watch shows a screen again and again, as often as it changes, until it cannot be shown or
-// written any more. A terminal shows the newest one; a pipe gets all of them.
+// watch calls render at an interval and prints the output whenever it changes, until an error occurs. A
+// terminal shows only the newest output, and a pipe gets every version.
 func (s streams) watch(ctx context.Context, interval time.Duration, render func(streams) error) error {
 	last := []byte(nil)
 	for {
@@ -41,7 +41,7 @@ func (s streams) watch(ctx context.Context, interval time.Duration, render func(
 	}
 }
 
-// sleep waits, unless ctx ends before.
+// sleep waits for d, or until ctx is cancelled.
 func sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():

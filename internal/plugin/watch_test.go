@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A terminal shows the newest screen and a pipe gets each, once. Findings end no watch.
+// A terminal shows the newest output and a pipe gets each version once. Findings do not stop the watch.
 func TestWatch(t *testing.T) {
 	t.Parallel()
 	for width, want := range map[int]string{0: "a\nb", defaultWidth: clearScreen + "a" + clearScreen + "b"} {

@@ -33,7 +33,7 @@ func newWhyCommand(s streams, connect connector) *cobra.Command {
 	})
 }
 
-// writeWhy tells for how long an ensemble has had its reason, and what that means.
+// writeWhy prints the reason of the Ready condition, its age and its explanation.
 func (s streams) writeWhy(e *v1alpha1.ZooKeeperEnsemble) error {
 	ready := conditionOf(e, v1alpha1.ConditionReady)
 	p := painter(s.colour)
@@ -45,8 +45,7 @@ func (s streams) writeWhy(e *v1alpha1.ZooKeeperEnsemble) error {
 	return err
 }
 
-// reasonText is what the documents say of a reason, without their markup, and whether they
-// say anything.
+// reasonText returns the documentation of a reason without Markdown markup, and whether there is any.
 func (s streams) reasonText(reason string) (string, bool) {
 	_, section, known := strings.Cut(operations.Steps, "\n### `"+reason+"`\n")
 	if !known {
@@ -64,7 +63,7 @@ func (s streams) reasonText(reason string) (string, bool) {
 	code := false
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(section), "\n\n") {
 		if strings.HasPrefix(paragraph, "```") || code {
-			// A block is printed as it stands, to be copied.
+			// A code block is printed unchanged, so that it can be copied.
 			code = strings.Count(paragraph, "```")%2 == 1 != code
 			out = append(out, indented(fence.ReplaceAllString(paragraph, "")))
 			continue
@@ -76,7 +75,7 @@ func (s streams) reasonText(reason string) (string, bool) {
 			switch item = strings.ReplaceAll(item, "`", ""); {
 			case i > 0:
 				lines = append(lines, s.wrap("- "+item, "  "))
-			case item != "": // what comes before a list, or no list at all
+			case item != "": // text before a list, or a plain paragraph
 				lines = append(lines, s.wrap(item, ""))
 			}
 		}
