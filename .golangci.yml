@@ -308,6 +308,26 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/subtree
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
+        plugin-groups:
+          list-mode: lax
+          files: ["**/internal/plugin/*/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
+              desc: a command group imports the shared packages, and no other group
+          allow:
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/cli
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/datadir
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/kube
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/manifest
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/reasons
+        plugin-shared:
+          list-mode: lax
+          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/datadir/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
+              desc: a shared package of the plugin imports only cli
+          allow:
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/cli
         e2e:
           list-mode: lax
           # The benchmarks compare, and prove nothing.

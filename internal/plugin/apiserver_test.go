@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
@@ -41,7 +42,7 @@ func TestMain(m *testing.M) {
 }
 
 var startAPIServer = sync.OnceValues(func() (client.Client, error) {
-	scheme, err := newScheme()
+	scheme, err := kube.NewScheme()
 	if err != nil {
 		return nil, err
 	}

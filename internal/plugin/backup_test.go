@@ -3,6 +3,7 @@ package plugin
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,6 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -151,60 +154,93 @@ func (d *fixture) serveTruncatedBackup(pods *fakePods, saved []byte) {
 	pods.backups[1] = strings.TrimPrefix(server.URL, "http://")
 }
 
-func TestRestore(t *testing.T) {
-	d := newFixture(t)
-	pods, saved := d.startMembers(), backupArchive(t)
-	received := d.serveBackup(pods, saved)
-	path := filepath.Join(t.TempDir(), "zk.tar.gz")
-	var compressed bytes.Buffer
-	w := gzip.NewWriter(&compressed)
-	_, err := w.Write(saved)
-	d.must(err)
-	d.must(w.Close())
-	d.must(os.WriteFile(path, compressed.Bytes(), 0o600))
+// onePod forwards every Pod to the same address.
+type onePod struct {
+	kube.PodAccess
+	addr string
+}
 
-	next := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "next"}}
-	next.Spec.Version, next.Spec.Bootstrap.From = "3.8.6", v1alpha1.BootstrapBackup
-	d.must(d.Create(t.Context(), next))
-	restore := "restore next -f " + path
-	for line, want := range map[string]string{
-		restore:                               "next runs 3.8.6, which is older: set spec.version to 3.9.5",
-		"restore zk -f " + path:               "does not wait for a backup",
-		"restore zk -f " + path + " --to=now": "is neither a zxid",
-		"restore zk -f backup_test.go":        "is no backup",
-		"restore zk":                          "name either a backup with -f",
-	} {
-		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
-			t.Errorf("%s: exit status %d: %s", line, got.code, got.err)
+func (p onePod) PortForward(context.Context, client.ObjectKey, int32) (string, error) {
+	return p.addr, nil
+}
+
+func TestBackups(t *testing.T) {
+	d := newFixture(t)
+	e := d.createEnsemble("zk")
+	expectError := func(message string) {
+		t.Helper()
+		if got := d.run("", "backups zk"); got.code != exitFailed || !strings.Contains(got.err, message) {
+			t.Errorf("exit status %d: %s, want %s", got.code, got.err, message)
 		}
 	}
-	next.Spec.Version = "3.9.5"
-	d.must(d.Update(t.Context(), next))
-	if got := d.run("", restore+" --timeout=3s"); got.code != exitFailed || !strings.Contains(got.err, "did not start within 3s") {
-		t.Errorf("before the first member waits: %+v", got)
+	expectError("has no spec.backup")
+	e.Spec.Backup = &v1alpha1.Backup{Store: v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "nfs"}}}
+	d.must(d.Update(t.Context(), e))
+	expectError("no archiver of default/zk runs")
+
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "default", Name: "zk-archiver-x", Labels: map[string]string{v1alpha1.LabelArchiveOf: "zk", v1alpha1.LabelComponent: v1alpha1.ComponentArchiver},
+		},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "run", Image: "operator"}}},
 	}
-	waits := next.DeepCopy()
-	next.Status.ObservedGeneration = next.Generation
-	next.Status.Conditions = []metav1.Condition{{
-		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupAwaited, LastTransitionTime: metav1.Now(),
-	}}
-	d.must(d.Status().Patch(t.Context(), next, client.MergeFrom(waits)))
-	got := d.run("", restore+" --to=0x200000004")
-	if got.code != exitOK || !strings.Contains(got.out, "default/next: next-0 has the tree of 0x200000004") || !bytes.Equal(received.Bytes(), saved) {
-		t.Errorf("%d bytes were sent: %+v", received.Len(), got)
+	d.must(d.Create(t.Context(), pod))
+	pod.Status.Phase = corev1.PodRunning
+	d.must(d.Status().Update(t.Context(), pod))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"listed": true, "problem": {"message": "the bucket is full"}, "bases": [
+			{"name": "now", "bytes": 2048, "zxid": "0x200000001", "time": "2026-12-22T12:00:00Z", "untilZxid": "0x200000009", "untilTime": "2026-12-22T13:00:00Z"},
+			{"name": "zk-1", "bytes": 1024, "zxid": "0x100000001", "time": "2026-12-22T06:00:00Z", "untilZxid": "0x100000005", "untilTime": "2026-12-22T07:00:00Z"}]}`)
+	}))
+	defer server.Close()
+	d.Pods = onePod{addr: server.Listener.Addr().String()}
+	const want = `BASE  SIZE     FROM                               UNTIL
+zk-1  1.0 KiB  2026-12-22T06:00:00Z  0x100000001  2026-12-22T07:00:00Z  0x100000005
+now   2.0 KiB  2026-12-22T12:00:00Z  0x200000001  2026-12-22T13:00:00Z  0x200000009
+`
+	if got := d.run("", "backups zk"); got.out != want || got.code != exitFindings || got.err != "! the bucket is full\n" {
+		t.Errorf("exit status %d: %s\n%s", got.code, got.err, got.out)
 	}
-	cutShort := filepath.Join(t.TempDir(), "short.tar.gz")
-	d.must(os.WriteFile(cutShort, compressed.Bytes()[:compressed.Len()/2], 0o600))
-	if got := d.run("", "restore next -f "+cutShort); got.code != exitFailed || !strings.Contains(got.err, cutShort+" cannot be read: unexpected EOF") {
-		t.Errorf("of a file that was cut off: %+v", got)
+}
+
+func TestBackup_Encrypted(t *testing.T) {
+	d := newFixture(t)
+	d.serveBackup(d.startMembers(), backupArchive(t))
+	d.now = time.Date(2026, 12, 20, 10, 0, 0, 0, time.UTC)
+	keys := make([]*age.X25519Identity, 3)
+	for i := range keys {
+		var err error
+		keys[i], err = age.GenerateX25519Identity()
+		d.must(err)
 	}
-	// The data directory of any server is accepted.
-	got = d.run("", "restore next -f ../../zkfiles/testdata/3.8.6")
-	if got.code != exitOK || !bytes.Contains(received.Bytes(), []byte(`"zxid": "0x200000011"`)) || !bytes.Contains(received.Bytes(), []byte("version-2/snapshot.0\x00")) {
-		t.Errorf("of a folder %d bytes were sent: %+v", received.Len(), got)
+	folder := t.TempDir()
+	older, path := filepath.Join(folder, "zk-20261219-100000.tar.gz.age"), filepath.Join(folder, "zk-20261220-100000.tar.gz.age")
+	d.must(os.WriteFile(older, nil, 0o600))
+	got := d.run("", "backup zk --keep=1 -o "+folder+" -r "+keys[0].Recipient().String()+" -r "+keys[1].Recipient().String())
+	content, err := os.ReadFile(path)
+	if err != nil || !bytes.HasPrefix(content, []byte("age-encryption.org/")) || !strings.Contains(got.out, older+": deleted") {
+		t.Fatalf("%+v, %v", got, err)
 	}
-	d.must(d.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "next-superuser"}}))
-	if got := d.run("", restore); got.code != exitFailed || !strings.Contains(got.err, `"next-superuser" not found`) {
-		t.Errorf("without the Secret: %+v", got)
+
+	identity := func(text string) string { return " -i " + writeFile(t, "key.txt", text+"\n") }
+	export, secret := "export --path /first -f ", keys[0].String()
+	for _, key := range keys[:2] {
+		if got := d.run("", export+path+identity(key.String())); got.code != exitOK || !strings.Contains(got.out, `"/first/n0"`) {
+			t.Errorf("with its key: %+v", got)
+		}
+	}
+	short := writeFile(t, "short.age", string(content[:len(content)-1]))
+	for _, c := range []struct{ line, want string }{
+		{export + path, "is encrypted"},
+		{"restore zk -f " + path, "is encrypted"},
+		{export + path + identity(keys[2].String()), "cannot be decrypted"},
+		{export + path + identity(secret+"X"), "is no file of private keys"},
+		{export + path + " -i " + secret, "not the key itself"},
+		{"backup zk -o " + t.TempDir() + " -r " + secret, "is no public key"},
+		{export + short + identity(secret), "short.age"},
+	} {
+		if got := d.run("", c.line); got.code != exitFailed || got.out != "" || !strings.Contains(got.err, c.want) || strings.Contains(got.err, secret) {
+			t.Errorf("want %s: %+v", c.want, got)
+		}
 	}
 }

@@ -3,16 +3,36 @@ package plugin
 import (
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
+// The output shown in the documentation is what the commands print.
+func TestDocuments_MatchGoldenOutput(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/reference/kubectl-zk.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"status-all", "status-waits", "plan-changes", "top", "srvr", "check"} {
+		screen, err := os.ReadFile("testdata/" + name + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(string(page), strings.TrimSpace(string(screen))) {
+			t.Errorf("the page does not show testdata/%s.txt as it is", name)
+		}
+	}
+}
+
 // Every "kubectl zk" command line in the documentation is valid.
-func TestDocs_CommandsAreValid(t *testing.T) {
+func TestDocuments_CommandsAreValid(t *testing.T) {
 	t.Parallel()
 	commands, err := doccommands.All("../..")
 	if err != nil {
@@ -35,7 +55,7 @@ func TestDocs_CommandsAreValid(t *testing.T) {
 	}
 }
 
-func TestDocs_InvalidCommandsAreDetected(t *testing.T) {
+func TestDocuments_InvalidCommandsAreDetected(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"stats zk", "check instal", "status zk --verbos", "status zk other", "scale zk --replicas=five", "plan -f"} {
 		if accepts(strings.Fields(line), false) == nil {
@@ -46,7 +66,7 @@ func TestDocs_InvalidCommandsAreDetected(t *testing.T) {
 
 // accepts validates a command line as cobra does. A partial one may lack arguments and flag values.
 func accepts(arguments []string, partial bool) error {
-	command, rest, err := newRootCommand(streams{}, nil).Find(arguments)
+	command, rest, err := newRootCommand(cli.Streams{}, nil).Find(arguments)
 	if err != nil {
 		return err
 	}

@@ -11,13 +11,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
+
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/config"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/data"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/inspect"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/lifecycle"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/preview"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/shell"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/txlog"
 )
 
 // Exit codes. Tools in CI rely on them.
@@ -27,42 +34,10 @@ const (
 	exitFailed   = 2 // something could not be read, or the command line is wrong
 )
 
-// errFindings makes the program exit with status 1. The command has already printed the findings.
-var errFindings = errors.New("findings")
-
-// streams holds the standard streams, the terminal's properties and the clock, so that tests can replace
-// them.
-type streams struct {
-	in          io.Reader
-	out, err    io.Writer
-	colour      bool
-	width       int              // of the terminal, or 0 without one
-	interactive bool             // prompt even if the input is not a terminal
-	now         func() time.Time // the clock
-
-	// Standard error may go to a file while the output goes to a terminal, or the reverse.
-	errColour bool
-	errWidth  int
-}
-
-// stderr returns streams whose output is standard error, with its own colour and width.
-func (s streams) stderr() streams {
-	s.out, s.colour, s.width = s.err, s.errColour, s.errWidth
-	return s
-}
-
 // Run runs the plugin with the arguments of a command line, and returns its exit status:
 // 0, 1 for findings, or 2 for what could not be read or done.
 func Run(arguments []string, in io.Reader, out, err io.Writer) int {
-	return run(arguments, newStreams(in, out, err), connectWithFlags)
-}
-
-// newStreams detects whether out and err are terminals, and their width and colour support.
-func newStreams(in io.Reader, out, err io.Writer) streams {
-	return streams{
-		in: in, out: out, err: err, colour: wantsColour(out), width: terminalWidth(out), now: time.Now,
-		errColour: wantsColour(err), errWidth: terminalWidth(err),
-	}
+	return run(arguments, cli.NewStreams(in, out, err), kube.Connect)
 }
 
 // Arguments returns the arguments for [Run] from os.Args. kubectl completes a plugin by running
@@ -74,24 +49,8 @@ func Arguments(line []string) []string {
 	return line[1:]
 }
 
-// wantsColour follows no-color.org, and leaves files and pipes plain.
-func wantsColour(out io.Writer) bool {
-	file, isFile := out.(*os.File)
-	return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && isFile && term.IsTerminal(int(file.Fd()))
-}
-
-// terminalWidth is 0 where there is no terminal.
-func terminalWidth(out io.Writer) int {
-	if file, isFile := out.(*os.File); isFile {
-		if width, _, err := term.GetSize(int(file.Fd())); err == nil {
-			return width
-		}
-	}
-	return 0
-}
-
 // newRootCommand assembles all commands.
-func newRootCommand(s streams, connect connector) *cobra.Command {
+func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-zk",
 		Short: "Show and steer ZooKeeper ensembles, and check their configuration",
@@ -117,50 +76,43 @@ func newRootCommand(s streams, connect connector) *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	add("cluster", newStatusCommand(s, connect), newWhyCommand(s, connect), newTopCommand(s, connect), newLogsCommand(s, connect), newBundleCommand(s, connect))
-	add("cluster", newFourLetterCommands(s, connect)...)
-	add("cluster", newPlanCommand(s, connect), newConnectionCommand(s, connect), newShellCommand(s, connect), newVersionCommand(s, connect), newCheckCommand(s, connect))
-	add("cluster", newLifecycleCommands(s, connect)...)
-	add("cluster", newBackupCommand(s, connect), newBackupsCommand(s, connect), newRestoreCommand(s, connect), newExportCommand(s, connect), newDiffCommand(s, connect), newImportCommand(s, connect))
-	add("files", newLintCommand(s), newConvertCommand(s), newExplainCommand(s), newTxlogCommand(s))
-	s.wrapDescriptions(root)
+	add("cluster", inspect.NewStatusCommand(s, connect), inspect.NewWhyCommand(s, connect), inspect.NewTopCommand(s, connect), inspect.NewLogsCommand(s, connect), inspect.NewBundleCommand(s, connect))
+	add("cluster", inspect.NewFourLetterCommands(s, connect)...)
+	add("cluster", preview.NewCommand(s, connect), inspect.NewConnectionCommand(s, connect), shell.NewCommand(s, connect), inspect.NewVersionCommand(s, connect), inspect.NewCheckCommand(s, connect))
+	add("cluster", lifecycle.NewCommands(s, connect)...)
+	add("cluster", data.NewBackupCommand(s, connect), data.NewBackupsCommand(s, connect), data.NewRestoreCommand(s, connect), data.NewExportCommand(s, connect), data.NewDiffCommand(s, connect), data.NewImportCommand(s, connect))
+	add("files", config.NewLintCommand(s), config.NewConvertCommand(s), config.NewExplainCommand(s), txlog.NewCommand(s))
+	wrapDescriptions(s, root)
 	return root
 }
 
 // wrapDescriptions wraps the long help of a command and its subcommands to the terminal, which cobra does
 // not do.
-func (s streams) wrapDescriptions(command *cobra.Command) {
+func wrapDescriptions(s cli.Streams, command *cobra.Command) {
 	paragraphs := strings.Split(command.Long, "\n\n")
 	for i := range paragraphs {
-		paragraphs[i] = s.wrap(paragraphs[i], "")
+		paragraphs[i] = s.Wrap(paragraphs[i], "")
 	}
 	command.Long = strings.Join(paragraphs, "\n\n")
 	for _, below := range command.Commands() {
-		s.wrapDescriptions(below)
+		wrapDescriptions(s, below)
 	}
 }
 
-// requireFlag marks a flag as required. It panics if the command has no such flag.
-func requireFlag(command *cobra.Command, name string) {
-	if err := command.MarkFlagRequired(name); err != nil {
-		panic(err)
-	}
-}
-
-func run(arguments []string, s streams, connect connector) int {
+func run(arguments []string, s cli.Streams, connect kube.Connector) int {
 	root := newRootCommand(s, connect)
 	root.SetArgs(append([]string{}, arguments...)) // with nil, cobra would use os.Args
-	root.SetIn(s.in)
-	root.SetOut(s.out)
-	root.SetErr(s.err)
+	root.SetIn(s.In)
+	root.SetOut(s.Out)
+	root.SetErr(s.Err)
 	//nolint:forbidigo // A command line begins here.
 	switch err := root.ExecuteContext(context.Background()); {
 	case err == nil:
 		return exitOK
-	case errors.Is(err, errFindings):
+	case errors.Is(err, cli.ErrFindings):
 		return exitFindings
 	default:
-		fmt.Fprintln(s.err, "error:", err)
+		fmt.Fprintln(s.Err, "error:", err)
 		return exitFailed
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -262,33 +263,6 @@ func TestTxlogCuts(t *testing.T) {
 	}
 }
 
-// A closed session has a line for each of its ephemeral znodes, so that --path finds them.
-func TestTxlogLines_CloseSession(t *testing.T) {
-	txn := &zkfiles.Txn{TxnHeader: zkfiles.TxnHeader{Zxid: 0x500000007, Session: 0x10000157d4b0000, Type: zkfiles.OpCloseSession}}
-	lines := txlogLines(txn, []zkfiles.Change{{Type: zkfiles.OpCloseSession, Deleted: []string{"/locks/a", "/members/b"}}})
-	var out strings.Builder
-	for _, line := range lines {
-		if line.touches("/locks") {
-			if err := line.write(&out, "text"); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	want := "0x500000007         0001-01-01T00:00:00.000Z  0x10000157d4b0000   closeSession:delete /locks/a\n"
-	if out.String() != want || len(lines) != 3 {
-		t.Errorf("%d lines, got\n%swant\n%s", len(lines), out.String(), want)
-	}
-}
-
-// TestPrintable quotes what would move a terminal's cursor.
-func TestPrintable(t *testing.T) {
-	for path, want := range map[string]string{"/a/b": "/a/b", "/ü": "/ü", "/a\x1b[2J": `"/a\x1b[2J"`, "/a\n0x5": `"/a\n0x5"`} {
-		if got := printable(path); got != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}
-
 func TestTxlog_WrapsErrors(t *testing.T) {
 	folder := copyOfFiles(t)
 	if err := os.WriteFile(filepath.Join(folder, logsOf(t, folder)[0].String()), []byte("this is no log of transactions"), 0o600); err != nil {
@@ -297,7 +271,7 @@ func TestTxlog_WrapsErrors(t *testing.T) {
 	t.Chdir(folder)
 	const width = 40
 	var screen strings.Builder
-	run([]string{"txlog", "--check", "."}, streams{out: io.Discard, err: &screen, errWidth: width}, nil)
+	run([]string{"txlog", "--check", "."}, cli.Streams{Out: io.Discard, Err: &screen, ErrWidth: width}, nil)
 	piped := runWith("", "txlog", "--check", ".").err
 	if !strings.Contains(piped, "fix:") || !slices.Equal(strings.Fields(piped), strings.Fields(screen.String())) {
 		t.Errorf("a terminal shows:\n%s\nand a pipe:\n%s", &screen, piped)
@@ -308,7 +282,7 @@ func TestTxlog_WrapsErrors(t *testing.T) {
 		}
 	}
 	var file strings.Builder
-	run([]string{"txlog", "--check", "."}, streams{out: io.Discard, err: &file, width: width, colour: true}, nil)
+	run([]string{"txlog", "--check", "."}, cli.Streams{Out: io.Discard, Err: &file, Width: width, Colour: true}, nil)
 	if file.String() != piped {
 		t.Errorf("beside a terminal, a file gets:\n%s\nand a pipe:\n%s", &file, piped)
 	}

@@ -1,0 +1,26 @@
+package cli
+
+import (
+	"regexp"
+)
+
+// Painter adds terminal colours, or none.
+type Painter bool
+
+const (
+	Bold   = "1"
+	Red    = "31;1"
+	Yellow = "33;1"
+	Blue   = "34;1"
+	Green  = "32"
+)
+
+func (p Painter) Paint(style, text string) string {
+	if !p {
+		return text
+	}
+	return "\x1b[" + style + "m" + text + "\x1b[0m"
+}
+
+// ANSIEscape matches colour escape sequences, which have no width.
+var ANSIEscape = regexp.MustCompile("\x1b\\[[0-9;]*m")

@@ -1,0 +1,60 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
+	"sigs.k8s.io/yaml"
+)
+
+// ByteSize formats a size. Small sizes are in KiB, because "0.0 MiB" looks empty.
+func ByteSize(n int64) string {
+	if n < 1<<20 {
+		return fmt.Sprintf("%.1f KiB", float64(n)/(1<<10))
+	}
+	return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
+}
+
+func Plural(n int, word string) string {
+	if n == 1 {
+		return "1 " + word
+	}
+	return strconv.Itoa(n) + " " + word + "s"
+}
+
+// Encode writes a value as JSON or YAML.
+func Encode(w io.Writer, value any, output string) error {
+	text, err := json.MarshalIndent(value, "", "  ")
+	if err == nil && output == "yaml" {
+		text, err = yaml.JSONToYAML(text)
+	}
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(w, strings.TrimRight(string(text), "\n"))
+	return err
+}
+
+func OrDash(text string) string { return cmp.Or(text, "-") }
+
+// Age formats the time since from, as kubectl does.
+func (s Streams) Age(from metav1.Time) string {
+	if from.IsZero() {
+		return "-"
+	}
+	return duration.HumanDuration(s.Now().Sub(from.Time))
+}
+
+// Printable quotes a text from a server or its clients if it contains control characters or quotes.
+func Printable(text string) string {
+	if quoted := strconv.Quote(text); quoted != `"`+text+`"` {
+		return quoted
+	}
+	return text
+}

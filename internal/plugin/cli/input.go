@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+)
+
+// ReadText reads a file. The path "-" means in, unless in is nil.
+func ReadText(path string, in io.Reader) (text, name string, err error) {
+	if path == "-" && in != nil {
+		bytes, err := io.ReadAll(in)
+		return string(bytes), "<stdin>", err
+	}
+	bytes, err := os.ReadFile(path)
+	return string(bytes), path, err
+}
+
+// Confirm prints a warning and prompts for confirmation. Without a terminal it returns an error.
+func (s Streams) Confirm(warning string) error {
+	if in, ok := s.In.(*os.File); !s.Interactive && (!ok || !term.IsTerminal(int(in.Fd()))) {
+		return fmt.Errorf("%s Add --yes to do it without being asked", warning)
+	}
+	fmt.Fprintf(s.Err, "%s Go on? [y/N] ", warning)
+	answer, err := bufio.NewReader(s.In).ReadString('\n')
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
+		return fmt.Errorf("nothing was changed")
+	}
+	return nil
+}

@@ -1,0 +1,2 @@
+// Package config implements the offline configuration commands: lint, convert and explain.
+package config

@@ -1,0 +1,153 @@
+package config
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/reasons"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
+)
+
+func NewExplainCommand(s cli.Streams) *cobra.Command {
+	output := "text"
+	command := &cobra.Command{
+		Use:     "explain KEY",
+		Short:   "Explain a property of zoo.cfg, a field, or a reason",
+		Long:    "Explain a property of zoo.cfg, a field of ZooKeeperEnsemble, or a reason of its status. A misspelled key names the right one and ends with exit status 1.",
+		Example: "  kubectl zk explain syncLimit\n  kubectl zk explain spec.update.canary\n  kubectl zk explain QuorumLost",
+		Args:    cobra.ExactArgs(1),
+		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+			return propertyNames(), cobra.ShellCompDirectiveNoFileComp
+		},
+		RunE: func(_ *cobra.Command, arguments []string) error {
+			if err := cli.CheckOutput(output); err != nil {
+				return err
+			}
+			return explain(arguments[0], output, s)
+		},
+	}
+	command.Flags().StringVarP(&output, "output", "o", "text", "text or json")
+	return command
+}
+
+func propertyNames() []string {
+	all := catalogue.All()
+	names := make([]string, 0, len(all))
+	for _, definition := range all {
+		names = append(names, definition.Name)
+	}
+	return names
+}
+
+func explain(key, output string, s cli.Streams) error {
+	if isField(key) {
+		return explainField(s, key, output)
+	}
+	if text, isReason := reasons.Text(s, key); isReason {
+		_, err := fmt.Fprintf(s.Out, "%s\n\n%s\n", cli.Painter(s.Colour).Paint(cli.Bold, key), text)
+		return err
+	}
+	definition, known := catalogue.Lookup(key)
+	if !known {
+		nearest := catalogue.Nearest(key)
+		if nearest == "" {
+			fmt.Fprintf(s.Err, "ZooKeeper has no property %q.\n", key)
+			return cli.ErrFindings
+		}
+		fmt.Fprintf(s.Err, "ZooKeeper has no property %q; did you mean %s?\n", key, nearest)
+		definition, _ = catalogue.Lookup(nearest)
+	}
+	var err error
+	if output == "json" {
+		encoder := json.NewEncoder(s.Out)
+		encoder.SetIndent("", "  ")
+		encoder.SetEscapeHTML(false)
+		err = encoder.Encode(struct {
+			catalogue.Definition
+			// Field is the field of ZooKeeperEnsemble to use instead, if there is one.
+			Field string `json:"field,omitempty"`
+		}{definition, workload.FieldOf(definition)})
+	} else {
+		err = writeDefinition(s, definition)
+	}
+	if err == nil && !known {
+		return cli.ErrFindings
+	}
+	return err
+}
+
+func writeDefinition(s cli.Streams, d catalogue.Definition) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s\n%s\n\n", cli.Painter(s.Colour).Paint(cli.Bold, d.Name), s.Wrap(d.Breaks, ""))
+	row := func(name, value string) {
+		if value != "" {
+			fmt.Fprintln(&b, s.HangingIndent(fmt.Sprintf("%-16s", name), value))
+		}
+	}
+	row("type", strings.TrimSpace(string(d.Type)+" "+formatUnit(d.Unit)))
+	row("default", d.Default)
+	row("allowed", strings.Join(d.Allowed, ", "))
+	row("bounds", formatBounds(d.Bounds))
+	row("malformed", string(d.Malformed))
+	row("set by", string(d.Source))
+	row("java property", d.Property)
+	row("since", formatVersions(d.Since))
+	if (d.Removed != zkconfig.Version{}) {
+		row("removed", d.Removed.String())
+	}
+	row("a change needs", string(d.Change))
+	row("owner", formatOwner(d))
+	if d.Secret {
+		row("secret", "yes")
+	}
+	_, err := io.WriteString(s.Out, b.String())
+	return err
+}
+
+func formatUnit(name string) string {
+	if name == "" {
+		return ""
+	}
+	return "(" + name + ")"
+}
+
+func formatBounds(b catalogue.Bounds) string {
+	switch {
+	case b.Min != nil && b.Max != nil:
+		return fmt.Sprintf("%d to %d", *b.Min, *b.Max)
+	case b.Min != nil:
+		return fmt.Sprintf("at least %d", *b.Min)
+	case b.Max != nil:
+		return fmt.Sprintf("at most %d", *b.Max)
+	default:
+		return ""
+	}
+}
+
+func formatVersions(releases []zkconfig.Version) string {
+	texts := make([]string, 0, len(releases))
+	for _, release := range releases {
+		texts = append(texts, release.String())
+	}
+	return strings.Join(texts, ", ")
+}
+
+func formatOwner(d catalogue.Definition) string {
+	switch {
+	case workload.FieldOf(d) != "":
+		return fmt.Sprintf("%s; in a ZooKeeperEnsemble use %s", d.Owner, workload.FieldOf(d))
+	case d.Owner == catalogue.Operator:
+		return "the operator, in a ZooKeeperEnsemble"
+	case d.Owner == catalogue.Nobody:
+		return "nobody: it must not be set"
+	default:
+		return string(d.Owner)
+	}
+}

@@ -1,0 +1,213 @@
+package config
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	kjson "sigs.k8s.io/json"
+	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
+)
+
+// manifestFile and specRule identify findings in a manifest that are not about a zoo.cfg property.
+const (
+	manifestFile lint.File = "manifest"
+	specRule     lint.Rule = "spec"
+)
+
+// lintManifest validates every ZooKeeperEnsemble in a manifest as the operator would.
+func lintManifest(name, text string) (report, error) {
+	ensembles, err := manifest.FindEnsembles(text)
+	if err != nil && strings.Contains(text, "{{") {
+		return report{}, fmt.Errorf("%s is the template of a Kubernetes manifest; check what is made from it, as in: helm template CHART | kubectl zk lint -f -", name)
+	}
+	if err != nil {
+		return report{}, fmt.Errorf("%s is a Kubernetes manifest that cannot be read: %w", name, err)
+	}
+	if len(ensembles) == 0 {
+		return report{}, fmt.Errorf("%s is a Kubernetes manifest, not a zoo.cfg, and holds no ZooKeeperEnsemble", name)
+	}
+	var findings []lint.Finding
+	versions := map[string]bool{}
+	for _, node := range ensembles {
+		ensemble := manifestEnsemble{node: node}
+		ensemble.check()
+		findings = append(findings, ensemble.findings...)
+		versions[ensemble.spec.Spec.Version] = true
+	}
+	slices.SortStableFunc(findings, func(a, b lint.Finding) int { return a.Line - b.Line })
+	sources := map[lint.File]source{manifestFile: newSource(name, text)}
+	return newReport(sources, strings.Join(slices.Sorted(maps.Keys(versions)), ", "), findings), nil
+}
+
+// manifestEnsemble is one ensemble of a manifest, and what is wrong with it.
+type manifestEnsemble struct {
+	node     *yamlv3.Node
+	spec     v1alpha1.ZooKeeperEnsemble
+	findings []lint.Finding
+}
+
+func (m *manifestEnsemble) check() {
+	m.checkConfigStrings()
+	if !m.decode() || !m.checkVersion() {
+		return
+	}
+	m.checkReplicas()
+	config := workload.ConfigOf(&m.spec)
+	for _, finding := range config.Findings {
+		key := "spec.config"
+		if finding.Key != "" {
+			key += "[" + finding.Key + "]"
+		}
+		finding.File, finding.Key, finding.Line = manifestFile, key, m.line(key)
+		m.findings = append(m.findings, finding)
+	}
+	m.checkSpec(config)
+}
+
+// checkConfigStrings reports spec.config values that YAML parses as numbers or booleans, and quotes them so
+// that validation can continue.
+func (m *manifestEnsemble) checkConfigStrings() {
+	_, spec := manifest.Child(m.node, "spec")
+	if spec == nil {
+		return
+	}
+	_, config := manifest.Child(spec, "config")
+	if config == nil || config.Kind != yamlv3.MappingNode {
+		return
+	}
+	for i := 0; i+1 < len(config.Content); i += 2 {
+		key, value := config.Content[i].Value, config.Content[i+1]
+		if value.Kind != yamlv3.ScalarNode || isString(value) {
+			continue
+		}
+		fix := fmt.Sprintf("Write %s: %q.", key, value.Value)
+		if value.Value == "" {
+			fix = "Write a value in quotes, or remove the line."
+		}
+		m.report(lint.Error, "spec.config["+key+"]", "Values are texts, and the API server refuses a number, a boolean or nothing.", fix)
+		value.Tag, value.Style = "", yamlv3.DoubleQuotedStyle
+	}
+}
+
+// isString reports whether kubectl parses a value as a string. kubectl uses YAML 1.1, where yes and no are
+// booleans.
+func isString(value *yamlv3.Node) bool {
+	text, err := yamlv3.Marshal(value)
+	var v any
+	if err == nil {
+		err = yaml.Unmarshal(text, &v)
+	}
+	_, is := v.(string)
+	return err == nil && is
+}
+
+// decode parses the resource as the API server does: field names are case-sensitive, and types are strict.
+func (m *manifestEnsemble) decode() bool {
+	text, err := manifest.ToJSON(m.node)
+	var unknown []error
+	if err == nil {
+		unknown, err = kjson.UnmarshalStrict(text, &m.spec)
+	}
+	if err != nil {
+		unknown = append(unknown, err)
+	}
+	for _, err := range unknown {
+		path := ""
+		if cause, ok := errors.AsType[kjson.FieldError](err); ok {
+			path = cause.FieldPath()
+		} else if cause, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+			path = cause.Field
+			err = fmt.Errorf("%s where %s is expected", cause.Value, cause.Type)
+		}
+		m.report(lint.Error, path, "The resource does not have the form that the API server accepts: "+strings.TrimPrefix(err.Error(), "json: ")+".", "Compare it with kubectl explain zookeeperensemble.spec.")
+	}
+	return len(unknown) == 0
+}
+
+// checkVersion applies the CRD's rule for spec.version, on which all other checks depend.
+func (m *manifestEnsemble) checkVersion() bool {
+	version, err := zkconfig.ParseVersion(m.spec.Spec.Version)
+	supported := err == nil && version.String() == m.spec.Spec.Version && supportedVersion.MatchString(m.spec.Spec.Version)
+	if !supported {
+		m.report(lint.Error, "spec.version", fmt.Sprintf("%q is no version that the operator runs: three numbers of ZooKeeper 3.7, 3.8 or 3.9.", m.spec.Spec.Version), "Write version: "+newestVersion+".")
+	}
+	return supported
+}
+
+// supportedVersion is the CRD's rule for spec.version.
+var supportedVersion = regexp.MustCompile(`^3[.][789][.]`)
+
+// newestVersion is the default version: the newest that is tested and known to have an official image.
+// Images are published later than releases.
+const newestVersion = "3.9.5"
+
+// The bounds and the default of the schema.
+const maxReplicas, maxObservers, defaultReplicas = 15, 32, 3
+
+func (m *manifestEnsemble) checkReplicas() {
+	_, spec := manifest.Child(m.node, "spec")
+	if _, set := manifest.Child(spec, "replicas"); set == nil {
+		m.spec.Spec.Replicas = defaultReplicas
+	}
+	if n := m.spec.Spec.Replicas; n < 1 || n > maxReplicas {
+		m.report(lint.Error, "spec.replicas", fmt.Sprintf("%d is not between 1 and %d.", n, maxReplicas), "Write replicas: 3; an ensemble is stopped with mode: Stop.")
+	}
+}
+
+// checkSpec adds the operator's errors and warnings, except those about spec.config, which are already
+// reported.
+func (m *manifestEnsemble) checkSpec(config *workload.Config) {
+	const properties = "spec.config"
+	if all, wrong := errors.AsType[utilerrors.Aggregate](config.Check()); wrong {
+		for _, err := range all.Errors() {
+			wrong, ok := errors.AsType[*field.Error](err)
+			if !ok || strings.HasPrefix(wrong.Field, properties) {
+				continue
+			}
+			m.report(lint.Error, wrong.Field, strings.TrimPrefix(err.Error(), wrong.Field+": ")+".", "")
+		}
+	}
+	for _, warning := range config.Warnings() {
+		key, text, _ := strings.Cut(warning, ": ")
+		if key == properties {
+			continue
+		}
+		message, fix, _ := strings.Cut(text, " Fix: ")
+		m.report(lint.Warning, key, message, fix)
+	}
+}
+
+func (m *manifestEnsemble) report(severity lint.Severity, path, message, fix string) {
+	m.findings = append(m.findings, lint.Finding{
+		Rule: specRule, Severity: severity, File: manifestFile, Line: m.line(path), Key: path, Message: message, Fix: fix,
+	})
+}
+
+var pathSegment = regexp.MustCompile(`[^.\[\]]+|\[[^\]]*\]`)
+
+// line returns the line of a field, or of its nearest parent that is present.
+func (m *manifestEnsemble) line(path string) int {
+	line, node := m.node.Line, m.node
+	for _, segment := range pathSegment.FindAllString(path, -1) {
+		key, value := manifest.Child(node, strings.Trim(segment, "[]"))
+		if key == nil {
+			return line
+		}
+		line, node = key.Line, value
+	}
+	return line
+}

@@ -1,0 +1,68 @@
+package config
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
+	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
+)
+
+// writeText prints findings in compiler format: location, severity, message, source line and fix.
+func (r report) writeText(s cli.Streams) error {
+	p := cli.Painter(s.Colour)
+	var b strings.Builder
+	for _, finding := range r.Findings {
+		r.writeFinding(&b, s, finding)
+	}
+	summary := p.Paint(cli.Green, "no findings")
+	if len(r.Findings) > 0 {
+		summary = fmt.Sprintf("%s, %s", cli.Plural(r.Errors, "error"), cli.Plural(r.Warnings, "warning"))
+		if r.Hints > 0 {
+			summary += ", " + cli.Plural(r.Hints, "hint")
+		}
+	}
+	fmt.Fprintf(&b, "%s for ZooKeeper %s\n", summary, r.Version)
+	_, err := io.WriteString(s.Out, b.String())
+	return err
+}
+
+func (r report) writeFinding(b *strings.Builder, s cli.Streams, finding reportFinding) {
+	p := cli.Painter(s.Colour)
+	location := finding.Path
+	if finding.Line > 0 {
+		location = fmt.Sprintf("%s:%d", finding.Path, finding.Line)
+	}
+	style := map[lint.Severity]string{lint.Error: cli.Red, lint.Warning: cli.Yellow, lint.Hint: cli.Blue}[finding.Severity]
+	key := ""
+	if finding.Key != "" {
+		key = p.Paint(cli.Bold, finding.Key) + ": "
+	}
+	headline := fmt.Sprintf("%s: %s: %s%s [%s]", p.Paint(cli.Bold, location), p.Paint(style, string(finding.Severity)), key, finding.Message, finding.Rule)
+	fmt.Fprintln(b, s.WrapAtTerminal(headline))
+	if line := r.sourceLine(finding); line != "" {
+		fmt.Fprintln(b, cli.FindingIndent+line)
+	}
+	if finding.Fix != "" {
+		fmt.Fprintln(b, s.FormatFix(finding.Fix))
+	}
+}
+
+// sourceLine returns the line that a finding is about, unless it holds a secret.
+func (r report) sourceLine(finding reportFinding) string {
+	if containsSecret(finding.Finding) {
+		return ""
+	}
+	lines := r.sources[finding.File].lines
+	if finding.Line < 1 || finding.Line > len(lines) {
+		return ""
+	}
+	return strings.TrimSpace(lines[finding.Line-1])
+}
+
+// containsSecret reports whether the line of a finding may hold a secret.
+func containsSecret(finding lint.Finding) bool {
+	return catalogue.IsSecret(strings.TrimSuffix(strings.TrimPrefix(finding.Key, "spec.config["), "]"))
+}

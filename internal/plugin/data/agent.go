@@ -1,0 +1,59 @@
+package data
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// errAgentUnreachable means that no agent responded on the backup port.
+var errAgentUnreachable = errors.New("no answer from its agent")
+
+func superuserPassword(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (string, error) {
+	secret := &corev1.Secret{}
+	err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: workload.SuperuserName(e.Name)}, secret)
+	return string(secret.Data[workload.SuperuserPasswordKey]), err
+}
+
+// backupRequest sends a request to a member's backup port as the superuser. Any status but 200 is an error.
+func backupRequest(
+	ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, pod, method string, query url.Values, body io.Reader,
+) (*http.Response, error) {
+	password, err := superuserPassword(ctx, c, e)
+	if err != nil {
+		return nil, err
+	}
+	addr, err := c.Pods.PortForward(ctx, client.ObjectKey{Namespace: e.Namespace, Name: pod}, agentapi.BackupPort)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: %w", pod, errAgentUnreachable, err)
+	}
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+agentapi.BackupPath+"?"+query.Encode(), body)
+	if err != nil {
+		return nil, err
+	}
+	request.SetBasicAuth(agentapi.Superuser, password)
+	response, err := kube.HTTPClient.Do(request)
+	if errors.Is(err, errUnreadable) {
+		return nil, err // the local file is at fault, not the member
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w, which may be older than this command; kubectl zk restart %s gives the members the newest one: %w", pod, errAgentUnreachable, e.Name, err)
+	}
+	if response.StatusCode == http.StatusOK {
+		return response, nil
+	}
+	defer response.Body.Close()
+	message, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
+	return nil, errors.Join(fmt.Errorf("%s: %s", pod, agentapi.Plain(string(message))), err)
+}

@@ -1,0 +1,101 @@
+package data
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+func NewBackupsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "backups NAME",
+		Short: "List the moments that the store can restore",
+		Long: "List the bases in the store of an ensemble that has spec.backup, each with the last moment that can be restored from it. " +
+			"It asks the archiver, and needs no operator. It ends with exit status 1 where the archiver has a problem.",
+		Example: "  kubectl zk backups zk",
+		Args:    cobra.ExactArgs(1),
+	}
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		state, err := queryArchiver(ctx, c, e)
+		if err != nil {
+			return err
+		}
+		return writeBackups(s, state)
+	})
+}
+
+// queryArchiver returns the state of the backup store, as the ensemble's archiver reports it.
+func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
+	if e.Spec.Backup == nil {
+		return nil, fmt.Errorf("%s/%s has no spec.backup: see docs/operations/archive.md", e.Namespace, e.Name)
+	}
+	var pods corev1.PodList
+	archiver := client.MatchingLabels{v1alpha1.LabelArchiveOf: e.Name, v1alpha1.LabelComponent: v1alpha1.ComponentArchiver}
+	if err := c.List(ctx, &pods, client.InNamespace(e.Namespace), archiver); err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(pods.Items, func(p corev1.Pod) bool { return p.Status.Phase == corev1.PodRunning })
+	if i < 0 {
+		return nil, fmt.Errorf("no archiver of %s/%s runs: kubectl zk status %[2]s tells why", e.Namespace, e.Name)
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, kube.QueryTimeout, fmt.Errorf("no answer within %s", kube.QueryTimeout))
+	defer cancel()
+	addr, err := c.Pods.PortForward(ctx, client.ObjectKeyFromObject(&pods.Items[i]), contract.Port)
+	if err != nil {
+		return nil, err
+	}
+	body, err := kube.HTTPGet(ctx, "http://"+addr+contract.StatePath)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", pods.Items[i].Name, err)
+	}
+	return contract.Parse([]byte(body))
+}
+
+// writeBackups prints one row per base backup, the newest last. The RECIPIENTS column appears only if a
+// base backup is encrypted.
+func writeBackups(s cli.Streams, state *contract.State) error {
+	table := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0)
+	encrypted := slices.ContainsFunc(state.Bases, func(b contract.Base) bool { return b.Recipients != "" })
+	endRow := func(cells string) string {
+		if encrypted {
+			return cells + "\n"
+		}
+		return "\n"
+	}
+	fmt.Fprint(table, "BASE\tSIZE\tFROM\t\tUNTIL", endRow("\t\tRECIPIENTS"))
+	for _, b := range slices.Backward(state.Bases) {
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s", b.Name, cli.ByteSize(b.Bytes),
+			b.Time.UTC().Format(time.RFC3339), b.Zxid, b.UntilTime.UTC().Format(time.RFC3339), b.UntilZxid, endRow("\t"+cmp.Or(b.Recipients, "none")))
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	if state.MoreBases {
+		fmt.Fprintln(s.Err, "The store has older ones as well.")
+	}
+	switch {
+	case state.Problem != nil:
+		fmt.Fprintln(s.Err, s.Stderr().Wrap("! "+state.Problem.Message, "  "))
+	case !state.Listed:
+		fmt.Fprintln(s.Err, "! The archiver has not read its store yet.")
+	default:
+		return nil
+	}
+	return cli.ErrFindings
+}

@@ -1,0 +1,189 @@
+package data
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/subtree"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// exportOptions are the flags of export.
+type exportOptions struct {
+	backupSource
+	path, to, output string
+}
+
+func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	var o exportOptions
+	command := &cobra.Command{
+		Use:   "export (NAME | -f FILE) --path PATH",
+		Short: "Write a part of the tree as JSON, as it is or as it was",
+		Long: "Write a znode and all below it as JSON, with data and access rules, as they were at one transaction. They come from an ensemble, " +
+			"or without a cluster from a backup or the folder of a server. Ephemeral znodes are left out. kubectl zk import puts the others " +
+			"into an ensemble.\n\nAn export is no backup: it has no versions, zxids or counters of sequential znodes.",
+		Example: "  kubectl zk export zk --path /kafka/topics -o topics.json\n" +
+			"  kubectl zk export zk --path /kafka/topics --to 2026-11-26T14:02:11Z\n" +
+			"  kubectl zk export -f zk.tar.gz --path /solr",
+		Args: cobra.MaximumNArgs(1),
+	}
+	flags := command.Flags()
+	o.addFlags(flags)
+	flags.StringVar(&o.path, "path", "", "the znode to begin at; / for the whole tree")
+	flags.StringVar(&o.to, "to", "", "the last transaction to take, as a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z; all when left out")
+	flags.StringVarP(&o.output, "output", "o", "-", "the file to write, which must not exist; - for standard output")
+	cli.RequireFlag(command, "path")
+	var point backupfile.Point
+	fromCluster := kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		export, err := exportFromEnsemble(ctx, s, c, e, o.path, point)
+		if err != nil {
+			return err
+		}
+		return o.write(s, export)
+	}).RunE
+	command.RunE = func(command *cobra.Command, arguments []string) (err error) {
+		if point, err = parsePointFlag(command, o.to); err != nil {
+			return err
+		}
+		if err := o.check(arguments); err != nil {
+			return err
+		}
+		if len(arguments) == 1 {
+			return fromCluster(command, arguments)
+		}
+		return o.fromFiles(command.Context(), s, point)
+	}
+	return command
+}
+
+func (o *exportOptions) check(arguments []string) error {
+	if (len(arguments) == 1) == (len(o.files) > 0) {
+		return errors.New("name either an ensemble, or a backup with -f")
+	}
+	if _, err := os.Stat(o.output); err == nil && o.output != "-" {
+		return fmt.Errorf("--output: %s exists", o.output)
+	}
+	if err := subtree.CheckRoot(o.path); err != nil {
+		return fmt.Errorf("--path: %w", err)
+	}
+	return nil
+}
+
+func (o *exportOptions) fromFiles(ctx context.Context, s cli.Streams, point backupfile.Point) error {
+	plain, err := o.open(s)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+	export, err := exportFromBackup(ctx, s, archiveFile{plain, o.files[0]}, o.path, point)
+	if err != nil {
+		return err
+	}
+	return o.write(s, export)
+}
+
+func (o *exportOptions) write(s cli.Streams, export subtree.Export) error {
+	if len(export.Znodes) == 0 || export.Znodes[0].Owner != 0 {
+		return fmt.Errorf("there is no %s at %s, or only an ephemeral one; --to goes back to a moment when there was", o.path, export.Zxid)
+	}
+	written := 0
+	err := saveAs(s, o.output, func(w io.Writer) (err error) {
+		written, err = export.Write(w)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for i := range export.Znodes {
+		if z := &export.Znodes[i]; z.ACL == nil && z.Owner == 0 {
+			fmt.Fprintf(s.Err, "warning: the server had lost the ACL of %s; write one into the file before you import it\n", cli.Printable(z.Path))
+		}
+	}
+	fmt.Fprintf(s.Err, "%s: %s of %s at %s\n", o.output, cli.Plural(written, "znode"), o.path, export.Zxid)
+	return nil
+}
+
+// exportFromEnsemble reads a subtree from the leader's files. A client that walks the tree would not get a
+// consistent view.
+func exportFromEnsemble(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, root string, point backupfile.Point) (subtree.Export, error) {
+	body, err := backupOptions{history: point != backupfile.Point{}}.download(ctx, s, c, e)
+	if err != nil {
+		return subtree.Export{}, err
+	}
+	defer body.Close()
+	return exportFromBackup(ctx, s, body, root, point)
+}
+
+// exportFromBackup reads a subtree from a backup, which it unpacks into a temporary directory. That holds
+// every znode unencrypted, so it is removed on an interrupt too.
+func exportFromBackup(ctx context.Context, s cli.Streams, archive io.Reader, root string, point backupfile.Point) (_ subtree.Export, err error) {
+	ctx, stop := withInterrupt(ctx)
+	defer stop()
+	folder := &tempDir{}
+	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
+		return subtree.Export{}, err
+	}
+	defer func() { err = errors.Join(err, folder.remove()) }()
+	export := subtree.Export{Root: root}
+	err = interruptible(ctx, func() error {
+		_, cut, err := unpackUntil(s, archive, folder, point)
+		if err == nil {
+			export.Zxid = cut.At
+			export.Znodes, err = cut.Tree(root)
+		}
+		return err
+	})
+	if err != nil {
+		return subtree.Export{}, err
+	}
+	return export, nil
+}
+
+// tempDir is a temporary directory. The lock keeps a concurrent create from making its removal fail.
+type tempDir struct {
+	mu   sync.Mutex
+	path string
+}
+
+func (f *tempDir) create(name string) (io.WriteCloser, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return os.Create(filepath.Join(f.path, name))
+}
+
+func (f *tempDir) remove() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return os.RemoveAll(f.path)
+}
+
+// unpackUntil unpacks a backup, and selects and verifies the files that hold the state at a point.
+func unpackUntil(s cli.Streams, archive io.Reader, folder *tempDir, point backupfile.Point) (backupfile.Manifest, *zkfiles.Cut, error) {
+	m, err := backupfile.Read(&progressReader{Reader: archive, Streams: s, verb: "read", lastReport: s.Now()}, folder.create)
+	if err != nil {
+		return m, nil, err
+	}
+	warnIncomplete(s.Stderr(), m)
+	files := os.DirFS(folder.path)
+	at, err := point.In(m, files)
+	if err != nil {
+		return m, nil, err
+	}
+	cut, err := zkfiles.PlanCut(files, files, at)
+	return m, cut, err
+}

@@ -1,0 +1,187 @@
+package data
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/subtree"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
+)
+
+func NewDiffCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "diff NAME -f FILE",
+		Short: "Show how an ensemble differs from an export",
+		Long: "Show the znodes in which an ensemble differs from a file of kubectl zk export: + for one that only the file has, - for one that " +
+			"only the ensemble has, ~ for one that differs. No data is printed. It ends with exit status 1 where there is a difference.",
+		Example: "  kubectl zk diff zk -f topics.json",
+	}
+	return withExport(command, s, connect, func(_ context.Context, _ *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error {
+		differences := subtree.Diff(live.Znodes, desired.Znodes)
+		p := cli.Painter(s.Colour)
+		for _, d := range differences {
+			switch path := cli.Printable(d.Path()); {
+			case d.Is == nil:
+				fmt.Fprintln(s.Out, p.Paint(cli.Green, "+ "+path))
+			case d.Wanted == nil:
+				fmt.Fprintln(s.Out, p.Paint(cli.Red, "- "+path))
+			default:
+				fmt.Fprintf(s.Out, "%s (%s)\n", p.Paint(cli.Yellow, "~ "+path), strings.Join(d.Fields(), ", "))
+			}
+		}
+		fmt.Fprintf(s.Err, "%s/%s: %s in %s at %s\n", e.Namespace, e.Name, cli.Plural(len(differences), "difference"), cli.Printable(live.Root), live.Zxid)
+		if len(differences) > 0 {
+			return cli.ErrFindings
+		}
+		return nil
+	})
+}
+
+// withExport makes a command run do with an export file and the same subtree of the live ensemble.
+func withExport(
+	command *cobra.Command, s cli.Streams, connect kube.Connector, do func(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error,
+) *cobra.Command {
+	var name string
+	command.Args = cobra.ExactArgs(1)
+	command.Flags().StringVarP(&name, "filename", "f", "", "the file of kubectl zk export, - for standard input")
+	cli.RequireFlag(command, "filename")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		file, err := openInput(s, name)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		desired, err := subtree.Read(file)
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		live, err := exportFromEnsemble(ctx, s, c, e, desired.Root, backupfile.Point{})
+		if err != nil {
+			return err
+		}
+		return do(ctx, c, e, live, desired)
+	})
+}
+
+// importOptions are the flags of import.
+type importOptions struct {
+	subtree.Options
+	dryRun, yes bool
+}
+
+func NewImportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	var o importOptions
+	command := &cobra.Command{
+		Use:   "import NAME -f FILE",
+		Short: "Put the znodes of an export into an ensemble",
+		Long: "Create the znodes of a file of kubectl zk export that an ensemble lacks, with their data and access rules. It writes as a client " +
+			"does, with the rights of the super user, so watches fire. A znode that somebody changes meanwhile ends it, and it can be run again.\n\n" +
+			"The znodes get new versions and zxids, and the counters of sequential znodes begin anew. Applications that rely on these need a restore.",
+		Example: "  kubectl zk import zk -f topics.json --dry-run\n" +
+			"  kubectl zk import zk -f topics.json --overwrite --prune",
+	}
+	flags := command.Flags()
+	flags.BoolVar(&o.Overwrite, "overwrite", false, "also set data and access rules of znodes that exist and differ")
+	flags.BoolVar(&o.Prune, "prune", false, "also delete the znodes below the path of the export that it does not have")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "print the writes, and make none")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask, also where znodes are changed or deleted")
+	return withExport(command, s, connect, func(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error {
+		writes, remaining, err := subtree.Writes(live.Znodes, desired.Znodes, o.Options)
+		if err == nil {
+			err = subtree.CheckLimits(writes, workload.ConfigOf(e).Limits())
+		}
+		if err != nil {
+			return fmt.Errorf("nothing was changed: %w", err)
+		}
+		if err := o.write(ctx, s, c, e, writes); err != nil {
+			return err
+		}
+		if remaining > 0 {
+			fmt.Fprintf(s.Out, "%s left, see kubectl zk diff\n", cli.Plural(remaining, "difference"))
+		}
+		return nil
+	})
+}
+
+func (o *importOptions) write(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
+	for i := range writes {
+		fmt.Fprintf(s.Out, "%-7s %s\n", writes[i].Op, cli.Printable(writes[i].Path))
+	}
+	note := ""
+	switch {
+	case o.dryRun:
+		note = " (dry run)"
+	case len(writes) > 0:
+		if risks := subtree.Risks(writes); len(risks) > 0 && !o.yes {
+			if err := s.Confirm(strings.Join(risks, " ")); err != nil {
+				return err
+			}
+		}
+		if err := applyWrites(ctx, s, c, e, writes); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(s.Out, "%s/%s: %s%s\n", e.Namespace, e.Name, cli.Plural(len(writes), "write"), note)
+	return nil
+}
+
+// dialSession connects to the server in a Pod. A server that requires authentication rejects the superuser
+// on its client port, so like the operator it prefers the agent's tunnel. Each connection has its own
+// port-forward, because an error on one closes all that share it.
+func dialSession(ctx context.Context, c *kube.Cluster, pod client.ObjectKey, password string) (net.Conn, error) {
+	if addr, err := c.Pods.PortForward(ctx, pod, v1alpha1.TunnelPort); err == nil {
+		if conn, err := tunnel.Dial(ctx, addr, password, tunnel.Session); err == nil {
+			return conn, nil
+		}
+	}
+	addr, err := c.Pods.PortForward(ctx, pod, v1alpha1.ClientPort)
+	if err != nil {
+		return nil, err
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", addr)
+}
+
+// applyWrites sends writes to the leader.
+func applyWrites(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
+	password, err := superuserPassword(ctx, c, e)
+	if err != nil {
+		return err
+	}
+	leader := client.ObjectKey{Namespace: e.Namespace, Name: cmp.Or(e.Status.Leader, workload.PodName(e.Name, 0))}
+	servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
+		return dialSession(ctx, c, leader, password)
+	}}
+	lastReport := s.Now()
+	done, err := servers.Write(ctx, leader.Name, password, writes, func(done int) {
+		if now := s.Now(); now.Sub(lastReport) >= 5*time.Second {
+			lastReport = now
+			fmt.Fprintf(s.Err, "%d of %d writes are made\n", done, len(writes))
+		}
+	})
+	switch {
+	case err == nil:
+		return nil
+	case done == 0 && errors.Is(err, zkclient.ErrNoNode) && writes[0].Op == zkclient.Create:
+		return fmt.Errorf("nothing was changed: %w; where the parent of the export is missing, export from there", err)
+	default:
+		return fmt.Errorf("the first %d of %d writes are made, and another import makes only the rest: %w", done, len(writes), err)
+	}
+}

@@ -1,0 +1,227 @@
+package data
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// restoreOptions are the flags of restore.
+type restoreOptions struct {
+	backupSource
+	to             string
+	identitySecret string
+	timeout        time.Duration
+
+	inPlace, fromArchive, yes bool
+	incarnation               string // the status.life that must accept the backup, or "" for any
+}
+
+func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	o := restoreOptions{timeout: 10 * time.Minute}
+	command := &cobra.Command{
+		Use:   "restore NAME (-f FILE | --from-archive)",
+		Short: "Give an ensemble the tree of a backup",
+		Long: "Give an ensemble the tree of a backup, or that of an earlier moment which the backup holds. A new ensemble that was " +
+			"created with spec.bootstrap.from: Backup waits for it. Any other takes it with --in-place: the backup is checked, all members " +
+			"are stopped, and their data is moved aside. All sessions are over then, and their ephemeral znodes gone; clients " +
+			"of the ensemble that was saved are told so, and connect anew.\n\n" +
+			"Instead of a backup, it takes the folder version-2 of any ZooKeeper server: a copy of the leader's, or of a server that was stopped. " +
+			"Name the folder of the logs as well where that is another one.",
+		Example: "  kubectl zk restore zk -f zk.tar.gz\n" +
+			"  kubectl zk restore zk -f zk.tar.gz --to 2026-11-26T14:02:11Z\n" +
+			"  kubectl zk restore zk -f zk.tar.gz --in-place\n" +
+			"  kubectl zk restore zk --from-archive --in-place --to 0x500000118\n" +
+			"  kubectl zk restore zk -f zk.tar.gz.age --identity key.txt\n" +
+			"  aws s3 cp s3://backups/zk-20261222-081500.tar.gz - | kubectl zk restore zk -f -\n" +
+			"  kubectl zk restore zk -f /var/lib/zookeeper/version-2",
+		Args: cobra.ExactArgs(1),
+	}
+	flags := command.Flags()
+	o.addFlags(flags)
+	flags.StringVar(&o.to, "to", "", "the last transaction to keep, as a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z; all when left out")
+	flags.DurationVar(&o.timeout, "timeout", o.timeout, "for how long to wait until the first member has started, or an archive is restored")
+	flags.BoolVar(&o.inPlace, "in-place", false, "replace the data of an ensemble that has some")
+	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place: take what the archiver of spec.backup has stored, and no file")
+	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive: the Secret with the private key of age; that of spec.backup.encryption when left out")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask before the data is replaced")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		point, err := parsePointFlag(command, o.to)
+		if err = cmp.Or(o.check(), err); err != nil {
+			return err
+		}
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		return o.run(ctx, s, c, e, point)
+	})
+}
+
+func (o restoreOptions) check() error {
+	switch {
+	case o.fromArchive == (len(o.files) > 0):
+		return errors.New("name either a backup with -f, or the ensemble's archive with --from-archive")
+	case o.fromArchive && !o.inPlace:
+		return errors.New("--from-archive needs --in-place; a new ensemble names an archive in spec.bootstrap.archive")
+	case o.fromArchive && o.identity != "":
+		return errors.New("an archive is decrypted in the cluster: put the file of --identity into the key identity of a Secret, and name that by --identity-secret")
+	case !o.fromArchive && o.identitySecret != "":
+		return errors.New("--identity-secret is for --from-archive; a file is decrypted with --identity")
+	default:
+		return nil
+	}
+}
+
+func (o restoreOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
+	if o.inPlace {
+		var stop context.CancelFunc
+		ctx, stop = withInterrupt(ctx)
+		defer stop()
+	}
+	if o.fromArchive {
+		return o.restoreArchiveInPlace(ctx, s, c, e, point)
+	}
+	plain, err := o.open(s)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+	if o.inPlace {
+		return o.restoreFileInPlace(ctx, s, c, e, archiveFile{plain, o.files[0]}, point)
+	}
+	return o.upload(ctx, s, c, e, archiveFile{plain, o.files[0]})
+}
+
+// parsePointFlag parses --to. It rejects an empty value, which is usually an unset variable in a script.
+func parsePointFlag(command *cobra.Command, to string) (backupfile.Point, error) {
+	point, err := backupfile.ParsePoint(to)
+	switch {
+	case err != nil:
+		return point, fmt.Errorf("--to: %w", err)
+	case to == "" && command.Flags().Changed("to"):
+		return point, errors.New("--to is empty: give it a zxid or a time, or leave it out to take all of the backup")
+	}
+	return point, nil
+}
+
+// errUnreadable marks an error in reading the local file, as opposed to an error of the receiver.
+var errUnreadable = errors.New("cannot be read")
+
+// archiveFile adds the file name to read errors.
+type archiveFile struct {
+	io.Reader
+	name string
+}
+
+// Read implements [io.Reader].
+func (f archiveFile) Read(buffer []byte) (int, error) {
+	n, err := f.Reader.Read(buffer)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = fmt.Errorf("%s %w: %w", f.name, errUnreadable, err)
+	}
+	return n, err
+}
+
+func (o restoreOptions) upload(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, plain io.Reader) error {
+	archive := bufio.NewReaderSize(plain, 1<<20)
+	m, err := backupfile.Peek(archive)
+	if err == nil {
+		err = checkBackupVersion(m, e)
+	}
+	if err == nil {
+		err = waitForBackupAwaited(ctx, s, c, e, o.timeout)
+	}
+	if err != nil {
+		return err
+	}
+	warnIncomplete(s.Stderr(), m)
+	first := workload.PodName(e.Name, 0)
+	sent := &progressReader{Reader: archive, Streams: s, verb: "sent", lastReport: s.Now()}
+	query := url.Values{agentapi.BackupUntil: {o.to}, agentapi.BackupLife: {o.incarnation}, agentapi.BackupNow: {s.Now().UTC().Format(time.RFC3339)}}
+	response, err := backupRequest(ctx, c, e, first, http.MethodPut, query, sent)
+	switch {
+	case errors.Is(err, errAgentUnreachable) && !errors.Is(err, errUnreadable):
+		return fmt.Errorf("whether %s has taken the backup is not known; kubectl zk status %s tells: %w", first, e.Name, err)
+	case err != nil:
+		return fmt.Errorf("the backup was not taken, and nothing was changed: %w", err)
+	}
+	defer response.Body.Close()
+	var accepted agentapi.BackupTaken
+	if err := json.NewDecoder(response.Body).Decode(&accepted); err != nil {
+		return fmt.Errorf("%s took the backup, and does not say which state it has: %w", first, err)
+	}
+	restored := fmt.Sprintf("%s/%s: %s has the tree of %s, and the other members join it", e.Namespace, e.Name, first, agentapi.Plain(accepted.Zxid))
+	fmt.Fprintf(s.Out, "%s\nTo watch: kubectl zk status %s --watch\n", s.WrapAtTerminal(restored), e.Name)
+	if accepted.ClosedNodes > 0 {
+		fmt.Fprintln(s.Out, s.Wrap(fmt.Sprintf("The backup lacks the ACL of %s, which only the super user can use until it sets another. "+
+			"The log of %s has the paths.", cli.Plural(accepted.ClosedNodes, "znode"), first), ""))
+	}
+	return nil
+}
+
+// checkBackupVersion fails if a backup is from a newer minor version than the ensemble. Newer servers read
+// the files of all older supported versions.
+func checkBackupVersion(m backupfile.Manifest, e *v1alpha1.ZooKeeperEnsemble) error {
+	from, err := zkconfig.ParseVersion(m.Version)
+	if err != nil {
+		return nil //nolint:nilerr // The version is unknown, so there is nothing to check.
+	}
+	to, err := zkconfig.ParseVersion(e.Spec.Version)
+	if err != nil {
+		return err
+	}
+	if to.Major < from.Major || to.Major == from.Major && to.Minor < from.Minor {
+		return fmt.Errorf("the backup is of ZooKeeper %s, and %s/%s runs %s, which is older: set spec.version to %s or a later one",
+			from, e.Namespace, e.Name, to, from)
+	}
+	return nil
+}
+
+// waitForBackupAwaited waits until the first member of an ensemble is ready to receive a backup.
+func waitForBackupAwaited(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	lastMessage := ""
+	for {
+		current, err := c.GetEnsemble(ctx, e.Name)
+		if err != nil {
+			return err
+		}
+		ready, stalled := kube.ConditionOf(current, v1alpha1.ConditionReady), kube.ConditionOf(current, v1alpha1.ConditionStalled)
+		switch {
+		case ready.Reason == v1alpha1.ReasonBackupAwaited:
+			return nil
+		case current.Spec.Bootstrap.From != v1alpha1.BootstrapBackup && current.Status.RestoreUID == "",
+			kube.ConditionOf(current, v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue:
+			return fmt.Errorf("%s/%s does not wait for a backup. To replace its data add --in-place; to keep it, "+
+				"create another ensemble with spec.bootstrap.from: Backup", e.Namespace, e.Name)
+		case stalled.Status == metav1.ConditionTrue:
+			return fmt.Errorf("%s/%s does not come to wait for a backup: %s", e.Namespace, e.Name, stalled.Message)
+		case ready.Message != lastMessage:
+			lastMessage = ready.Message
+			fmt.Fprintln(s.Err, s.Stderr().Wrap(lastMessage, ""))
+		}
+		if cli.Sleep(ctx, time.Second) != nil {
+			return fmt.Errorf("the first member of %s/%s did not start within %s: %s", e.Namespace, e.Name, timeout, lastMessage)
+		}
+	}
+}

@@ -1,0 +1,238 @@
+package inspect
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+func NewCheckCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	install := &cobra.Command{
+		Use:   "install",
+		Short: "Check the operator, and what ensembles need of the cluster",
+		Long: "Check that an operator works, and that the cluster has what ensembles need. What you are not allowed to read is left open. " +
+			"It ends with exit status 1 where something is missing without which no ensemble is looked after. \"helm test\" does the same.",
+		Example: "  kubectl zk check install",
+		Args:    cobra.NoArgs,
+	}
+	checks := checker{s}
+	check := &cobra.Command{Use: "check", Short: "Check an installation of the operator", Long: "Check an installation of the operator."}
+	check.AddCommand(kube.WithCluster(install, connect, func(ctx context.Context, c *kube.Cluster, _ []string) error {
+		table, failed := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0), false
+		for _, item := range []struct {
+			name string
+			run  func(context.Context, *kube.Cluster) (checkResult, string, error)
+		}{
+			{"definition", checks.checkCRD},
+			{"operator", checks.checkOperators},
+			{"ensembles", checks.checkEnsembles},
+			{"storage", checks.checkStorage},
+			{"nodes", checks.checkNodes},
+		} {
+			result, message, err := item.run(ctx, c)
+			switch {
+			case apierrors.IsForbidden(err):
+				result, message = checkUnknown, "you are not allowed to read it"
+			case err != nil:
+				return fmt.Errorf("%s: %w", item.name, err)
+			}
+			failed = failed || result == checkFailed
+			fmt.Fprintf(table, "%s\t%s\t%s\n", item.name, result, message)
+		}
+		if err := table.Flush(); err != nil {
+			return err
+		}
+		if failed {
+			return cli.ErrFindings
+		}
+		return nil
+	}))
+	return check
+}
+
+// checker runs the checks of "check install".
+type checker struct{ cli.Streams }
+
+// checkResult is the result of one check.
+type checkResult string
+
+const (
+	checkOK      checkResult = "ok"
+	checkWarning checkResult = "warning"
+	checkFailed  checkResult = "FAILED"
+	checkUnknown checkResult = "unknown"
+)
+
+func (s checker) checkCRD(ctx context.Context, c *kube.Cluster) (checkResult, string, error) {
+	const name = "zookeeperensembles.zkensemble.dev"
+	_, err := listAll(ctx, c, &v1alpha1.ZooKeeperEnsembleList{}, client.Limit(1))
+	if isUnknownKind(err) {
+		return checkFailed, name + " is not there: install the chart with crds.enabled", nil
+	}
+	return checkOK, name + " is served", err
+}
+
+func isUnknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }
+
+// checkOperators checks that each operator has an available Pod and that its leader renews the Lease.
+func (s checker) checkOperators(ctx context.Context, c *kube.Cluster) (checkResult, string, error) {
+	operators, all, err := listOperators(ctx, c)
+	switch {
+	case err != nil:
+		return "", "", err
+	case len(operators) == 0 && all:
+		return checkFailed, "there is none: install the chart", nil
+	case len(operators) == 0:
+		return checkUnknown, fmt.Sprintf("there is none in the namespace %s, and you are not allowed to look into others", c.Namespace), nil
+	}
+	result, messages := checkOK, make([]string, 0, len(operators))
+	for i := range operators {
+		o := &operators[i]
+		message, err := s.operatorProblem(ctx, c, o)
+		if err != nil {
+			return "", "", err
+		}
+		if message == "" {
+			message = "works"
+		} else {
+			result = checkFailed
+		}
+		messages = append(messages, fmt.Sprintf("%s/%s %s %s", o.Namespace, o.Name, o.Labels["app.kubernetes.io/version"], message))
+	}
+	return result, strings.Join(messages, "; "), nil
+}
+
+// staleAfter is how old a Lease renewal or an unreconciled change may be. The operator renews its Lease
+// every two seconds, but its clock may differ from ours.
+const staleAfter = time.Minute
+
+// operatorProblem returns why an operator is unhealthy, or "" if it is healthy.
+func (s checker) operatorProblem(ctx context.Context, c *kube.Cluster, o *appsv1.Deployment) (string, error) {
+	if o.Status.AvailableReplicas == 0 {
+		return fmt.Sprintf("has no available Pod: kubectl describe pods -n %s -l app.kubernetes.io/name=zookeeper-operator", o.Namespace), nil
+	}
+	if slices.ContainsFunc(o.Spec.Template.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, "--leader-elect=false") }) {
+		return "", nil
+	}
+	lease := &coordinationv1.Lease{}
+	exists, err := c.GetIfExists(ctx, o.Namespace, o.Labels["app.kubernetes.io/instance"]+".zkensemble.dev", lease)
+	switch {
+	case apierrors.IsForbidden(err): // rely on the available Pods
+		return "", nil
+	case err != nil:
+		return "", err
+	case !exists || lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "" || lease.Spec.RenewTime == nil:
+		return "has no elected Pod: kubectl logs -n " + o.Namespace + " deployment/" + o.Name, nil
+	case s.Now().Sub(lease.Spec.RenewTime.Time) > staleAfter:
+		return fmt.Sprintf("has not said for %s that it works: kubectl logs -n %s deployment/%s", s.Age(metav1.Time(*lease.Spec.RenewTime)), o.Namespace, o.Name), nil
+	}
+	return "", nil
+}
+
+// checkEnsembles checks that an operator reconciles every ensemble.
+func (s checker) checkEnsembles(ctx context.Context, c *kube.Cluster) (checkResult, string, error) {
+	var list v1alpha1.ZooKeeperEnsembleList
+	if _, err := listAll(ctx, c, &list); err != nil {
+		if isUnknownKind(err) {
+			return checkUnknown, "there is no definition", nil
+		}
+		return "", "", err
+	}
+	var unreconciled []string
+	for i := range list.Items {
+		if e := &list.Items[i]; s.isUnreconciled(e) {
+			unreconciled = append(unreconciled, e.Namespace+"/"+e.Name)
+		}
+	}
+	if unreconciled != nil {
+		return checkFailed, "no operator looks after " + strings.Join(unreconciled, ", ") + ": see kubectl zk status", nil
+	}
+	return checkOK, cli.Plural(len(list.Items), "ensemble") + ", none waits for an operator", nil
+}
+
+// isUnreconciled reports whether a spec has gone unobserved for too long, or belongs to an operator that no
+// longer exists.
+func (s checker) isUnreconciled(e *v1alpha1.ZooKeeperEnsemble) bool {
+	lastChange := e.CreationTimestamp.Time
+	for _, f := range e.ManagedFields {
+		if f.Subresource == "" && f.Time != nil && f.Time.After(lastChange) {
+			lastChange = f.Time.Time
+		}
+	}
+	switch kube.ConditionOf(e, v1alpha1.ConditionReady).Reason {
+	case v1alpha1.ReasonOtherOperator:
+		return true
+	case kube.NotObserved:
+		return e.DeletionTimestamp == nil && s.Now().Sub(lastChange) > staleAfter
+	default:
+		return false
+	}
+}
+
+// defaultClassAnnotation marks the default StorageClass.
+const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
+
+func (s checker) checkStorage(ctx context.Context, c *kube.Cluster) (checkResult, string, error) {
+	var classes storagev1.StorageClassList
+	if err := c.List(ctx, &classes); err != nil {
+		return "", "", err
+	}
+	for i := range classes.Items {
+		if classes.Items[i].Annotations[defaultClassAnnotation] == "true" {
+			return checkOK, classes.Items[i].Name + " is the default StorageClass", nil
+		}
+	}
+	return checkWarning, "there is no default StorageClass: name one in spec.storage.data.storageClassName", nil
+}
+
+// recommendedNodes is how many nodes three members need to survive the loss of one node.
+const recommendedNodes = 3
+
+func (s checker) checkNodes(ctx context.Context, c *kube.Cluster) (checkResult, string, error) {
+	var nodes corev1.NodeList
+	if err := c.List(ctx, &nodes); err != nil {
+		return "", "", err
+	}
+	n := 0
+	for i := range nodes.Items {
+		if isSchedulable(&nodes.Items[i]) {
+			n++
+		}
+	}
+	if n < recommendedNodes {
+		return checkWarning, fmt.Sprintf("%s Pods: three members share them, and the loss of one may take the quorum", formatNodeCount(n)), nil
+	}
+	return checkOK, formatNodeCount(n) + " Pods", nil
+}
+
+func formatNodeCount(nodes int) string {
+	if nodes == 1 {
+		return "1 node takes"
+	}
+	return fmt.Sprintf("%d nodes take", nodes)
+}
+
+// isSchedulable reports whether a node accepts Pods without tolerations.
+func isSchedulable(node *corev1.Node) bool {
+	tainted := slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule })
+	return !node.Spec.Unschedulable && !tainted && slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	})
+}

@@ -1,0 +1,40 @@
+package inspect
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+func NewConnectionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	secure := false
+	command := &cobra.Command{
+		Use: "connection NAME", Aliases: []string{"connect"},
+		Short: "Print the connect string for clients in the cluster",
+		Long: "Print the connect string for clients in the cluster. It names all voters, so that a client finds another one by itself. " +
+			"Add a path to give an application a tree of its own.",
+		Example: "  kubectl zk connection zk\n  KAFKA_ZOOKEEPER_CONNECT=$(kubectl zk connection zk)/kafka",
+		Args:    cobra.ExactArgs(1),
+	}
+	command.Flags().BoolVar(&secure, "tls", false, "for clients that speak TLS")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		port := v1alpha1.ClientPort
+		if secure || workload.WantedAccess(e).TLSOnly {
+			if port = v1alpha1.SecurePort; !workload.WantsClientTLS(e) {
+				return fmt.Errorf("%s speaks no TLS with clients: set spec.tls.client, or leave out --tls", e.Name)
+			}
+		}
+		_, err = fmt.Fprintln(s.Out, workload.ConnectString(e, port))
+		return err
+	})
+}

@@ -1,0 +1,136 @@
+package inspect
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+func NewTopCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	watch, interval := false, 2*time.Second
+	command := &cobra.Command{
+		Use:   "top NAME",
+		Short: "Show what the members do at this moment",
+		Long: "Show what the members do at this moment: the reads and writes of their clients per second and how long one takes on average, how " +
+			"long the transaction log takes to reach the disk, requests that wait, connections, and how full the fullest volume is. " +
+			"Rates and times are those of an interval, which the command waits for.",
+		Example: "  kubectl zk top zk\n  kubectl zk top zk --watch --interval=10s",
+		Args:    cobra.ExactArgs(1),
+	}
+	command.Flags().BoolVarP(&watch, "watch", "w", false, "go on, until you press Ctrl-C")
+	command.Flags().DurationVar(&interval, "interval", interval, "the time that rates are taken over")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		if interval <= 0 {
+			return fmt.Errorf("--interval=%s: write a time above zero, such as 2s", interval)
+		}
+		before, err := sampleLoad(ctx, s, c, arguments[0])
+		if err != nil {
+			return err
+		}
+		if err := cli.Sleep(ctx, interval); err != nil {
+			return err
+		}
+		show := func(s cli.Streams) error {
+			now, err := sampleLoad(ctx, s, c, arguments[0])
+			if err != nil {
+				return err
+			}
+			defer func() { before = now }()
+			return writeLoad(s, before, now)
+		}
+		if watch {
+			return s.Watch(ctx, interval, show)
+		}
+		return show(s)
+	})
+}
+
+// loadSample holds the metrics of all members at one time.
+type loadSample struct {
+	ensemble *v1alpha1.ZooKeeperEnsemble
+	at       time.Time
+	members  []kube.Reply[memberMetrics]
+}
+
+func sampleLoad(ctx context.Context, s cli.Streams, c *kube.Cluster, name string) (*loadSample, error) {
+	e, err := c.GetEnsembleWithMembers(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return &loadSample{e, s.Now(), kube.QueryMembers(ctx, c, e, v1alpha1.MetricsPort, scrape)}, nil
+}
+
+func writeLoad(s cli.Streams, before, now *loadSample) error {
+	interval := now.at.Sub(before.at).Seconds()
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s   %s\n\n", cli.Painter(s.Colour).Paint(cli.Bold, now.ensemble.Namespace+"/"+now.ensemble.Name), now.summary())
+	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(table, "MEMBER\tSTATE\tREAD/S\tTAKES\tWRITE/S\tTAKES\tFSYNC\tQUEUE\tCONNS\tDISK")
+	earlier := map[string]memberMetrics{}
+	for _, r := range before.members {
+		earlier[r.Pod] = r.Value
+	}
+	for _, r := range now.members {
+		was, m := earlier[r.Pod], r.Value
+		switch {
+		case r.Err != nil:
+			fmt.Fprintf(table, "%s\t-\n", r.Pod)
+			continue
+		case m["zookeeper_server_connections"] == nil: // it is not part of a quorum
+			fmt.Fprintf(table, "%s\t%s\t-\t-\t-\t-\t-\t-\t-\t%.0f%%\n", r.Pod, m.state(), 100*m.diskUsage())
+			continue
+		}
+		fmt.Fprintf(table, "%s\t%s", r.Pod, m.state())
+		for _, kind := range []string{"read", "write"} {
+			name := "zookeeper_server_" + kind + "_duration_seconds"
+			count, total := m.delta(was, name)
+			rate := "-"
+			if was[name] != nil {
+				rate = fmt.Sprintf("%.0f", count/interval)
+			}
+			fmt.Fprintf(table, "\t%s\t%s", rate, formatMean(count, total))
+		}
+		fmt.Fprintf(table, "\t%s\t%.0f\t%.0f\t%.0f%%\n", formatMean(m.delta(was, "zookeeper_server_fsync_duration_seconds")),
+			m.number("zookeeper_server_outstanding_requests"), m.number("zookeeper_server_connections"), 100*m.diskUsage())
+	}
+	_ = table.Flush() // a strings.Builder cannot fail
+	if _, err := fmt.Fprint(s.Out, b.String()); err != nil {
+		return err
+	}
+	return reportFailedMembers(s, now.members)
+}
+
+// summary returns the ensemble-wide figures that the leader reports.
+func (l *loadSample) summary() string {
+	for _, r := range l.members {
+		if m := r.Value; m["zookeeper_server_synced_followers"] != nil {
+			return fmt.Sprintf("%.0f znodes of %s, %.0f sessions, %.0f followers in sync", m.number("zookeeper_server_znodes"),
+				cli.ByteSize(int64(m.number("zookeeper_server_data_bytes"))), m.number("zookeeper_server_sessions"), m.number("zookeeper_server_synced_followers"))
+		}
+	}
+	return "no member leads"
+}
+
+// formatMean formats the mean duration, or "-" if count is zero.
+func formatMean(count float64, total time.Duration) string {
+	if count == 0 {
+		return "-"
+	}
+	one := time.Duration(float64(total) / count)
+	switch {
+	case one < 10*time.Millisecond:
+		return one.Round(100 * time.Microsecond).String()
+	case one < time.Second:
+		return one.Round(time.Millisecond).String()
+	default:
+		return one.Round(100 * time.Millisecond).String()
+	}
+}

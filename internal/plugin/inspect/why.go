@@ -1,0 +1,45 @@
+package inspect
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/reasons"
+)
+
+func NewWhyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	command := &cobra.Command{
+		Use:     "why NAME",
+		Aliases: []string{"explain-wait"},
+		Short:   "Explain what an ensemble waits for, and what you can do",
+		Long:    "Explain what an ensemble waits for, what ends it, and what you can do.",
+		Example: "  kubectl zk why zk",
+		Args:    cobra.ExactArgs(1),
+	}
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		return writeWhy(s, e)
+	})
+}
+
+// writeWhy prints the reason of the Ready condition, its age and its explanation.
+func writeWhy(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) error {
+	ready := kube.ConditionOf(e, v1alpha1.ConditionReady)
+	p := cli.Painter(s.Colour)
+	text := fmt.Sprintf("%s for %s\n\n%s\n", p.Paint(cli.Bold, ready.Reason), s.Age(ready.LastTransitionTime), s.Wrap(ready.Message, ""))
+	if meaning, known := reasons.Text(s, ready.Reason); known && ready.Status != metav1.ConditionTrue {
+		text += "\n" + meaning + "\n"
+	}
+	_, err := io.WriteString(s.Out, text)
+	return err
+}

@@ -1,0 +1,109 @@
+package kube
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+// FieldOwner is the field manager name of this program.
+const FieldOwner = "kubectl-zk"
+
+// requestTimeout limits each API request, unless --request-timeout is set.
+const requestTimeout = 30 * time.Second
+
+// Cluster is a connection to the cluster and namespace that kubectl's flags select.
+type Cluster struct {
+	client.Client
+	Namespace string
+	Pods      PodAccess
+}
+
+// Connector connects to the cluster that the flags select. Tests provide their own.
+type Connector func(*genericclioptions.ConfigFlags) (*Cluster, error)
+
+func Connect(flags *genericclioptions.ConfigFlags) (*Cluster, error) {
+	config, err := flags.ToRESTConfig()
+	if err != nil {
+		return nil, err
+	}
+	if config.Timeout == 0 {
+		config.Timeout = requestTimeout
+	}
+	namespace, _, err := flags.ToRawKubeConfigLoader().Namespace()
+	if err != nil {
+		return nil, err
+	}
+	scheme, err := NewScheme()
+	if err != nil {
+		return nil, err
+	}
+	c, err := client.New(config, client.Options{Scheme: scheme})
+	if err != nil {
+		return nil, err
+	}
+	server, err := newAPIServer(config)
+	return &Cluster{c, namespace, server}, err
+}
+
+func NewScheme() (*runtime.Scheme, error) {
+	scheme := runtime.NewScheme()
+	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
+		if err := add(scheme); err != nil {
+			return nil, err
+		}
+	}
+	return scheme, nil
+}
+
+// WithCluster adds kubectl's flags and name completion to a command, and makes it run do on the cluster.
+func WithCluster(command *cobra.Command, connect Connector, do func(ctx context.Context, c *Cluster, arguments []string) error) *cobra.Command {
+	flags := genericclioptions.NewConfigFlags(true)
+	flags.AddFlags(command.Flags())
+	command.RunE = func(command *cobra.Command, arguments []string) error {
+		c, err := connect(flags)
+		if err != nil {
+			return err
+		}
+		return do(command.Context(), c, arguments)
+	}
+	if command.ValidArgsFunction == nil {
+		command.ValidArgsFunction = func(command *cobra.Command, arguments []string, _ string) ([]string, cobra.ShellCompDirective) {
+			if len(arguments) > 0 {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return ensembleNames(command.Context(), connect, flags), cobra.ShellCompDirectiveNoFileComp
+		}
+	}
+	return command
+}
+
+// ensembleNames returns the names for shell completion, or none if they cannot be listed.
+func ensembleNames(ctx context.Context, connect Connector, flags *genericclioptions.ConfigFlags) []string {
+	c, err := connect(flags)
+	if err != nil {
+		return nil
+	}
+	var list v1alpha1.ZooKeeperEnsembleList
+	if c.List(ctx, &list, client.InNamespace(c.Namespace)) != nil {
+		return nil
+	}
+	names := make([]string, 0, len(list.Items))
+	for i := range list.Items {
+		names = append(names, list.Items[i].Name)
+	}
+	return names
+}
+
+// GetIfExists reads an object that may not exist.
+func (c *Cluster) GetIfExists(ctx context.Context, namespace, name string, into client.Object) (exists bool, err error) {
+	err = c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
+	return err == nil, client.IgnoreNotFound(err)
+}

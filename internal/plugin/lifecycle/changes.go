@@ -1,0 +1,143 @@
+package lifecycle
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// restartedAtAnnotation is the annotation that "kubectl rollout restart" sets to change a Pod template.
+const restartedAtAnnotation = "kubectl.kubernetes.io/restartedAt"
+
+// change is a pending change to an ensemble.
+type change struct {
+	summary   string // the change, in terms of spec fields
+	unchanged bool   // the ensemble is already in the requested state
+	warning   string // the impact on clients; "" if no confirmation is needed
+	undo      string // the command that reverts it, if there is one
+	mutate    func(*v1alpha1.ZooKeeperEnsemble)
+}
+
+func approve(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
+	ready := kube.ConditionOf(e, v1alpha1.ConditionReady)
+	if ready.Reason != v1alpha1.ReasonApprovalNeeded && ready.Reason != v1alpha1.ReasonQuorumLost { // an approval may restore the quorum
+		return change{}, fmt.Errorf("%s/%s does not wait for an approval: %s", e.Namespace, e.Name, ready.Reason)
+	}
+	revision := e.Status.UpdateRevision
+	return change{
+		summary: "approved revision " + revision,
+		mutate: func(e *v1alpha1.ZooKeeperEnsemble) {
+			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationApprove, revision)
+		},
+	}, nil
+}
+
+// setField returns the change of one field.
+func setField[T comparable](field string, from, to T, mutate func(*v1alpha1.ZooKeeperEnsemble)) change {
+	if from == to {
+		return change{summary: fmt.Sprintf("%s is %v already", field, to), unchanged: true}
+	}
+	return change{summary: fmt.Sprintf("%s: %v → %v", field, from, to), mutate: mutate}
+}
+
+func setPaused(e *v1alpha1.ZooKeeperEnsemble, paused bool) change {
+	c := setField("spec.update.paused", e.Spec.Update.Paused, paused, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = paused })
+	switch {
+	case c.unchanged:
+	case paused:
+		c.undo = "resume " + e.Name
+	default:
+		c.undo = "pause " + e.Name
+		if kube.ConditionOf(e, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonUpdatePaused {
+			c.warning = outageWarning(e)
+		}
+	}
+	return c
+}
+
+// outageWarning returns a warning if restarting one member loses the quorum, and "" otherwise.
+func outageWarning(e *v1alpha1.ZooKeeperEnsemble) string {
+	if e.Spec.Replicas >= 3 || e.Spec.Mode == v1alpha1.ModeStop {
+		return ""
+	}
+	return fmt.Sprintf("With %s, clients of %s/%s are cut off while one restarts.", cli.Plural(int(e.Spec.Replicas), "voter"), e.Namespace, e.Name)
+}
+
+func stop(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
+	c := setMode(e, v1alpha1.ModeStop)
+	if !c.unchanged {
+		c.warning = fmt.Sprintf("This ends all members of %s/%s, and cuts off its clients.", e.Namespace, e.Name)
+	}
+	if modeOf(e) == v1alpha1.ModeRun {
+		c.undo = "start " + e.Name
+	}
+	return c, nil
+}
+
+func start(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
+	if modeOf(e) == v1alpha1.ModePause {
+		return change{}, fmt.Errorf("%s/%s is not stopped but paused by somebody, who may work on it. To have the operator go on: "+
+			`kubectl patch zke %s --type merge -p '{"spec":{"mode":"Run"}}'`, e.Namespace, e.Name, e.Name)
+	}
+	c := setMode(e, v1alpha1.ModeRun)
+	if !c.unchanged {
+		c.undo = "stop " + e.Name
+	}
+	return c, nil
+}
+
+func modeOf(e *v1alpha1.ZooKeeperEnsemble) v1alpha1.Mode {
+	return cmp.Or(e.Spec.Mode, v1alpha1.ModeRun)
+}
+
+func setMode(e *v1alpha1.ZooKeeperEnsemble, to v1alpha1.Mode) change {
+	return setField("spec.mode", modeOf(e), to, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = to })
+}
+
+func restart(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
+	summary := "all members are restarted, one by one; watch: kubectl get zke -w"
+	switch canary := e.Spec.Update.Canary; {
+	case modeOf(e) == v1alpha1.ModeStop:
+		return change{}, fmt.Errorf("%s/%s is stopped: no member runs", e.Namespace, e.Name)
+	case modeOf(e) == v1alpha1.ModePause:
+		summary = "all members are restarted once spec.mode is Run"
+	case e.Spec.Update.Paused:
+		summary = "all members are restarted once that is allowed: kubectl zk resume " + e.Name
+	case canary > 0:
+		summary = fmt.Sprintf("%s restarted, and the others once you approve: kubectl zk approve %s", pluralWithVerb(int(canary), "member"), e.Name)
+	}
+	return change{summary: summary, warning: outageWarning(e), mutate: func(e *v1alpha1.ZooKeeperEnsemble) {
+		if e.Spec.Pod.Annotations == nil {
+			e.Spec.Pod.Annotations = map[string]string{}
+		}
+		e.Spec.Pod.Annotations[restartedAtAnnotation] = time.Now().UTC().Format(time.RFC3339)
+	}}, nil
+}
+
+func pluralWithVerb(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun + " is"
+	}
+	return cli.Plural(n, noun) + " are"
+}
+
+func scale(e *v1alpha1.ZooKeeperEnsemble, to int32) (change, error) {
+	if to < 1 || to > v1alpha1.MaxReplicas {
+		return change{}, fmt.Errorf("--replicas must be from 1 to %d; an ensemble is stopped with kubectl zk stop", v1alpha1.MaxReplicas)
+	}
+	from := e.Spec.Replicas
+	c := setField("spec.replicas", from, to, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas = to })
+	if !c.unchanged {
+		c.undo = fmt.Sprintf("scale %s --replicas=%d", e.Name, from)
+	}
+	if to < from {
+		c.warning = fmt.Sprintf("This takes %d of %d voters out of %s/%s.", from-to, from, e.Namespace, e.Name)
+	}
+	return c, nil
+}

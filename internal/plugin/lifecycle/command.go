@@ -1,0 +1,141 @@
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// operation is a command that changes one field of one ensemble.
+type operation struct {
+	use, short, long string
+	flags            func(*cobra.Command)
+	prepare          func(*v1alpha1.ZooKeeperEnsemble) (change, error)
+}
+
+func NewCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
+	replicas := int32(0)
+	commands := make([]*cobra.Command, 0, 7)
+	for _, c := range []operation{
+		{
+			use: "approve NAME", short: "Approve the revision that the canaries run",
+			long:    "Approve the revision that the canaries run, so that all other members get it.",
+			prepare: approve,
+		},
+		{
+			use: "pause NAME", short: "Keep members from a newer revision",
+			long:    "Keep members from a newer revision, also in the middle of a roll. Members that are down are still repaired.",
+			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(e, true), nil },
+		},
+		{
+			use: "resume NAME", short: "Let members have the newest revision again",
+			long:    "Let members have the newest revision again, after a pause.",
+			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(e, false), nil },
+		},
+		{
+			use: "stop NAME", short: "End all members, and keep their volumes",
+			long:    "End all members of an ensemble. Its volumes and records stay, and start brings the same members back.",
+			prepare: stop,
+		},
+		{
+			use: "start NAME", short: "Start the members of an ensemble that was stopped",
+			long:    "Start the members of an ensemble that was stopped, on the volumes that they had.",
+			prepare: start,
+		},
+		{
+			use: "restart NAME", short: "Restart all members, one at a time and the leader last",
+			long:    "Restart all members, one at a time and the leader last. They get the agent of the operator that is installed now.",
+			prepare: restart,
+		},
+		{
+			use: "scale NAME --replicas=N", short: "Change the number of voters",
+			long:    "Change the number of voters. New ones vote once all of them follow in sync; those that leave keep their volumes, unless the ensemble says otherwise.",
+			flags:   func(c *cobra.Command) { c.Flags().Int32Var(&replicas, "replicas", 0, "number of voters; an odd one") },
+			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return scale(e, replicas) },
+		},
+	} {
+		commands = append(commands, newCommand(s, connect, c))
+	}
+	return commands
+}
+
+func newCommand(s cli.Streams, connect kube.Connector, c operation) *cobra.Command {
+	var yes bool
+	dryRun := "none"
+	command := &cobra.Command{
+		Use: c.use, Short: c.short, Long: c.long, Args: cobra.ExactArgs(1),
+		Example: "  kubectl zk " + strings.NewReplacer("NAME", "zk", "N", "5").Replace(c.use),
+	}
+	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask, also where clients lose something")
+	command.Flags().StringVar(&dryRun, "dry-run", dryRun, "none; client, which only prints; or server, which also has the API server check it")
+	if c.flags != nil {
+		c.flags(command)
+	}
+	return kube.WithCluster(command, connect, func(ctx context.Context, target *kube.Cluster, arguments []string) error {
+		if dryRun != "none" && dryRun != "client" && dryRun != "server" {
+			return fmt.Errorf("--dry-run=%s: write none, client or server", dryRun)
+		}
+		e, err := target.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		change, err := c.prepare(e)
+		if err != nil {
+			return err
+		}
+		return applyChange(ctx, s, target, e, change, dryRun, yes)
+	})
+}
+
+// applyChange confirms and applies a change, and prints how to revert it.
+func applyChange(ctx context.Context, s cli.Streams, target *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, c change, dryRun string, yes bool) error {
+	if c.unchanged {
+		fmt.Fprintf(s.Out, "%s/%s: %s\n", e.Namespace, e.Name, c.summary)
+		return nil
+	}
+	if dryRun == "none" && c.warning != "" && !yes {
+		if err := s.Confirm(c.warning); err != nil {
+			return err
+		}
+	}
+	if dryRun != "client" {
+		if err := patchEnsemble(ctx, target, e, c.mutate, dryRun == "server"); err != nil {
+			return err
+		}
+	}
+	note := map[string]string{"client": " (dry run)", "server": " (server dry run)"}[dryRun]
+	fmt.Fprintf(s.Out, "%s/%s: %s%s\n", e.Namespace, e.Name, c.summary, note)
+	if c.undo != "" && dryRun == "none" {
+		fmt.Fprintf(s.Out, "To take it back: kubectl zk %s\n", c.undo)
+	}
+	return nil
+}
+
+// patchEnsemble patches an ensemble, unless its spec has changed since it was read.
+func patchEnsemble(ctx context.Context, c *kube.Cluster, original *v1alpha1.ZooKeeperEnsemble, mutate func(*v1alpha1.ZooKeeperEnsemble), dryRun bool) error {
+	options := []client.PatchOption{client.FieldOwner(kube.FieldOwner)}
+	if dryRun {
+		options = append(options, client.DryRunAll)
+	}
+	// Status updates change the resourceVersion all the time.
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		e := &v1alpha1.ZooKeeperEnsemble{}
+		if err := c.Get(ctx, client.ObjectKeyFromObject(original), e); err != nil {
+			return err
+		}
+		if e.UID != original.UID || e.Generation != original.Generation {
+			return fmt.Errorf("%s/%s was changed by somebody else meanwhile, and nothing was done; look at it and try again", e.Namespace, e.Name)
+		}
+		before := e.DeepCopy()
+		mutate(e)
+		return c.Patch(ctx, e, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), options...)
+	})
+}

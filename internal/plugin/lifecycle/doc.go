@@ -1,0 +1,3 @@
+// Package lifecycle implements the commands that change one field of an ensemble: approve, pause, resume,
+// stop, start, restart and scale.
+package lifecycle

@@ -1,0 +1,186 @@
+package preview
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// forecast is the predicted effect of applying a manifest.
+type forecast struct {
+	Namespace string        `json:"namespace"`
+	Name      string        `json:"name"`
+	New       bool          `json:"new,omitempty"`
+	Changes   []fieldChange `json:"changes"`
+	Warnings  []string      `json:"warnings,omitempty"`
+	// Profile is what spec.profile sets.
+	Profile []workload.ProfileSetting `json:"profile,omitempty"`
+	// Rejected is why the operator would reject the spec.
+	Rejected string `json:"refused,omitempty"`
+	// NotReady is why the ensemble is not ready before the change.
+	NotReady string `json:"now,omitempty"`
+	// Starts is true if the change starts a stopped ensemble.
+	Starts bool   `json:"starts,omitempty"`
+	Steps  []step `json:"steps"`
+	// Restarts is the estimated duration of all restarts, from the members' last start.
+	Restarts string `json:"restarts,omitempty"`
+	// FinalReason is the reason of the Ready condition after the last step.
+	FinalReason string `json:"ends"`
+}
+
+// step is one step of the operator.
+type step struct {
+	Step    string   `json:"step"`
+	Reason  string   `json:"reason"`
+	Members []string `json:"members,omitempty"`
+	Clients string   `json:"clients,omitempty"`
+	// Voters is how many voters there are when the step is taken.
+	Voters int `json:"voters"`
+	group  plan.Group
+}
+
+// isDisruptive reports whether any step affects clients.
+func (f *forecast) isDisruptive() bool {
+	return slices.ContainsFunc(f.Steps, func(s step) bool { return s.Clients != "" })
+}
+
+// buildForecast applies a manifest as a dry run, and runs the planner on the result.
+func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.Unstructured) (*forecast, error) {
+	current, next, err := dryRunApply(ctx, c, manifest)
+	if err != nil {
+		return nil, err
+	}
+	f := &forecast{Namespace: next.Namespace, Name: next.Name, New: current == nil, Profile: workload.ProfileSettings(next)}
+	if f.Changes, err = specDiff(current, next); err != nil {
+		return nil, err
+	}
+	view, err := readClusterView(ctx, c, current, next)
+	if err != nil {
+		return nil, err
+	}
+	f.Warnings = append(view.config.Warnings(), accessWarnings(current, next)...)
+	if f.Rejected = view.rejection(); f.Rejected != "" {
+		return f, nil
+	}
+	if ready := kube.ConditionOf(view.current, v1alpha1.ConditionReady); current != nil && ready.Status != metav1.ConditionTrue {
+		f.NotReady = ready.Reason + ": " + ready.Message
+	}
+	f.Starts = current != nil && current.Spec.Mode == v1alpha1.ModeStop && next.Spec.Mode == v1alpha1.ModeRun
+	o, err := view.observation()
+	if err != nil {
+		return nil, err
+	}
+	if view.otherVersion {
+		f.Warnings = append(f.Warnings, "The operator is of another version than this kubectl zk: whether members are restarted is told from the change of the specification alone")
+	}
+	steps, last := plan.Forecast(o, next.Spec.Storage.Retention == v1alpha1.RetentionDelete, view.rolloutCount()-1)
+	for _, s := range steps {
+		f.Steps = append(f.Steps, stepOf(next, s, o))
+	}
+	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
+	if current != nil {
+		pods, _ := c.ListPods(ctx, current) // without permission to list Pods there is no estimate
+		f.Restarts = estimateRestartTime(f.Steps, pods)
+	}
+	return f, nil
+}
+
+// accessWarnings lists the clients that a change disconnects.
+func accessWarnings(current, next *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
+	if current == nil {
+		return nil
+	}
+	before, after := workload.WantedAccess(current), workload.WantedAccess(next)
+	if before.TLS && !after.TLS {
+		warnings = append(warnings, "Clients that speak TLS are cut off")
+	}
+	if after.TLSOnly && !before.TLSOnly {
+		warnings = append(warnings, "Clients that speak plain text are cut off")
+	}
+	if after.Authenticated && !before.Authenticated {
+		warnings = append(warnings, "Clients without credentials are cut off")
+	}
+	return warnings
+}
+
+// maxStartupTime is the longest plausible start of a member. A Pod that became ready later than that
+// recovered from a quorum loss.
+const maxStartupTime = time.Hour
+
+// estimateRestartTime multiplies the number of restarts by the fastest start of the current Pods. It
+// returns "" if there are no restarts or no known start.
+func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
+	var restarts int
+	for _, s := range steps {
+		if s.Step == plan.RestartMember.String() || s.Step == plan.ReplacePod.String() {
+			restarts++
+		}
+	}
+	fastest := maxStartupTime
+	for _, pod := range pods {
+		for _, c := range pod.Status.Conditions {
+			if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
+				fastest = min(fastest, c.LastTransitionTime.Sub(pod.CreationTimestamp.Time))
+			}
+		}
+	}
+	if restarts == 0 || fastest == maxStartupTime {
+		return ""
+	}
+	return duration.HumanDuration(time.Duration(restarts) * fastest)
+}
+
+// stepOf converts a planner step to its output form.
+func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) step {
+	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: clientImpact(d), Voters: d.Voters, group: d.Group}
+	pod := func(ordinal int32) string { return podName(e, d.Group, ordinal) }
+	switch d.Action {
+	case plan.RestartMember, plan.ReplacePod, plan.HandOver, plan.MarkDeparted, plan.DeleteVolumes, plan.ExpandVolumes:
+		s.Members = []string{pod(d.Ordinal)}
+	case plan.AddMembers, plan.RemoveMembers:
+		for ordinal := range d.Members.All() {
+			s.Members = append(s.Members, pod(ordinal))
+		}
+	case plan.Grow:
+		size := [2]int32{plan.Voters: d.Replicas, plan.Observers: d.ObserverReplicas}[d.Group]
+		for ordinal := o.Groups[d.Group].Live; ordinal < size; ordinal++ {
+			s.Members = append(s.Members, pod(ordinal))
+		}
+	case plan.Shrink:
+		for ordinal := d.Size; ordinal < o.Groups[d.Group].Live; ordinal++ {
+			s.Members = append(s.Members, pod(ordinal))
+		}
+	case plan.Wait, plan.Done, plan.Prove, plan.OpenFormation, plan.CloseFormation, plan.BeginLife, plan.RecordMembers, plan.UnlistClientPorts,
+		plan.RewriteServerLines:
+	}
+	return s
+}
+
+// clientImpact describes how a step affects clients, or returns "" if it does not.
+func clientImpact(s plan.Step) string {
+	restarts := s.Action == plan.RestartMember || s.Action == plan.ReplacePod
+	switch {
+	case s.Action == plan.Shrink && s.Reason == plan.Stopping:
+		return "they are cut off"
+	case s.Action == plan.Shrink:
+		return "sessions move"
+	case restarts && s.Group == plan.Voters && s.Voters < 3:
+		return "outage until back"
+	case s.Leader, s.Action == plan.HandOver:
+		return "writes pause ~1 s"
+	case restarts:
+		return "its sessions move"
+	default:
+		return ""
+	}
+}

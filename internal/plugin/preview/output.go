@@ -1,0 +1,150 @@
+package preview
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// printForecast prints one of several forecasts.
+func printForecast(s cli.Streams, f *forecast, output string, separate bool) error {
+	if separate {
+		fmt.Fprint(s.Out, map[string]string{"": "\n", "yaml": "---\n"}[output])
+	}
+	if output == "" {
+		_, err := io.WriteString(s.Out, forecastText(s, f))
+		return err
+	}
+	return cli.Encode(s.Out, f, output)
+}
+
+// stepDescriptions are the descriptions of the steps. %s stands for the affected members.
+var stepDescriptions = map[string]string{
+	plan.OpenFormation.String(): "begin a new ensemble on blank volumes", plan.CloseFormation.String(): "let no further blank volume vote",
+	plan.RecordMembers.String(): "write down who the members are", plan.ReplacePod.String(): "replace %s", plan.RestartMember.String(): "restart %s",
+	plan.HandOver.String(): "have another voter lead instead of %s", plan.RemoveMembers.String(): "take %s out", plan.AddMembers.String(): "make members of %s",
+	plan.MarkDeparted.String(): "label the volumes of %s", plan.DeleteVolumes.String(): "delete the volumes of %s",
+	plan.ExpandVolumes.String(): "enlarge the volumes of %s", plan.Grow.String(): "start %s, not yet members", plan.Shrink.String(): "end %s",
+	plan.UnlistClientPorts.String(): "take client ports off the list", plan.BeginLife.String(): "begin a new life with one voter",
+	plan.RewriteServerLines.String(): "rewrite the server lines",
+}
+
+func forecastText(s cli.Streams, f *forecast) string {
+	p := cli.Painter(s.Colour)
+	var b strings.Builder
+	name := p.Paint(cli.Bold, f.Namespace+"/"+f.Name)
+	switch {
+	case f.New:
+		fmt.Fprintf(&b, "%s: a new ensemble\n", name)
+	case len(f.Changes) == 0:
+		fmt.Fprintf(&b, "%s: the specification stays as it is\n", name)
+	default:
+		fmt.Fprintf(&b, "%s: %s of the specification\n", name, cli.Plural(len(f.Changes), "change"))
+	}
+	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
+	for _, c := range f.Changes {
+		fmt.Fprintf(table, "  %s\t%s → %s\n", c.Field, orAbsent(c.Old), orAbsent(c.New))
+	}
+	_ = table.Flush() // a strings.Builder cannot fail
+	writeProfile(&b, f.Profile)
+	for _, warning := range f.Warnings {
+		fmt.Fprintf(&b, "%s\n", s.Wrap("! "+warning, "  "))
+	}
+	if f.Rejected != "" {
+		fmt.Fprintf(&b, "\n%s\n", s.Wrap("The operator would not carry it out, and leave everything as it is: "+f.Rejected, ""))
+		return b.String()
+	}
+	if f.NotReady != "" {
+		fmt.Fprintf(&b, "\n%s\n", s.Wrap("Not as specified now; the steps begin when every member is well. "+f.NotReady, ""))
+	}
+	if f.Starts {
+		b.WriteString("\nThe members are started, on the volumes that they had.\n")
+	}
+	writeSteps(&b, f)
+	return b.String()
+}
+
+func writeSteps(b *strings.Builder, f *forecast) {
+	if len(f.Steps) > 0 {
+		b.WriteByte('\n')
+		table := tabwriter.NewWriter(b, 0, 8, 2, ' ', 0)
+		fmt.Fprintln(table, "STEP\tREASON\tWHAT\tCLIENTS NOTICE")
+		for i, step := range f.Steps {
+			action := strings.Replace(stepDescriptions[step.Step], "%s", strings.Join(step.Members, ", "), 1)
+			clients := step.Clients
+			if clients == "" {
+				clients = "nothing"
+			}
+			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, action, clients)
+		}
+		_ = table.Flush() // a strings.Builder cannot fail
+	}
+	if voters := f.votersDuringRestart(); voters >= 3 {
+		fmt.Fprintf(b, "While members are restarted, %d of %d voters serve; %d are needed.\n", voters-1, voters, zkconfig.Majority(voters))
+	}
+	if f.Restarts != "" {
+		fmt.Fprintf(b, "The restarts take about %s, if members start as fast as they did last time.\n", f.Restarts)
+	}
+	switch f.FinalReason {
+	case string(plan.AsSpecified):
+		if len(f.Steps) == 0 && !f.Starts {
+			fmt.Fprintf(b, "\nNo member is restarted, and %s.\n", f.networkImpact())
+		} else {
+			b.WriteString("Then everything is as specified.\n")
+		}
+	case string(plan.ApprovalNeeded):
+		fmt.Fprintf(b, "Then it waits for you: kubectl zk approve %s\n", f.Name)
+	default:
+		fmt.Fprintf(b, "Then: %s.\nWhat that means: kubectl zk explain %s\n", f.FinalReason, f.FinalReason)
+	}
+}
+
+// networkImpact describes how a change without restarts affects clients.
+func (f *forecast) networkImpact() string {
+	for _, c := range f.Changes {
+		if strings.HasPrefix(c.Field, "spec.network.") || strings.HasPrefix(c.Field, "spec.services.") {
+			return "clients that are no longer allowed to connect are cut off"
+		}
+	}
+	return "clients notice nothing"
+}
+
+// votersDuringRestart returns the number of voters while voters restart, or 0 if none does.
+func (f *forecast) votersDuringRestart() int {
+	for _, s := range f.Steps {
+		if s.Step == plan.RestartMember.String() && s.group == plan.Voters {
+			return s.Voters
+		}
+	}
+	return 0
+}
+
+func orAbsent(value string) string {
+	if value == "" {
+		return "(absent)"
+	}
+	return value
+}
+
+// writeProfile prints what spec.profile sets.
+func writeProfile(w io.Writer, settings []workload.ProfileSetting) {
+	if len(settings) == 0 {
+		return
+	}
+	table := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(table, "spec.profile sets:")
+	for _, setting := range settings {
+		fmt.Fprintf(table, "  %s\t%s", setting.Key, setting.Value)
+		if setting.Override != "" {
+			fmt.Fprintf(table, " (overridden with %s)", setting.Override)
+		}
+		fmt.Fprintln(table)
+	}
+	_ = table.Flush() // the caller writes to memory
+}

@@ -1,0 +1,165 @@
+package preview
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// clusterView holds an ensemble's objects from the API server. They are enough to derive what the operator
+// would observe if all members were healthy.
+type clusterView struct {
+	current, next *v1alpha1.ZooKeeperEnsemble // current is empty for a new ensemble
+	config        *workload.Config            // of next
+	sets          [2]*appsv1.StatefulSet      // by group; nil if it does not exist
+	configs       []*corev1.ConfigMap         // those of the current and the pinned revision
+	pvcs          []memberPVC
+	portsListed   bool // the members ConfigMap lists client ports; read only if that may change
+	// otherVersion is true if the operator builds other Pod templates than this program: the ensemble is up to
+	// date, but its template differs from the one built here.
+	otherVersion bool
+}
+
+// memberPVC is a PVC of a member.
+type memberPVC struct {
+	*corev1.PersistentVolumeClaim
+	workload.ClaimName
+	notExpandable bool // its StorageClass does not allow expansion
+}
+
+func readClusterView(ctx context.Context, c *kube.Cluster, current, next *v1alpha1.ZooKeeperEnsemble) (*clusterView, error) {
+	s := &clusterView{current: current, next: next, config: workload.ConfigOf(next)}
+	if current == nil {
+		s.current = &v1alpha1.ZooKeeperEnsemble{}
+	}
+	for g := range s.sets {
+		set := &appsv1.StatefulSet{}
+		switch exists, err := c.GetIfExists(ctx, next.Namespace, statefulSetName(next, plan.Group(g)), set); {
+		case err != nil:
+			return nil, err
+		case exists && metav1.IsControlledBy(set, s.current):
+			s.sets[g] = set
+		}
+	}
+	set := s.sets[plan.Voters]
+	for _, name := range []string{workload.ConfigMapOf(set), workload.HeldConfigMapOf(set)} {
+		if name == "" {
+			continue
+		}
+		config := &corev1.ConfigMap{}
+		exists, err := c.GetIfExists(ctx, next.Namespace, name, config)
+		if err != nil {
+			return nil, err
+		}
+		if exists {
+			s.configs = append(s.configs, config)
+		}
+	}
+	if workload.WantedAccess(next).TLSOnly || next.Spec.ServerLines != "" {
+		record := &corev1.ConfigMap{}
+		if _, err := c.GetIfExists(ctx, next.Namespace, workload.MembersName(next.Name), record); err != nil {
+			return nil, err
+		}
+		listed, _ := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey]) // the status reports a parse error
+		s.portsListed = listed.ListsClientPorts()
+	}
+	return s, readPVCs(ctx, c, s)
+}
+
+func statefulSetName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group) string {
+	if g == plan.Observers {
+		return workload.ObserversName(e.Name)
+	}
+	return e.Name
+}
+
+func podName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) string {
+	return fmt.Sprintf("%s-%d", statefulSetName(e, g), ordinal)
+}
+
+func readPVCs(ctx context.Context, c *kube.Cluster, s *clusterView) error {
+	var list corev1.PersistentVolumeClaimList
+	if err := c.List(ctx, &list, client.InNamespace(s.next.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: s.next.Name}); err != nil {
+		return err
+	}
+	notExpandable := map[string]bool{} // by class
+	for i := range list.Items {
+		name, known := workload.ParseClaimName(s.next.Name, list.Items[i].Name)
+		if !known {
+			continue
+		}
+		found := memberPVC{PersistentVolumeClaim: &list.Items[i], ClaimName: name}
+		if class := found.Spec.StorageClassName; class != nil && s.tooSmall(&found) {
+			if _, cached := notExpandable[*class]; !cached {
+				var err error
+				if notExpandable[*class], err = cannotExpand(ctx, c, *class); err != nil {
+					return err
+				}
+			}
+			found.notExpandable = notExpandable[*class]
+		}
+		s.pvcs = append(s.pvcs, found)
+	}
+	return nil
+}
+
+// cannotExpand reports whether a StorageClass forbids volume expansion. Without permission to read it,
+// expansion is assumed to work.
+func cannotExpand(ctx context.Context, c *kube.Cluster, name string) (bool, error) {
+	class := &storagev1.StorageClass{}
+	exists, err := c.GetIfExists(ctx, "", name, class)
+	if err != nil && !apierrors.IsForbidden(err) {
+		return false, err
+	}
+	return exists && (class.AllowVolumeExpansion == nil || !*class.AllowVolumeExpansion), nil
+}
+
+func (c *memberPVC) group() plan.Group {
+	if c.Observer {
+		return plan.Observers
+	}
+	return plan.Voters
+}
+
+func (c *memberPVC) departed() bool { return c.Labels[v1alpha1.LabelDeparted] != "" }
+
+func (s *clusterView) tooSmall(c *memberPVC) bool {
+	if c.Volume == workload.LogVolume && s.next.Spec.Storage.Log == nil {
+		return false
+	}
+	requested := c.Spec.Resources.Requests[corev1.ResourceStorage]
+	return !c.departed() && requested.Cmp(workload.ClaimSize(s.next, c.Volume)) < 0
+}
+
+// rejection returns why the operator would reject the next spec, or "" if it would accept it.
+func (s *clusterView) rejection() string {
+	err := s.config.Check()
+	if s.membership() != nil { // an ensemble that never served accepts any change
+		running := []string{s.current.Status.Version, workload.HeldVersionOf(s.sets[plan.Voters])}
+		err = errors.Join(err, workload.CheckVersion(running, s.next.Spec.Version))
+		for _, config := range s.configs {
+			err = errors.Join(err, s.config.CheckChange(config))
+		}
+		if err == nil {
+			err = s.checkBufferLimits()
+		}
+	}
+	if err == nil {
+		return ""
+	}
+	return err.Error()
+}

@@ -1,0 +1,146 @@
+package shell
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+)
+
+// Flags of the shell command that are not passed on to kubectl.
+const (
+	certificateFlag = "certificate-secret"
+	userFlag        = "sasl-user"
+)
+
+// identity names the credentials of a shell. The plugin never reads them: the kubelet mounts them into the
+// Pod.
+type identity struct {
+	certificate string // a Secret
+	user        string // a key in the ensemble's SASL users Secret
+}
+
+// check rejects an identity that the members would reject or ignore, and names the credentials that they
+// accept.
+func (id identity) check(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) error {
+	auth := &e.Spec.Authentication
+	certificates := workload.WantsClientTLS(e) && e.Spec.TLS.Client.ClientCAs != nil
+	users := auth.SASL != nil && auth.SASL.Kerberos == nil
+	switch {
+	case id.certificate != "" && !certificates:
+		return fmt.Errorf("%s asks clients for no certificate: leave out --%s, or set spec.tls.client.clientCAs", e.Name, certificateFlag)
+	case id.user != "" && !users:
+		return fmt.Errorf("%s knows no passwords: leave out --%s, or set spec.authentication.sasl.usersSecretName", e.Name, userFlag)
+	case id.certificate != "":
+		return nil // a certificate is enough wherever one is accepted
+	}
+	access, loginSuffices := workload.AccessOf(members), slices.Contains(auth.RequireAnyOf, v1alpha1.SchemeSASL)
+	needsCertificate := hasNoPlaintext(members) && workload.WantsCertificates(e)
+	if !needsCertificate && (!access.Authenticated || loginSuffices && id.user != "") {
+		return nil
+	}
+	return missingCredentialsError(e.Name, certificates, users && loginSuffices && !needsCertificate)
+}
+
+// missingCredentialsError names the flags that provide credentials which the ensemble accepts.
+func missingCredentialsError(ensemble string, certificate, user bool) error {
+	var options []string
+	if certificate {
+		options = append(options, "--"+certificateFlag+" with a Secret that holds a client's tls.crt and tls.key")
+	}
+	if user {
+		options = append(options, "--"+userFlag+" with one of its users")
+	}
+	if options == nil {
+		return errors.New(ensemble + " requires credentials that this shell cannot have, such as a ticket of Kerberos: " +
+			"run zkCli.sh with yours, see docs/operations/authentication.md")
+	}
+	return fmt.Errorf("%s requires credentials: add %s", ensemble, strings.Join(options, ", or "))
+}
+
+// hasNoPlaintext reports whether the Service has no plaintext client port.
+func hasNoPlaintext(members *corev1.PodSpec) bool {
+	access := workload.AccessOf(members)
+	return access.TLSOnly || access.Unadvertised
+}
+
+// usesTLS reports whether the shell must use TLS, or can use it to protect a password.
+func (id identity) usesTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
+	protects := id.user != "" && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
+	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || id.certificate != "" || protects)
+}
+
+// shellPod is the Pod of a shell under construction.
+type shellPod struct {
+	corev1.PodSpec
+	jvm []string // flags
+}
+
+// configureClient adds TLS settings and credentials to the Pod, and returns the command that starts the
+// shell.
+func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, id identity) []string {
+	port := v1alpha1.ClientPort
+	if id.usesTLS(e, members) {
+		// The shell trusts the certificates in the members' tls.crt, whatever names they have.
+		port = v1alpha1.SecurePort
+		p.mount("trusted", "/trusted", corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+			SecretName: workload.CertificateSecretName(e), Items: []corev1.KeyToPath{{Key: corev1.TLSCertKey, Path: "servers.pem"}},
+		}})
+		p.jvm = append(p.jvm, "-Dzookeeper.client.secure=true", "-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty",
+			"-Dzookeeper.ssl.trustStore.location=/trusted/servers.pem", "-Dzookeeper.ssl.hostnameVerification=false")
+	}
+	var command []string
+	if id != (identity{}) {
+		command = p.mountCredentials(e, members, id)
+	}
+	p.Containers[0].Env = []corev1.EnvVar{{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")}}
+	return append(command, "zkCli.sh", "-server", fmt.Sprintf("%s:%d", e.Name, port))
+}
+
+// mountCredentials mounts the credentials, and returns the command of the agent that converts them for zkCli.sh.
+func (p *shellPod) mountCredentials(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec, id identity) []string {
+	p.mount("agent", agentapi.ProgramDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
+	for i := range members.InitContainers {
+		if c := &members.InitContainers[i]; c.Name == workload.AgentContainer {
+			p.InitContainers = []corev1.Container{{
+				Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: c.Command, SecurityContext: c.SecurityContext,
+				VolumeMounts: []corev1.VolumeMount{{Name: "agent", MountPath: agentapi.ProgramDir}},
+			}}
+		}
+	}
+	p.mount("credentials", agentapi.TLSDir, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{Medium: corev1.StorageMediumMemory}})
+	command := []string{agentapi.ProgramDir + "/" + agentapi.Program, agentapi.Client}
+	if id.certificate != "" {
+		p.mount("certificate", agentapi.ClientTLSDir, secretVolume(id.certificate, agentapi.Certificate, agentapi.PrivateKey))
+		p.jvm = append(p.jvm, "-Dzookeeper.ssl.keyStore.location="+agentapi.TLSDir+"/"+agentapi.ClientPair)
+		command = append(command, "--"+agentapi.FlagCertificate)
+	}
+	if id.user != "" {
+		p.mount("password", agentapi.SASLDir, secretVolume(e.Spec.Authentication.SASL.UsersSecretName, id.user))
+		p.jvm = append(p.jvm, "-Djava.security.auth.login.config="+agentapi.TLSDir+"/"+agentapi.JAAS,
+			"-Dzookeeper.fips-mode=false") // in FIPS mode the client sends no password
+		command = append(command, "--"+agentapi.FlagUser+"="+id.user)
+	}
+	return append(command, "--")
+}
+
+func (p *shellPod) mount(name, path string, source corev1.VolumeSource) {
+	p.Volumes = append(p.Volumes, corev1.Volume{Name: name, VolumeSource: source})
+	p.Containers[0].VolumeMounts = append(p.Containers[0].VolumeMounts, corev1.VolumeMount{Name: name, MountPath: path})
+}
+
+// secretVolume returns a volume with some keys of a Secret. It is optional so that the agent reports a
+// missing key. Otherwise the Pod would wait without a message to the user.
+func secretVolume(secret string, keys ...string) corev1.VolumeSource {
+	source := &corev1.SecretVolumeSource{SecretName: secret, Optional: new(true)}
+	for _, key := range keys {
+		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})
+	}
+	return corev1.VolumeSource{Secret: source}
+}

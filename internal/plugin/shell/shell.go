@@ -1,0 +1,152 @@
+// Package shell implements the shell command, which runs zkCli.sh in a temporary Pod.
+package shell
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os/exec"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/mesh"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	var id identity
+	command := &cobra.Command{
+		Use:   "shell NAME [-- COMMAND...]",
+		Short: "Open ZooKeeper's own shell, in a Pod of its own",
+		Long: "Open ZooKeeper's own shell, zkCli.sh, in a Pod of its own, which is gone when you quit. The Pod has the image of the ensemble and meets " +
+			"the restricted Pod security standard. In a member's Pod the shell would take the server's memory. " +
+			"It speaks TLS where plain text is closed. Credentials come from Secrets in the ensemble's namespace, which only that Pod reads.",
+		Example: "  kubectl zk shell zk\n  kubectl zk shell zk -- ls /\n" +
+			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka",
+		Args: cobra.MinimumNArgs(1),
+	}
+	command.Flags().StringVar(&id.certificate, certificateFlag, "", "Secret with tls.crt and tls.key of a client, which the shell shows")
+	command.Flags().StringVar(&id.user, userFlag, "", "user of spec.authentication.sasl.usersSecretName, as whom the shell logs in")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		set := &appsv1.StatefulSet{}
+		if err := c.Get(ctx, client.ObjectKeyFromObject(e), set); err != nil {
+			return err
+		}
+		run, err := kubectlRunArguments(e, set, fmt.Sprintf("%s-shell-%x", e.Name, s.Now().UnixMilli()), id, arguments[1:])
+		if err != nil {
+			return err
+		}
+		kubectl := exec.CommandContext(ctx, "kubectl", append(kubectlFlags(command.Flags()), run...)...)
+		kubectl.Stdin, kubectl.Stdout, kubectl.Stderr = s.In, s.Out, s.Err
+		if err = kubectl.Run(); errors.As(err, new(*exec.ExitError)) {
+			return cli.ErrFindings // kubectl has printed the error
+		}
+		return err
+	})
+}
+
+// kubectlFlags returns the flags to pass on to kubectl, so that it uses the same cluster and user.
+func kubectlFlags(flags *pflag.FlagSet) []string {
+	var all []string
+	flags.Visit(func(flag *pflag.Flag) {
+		if flag.Name == certificateFlag || flag.Name == userFlag {
+			return
+		}
+		values := []string{flag.Value.String()}
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			values = list.GetSlice()
+		}
+		for _, value := range values {
+			all = append(all, "--"+flag.Name+"="+value)
+		}
+	})
+	return all
+}
+
+// kubectlRunArguments returns the arguments of the "kubectl run" that starts the shell Pod.
+func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet, name string, id identity, command []string) ([]string, error) {
+	if err := id.check(e, &set.Spec.Template.Spec); err != nil {
+		return nil, err
+	}
+	pod := shellPod{PodSpec: corev1.PodSpec{
+		ImagePullSecrets: set.Spec.Template.Spec.ImagePullSecrets,
+		SecurityContext:  set.Spec.Template.Spec.SecurityContext, // known to pass the cluster's admission
+		Containers: []corev1.Container{{
+			Name: name,
+			SecurityContext: &corev1.SecurityContext{
+				AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+			},
+		}},
+	}}
+	annotations := pod.logWarningsOnly()
+	pod.allowLargeZnodes(&set.Spec.Template.Spec)
+	shell := pod.configureClient(e, &set.Spec.Template.Spec, id)
+	maps.Copy(annotations, mesh.Only(set.Spec.Template.Annotations))
+	metadata := metav1.ObjectMeta{Labels: mesh.Only(set.Spec.Template.Labels), Annotations: annotations}
+	overrides, err := json.Marshal(corev1.PodTemplateSpec{ObjectMeta: metadata, Spec: pod.PodSpec})
+	if err != nil {
+		return nil, err
+	}
+	image := ""
+	for i := range set.Spec.Template.Spec.Containers {
+		if c := &set.Spec.Template.Spec.Containers[i]; c.Name == workload.ServerContainer {
+			image = c.Image
+		}
+	}
+	run := []string{
+		"run", name, "--namespace=" + set.Namespace, "--rm", "--stdin", "--quiet", "--restart=Never", "--image=" + image,
+		"--override-type=strategic", "--overrides=" + string(overrides),
+	}
+	if len(command) == 0 {
+		run = append(run, "--tty")
+	}
+	return slices.Concat(run, []string{"--command", "--"}, shell, command), nil
+}
+
+// allowLargeZnodes gives the shell the members' jute.maxbuffer. A client disconnects on a response larger
+// than its own limit.
+func (p *shellPod) allowLargeZnodes(members *corev1.PodSpec) {
+	for i := range members.Containers {
+		for _, v := range members.Containers[i].Env {
+			if flag := agentapi.MaxBufferFlagIn(v.Value); v.Name == agentapi.EnvJVMFlags && flag != "" {
+				p.jvm = append(p.jvm, flag)
+			}
+		}
+	}
+}
+
+// logWarningsOnly suppresses about thirty lines of JVM information before each result. That needs a file,
+// because the image's logback.xml overrides any flag. The file is passed in the returned annotations, so
+// the shell needs no object other than its Pod.
+func (p *shellPod) logWarningsOnly() (annotations map[string]string) {
+	const folder = "/etc/zookeeper/logging"
+	files, flags := workload.LoggingFrom("WARN", folder)
+	annotations = map[string]string{}
+	source := &corev1.DownwardAPIVolumeSource{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		key := v1alpha1.GroupVersion.Group + "/" + name
+		annotations[key] = files[name]
+		source.Items = append(source.Items, corev1.DownwardAPIVolumeFile{
+			Path: name, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + key + "']"},
+		})
+	}
+	p.mount("logging", folder, corev1.VolumeSource{DownwardAPI: source})
+	p.jvm = append(p.jvm, flags...)
+	return annotations
+}

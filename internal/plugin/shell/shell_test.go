@@ -1,0 +1,50 @@
+package shell
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+)
+
+// The shell Pod uses the ensemble's image and security context.
+func TestKubectlRunArguments(t *testing.T) {
+	t.Parallel()
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "zk"}}
+	set.Spec.Template.Spec.SecurityContext = &corev1.PodSecurityContext{
+		RunAsNonRoot: new(true), RunAsUser: new(int64(1000)), SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+	}
+	set.Spec.Template.Labels = map[string]string{v1alpha1.LabelEnsemble: "zk", "sidecar.istio.io/inject": "false"}
+	set.Spec.Template.Annotations = map[string]string{"team": "storage", "linkerd.io/inject": "disabled"}
+	set.Spec.Template.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "mirror"}}
+	set.Spec.Template.Spec.Containers = []corev1.Container{{Name: "other", Image: "other"}, {Name: "zookeeper", Image: "mirror/zookeeper:3.9.5"}}
+	var all []string
+	for _, command := range [][]string{nil, {"ls", "/"}} {
+		run, err := kubectlRunArguments(&v1alpha1.ZooKeeperEnsemble{ObjectMeta: set.ObjectMeta}, set, "zk-shell-1", identity{}, command)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, strings.Join(run, "\n"))
+	}
+	golden.Compare(t, "testdata/shell.txt", strings.Join(all, "\n\n")+"\n")
+}
+
+// kubectl's connection flags are passed on, so that the shell runs in the same cluster.
+func TestKubectlFlags(t *testing.T) {
+	t.Parallel()
+	flags := NewCommand(cli.Streams{}, nil).Flags()
+	want := []string{"--as=ann", "--as-group=a,b", "--as-group=c", "--context=other", "--server=https://other", "--token=t"}
+	if err := flags.Parse(append([]string{"--certificate-secret=ours", "--sasl-user=ours"}, want...)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, kubectlFlags(flags)); diff != "" {
+		t.Errorf("what kubectl is told (-want +got):\n%s", diff)
+	}
+}

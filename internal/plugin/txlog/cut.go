@@ -1,0 +1,58 @@
+package txlog
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/zkensemble/zookeeper-operator/internal/durable"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// copyCut copies the snapshot and logs up to the zxid of --cut into a new directory.
+func (o options) copyCut(sources []datadir.Source, s cli.Streams) error {
+	at, err := zkfiles.ParseZxid(o.cut)
+	if err != nil {
+		return err
+	}
+	data, logs, err := datadir.Split(sources, "--cut")
+	if err != nil {
+		return err
+	}
+	cut, err := zkfiles.PlanCut(data, logs, at)
+	if err != nil {
+		return err
+	}
+	if err := os.Mkdir(o.to, 0o700); err != nil {
+		return fmt.Errorf("--to names a folder that is not there yet: %w", err)
+	}
+	finished := filepath.Join(o.to, "version-2")
+	if err := writeCut(cut, filepath.Join(o.to, "unfinished"), finished); err != nil {
+		return errors.Join(err, os.RemoveAll(o.to))
+	}
+	_, err = fmt.Fprintf(s.Out, "%s: %s and %s, the state of %s\n", finished, cut.Base.Name, cli.Plural(len(cut.Logs), "log"), at)
+	return err
+}
+
+// writeCut renames the directory only after all files are synced, because a server reads whatever is in
+// version-2.
+func writeCut(cut *zkfiles.Cut, unfinished, finished string) error {
+	if err := os.Mkdir(unfinished, 0o700); err != nil {
+		return err
+	}
+	err := cut.Write(func(name string) (io.WriteCloser, error) { return durable.Create(filepath.Join(unfinished, name)) })
+	if err == nil {
+		err = durable.SyncFolder(unfinished)
+	}
+	if err == nil {
+		err = os.Rename(unfinished, finished)
+	}
+	if err == nil {
+		err = durable.SyncFolder(filepath.Dir(finished))
+	}
+	return err
+}

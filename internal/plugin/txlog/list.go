@@ -1,0 +1,202 @@
+package txlog
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// list writes the transactions of all sources.
+func (o options) list(sources []datadir.Source, s cli.Streams) error {
+	after, err := zkfiles.ParseZxid(o.after)
+	if err != nil {
+		return err
+	}
+	upto, err := zkfiles.ParseZxid(o.upto)
+	if err != nil {
+		return err
+	}
+	failed, found := false, false
+	for _, source := range sources {
+		logs, err := source.Logs()
+		if err != nil {
+			return err
+		}
+		found = found || len(logs) > 0
+		ok, err := o.listLogs(source, logs, after, upto, s)
+		if err != nil {
+			return err
+		}
+		failed = failed || !ok
+	}
+	switch {
+	case !found:
+		return errors.New("no logs are there: name the folder version-2 of dataLogDir, or of dataDir where that is not set")
+	case failed:
+		return cli.ErrFindings
+	}
+	return nil
+}
+
+// listLogs prints transactions, and reports whether the logs are intact.
+func (o options) listLogs(source datadir.Source, logs []zkfiles.File, after, upto zkfiles.Zxid, s cli.Streams) (bool, error) {
+	intact := true
+	var last zkfiles.Zxid
+	for txn, err := range zkfiles.Transactions(source, logs) {
+		var changes []zkfiles.Change
+		if err == nil {
+			changes, _, err = txn.Changes()
+		}
+		if err != nil {
+			return false, datadir.WriteProblem(s, source.Dir, err)
+		}
+		if txn.Zxid > upto {
+			return intact, nil
+		}
+		if last > 0 && !last.IsFollowedBy(txn.Zxid) {
+			fmt.Fprintf(s.Err, "%s: warning: transactions are missing between %s and %s\n", filepath.Join(source.Dir, txn.File), last, txn.Zxid)
+			intact = false
+		}
+		last = txn.Zxid
+		if txn.Zxid <= after {
+			continue
+		}
+		for _, line := range operationLines(txn, changes) {
+			if !line.touches(o.path) {
+				continue
+			}
+			if err := line.write(s.Out, o.output); err != nil {
+				return false, err
+			}
+		}
+	}
+	return intact, nil
+}
+
+// operationLine is one operation of a transaction, in the form of the JSON output.
+type operationLine struct {
+	Zxid    zkfiles.Zxid    `json:"zxid"`
+	Time    time.Time       `json:"time"`
+	Session zkfiles.Session `json:"session"`
+	Cxid    int32           `json:"cxid"`
+	// Type is that of the transaction, and Operation that of the part of a multi.
+	Type       zkfiles.OpCode  `json:"type"`
+	Operation  *zkfiles.OpCode `json:"operation,omitempty"`
+	Path       string          `json:"path,omitempty"`
+	Bytes      *int            `json:"bytes,omitempty"`
+	Version    *int32          `json:"version,omitempty"`
+	Ephemeral  bool            `json:"ephemeral,omitempty"`
+	TTL        int64           `json:"ttlMilliseconds,omitempty"`
+	Timeout    int64           `json:"timeoutMilliseconds,omitempty"`
+	Error      int32           `json:"error,omitempty"`
+	RolledBack bool            `json:"rolledBack,omitempty"`
+	File       string          `json:"file"`
+	Offset     int64           `json:"offset"`
+}
+
+// operationLines returns a line for each operation, and for each node that the end of a
+// session deletes.
+func operationLines(txn *zkfiles.Txn, changes []zkfiles.Change) []operationLine {
+	head := operationLine{
+		Zxid: txn.Zxid, Time: txn.Time, Session: txn.Session, Cxid: txn.Cxid, Type: txn.Type, File: txn.File, Offset: txn.Offset,
+	}
+	lines := make([]operationLine, 0, len(changes))
+	for _, change := range changes {
+		line := head
+		line.Path, line.Ephemeral, line.RolledBack, line.Error = change.Path, change.Ephemeral, change.RolledBack, change.Error
+		line.TTL, line.Timeout = change.TTL.Milliseconds(), change.Timeout.Milliseconds()
+		if txn.Type == zkfiles.OpMulti {
+			line.Operation = &change.Type
+		}
+		switch change.Type {
+		case zkfiles.OpCreate, zkfiles.OpCreate2, zkfiles.OpCreateContainer, zkfiles.OpCreateTTL:
+			line.Bytes = new(len(change.Data))
+		case zkfiles.OpSetData, zkfiles.OpReconfig:
+			line.Bytes, line.Version = new(len(change.Data)), &change.Version
+		case zkfiles.OpSetACL, zkfiles.OpCheck:
+			line.Version = &change.Version
+		default:
+		}
+		lines = append(lines, line)
+		for _, path := range change.Deleted {
+			deleted := head
+			deleted.Path, deleted.Operation = path, new(zkfiles.OpDelete)
+			lines = append(lines, deleted)
+		}
+	}
+	return lines
+}
+
+// touches reports whether an operation is about a node or one below it.
+func (l *operationLine) touches(path string) bool {
+	path = strings.TrimSuffix(path, "/")
+	return path == "" || l.Path == path || strings.HasPrefix(l.Path, path+"/")
+}
+
+func (l *operationLine) write(w io.Writer, output string) error {
+	if output == "json" {
+		encoder := json.NewEncoder(w)
+		encoder.SetEscapeHTML(false)
+		return encoder.Encode(l)
+	}
+	operation := l.Type.String()
+	if l.Operation != nil {
+		operation += ":" + l.Operation.String()
+	}
+	text := fmt.Sprintf("%-18s  %s  %-18s  %-15s %s", l.Zxid, l.Time.Format("2006-01-02T15:04:05.000Z07:00"), l.Session, operation, l.details())
+	_, err := fmt.Fprintln(w, strings.TrimRight(text, " "))
+	return err
+}
+
+func (l *operationLine) details() string {
+	var parts []string
+	add := func(present bool, format string, arguments ...any) {
+		if present {
+			parts = append(parts, fmt.Sprintf(format, arguments...))
+		}
+	}
+	add(l.Version != nil, "version %d", valueOrZero(l.Version))
+	add(l.Bytes != nil, "%s", cli.Plural(valueOrZero(l.Bytes), "byte"))
+	add(l.Ephemeral, "ephemeral")
+	add(l.TTL > 0, "TTL %s", time.Duration(l.TTL)*time.Millisecond)
+	add(l.Timeout > 0, "timeout %s", time.Duration(l.Timeout)*time.Millisecond)
+	add(l.Error != 0, "%s", errorName(l.Error))
+	add(l.RolledBack, "rolled back")
+	details := strings.Join(parts, ", ")
+	switch {
+	case l.Path == "":
+		return details
+	case details == "":
+		return cli.Printable(l.Path)
+	default:
+		return cli.Printable(l.Path) + " (" + details + ")"
+	}
+}
+
+func valueOrZero[T any](pointer *T) T {
+	if pointer == nil {
+		return *new(T)
+	}
+	return *pointer
+}
+
+// errorName is the name that clients know for a code of an error.
+func errorName(code int32) string {
+	names := map[int32]string{
+		-2: "RuntimeInconsistency", -6: "Unimplemented", -8: "BadArguments", -13: "NewConfigNoQuorum", -14: "ReconfigInProgress",
+		-101: "NoNode", -102: "NoAuth", -103: "BadVersion", -108: "NoChildrenForEphemerals", -110: "NodeExists", -111: "NotEmpty",
+		-112: "SessionExpired", -114: "InvalidACL", -118: "SessionMoved", -123: "ReconfigDisabled", -125: "QuotaExceeded",
+	}
+	if name, known := names[code]; known {
+		return fmt.Sprintf("error %d %s", code, name)
+	}
+	return fmt.Sprintf("error %d", code)
+}
