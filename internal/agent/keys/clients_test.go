@@ -49,9 +49,9 @@ func files(pair certs.Pair, authorities ...*certs.Authority) map[string]string {
 	return files
 }
 
-func newClients(t *testing.T, asked bool) (*Clients, *mount) {
+func newClients(t *testing.T, asked bool) (*Clients, *fakeMount) {
 	t.Helper()
-	m := &mount{T: t, dir: t.TempDir()}
+	m := &fakeMount{T: t, dir: t.TempDir()}
 	return &Clients{Mounted: m.dir, Installed: t.TempDir(), Asked: asked}, m
 }
 

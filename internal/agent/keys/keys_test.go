@@ -60,14 +60,14 @@ func newPair(t *testing.T, name string) pair {
 	}
 }
 
-// mount is what the kubelet keeps: each version in a directory of its own, and a link to one.
-type mount struct {
+// fakeMount is what the kubelet keeps: each version in a directory of its own, and a link to one.
+type fakeMount struct {
 	*testing.T
 	dir string
 	age int
 }
 
-func (m *mount) update(files map[string]string) {
+func (m *fakeMount) update(files map[string]string) {
 	m.Helper()
 	m.age++
 	version := time.Unix(int64(m.age), 0).UTC().Format("..2006_01_02_15_04_05")
@@ -87,13 +87,13 @@ func (m *mount) update(files map[string]string) {
 	}
 }
 
-func newKeys(t *testing.T) (*Keys, *mount) {
+func newKeys(t *testing.T) (*Keys, *fakeMount) {
 	t.Helper()
-	m := &mount{T: t, dir: t.TempDir()}
+	m := &fakeMount{T: t, dir: t.TempDir()}
 	return &Keys{Staged: m.dir, Installed: t.TempDir()}, m
 }
 
-func (m *mount) installed(k *Keys) map[string]string {
+func (m *fakeMount) installed(k *Keys) map[string]string {
 	m.Helper()
 	files := map[string]string{}
 	entries, err := os.ReadDir(k.Installed)

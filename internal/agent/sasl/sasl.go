@@ -20,8 +20,8 @@ import (
 const digestModule = "org.apache.zookeeper.server.auth.DigestLoginModule"
 
 // Read returns the files of a mount that can be read, by their names.
-func Read(mount string) map[string][]byte {
-	dir, files := mount.Dir(mount), map[string][]byte{}
+func Read(path string) map[string][]byte {
+	dir, files := mount.Dir(path), map[string][]byte{}
 	entries, _ := os.ReadDir(dir) // what is missing shows in the hash of the files
 	for _, entry := range entries {
 		if content, err := os.ReadFile(filepath.Join(dir, entry.Name())); err == nil {
@@ -58,10 +58,10 @@ func Login(user string, passwords map[string][]byte) ([]byte, error) {
 }
 
 // Kerberos is the configuration for the keytab of a mount. _HOST in the principal stands for the host.
-func Kerberos(mount, principal, host string) string {
+func Kerberos(dir, principal, host string) string {
 	return section("Server", "com.sun.security.auth.module.Krb5LoginModule",
 		fmt.Sprintf("principal=%q", strings.Replace(principal, "/_HOST@", "/"+host+"@", 1)),
-		fmt.Sprintf("keyTab=%q", filepath.Join(mount, agentapi.Keytab)),
+		fmt.Sprintf("keyTab=%q", filepath.Join(dir, agentapi.Keytab)),
 		"useKeyTab=true", "storeKey=true", "doNotPrompt=true",
 		"isInitiator=false") // or the server would not start while the KDC is away
 }
