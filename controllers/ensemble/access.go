@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// password is that of the super user, "" while there is no Secret.
+// password returns the superuser password, or "" if the Secret does not exist.
 func (seen *observed) password() string {
 	if seen.superuser == nil {
 		return ""
@@ -25,16 +25,17 @@ func (seen *observed) password() string {
 	return string(seen.superuser.Data[workload.SuperuserPasswordKey])
 }
 
-// servers asks the members of one ensemble.
+// servers returns a client that queries the members of this ensemble.
 func (r *Reconciler) servers(seen *observed) *zkclient.Client {
 	return r.Members.ThroughTunnels(seen.password())
 }
 
-// observeAccess reads off the Pods, the StatefulSets and the members record how clients are let in.
+// observeAccess derives the client access settings from the Pods, the StatefulSets and the members record.
 func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 	a, e := &seen.access, &seen.encryption
 	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(seen.ensemble), seen.recorded.ListsClientPorts(), e.Forming
-	a.Settled = e.Settled && seen.facts.Record != nil && len(seen.certificate.problems) == 0 // or clients have no other way in
+	// Without a valid certificate, clients would have no other way to connect.
+	a.Settled = e.Settled && seen.facts.Record != nil && len(seen.certificate.problems) == 0
 	a.PortsUnknown = seen.facts.Record == nil && len(seen.claims) > 0 && !e.Forming
 	a.Certificates = workload.WantsCertificates(seen.ensemble)
 	seen.collectAccesses()
@@ -45,7 +46,7 @@ func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
 		seen.awaitHandshakes()
 	}
 	if seen.facts.UnlistsPorts = a.UnlistsPorts(); seen.facts.UnlistsPorts {
-		e.Settled = false // the next roll takes the steps of both
+		e.Settled = false // the next rolling update applies both changes
 	}
 	seen.facts.RewritesLines = a.RewritesLines(workload.WantsClientPorts(seen.ensemble))
 	seen.facts.RestartNeeded = seen.any(needsRestart)
@@ -64,7 +65,8 @@ func (seen *observed) omitsClientPorts(defaults workload.DefaultSet) bool {
 	return defaults.Has(workload.DefaultNoClientPorts)
 }
 
-// collectAccesses notes how each Pod and template lets clients in, beside those without a StatefulSet.
+// collectAccesses records the client access settings of each Pod and Pod template, in addition to those
+// already recorded for Pods without a StatefulSet.
 func (seen *observed) collectAccesses() {
 	a := &seen.access
 	a.Stopped = len(a.Present) == 0 && !seen.any(func(m *observedMember) bool { return m.pod != nil })
@@ -85,7 +87,7 @@ func (seen *observed) collectAccesses() {
 	}
 }
 
-// awaitHandshakes holds the next template back until every server was reached by TLS.
+// awaitHandshakes delays the next Pod template until a TLS handshake has succeeded with every server.
 func (seen *observed) awaitHandshakes() {
 	e := &seen.encryption
 	if e.untried = seen.list(awaitsHandshake); e.untried != "" {
@@ -93,18 +95,20 @@ func (seen *observed) awaitHandshakes() {
 	}
 }
 
-// needsRestart reports whether a server lets in other clients than its Pod says.
+// needsRestart reports whether a running server uses different client access settings than its Pod specifies.
 func needsRestart(m *observedMember) bool {
 	agent := m.report.Agent
 	return keepsPlaintext(m) || agent != nil && agent.Credentials != "" && agent.Credentials != m.pod.Annotations[workload.CredentialsHashAnnotation]
 }
 
-// keepsPlaintext reports whether a server takes plain text from the network although its Pod says otherwise.
+// keepsPlaintext reports whether a server accepts plaintext network connections although its Pod spec
+// disables them.
 func keepsPlaintext(m *observedMember) bool {
 	return m.report.Agent != nil && m.report.Agent.PlaintextOpen
 }
 
-// tellSecurity sets the condition Secure, for an ensemble whose spec speaks of TLS or authentication.
+// tellSecurity sets the Secure condition if the spec configures TLS or authentication, and removes it
+// otherwise.
 func (seen *observed) tellSecurity(conditions *[]metav1.Condition) {
 	if s := &seen.ensemble.Spec; s.TLS == (v1alpha1.TLS{}) && s.Authentication.SASL == nil {
 		meta.RemoveStatusCondition(conditions, v1alpha1.ConditionSecure)
@@ -118,7 +122,8 @@ func (seen *observed) tellSecurity(conditions *[]metav1.Condition) {
 	kube.SetCondition(conditions, seen.ensemble.Generation, c)
 }
 
-// security names all that is open at any member, or at the next one. The first is the reason.
+// security computes the Secure condition. The message lists every weakness of any current or upcoming member,
+// and the first one is used as the reason.
 func (seen *observed) security() metav1.Condition {
 	least, e := seen.access.Least(), &seen.encryption
 	plaintext := !least.TLSOnly || seen.any(keepsPlaintext)
@@ -142,7 +147,7 @@ func (seen *observed) security() metav1.Condition {
 	return kube.Condition(v1alpha1.ConditionSecure, false, reasons[0], risk+": "+strings.Join(open, "; "))
 }
 
-// needCertificates reports whether no server completes a handshake with a client that has no certificate.
+// needCertificates reports whether every server requires a client certificate in the TLS handshake.
 func (seen *observed) needCertificates() bool {
 	needs := func(properties zkconfig.Properties) bool {
 		value, _ := properties.Get("ssl.clientAuth")
@@ -154,7 +159,8 @@ func (seen *observed) needCertificates() bool {
 	})
 }
 
-// unknownSecurity is the condition Secure while nobody observes, for a status that has it.
+// unknownSecurity returns the Secure condition with status Unknown, for use when the ensemble is not
+// observed. It returns nil if the status has no such condition.
 func unknownSecurity(s *v1alpha1.ZooKeeperEnsembleStatus, reason, why string) []metav1.Condition {
 	if meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSecure) == nil {
 		return nil

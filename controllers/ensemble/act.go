@@ -27,10 +27,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// act brings the ordinary objects up to date, then takes the one step that was
-// decided. What makes things safer waits for none of them: an object that the API
-// server refuses permanently must not keep a formation open, or a member down. Every
-// other step waits until all is as it should be. The extras come last.
+// act updates the managed objects and then executes the planned step. Steps that make the ensemble safer do
+// not wait for those updates: an object that the API server permanently rejects must not keep the formation
+// record open or a member down. All other steps wait until every object is up to date. Optional objects are
+// written last.
 func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *outcome {
 	done := &outcome{}
 	if !done.note(r.recheck(ctx, seen, d)) || seen.closes(d) && !done.note(r.podsUnchanged(ctx, seen)) {
@@ -56,8 +56,8 @@ func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *
 	return done
 }
 
-// makesSafer reports whether a step makes an ensemble safer, whatever else is
-// wrong with it, and rests on no other object than its own.
+// makesSafer reports whether a step makes the ensemble safer regardless of other problems, and depends only
+// on the object that it changes.
 func makesSafer(d plan.Decision) bool {
 	switch d.Action {
 	case plan.CloseFormation, plan.RecordMembers, plan.ReplacePod, plan.MarkDeparted, plan.ExpandVolumes:
@@ -67,9 +67,9 @@ func makesSafer(d plan.Decision) bool {
 	}
 }
 
-// needsNewest reports whether a step replaces a Pod because it is outdated. The
-// next one is made from the StatefulSet as it is, so that this has to be as
-// specified first. One that is being deleted makes none.
+// needsNewest reports whether a step replaces a Pod and needs the StatefulSet to be up to date first. The
+// replacement for an outdated Pod is created from the current StatefulSet, and a terminating StatefulSet
+// creates no Pods.
 func (seen *observed) needsNewest(d plan.Decision) bool {
 	if d.Action != plan.ReplacePod {
 		return false
@@ -78,30 +78,29 @@ func (seen *observed) needsNewest(d plan.Decision) bool {
 	return d.PutBack || seen.member(d.Group, d.Ordinal).Revision == plan.Outdated || set != nil && kube.IsTerminating(set)
 }
 
-// opens reports whether a Pod is to be made anew with the newest revision by a
-// StatefulSet that was held until now. Its controller has to see first that it is
-// open: it would make the Pod with the revision before, and the member would be
-// restarted twice.
+// opens reports whether a step recreates a Pod at the newest revision while its StatefulSet is still pinned.
+// The StatefulSet controller must first observe that the pin is removed. Otherwise it would create the Pod at
+// the previous revision, and the member would restart twice.
 func (seen *observed) opens(d plan.Decision) bool {
 	takes := d.Action == plan.RestartMember || d.Action == plan.ReplacePod && !d.PutBack
 	return takes && d.Open[d.Group] && !workload.IsOpen(seen.sets()[d.Group].live)
 }
 
-// take takes the one step.
+// take executes the planned step and records the result.
 func (r *Reconciler) take(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	done.took = done.note(r.step(ctx, seen, d))
 }
 
-// actPast acts on a decision, unless a dry run shows that the API server refuses its step permanently,
-// as by a quota or a policy. Then it acts on what is decided without that step, so that one
-// volume or Pod blocks no other. The dry run comes before any write: no StatefulSet is opened
-// for a Pod that cannot be replaced.
+// actPast executes a decision, unless a dry run shows that the API server permanently rejects its step, for
+// example because of a quota or policy. In that case it plans again without that step, so that one PVC or Pod
+// does not block the others. The dry run precedes all writes, so a StatefulSet is never unpinned for a Pod
+// that cannot be replaced.
 func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decision) (*observed, plan.Decision, *outcome) {
 	var denied []error
 	for err := r.rehearse(ctx, seen, d); err != nil; err = r.rehearse(ctx, seen, d) {
 		denied = append(denied, err)
 		if d.Action == plan.RestartMember {
-			d = seen.facts.Without(d) // a roll keeps its order
+			d = seen.facts.Without(d) // a rolling update must keep its order
 			break
 		}
 		seen = seen.withRefusal(d, errors.Is(err, errNoAnswer) || strings.Contains(err.Error(), "failed calling webhook"))
@@ -114,8 +113,8 @@ func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decisio
 	return seen, d, done
 }
 
-// rehearse returns why the API server refuses permanently to have a Pod or a volume changed, or what
-// a new life needs, or that it gives no answer in time. Whatever else is wrong shows when the step is taken.
+// rehearse dry-runs a step that changes a Pod or PVC or starts a new incarnation. It returns an error if the
+// API server rejects the step permanently or times out. Other errors surface when the step is executed.
 func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decision) error {
 	switch d.Action {
 	case plan.ReplacePod, plan.RestartMember, plan.ExpandVolumes, plan.DeleteVolumes:
@@ -136,17 +135,18 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 	return err
 }
 
-// dry is a reconciler whose writes are not stored.
+// dry returns a reconciler that sends all writes as dry runs.
 func (r *Reconciler) dry() *Reconciler {
 	return &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}, Settings: r.Settings}
 }
 
-// answerTimeout bounds requests that the pass can do without.
+// answerTimeout is the timeout for requests that are not essential to a reconcile.
 const answerTimeout = 3 * time.Second
 
+// errNoAnswer indicates that a request to the API server timed out.
 var errNoAnswer = errors.New("the API server gives no answer")
 
-// answeredBy makes a request, and fails with errNoAnswer where it takes too long.
+// answeredBy runs a request with a deadline and returns [errNoAnswer] if the deadline is exceeded.
 func answeredBy(ctx context.Context, deadline time.Time, request func(context.Context) error) error {
 	limited, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
@@ -157,8 +157,7 @@ func answeredBy(ctx context.Context, deadline time.Time, request func(context.Co
 	return err
 }
 
-// isRefused reports whether the API server or a policy answers that it does not make a change, and
-// would say so again.
+// isRefused reports whether the API server or an admission policy rejected a change and would reject a retry.
 func isRefused(err error) bool {
 	_, answers := errors.AsType[*apierrors.StatusError](err)
 	switch {
@@ -171,12 +170,13 @@ func isRefused(err error) bool {
 	}
 }
 
-// lacksDryRun reports whether a webhook with side effects has turned a dry run away, which says nothing of the write.
+// lacksDryRun reports whether a webhook with side effects rejected a dry run. The real write may still
+// succeed.
 func lacksDryRun(err error) bool { return strings.Contains(err.Error(), "does not support dry run") }
 
-// withRefusal is a copy of the observation with one more fact: the API server refuses a step.
-// A refusal that is about no member in particular, as that of a failing webhook, holds for all
-// of them: each would be asked in vain.
+// withRefusal returns a copy of the snapshot in which the step is marked as rejected by the API server. A
+// rejection that is not specific to one member, such as a failing webhook, is applied to all members, because
+// trying each of them would fail too.
 func (seen *observed) withRefusal(d plan.Decision, all bool) *observed {
 	var refused [2]plan.Set
 	refused[d.Group] = plan.SetOf(d.Ordinal)
@@ -206,10 +206,11 @@ func (seen *observed) withRefusal(d plan.Decision, all bool) *observed {
 	return &other
 }
 
+// step executes the action of a decision.
 func (r *Reconciler) step(ctx context.Context, seen *observed, d plan.Decision) error {
 	switch d.Action {
 	case plan.Wait, plan.Grow, plan.Shrink:
-		return nil // sizes are applied with everything else
+		return nil // replica counts are applied with the other objects
 	case plan.Done:
 		return r.pruneConfigs(ctx, seen, 0)
 	case plan.OpenFormation:
@@ -235,8 +236,8 @@ func (r *Reconciler) step(ctx context.Context, seen *observed, d plan.Decision) 
 	}
 }
 
-// recheck reads from the API server itself what people may have changed while the
-// members answered, as far as a step rests on it.
+// recheck reads the objects that a step depends on directly from the API server, because a user may have
+// changed them while the members were being queried.
 func (r *Reconciler) recheck(ctx context.Context, seen *observed, d plan.Decision) error {
 	if d.Action == plan.Wait || d.Action == plan.Done {
 		return nil
@@ -257,8 +258,8 @@ func (r *Reconciler) recheck(ctx context.Context, seen *observed, d plan.Decisio
 	}
 }
 
-// specUnchanged reads the specification from the API server itself: members take
-// seconds to answer, and a change that was withdrawn meanwhile is not carried out.
+// specUnchanged verifies with an uncached read that the spec has not changed. Querying the members takes
+// seconds, and a change that was reverted in the meantime must not be carried out.
 func (r *Reconciler) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(e), now); err != nil {
@@ -270,9 +271,9 @@ func (r *Reconciler) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEns
 	return nil
 }
 
-// openFormation creates the record that lets blank disks vote, or one that lets none vote
-// and names the server that is given a backup. It is only ever created, so of two operators
-// one fails here.
+// openFormation creates the formation record. The record either allows members with empty disks to vote or,
+// for a restore, allows none to vote and names the server that receives the backup. It uses create rather
+// than update, so if two operators race, one of them fails.
 func (r *Reconciler) openFormation(ctx context.Context, seen *observed) error {
 	in := seen.input
 	if seen.facts.FromBackup {
@@ -281,9 +282,9 @@ func (r *Reconciler) openFormation(ctx context.Context, seen *observed) error {
 	return r.createFormation(ctx, seen, workload.FormationRecord(seen.ensemble, agentapi.FormationOpen, workload.FormationMembership(in)))
 }
 
-// closeFormation closes the record permanently, or writes it closed where it is
-// missing or cannot be read. One without an owner is adopted by the same write. Where the
-// ensemble began with a backup, its first servers are those that have the data now.
+// closeFormation permanently closes the formation record, or writes a closed one if it is missing or
+// unreadable. The same write adopts a record that has no owner. If the ensemble was bootstrapped from a
+// backup, the servers that now have the data are recorded as the initial servers.
 func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 	if seen.formation == nil {
 		return r.createFormation(ctx, seen, r.closedRecord(seen))
@@ -303,7 +304,7 @@ func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 	return r.Change(ctx, seen.formation, closed)
 }
 
-// closedRecord takes the place of a formation record that is lost. No blank disk ever votes by it.
+// closedRecord returns a replacement for a lost formation record. It never allows an empty disk to vote.
 func (r *Reconciler) closedRecord(seen *observed) *corev1.ConfigMap {
 	record := seen.recordOfMembers()
 	switch {
@@ -316,20 +317,20 @@ func (r *Reconciler) closedRecord(seen *observed) *corev1.ConfigMap {
 	return record
 }
 
-// recordOfMembers is a closed formation record whose first servers are those on record.
+// recordOfMembers returns a closed formation record whose initial servers are those in the members record.
 func (seen *observed) recordOfMembers() *corev1.ConfigMap {
 	return workload.InLife(workload.FormationRecord(seen.ensemble, agentapi.FormationClosed, seen.recorded), seen.life)
 }
 
-// createFormation creates the formation record, the first object that an ensemble
-// has: with it the operator is named that keeps it, and the defaults are recorded.
+// createFormation creates the formation record. As the first object of an ensemble, it also records the
+// owning operator and the defaults.
 func (r *Reconciler) createFormation(ctx context.Context, seen *observed, record *corev1.ConfigMap) error {
 	record.Annotations = seen.input.Defaults.Annotations()
 	metav1.SetMetaDataAnnotation(&record.ObjectMeta, v1alpha1.AnnotationOperator, r.Settings.Operator())
 	return r.createRecord(ctx, record)
 }
 
-// recordMembers writes down what the servers committed.
+// recordMembers writes the committed membership to the members record.
 func (r *Reconciler) recordMembers(ctx context.Context, seen *observed) error {
 	record, was := workload.InLife(workload.MembersRecord(seen.ensemble, seen.committed), seen.life), cmp.Or(seen.record, seen.earlierRecord)
 	if was == nil {
@@ -340,19 +341,17 @@ func (r *Reconciler) recordMembers(ctx context.Context, seen *observed) error {
 	return r.Change(ctx, was, changed)
 }
 
-// createRecord creates a record where there is none.
+// createRecord creates a record ConfigMap that does not exist yet.
 func (r *Reconciler) createRecord(ctx context.Context, record *corev1.ConfigMap) error {
 	return kube.Refused(kube.KindOf(record), record.Name, r.Create(ctx, record))
 }
 
-// restart has the StatefulSet create a member's Pod anew. It is the only place
-// where a Pod is taken away.
+// restart removes a member's Pod so that the StatefulSet recreates it. No other function removes Pods.
 //
-// A member that may be serving is evicted, so that the disruption budget books
-// it and a drain, a person or a stale cache cannot take a second one. A member
-// that is certainly down is deleted, since a budget without room refuses to evict
-// it permanently; the resource version makes the deletion fail when anything about
-// the Pod changed since it was judged.
+// A member that may be serving is evicted, so that the PodDisruptionBudget counts the disruption and a drain,
+// a user or a stale cache cannot take down a second member. A member that is known to be down is deleted,
+// because an exhausted PDB would reject its eviction forever. The resource version precondition makes the
+// deletion fail if the Pod has changed since it was evaluated.
 func (r *Reconciler) restart(ctx context.Context, seen *observed, m *observedMember) error {
 	if m.Health == plan.Down {
 		return kube.Refused(kube.KindOf(m.pod), m.pod.Name, r.Delete(ctx, m.pod, client.Preconditions{
@@ -369,23 +368,21 @@ func (r *Reconciler) restart(ctx context.Context, seen *observed, m *observedMem
 	}))
 }
 
-// errChanged says that an object is not as it was when the step was decided.
+// errChanged indicates that an object changed after the step was planned.
 var errChanged = errors.New("changed since the step was decided")
 
-// podsRunning reads the Pods from the API server itself, because an ensemble
-// without a budget has no other arbiter: none of them may be going, or be
-// another one than was asked. Those of members that left are nobody's concern: one
-// that does not go, on a node that is lost, would keep all others from being restarted.
+// podsRunning verifies with an uncached read that no Pod is terminating or was replaced since it was queried.
+// For an ensemble without a PDB this is the only safeguard. Pods of removed members are ignored, because one
+// that is stuck terminating on a lost node would block all other restarts.
 func (r *Reconciler) podsRunning(ctx context.Context, seen *observed, taken plan.Group) error {
 	return r.compareLive(ctx, seen, func(m *observedMember, now *corev1.Pod) bool {
-		beside := taken == plan.Voters && m.Group == plan.Observers // no quorum depends on it
+		beside := taken == plan.Voters && m.Group == plan.Observers // the quorum does not depend on observers
 		return beside || !seen.facts.Wanted(&m.Member) || now != nil && !kube.IsTerminating(now)
 	})
 }
 
-// compareLive compares each Pod that was seen with the one of the same UID that the
-// API server has now, nil where it has none. Where one is not the same, the step was
-// decided on something else.
+// compareLive compares each Pod in the snapshot with the Pod of the same UID on the API server (nil if there
+// is none). It returns [errChanged] if any differs, because the step was then planned on stale data.
 func (r *Reconciler) compareLive(ctx context.Context, seen *observed, same func(was *observedMember, now *corev1.Pod) bool) error {
 	pods, err := r.livePods(ctx, seen.ensemble)
 	if err != nil {
@@ -401,16 +398,15 @@ func (r *Reconciler) compareLive(ctx context.Context, seen *observed, same func(
 	return nil
 }
 
-// livePods reads the Pods of all members from the API server itself.
+// livePods lists the Pods of all members directly from the API server.
 func (r *Reconciler) livePods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) ([]corev1.Pod, error) {
 	pods := &corev1.PodList{}
 	err := r.Live.List(ctx, pods, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name)))
 	return pods.Items, err
 }
 
-// reconfigure asks the leader to change the committed configuration, unless it
-// is no longer the one that the step was decided on. The next pass looks what
-// came of it, whatever the answer.
+// reconfigure sends a reconfig request to the leader. The request fails if the committed configuration has
+// changed since the step was planned. The next reconcile checks the result regardless of the response.
 func (r *Reconciler) reconfigure(ctx context.Context, seen *observed, d plan.Decision) error {
 	change := zkclient.Change{Version: seen.committed.Version}
 	switch ordinals := slices.Collect(d.Members.All()); d.Action {
@@ -442,15 +438,14 @@ func (r *Reconciler) reconfigure(ctx context.Context, seen *observed, d plan.Dec
 	return nil
 }
 
-// errNoSuperuser says that the Secret was only just made again.
+// errNoSuperuser indicates that the superuser Secret was missing and has only just been recreated.
 var errNoSuperuser = errors.New("the Secret of the super user was not there")
 
-// errReconfig says that it was the servers who refused a step, and not the API
-// server.
+// errReconfig marks an error as coming from the ZooKeeper servers rather than the API server.
 var errReconfig = errors.New("change the membership")
 
-// handedOver is a server with its other quorum port. A leader whose own quorum
-// address changes stays a voter and has another one lead.
+// handedOver returns the server entry with its quorum port switched to the alternate one. A leader whose own
+// quorum address changes gives up leadership but remains a voter.
 func handedOver(committed zkconfig.Membership, id int64) zkconfig.Server {
 	server, _ := committed.Server(id)
 	server.Addresses = slices.Clone(server.Addresses)
@@ -464,16 +459,16 @@ func handedOver(committed zkconfig.Membership, id int64) zkconfig.Server {
 	return server
 }
 
-// spareConfigs is how many configurations that no Pod runs with stay until everything is
-// as specified. An ensemble that is paused, or waits for an approval, may be given any
-// number of them, and each can have a megabyte.
+// spareConfigs is the number of unused configuration ConfigMaps that are kept until the ensemble matches its
+// spec. The limit is needed because an ensemble that is paused or awaiting approval can accumulate any number
+// of them, each up to a megabyte in size.
 const spareConfigs = 3
 
-// pruneConfigs deletes the configurations that no Pod runs with any more, but for some of
-// the newest. One that is wanted again is made anew from the specification.
+// pruneConfigs deletes configuration ConfigMaps that no Pod uses, except for the given number of the newest.
+// A configuration that is needed again is recreated from the spec.
 func (r *Reconciler) pruneConfigs(ctx context.Context, seen *observed, spare int) error {
 	used := seen.usedConfigs()
-	if newest := seen.wanted.ConfigMap; newest != nil { // else the StatefulSet has it
+	if newest := seen.wanted.ConfigMap; newest != nil { // otherwise the StatefulSet already references it
 		used[*newest.Name] = true
 	}
 	configs := &corev1.ConfigMapList{}

@@ -11,13 +11,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// activity says in one line what the operator does or waits for.
+// activity returns a one-line description of what the operator is doing or waiting for.
 func activity(seen *observed, d plan.Decision) string {
 	words := []string{activityLine(seen, d)}
 	if f := &seen.facts; f.MembersWait() && !f.Stop && d.Reason != plan.SuperuserUnknown && d.Action != plan.Done {
 		words = append(words, "the size waits for the leader to be restarted: it does not know the super user of the Secret")
 	}
-	if !d.Apply { // else each of them is told with what is refused
+	if !d.Apply { // otherwise they are reported with the rejected writes
 		for _, o := range seen.terminatingObjects {
 			words = append(words, kube.Terminating(o).Error())
 		}
@@ -25,8 +25,8 @@ func activity(seen *observed, d plan.Decision) string {
 	return kube.Line(strings.Join(words, "; "))
 }
 
-// beside tells what is refused beside what the operator does or waits for. Where
-// nothing else is left to do, the refusal is all that there is to tell.
+// beside appends a rejected write to the activity message. If there is nothing else to do, it reports only
+// the rejection.
 func beside(activity string, d plan.Decision, refused error) string {
 	first, then := "Refused: ", "; refused: "
 	if kube.IsWaiting(refused) {
@@ -38,6 +38,7 @@ func beside(activity string, d plan.Decision, refused error) string {
 	return activity + then + refused.Error()
 }
 
+// activityLine returns the message for the reason of a decision.
 func activityLine(seen *observed, d plan.Decision) string {
 	if seen.awaitsEndpoints(d) {
 		return seen.endpoints.problem
@@ -48,10 +49,10 @@ func activityLine(seen *observed, d plan.Decision) string {
 	return string(d.Reason)
 }
 
-// name is the Pod name of the member that a step is about.
+// name returns the Pod name of the member that a step applies to.
 func (seen *observed) name(d plan.Decision) string { return podName(seen.ensemble, d.Group, d.Ordinal) }
 
-// names are the Pod names of the members that a step is about.
+// names returns the comma-separated Pod names of the members that a step applies to.
 func (seen *observed) names(d plan.Decision) string {
 	var names []string
 	for ordinal := range d.Members.All() {
@@ -65,19 +66,18 @@ func (seen *observed) outdated() string {
 	return seen.list(func(m *observedMember) bool { return m.Revision == plan.Outdated })
 }
 
-// quorumLine counts the voters that serve.
+// quorumLine formats the number of serving voters and the number required for a quorum.
 func quorumLine(seen *observed) string {
 	voters := seen.facts.Electorate()
 	return fmt.Sprintf("%d of %d voters serve, %d needed", seen.facts.ServingVoters(), voters, zkconfig.Majority(voters))
 }
 
-// notServing lists the members that do not serve, each with its health and what
-// its agent says it waits for.
+// notServing lists the members that are not serving, with their health and what their agents are waiting for.
 func (seen *observed) notServing() string {
 	return seen.list(func(m *observedMember) bool { return !m.Health.Serves() })
 }
 
-// list names the members that satisfy a predicate.
+// list formats the name and health of each member that satisfies a predicate.
 func (seen *observed) list(is func(*observedMember) bool) string {
 	var b strings.Builder
 	for i := range seen.members {
@@ -93,7 +93,7 @@ func (seen *observed) list(is func(*observedMember) bool) string {
 	return b.String()
 }
 
-// describe is a member's health in words, with the reason where one is known.
+// describe formats a member's health, including the cause if it is known.
 func (m *observedMember) describe() string {
 	switch agent := m.report.Agent; {
 	case m.pod == nil:
@@ -116,6 +116,7 @@ func (m *observedMember) describe() string {
 	}
 }
 
+// serverIDs formats the ID and role of each server in a membership.
 func serverIDs(m zkconfig.Membership) string {
 	ids := make([]string, 0, len(m.Servers))
 	for _, s := range m.Servers {

@@ -20,15 +20,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// isOurs reports whether an object is this very ensemble's: by its controller, or
-// where it has no owner at all by its labels.
+// isOurs reports whether an object belongs to this ensemble, based on its controller reference or, if it has
+// no owner, on its labels.
 func isOurs(e *v1alpha1.ZooKeeperEnsemble, o client.Object) bool {
 	return metav1.IsControlledBy(o, e) || isOrphan(e, o)
 }
 
-// isOrphan reports whether an object bears every label that the operator gives to
-// the ensemble's own and has no owner, as one that was restored from a backup: the
-// owner's UID of then means nothing now, so that tools leave it out.
+// isOrphan reports whether an object has no owner and carries all of the ensemble's labels. This is typical
+// after a restore: backup tools drop owner references because the old UIDs are no longer valid.
 func isOrphan(e *v1alpha1.ZooKeeperEnsemble, o client.Object) bool {
 	if len(o.GetOwnerReferences()) > 0 {
 		return false
@@ -42,7 +41,7 @@ func isOrphan(e *v1alpha1.ZooKeeperEnsemble, o client.Object) bool {
 	return true
 }
 
-// labelsOf are the labels that the operator gives to an object of a kind and name.
+// labelsOf returns the labels that the operator sets on an object of this kind and name.
 func labelsOf(e *v1alpha1.ZooKeeperEnsemble, o client.Object) map[string]string {
 	labels := workload.Labels(e.Name)
 	switch _, isSet := o.(*appsv1.StatefulSet); {
@@ -54,9 +53,8 @@ func labelsOf(e *v1alpha1.ZooKeeperEnsemble, o client.Object) map[string]string 
 	return labels
 }
 
-// noteOrphan notes an object without an owner that is to be adopted. One that could
-// never become what the ensemble needs is as good as somebody else's, and why is
-// what is returned.
+// noteOrphan records an ownerless object for adoption. If the object can never be brought to the desired
+// state, it is treated as belonging to someone else, and the first result explains why.
 func (r *Reconciler) noteOrphan(ctx context.Context, seen *observed, o client.Object) (why, err error) {
 	switch o := o.(type) {
 	case *appsv1.StatefulSet:
@@ -72,9 +70,9 @@ func (r *Reconciler) noteOrphan(ctx context.Context, seen *observed, o client.Ob
 	return why, err
 }
 
-// checkSuperuser says why a Secret is not the super user of the ensemble's members.
-// An account that may create Secrets could otherwise make a super user of its own, and
-// one that the members do not know would have all of them restarted.
+// checkSuperuser explains why a Secret cannot be adopted as the superuser Secret. Without this check, any
+// account that can create Secrets could install its own superuser, and a superuser that the members do not
+// know would restart all of them.
 func (r *Reconciler) checkSuperuser(ctx context.Context, seen *observed, secret *corev1.Secret) (why, err error) {
 	digest := string(secret.Data[agentapi.Digest])
 	if (workload.Superuser{Password: string(secret.Data[workload.SuperuserPasswordKey])}).Digest() != digest {
@@ -96,16 +94,16 @@ func (r *Reconciler) checkSuperuser(ctx context.Context, seen *observed, secret 
 	return nil, nil
 }
 
-// runs reports whether a Pod is one of a member, and not only labelled like one.
+// runs reports whether a Pod is controlled by one of the ensemble's StatefulSets, rather than just labeled as
+// such.
 func (seen *observed) runs(pod *corev1.Pod) bool {
 	isOf := func(set *appsv1.StatefulSet) bool { return set != nil && metav1.IsControlledBy(pod, set) }
 	return isOf(seen.statefulSet) || isOf(seen.observers)
 }
 
-// mayOwn reads the ensemble from the API server itself before anything becomes its own
-// that has no owner. An operator may see an ensemble for a while that was deleted and
-// let go of all that it had. An object that is given to it then is deleted with it,
-// volumes included. And it may be another operator's by now.
+// mayOwn verifies with an uncached read that the ensemble is unchanged before it takes ownership of anything.
+// The cache may still show an ensemble that was deleted with its dependents orphaned, and any object attached
+// to it, including a PVC, would be garbage collected. Another operator may also own the ensemble by now.
 func (r *Reconciler) mayOwn(ctx context.Context, seen *observed) error {
 	gains := slices.ContainsFunc(seen.claims, func(c claim) bool { return c.isToBeOwned(seen.ensemble) })
 	if len(seen.orphans) == 0 && !gains {
@@ -114,7 +112,7 @@ func (r *Reconciler) mayOwn(ctx context.Context, seen *observed) error {
 	return r.stillKept(ctx, seen.ensemble)
 }
 
-// stillKept fails where the API server has another spec of the ensemble, none, or another operator.
+// stillKept returns an error if the ensemble was deleted, its spec changed, or another operator now owns it.
 func (r *Reconciler) stillKept(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	if err := r.specUnchanged(ctx, e); err != nil {
 		return err
@@ -122,15 +120,15 @@ func (r *Reconciler) stillKept(ctx context.Context, e *v1alpha1.ZooKeeperEnsembl
 	return r.keeperUnchanged(ctx, e)
 }
 
-// adopt makes each object the ensemble's own that has its labels and no owner, unless
-// somebody else has changed it since. It is then like any other: what differs in it
-// from what is specified is put right in the next pass.
+// adopt takes ownership of each orphaned object, unless it was modified since it was read. The next reconcile
+// corrects any drift, as for every other object.
 func (r *Reconciler) adopt(ctx context.Context, seen *observed, done *outcome) {
 	for _, was := range seen.orphans {
 		done.note(r.adoptOne(ctx, seen.ensemble, was, done))
 	}
 }
 
+// adoptOne sets the ensemble as the owner of one object and takes over its managed fields.
 func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, was client.Object, done *outcome) error {
 	is, ok := was.DeepCopyObject().(client.Object)
 	if !ok {
@@ -138,7 +136,7 @@ func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	}
 	setOwner(e, is)
 	if secret, ok := is.(*corev1.Secret); ok && secret.Name == workload.StagedTLSName(e.Name) {
-		secret.Data = nil // whoever had it may know the keys, and others are easily made
+		secret.Data = nil // the previous owner may know the keys, and new ones are cheap to generate
 	}
 	if err := drift.TakeOver(is, v1alpha1.FieldOwner); err != nil {
 		return err
@@ -151,14 +149,14 @@ func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	return nil
 }
 
-// setOwner makes the ensemble the owner of an object that has none.
+// setOwner sets the ensemble as the controller of an object that has no owner.
 func setOwner(e *v1alpha1.ZooKeeperEnsemble, o client.Object) {
 	if len(o.GetOwnerReferences()) == 0 {
 		o.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(e, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))})
 	}
 }
 
-// adoptedWords tell what was adopted in a pass.
+// adoptedWords returns a message that lists the objects adopted in this reconcile.
 func (done *outcome) adoptedWords() string {
 	return "Adopted what has the ensemble's labels and no owner, as after a restore: " + strings.Join(done.adopted, ", ")
 }

@@ -15,17 +15,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// apply brings the ordinary objects up to date, each only where it differs, and
-// none of them waits for another one that is refused. Only the StatefulSets do:
-// they come after what their Pods cannot start without. That is also the super
-// user, whose digest every server is started with.
+// apply updates each managed object that differs from its desired state. A rejected write does not block
+// other objects, except for the StatefulSets: they are written only after everything that their Pods need in
+// order to start. That includes the superuser Secret, whose digest every server reads at startup.
 func (r *Reconciler) apply(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	if !done.note(r.mayOwn(ctx, seen)) {
 		return
 	}
 	r.adopt(ctx, seen, done)
 	if len(done.adopted) > 0 {
-		return // the next pass sees what they are now
+		return // the next reconcile reads the adopted objects again
 	}
 	for _, o := range seen.terminatingObjects {
 		done.note(kube.Terminating(o))
@@ -35,8 +34,8 @@ func (r *Reconciler) apply(ctx context.Context, seen *observed, d plan.Decision,
 	}
 }
 
-// applyManaged writes everything but the StatefulSets, and reports whether all is
-// there that their Pods cannot start without.
+// applyManaged writes all managed objects except the StatefulSets, and reports whether everything that the
+// Pods need in order to start exists.
 func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *outcome) bool {
 	startable := seen.superuser != nil
 	if !startable {
@@ -45,14 +44,14 @@ func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *out
 	startable = done.note(r.stageKeys(ctx, seen)) && startable
 	for _, o := range seen.managed {
 		if errors.Is(done.err(), kube.ErrNamespaceTerminating) {
-			return false // the same would be said of each
+			return false // every other write would fail with the same error
 		}
 		if o.live != nil && kube.IsTerminating(o.live) {
 			startable = startable && !o.needed
 			continue
 		}
 		if o.desired == runtime.ApplyConfiguration(seen.wanted.ClientService) && !seen.keepsService(o.live != nil) {
-			continue // clients come when nothing that they write can be lost with one disk
+			continue // admit clients only once the loss of a single disk cannot lose their writes
 		}
 		if !done.note(r.applyOne(ctx, seen.ensemble, o, done)) && o.needed {
 			startable = false
@@ -63,7 +62,7 @@ func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *out
 	return startable
 }
 
-// applySets writes the StatefulSets, but those that are being deleted.
+// applySets writes the StatefulSets that are not being deleted.
 func (r *Reconciler) applySets(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	sizes := [2]int32{plan.Voters: d.Replicas, plan.Observers: d.ObserverReplicas}
 	if d.Action == plan.Shrink {
@@ -76,43 +75,43 @@ func (r *Reconciler) applySets(ctx context.Context, seen *observed, d plan.Decis
 	}
 }
 
-// keepsService reports whether a Service for clients is written. One that is there from an earlier
-// life is written so that it leads nowhere.
+// keepsService reports whether a client Service should be written. A Service left from an earlier incarnation
+// is rewritten so that it selects no Pods.
 func (seen *observed) keepsService(exists bool) bool {
 	return seen.formed() || exists && seen.input.Spreads
 }
 
-// formed reports whether clients may come: no blank disk can vote any more, and a backup
-// that the ensemble began with is on all voters.
+// formed reports whether clients may connect: no member with an empty disk can vote anymore, and the
+// bootstrap backup, if any, has reached all voters.
 func (seen *observed) formed() bool {
 	f := &seen.facts
 	return f.Formation == plan.Closed && !f.FromBackup || f.Formation == plan.Unreadable && !seen.stillRestoring()
 }
 
-// stillRestoring reports, where the formation record does not say it any more, whether an ensemble still
-// begins with a backup: no client was ever let in, and one disk has the data or waits for it.
+// stillRestoring reports whether the ensemble is still bootstrapping from a backup, for use when the
+// formation record is lost. That is the case if no client was ever admitted and a single disk has or awaits
+// the data.
 func (seen *observed) stillRestoring() bool {
-	if seen.life > 0 { // only a members record still knows who has the data
+	if seen.life > 0 { // only the members record still shows who has the data
 		return len(seen.recorded.Voters()) == 1 && seen.ensemble.Spec.Replicas > 1
 	}
 	one := seen.record == nil && seen.facts.VolumeSpan <= 1 || seen.record != nil && seen.statefulSet != nil && len(seen.recorded.Voters()) <= 1
 	return seen.ensemble.Spec.Bootstrap.Restores() && !seen.clientsCame && one
 }
 
+// createSuperuser creates the superuser Secret with a new password.
 func (r *Reconciler) createSuperuser(ctx context.Context, seen *observed) error {
 	secret := workload.SuperuserSecret(seen.ensemble, workload.NewSuperuser())
 	return kube.Refused("Secret", secret.Name, r.Create(ctx, secret))
 }
 
-// desiredAnnotation keeps on a StatefulSet how many members are specified. It
-// changes the resource version whenever that does, and before anybody joins or
-// leaves for it, so that a size that was decided for an earlier spec and is late
-// to arrive is refused.
+// desiredAnnotation records the desired number of members on a StatefulSet. Updating it changes the resource
+// version before any member joins or leaves, so a delayed write of a replica count that was planned for an
+// earlier spec fails with a conflict.
 const desiredAnnotation = "zkensemble.dev/desired-replicas"
 
-// applySet writes a StatefulSet if it is not as it should be, and only if nobody
-// else has changed it since it was read: a size that was decided for an older
-// one is never written.
+// applySet writes a StatefulSet if it differs from the desired state. The write fails if the StatefulSet
+// changed since it was read, so a replica count that was planned from stale data is never applied.
 func (r *Reconciler) applySet(ctx context.Context, seen *observed, g plan.Group, size int32, open bool, done *outcome) error {
 	set := seen.sets()[g]
 	if set.wanted == nil {
@@ -137,7 +136,7 @@ func (r *Reconciler) applySet(ctx context.Context, seen *observed, g plan.Group,
 	return err
 }
 
-// applyOne writes one object if it is not as it should be.
+// applyOne writes one object if it differs from the desired state, or deletes it if it is no longer desired.
 func (r *Reconciler) applyOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, o managed, done *outcome) error {
 	if o.desired == nil {
 		log.FromContext(ctx).Info("Deleting object that is not wanted any more", "object", o.live.GetName(), "type", kube.KindOf(o.live))
@@ -153,8 +152,8 @@ func (r *Reconciler) applyOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	return err
 }
 
-// ensure makes an object what is wanted of it, as long as no other operator keeps the
-// ensemble, and reports whether that took a write.
+// ensure brings an object to its desired state unless another operator owns the ensemble, and reports whether
+// a write was needed.
 func (r *Reconciler) ensure(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, o *kube.Draft, live client.Object, done *outcome,
 ) (written bool, err error) {

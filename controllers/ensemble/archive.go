@@ -19,18 +19,18 @@ import (
 
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
 
-// awaitsArchive reports whether the backup that the first member waits for is that of
-// an archive. To the planner a Job is a person who sends a file. A life that has
-// served is never given it again: it is older than what the members had.
+// awaitsArchive reports whether the first member is waiting for a backup that comes from an archive. The
+// planner does not distinguish the restore Job from a user who uploads a file. An incarnation that has
+// already served is never restored again, because the archive is older than the members' data.
 func (seen *observed) awaitsArchive(d plan.Decision) bool {
 	return d.Reason == plan.BackupAwaited && seen.archiveSource() != nil && seen.record == nil && seen.statefulSet != nil
 }
 
-// deliveryTime is how long a member may still be seen to wait after it was given its data.
+// deliveryTime is how long a member may still appear to be waiting after it has received its data.
 const deliveryTime = time.Minute
 
-// restoreArchive keeps the Job that restores, and notes how far it has come. A Job for another
-// specification makes way for the next, and so does one whose data the member has lost.
+// restoreArchive manages the restore Job and records its progress. The Job is replaced if it was created for
+// a different spec, or if the member has lost the restored data.
 func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
 	e, job := seen.ensemble, &batchv1.Job{}
 	wanted := r.archiveJob(seen)
@@ -64,11 +64,13 @@ func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *o
 	return archiver.Delete(ctx, r, job)
 }
 
+// archiverInput returns the input for building the restore Job.
 func (r *Reconciler) archiverInput(seen *observed) archiver.Input {
 	return archiver.Input{Ensemble: seen.ensemble, Members: seen.statefulSet, Image: r.Settings.AgentImage}
 }
 
-// archiveJob is the Job that gives this life its data. One name serves all lives, so each takes the place of the last.
+// archiveJob returns the Job that restores the data of the current incarnation. All incarnations use the same
+// Job name, so each Job replaces the previous one.
 func (r *Reconciler) archiveJob(seen *observed) *batchv1.Job {
 	in, name := r.archiverInput(seen), workload.BootstrapName(seen.ensemble.Name)
 	if seen.life == 0 {
@@ -77,8 +79,8 @@ func (r *Reconciler) archiveJob(seen *observed) *batchv1.Job {
 	return archiver.RestoreJob(in, name, seen.archiveSource(), seen.life)
 }
 
-// tellRestore puts the words of the Job in the place of those that ask a person for a file, and
-// returns them.
+// tellRestore replaces the conditions that ask the user for a backup file with the status of the restore Job,
+// and returns the new message.
 func (seen *observed) tellRestore(restore archiver.Outcome, conditions []metav1.Condition) string {
 	e := seen.ensemble
 	job := workload.BootstrapName(e.Name)

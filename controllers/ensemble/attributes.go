@@ -10,8 +10,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// nextToModify names the claim that gets its VolumeAttributesClass next. While the driver has not
-// finished with another one it returns a warning instead: a volume may be slow meanwhile.
+// nextToModify returns the name of the next PVC whose VolumeAttributesClass should change. While the driver
+// is still modifying another PVC it returns a warning instead, because a volume may be slow during
+// modification.
 func (all claims) nextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning string) {
 	for _, c := range all {
 		switch class := workload.AttributesClass(e, c.volume); {

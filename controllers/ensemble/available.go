@@ -11,10 +11,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// available judges whether clients are served, whatever else is wrong. It is true on a
-// proof of commit only, and false only on what the servers say themselves, or
-// Kubernetes of their containers. A voter that says nothing may serve, so without
-// either it is unknown.
+// available computes the Available condition, which says whether clients are served regardless of other
+// problems. It is True only after a successful write check, and False only on evidence from the servers or
+// from their container status. Otherwise it is Unknown, because an unresponsive voter may still be serving.
 func available(seen *observed) metav1.Condition {
 	missing := seen.facts.QuorumMissing()
 	c := kube.Condition(v1alpha1.ConditionAvailable, false, string(missing), quorumLine(seen))
@@ -42,24 +41,23 @@ func available(seen *observed) metav1.Condition {
 	return c
 }
 
-// servesUnseen reports whether a quorum commits although no step may rest on it: the
-// leader counts a majority in sync of which some voters cannot be reached, or a member
-// that follows a leader which cannot be reached let a session in.
+// servesUnseen reports whether a quorum is committing writes even though the planner cannot rely on it.
+// Either the leader counts a synced majority that includes unreachable voters, or a follower of an
+// unreachable leader accepted a session.
 func (seen *observed) servesUnseen(missing plan.Reason) bool {
 	f := &seen.facts
 	return mayServeUnseen(missing) && (seen.sessionCommitted || f.Commits && f.Synced >= zkconfig.Majority(f.QuorumSize))
 }
 
-// mayServeUnseen reports whether a quorum may serve although there is none that a step
-// may rest on.
+// mayServeUnseen reports whether a quorum may be serving even though the planner cannot confirm one.
 func mayServeUnseen(missing plan.Reason) bool {
 	return missing == plan.MembersUnreachable || missing == plan.NoSingleLeader || missing == plan.RecordUnreadable
 }
 
-// silent reports whether a voter may serve of which nothing is known.
+// silent reports whether a member is a voter whose state is unknown and that may be serving.
 func (seen *observed) silent(m *observedMember) bool { return seen.facts.Silent(&m.Member) }
 
-// servesLine says who serves, and by whose word.
+// servesLine describes which members are serving and the source of that information.
 func servesLine(seen *observed, missing plan.Reason) string {
 	switch leader := seen.leader(); {
 	case missing == "":
@@ -71,8 +69,7 @@ func servesLine(seen *observed, missing plan.Reason) string {
 	}
 }
 
-// unreachableLine says that those which cannot be reached could be a quorum, or lead
-// one.
+// unreachableLine describes the case in which the unreachable members could form or lead a quorum.
 func unreachableLine(seen *observed) string {
 	switch {
 	case !seen.any(func(m *observedMember) bool { return m.Health != plan.Unknown }):
@@ -84,13 +81,13 @@ func unreachableLine(seen *observed) string {
 	}
 }
 
-// countLine is how many voters serve as the leader counts them.
+// countLine formats the number of synced voters as reported by the leader.
 func (seen *observed) countLine() string {
 	f := &seen.facts
 	return fmt.Sprintf("The leader counts %d of %d voters in sync, %d needed", f.Synced, f.QuorumSize, zkconfig.Majority(f.QuorumSize))
 }
 
-// unreached names the voters that cannot be asked, or else says what is wrong.
+// unreached lists the voters that cannot be queried or, if there are none, describes the problem.
 func (seen *observed) unreached() string {
 	if silent := seen.list(seen.silent); silent != "" {
 		return "cannot be reached: " + silent

@@ -8,25 +8,25 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// backoffs remembers how long an ensemble waited last that costs a worker seconds in
-// each pass: one with a leader that answers and then commits nothing. The next
-// rest is twice as long, so that a hundred of them leave the workers to others.
-// It is never much longer than the trouble has lasted. One good word does not end
-// the trouble: a leader could say good and bad words in turn.
+// backoffs tracks the last requeue delay of ensembles that block a worker for seconds in each reconcile,
+// which happens when the leader responds but commits nothing. The delay doubles each time so that many such
+// ensembles do not starve the others, and is never much longer than the problem has lasted. A single success
+// does not reset it, because a leader may alternate between success and failure.
 type backoffs struct{ memory[backoff] }
 
-// backoff is for how long it let an ensemble rest last, and until when.
+// backoff is the last requeue delay of an ensemble and the time at which it expires.
 type backoff struct {
 	rest  time.Duration
 	until time.Time
 }
 
+// Limits of the requeue backoff.
 const (
-	maxBackoff = time.Minute      // bounds a rest
-	relapse    = 30 * time.Second // trouble that comes back within it never ended
+	maxBackoff = time.Minute      // upper limit of the delay
+	relapse    = 30 * time.Second // a problem that recurs within this time continues the backoff
 )
 
-// after is when to look at an ensemble again.
+// after returns the delay before the ensemble is reconciled again.
 func (r *backoffs) after(ensemble types.UID, d plan.Decision, now time.Time) time.Duration {
 	wait := requeueAfter(d, now)
 	last, ok := r.recall(ensemble)

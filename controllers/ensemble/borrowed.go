@@ -12,24 +12,24 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// mounts reports whether a StatefulSet of the ensemble has a Pod for the member of a
-// claim. The Pod mounts the claim by its name, whoever that belongs to.
+// mounts reports whether one of the ensemble's StatefulSets has a Pod for the PVC's ordinal. That Pod mounts
+// the PVC by name, regardless of who owns it.
 func (seen *observed) mounts(c *claim) bool { return c.ordinal < seen.facts.Groups[c.group].Live }
 
-// noteForeign notes a claim that has the name of one of ours and is not. It holds
-// back the formation of an ensemble that would mount it, for it may be what remains
-// of an earlier one, and later on the start of the member of its ordinal.
+// noteForeign records a PVC that has the name of one of the ensemble's PVCs but does not belong to it. Such a
+// PVC may be left over from an earlier ensemble, so it blocks the bootstrap of an ensemble that would mount
+// it and, later, the start of the member with that ordinal.
 //
-// A claim that a member has mounted already holds its data, and is watched like the
-// claims of the ensemble. One of an earlier ensemble, with which Kubernetes deletes it,
-// stays as long as the Pod that was restored with it, and so holds nothing back.
+// A PVC that a member already mounts contains that member's data and is monitored like the ensemble's own. A
+// PVC that is being garbage collected with an earlier ensemble remains as long as the Pod that was restored
+// with it, so it blocks nothing.
 func (seen *observed) noteForeign(c *claim) {
 	f, mounted := &seen.facts, seen.mounts(c)
 	if mounted {
 		seen.borrowed = append(seen.borrowed, *c)
 	}
 	if c.group == plan.Observers && c.ordinal >= f.Groups[plan.Observers].Desired {
-		return // it is that of an ensemble of such a name, say
+		return // it may belong to another ensemble with a matching name
 	}
 	why := c.whyForeign(seen.ensemble)
 	if seen.mayForm() {
@@ -45,7 +45,7 @@ func (seen *observed) noteForeign(c *claim) {
 	}
 }
 
-// whyForeign tells what keeps a claim from being the ensemble's, and the way out.
+// whyForeign explains why a PVC does not belong to the ensemble and how to fix that.
 func (c *claim) whyForeign(e *v1alpha1.ZooKeeperEnsemble) error {
 	way := fmt.Sprintf("kubectl label pvc %s %s=%s %s=%s %s", c.Name,
 		v1alpha1.LabelEnsemble, e.Name, v1alpha1.LabelComponent, workload.ComponentOf(c.group == plan.Observers), managedBy())
@@ -56,7 +56,7 @@ func (c *claim) whyForeign(e *v1alpha1.ZooKeeperEnsemble) error {
 		"if it holds the data of this ensemble: %s", c.Name, c.owners(e), way)
 }
 
-// owners tells who owns a claim beside the ensemble, "" where nobody does.
+// owners formats the owners of a PVC other than the ensemble, or returns "" if there are none.
 func (c *claim) owners(e *v1alpha1.ZooKeeperEnsemble) string {
 	var owners []string
 	for _, o := range c.OwnerReferences {
@@ -70,6 +70,5 @@ func (c *claim) owners(e *v1alpha1.ZooKeeperEnsemble) string {
 	return ", but owned by " + strings.Join(owners, ", ")
 }
 
-// managedBy is the label by which the operator sees an object at all, as kubectl
-// takes it.
+// managedBy returns the label that makes an object visible to the operator, in kubectl syntax.
 func managedBy() string { return labels.FormatLabels(workload.ManagedLabels()) }

@@ -13,8 +13,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// The limits of the schema of the status. The status is one write: one field over
-// its bound would freeze all of it at what it said last.
+// The limits of the status schema. The status is written in a single request, so one field over its limit
+// would block all status updates.
 const (
 	maxName       = 253
 	maxVersion    = 64
@@ -33,8 +33,7 @@ const (
 	maxAddress    = maxName + len(":65535")
 )
 
-// bounded brings a status within what its schema accepts, whatever it was made
-// from. A value that is within it already stays as it is.
+// bounded truncates a status to the limits of its schema. Values within the limits are unchanged.
 func bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatus {
 	s.Activity = kube.Line(s.Activity)
 	s.Selector = kube.Line(s.Selector)
@@ -55,7 +54,7 @@ func bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatu
 	return s
 }
 
-// boundedServices sorts by name, and leaves out what no Service can have.
+// boundedServices sorts Services by name and drops invalid and duplicate entries.
 func boundedServices(services []v1alpha1.ServiceStatus) []v1alpha1.ServiceStatus {
 	var kept []v1alpha1.ServiceStatus
 	for _, s := range services {
@@ -70,6 +69,7 @@ func boundedServices(services []v1alpha1.ServiceStatus) []v1alpha1.ServiceStatus
 	return kept[:min(len(kept), maxServices)]
 }
 
+// boundedAddresses limits the number and length of addresses.
 func boundedAddresses(addresses []string) (kept []string) {
 	for _, address := range addresses[:min(len(addresses), maxAddresses)] {
 		kept = append(kept, kube.Truncated(kube.Printable(address), maxAddress))
@@ -77,7 +77,7 @@ func boundedAddresses(addresses []string) (kept []string) {
 	return kept
 }
 
-// boundedWarnings says how many there are beyond those that are told.
+// boundedWarnings limits the number of warnings. The last entry says how many were omitted.
 func boundedWarnings(warnings []string) []string {
 	var told []string
 	for i, warning := range warnings {
@@ -89,8 +89,8 @@ func boundedWarnings(warnings []string) []string {
 	return told
 }
 
-// boundedMembers leaves out what no server can be: an id or an ordinal that the
-// servers do not have, and of two members with one id the one that is not listed.
+// boundedMembers drops members whose ID or ordinal is out of range. If two members have the same ID, it keeps
+// the one that is in the membership.
 func boundedMembers(members []v1alpha1.MemberStatus) []v1alpha1.MemberStatus {
 	var kept []v1alpha1.MemberStatus
 	for _, m := range members {
@@ -107,6 +107,7 @@ func boundedMembers(members []v1alpha1.MemberStatus) []v1alpha1.MemberStatus {
 	return kept[:min(len(kept), maxMembers)]
 }
 
+// listedLast returns a sort key that places members outside the membership last.
 func listedLast(m v1alpha1.MemberStatus) int {
 	if m.Role == v1alpha1.MemberRoleNonVoter {
 		return 1
@@ -114,8 +115,7 @@ func listedLast(m v1alpha1.MemberStatus) int {
 	return 0
 }
 
-// boundedTime leaves out what is no time to the API server, and what it would not give back as it
-// was.
+// boundedTime truncates a time to seconds, and returns nil for one that the API server would reject or alter.
 func boundedTime(t *metav1.Time) *metav1.Time {
 	if t == nil {
 		return nil
@@ -127,4 +127,5 @@ func boundedTime(t *metav1.Time) *metav1.Time {
 	return &metav1.Time{Time: whole}
 }
 
+// boundedName makes a name printable and truncates it to the maximum length.
 func boundedName(name string) string { return kube.Truncated(kube.Printable(name), maxName) }

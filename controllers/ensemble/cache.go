@@ -15,9 +15,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// CacheOptions have a cache hold only what bears the operator's label, however large the cluster.
-// Of disruption budgets it holds all: they are few, and one that is not ours but selects our Pods
-// matters too.
+// CacheOptions restricts the cache to objects with the operator's label, so that its size does not depend on
+// the size of the cluster. All PodDisruptionBudgets are cached: there are few of them, and an unmanaged one
+// that selects member Pods also matters.
 func CacheOptions() cache.Options {
 	ours := cache.ByObject{Label: labels.SelectorFromSet(workload.ManagedLabels())}
 	return cache.Options{DefaultTransform: trim, ByObject: map[client.Object]cache.ByObject{
@@ -32,21 +32,21 @@ func CacheOptions() cache.Options {
 	}}
 }
 
-// trim drops the parts of an object that no pass reads from the cache.
+// trim removes the fields that the reconciler never reads from the cache.
 func trim(o any) (any, error) {
 	switch o := o.(type) {
 	case *corev1.Pod:
 		trimPod(o)
 	case *corev1.PersistentVolumeClaim:
-		o.ManagedFields = nil // they count before the formation, when claims are read live
+		o.ManagedFields = nil // only needed before bootstrap, when PVCs are read uncached
 	case *v1alpha1.ZooKeeperEnsemble:
 		o.ManagedFields = nil
 	}
 	return o, nil
 }
 
-// trimPod drops the parts of a Pod that no pass reads. Whole Pods would be most of the operator's
-// memory. Nothing is lost by it, since the operator never writes a Pod.
+// trimPod removes the Pod fields that the reconciler never reads. Full Pods would account for most of the
+// operator's memory. This is safe because the operator never writes a Pod.
 func trimPod(pod *corev1.Pod) {
 	pod.ManagedFields = nil
 	pod.Spec = corev1.PodSpec{
@@ -68,12 +68,12 @@ func trimPod(pod *corev1.Pod) {
 	}
 }
 
-// only is what is kept of a list, in memory of its own size.
+// only filters a slice and copies the result, so that the original backing array can be freed.
 func only[T any](all []T, keep func(T) bool) []T {
 	return slices.Clone(slices.DeleteFunc(all, func(one T) bool { return !keep(one) }))
 }
 
-// isSeen reports whether an object bears the label by which a cache holds it.
+// isSeen reports whether an object has the label that the cache selects on.
 func isSeen(o client.Object) bool {
 	return labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(o.GetLabels()))
 }

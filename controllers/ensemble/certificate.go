@@ -17,16 +17,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// certificate is what members show to clients that speak TLS.
+// certificate summarizes the serving certificates that members present to TLS clients.
 type certificate struct {
-	offered  int                 // how many Pods and templates speak TLS with clients
-	others   int                 // how many do not
-	ends     time.Time           // when the first of the certificates does, zero where none is known
-	renewBy  time.Time           // when the renewal of that one is overdue
-	problems map[string][]string // why members do not show what is specified, and which
+	offered  int                 // number of Pods and templates with client TLS
+	others   int                 // number of those without it
+	ends     time.Time           // earliest certificate expiry, zero if unknown
+	renewBy  time.Time           // when the renewal of that certificate is overdue
+	problems map[string][]string // Pod names by certificate problem
 }
 
-// String says why members do not show what is specified, "" where they do.
+// String explains why members are not serving the specified certificate, or returns "" if they are.
 func (c *certificate) String() string {
 	lines := make([]string, 0, len(c.problems))
 	for _, problem := range slices.Sorted(maps.Keys(c.problems)) {
@@ -35,7 +35,7 @@ func (c *certificate) String() string {
 	return strings.Join(lines, "; ")
 }
 
-// count counts a Pod or a template.
+// count counts a Pod or Pod template and reports whether it has client TLS.
 func (c *certificate) count(pod *corev1.PodSpec) (offers bool) {
 	if offers = workload.HasClientTLS(pod); offers {
 		c.offered++
@@ -45,7 +45,7 @@ func (c *certificate) count(pod *corev1.PodSpec) (offers bool) {
 	return offers
 }
 
-// add takes in what a member shows.
+// add records the serving certificate of a member.
 func (c *certificate) add(pod string, shown *agentapi.ClientCertificate) {
 	if shown.Problem != "" {
 		c.problems[shown.Problem] = append(c.problems[shown.Problem], pod)
@@ -58,8 +58,8 @@ func (c *certificate) add(pod string, shown *agentapi.ClientCertificate) {
 	}
 }
 
-// observeCertificate finds out what members show to clients. Each member looks after its own, also
-// while there is no operator.
+// observeCertificate collects the members' serving certificates. Each member manages its own certificate,
+// even when the operator is not running.
 func (seen *observed) observeCertificate() {
 	seen.certificate = certificate{problems: map[string][]string{}}
 	c := &seen.certificate
@@ -84,7 +84,7 @@ func (seen *observed) observeCertificate() {
 	}
 }
 
-// shown is the certificate that a member shows to clients, nil where it does not say.
+// shown returns the member's serving certificate, or nil if the agent does not report one.
 func (m *observedMember) shown() *agentapi.ClientCertificate {
 	if m.report.Agent == nil {
 		return nil
@@ -92,9 +92,8 @@ func (m *observedMember) shown() *agentapi.ClientCertificate {
 	return m.report.Agent.Client
 }
 
-// takesCertificate reports whether a roll takes from clients what they speak TLS with: a member
-// of the newest revision has no certificate that they accept, or accepts none of theirs, and one
-// that is to follow does.
+// takesCertificate reports whether continuing the rolling update would break client TLS: an updated member
+// has no usable serving certificate or no CA for client certificates, while an outdated member has both.
 func (seen *observed) takesCertificate() bool {
 	return seen.any(func(m *observedMember) bool {
 		shown := m.shown()
@@ -102,29 +101,30 @@ func (seen *observed) takesCertificate() bool {
 	}) && seen.any(isOutdatedWithCertificate)
 }
 
+// isOutdatedWithCertificate reports whether a member runs an older revision with working client TLS.
 func isOutdatedWithCertificate(m *observedMember) bool {
 	shown := m.shown()
 	return m.Revision == plan.Outdated && shown != nil && time.Now().Before(shown.Until) && !shown.NoAuthority
 }
 
-// awaitsHandshake reports whether a member serves with the newest revision, and nothing tells yet
-// whether clients can speak TLS with it. Its agent calls that a problem only after a minute.
+// awaitsHandshake reports whether a member is serving at the newest revision but client TLS has not been
+// verified yet. The agent reports that as a problem only after a minute.
 func awaitsHandshake(m *observedMember) bool {
 	shown := m.shown()
 	return m.Revision == plan.Current && m.Health.Serves() && workload.HasClientTLS(&m.pod.Spec) &&
 		(shown == nil || shown.Problem == "" && shown.Until.IsZero())
 }
 
-// soonest is the longest time before the end of a certificate in which somebody is warned.
+// soonest is the maximum time before a certificate expires at which a warning is raised.
 const soonest = 7 * 24 * time.Hour
 
-// renewBy is when whoever renews a certificate is late: a sixth of its life is left, or
-// a week of a long one.
+// renewBy returns the time at which renewal is overdue: when a sixth of the certificate's lifetime remains,
+// or a week for a long-lived certificate.
 func renewBy(shown *agentapi.ClientCertificate) time.Time {
 	return shown.Until.Add(-min(max(0, shown.Until.Sub(shown.From)/6), soonest))
 }
 
-// tellCertificate adds to a status what clients need to know, once all members speak TLS with them.
+// tellCertificate fills in the client TLS status once all members have client TLS enabled.
 func (seen *observed) tellCertificate(s *v1alpha1.TLSStatus) {
 	c := &seen.certificate
 	if !workload.WantsClientTLS(seen.ensemble) || c.offered == 0 || c.others > 0 {
@@ -134,7 +134,7 @@ func (seen *observed) tellCertificate(s *v1alpha1.TLSStatus) {
 	switch {
 	case !c.ends.IsZero():
 		s.CertificateExpires, s.CertificateRenewBy = &metav1.Time{Time: c.ends}, &metav1.Time{Time: c.renewBy}
-	case len(c.problems) == 0 && !seen.facts.Stop: // no member says anything now
+	case len(c.problems) == 0 && !seen.facts.Stop: // no member is reporting at the moment
 		was := &seen.ensemble.Status.TLS
 		s.CertificateExpires, s.CertificateRenewBy = was.CertificateExpires, was.CertificateRenewBy
 	}

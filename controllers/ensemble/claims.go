@@ -22,22 +22,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// claim is one volume claim of a member.
+// claim is a PVC of a member.
 type claim struct {
 	*corev1.PersistentVolumeClaim
 	group   plan.Group
 	ordinal int32
 	volume  string // workload.DataVolume or workload.LogVolume
-	// unbindable says that somebody said why the claim cannot be bound.
+	// unbindable is true if there is a known reason why the PVC cannot be bound.
 	unbindable bool
 }
 
-// claims are the volume claims of all members that an ensemble ever had.
+// claims is the list of PVCs of all current and former members of an ensemble.
 type claims []claim
 
-// departed reports whether the member of an ordinal left permanently: it has claims,
-// and all of them carry the label of departed members. A Pod whose claims are not
-// known yet has some.
+// departed reports whether the member with an ordinal was permanently removed, meaning that all of its PVCs
+// carry the departed label. A Pod whose PVCs are not known yet is assumed to have unlabeled ones.
 func (all claims) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	known := false
 	for _, c := range all {
@@ -50,19 +49,18 @@ func (all claims) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	return known || pod == nil
 }
 
-// departed reports whether the member of an ordinal left permanently, see [claims.departed].
-// One that runs on claims of somebody else alone has none that could say so.
+// departed reports whether the member with an ordinal was permanently removed; see [claims.departed]. A
+// member that uses only foreign PVCs has none of its own that could carry the label.
 func (seen *observed) departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	return seen.claims.departed(g, ordinal, pod) || !seen.claims.has(g, ordinal) && seen.borrowed.has(g, ordinal)
 }
 
-// has reports whether a claim of a member is among them.
+// has reports whether the list contains a PVC of the given member.
 func (all claims) has(g plan.Group, ordinal int32) bool {
 	return slices.ContainsFunc(all, func(c claim) bool { return c.group == g && c.ordinal == ordinal })
 }
 
-// span is the highest ordinal of a voter whose data volume is not that of a
-// member that left, plus one.
+// span returns one more than the highest ordinal of a voter whose data PVC is not labeled as departed.
 func (all claims) span() int32 {
 	span := int32(0)
 	for _, c := range all {
@@ -73,10 +71,10 @@ func (all claims) span() int32 {
 	return span
 }
 
+// left reports whether the PVC is labeled as belonging to a departed member.
 func (c *claim) left() bool { return c.Labels[v1alpha1.LabelDeparted] != "" }
 
-// findClaims finds the volume claims of the ensemble, and those that have the name
-// of one of its claims and belong to something else.
+// findClaims finds the ensemble's PVCs and any foreign PVCs with conflicting names.
 func (r *Reconciler) findClaims(ctx context.Context, seen *observed) error {
 	list, err := r.listClaims(ctx, seen)
 	if err != nil {
@@ -99,16 +97,15 @@ func (r *Reconciler) findClaims(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// mayForm reports whether there is nothing yet of what the ensemble has once it was formed.
-// A record that was deleted since is written again, whatever stands beside it.
+// mayForm reports whether none of the objects of a bootstrapped ensemble exist yet. If any does, a deleted
+// record is recreated regardless of conflicting objects.
 func (seen *observed) mayForm() bool {
 	return seen.formation == nil && seen.record == nil && seen.statefulSet == nil
 }
 
-// listClaims lists the volume claims of the namespace. The list is live where it decides
-// whether an ensemble may be formed, or how many Pods a StatefulSet has, or whether all of
-// them are ended; and where the cache lacks a claim that a Pod mounts. Without the
-// operator's label a claim is in no cache, and may be going.
+// listClaims lists the PVCs in the namespace. It bypasses the cache when the result decides whether to
+// bootstrap, scale or stop the ensemble, and when the cache lacks a PVC that a Pod mounts. A PVC without the
+// operator's label is never cached, and it may be terminating.
 func (r *Reconciler) listClaims(ctx context.Context, seen *observed) ([]corev1.PersistentVolumeClaim, error) {
 	f := &seen.facts
 	voters, observers := &f.Groups[plan.Voters], &f.Groups[plan.Observers]
@@ -128,8 +125,8 @@ func (r *Reconciler) listClaims(ctx context.Context, seen *observed) ([]corev1.P
 	return list.Items, err
 }
 
-// grows reports whether the StatefulSet of the voters is to have more Pods than it has, by
-// what is on record or by some claims. On the way there may be one that no cache holds.
+// grows reports whether the voter StatefulSet needs more Pods according to the members record or the given
+// PVCs. Scaling up may then reach a PVC that is not cached.
 func (seen *observed) grows(by []corev1.PersistentVolumeClaim) bool {
 	live, record := seen.facts.Groups[plan.Voters].Live, seen.facts.Record
 	return record != nil && record.Voters.Span() > live || slices.ContainsFunc(by, func(pvc corev1.PersistentVolumeClaim) bool {
@@ -138,7 +135,7 @@ func (seen *observed) grows(by []corev1.PersistentVolumeClaim) bool {
 	})
 }
 
-// lacksClaims reports whether a claim is not among some that a Pod of the ensemble mounts.
+// lacksClaims reports whether a PVC that one of the ensemble's Pods mounts is missing from the list.
 func (seen *observed) lacksClaims(among []corev1.PersistentVolumeClaim) bool {
 	known := map[string]bool{}
 	for i := range among {
@@ -153,8 +150,7 @@ func (seen *observed) lacksClaims(among []corev1.PersistentVolumeClaim) bool {
 	})
 }
 
-// claimNamed tells by its name which volume of which member a claim would be,
-// whoever it belongs to.
+// claimNamed derives the member and volume from a PVC's name, regardless of who owns the PVC.
 func claimNamed(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) (claim, bool) {
 	named, ok := workload.ParseClaimName(e.Name, pvc.Name)
 	c := claim{PersistentVolumeClaim: pvc, group: plan.Voters, ordinal: named.Ordinal, volume: named.Volume}
@@ -164,27 +160,26 @@ func claimNamed(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim
 	return c, ok
 }
 
-// isMeantFor reports whether a claim carries the labels of the ensemble's claims.
+// isMeantFor reports whether a PVC has the labels of the ensemble's PVCs.
 func (c *claim) isMeantFor(e *v1alpha1.ZooKeeperEnsemble) bool {
 	return c.Labels[v1alpha1.LabelEnsemble] == e.Name && c.Labels[v1alpha1.LabelComponent] == workload.ComponentOf(c.group == plan.Observers)
 }
 
-// isOurs reports whether a claim is the ensemble's: by its labels, for its name
-// may be that of another one's claim, and by belonging to nobody else.
+// isOurs reports whether a PVC has the ensemble's labels and no other owner. The name is not sufficient,
+// because it can match the PVC of another ensemble.
 func (c *claim) isOurs(e *v1alpha1.ZooKeeperEnsemble) bool {
 	return c.isMeantFor(e) && !slices.ContainsFunc(c.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID != e.UID })
 }
 
-// goesWithAnother reports whether a claim is being deleted, or is about to be
-// because it was owned by an ensemble that is gone.
+// goesWithAnother reports whether a PVC is being deleted, or will be garbage collected because the ensemble
+// that owned it is gone.
 func goesWithAnother(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.DeletionTimestamp != nil || slices.ContainsFunc(pvc.OwnerReferences, func(o metav1.OwnerReference) bool {
 		return o.Kind == v1alpha1.Kind && o.UID != e.UID
 	})
 }
 
-// observeVolumes compares the claims with the sizes that are specified, and
-// finds those of members that left.
+// observeVolumes compares the PVCs with their specified sizes and finds the PVCs of departed members.
 func (r *Reconciler) observeVolumes(ctx context.Context, seen *observed) error {
 	classes := map[string]plan.Volumes{}
 	for i := range seen.claims {
@@ -212,8 +207,8 @@ func (r *Reconciler) observeVolumes(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// noteLeftover notes a claim that the spec does not retain and that nobody uses. All
-// claims of a member say that it left, or none of them is taken for left over.
+// noteLeftover marks an unused PVC for deletion if the spec does not retain it. All of the member's PVCs must
+// be labeled as departed; otherwise none is marked.
 func (seen *observed) noteLeftover(c *claim) {
 	m := seen.member(c.group, c.ordinal)
 	if seen.ensemble.Spec.Storage.Retention != v1alpha1.RetentionDelete || !seen.claims.departed(c.group, c.ordinal, nil) ||
@@ -224,8 +219,8 @@ func (seen *observed) noteLeftover(c *claim) {
 	*leftover = leftover.With(c.ordinal)
 }
 
-// worse is the state of two volumes together: growing ones are waited for before
-// another is expanded.
+// worse combines the states of two volumes. An expansion in progress takes precedence, so that it finishes
+// before the next one starts.
 func worse(a, b plan.Volumes) plan.Volumes {
 	for _, state := range []plan.Volumes{plan.VolumesGrowing, plan.VolumesTooSmall, plan.VolumesFixed} {
 		if a == state || b == state {
@@ -235,7 +230,7 @@ func worse(a, b plan.Volumes) plan.Volumes {
 	return plan.VolumesFit
 }
 
-// sizeOf compares a claim with the size that is specified. An unbound claim has no size yet.
+// sizeOf compares a PVC with its specified size. An unbound PVC has no size yet.
 func sizeOf(e *v1alpha1.ZooKeeperEnsemble, c *claim) plan.Volumes {
 	if c.Status.Phase != corev1.ClaimBound || c.DeletionTimestamp != nil {
 		return plan.VolumesFit
@@ -251,9 +246,9 @@ func sizeOf(e *v1alpha1.ZooKeeperEnsemble, c *claim) plan.Volumes {
 	}
 }
 
-// expandable asks the class of a claim that is too small, once for all claims of
-// a pass. Where the operator may not read it, the API server says so when the
-// claim is expanded.
+// expandable checks whether the StorageClass of an undersized PVC allows expansion, reading each class once
+// per reconcile. If the operator is not permitted to read the class, it assumes so and leaves the check to
+// the API server.
 func (r *Reconciler) expandable(ctx context.Context, c *claim, classes map[string]plan.Volumes) (plan.Volumes, error) {
 	if c.Spec.StorageClassName == nil || *c.Spec.StorageClassName == "" {
 		return plan.VolumesFixed, nil
@@ -279,11 +274,10 @@ func (r *Reconciler) expandable(ctx context.Context, c *claim, classes map[strin
 	return classes[name], nil
 }
 
-// syncClaims brings the metadata of the claims up to date: a member that came
-// back is no longer one that left, claims that are not to be retained go
-// with their ensemble, they tell its life, and the operator sees them. The label goes before the member can join, so that a
-// deletion which was decided while it was away, and is late to arrive, finds
-// another resource version.
+// syncClaims updates PVC metadata: it removes the departed label when a member returns, syncs the owner
+// reference with the retention policy, and sets the incarnation and the operator's label. The departed label
+// is removed before the member can join, so a delayed deletion that was planned while the member was away
+// fails its resource version precondition.
 func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outcome) {
 	for _, c := range seen.claims {
 		if c.DeletionTimestamp != nil {
@@ -302,16 +296,15 @@ func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outco
 	}
 }
 
-// differsInMetadata compares what the operator keeps on every claim in every pass. A comparison of
-// whole claims would cost far more.
+// differsInMetadata compares only the PVC metadata that the operator maintains on every reconcile. Comparing
+// whole PVCs would be much more expensive.
 func differsInMetadata(a, b *corev1.PersistentVolumeClaim) bool {
 	return !maps.Equal(a.Labels, b.Labels) || !maps.Equal(a.Annotations, b.Annotations) ||
 		!slices.EqualFunc(a.OwnerReferences, b.OwnerReferences, func(a, b metav1.OwnerReference) bool { return a.UID == b.UID })
 }
 
-// retain keeps claims from going with the ensemble that are to stay, where nothing else is
-// written: it makes nothing less safe. A specification that cannot be carried out may be
-// followed by the end of the ensemble.
+// retain removes the ensemble's owner reference from PVCs that must be retained, even when nothing else is
+// written. This is always safe, and the user may delete the ensemble after a spec that cannot be applied.
 func (r *Reconciler) retain(ctx context.Context, seen *observed, done *outcome) {
 	if seen.facts.Paused || seen.ensemble.Spec.Storage.Retention == v1alpha1.RetentionDelete {
 		return
@@ -323,8 +316,8 @@ func (r *Reconciler) retain(ctx context.Context, seen *observed, done *outcome) 
 	}
 }
 
-// warnOwned tells of claims that go with the ensemble although they are to stay, while the
-// operator writes nothing.
+// warnOwned warns about PVCs that should be retained but would still be deleted with the ensemble, because
+// the operator is paused and writes nothing.
 func (seen *observed) warnOwned() {
 	owned := 0
 	for _, c := range seen.claims {
@@ -338,28 +331,29 @@ func (seen *observed) warnOwned() {
 	}
 }
 
-// isBack reports whether the member of a claim is one, or is about to be one
-// again: it is wanted, and its StatefulSet has been given a Pod for it.
+// isBack reports whether the PVC's member is in the membership or about to rejoin it, meaning that it is
+// desired and its StatefulSet has been scaled to include it.
 func (c *claim) isBack(f *plan.Observation) bool {
 	size := min(f.Groups[c.group].Desired, f.Groups[c.group].Live)
 	return f.Record != nil && (f.Listed(c.group).Has(c.ordinal) || c.ordinal < size)
 }
 
-// isToBeOwned reports whether a claim is to go with the ensemble and does not yet.
+// isToBeOwned reports whether a PVC should be deleted with the ensemble but has no owner reference yet.
 func (c *claim) isToBeOwned(e *v1alpha1.ZooKeeperEnsemble) bool {
 	return e.Spec.Storage.Retention == v1alpha1.RetentionDelete && c.DeletionTimestamp == nil && !owns(e, c.PersistentVolumeClaim)
 }
 
+// owns reports whether the ensemble is an owner of the PVC.
 func owns(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) bool {
 	return slices.ContainsFunc(pvc.OwnerReferences, refersTo(e))
 }
 
-// refersTo reports of an owner reference whether it is that of the ensemble.
+// refersTo returns a predicate that matches owner references to the ensemble.
 func refersTo(e *v1alpha1.ZooKeeperEnsemble) func(metav1.OwnerReference) bool {
 	return func(o metav1.OwnerReference) bool { return o.UID == e.UID }
 }
 
-// syncOwner makes the ensemble an owner of a claim, or not one.
+// syncOwner adds or removes the ensemble's owner reference on a PVC according to the retention policy.
 func syncOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) {
 	switch wanted := e.Spec.Storage.Retention == v1alpha1.RetentionDelete; {
 	case !wanted:
@@ -371,7 +365,7 @@ func syncOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim)
 	}
 }
 
-// changeClaims changes each claim of a member.
+// changeClaims applies a change to each PVC of a member.
 func (r *Reconciler) changeClaims(ctx context.Context, seen *observed, d plan.Decision, change func(claim, *corev1.PersistentVolumeClaim)) error {
 	if !seen.claims.has(d.Group, d.Ordinal) {
 		return fmt.Errorf("the volume claims of %s: %w", podName(seen.ensemble, d.Group, d.Ordinal), errChanged)
@@ -386,7 +380,7 @@ func (r *Reconciler) changeClaims(ctx context.Context, seen *observed, d plan.De
 	})
 }
 
-// eachClaim does something with each claim of a member. A refusal for one claim does not stop the others.
+// eachClaim calls a function for each PVC of a member. An error for one PVC does not stop the others.
 func (seen *observed) eachClaim(d plan.Decision, do func(claim) (changes bool, err error)) error {
 	some, refused := false, []error(nil)
 	for _, c := range seen.claims {
@@ -403,20 +397,20 @@ func (seen *observed) eachClaim(d plan.Decision, do func(claim) (changes bool, e
 	return partly{err}
 }
 
-// partly is why some of the claims of a member were not changed, where others were.
+// partly wraps the error of an operation that changed only some of a member's PVCs.
 type partly struct{ error }
 
-// Unwrap returns what the API server said.
+// Unwrap returns the API server's error.
 func (p partly) Unwrap() error { return p.error }
 
-// markDeparted labels the claims of a member that left.
+// markDeparted labels the PVCs of a removed member as departed.
 func (r *Reconciler) markDeparted(ctx context.Context, seen *observed, d plan.Decision) error {
 	return r.changeClaims(ctx, seen, d, func(_ claim, pvc *corev1.PersistentVolumeClaim) {
 		metav1.SetMetaDataLabel(&pvc.ObjectMeta, v1alpha1.LabelDeparted, "true")
 	})
 }
 
-// expandVolumes asks for the specified size where a claim asks for less.
+// expandVolumes raises the storage request of each PVC of a member to the specified size.
 func (r *Reconciler) expandVolumes(ctx context.Context, seen *observed, d plan.Decision) error {
 	return r.changeClaims(ctx, seen, d, func(c claim, pvc *corev1.PersistentVolumeClaim) {
 		want := workload.ClaimSize(seen.ensemble, c.volume)
@@ -426,8 +420,7 @@ func (r *Reconciler) expandVolumes(ctx context.Context, seen *observed, d plan.D
 	})
 }
 
-// deleteVolumes deletes the claims of a member that left. It is the only place
-// where a volume is deleted.
+// deleteVolumes deletes the PVCs of a departed member. No other function deletes PVCs.
 func (r *Reconciler) deleteVolumes(ctx context.Context, seen *observed, d plan.Decision) error {
 	return seen.eachClaim(d, func(c claim) (changes bool, err error) {
 		if c.DeletionTimestamp != nil {

@@ -14,17 +14,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// configs remembers the ConfigMaps with which members run or can be given. The newest is
-// made anew from the specification where somebody deletes it. Of an older one nothing else
-// knows what it held, and a member that runs with it could not be started again. Forgetting
-// them, as a restarted operator does, costs that such a one stays lost.
+// configs is an in-memory cache of the ConfigMaps that members use or may be started with. A deleted
+// ConfigMap can be recreated from the spec only if it is the newest. An older one is stored nowhere else, and
+// a member that uses it could not restart. After an operator restart, a deleted older ConfigMap stays lost.
 type configs struct {
 	memory[map[string]map[string]string]
-} // by name, what it holds
+} // data by ConfigMap name
 
-// composed remembers the zoo.cfg of each ensemble, so that a spec is linted once and not in every pass.
+// composed caches each ensemble's zoo.cfg, so that a spec is linted once rather than on every reconcile.
 type composed struct{ memory[*workload.Config] }
 
+// configOf returns the ensemble's configuration, rebuilding it if the spec has changed.
 func (c *composed) configOf(e *v1alpha1.ZooKeeperEnsemble) *workload.Config {
 	config, known := c.recall(e.UID)
 	if !known || !config.IsFor(e) {
@@ -36,8 +36,8 @@ func (c *composed) configOf(e *v1alpha1.ZooKeeperEnsemble) *workload.Config {
 	return config
 }
 
-// observeConfigs reads the ConfigMaps that members run with or can be given, as far as they
-// exist, and notes those that were lost.
+// observeConfigs reads the ConfigMaps that members use or may be started with, and records those that were
+// deleted.
 func (r *Reconciler) observeConfigs(ctx context.Context, seen *observed) error {
 	before, _ := r.configs.recall(seen.ensemble.UID)
 	now := map[string]map[string]string{}
@@ -63,7 +63,7 @@ func (r *Reconciler) observeConfigs(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// usedConfigs are the names of the ConfigMaps that a member runs with, or can be given.
+// usedConfigs returns the names of the ConfigMaps that members use or may be started with.
 func (seen *observed) usedConfigs() map[string]bool {
 	used := map[string]bool{}
 	for _, set := range []*appsv1.StatefulSet{seen.statefulSet, seen.observers} {

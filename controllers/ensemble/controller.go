@@ -42,25 +42,26 @@ import (
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 
-// passDeadline bounds one pass, members that do not answer included.
+// passDeadline is the timeout for one reconcile, including the wait for unresponsive members.
 const passDeadline = 30 * time.Second
 
-// workers is how many passes run at once. A pass waits for members far longer than it computes, and
-// one lost node can make dozens of ensembles wait together.
+// workers is the number of concurrent reconciles. A reconcile spends most of its time waiting for members,
+// and one lost node can make dozens of ensembles wait at the same time.
 const workers = 32
 
-// Reconciler keeps ensembles. Its fields are set once, before it is started.
+// Reconciler reconciles ZooKeeperEnsemble objects. Its fields must be set before it starts and not changed
+// later.
 type Reconciler struct {
-	// Client reads and writes the objects.
+	// Client reads and writes Kubernetes objects.
 	kube.Client
-	// Members asks the ZooKeeper servers.
+	// Members queries the ZooKeeper servers.
 	Members *zkclient.Client
-	// Recorder writes the events.
+	// Recorder records events.
 	Recorder events.EventRecorder
-	// Settings are the operator's own.
+	// Settings is the operator's configuration.
 	Settings Settings
-	// Questions is for how long one pass may ask the servers before it begins no
-	// further question. Default 6 s.
+	// Questions is the time after which a reconcile starts no further queries to the servers. Defaults to 6
+	// seconds.
 	Questions time.Duration
 	// EndpointDelay is how long the client Service must have had an endpoint before
 	// an ensemble becomes Ready, see [DefaultEndpointDelay].
@@ -86,18 +87,18 @@ type Reconciler struct {
 	tallies         tallies
 }
 
-// Settings are what the operator's flags and environment say.
+// Settings holds the configuration from the operator's flags and environment.
 type Settings struct {
-	AgentImage    string // image that carries the agent, normally the operator's own
+	AgentImage    string // image that contains the agent, normally the operator's own
 	ClusterDomain string // DNS domain of the cluster, such as cluster.local
 	Namespace     string // namespace in which the operator runs
-	Release       string // what the installation is called there
-	TakeOver      bool   // take over every ensemble that another operator keeps
+	Release       string // name of the installation in that namespace
+	TakeOver      bool   // take over every ensemble that another operator owns
 
-	Kubernetes kube.Version // of the API server when the operator started
+	Kubernetes kube.Version // API server version at operator startup
 }
 
-// Reconcile makes one pass over an ensemble.
+// Reconcile reconciles one ensemble.
 func (r *Reconciler) Reconcile(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (ctrl.Result, error) {
 	seen, decision, wait, err := r.begin(ctx, e)
 	if seen == nil {
@@ -106,16 +107,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, e *v1alpha1.ZooKeeperEnsembl
 	return r.carryOut(ctx, seen, decision)
 }
 
-// begin observes an ensemble and decides. Where there is nothing to carry out, it
-// returns no observation and when to look again.
+// begin observes an ensemble and plans the next step. If there is nothing to execute, it returns a nil
+// snapshot and the requeue delay.
 func (r *Reconciler) begin(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble,
 ) (seen *observed, d plan.Decision, wait time.Duration, err error) {
 	if r.reported.stale(e) {
-		return nil, d, afterStep, nil // the cache has yet to see what was reported last
+		return nil, d, afterStep, nil // the cache does not have the last status update yet
 	}
 	if e.DeletionTimestamp != nil {
-		wait, err = r.reportDeleted(ctx, e) // its objects go with it
+		wait, err = r.reportDeleted(ctx, e) // its objects are garbage collected
 		return nil, d, wait, err
 	}
 	wait, unclaimed, err := r.keep(ctx, e)
@@ -133,18 +134,17 @@ func (r *Reconciler) begin(
 		outdated, err = r.superuserOutdated(ctx, seen)
 	}
 	if err != nil {
-		r.comparisons.forget(e.UID) // nobody knows for how long it cannot look
+		r.comparisons.forget(e.UID) // objects may drift for as long as observation fails
 		return nil, d, 0, errors.Join(err, r.reportBlind(ctx, e, err))
 	}
 	if outdated {
-		return r.begin(ctx, e) // and recalls nothing this time
+		return r.begin(ctx, e) // this time without the cached comparison
 	}
 	seen.claimRefused = unclaimed
 	return seen, d, 0, nil
 }
 
-// carryOut acts on a decision and reports what came of it, both on what was observed
-// before, which stays as it is.
+// carryOut executes a decision and reports the result. Both use the same snapshot, which is not modified.
 func (r *Reconciler) carryOut(ctx context.Context, seen *observed, decision plan.Decision) (ctrl.Result, error) {
 	seen, decision, done := r.actPast(ctx, seen, decision)
 	if done.step(decision) {
@@ -153,7 +153,7 @@ func (r *Reconciler) carryOut(ctx context.Context, seen *observed, decision plan
 	done.noteOptional(seen.claimRefused)
 	r.noteComparison(seen, decision, done)
 	if decision.Action == plan.Done && done.changed() {
-		decision = plan.Decision{Reason: plan.RevisionUnknown} // what was as specified is so no longer
+		decision = plan.Decision{Reason: plan.RevisionUnknown} // a write made the snapshot stale
 	}
 	if err := r.report(ctx, seen, decision, done); err != nil {
 		return ctrl.Result{}, err
@@ -171,8 +171,8 @@ func (r *Reconciler) carryOut(ctx context.Context, seen *observed, decision plan
 	return ctrl.Result{RequeueAfter: rest}, nil
 }
 
-// lookAgain says of an error that it needs no back-off: somebody else was
-// faster, the arbiter of disruptions refused, or the outcome is unknown.
+// lookAgain reports whether an error should be retried without backoff: a concurrent write won, the
+// PodDisruptionBudget rejected an eviction, or the outcome is unknown.
 func lookAgain(err error) bool {
 	for _, again := range []error{
 		errChanged, errNoSuperuser, errKeyLost, zkclient.ErrUnknownOutcome, zkclient.ErrNoSession, zkclient.ErrBadVersion,
@@ -186,9 +186,9 @@ func lookAgain(err error) bool {
 		apierrors.IsTooManyRequests(err)
 }
 
-// SetupWithManager registers the reconciler and everything that wakes it. A pass that
-// fails is tried again no later than a settled ensemble is looked at: the members are
-// asked in the same pass, whatever is refused in it.
+// SetupWithManager registers the reconciler and its watches. The retry delay of a failed reconcile is capped
+// at the steady-state interval, because the same reconcile also checks the members' health, even if writes
+// are rejected.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	wake := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 	return ctrl.NewControllerManagedBy(mgr).
@@ -210,7 +210,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 }
 
-// ensembleOf finds the ensemble of an object that a StatefulSet owns, by label.
+// ensembleOf maps a Pod or PVC to its ensemble by label.
 func ensembleOf(_ context.Context, o client.Object) []reconcile.Request {
 	name, ok := o.GetLabels()[v1alpha1.LabelEnsemble]
 	if !ok {

@@ -14,17 +14,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// credentials are what servers check logins by SASL with.
+// credentials describes the files that servers use to verify SASL logins.
 type credentials struct {
-	hash    string // tells one content from the next
-	invalid error  // why no member is to be restarted with them
+	hash    string // hash of the content
+	invalid error  // why members must not be restarted with these credentials
 }
 
-// observeCredentials reads what spec.authentication.sasl names. Servers read it only when they start,
-// so another content has to be another template.
+// observeCredentials reads the objects that spec.authentication.sasl references. Servers read them only at
+// startup, so a change of content must change the Pod template.
 func (r *Reconciler) observeCredentials(ctx context.Context, seen *observed) error {
 	sasl := seen.ensemble.Spec.Authentication.SASL
-	if sasl == nil || seen.config.Check() != nil { // a name may be none
+	if sasl == nil || seen.config.Check() != nil { // a referenced name may be invalid
 		return nil //nolint:nilerr // The check is reported where the objects are built.
 	}
 	read := r.readUsers
@@ -39,8 +39,10 @@ func (r *Reconciler) observeCredentials(ctx context.Context, seen *observed) err
 	return nil
 }
 
+// saslPath is the field path of the SASL settings.
 var saslPath = field.NewPath("spec", "authentication", "sasl")
 
+// readUsers reads and validates the Secret that holds the SASL users.
 func (r *Reconciler) readUsers(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
 	secret, name, path := &corev1.Secret{}, sasl.UsersSecretName, saslPath.Child("usersSecretName")
 	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); len(secret.Data) == 0 {
@@ -54,6 +56,7 @@ func (r *Reconciler) readUsers(ctx context.Context, namespace string, sasl *v1al
 	return secret.Data, wrong, err
 }
 
+// readKerberos reads and validates the keytab Secret and the krb5.conf ConfigMap.
 func (r *Reconciler) readKerberos(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
 	k, secret, config := sasl.Kerberos, &corev1.Secret{}, &corev1.ConfigMap{}
 	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.KeytabSecretName}, secret); err == nil {

@@ -38,11 +38,12 @@ func (seen *observed) defaults(in workload.Input) workload.DefaultSet {
 	}
 }
 
+// defaultsOf returns the defaults recorded in an object's annotations.
 func defaultsOf(o metav1.Object) workload.DefaultSet {
 	return workload.ParseDefaults(o.GetAnnotations()[workload.DefaultsAnnotation])
 }
 
-// rolloutRestart tells from the voters' Pods how far a kubectl rollout restart has come.
+// rolloutRestart derives the progress of a kubectl rollout restart from the voters' Pods.
 func (seen *observed) rolloutRestart() workload.RolloutRestart {
 	requested := seen.statefulSet.Spec.Template.Annotations[restartedAtAnnotation]
 	running := func(m *observedMember) bool { return m.Group == plan.Voters && m.pod != nil }

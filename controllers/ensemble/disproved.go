@@ -7,31 +7,31 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// disprovedClaims remembers who claimed, itself or by its agent, that another configuration is
-// committed than the quorum says. Such a claim makes the operator ask the quorum,
-// which is a write; one that was disproved must not do so at each pass. A member
-// that tells the truth is never here: it tells of what was committed before it was
-// asked. Forgetting it, as a restarted operator does, costs one more session.
+// disprovedClaims tracks Pods whose server or agent reported a committed configuration that the quorum then
+// contradicted. Verifying such a report requires a write, so a false report must not trigger one on every
+// reconcile. A truthful member is never listed, because it reports what was committed before it was queried.
+// Losing this state on an operator restart costs one extra session.
 //
-// Each liar is remembered by itself, for as long as its claims are not heard: two of
-// them that take turns to lead must not make each other forgotten.
-type disprovedClaims struct{ told sync.Map } // liar → until when it is not heard
+// Each Pod has its own entry for as long as it is ignored, so that two such Pods that alternate as leader do
+// not evict each other's entries.
+type disprovedClaims struct{ told sync.Map } // Pod → time until which it is ignored
 
+// claimant identifies a Pod that reported a committed configuration.
 type claimant struct{ ensemble, pod types.UID }
 
+// Durations for which configuration reports are ignored.
 const (
-	// ignoredFor is for how long the claims of a Pod are not heard after one of them
-	// was disproved.
+	// ignoredFor is how long a Pod's reports are ignored after one of them proved false.
 	ignoredFor = time.Minute
-	// followersIgnoredFor is for how long those of the followers are not, after no session
-	// with any of them came about.
+	// followersIgnoredFor is how long the followers' reports are ignored after none of them accepted a
+	// session.
 	followersIgnoredFor = ignoredFor / 2
 )
 
-// followers stands for all Pods of an ensemble that no member leads.
+// followers is a placeholder UID for all Pods of an ensemble in which no member is the leader.
 const followers types.UID = "followers"
 
-// note lets the claims of a Pod not be heard for a while.
+// note ignores a Pod's reports for the given duration and removes expired entries.
 func (l *disprovedClaims) note(ensemble, pod types.UID, while time.Duration) {
 	now := time.Now()
 	l.told.Range(func(who, until any) bool {
@@ -43,7 +43,7 @@ func (l *disprovedClaims) note(ensemble, pod types.UID, while time.Duration) {
 	l.told.Store(claimant{ensemble, pod}, now.Add(while))
 }
 
-// ignores reports whether the claims of a Pod are not to be heard now.
+// ignores reports whether a Pod's reports are currently ignored.
 func (l *disprovedClaims) ignores(ensemble, pod types.UID) bool {
 	known, _ := l.told.Load(claimant{ensemble, pod})
 	until, ok := known.(time.Time)

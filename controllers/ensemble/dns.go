@@ -22,16 +22,16 @@ import (
 // is for the EndpointSlice to be published.
 const dnsCacheLifetime = 40 * time.Second
 
-// dnsProblemsShown bounds the problems in one status message.
+// dnsProblemsShown is the maximum number of problems in one status message.
 const dnsProblemsShown = 2
 
-// dnsCheck is what the agents reported in one reconcile.
+// dnsCheck holds the DNS results that the agents reported in one reconcile.
 type dnsCheck struct {
-	voters   plan.Set // that were checked
+	voters   plan.Set // the voters that were checked
 	problems []string
 }
 
-// observeDNS asks the voters that the next step depends on how they resolve one another.
+// observeDNS checks how the voters that the next step depends on resolve one another.
 func (r *Reconciler) observeDNS(ctx context.Context, seen *observed) {
 	voters := seen.facts.MustResolve()
 	if voters == seen.dns.voters || seen.ensemble.Annotations[v1alpha1.AnnotationSkipDNSCheck] == "true" {
@@ -63,7 +63,7 @@ func (r *Reconciler) observeDNS(ctx context.Context, seen *observed) {
 	}
 }
 
-// dnsProblem says why a member may not resolve a peer to its Pod IP, or returns "".
+// dnsProblem explains why a member might not resolve a peer to its Pod IP, or returns "".
 func dnsProblem(m, peer *observedMember, report *agentapi.DNSReport, err error) string {
 	switch {
 	case errors.Is(err, zkclient.ErrNoDNSReport):
@@ -87,7 +87,7 @@ func dnsProblem(m, peer *observedMember, report *agentapi.DNSReport, err error) 
 	return problem
 }
 
-// waitingForDNS is the message of the reason of that name.
+// waitingForDNS returns the status message for the WaitingForDNS reason.
 func waitingForDNS(seen *observed, _ plan.Decision) string {
 	problems := seen.dns.problems
 	return "Waiting for the voters to resolve one another to their current Pod IPs: " +

@@ -10,22 +10,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// dryRuns remembers, for each StatefulSet, what the API server said of its
-// newest template, so that each template is asked about once. Forgetting it, as a
-// restarted operator does, costs one more question.
+// dryRuns caches the dry-run result for each StatefulSet's newest Pod template, so that each template is
+// validated once. Losing this state on an operator restart costs one extra request.
 type dryRuns struct{ memory[[2]dryRunResult] } // by group
 
+// dryRunResult is the result of validating one Pod template.
 type dryRunResult struct {
 	template string
 	invalid  error
 	skipped  error // why an older API server did not validate the Pod template
 }
 
-// checkTemplates asks the API server whether it would take the StatefulSets, where their
-// template is another one than they have. Only the API server knows all of what
-// makes a Pod template valid, and a specification that it finds invalid must
-// change nothing, not even the objects that would be written before. A refusal for
-// another reason than the template is told by the write itself.
+// checkTemplates dry-runs each StatefulSet whose Pod template has changed. Only the API server can fully
+// validate a Pod template, and an invalid spec must not change anything, including the objects that are
+// written before the StatefulSets. Rejections that are unrelated to the template are reported by the real
+// write.
 func (r *Reconciler) checkTemplates(ctx context.Context, seen *observed) (invalid error) {
 	if seen.facts.Paused {
 		return nil
@@ -64,7 +63,7 @@ func (r *Reconciler) validate(ctx context.Context, set setOf, template string) (
 	return result, err == nil || result.invalid != nil
 }
 
-// dryRun has the API server do everything but store a StatefulSet.
+// dryRun sends a StatefulSet to the API server as a dry run.
 func (r *Reconciler) dryRun(ctx context.Context, set setOf) error {
 	sent, err := kube.DraftOf(set.wanted)
 	if err != nil {
@@ -76,8 +75,8 @@ func (r *Reconciler) dryRun(ctx context.Context, set setOf) error {
 	return r.DryRun(ctx, sent, set.live)
 }
 
-// whyInvalid names what the API server finds invalid in a StatefulSet, nil where it finds
-// nothing.
+// whyInvalid returns an error that lists the StatefulSet fields that the API server rejected, or nil if there
+// are none.
 func whyInvalid(err error) error {
 	found := append(kube.InvalidFields(err), kube.UnknownFields(err)...)
 	if len(found) == 0 {

@@ -21,22 +21,22 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// encryption is how the members speak with one another, and are to.
+// encryption is the current and desired state of TLS between members (quorum TLS).
 type encryption struct {
 	plan.Encryption
-	// used says that a member speaks TLS, may come to, or is to.
+	// used is true if any member uses quorum TLS, may start to use it, or should use it.
 	used bool
-	// staged is the Secret of the members' keys, nil where there is none.
+	// staged is the Secret that holds the members' keys, or nil if it does not exist.
 	staged  *corev1.Secret
-	ring    keyring.Ring     // what it holds
-	holders []keyring.Member // whose server may run and speak TLS
-	slow    string           // members that were not seen to use what is staged
-	untried string           // members whose port for clients has to complete a handshake before the next step
-	wish    keyring.Wish     // which key they are to show
-	unfit   error            // why they cannot show that of the user
+	ring    keyring.Ring     // contents of the Secret
+	holders []keyring.Member // members whose server may be running with TLS
+	slow    string           // members not yet observed to use the staged keys
+	untried string           // members that must complete a client TLS handshake before the next step
+	wish    keyring.Wish     // the key that members should present
+	unfit   error            // why the user-provided key cannot be used
 }
 
-// String says how far the members are.
+// String describes the progress of the TLS change.
 func (e *encryption) String() string {
 	if e.untried != "" {
 		return "No way in is closed to clients before a TLS handshake with each member has worked; waiting for " + e.untried
@@ -51,7 +51,7 @@ func (e *encryption) String() string {
 	return line
 }
 
-// progress says how the members speak, and how they are to.
+// progress describes the current and the desired quorum TLS mode.
 func (e *encryption) progress() string {
 	ways := map[zkconfig.QuorumTLS]string{
 		zkconfig.QuorumPlain: "plain text", zkconfig.QuorumAccept: "plain text, and accept TLS",
@@ -61,7 +61,7 @@ func (e *encryption) progress() string {
 		ways[e.Least()], ways[e.Wanted])
 }
 
-// add counts a Pod.
+// add counts a Pod and returns its quorum TLS mode.
 func (e *encryption) add(pod *corev1.Pod, serves bool) zkconfig.QuorumTLS {
 	way := workload.QuorumTLSOf(&pod.Spec)
 	e.Pods[way]++
@@ -72,13 +72,12 @@ func (e *encryption) add(pod *corev1.Pod, serves bool) zkconfig.QuorumTLS {
 	return way
 }
 
-// inUse reports whether a member speaks TLS to others, or may be made to.
+// inUse reports whether any Pod or Pod template makes outgoing quorum connections with TLS.
 func (e *encryption) inUse() bool {
 	return e.Pods[zkconfig.QuorumSpeak]+e.Pods[zkconfig.QuorumOnly] > 0 || e.Templates[zkconfig.QuorumSpeak] || e.Templates[zkconfig.QuorumOnly]
 }
 
-// observeEncryption reads off the Pods and the StatefulSets how the members speak with one
-// another, and which keys are staged for them.
+// observeEncryption derives the quorum TLS mode from the Pods and StatefulSets, and reads the staged keys.
 func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) error {
 	seen.observeCertificate()
 	e := &seen.encryption
@@ -109,12 +108,12 @@ func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) erro
 	return err
 }
 
-// observeGivenKey reads the Secret of spec.tls.quorum.secretName. One that is unfit keeps no member
-// from serving: they go on with their key, or begin with one of the operator.
+// observeGivenKey reads the Secret named by spec.tls.quorum.secretName. An invalid Secret does not stop
+// members from serving: they keep their current key or start with one that the operator generates.
 func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error {
 	e, name := &seen.encryption, workload.QuorumSecretName(seen.ensemble)
 	if name == "" {
-		e.wish.Given = e.Wanted == zkconfig.QuorumPlain // on the way to plain text the members keep their key
+		e.wish.Given = e.Wanted == zkconfig.QuorumPlain // members keep their key while migrating to plaintext
 		return nil
 	}
 	e.wish.Given = true
@@ -129,8 +128,8 @@ func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error 
 	return nil
 }
 
-// countOrphans counts the Pods of members that run although somebody deleted their StatefulSet,
-// which is made anew for them. A Pod that is only labelled like one says nothing.
+// countOrphans counts member Pods that are still running after their StatefulSet was deleted, and that the
+// recreated StatefulSet will adopt. Pods that merely have matching labels are ignored.
 func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
 	var missing []string
 	if seen.statefulSet == nil {
@@ -140,7 +139,7 @@ func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
 		missing = append(missing, workload.ObserversName(seen.ensemble.Name))
 	}
 	if missing == nil || seen.mayForm() && !seen.facts.EarlierEnsemble {
-		return nil // or nothing was ever started
+		return nil // no StatefulSet is missing, or no Pod was ever started
 	}
 	pods, err := r.livePods(ctx, seen.ensemble)
 	for i := range pods {
@@ -150,20 +149,20 @@ func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
 		}
 		seen.access.Present = append(seen.access.Present, workload.AccessOf(&pod.Spec))
 		if seen.encryption.add(pod, false) != zkconfig.QuorumPlain {
-			seen.encryption.holders = append(seen.encryption.holders, keyring.Member{}) // nothing is known of it
+			seen.encryption.holders = append(seen.encryption.holders, keyring.Member{}) // its keys are unknown
 		}
 	}
 	return err
 }
 
-// wasMadeBy reports whether a StatefulSet of a name made a Pod, as far as the Pod tells.
+// wasMadeBy reports whether a Pod appears to have been created by the named StatefulSet.
 func wasMadeBy(set string, pod *corev1.Pod) bool {
 	_, named := workload.Ordinal(pod.Name, set)
 	owner := metav1.GetControllerOf(pod)
 	return named && workload.ConfigMapOfPod(pod) != "" && (owner == nil || owner.Kind == "StatefulSet" && owner.Name == set)
 }
 
-// observeKeys reads the keys that are staged, and who uses them.
+// observeKeys reads the staged keys and determines which members use them.
 func (r *Reconciler) observeKeys(ctx context.Context, seen *observed) (err error) {
 	e := &seen.encryption
 	if err := r.observeGivenKey(ctx, seen); err != nil {
@@ -185,14 +184,14 @@ func (r *Reconciler) observeKeys(ctx context.Context, seen *observed) (err error
 		holder, holds := m.holdsKeys()
 		return holds && (e.ring.Delays(holder) || proves && !e.ring.IsUsedBy(holder))
 	})
-	// Nobody speaks TLS before it was seen to work with everybody.
+	// No member starts to connect with TLS until TLS has been verified with every member.
 	e.Settled = e.Settled && (!proves || e.slow == "")
 	seen.warnSlowKeys()
 	return nil
 }
 
-// holdsKeys reports whether the server of a member may run and speak TLS, and what is known
-// of its keys. One that is yet to be started takes what is staged then.
+// holdsKeys returns what is known about a member's keys, and whether its server may be running with TLS. A
+// server that has not started yet will load whatever is staged when it starts.
 func (m *observedMember) holdsKeys() (keyring.Member, bool) {
 	agent := m.report.Agent
 	switch {
@@ -205,15 +204,15 @@ func (m *observedMember) holdsKeys() (keyring.Member, bool) {
 	}
 }
 
-// keysWithin is how long members may take to use what is staged: the kubelet brings a mount up
-// to date within two minutes.
+// keysWithin is how long members may take to use the staged keys before a warning is raised. The kubelet
+// refreshes a mounted Secret within two minutes.
 const keysWithin = 10 * time.Minute
 
-// lossWithin is the same while no new member can start.
+// lossWithin is the shorter timeout that applies while the key is lost and no new member can start.
 const lossWithin = 3 * time.Minute
 
-// warnSlowKeys names the members that have not used for long what is staged. One that was
-// started a moment ago has yet to say what it uses.
+// warnSlowKeys warns about members that have not picked up the staged keys in time. A member that has just
+// started has not reported its keys yet and causes no warning.
 func (seen *observed) warnSlowKeys() {
 	e := &seen.encryption
 	within, meanwhile := keysWithin, "The last one goes on to work."
@@ -231,12 +230,12 @@ func (seen *observed) warnSlowKeys() {
 		e.slow, meanwhile, workload.ServerContainer))
 }
 
-// errKeyLost says that the members' key was lost and that no new member can start before the
-// next one is accepted.
+// errKeyLost indicates that the quorum key was lost and no new member can start until the next key is
+// accepted.
 var errKeyLost = errors.New("the members do not accept the next key yet")
 
-// stageKeys takes the next step towards the key that the members are to have. It fails as
-// long as no Pod can be started with one.
+// stageKeys performs the next step of key rotation. It returns an error while there is no key that a Pod can
+// start with.
 func (r *Reconciler) stageKeys(ctx context.Context, seen *observed) error {
 	e := &seen.encryption
 	switch {
@@ -250,7 +249,7 @@ func (r *Reconciler) stageKeys(ctx context.Context, seen *observed) error {
 	}
 	holders := e.holders
 	if !e.inUse() || e.Forming {
-		holders = nil // as long as nobody speaks TLS or has served with it, nobody has to be waited for
+		holders = nil // no need to wait for members until one uses TLS or has served with it
 	}
 	next, turned, err := e.ring.Turn(holders, e.wish, time.Now(), keyring.NewKey)
 	switch {
@@ -265,7 +264,7 @@ func (r *Reconciler) stageKeys(ctx context.Context, seen *observed) error {
 		err = r.Change(ctx, e.staged, changed)
 	}
 	if err == nil && next.Shown == nil && seen.statefulSet != nil {
-		return errKeyLost // but Pods without a StatefulSet get one
+		return errKeyLost // a missing StatefulSet is still recreated for its Pods
 	}
 	return err
 }

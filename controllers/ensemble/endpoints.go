@@ -18,18 +18,18 @@ import (
 // kube-proxy updates its rules at most once a second.
 const DefaultEndpointDelay = 2 * time.Second
 
-// endpoints says whether clients can connect through the client Service. It follows from the Service
-// and the Pods and StatefulSet, which are cached. EndpointSlices would need another permission and another
-// cache, and would not show whether the nodes have applied them either.
+// endpoints describes whether clients can connect through the client Service. It is derived from the cached
+// Service, Pods and StatefulSet. EndpointSlices would need another permission and another cache, and would
+// not show whether the nodes have applied them either.
 type endpoints struct {
-	problem string        // why they cannot, or not to every member; "" if they can
-	wait    time.Duration // what is left of [Reconciler.EndpointDelay]
+	problem string        // why clients cannot reach every member, or "" if they can
+	wait    time.Duration // remainder of [Reconciler.EndpointDelay]
 }
 
-// firstEndpoints remembers since when the client Service has selected a Ready Pod.
+// firstEndpoints records when the client Service first selected a Ready Pod.
 type firstEndpoints struct{ memory[time.Time] }
 
-// observeEndpoints looks at the client Service and at the readiness of the Pods.
+// observeEndpoints checks the client Service and the readiness of the Pods.
 func (r *Reconciler) observeEndpoints(ctx context.Context, seen *observed) error {
 	e := seen.ensemble
 	selects, err := r.serviceSelectsReadyPod(ctx, seen)
@@ -80,7 +80,7 @@ func (r *Reconciler) serviceSelectsReadyPod(ctx context.Context, seen *observed)
 }
 
 // podUnready reports whether a member has a Pod that is not Ready. The readiness probe runs every five
-// seconds, so a Pod becomes Ready later than its server serves.
+// seconds, so a Pod becomes Ready some time after its server starts serving.
 func podUnready(m *observedMember) bool {
 	if m.pod == nil {
 		return false
@@ -94,8 +94,9 @@ func (seen *observed) awaitsEndpoints(d plan.Decision) bool {
 	return d.Action == plan.Done && seen.endpoints.problem != ""
 }
 
-// holdsRoll reports whether an updated member serves but is no endpoint yet. Restarting the next one
-// then could leave the Service without any. A disruption budget enforces this wait by itself.
+// holdsRoll reports whether an updated member is serving but is not a Service endpoint yet. Restarting the
+// next member at that point could leave the Service without endpoints. A PDB, if present, enforces this wait
+// by itself.
 func (seen *observed) holdsRoll(m *observedMember) bool {
 	return seen.ensemble.Spec.Disruption.Budget == v1alpha1.BudgetNone && m.Pod == plan.Present && m.Revision == plan.Current && m.Health.Serves() && podUnready(m)
 }

@@ -14,9 +14,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// recordEvents writes the events of a pass: one for a step that was taken, one for what was
-// adopted, those of the conditions, one when the warnings changed. Waiting is told by
-// the status.
+// recordEvents emits events for an executed step, adopted objects, condition changes and changed warnings.
+// Waiting is reported only in the status.
 func (r *Reconciler) recordEvents(seen *observed, d plan.Decision, done *outcome, before, after v1alpha1.ZooKeeperEnsembleStatus) {
 	e := seen.ensemble
 	if done.step(d) {
@@ -36,12 +35,12 @@ func (r *Reconciler) recordEvents(seen *observed, d plan.Decision, done *outcome
 	}
 }
 
-// maxElection is longer than a planned change of leader takes. An ensemble that is
-// not available for less is no news: its conditions say so, and nobody is called.
+// maxElection is an upper bound on the duration of a planned leader change. A shorter outage appears in the
+// conditions but emits no warning event.
 const maxElection = 30 * time.Second
 
-// recordConditionEvents writes an event when the ensemble becomes available, one when it
-// has not been for longer than an election, and one when it is stalled.
+// recordConditionEvents emits an event when the ensemble becomes available, when it has been unavailable for
+// longer than an election, and when it stalls.
 func (r *Reconciler) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before, after v1alpha1.ZooKeeperEnsembleStatus) {
 	was, is := kube.ConditionIn(before.Conditions, v1alpha1.ConditionAvailable), kube.ConditionIn(after.Conditions, v1alpha1.ConditionAvailable)
 	switch {
@@ -56,15 +55,14 @@ func (r *Reconciler) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before
 	}
 }
 
-// expectedOutages are reasons for which nobody expects clients to be served.
+// expectedOutages lists the reasons for which the ensemble is not expected to serve clients.
 var expectedOutages = []string{v1alpha1.ReasonForming, v1alpha1.ReasonStopped}
 
-// outages remembers the outages that were told, by when they began. Forgetting it,
-// as a restarted operator does, costs one more event.
+// outages records the start time of the last reported outage. Losing this state on an operator restart costs
+// one duplicate event.
 type outages struct{ memory[int64] } // lastTransitionTime of Available
 
-// lasts reports, once for each outage, that it has lasted for longer than an
-// election takes.
+// lasts returns true once per outage, when the outage has lasted longer than an election.
 func (o *outages) lasts(e *v1alpha1.ZooKeeperEnsemble, is metav1.Condition) bool {
 	began := is.LastTransitionTime.Time
 	if is.Status == "" || time.Since(began) < maxElection {

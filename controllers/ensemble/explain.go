@@ -14,9 +14,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// explain finds out why Pods are not there or have no node, in the words of those
-// who refuse them. It asks only where a Pod is missing, and decides nothing: what
-// cannot be read is left out.
+// explain collects the reasons why Pods are missing, unscheduled or stuck, as reported by Kubernetes. It
+// makes requests only for such Pods and is best effort: anything that cannot be read is omitted.
 func (r *Reconciler) explain(ctx context.Context, seen *observed) error {
 	for i := range seen.members {
 		m := &seen.members[i]
@@ -35,8 +34,7 @@ func (r *Reconciler) explain(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// refusedPod is why the StatefulSet's controller could not create a Pod, by the
-// newest of its events.
+// refusedPod returns the reason why the StatefulSet controller could not create a Pod, from its latest event.
 func (r *Reconciler) refusedPod(ctx context.Context, seen *observed, m *observedMember) string {
 	set := seen.sets()[m.Group].live
 	about := fmt.Sprintf("Pod %s in StatefulSet %s ", podName(seen.ensemble, m.Group, m.Ordinal), set.Name)
@@ -50,7 +48,7 @@ func (r *Reconciler) refusedPod(ctx context.Context, seen *observed, m *observed
 	return ": " + strings.TrimPrefix(words, "failed error: ")
 }
 
-// unboundClaims tells of the claims of a member that cannot be bound.
+// unboundClaims describes the PVCs of a member that cannot be bound.
 func (r *Reconciler) unboundClaims(ctx context.Context, seen *observed, m *observedMember) string {
 	var words strings.Builder
 	for i := range seen.claims {
@@ -66,7 +64,7 @@ func (r *Reconciler) unboundClaims(ctx context.Context, seen *observed, m *obser
 	return words.String()
 }
 
-// whyUnbound is why a claim has no volume, "" where it is only being waited for.
+// whyUnbound returns the reason why a PVC is not bound, or "" if it is just pending.
 func (r *Reconciler) whyUnbound(ctx context.Context, c *claim) string {
 	if name := c.Spec.StorageClassName; name != nil && *name != "" {
 		err := r.Live.Get(ctx, client.ObjectKey{Name: *name}, &storagev1.StorageClass{})
@@ -83,8 +81,7 @@ func (r *Reconciler) whyUnbound(ctx context.Context, c *claim) string {
 	return newest.Message
 }
 
-// neverBound reports whether no claim of the ensemble has ever had a volume, and
-// one of them cannot get any.
+// neverBound reports whether none of the ensemble's PVCs was ever bound and at least one cannot be bound.
 func (seen *observed) neverBound() bool {
 	stuck := false
 	for i := range seen.claims {
@@ -96,8 +93,8 @@ func (seen *observed) neverBound() bool {
 	return stuck
 }
 
-// startAnew are the commands after which an ensemble that never had a volume can
-// be created with other ones.
+// startAnew returns the commands that delete an ensemble whose PVCs were never bound, so that it can be
+// recreated with different storage settings.
 func startAnew(e *v1alpha1.ZooKeeperEnsemble) string {
 	return fmt.Sprintf("kubectl delete zke %[1]s && kubectl delete pvc -l %[2]s=%[1]s", e.Name, v1alpha1.LabelEnsemble)
 }

@@ -10,11 +10,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// applyExtras writes what no member depends on: a Certificate that is in use, additional Services, those of single
-// members, and the labels, annotations and attributes of claims. They come after the step, so they cannot hold it back.
-// So does the Job that restores an archive, while there is no step but to wait for it.
+// applyExtras writes the objects that no member depends on: a Certificate that is already in use, additional
+// and per-member Services, and PVC labels, annotations and attributes. They are written after the step so
+// that they cannot delay it. It also manages the archive restore Job while the only step is to wait for that
+// Job.
 //
-// A refusal is a warning while Ready has something else to say, such as that an approval is needed.
+// A rejected write becomes a warning if the Ready condition has something else to report, such as a pending
+// approval.
 func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	if err := done.err(); !d.Apply || len(done.adopted) > 0 || errors.Is(err, errChanged) || errors.Is(err, kube.ErrNamespaceTerminating) {
 		return
@@ -41,11 +43,11 @@ func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Dec
 	}
 }
 
-// webhookTimeout is the time of all extras where no step follows. It outlasts the 10 s after which
-// the API server goes on without a webhook that it may ignore.
+// webhookTimeout is the total timeout for the optional writes when no step is pending. It exceeds the 10
+// seconds after which the API server skips an unresponsive webhook whose failure policy is Ignore.
 const webhookTimeout = 12 * time.Second
 
-// extrasOf returns one function for each object, which writes it where it differs.
+// extrasOf returns one function per optional object, which writes that object if it differs.
 func (r *Reconciler) extrasOf(seen *observed, done *outcome) (writes []func(context.Context) error) {
 	if !seen.awaitsIssuer() {
 		writes = append(writes, func(ctx context.Context) error { return r.askIssuer(ctx, seen) })

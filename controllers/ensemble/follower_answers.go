@@ -6,30 +6,30 @@ import (
 	"time"
 )
 
-// followerAnswers remember whether those that serve proved that something is committed, while
-// no one member can be asked that leads. The question is a write, so it is not asked
-// again at each pass. Forgetting the answer, as a restarted operator does, costs one
-// more session.
+// followerAnswers caches the result of the write check through followers, which is used when no single leader
+// can be queried. The check is a write, so it is not repeated on every reconcile. Losing this state on an
+// operator restart costs one extra session.
 //
-// Nobody tells of an election then, so an answer is good for a while only.
+// Elections cannot be detected without a reachable leader, so results expire.
 type followerAnswers struct{ memory[followerAnswer] }
 
+// followerAnswer is the cached result of one write check through followers.
 type followerAnswer struct {
-	who   string // was asked
+	who   string // the members that were queried
 	began time.Time
 	heard bool
 }
 
+// Lifetimes of cached write check results.
 const (
-	// goodFor is for how long somebody's answer is.
+	// goodFor is how long a successful write check is cached.
 	goodFor = time.Minute
-	// inVainFor is for how long nobody is asked again after none answered: no longer
-	// than the status may lag behind.
+	// inVainFor is how long a failed write check is cached. It equals the maximum staleness of the status.
 	inVainFor = whileSettled
 )
 
-// holds takes what came of the last question to the same members, and reports whether
-// that is still good.
+// holds copies the cached result for the same members into the snapshot, and reports whether there was one
+// that is still valid.
 func (h *followerAnswers) holds(seen *observed, asked []*observedMember) bool {
 	last, ok := h.recall(seen.ensemble.UID)
 	if !ok || last.who != whoServes(seen, asked) {
@@ -39,7 +39,7 @@ func (h *followerAnswers) holds(seen *observed, asked []*observedMember) bool {
 	if last.heard {
 		good = goodFor
 	}
-	// One clock stands still while this machine is suspended, the other can be set.
+	// Check both clocks: the monotonic clock stops during suspend, and the wall clock can be set.
 	for _, since := range []time.Duration{time.Since(last.began), time.Now().Round(0).Sub(last.began.Round(0))} {
 		if since < 0 || since >= good {
 			return false
@@ -49,12 +49,12 @@ func (h *followerAnswers) holds(seen *observed, asked []*observedMember) bool {
 	return true
 }
 
-// noteAnswer remembers what came of a question that began at a time.
+// noteAnswer caches the result of a write check that started at the given time.
 func (h *followerAnswers) noteAnswer(seen *observed, asked []*observedMember, began time.Time) {
 	h.note(seen.ensemble.UID, followerAnswer{whoServes(seen, asked), began, seen.sessionCommitted})
 }
 
-// whoServes names a recorded membership and members, each in one life of its container.
+// whoServes returns a cache key made of the recorded membership version and each member's container instance.
 func whoServes(seen *observed, members []*observedMember) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%x", seen.recorded.Version)

@@ -11,13 +11,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// askFollowers asks those that serve what is committed, where there is no one member
-// that leads and can be asked. An answer takes a session, so it proves that somebody
-// leads and commits. That says that clients are served, and lets no step be taken.
+// askFollowers queries the serving members for the committed configuration when no single leader can be
+// queried. The query creates a session, so a response proves that some server is leading and committing. That
+// shows that clients are served, but does not permit any step.
 //
-// Where one of them knows of another configuration than that on record, whoever they
-// follow may be none of the ensemble's. Only a foreign voter in the answer is news
-// then, because one of the members is about to lead otherwise, and can be asked.
+// If a member reports a configuration that differs from the members record, its leader may be a non-member.
+// The response is then used only if it contains a foreign voter. Otherwise a member is about to become the
+// leader and can be queried directly.
 func (r *Reconciler) askFollowers(ctx context.Context, seen *observed) {
 	uid := seen.ensemble.UID
 	asked, doubt := seen.following()
@@ -43,8 +43,8 @@ func (r *Reconciler) askFollowers(ctx context.Context, seen *observed) {
 	seen.facts.Commits, seen.facts.RecordSuspect = true, true
 }
 
-// following are the members that serve, that which came back last first, and whether
-// they may follow a server that is none of the ensemble's.
+// following returns the serving members, most recently started first, and whether their leader may be a
+// non-member.
 func (seen *observed) following() (following []*observedMember, doubt bool) {
 	leads := seen.any(func(m *observedMember) bool { return m.Health == plan.Leading })
 	for i := range seen.members {
@@ -57,8 +57,8 @@ func (seen *observed) following() (following []*observedMember, doubt bool) {
 	return following, doubt
 }
 
-// askCommitted asks the first of some members what is committed, and all others where that one
-// lets nobody in. It notes whether anybody answered.
+// askCommitted queries the first member for the committed configuration, and all the others if that fails. It
+// records whether any member responded.
 func (r *Reconciler) askCommitted(ctx context.Context, seen *observed, asked []*observedMember) zkconfig.Membership {
 	began := time.Now()
 	committed := r.newest(ctx, seen, asked[:1])
@@ -70,8 +70,8 @@ func (r *Reconciler) askCommitted(ctx context.Context, seen *observed, asked []*
 	return committed
 }
 
-// newest is the newest configuration that some members say is committed, all asked at
-// once. It is empty when none of them answers.
+// newest queries the members in parallel and returns the newest committed configuration. The result is empty
+// if none responds.
 func (r *Reconciler) newest(ctx context.Context, seen *observed, members []*observedMember) zkconfig.Membership {
 	answers := make([]zkconfig.Membership, len(members))
 	var asking sync.WaitGroup
@@ -92,8 +92,8 @@ func (r *Reconciler) newest(ctx context.Context, seen *observed, members []*obse
 	return newest
 }
 
-// foreignLeader says which server leads where no member does: one of the voters that do
-// not say themselves that they follow, or that they serve nobody.
+// foreignLeader describes which server is the leader when no member is. The candidates are the voters that
+// have not themselves reported that they are following or not serving.
 func (seen *observed) foreignLeader() string {
 	if !seen.facts.ForeignLeads() {
 		return ""

@@ -13,9 +13,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// membership tells the planner what it needs to know of a configuration, and
-// returns the servers of it that are none of the ensemble's. They are counted and
-// never taken for a member.
+// membership converts a ZooKeeper configuration for the planner and returns the servers in it that do not
+// belong to the ensemble. Those servers are counted but never treated as members.
 func membership(e *v1alpha1.ZooKeeperEnsemble, domain string, m zkconfig.Membership) (*plan.Membership, []zkconfig.Server) {
 	known := &plan.Membership{Version: m.Version}
 	var strangers []zkconfig.Server
@@ -36,8 +35,8 @@ func membership(e *v1alpha1.ZooKeeperEnsemble, domain string, m zkconfig.Members
 	return known, strangers
 }
 
-// memberOf is the member that a server is, and whether it is one of the ensemble's:
-// it has the role that goes with its id, and no other host names than that of its Pod.
+// memberOf returns the group and ordinal of a server, and whether it belongs to the ensemble: its role must
+// match its ID, and all of its addresses must use its Pod's host name.
 func memberOf(e *v1alpha1.ZooKeeperEnsemble, domain string, s zkconfig.Server) (plan.Group, int32, bool) {
 	g := plan.Voters
 	if s.Role == zkconfig.Observer {
@@ -52,20 +51,20 @@ func memberOf(e *v1alpha1.ZooKeeperEnsemble, domain string, s zkconfig.Server) (
 	return g, ordinal, !slices.ContainsFunc(s.Addresses, func(a zkconfig.Address) bool { return a.Host != host })
 }
 
-// noteCommitted takes what the servers committed.
+// noteCommitted stores the committed configuration in the snapshot.
 func (seen *observed) noteCommitted(committed zkconfig.Membership) {
 	seen.committed = committed
 	seen.facts.Committed, seen.foreignServers = seen.membershipOf(committed)
 }
 
-// membershipOf is [membership] of what the servers committed. Their host names end in
-// the cluster domain that is on record, which need not be that of this operator.
+// membershipOf calls [membership] for a committed configuration. It uses the recorded cluster domain, which
+// may differ from the one that this operator is configured with.
 func (seen *observed) membershipOf(committed zkconfig.Membership) (*plan.Membership, []zkconfig.Server) {
 	e := seen.ensemble
 	return membership(e, cmp.Or(workload.DomainOf(e, seen.recorded), workload.DomainOf(e, committed)), committed)
 }
 
-// describeServers tells servers that are no members: id, role and hosts.
+// describeServers formats the ID, role and hosts of non-member servers.
 func describeServers(strangers []zkconfig.Server) string {
 	said := make([]string, 0, len(strangers))
 	for _, s := range strangers {
@@ -78,7 +77,7 @@ func describeServers(strangers []zkconfig.Server) string {
 	return strings.Join(said, ", ")
 }
 
-// idList is the ids of servers as reconfig takes them.
+// idList formats server IDs as the comma-separated list that reconfig accepts.
 func idList(servers []zkconfig.Server) string {
 	ids := make([]string, 0, len(servers))
 	for _, s := range servers {

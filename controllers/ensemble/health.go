@@ -13,13 +13,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// health judges a member by what it answered, and only where it did not answer
-// by what Kubernetes knows of its container. No answer and no evidence is
-// Unknown. A server that answers is never down, unless a majority has served
-// without it for longer than the patience, and it had that long to find its way
-// back, before the eyes of this process: majorityServes is for how long one leader
-// has led a serving majority, 0 when none does. followed says that the leader counts
-// a voter that did not answer.
+// health evaluates a member from its response and, only if it did not respond, from its container status.
+// With neither, the result is Unknown. A responding server is considered down only if a majority has served
+// without it for longer than the timeout, and this process has observed it failing to rejoin for that long.
+//
+// majorityServes is how long the current leader has led a serving majority, or 0 if there is none. followed
+// is true if the leader counts a voter that did not respond.
 func health(m *observedMember, majorityServes, patience time.Duration, followed bool) plan.Health {
 	r := &m.report
 	switch {
@@ -38,28 +37,28 @@ func health(m *observedMember, majorityServes, patience time.Duration, followed 
 	}
 }
 
-// starting reports whether the agent answers while its server does not yet: it prepares,
-// waits, or loads its database. Of an older agent only a closed port shows that.
+// starting reports whether the agent responds but its server does not yet, because it is preparing, waiting
+// or loading its database. With an older agent, only a closed port indicates this.
 func starting(m *observedMember) bool {
 	return m.report.Agent != nil && errors.Is(m.report.Err, syscall.ECONNREFUSED) || m.diagnosis().Reason == agentapi.Loading
 }
 
-// agentWaits reports whether the agent of this very Pod says that it has not started
-// the server, because something else must come first. In an ensemble that has
-// served this is no evidence, because the server may be started at any moment. In
-// one that never did nobody can miss it.
+// agentWaits reports whether this Pod's agent is waiting for a precondition before it starts the server. In
+// an ensemble that has served, this does not prove that the member is down, because the server may start at
+// any moment. In an ensemble that has never served, nothing depends on the member yet.
 func agentWaits(m *observedMember) bool {
 	return starting(m) && m.report.Agent.Phase == agentapi.Waiting
 }
 
-// hasServed reports whether the ensemble has had a members record, and so a quorum.
+// hasServed reports whether the ensemble has a members record, which implies that it once had a quorum.
 func (seen *observed) hasServed() bool { return seen.record != nil }
 
-// answers reports whether a member said itself what it does.
+// answers reports whether a member reported its own state.
 func (m *observedMember) answers() bool {
 	return m.report.Serving || m.report.NotServing || starting(m)
 }
 
+// servingHealth maps the report of a serving member to its health.
 func servingHealth(r *zkclient.Report) plan.Health {
 	switch {
 	case r.Role == zkclient.Leader:
@@ -75,9 +74,9 @@ func servingHealth(r *zkclient.Report) plan.Health {
 	}
 }
 
-// doesNotRun reports whether Kubernetes knows that the server's container does
-// not run: the Pod has no node, is finished, or its container waits or ended.
-// That there is no word of the container yet is no evidence.
+// doesNotRun reports whether Kubernetes knows that the server container is not running: the Pod is
+// unscheduled or finished, or the container is waiting or terminated. A missing container status is not
+// evidence.
 func doesNotRun(pod *corev1.Pod) bool {
 	if pod.Spec.NodeName == "" || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
 		return true
@@ -86,7 +85,7 @@ func doesNotRun(pod *corev1.Pod) bool {
 	return status != nil && (status.State.Waiting != nil || status.State.Terminated != nil)
 }
 
-// needsNewPod reports whether the agent ended by asking for a new Pod.
+// needsNewPod reports whether the agent exited with the code that requests a new Pod.
 func needsNewPod(pod *corev1.Pod) bool {
 	if pod == nil {
 		return false
@@ -103,6 +102,7 @@ func needsNewPod(pod *corev1.Pod) bool {
 	return false
 }
 
+// containerStatus returns the status of the server container, or nil if there is none.
 func containerStatus(pod *corev1.Pod) *corev1.ContainerStatus {
 	for i := range pod.Status.ContainerStatuses {
 		if s := &pod.Status.ContainerStatuses[i]; s.Name == workload.ServerContainer {

@@ -15,20 +15,19 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// lags reports whether the controller of a StatefulSet has not seen what was
-// written last.
+// lags reports whether the StatefulSet controller has not yet observed the latest generation.
 func lags(set *appsv1.StatefulSet) bool {
 	return set.Status.ObservedGeneration < set.Generation || set.Status.UpdateRevision == ""
 }
 
-// rolledOut reports whether the revision with which a StatefulSet makes Pods anew that
-// anybody deletes is the newest: all members ran it, or there never was another.
+// rolledOut reports whether a StatefulSet recreates deleted Pods at the newest revision, either because all
+// members have run it or because there was never another.
 func rolledOut(set *appsv1.StatefulSet) bool {
 	return !lags(set) && set.Status.CurrentRevision == set.Status.UpdateRevision
 }
 
-// observeHolds reads how the StatefulSets make Pods anew, and whether what is
-// applied in this pass brings another template.
+// observeHolds records whether each StatefulSet is pinned to a revision, and whether this reconcile changes
+// its Pod template.
 func (seen *observed) observeHolds() error {
 	for g, set := range seen.sets() {
 		if set.live == nil {
@@ -47,13 +46,13 @@ func (seen *observed) observeHolds() error {
 	return nil
 }
 
-// setOf is a StatefulSet as it should be and as it is.
+// setOf pairs the desired and the live state of a StatefulSet.
 type setOf struct {
 	wanted *appsv1ac.StatefulSetApplyConfiguration
 	live   *appsv1.StatefulSet
 }
 
-// sets are those of the voters and of the observers, each nil where there is none.
+// sets returns the voter and observer StatefulSets. Fields are nil where there is none.
 func (seen *observed) sets() [2]setOf {
 	return [2]setOf{
 		plan.Voters:    {seen.wanted.StatefulSet, seen.statefulSet},
@@ -61,8 +60,7 @@ func (seen *observed) sets() [2]setOf {
 	}
 }
 
-// closes reports whether a StatefulSet that is open is held again, although its
-// template stays.
+// closes reports whether a decision pins an unpinned StatefulSet again without changing its Pod template.
 func (seen *observed) closes(d plan.Decision) bool {
 	for g, of := range seen.facts.Groups {
 		if h := of.Hold; d.Apply && h.Open && !h.Changes && !d.Open[g] {
@@ -72,18 +70,18 @@ func (seen *observed) closes(d plan.Decision) bool {
 	return false
 }
 
-// podsUnchanged reads the Pods from the API server itself before a StatefulSet is held
-// again. The cache may not show yet that one was taken in the pass before: held too
-// early, it would come back as it was, and be taken once more.
+// podsUnchanged verifies the Pods with an uncached read before a StatefulSet is pinned again. The cache may
+// not yet show a Pod that the previous reconcile deleted. If pinned too early, the StatefulSet would recreate
+// that Pod at the old revision, and it would have to restart again.
 func (r *Reconciler) podsUnchanged(ctx context.Context, seen *observed) error {
 	return r.compareLive(ctx, seen, func(was *observedMember, now *corev1.Pod) bool {
 		return now != nil && kube.IsTerminating(now) == kube.IsTerminating(was.pod)
 	})
 }
 
-// changes reports whether a StatefulSet differs from what it should be in more
-// than its size and in how it makes Pods anew. A change that admission made to the
-// written template would come again with every write.
+// changes reports whether a StatefulSet differs from its desired state in anything other than replicas and
+// update strategy. Mutations that admission made to the written template are ignored, because they would
+// recur on every write.
 func changes(live *appsv1.StatefulSet, wanted *appsv1ac.StatefulSetApplyConfiguration) (bool, error) {
 	as := variantOf(wanted)
 	as.Spec.Replicas, as.Spec.UpdateStrategy = live.Spec.Replicas, workload.UpdateStrategy(live, workload.IsOpen(live))
@@ -97,8 +95,8 @@ func changes(live *appsv1.StatefulSet, wanted *appsv1ac.StatefulSetApplyConfigur
 	return d.Any() && !admitted, err
 }
 
-// variantOf is what a StatefulSet should be, to be given another size, another way to make
-// Pods anew, and further annotations. Nothing else of it may be changed.
+// variantOf returns a shallow copy of a desired StatefulSet. Callers may change only its replicas, update
+// strategy and annotations.
 func variantOf(wanted *appsv1ac.StatefulSetApplyConfiguration) *appsv1ac.StatefulSetApplyConfiguration {
 	variant, metadata, spec := *wanted, *wanted.ObjectMetaApplyConfiguration, *wanted.Spec
 	metadata.Annotations = maps.Clone(metadata.Annotations)

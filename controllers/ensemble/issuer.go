@@ -17,13 +17,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
+// Errors for a cluster in which cert-manager cannot be used.
 var (
 	errNoCertManager  = errors.New("spec.tls.client.issuerRef needs cert-manager, and the cluster has no kind Certificate: install it, or name a Secret in secretName")
 	errNoCertificates = errors.New("spec.tls.client.issuerRef needs the right to Certificates of cert-manager: set certManager.enabled in the operator's chart")
 )
 
-// awaitsIssuer reports whether members are yet to get the Secret of the Certificate, so that steps rest
-// on it. Later it is an extra: members have its Secret, and a roll stops where they have not.
+// awaitsIssuer reports whether some members do not mount the Certificate's Secret yet, in which case steps
+// depend on the Certificate. Afterwards it is optional: members have the Secret, and a rolling update stops
+// if they do not.
 func (seen *observed) awaitsIssuer() bool {
 	return seen.certificate.offered == 0 || seen.certificate.others > 0 ||
 		seen.any(func(m *observedMember) bool {
@@ -31,14 +33,14 @@ func (seen *observed) awaitsIssuer() bool {
 		})
 }
 
-// askIssuerFirst asks for the first certificate, and reports whether Pods may be made: a new ensemble
-// does not begin without it.
+// askIssuerFirst requests the initial certificate and reports whether Pods may be created. A new ensemble
+// does not start without it.
 func (r *Reconciler) askIssuerFirst(ctx context.Context, seen *observed, done *outcome) bool {
 	return !seen.awaitsIssuer() || done.note(r.askIssuer(ctx, seen)) || seen.statefulSet != nil || seen.hasServed()
 }
 
-// askIssuer keeps the Certificate of an ensemble that names an issuer. The kind is read live and
-// never watched: a cluster need not have it.
+// askIssuer reconciles the Certificate of an ensemble that references an issuer. Certificates are read
+// uncached and never watched, because the CRD may not be installed.
 func (r *Reconciler) askIssuer(ctx context.Context, seen *observed) error {
 	wanted := workload.Certificate(seen.input)
 	if wanted == nil {
@@ -61,11 +63,13 @@ func (r *Reconciler) askIssuer(ctx context.Context, seen *observed) error {
 	return r.changeCertificate(ctx, seen, live, wanted)
 }
 
+// changeCertificate merges the desired spec into an existing Certificate.
 func (r *Reconciler) changeCertificate(ctx context.Context, seen *observed, live, wanted *unstructured.Unstructured) error {
 	changed, spec := live.DeepCopy(), map[string]any{}
-	for _, from := range []*unstructured.Unstructured{changed, wanted} { // what others added stays, such as a duration
+	// Preserve fields that others added, such as the duration.
+	for _, from := range []*unstructured.Unstructured{changed, wanted} {
 		fields, _ := from.Object["spec"].(map[string]any)
-		delete(spec, "commonName") // it stays only where it is wanted
+		delete(spec, "commonName") // keep it only if the desired spec sets it
 		maps.Copy(spec, fields)
 	}
 	changed.Object["spec"] = spec
@@ -79,7 +83,7 @@ func (r *Reconciler) changeCertificate(ctx context.Context, seen *observed, live
 	return r.Change(ctx, live, changed)
 }
 
-// createCertificate creates one, unless cert-manager would overwrite somebody's Secret for it.
+// createCertificate creates the Certificate, unless cert-manager would overwrite an unrelated Secret.
 func (r *Reconciler) createCertificate(ctx context.Context, seen *observed, certificate client.Object) error {
 	secret := &corev1.Secret{}
 	switch exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(certificate), secret); {
@@ -93,7 +97,7 @@ func (r *Reconciler) createCertificate(ctx context.Context, seen *observed, cert
 	}
 	err := r.Create(ctx, certificate)
 	if apierrors.IsNotFound(err) {
-		return errNoCertManager // it was uninstalled since the operator started
+		return errNoCertManager // cert-manager was uninstalled after the operator started
 	}
 	return kube.Refused(kube.KindOf(certificate), certificate.GetName(), err)
 }

@@ -19,27 +19,26 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Operator is how this operator is named by the ensembles that it keeps. All Pods
-// of one installation have the same name.
+// Operator returns the name that identifies this operator on the ensembles that it owns. All Pods of one
+// installation share the name.
 func (s Settings) Operator() string { return s.Namespace + "/" + s.Release }
 
-// keeper is which operator keeps an ensemble.
+// keeper describes which operator owns an ensemble.
 type keeper struct {
-	namers []client.Object // what may name it, what counts more before what counts less
-	by     client.Object   // the first of them that does, nil where none does
-	other  string          // its name where it is another one, "" where it is this one or nobody yet
-	goes   bool            // it is another one, from which this one is to take over
+	namers []client.Object // objects that may carry the operator annotation, in order of precedence
+	by     client.Object   // the first that carries it, or nil
+	other  string          // the owner's name if it is another operator, otherwise ""
+	goes   bool            // whether this operator should take over from the other one
 }
 
-// keepers remembers the ensembles that this operator has kept since it was
-// started. It takes none of them over again: two operators that are both told to
-// take over would do so in turn.
+// keepers records the ensembles that this operator has owned since it started. It never takes them over
+// again, because two operators that are both configured to take over would otherwise alternate forever.
 type keepers struct{ memory[bool] }
 
-// keep makes sure that this operator keeps an ensemble, before anything else is
-// looked at. A pass that has to end with that waits for the next one. An ensemble
-// that nobody keeps is looked after although the API server refuses to have it
-// say so, or an admission policy undoes it, which is told with what else is refused.
+// keep ensures that this operator owns the ensemble before anything else is read. A positive wait means that
+// the reconcile must stop here. An unowned ensemble is still reconciled if the API server rejects the
+// operator annotation or an admission policy reverts it; that error is reported with the other rejected
+// writes.
 func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, unclaimed, err error) {
 	k, err := r.keeperOf(ctx, e)
 	if err != nil {
@@ -49,7 +48,7 @@ func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (w
 		claimed, err := r.claim(ctx, k)
 		switch {
 		case lookAgain(err), claimed && (err == nil || kube.IsReverted(err)):
-			return afterStep, nil, nil // the cache has yet to see whose it is
+			return afterStep, nil, nil // the cache does not show the new owner yet
 		case k.other == "":
 			r.stances.forget(e.UID)
 			return 0, err, nil
@@ -63,10 +62,10 @@ func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (w
 	return whileSettled, nil, nil
 }
 
-// closeRestored closes a formation record that was restored open, although it names
-// another operator: that one may never come, and blank volumes could be given a vote
-// meanwhile. Any operator that sees such a record would do no less with it. It is the only write
-// of an operator that stands back, and leaves the record to be adopted by the other one.
+// closeRestored closes a formation record that was restored in the open state, even though it names another
+// operator. That operator may never run, and members with empty volumes could get a vote in the meantime. The
+// owning operator would close it too. This is the only change that a non-owning operator makes to a managed
+// object, and it leaves the record for the owner to adopt.
 func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k keeper) error {
 	for _, o := range k.namers {
 		record, is := o.(*corev1.ConfigMap)
@@ -80,8 +79,8 @@ func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEns
 	return nil
 }
 
-// keeperOf finds out which operator keeps an ensemble. An object that names no operator
-// never overrules one that does.
+// keeperOf determines which operator owns an ensemble. An object without the operator annotation never
+// overrides one that has it.
 func (r *Reconciler) keeperOf(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (keeper, error) {
 	namers, err := namers(ctx, e, r.Find)
 	k := keeper{namers: namers, by: firstNaming(namers)}
@@ -97,7 +96,7 @@ func (r *Reconciler) keeperOf(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 	return k, nil
 }
 
-// firstNaming is the first of some objects that names an operator, nil where none does.
+// firstNaming returns the first object that has the operator annotation, or nil.
 func firstNaming(namers []client.Object) client.Object {
 	if i := slices.IndexFunc(namers, func(o client.Object) bool { return operatorOf(o) != "" }); i >= 0 {
 		return namers[i]
@@ -105,13 +104,12 @@ func firstNaming(namers []client.Object) client.Object {
 	return nil
 }
 
-// operatorOf is the operator that an object names, "" where it names none.
+// operatorOf returns the operator named in an object's annotation, or "".
 func operatorOf(o client.Object) string { return o.GetAnnotations()[v1alpha1.AnnotationOperator] }
 
-// namers are the objects of an ensemble that may name its operator, as far as they
-// exist: the StatefulSet, and the formation record, which is there before it and
-// follows it afterwards. An object that a backup brought back without its owner comes
-// last: it tells who kept the ensemble when it was saved.
+// namers returns the existing objects that may carry the operator annotation: the StatefulSet, then the
+// formation record, which is created first but later mirrors the StatefulSet. Objects that were restored
+// without an owner come last, because they name the operator at the time of the backup.
 func namers(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, look reading) ([]client.Object, error) {
 	set, record := &appsv1.StatefulSet{}, &corev1.ConfigMap{}
 	var owned, orphans []client.Object
@@ -133,13 +131,12 @@ func namers(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, look reading) ([
 	return append(owned, orphans...), nil
 }
 
-// reading reads an object and reports whether it exists.
+// reading is a function that reads an object and reports whether it exists.
 type reading func(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error)
 
-// claim has each object that does not name this operator do so, and reports whether
-// one of them does from now on. An object without an owner is claimed before it is adopted. A
-// claim is refused where anybody has changed the object since it was read, so that of
-// several operators one gets an ensemble that none keeps.
+// claim sets the operator annotation to this operator on each object, and reports whether it changed any. An
+// ownerless object is annotated before it is adopted. The write fails if the object changed since it was
+// read, so only one of several operators gets an unowned ensemble.
 func (r *Reconciler) claim(ctx context.Context, k keeper) (claimed bool, err error) {
 	var left kube.Refusals
 	for _, was := range k.namers {
@@ -167,10 +164,9 @@ func (r *Reconciler) claim(ctx context.Context, k keeper) (claimed bool, err err
 	return claimed, kube.Join(left...)
 }
 
-// keeperUnchanged reads from the API server itself that no other operator is named by now.
-// Members take seconds to answer, and an ensemble that was handed over meanwhile is
-// somebody else's, also one whose StatefulSet is lost: the next one would be born with
-// the name of this operator, and undo the hand-over.
+// keeperUnchanged verifies with an uncached read that no other operator has taken over. Querying the members
+// takes seconds, and the ensemble may have been handed over in the meantime. This also applies if the
+// StatefulSet is missing: recreating it with this operator's name would undo the handover.
 func (r *Reconciler) keeperUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	set := &appsv1.StatefulSet{}
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(e), set)

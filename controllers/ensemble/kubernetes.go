@@ -12,7 +12,7 @@ import (
 
 // +kubebuilder:rbac:groups="",resources=podtemplates,verbs=create
 
-// The first versions of Kubernetes with a behaviour that the operator has to replace on older ones.
+// The first Kubernetes versions with a behavior that the operator must work around on older versions.
 const (
 	validatesPodTemplates kube.Version = 34 // in a StatefulSet
 	hasPreferSameZone     kube.Version = 34
@@ -31,7 +31,7 @@ func (r *Reconciler) dryRunPodTemplate(ctx context.Context, set setOf) error {
 	return r.Create(ctx, template, client.DryRunAll)
 }
 
-// notValidatedWarning says that a Pod template is rolled out although its dry run failed.
+// notValidatedWarning returns the warning for a Pod template that is rolled out although its dry run failed.
 func notValidatedWarning(set string, cause error) string {
 	return fmt.Sprintf("The Pod template of StatefulSet %s was not validated, so an invalid one stops the rolling update with one member down. "+
 		"Fix: Let the operator create podtemplates as a dry run; its current chart does. Cause: %v", set, cause)

@@ -6,17 +6,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// manyRestarts is how often a container must have been restarted before it counts
-// as one that crashes again and again.
+// manyRestarts is the number of restarts after which a container is considered to be in a crash loop.
 const manyRestarts = 2
 
-// lasting reports whether a Pod whose member is down will stay so, as far as can
-// be told. The kubelet starts a container that ended again in place, within
-// seconds; a new Pod may have to wait for a node and for volumes. So what lasts is
-// a server that was shut out, a Pod that ended or that the scheduler found no node
-// for, a container that crashes again and again or cannot be made, and one that
-// does not run for longer than the patience, by the kubelet's clock and before the
-// eyes of this process.
+// lasting reports whether the failure of a member that is down appears to be persistent. The kubelet restarts
+// an exited container in place within seconds, whereas a new Pod may have to wait for a node and volumes. A
+// failure is therefore persistent only if the server runs but cannot join the quorum, the Pod is finished or
+// unschedulable, a container is in a crash loop or cannot be created, or the container has been stopped for
+// longer than the timeout according to both the kubelet and this process.
 func lasting(m *observedMember, patience time.Duration) bool {
 	pod := m.pod
 	if pod.Spec.NodeName == "" {
@@ -36,12 +33,12 @@ func lasting(m *observedMember, patience time.Duration) bool {
 	return min(stoppedFor(pod, status), m.seenFor) > patience
 }
 
-// isOver reports whether a Pod has ended permanently.
+// isOver reports whether a Pod is in a terminal phase.
 func isOver(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
-// unschedulable reports whether the scheduler says that no node fits.
+// unschedulable reports whether the scheduler found no node for a Pod.
 func unschedulable(pod *corev1.Pod) bool {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled {
@@ -51,9 +48,8 @@ func unschedulable(pod *corev1.Pod) bool {
 	return false
 }
 
-// cannotRun reports whether the kubelet says that a container crashes again and
-// again, or cannot be made from its image and its configuration. Its Pod has been
-// started again so often since its server served last.
+// cannotRun reports whether a container is in a crash loop or cannot be created from its image and
+// configuration. The second argument is the number of restarts since the server last served.
 func cannotRun(status *corev1.ContainerStatus, again int32) bool {
 	waiting := status.State.Waiting
 	if waiting == nil {
@@ -69,7 +65,7 @@ func cannotRun(status *corev1.ContainerStatus, again int32) bool {
 	}
 }
 
-// stoppedFor is for how long a container that does not run has not run.
+// stoppedFor returns how long a stopped container has not been running.
 func stoppedFor(pod *corev1.Pod, status *corev1.ContainerStatus) time.Duration {
 	for _, last := range []*corev1.ContainerStateTerminated{status.State.Terminated, status.LastTerminationState.Terminated} {
 		if last != nil && !last.FinishedAt.IsZero() {
@@ -79,9 +75,9 @@ func stoppedFor(pod *corev1.Pod, status *corev1.ContainerStatus) time.Duration {
 	return unreadyFor(pod)
 }
 
-// neverServed reports whether no server ever served in a Pod. The kubelet sets the
-// start of a Pod and its first readiness at one time, and the latter again only
-// when it changes. Both are whole seconds.
+// neverServed reports whether the server in a Pod has never served. The kubelet sets the Pod's start time and
+// its initial Ready condition together, and updates the condition's time only on a transition. Both
+// timestamps have one-second precision.
 func neverServed(pod *corev1.Pod) bool {
 	if pod == nil || pod.Status.StartTime == nil {
 		return true
@@ -90,8 +86,8 @@ func neverServed(pod *corev1.Pod) bool {
 	return !known || c.Status != corev1.ConditionTrue && c.LastTransitionTime.Sub(pod.Status.StartTime.Time) <= time.Second
 }
 
-// stranded reports whether a member's Pod has no node, or is past the time that it
-// was given to go and was running when its node was last heard of.
+// stranded reports whether a member's Pod is unscheduled, or is stuck terminating and was last reported as
+// running. A Pod is stuck if its grace period has expired or its node is lost.
 func stranded(m *observedMember) bool {
 	switch {
 	case m.pod == nil:

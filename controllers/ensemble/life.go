@@ -21,9 +21,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// findLife finds the life of the ensemble: the latest that a record or a template tells of. The claims
-// tell it to an ensemble that is created again on them. A members record of an earlier life names nobody
-// who is a member now, and counts as missing.
+// findLife determines the ensemble's incarnation: the highest one found in a record or Pod template. An
+// ensemble that is recreated on existing PVCs takes it from the PVCs. A members record from an earlier
+// incarnation lists no current member and is treated as missing.
 func (seen *observed) findLife() {
 	seen.life = max(lifeOf(seen.formation), lifeOf(seen.record))
 	for _, set := range seen.sets() {
@@ -41,10 +41,10 @@ func (seen *observed) findLife() {
 	}
 }
 
-// hasData reports whether the ensemble has served in any life, to whose data it may go back.
+// hasData reports whether the ensemble has served in any incarnation, and so has data that it may return to.
 func (seen *observed) hasData() bool { return seen.record != nil || seen.earlierRecord != nil }
 
-// lifeOf is the life of a record, which may be nil. One that cannot be read is of the first.
+// lifeOf returns the incarnation of a record. A nil or unreadable record belongs to the first incarnation.
 func lifeOf(record *corev1.ConfigMap) agentapi.Life {
 	if record == nil {
 		return 0
@@ -53,17 +53,18 @@ func lifeOf(record *corev1.ConfigMap) agentapi.Life {
 	return life
 }
 
-// idleness remembers the first and the latest look that found nobody serving. The condition Available cannot
-// tell: it changes between False and Unknown while members crash.
+// idleness records the first and the latest reconcile that found no member serving. The Available condition
+// cannot provide this, because it alternates between False and Unknown while members crash.
 type idleness struct {
 	memory[struct{ first, latest time.Time }]
 }
 
-// blindAfter is the longest time between two looks of an operator that is not kept from looking.
+// blindAfter is the longest interval between two observations while the operator is working normally.
 const blindAfter = passDeadline + whileSettled
 
-// lasts takes note of a look at the members, and returns for how long nobody has served. A member that cannot
-// be reached may serve, so such a look proves nothing, and the count begins anew after a time without proof.
+// lasts records an observation and returns how long no member has been serving. An unreachable member may be
+// serving, so an observation with one is not counted, and the duration restarts after a gap in the
+// observations.
 func (i *idleness) lasts(seen *observed, now time.Time) time.Duration {
 	switch {
 	case seen.serves():
@@ -81,12 +82,13 @@ func (i *idleness) lasts(seen *observed, now time.Time) time.Duration {
 	return now.Sub(looks.first)
 }
 
-// serves reports whether any member says that it serves clients.
+// serves reports whether any member reports that it is serving clients.
 func (seen *observed) serves() bool {
 	return seen.any(func(m *observedMember) bool { return m.Health.Serves() })
 }
 
-// observeLife finds whether an earlier life has to end, what the disks hold, and what a person asks for.
+// observeLife determines whether an earlier incarnation must be stopped, what data the disks contain, and
+// whether the user has requested a recovery.
 func (r *Reconciler) observeLife(ctx context.Context, seen *observed) (err error) {
 	seen.facts.Life.Outage = r.idleness.lasts(seen, time.Now()) > seen.downAfter()
 	seen.observeDisks()
@@ -97,8 +99,9 @@ func (r *Reconciler) observeLife(ctx context.Context, seen *observed) (err error
 	return err
 }
 
-// earlierLifeRemains reports whether a Pod of an earlier life exists, by a live read, or can be made. A
-// StatefulSet makes Pods from a new template only once it has seen it without any.
+// earlierLifeRemains reports whether a Pod of an earlier incarnation exists, according to an uncached read,
+// or could still be created. A StatefulSet creates Pods from a new template only after its controller has
+// observed that template with no Pods left.
 func (r *Reconciler) earlierLifeRemains(ctx context.Context, seen *observed) (bool, error) {
 	makesEarlier := func(set *appsv1.StatefulSet) bool {
 		return set != nil && (workload.LifeOf(&set.Spec.Template.Spec) < seen.life || *set.Spec.Replicas == 0 && !rolledOut(set))
@@ -112,13 +115,13 @@ func (r *Reconciler) earlierLifeRemains(ctx context.Context, seen *observed) (bo
 	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return seen.isEarlier(&pod) }), err
 }
 
-// isEarlier reports whether a Pod is that of a member in an earlier life.
+// isEarlier reports whether a Pod is a member Pod of an earlier incarnation.
 func (seen *observed) isEarlier(pod *corev1.Pod) bool {
 	name := seen.ensemble.Name
 	return (wasMadeBy(name, pod) || wasMadeBy(workload.ObserversName(name), pod)) && workload.LifeOf(&pod.Spec) < seen.life
 }
 
-// observeDisks reads off the agents' answers, and the claims, who has which data.
+// observeDisks determines which member has which data from the agents' reports and the PVCs.
 func (seen *observed) observeDisks() {
 	l := &seen.facts.Life
 	var newest zkfiles.Zxid
@@ -144,7 +147,7 @@ func (seen *observed) observeDisks() {
 		}
 		l.Told[m.Group] = l.Told[m.Group].With(m.Ordinal)
 	}
-	for _, list := range l.Lists { // of an ensemble that was created again on too few volumes
+	for _, list := range l.Lists { // the ensemble may have been recreated on too few volumes
 		for ordinal := range list.Voters.All() {
 			if seen.member(plan.Voters, ordinal) == nil && !seen.hasVolume(plan.Voters, ordinal) {
 				l.Empty = l.Empty.With(ordinal)
@@ -153,7 +156,7 @@ func (seen *observed) observeDisks() {
 	}
 }
 
-// disk is what the agent says of the volumes of a member whose server serves nobody, nil where nothing is known.
+// disk returns the agent's report on the volumes of a member that is not serving, or nil if there is none.
 func (m *observedMember) disk() *agentapi.Disk {
 	if m.report.Agent == nil || m.report.Serving || !m.answers() {
 		return nil
@@ -161,7 +164,8 @@ func (m *observedMember) disk() *agentapi.Disk {
 	return m.report.Agent.Disk
 }
 
-// lastZxid is where the disk of such a member ends, and whether it is known to hold any data.
+// lastZxid returns the last zxid on the disk of a non-serving member, and whether the disk is known to have
+// data.
 func (m *observedMember) lastZxid() (zkfiles.Zxid, bool) {
 	disk := m.disk()
 	if disk == nil || disk.Problem != "" {
@@ -171,8 +175,8 @@ func (m *observedMember) lastZxid() (zkfiles.Zxid, bool) {
 	return last, err == nil
 }
 
-// holdsNothing reports whether a member certainly has no data and no vote: its agent says so, or it has
-// neither a volume nor a node.
+// holdsNothing reports whether a member is known to have no data and no vote: either its agent says so, or it
+// has neither a volume nor a node.
 func (seen *observed) holdsNothing(m *observedMember) bool {
 	if disk := m.disk(); disk != nil {
 		return disk.Last == "" && disk.Problem == "" && !m.report.Agent.Granted
@@ -180,15 +184,15 @@ func (seen *observed) holdsNothing(m *observedMember) bool {
 	return (m.pod == nil || m.pod.Spec.NodeName == "") && !seen.hasVolume(m.Group, m.Ordinal)
 }
 
-// hasVolume reports whether a claim of a member's name has a volume, whoever it belongs to, or is
-// about to get one with data, as from a snapshot.
+// hasVolume reports whether a member's data PVC, regardless of its owner, is bound or is about to get a
+// volume with data, for example from a VolumeSnapshot.
 func (seen *observed) hasVolume(g plan.Group, ordinal int32) bool {
 	return seen.facts.Groups[g].Blocked.Has(ordinal) || slices.ContainsFunc(seen.memberClaims(), func(c claim) bool {
 		return c.group == g && c.ordinal == ordinal && c.volume == workload.DataVolume && (!c.neverBound() || c.namesItsData())
 	})
 }
 
-// noteList notes by which list a server with data would vote.
+// noteList records the voter list that a server with data would use in an election.
 func (seen *observed) noteList(m *observedMember) {
 	l, disk := &seen.facts.Life, m.disk()
 	switch {
@@ -208,7 +212,8 @@ func (seen *observed) noteList(m *observedMember) {
 	}
 }
 
-// beginLife records a new life. The record is changed only as it was read, so of two operators one fails.
+// beginLife records a new incarnation. The write fails if the formation record changed since it was read, so
+// if two operators race, one of them fails.
 func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decision) error {
 	known, survivor := max(zkfiles.Zxid(seen.life)<<32, zkfiles.Zxid(seen.recorded.Version)), ""
 	if d.Reason == plan.RecoveryBegins {
@@ -231,8 +236,8 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 	return r.Change(ctx, seen.formation, begun)
 }
 
-// rehearseLife makes the writes that follow the record of a new life, with a client that stores nothing. It returns
-// those that are refused. No voter joins while one is, so an ensemble that serves would be stopped for good.
+// rehearseLife dry-runs the writes that follow the start of a new incarnation and returns those that are
+// rejected. No voter can join while a write is rejected, so a serving ensemble would be stopped indefinitely.
 func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err error) {
 	next := *seen
 	next.life++
@@ -248,7 +253,7 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 	if err := r.findManaged(ctx, &next); err != nil {
 		return err
 	}
-	// The StatefulSets come first: time may run out, and without them no life gets anywhere.
+	// Check the StatefulSets first: the timeout may expire, and no incarnation can start without them.
 	writes := []func(context.Context, *outcome){func(ctx context.Context, done *outcome) { r.applySets(ctx, &next, plan.Decision{}, done) }}
 	for _, o := range next.managed {
 		writes = append(writes, func(ctx context.Context, done *outcome) { done.note(r.applyOne(ctx, next.ensemble, o, done)) })
@@ -257,8 +262,8 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 	return tryWrites(ctx, writes, seen.facts.MayServe())
 }
 
-// tryWrites makes dry runs, within a part of the time that the pass has. A write that fails for a moment, or
-// gets no answer, may yet succeed or be refused. It holds back only a life that has a service to lose.
+// tryWrites runs dry-run writes within a fraction of the reconcile timeout. A transient error or a timeout is
+// inconclusive, so it blocks the new incarnation only if the ensemble may still be serving.
 func tryWrites(ctx context.Context, writes []func(context.Context, *outcome), mayServe bool) error {
 	patience, holdsBack := answerTimeout, isRefused
 	if mayServe {
@@ -277,7 +282,8 @@ func tryWrites(ctx context.Context, writes []func(context.Context, *outcome), ma
 	return kube.Join(slices.DeleteFunc(done.refused, func(err error) bool { return !holdsBack(err) })...)
 }
 
-// wishUnchanged reads from the API server itself whether a person still asks for a new life.
+// wishUnchanged verifies with uncached reads that the user's request for a new incarnation, the Pods and the
+// PVCs are unchanged.
 func (r *Reconciler) wishUnchanged(ctx context.Context, seen *observed) error {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(seen.ensemble), now); err != nil {
@@ -292,7 +298,7 @@ func (r *Reconciler) wishUnchanged(ctx context.Context, seen *observed) error {
 	return r.claimsUnchanged(ctx, seen)
 }
 
-// ordinalsOf writes ordinals with dots between them.
+// ordinalsOf formats ordinals as a dot-separated list.
 func ordinalsOf(set plan.Set) (text string) {
 	for ordinal := range set.All() {
 		if text != "" {

@@ -10,9 +10,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// logPass tells what a pass did, in one line: the step that was taken, or else that
-// Ready has another reason than before. A pass that only waits on is silent, but for
-// which rule decided, at verbosity 1.
+// logPass logs one line for a reconcile that executed a step or changed the Ready condition. A reconcile that
+// only continues to wait logs nothing except the deciding rule, at verbosity 1.
 func logPass(ctx context.Context, seen *observed, d plan.Decision, done *outcome, before, after v1alpha1.ZooKeeperEnsembleStatus) {
 	logger := log.FromContext(ctx)
 	if detailed := logger.V(1); detailed.Enabled() {
@@ -28,7 +27,7 @@ func logPass(ctx context.Context, seen *observed, d plan.Decision, done *outcome
 	}
 }
 
-// subject is what a step is about, as keys and values of a line of the log.
+// subject returns the target of a step as log key-value pairs.
 func subject(seen *observed, d plan.Decision) []any {
 	switch d.Action {
 	case plan.ReplacePod, plan.RestartMember, plan.HandOver:

@@ -57,8 +57,8 @@ func (seen *observed) requestCap() int64 {
 	return workload.RequestCap(wanted, running[0], running)
 }
 
-// checkBufferLimits refuses a new Pod template whose servers might not read the ensemble's data.
-// The template that all members ran last is always allowed, so that a change can be reverted.
+// checkBufferLimits rejects a new Pod template whose servers might be unable to read the ensemble's data. The
+// pinned template, which all members ran last, is always allowed so that a change can be reverted.
 func (seen *observed) checkBufferLimits(o *workload.Objects) error {
 	live := seen.statefulSet
 	if _, isNew := workload.NewTemplate(o.StatefulSet, live); !isNew || !seen.hasData() || workload.IsHeld(o.StatefulSet, live) {

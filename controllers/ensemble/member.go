@@ -13,29 +13,29 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// observedMember is one member as a pass saw it.
+// observedMember is the state of one member in a snapshot.
 type observedMember struct {
 	plan.Member
 	id     int64
 	pod    *corev1.Pod     // nil when there is none
 	report zkclient.Report // zero when the Pod has no address
-	// why is why the Pod is not there or has no node, "" where nobody says so.
+	// why explains why the Pod is missing or unscheduled, or is "" if no reason is known.
 	why string
-	// seenFor is for how long this process has seen it look as it does.
+	// seenFor is how long this process has observed the member in its current state.
 	seenFor time.Duration
-	// recentRestarts is how often its containers were started again since its server served last,
-	// before the eyes of this process; in all where none ever did.
+	// recentRestarts is the number of container restarts that this process has observed since the server last
+	// served, or the total number if it never served.
 	recentRestarts int32
-	// node is read only where it matters: the member gave no answer that counts.
+	// node is the state of the Pod's node. It is read only if the member gave no valid response.
 	node node
-	// zone is that of a server's node, and zoneUnread why it is not known where the
-	// specification asks for a spread over zones.
+	// zone is the zone of a voter's node. zoneUnread explains why it is unknown when the spec requires
+	// spreading across zones.
 	zone       string
 	zoneUnread error
 }
 
-// target is where a member with an address is asked. The address is that of the
-// Pod and not a name. It may have passed to another Pod all the same: see [own].
+// target returns the addresses at which a member is queried. They use the Pod IP rather than a DNS name. The
+// IP may still have been reassigned to another Pod; see [own].
 func (m *observedMember) target() zkclient.Target {
 	host := workload.AddressOf(m.pod)
 	at := func(port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }
@@ -46,7 +46,7 @@ func (m *observedMember) target() zkclient.Target {
 	return zkclient.Target{ClientAddr: at(server), AgentAddr: at(v1alpha1.AgentPort)}
 }
 
-// started is when the server's container was started last.
+// started returns the start time of the running server container, or the zero time.
 func (m *observedMember) started() time.Time {
 	if status := containerStatus(m.pod); status != nil && status.State.Running != nil {
 		return status.State.Running.StartedAt.Time
@@ -54,8 +54,7 @@ func (m *observedMember) started() time.Time {
 	return time.Time{}
 }
 
-// runningFor is for how long the server's container has run since it was
-// started last, 0 when that is not known.
+// runningFor returns the time since the server container last started, or 0 if that is unknown.
 func (m *observedMember) runningFor() time.Duration {
 	started := m.started()
 	if started.IsZero() {

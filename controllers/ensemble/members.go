@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// observePods finds the Pod of each member that should exist or does.
+// observePods finds the Pod of each desired or existing member.
 func (r *Reconciler) observePods(ctx context.Context, seen *observed) error {
 	pods, err := r.findPods(ctx, seen)
 	if err != nil {
@@ -29,16 +29,16 @@ func (r *Reconciler) observePods(ctx context.Context, seen *observed) error {
 	if f.Record != nil {
 		servers, observers = max(servers, f.Record.Voters.Span()), max(observers, f.Record.Observers.Span())
 	} else {
-		servers = max(servers, f.Life.Founder+f.Founders) // some of them may have left since there is a record
+		servers = max(servers, f.Life.Founder+f.Founders) // once there is a record, initial voters may have left
 	}
 	seen.addMembers(plan.Voters, seen.statefulSet, servers, pods)
 	seen.addMembers(plan.Observers, seen.observers, observers, pods)
 	return nil
 }
 
-// findPods finds the Pods of all members, from the cache, or live where the cache lacks one
-// that a StatefulSet should have. It may only be seen no more: the cache holds what bears
-// the operator's label, and anybody may take that away.
+// findPods lists the member Pods from the cache, or from the API server if the cache lacks a Pod that a
+// StatefulSet should have. Such a Pod may still exist, because the cache selects on the operator's label and
+// anyone can remove that label.
 func (r *Reconciler) findPods(ctx context.Context, seen *observed) ([]corev1.Pod, error) {
 	cached := &corev1.PodList{}
 	err := r.List(ctx, cached, client.InNamespace(seen.ensemble.Namespace),
@@ -63,8 +63,8 @@ func (r *Reconciler) findPods(ctx context.Context, seen *observed) ([]corev1.Pod
 	return pods, err
 }
 
-// lacks reports whether something is not known that belongs to a Pod which a StatefulSet
-// should have.
+// lacks reports whether any object that belongs to an expected Pod of a StatefulSet is missing from the known
+// names.
 func (seen *observed) lacks(known map[string]bool, of func(set *appsv1.StatefulSet, pod string) []string) bool {
 	for g, set := range seen.sets() {
 		for ordinal := range seen.facts.Groups[g].Live {
@@ -78,8 +78,8 @@ func (seen *observed) lacks(known map[string]bool, of func(set *appsv1.StatefulS
 	return false
 }
 
-// addMembers adds the members of a group: as many as there should be, and those
-// beyond that have a Pod.
+// addMembers adds the members of a group to the snapshot: the expected number, plus any further ones that
+// have a Pod.
 func (seen *observed) addMembers(g plan.Group, set *appsv1.StatefulSet, size int32, pods []corev1.Pod) {
 	byOrdinal := map[int32]*corev1.Pod{}
 	for i := range pods {
@@ -111,7 +111,7 @@ func (seen *observed) addMembers(g plan.Group, set *appsv1.StatefulSet, size int
 	}
 }
 
-// podName is the name of a member's Pod.
+// podName returns the name of a member's Pod.
 func podName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) string {
 	if g == plan.Observers {
 		return workload.ObserverPodName(e.Name, ordinal)
@@ -119,7 +119,7 @@ func podName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) string 
 	return workload.PodName(e.Name, ordinal)
 }
 
-// idOf is the server id of a member.
+// idOf returns the server ID of a member.
 func idOf(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) int64 {
 	if g == plan.Observers {
 		return workload.ObserverID(e, ordinal)
@@ -127,8 +127,8 @@ func idOf(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) int64 {
 	return workload.VoterID(e, ordinal)
 }
 
-// revision compares a Pod with the newest template of its StatefulSet. A Pod that
-// does not exist will be created with it, unless it is held back.
+// revision compares a Pod with the newest template of its StatefulSet. A missing Pod counts as current,
+// unless the StatefulSet is pinned to an older revision.
 func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
 	switch {
 	case pod == nil && sts != nil && !workload.IsOpen(sts) && !lags(sts) && !rolledOut(sts):
@@ -144,7 +144,7 @@ func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
 	}
 }
 
-// askMembers asks every member that has an address, all at once.
+// askMembers queries all members that have a Pod IP, in parallel.
 func (r *Reconciler) askMembers(ctx context.Context, seen *observed) error {
 	var targets []zkclient.Target
 	var asked []*observedMember
@@ -160,7 +160,7 @@ func (r *Reconciler) askMembers(ctx context.Context, seen *observed) error {
 	for i, report := range reports {
 		m := asked[i]
 		m.report = own(report, m.pod)
-		// Only a grant that was used and saved can no longer be lost.
+		// A granted vote is durable only after it has been used and saved to disk.
 		m.Granted = m.report.Agent != nil && m.report.Agent.Granted && m.report.Agent.Saved
 		awaits := m.report.Agent != nil && m.report.Agent.AwaitsBackup
 		seen.facts.BackupAwaited = seen.facts.BackupAwaited || seen.facts.FromBackup && awaits
@@ -168,8 +168,8 @@ func (r *Reconciler) askMembers(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// askAgain asks those once more that answered in the pass before and did not now. One answer
-// that is lost on its way, or is late at a port that a crowd besieges, is no news.
+// askAgain retries the members that responded in the previous reconcile but not in this one. A single
+// response that is lost, or delayed by a flood of connections, should not change a member's health.
 func (r *Reconciler) askAgain(ctx context.Context, seen *observed, asked []*observedMember, reports []zkclient.Report) {
 	var targets []zkclient.Target
 	var of []int
@@ -185,13 +185,12 @@ func (r *Reconciler) askAgain(ctx context.Context, seen *observed, asked []*obse
 	}
 	first := time.Since(seen.asked)
 	for i, report := range r.servers(seen).Ask(ctx, targets) {
-		report.Duration += first // since all were asked
+		report.Duration += first // measured from the start of the first query
 		reports[of[i]] = report
 	}
 }
 
-// judgeMembers makes of the answers, and of what Kubernetes says, how each member
-// is.
+// judgeMembers evaluates each member's health from its response and its Kubernetes status.
 func (r *Reconciler) judgeMembers(_ context.Context, seen *observed) error {
 	limit := seen.downAfter()
 	r.sightings.update(seen.ensemble.UID, seen.members, time.Now())
@@ -210,10 +209,9 @@ func (r *Reconciler) judgeMembers(_ context.Context, seen *observed) error {
 	return nil
 }
 
-// own is the report of a Pod, if it is that Pod's: the agent said so, which lives
-// and dies with the server beside it. An address outlives its Pod, and whoever
-// has it next may be a server as well, with a leader and members of its own. So
-// nothing of another's report counts, and nothing of one without an agent.
+// own returns a report only if it came from the given Pod, as confirmed by the agent that runs alongside the
+// server. Pod IPs are reused, and the next Pod may be a server of another ensemble with its own leader and
+// members. A report from another Pod, or without an agent response, is therefore discarded.
 func own(report zkclient.Report, pod *corev1.Pod) zkclient.Report {
 	if report.Agent != nil && report.Agent.PodUID == string(pod.UID) {
 		return report
@@ -225,5 +223,5 @@ func own(report zkclient.Report, pod *corev1.Pod) zkclient.Report {
 	return void
 }
 
-// errAnotherPod says that the address of a Pod is another one's.
+// errAnotherPod indicates that a different Pod responded at a Pod's IP address.
 var errAnotherPod = errors.New("another Pod answers at this address")

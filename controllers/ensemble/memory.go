@@ -7,22 +7,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 )
 
-// memory remembers one thing of each ensemble. Nothing that permits a step rests on it: a
-// restarted operator has forgotten all of it. The memory of an ensemble goes with the ensemble.
-type memory[T any] struct{ of sync.Map } // UID of the ensemble → T
+// memory is an in-memory cache with one value per ensemble. It is lost when the operator restarts, so it must
+// never be the basis for permitting a step. Entries are removed when their ensemble is deleted.
+type memory[T any] struct{ of sync.Map } // ensemble UID → T
 
-// recall returns what is remembered of an ensemble, and whether anything is.
+// recall returns the cached value for an ensemble and whether there is one.
 func (m *memory[T]) recall(ensemble types.UID) (T, bool) {
 	known, _ := m.of.Load(ensemble)
 	last, ok := known.(T)
 	return last, ok
 }
 
+// note stores the value for an ensemble.
 func (m *memory[T]) note(ensemble types.UID, is T) { m.of.Store(ensemble, is) }
 
+// forget removes the value for an ensemble.
 func (m *memory[T]) forget(ensemble types.UID) { m.of.Delete(ensemble) }
 
-// forgets takes notice of an ensemble that is gone.
+// forgets removes a deleted ensemble from all in-memory caches.
 func (r *Reconciler) forgets(gone event.DeleteEvent) bool {
 	for _, m := range []interface{ forget(types.UID) }{
 		&r.commitProofs, &r.followerAnswers, &r.dryRuns, &r.reported.over, &r.reported.said, &r.outages, &r.backoffs,

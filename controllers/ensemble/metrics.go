@@ -19,11 +19,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// desc describes a metric of an ensemble.
+// desc returns the descriptor of a per-ensemble metric.
 func desc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc("zookeeper_ensemble_"+name, help, append([]string{"namespace", "ensemble"}, labels...), nil)
 }
 
+// Descriptors of the per-ensemble metrics.
 var (
 	infoDesc      = desc("info", "1, with the version that the servers report, empty while they report different ones or none, and the mode.", "version", "mode")
 	conditionDesc = desc("condition", "1 for the status that a condition has, 0 for the two others: true, false and unknown. "+
@@ -45,7 +46,7 @@ var (
 		"committed or failed. A settled ensemble needs none.", "result")
 )
 
-// Descriptions are all metrics of the operator, but for those of controller-runtime.
+// Descriptions returns the descriptors of all operator metrics except those of controller-runtime.
 func Descriptions() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		infoDesc, conditionDesc, sinceDesc, replicasDesc, membersDesc, outdatedDesc, terminatingDesc, generationDesc, observedDesc, expiresDesc,
@@ -53,22 +54,23 @@ func Descriptions() []*prometheus.Desc {
 	}
 }
 
-// tally counts what the operator did for an ensemble since it started.
+// tally holds the counters for one ensemble since the operator started.
 type tally struct {
 	steps             map[plan.Action]int
-	asked             uint64        // how often it asked all members
-	asking            time.Duration // for how long, in all
-	committed, failed int           // proofs
+	asked             uint64        // number of times that all members were queried
+	asking            time.Duration // total duration of those queries
+	committed, failed int           // write checks by result
 }
 
-// tallies remembers the tally of each ensemble. A caller that reads one while it changes
-// has the numbers of before.
+// tallies holds the counters of each ensemble. A read that is concurrent with an update sees the previous
+// values.
 type tallies struct {
 	memory[tally]
 
-	changing sync.Mutex // a pass proves through several members at once
+	changing sync.Mutex // one reconcile runs several write checks concurrently
 }
 
+// change updates the counters of an ensemble under the lock.
 func (t *tallies) change(ensemble types.UID, by func(*tally)) {
 	t.changing.Lock()
 	defer t.changing.Unlock()
@@ -77,6 +79,7 @@ func (t *tallies) change(ensemble types.UID, by func(*tally)) {
 	t.note(ensemble, now)
 }
 
+// countStep counts an executed step.
 func (t *tallies) countStep(ensemble types.UID, step plan.Action) {
 	t.change(ensemble, func(now *tally) {
 		steps := map[plan.Action]int{}
@@ -86,25 +89,27 @@ func (t *tallies) countStep(ensemble types.UID, step plan.Action) {
 	})
 }
 
+// countAsking counts one round of member queries and its duration.
 func (t *tallies) countAsking(ensemble types.UID, took time.Duration) {
 	t.change(ensemble, func(now *tally) { now.asked, now.asking = now.asked+1, now.asking+took })
 }
 
+// countProofs counts successful and failed write checks.
 func (t *tallies) countProofs(ensemble types.UID, committed, failed int) {
 	t.change(ensemble, func(now *tally) { now.committed, now.failed = now.committed+committed, now.failed+failed })
 }
 
-// Collector gives the metrics of all ensembles from the cache at the moment
-// they are asked for, so that none is ever stale and none is left behind.
+// Collector computes the metrics of all ensembles from the cache at scrape time, so that no series is stale
+// or outlives its ensemble.
 type Collector struct {
-	// Reconciler keeps the ensembles.
+	// Reconciler provides the cache and the counters.
 	Reconciler *Reconciler
-	// Elected is closed when this process begins to keep them. The others of an
-	// installation tell nothing, so that each ensemble is told of once.
+	// Elected is closed when this process wins the leader election. The other replicas export no ensemble
+	// metrics, so that each ensemble is reported once.
 	Elected <-chan struct{}
 }
 
-// collectDeadline bounds the reading of the cache.
+// collectDeadline is the timeout for reading the cache during a scrape.
 const collectDeadline = 5 * time.Second
 
 // Describe implements [prometheus.Collector].
@@ -142,8 +147,8 @@ func (c Collector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// countTerminating counts for each ensemble the volume claims that are being deleted
-// although a member needs them: those of members that left are meant to go.
+// countTerminating counts the terminating PVCs of each ensemble, except those of departed members, which are
+// expected to be deleted.
 func countTerminating(claims []corev1.PersistentVolumeClaim) map[types.NamespacedName]int {
 	count := map[types.NamespacedName]int{}
 	for i := range claims {
@@ -154,6 +159,7 @@ func countTerminating(claims []corev1.PersistentVolumeClaim) map[types.Namespace
 	return count
 }
 
+// collect emits the metrics of one ensemble.
 func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, terminating int, did *tally) {
 	tell := func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(desc, kind, value, append([]string{e.Namespace, e.Name}, labels...)...)
@@ -190,7 +196,7 @@ func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, termina
 	if due := e.Status.TLS.CertificateRenewBy; due != nil {
 		gauge(renewByDesc, float64(due.Unix()))
 	}
-	for _, step := range plan.Steps() { // those of 0 as well: Prometheus sees no counter begin
+	for _, step := range plan.Steps() { // include zeros, or Prometheus would miss the first increment
 		tell(prometheus.CounterValue, stepsDesc, float64(did.steps[step]), step.String())
 	}
 	ch <- prometheus.MustNewConstSummary(askingDesc, did.asked, did.asking.Seconds(), nil, e.Namespace, e.Name)
@@ -198,6 +204,7 @@ func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, termina
 	tell(prometheus.CounterValue, proofsDesc, float64(did.failed), "failed")
 }
 
+// oneIf returns 1 for true and 0 for false.
 func oneIf(is bool) float64 {
 	if is {
 		return 1

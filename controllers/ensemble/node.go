@@ -16,32 +16,31 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// node is what is known of the node of a Pod, and so of the kubelet that tells
-// what becomes of the Pod's containers. The zero value lets nothing count.
+// node is the state of a Pod's node, which determines whether the kubelet's container status can be trusted.
+// With the zero value it is not trusted.
 type node int
 
+// Node states.
 const (
-	// nodeUnread could not be read.
+	// nodeUnread means that the node could not be read.
 	nodeUnread node = iota
-	// nodeForbidden may not be read: the chart's value rbac.nodes is false.
+	// nodeForbidden means that the operator may not read nodes: the chart value rbac.nodes is false.
 	nodeForbidden
-	// nodeLost has not been heard of for long enough for the control plane to say
-	// so.
+	// nodeLost means that the control plane has marked the node as unreachable.
 	nodeLost
-	// nodeNotReady is heard of, and cannot run containers as it should.
+	// nodeNotReady means that the node is reachable but cannot run containers properly.
 	nodeNotReady
-	// nodeReady has a kubelet that tells what it sees.
+	// nodeReady means that the kubelet is healthy and reporting.
 	nodeReady
-	// nodeGone is deleted, or a person marked it as out of service. Nothing runs
-	// there any more.
+	// nodeGone means that the node was deleted or that the user marked it as out of service. Nothing runs on
+	// it anymore.
 	nodeGone
 )
 
-// observeNodes reads the nodes of Pods as far as they matter: how the node of a member
-// is that gave no answer, and in which zone a server runs.
-// A node that cannot be read is data, not an error.
+// observeNodes reads the node state of each unresponsive member and the zone of each voter. An unreadable
+// node is recorded in the snapshot and is not an error.
 func (r *Reconciler) observeNodes(ctx context.Context, seen *observed) error {
-	var forbidden error // once one node may not be read, no other is asked for
+	var forbidden error // after one Forbidden error, skip the remaining nodes
 	for i := range seen.members {
 		m := &seen.members[i]
 		if m.pod == nil || m.pod.Spec.NodeName == "" {
@@ -67,23 +66,24 @@ func (r *Reconciler) observeNodes(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// zones remembers the zone of each node for a while: a label can be corrected, and a node
-// be made anew under its name.
+// zones caches the zone of each node. Entries expire because a label can be corrected and a node can be
+// recreated with the same name.
 type zones struct {
 	byNode  sync.Map
-	unknown sync.Map // name of a node → when its zone was last found missing or unreadable
+	unknown sync.Map // node name → when its zone was last found missing or unreadable
 }
 
-// zone is that of a node, and when it was read.
+// zone is the cached zone of a node and the time at which it was read.
 type zone struct {
 	name string
 	at   time.Time
 }
 
+// zoneLasts is how long a node's zone or a StorageClass's binding mode is cached.
 const zoneLasts = time.Minute
 
-// of reads the zone of a node. Nodes are read one by one, since the operator
-// may have no right to list them.
+// of returns the zone of a node. Nodes are read individually because the operator may lack permission to list
+// them.
 func (z *zones) of(ctx context.Context, reader client.Reader, node string) (string, error) {
 	if known, ok := z.byNode.Load(node); ok {
 		if zone, ok := known.(zone); ok && time.Since(zone.at) < zoneLasts {
@@ -102,8 +102,8 @@ func (z *zones) of(ctx context.Context, reader client.Reader, node string) (stri
 	return name, nil
 }
 
-// ifKnown returns the zone of a node, or "". It caches that answer too, so that a cluster without
-// zones is not asked in every reconcile.
+// ifKnown returns the zone of a node, or "". It also caches a negative result, so that a cluster without
+// zones is not queried on every reconcile.
 func (z *zones) ifKnown(ctx context.Context, reader client.Reader, node string) string {
 	cached, _ := z.unknown.Load(node)
 	if at, ok := cached.(time.Time); ok && time.Since(at) < zoneLasts {
@@ -116,8 +116,8 @@ func (z *zones) ifKnown(ctx context.Context, reader client.Reader, node string) 
 	return name
 }
 
-// readNode reads one node from the API server, since there may be no right to
-// list them.
+// readNode reads one node directly from the API server, because the operator may lack permission to list
+// nodes.
 func readNode(ctx context.Context, reader client.Reader, name string) node {
 	n := &corev1.Node{}
 	switch err := reader.Get(ctx, client.ObjectKey{Name: name}, n); {
@@ -142,12 +142,11 @@ func readNode(ctx context.Context, reader client.Reader, name string) node {
 	return nodeNotReady
 }
 
-// believed reports whether it counts what Kubernetes says of a Pod's container.
-// The kubelet of a lost node told it before, and the container may run again.
+// believed reports whether the container status of a Pod can be trusted. The status from a lost node is
+// stale, and the container may be running again.
 //
-// Where nodes may not be read, it counts unless the Pod shows that its node was
-// lost, or the leader still counts more voters than those that answer: one of the
-// silent ones follows it.
+// If nodes may not be read, the status is trusted unless the Pod shows that its node was lost, or the leader
+// counts more voters than responded, which means that an unresponsive voter is still following it.
 func (m *observedMember) believed(followed bool) bool {
 	switch {
 	case m.pod.Spec.NodeName == "", m.node == nodeReady, m.node == nodeGone:
@@ -159,9 +158,10 @@ func (m *observedMember) believed(followed bool) bool {
 	}
 }
 
-// lostPod is the reason that a Pod of a lost node is given.
+// lostPod is the status reason of a Pod on a lost node.
 const lostPod = "NodeLost"
 
+// conditionStatus returns the status of a Pod condition, or Unknown if the condition is absent.
 func conditionStatus(pod *corev1.Pod, kind corev1.PodConditionType) corev1.ConditionStatus {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == kind {
@@ -171,8 +171,7 @@ func conditionStatus(pod *corev1.Pod, kind corev1.PodConditionType) corev1.Condi
 	return corev1.ConditionUnknown
 }
 
-// silentFollower reports whether a leader counts more voters in sync than have
-// answered that they serve.
+// silentFollower reports whether a leader counts more synced voters than have reported that they are serving.
 func silentFollower(seen *observed) bool {
 	serve, synced := 0, 0
 	for i := range seen.members {

@@ -20,65 +20,65 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// observed is everything that one pass saw. Decision, actions, conditions and
-// events all rest on this one observation. Once it is decided nothing is changed in
-// it, see [outcome]. Its objects share memory with the cache, and are never changed at all.
+// observed is the snapshot of an ensemble taken by one reconcile. The decision, actions, conditions and
+// events are all based on it. It is not modified after the decision is made; see [outcome]. Its objects are
+// shared with the cache and must never be modified.
 type observed struct {
 	ensemble     *v1alpha1.ZooKeeperEnsemble
-	config       *workload.Config // the zoo.cfg that is specified
-	claimRefused error            // why the API server refuses to have its objects name this operator
+	config       *workload.Config // the desired zoo.cfg
+	claimRefused error            // why the API server rejected this operator's annotation
 
-	statefulSet    *appsv1.StatefulSet                     // nil when there is none
-	observers      *appsv1.StatefulSet                     // that of the observers, nil when there is none
-	runningConfigs []*corev1.ConfigMap                     // those that members run with or can be given
-	lostConfigs    []*corev1ac.ConfigMapApplyConfiguration // those of them that somebody deleted
-	formation      *corev1.ConfigMap                       // nil when there is none
-	clientsCame    bool                                    // the client Service is there, looked for where a backup's record is lost
-	record         *corev1.ConfigMap                       // members record, nil when there is none
-	earlierRecord  *corev1.ConfigMap                       // stands in its place, and is of an earlier life
-	life           agentapi.Life                           // of the ensemble
-	restore        *v1alpha1.ZooKeeperRestore              // that asks to end it, nil when none does
-	superuser      *corev1.Secret                          // nil when there is none
-	recalls        int                                     // how many passes ago it was read
-	encryption     encryption                              // of what the members say to one another
-	certificate    certificate                             // that they show to clients
-	access         plan.Access                             // of clients
-	credentials    credentials                             // of those that log in
-	claims         claims                                  // volume claims of all members there ever were
-	borrowed       claims                                  // those that members mount although they are not the ensemble's
-	members        []observedMember                        // the servers by ordinal, then the observers
-	asked          time.Time                               // when they were asked
+	statefulSet    *appsv1.StatefulSet                     // voter StatefulSet, or nil
+	observers      *appsv1.StatefulSet                     // observer StatefulSet, or nil
+	runningConfigs []*corev1.ConfigMap                     // ConfigMaps that members use or may start with
+	lostConfigs    []*corev1ac.ConfigMapApplyConfiguration // such ConfigMaps that were deleted
+	formation      *corev1.ConfigMap                       // formation record, or nil
+	clientsCame    bool                                    // client Service exists; set if a restore lost its record
+	record         *corev1.ConfigMap                       // members record, or nil
+	earlierRecord  *corev1.ConfigMap                       // members record of an earlier incarnation, or nil
+	life           agentapi.Life                           // current incarnation
+	restore        *v1alpha1.ZooKeeperRestore              // pending in-place restore, or nil
+	superuser      *corev1.Secret                          // superuser Secret, or nil
+	recalls        int                                     // reconciles since that Secret was read
+	encryption     encryption                              // TLS between members
+	certificate    certificate                             // serving certificates for clients
+	access         plan.Access                             // client access settings
+	credentials    credentials                             // SASL credentials
+	claims         claims                                  // PVCs of all current and former members
+	borrowed       claims                                  // foreign PVCs that members mount
+	members        []observedMember                        // voters by ordinal, then observers
+	asked          time.Time                               // when the members were queried
 
-	platformDefaults   workload.DefaultSet      // those that a new ensemble gets only on this platform
-	input              workload.Input           // what the objects are built from
-	wanted             workload.Objects         // what the objects should be, empty while the specification is invalid or all is unchanged
-	managed            []managed                // all of them but the StatefulSets, beside what they are
-	versions           []objectVersion          // of all that was looked for among them
-	unchanged          *comparison              // that of the last pass, where it stands in for them
-	extraServices      []managed                // additional ones and those of single members
-	endpoints          endpoints                // of the client Service
-	addresses          []v1alpha1.ServiceStatus // of the Services that the status tells of
-	invalid            error                    // why the specification cannot be carried out
-	warnings           []string                 // what is unwise in the specification
-	nameConflict       error                    // which object belongs to something else
-	orphans            []client.Object          // what is to be adopted, see [isOrphan]
-	terminatingObjects []client.Object          // what is being deleted of the ensemble's objects
-	claimConflict      error                    // which volume claim of a member that is to start does
-	foreignBudgets     [2]string                // by group, a disruption budget over its Pods that is not ours
-	disruptedPods      map[string]metav1.Time   // Pods whose eviction our budget has allowed and not seen yet
+	platformDefaults   workload.DefaultSet      // defaults for new ensembles on this platform only
+	input              workload.Input           // input for building the objects
+	wanted             workload.Objects         // desired objects; empty if the spec is invalid or nothing changed
+	managed            []managed                // desired and live objects, except the StatefulSets
+	versions           []objectVersion          // resource versions of the objects that were looked up
+	unchanged          *comparison              // the previous comparison, if it is reused
+	extraServices      []managed                // additional and per-member Services
+	endpoints          endpoints                // state of the client Service
+	addresses          []v1alpha1.ServiceStatus // Service addresses for the status
+	invalid            error                    // why the spec cannot be applied
+	warnings           []string                 // warnings for the status
+	nameConflict       error                    // objects that belong to something else
+	orphans            []client.Object          // objects to adopt; see [isOrphan]
+	terminatingObjects []client.Object          // the ensemble's objects that are being deleted
+	claimConflict      error                    // foreign PVCs that block a member from starting
+	foreignBudgets     [2]string                // by group, a foreign PDB that selects its Pods
+	disruptedPods      map[string]metav1.Time   // evictions that our PDB allowed but has not observed yet
 
-	recorded            zkconfig.Membership // of the members record
+	recorded            zkconfig.Membership // membership in the members record
 	formationUnreadable error               // why the formation record cannot be read
 	recordUnreadable    error               // why the members record cannot be read
-	committed           zkconfig.Membership // as read in this pass, if it was
-	foreignServers      []zkconfig.Server   // of them those that are none of the ensemble's
-	sessionCommitted    bool                // a session was committed although no member that leads can be asked
+	committed           zkconfig.Membership // committed membership, if read in this reconcile
+	foreignServers      []zkconfig.Server   // non-members in the committed membership
+	sessionCommitted    bool                // a write check succeeded although no leader can be queried
 
 	dns   dnsCheck
 	facts plan.Observation
 }
 
-// observe looks at the Kubernetes objects, then asks the members.
+// observe builds a snapshot by reading the Kubernetes objects and querying the members.
 func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*observed, error) {
 	seen := &observed{ensemble: e, config: r.composed.configOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
@@ -92,15 +92,14 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 		}
 	}
 	r.askQuorum(ctx, seen)
-	if err := r.observeRestore(ctx, seen); err != nil { // what it needs depends on who serves
+	if err := r.observeRestore(ctx, seen); err != nil { // depends on which members are serving
 		return nil, err
 	}
 	return seen, nil
 }
 
-// observeObjects reads the objects of the ensemble. Where the cache knows none,
-// the API server itself is asked, because the formation record and objects of
-// other owners must never be overlooked.
+// observeObjects reads the ensemble's objects. A cache miss falls back to the API server, because the
+// formation record and objects with other owners must never be missed.
 func (r *Reconciler) observeObjects(ctx context.Context, seen *observed) error {
 	e, f := seen.ensemble, &seen.facts
 	var err error
@@ -131,8 +130,8 @@ func (r *Reconciler) observeObjects(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// findObservers finds the StatefulSet of the observers. An ensemble that wants
-// none ignores a foreign object of that name.
+// findObservers finds the observer StatefulSet. An ensemble without observers ignores a foreign object of
+// that name.
 func (r *Reconciler) findObservers(ctx context.Context, seen *observed) (*appsv1.StatefulSet, error) {
 	name := workload.ObserversName(seen.ensemble.Name)
 	if seen.ensemble.Spec.Observers.Replicas > 0 {
@@ -146,8 +145,8 @@ func (r *Reconciler) findObservers(ctx context.Context, seen *observed) (*appsv1
 	return find(ctx, r, seen, name, &appsv1.StatefulSet{})
 }
 
-// find reads an object, from the cache or else live. It returns nil when there
-// is none or when it belongs to something else, which it notes.
+// find reads an object from the cache, falling back to the API server. It returns nil if the object does not
+// exist or belongs to something else, and records the latter as a name conflict.
 func find[T client.Object](ctx context.Context, r *Reconciler, seen *observed, name string, into T) (T, error) {
 	var none T
 	key := client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}
@@ -170,7 +169,7 @@ func find[T client.Object](ctx context.Context, r *Reconciler, seen *observed, n
 	return into, nil
 }
 
-// conflictWith tells a person whose object stands in the way.
+// conflictWith returns an error that explains a name conflict with a foreign object.
 func conflictWith(e *v1alpha1.ZooKeeperEnsemble, o client.Object) error {
 	if kube.IsTerminating(o) {
 		return fmt.Errorf("%s %s exists and is not this ensemble's; it is being deleted and waited for to be gone", kube.KindOf(o), o.GetName())
@@ -182,8 +181,8 @@ func conflictWith(e *v1alpha1.ZooKeeperEnsemble, o client.Object) error {
 	return fmt.Errorf("%s %s exists and is not this ensemble's: remove or rename it, or give the ensemble another name", kube.KindOf(o), o.GetName())
 }
 
-// observeRecords reads the formation record and the members record, and what
-// remains of an earlier ensemble where there is no formation record.
+// observeRecords reads the formation record and the members record. If there is no formation record, it looks
+// for objects left by an earlier ensemble.
 func (r *Reconciler) observeRecords(ctx context.Context, seen *observed) error {
 	f := &seen.facts
 	if err := r.findClaims(ctx, seen); err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// observeOpenShift finds out whether a new ensemble leaves its user and group IDs to OpenShift. The
-// answer is recorded with the ensemble's defaults, so a failed discovery is an error and not a no.
+// observeOpenShift determines whether a new ensemble lets OpenShift assign its user and group IDs. The result
+// is stored with the ensemble's defaults, so a failed discovery is an error rather than a negative result.
 func (r *Reconciler) observeOpenShift(_ context.Context, seen *observed) error {
 	if seen.statefulSet != nil || seen.formation != nil || !workload.NeedsPlatformIDs(seen.ensemble) {
 		return nil

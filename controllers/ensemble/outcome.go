@@ -9,21 +9,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// outcome is what came of a decision. Together with what was observed and decided it
-// is all that a report says.
+// outcome is the result of executing a decision. The status is computed only from the snapshot, the decision
+// and the outcome.
 type outcome struct {
-	took     bool     // the step that was decided was taken
-	wrote    bool     // a StatefulSet was written, so that it is no longer as it was observed
-	applied  bool     // an object of any kind was applied or deleted
-	adopted  []string // objects that had no owner
-	warnings []string // what admission policies change of the objects
-	refused  []error  // what did not come about
-	sets     [2]bool  // by group, the StatefulSets that are as decided
+	took     bool     // the planned step was executed
+	wrote    bool     // a StatefulSet was written, so the snapshot is stale
+	applied  bool     // any object was applied or deleted
+	adopted  []string // objects that were adopted
+	warnings []string // changes that admission policies made to the objects
+	refused  []error  // errors of failed writes
+	sets     [2]bool  // by group, whether the StatefulSet matches the decision
 
-	restore archiver.Outcome // of the Job of spec.bootstrap.archive
+	restore archiver.Outcome // result of the archive restore Job
 }
 
-// note notes what came of one write.
+// note records the result of a write and reports whether it succeeded.
 func (done *outcome) note(err error) bool {
 	if err != nil {
 		done.refused = append(done.refused, err)
@@ -31,7 +31,7 @@ func (done *outcome) note(err error) bool {
 	return err == nil
 }
 
-// noteOnce notes the refusals of a dry run, but those that a write has met as well.
+// noteOnce records the errors of a dry run, except those that a real write has already returned.
 func (done *outcome) noteOnce(err error) {
 	for _, err := range kube.Each(err) {
 		if !slices.ContainsFunc(done.refused, func(other error) bool { return other.Error() == err.Error() }) {
@@ -40,8 +40,8 @@ func (done *outcome) noteOnce(err error) {
 	}
 }
 
-// noteOptional notes what came of writes without which the ensemble can do. Any part of them
-// that an admission policy undid is left to it, with a warning.
+// noteOptional records the result of non-essential writes. A change that an admission policy reverted
+// produces a warning instead of an error.
 func (done *outcome) noteOptional(err error) {
 	for _, err := range kube.Each(err) {
 		if by, is := errors.AsType[*kube.Reverted](err); is {
@@ -52,27 +52,27 @@ func (done *outcome) noteOptional(err error) {
 	}
 }
 
-// warn adds a warning, once, where there is one.
+// warn adds a warning unless it is empty or a duplicate.
 func (done *outcome) warn(warning string) {
 	if warning != "" && !slices.Contains(done.warnings, warning) {
 		done.warnings = append(done.warnings, warning)
 	}
 }
 
-// step reports whether the decision was a step, and was taken.
+// step reports whether the decision was a step and was executed.
 func (done *outcome) step(d plan.Decision) bool {
 	return done.took && d.Action != plan.Wait && d.Action != plan.Done
 }
 
-// all reports whether every object that a step may depend on is as it should be.
+// all reports whether every object that a step may depend on is up to date.
 func (done *outcome) all() bool {
 	return len(done.refused) == 0 && done.sets == [2]bool{true, true}
 }
 
+// err returns the combined error of all failed writes.
 func (done *outcome) err() error { return kube.Join(done.refused...) }
 
-// changed reports whether something is no longer as it was observed, or could not be
-// made as it should be.
+// changed reports whether a write made the snapshot stale or failed.
 func (done *outcome) changed() bool {
 	return done.wrote || len(done.adopted) > 0 || len(done.refused) > 0
 }

@@ -13,33 +13,31 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// commitProofs remembers of which quorums it was proved that they commit. A leader
-// that cannot commit answers like one that can (ZOOKEEPER-4708), so the proof
-// is a new session, which is a write. It is good until the next election, also
-// one that the same leader wins, and the next change of the voters that serve or
-// of the membership: a settled ensemble has no session of ours. Forgetting it, as
-// a restarted operator does, costs one more proof.
+// commitProofs caches successful write checks. A leader that cannot commit responds like a healthy one
+// (ZOOKEEPER-4708), so the check creates a session, which is a write. A result is valid until the next
+// election, even one that the same leader wins, or until the serving voters or the membership change. The
+// operator therefore opens no sessions in steady state. Losing this state on an operator restart costs one
+// extra check.
 //
-// No member is taken on what is remembered here: see [plan.Prove].
+// A cached result is never sufficient to take a member down; see [plan.Prove].
 type commitProofs struct{ memory[commitProof] }
 
-// commitProof is that a quorum commits.
+// commitProof is a successful write check of one quorum.
 type commitProof struct {
 	quorum string
-	began  time.Time // before its session
+	began  time.Time // taken before the session was created
 }
 
-// outOfTime reports whether a pass has asked for so long that it asks for nothing more. A
-// question that has begun is not cut short: what a slow ensemble cannot do in one pass
-// it does in the next, of which the first questions are answered already.
+// outOfTime reports whether this reconcile has used up its time for queries. A query in progress is not
+// canceled. A slow ensemble continues in the next reconcile, where the earlier results are cached.
 func (r *Reconciler) outOfTime(seen *observed) bool {
 	return time.Since(seen.asked) > cmp.Or(r.Questions, maxAsking)
 }
 
-// maxAsking is for how long a pass goes on asking.
+// maxAsking is the default time after which a reconcile starts no further queries.
 const maxAsking = 6 * time.Second
 
-// decide decides on what was seen, and proves what the decision asks for.
+// decide plans the next step from the snapshot and runs any write checks that the planner requests.
 func (r *Reconciler) decide(ctx context.Context, seen *observed) plan.Decision {
 	f := &seen.facts
 	r.observeDNS(ctx, seen)
@@ -49,7 +47,7 @@ func (r *Reconciler) decide(ctx context.Context, seen *observed) plan.Decision {
 			return decision
 		}
 		if r.outOfTime(seen) {
-			f.Unproved |= decision.Members // nothing is known against them, nor for them
+			f.Unproved |= decision.Members // not checked, so the result is unknown
 			continue
 		}
 		proved := r.proveThrough(ctx, seen, decision.Members)
@@ -61,11 +59,10 @@ func (r *Reconciler) decide(ctx context.Context, seen *observed) plan.Decision {
 	}
 }
 
-// proveCommits proves that the serving voters commit, unless that is proved already.
-// The session goes through the member that came back last; where that fails, or takes
-// long, through all others, since one voter that lets nobody in is no quorum that
-// commits nothing. Where none of the voters that are known serves, they may not be the
-// voters any more, and the leader says who is.
+// proveCommits verifies that the serving voters can commit a write, unless a valid result is cached. It first
+// tries the most recently started member. If that fails or is slow it tries all the others, because one voter
+// that rejects sessions does not mean that the quorum cannot commit. If no known voter is serving, the
+// membership may have changed, so it checks through the leader.
 func (r *Reconciler) proveCommits(ctx context.Context, seen *observed, leader *observedMember) bool {
 	uid, serving := seen.ensemble.UID, seen.serving()
 	if len(serving) == 0 {
@@ -98,11 +95,11 @@ func (r *Reconciler) proveCommits(ctx context.Context, seen *observed, leader *o
 	return r.noteProof(seen, commitProof{quorum, began}, asked, proved)
 }
 
-// hedgeAfter is how long a first voter may take before the others are asked as well.
+// hedgeAfter is how long to wait for the first voter before checking through the others as well.
 const hedgeAfter = 2 * time.Second
 
-// noteProof notes through which of the voters that were asked a session was committed,
-// and reports whether the quorum commits.
+// noteProof records which of the queried voters passed the write check, and reports whether the quorum
+// commits.
 func (r *Reconciler) noteProof(seen *observed, p commitProof, asked, proved plan.Set) bool {
 	f := &seen.facts
 	f.Proved, f.Unproved = f.Proved|proved, f.Unproved|asked&^proved
@@ -114,8 +111,7 @@ func (r *Reconciler) noteProof(seen *observed, p commitProof, asked, proved plan
 	return f.Proved != 0
 }
 
-// proveThrough opens a new session through each of some voters, all at once, and returns
-// those through which it was committed.
+// proveThrough creates a session through each of the voters in parallel, and returns those that succeeded.
 func (r *Reconciler) proveThrough(ctx context.Context, seen *observed, voters plan.Set) plan.Set {
 	var asking sync.WaitGroup
 	var mu sync.Mutex
@@ -136,28 +132,26 @@ func (r *Reconciler) proveThrough(ctx context.Context, seen *observed, voters pl
 	return proved
 }
 
-// holds reports whether it was proved of a quorum that it commits, by a session
-// that began after the leader was elected. Both of our clocks must say so: one
-// stands still while this machine is suspended, the other can be set back.
+// holds reports whether the quorum has a cached write check that started after the leader was elected. Both
+// clocks must agree: the monotonic clock stops during suspend, and the wall clock can be set back.
 func (p *commitProofs) holds(uid types.UID, quorum string, elected time.Time) bool {
 	last, ok := p.recall(uid)
 	return ok && last.quorum == quorum && !elected.After(last.began) && !elected.Round(0).After(last.began.Round(0))
 }
 
-// elected is the latest time at which the leader can have been elected. It says
-// for how long it has led, at some moment until its answer was here, so its clock
-// need not be ours.
+// elected returns the latest possible time of the leader's election. It is computed from the uptime that the
+// leader reports and the time of the response, so it does not depend on the leader's clock.
 func (seen *observed) elected(leader *observedMember) time.Time {
 	return seen.asked.Add(leader.report.Duration - leader.report.LeaderUptime)
 }
 
-// quorumOf names a recorded membership, a leader and the voters that serve, each
-// in one life of its container.
+// quorumOf returns a cache key made of the recorded membership, the leader and the container instances of the
+// serving voters.
 func quorumOf(seen *observed, leader *observedMember, serving []*observedMember) string {
 	return fmt.Sprintf("%d leads, %s", leader.id, whoServes(seen, serving))
 }
 
-// unproved reports whether nothing was committed through a member.
+// unproved reports whether a write check through this member was needed and did not succeed.
 func (seen *observed) unproved(m *observedMember) bool {
 	return m.Group == plan.Voters && seen.facts.Unproved.Has(m.Ordinal)
 }

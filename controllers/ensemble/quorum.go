@@ -15,8 +15,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// askQuorum asks the quorum whether it commits and what it committed, each
-// only where the answer is not known already: a settled ensemble is left alone.
+// askQuorum checks that the quorum commits writes and reads its committed membership. Each query is skipped
+// if the result is already known, so an ensemble in steady state receives neither.
 func (r *Reconciler) askQuorum(ctx context.Context, seen *observed) {
 	f := &seen.facts
 	for i := range seen.members {
@@ -33,11 +33,11 @@ func (r *Reconciler) askQuorum(ctx context.Context, seen *observed) {
 	f.SuperuserUnknown = !seen.knowsSuperuser(leader)
 	f.RecordSuspect = due(seen) || claimsAnother(seen, leader) && !r.disprovedClaims.ignores(seen.ensemble.UID, leader.pod.UID)
 	if !f.RecordSuspect || !f.Commits || r.outOfTime(seen) {
-		return // the decision says that the membership could not be read
+		return // the planner reports that the membership could not be read
 	}
 	committed, err := r.servers(seen).Membership(ctx, leader.target().ClientAddr)
 	if err != nil {
-		return // the decision says that the membership could not be read
+		return // the planner reports that the membership could not be read
 	}
 	seen.noteCommitted(committed)
 	if f.Record != nil && committed.Version == f.Record.Version && claimsAnother(seen, leader) {
@@ -45,33 +45,31 @@ func (r *Reconciler) askQuorum(ctx context.Context, seen *observed) {
 	}
 }
 
-// knowsSuperuser reports whether the leader was started with the super user of the
-// Secret. It was not where the Secret was lost and made anew after the leader's Pod.
+// knowsSuperuser reports whether the leader was started with the superuser in the Secret. It was not if the
+// Secret was lost and recreated after the leader's Pod was created.
 func (seen *observed) knowsSuperuser(leader *observedMember) bool {
 	if seen.superuser == nil {
-		return true // it is made anew in this pass, and nothing else is done
+		return true // this reconcile only recreates the Secret
 	}
 	hash := workload.SuperuserHash(string(seen.superuser.Data[agentapi.Digest]))
 	return leader.pod.Annotations[workload.SuperuserHashAnnotation] == hash
 }
 
-// hasHandedOver reports whether a server is on the quorum port that a handover
-// gives it.
+// hasHandedOver reports whether a server uses the alternate quorum port that a leader handover assigns.
 func hasHandedOver(recorded zkconfig.Membership, id int64) bool {
 	server, _ := recorded.Server(id)
 	return slices.ContainsFunc(server.Addresses, func(a zkconfig.Address) bool { return a.QuorumPort != int(v1alpha1.QuorumPort) })
 }
 
-// claimsAnother reports whether a member that serves knows of another configuration
-// than that on record.
+// claimsAnother reports whether a serving member reports a configuration that differs from the members
+// record.
 func claimsAnother(seen *observed, m *observedMember) bool {
 	record := seen.facts.Record
 	return record != nil && (m.report.QuorumSize != record.Voters.Len() || m.configVersion() > record.Version)
 }
 
-// due reports whether the members record does not suffice: there is none, or a
-// step is due that is taken on nothing less than what the servers say in the same
-// pass.
+// due reports whether the committed membership must be read from the servers, either because there is no
+// members record or because a pending step requires a result from the same reconcile.
 func due(seen *observed) bool {
 	f := &seen.facts
 	if f.Record == nil || (f.UnlistsPorts || f.RewritesLines) && !f.Update.Paused || f.Groups[plan.Voters].ToDelete|f.Groups[plan.Observers].ToDelete != 0 {
@@ -81,15 +79,15 @@ func due(seen *observed) bool {
 	return !sized || f.HandsOver() && seen.any(func(m *observedMember) bool { return m.Revision == plan.Outdated })
 }
 
-// isSized reports whether no step is due that changes the size of a group: it is as
-// specified, or the servers would refuse another one.
+// isSized reports whether no scaling step is pending for a group, because it has the desired size or because
+// the servers would reject a reconfig.
 func isSized(f *plan.Observation, g plan.Group, recorded plan.Set) bool {
 	size, live := f.Groups[g].Desired, f.Groups[g].Live
 	return live == size && recorded == plan.UpTo(size) || f.SuperuserUnknown && live == recorded.Span()
 }
 
-// configVersion is the version of the newest configuration that the member's
-// server has written to its volume, 0 when that is not known.
+// configVersion returns the version of the newest configuration that the member's server has written to its
+// volume, or 0 if that is unknown.
 func (m *observedMember) configVersion() uint64 {
 	if m.report.Agent == nil {
 		return 0
@@ -101,7 +99,7 @@ func (m *observedMember) configVersion() uint64 {
 	return version
 }
 
-// leader returns the one member that leads, or nil.
+// leader returns the leader, or nil unless exactly one member is leading.
 func (seen *observed) leader() *observedMember {
 	var leader *observedMember
 	for i := range seen.members {
@@ -116,7 +114,7 @@ func (seen *observed) leader() *observedMember {
 	return leader
 }
 
-// any reports whether a member satisfies a predicate.
+// any reports whether any member satisfies a predicate.
 func (seen *observed) any(is func(*observedMember) bool) bool {
 	for i := range seen.members {
 		if is(&seen.members[i]) {
@@ -126,7 +124,7 @@ func (seen *observed) any(is func(*observedMember) bool) bool {
 	return false
 }
 
-// member finds a member that was observed, or returns nil.
+// member returns the member with the given group and ordinal, or nil.
 func (seen *observed) member(g plan.Group, ordinal int32) *observedMember {
 	for i := range seen.members {
 		if m := &seen.members[i]; m.Group == g && m.Ordinal == ordinal {
@@ -136,7 +134,7 @@ func (seen *observed) member(g plan.Group, ordinal int32) *observedMember {
 	return nil
 }
 
-// serving returns the voters that serve.
+// serving returns the voters that are serving.
 func (seen *observed) serving() []*observedMember {
 	var serving []*observedMember
 	for i := range seen.members {
@@ -147,27 +145,26 @@ func (seen *observed) serving() []*observedMember {
 	return serving
 }
 
-// downAfter is how long a server may serve nobody beside a serving majority
-// before it counts as down: twice initLimit × tickTime. A healthy server that
-// was elected by nobody else waits for followers that long before it looks for
-// the leader, and then needs a while to get in sync.
+// downAfter returns how long a server may fail to serve alongside a serving majority before it is considered
+// down: twice initLimit × tickTime. A healthy server that elected itself alone waits initLimit × tickTime for
+// followers before it looks for the leader, and then needs time to synchronize.
 //
-// Servers may still run with other properties than are specified now, so the longest
-// counts.
+// Servers may still be running with an older configuration, so the longest timeout is used.
 func (seen *observed) downAfter() time.Duration {
 	longest := downAfterWith(seen.config.Properties)
 	for _, config := range seen.runningConfigs {
-		if properties, err := workload.PropertiesOf(config); err == nil { // what cannot be read is told elsewhere
+		if properties, err := workload.PropertiesOf(config); err == nil { // parse errors are reported elsewhere
 			longest = max(longest, downAfterWith(properties))
 		}
 	}
 	return longest
 }
 
+// downAfterWith computes the member timeout for one configuration.
 func downAfterWith(properties zkconfig.Properties) time.Duration {
 	number := func(key string) time.Duration {
 		text, _ := properties.Get(key)
-		n, err := strconv.Atoi(strings.TrimFunc(text, zkconfig.IsJavaBlank)) // as the server reads it
+		n, err := strconv.Atoi(strings.TrimFunc(text, zkconfig.IsJavaBlank)) // parsed as the server does
 		if err != nil {
 			return 0
 		}
@@ -176,12 +173,11 @@ func downAfterWith(properties zkconfig.Properties) time.Duration {
 	return max(2*number("tickTime")*number("initLimit")*time.Millisecond, minDownAfter)
 }
 
-// minDownAfter bounds the patience from below, whatever was configured.
+// minDownAfter is the minimum member timeout, regardless of the configuration.
 const minDownAfter = 30 * time.Second
 
-// servingMajority is for how long one leader has led, if it serves with a
-// majority of the voters by its own count and without some of them, and otherwise
-// 0: where every voter is in sync, nobody is shut out.
+// servingMajority returns the uptime of a leader that counts a majority, but not all, of the voters as
+// synced. Otherwise it returns 0: if every voter is synced, none is excluded from the quorum.
 func servingMajority(seen *observed) time.Duration {
 	for i := range seen.members {
 		r := &seen.members[i].report

@@ -10,18 +10,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// row is what follows from one reason of a decision, whatever else was observed.
+// row defines how one decision reason is handled, independent of the snapshot.
 type row struct {
-	// requeue is when the ensemble is looked at again when nothing else wakes the loop.
+	// requeue is the delay before the next reconcile if no event triggers one.
 	requeue time.Duration
-	// costly says that the pass has waited in vain for a session, see [backoffs].
+	// costly is true if the reconcile spent time waiting for a session that failed; see [backoffs].
 	costly bool
-	// message says in one line what the operator does or waits for.
+	// message returns a one-line description of what the operator is doing or waiting for.
 	message func(seen *observed, d plan.Decision) string
 }
 
-// reasons holds every reason of the planner, so that nothing is waited for without an
-// alarm clock, and nothing without a word.
+// reasons has an entry for every planner reason, so that each has a requeue delay and a status message.
 var reasons = map[plan.Reason]row{
 	plan.Paused: {requeue: whileSettled, message: always("Paused by spec.mode: nothing but this status is written")},
 	plan.NameConflict: {requeue: whileSettled, message: func(seen *observed, _ plan.Decision) string {
@@ -245,13 +244,13 @@ var reasons = map[plan.Reason]row{
 	plan.AsSpecified: {requeue: whileSettled, message: func(seen *observed, _ plan.Decision) string { return "As specified: " + quorumLine(seen) }},
 }
 
-// approveCommand lets the newest revision go to all members.
+// approveCommand returns the command that approves the newest revision for all members.
 func approveCommand(seen *observed) string {
 	return fmt.Sprintf("kubectl annotate zke %s %s=%s --overwrite", seen.ensemble.Name, v1alpha1.AnnotationApprove, seen.statefulSet.Status.UpdateRevision)
 }
 
-// untilSpread says why no client is let in while the data of a backup is on one disk, and what a
-// person can do who cannot wait.
+// untilSpread explains why clients are not admitted while restored data is on a single disk, and what the
+// user can do to skip the wait.
 func (seen *observed) untilSpread() string {
 	if !seen.facts.FromBackup || seen.record == nil {
 		return ""
@@ -260,8 +259,7 @@ func (seen *observed) untilSpread() string {
 		"kubectl zk scale %s --replicas=1", seen.ensemble.Name)
 }
 
-// inTheWay names the budget of somebody else that keeps a group from being restarted, the voters
-// first, "" where there is none.
+// inTheWay returns the name of a foreign PDB that blocks restarts in one of the groups, voters first, or "".
 func (seen *observed) inTheWay(groups [2]bool) string {
 	for g, is := range groups {
 		if is && seen.foreignBudgets[g] != "" {
@@ -271,7 +269,7 @@ func (seen *observed) inTheWay(groups [2]bool) string {
 	return ""
 }
 
-// always is a line that depends on nothing.
+// always returns a message function for a constant message.
 func always(words string) func(*observed, plan.Decision) string {
 	return func(*observed, plan.Decision) string { return words }
 }

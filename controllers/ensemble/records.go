@@ -14,12 +14,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// readFormation reads the formation record. One that cannot be read counts as
-// closed and without founders, so that no blank volume is ever given a vote by
-// it.
+// readFormation reads the formation record. An unreadable record is treated as closed and without initial
+// voters, so that it never gives an empty volume a vote.
 //
-// Neither is any by one that is not closed and has no owner, as after a restore: it
-// tells of an earlier time, and whatever it lets vote may have lost its data since.
+// A record that is not closed and has no owner, as after a restore, grants no votes either. It describes an
+// earlier state, and the members that it lists may have lost their data since.
 func (seen *observed) readFormation() {
 	seen.readFounders()
 	if f := &seen.facts; f.Formation != plan.Closed && isOrphan(seen.ensemble, seen.formation) {
@@ -27,12 +26,12 @@ func (seen *observed) readFormation() {
 	}
 }
 
-// isOpenRecord reports whether an agent would give a blank volume a vote by a formation record.
+// isOpenRecord reports whether a formation record would allow an agent to give an empty volume a vote.
 func isOpenRecord(record *corev1.ConfigMap) bool {
 	return record.Data[agentapi.FormationStateKey] == string(agentapi.FormationOpen)
 }
 
-// readFounders reads who the first servers are, and whether they may vote.
+// readFounders reads the initial voters and whether they may vote.
 func (seen *observed) readFounders() {
 	f, data := &seen.facts, seen.formation.Data
 	founders, err := zkconfig.ParseMembership(data[agentapi.FormationServersKey])
@@ -59,13 +58,14 @@ func (seen *observed) readFounders() {
 	}
 }
 
+// noteFormationUnreadable records that a key of the formation record is invalid.
 func (seen *observed) noteFormationUnreadable(key string, err error) {
 	seen.facts.Formation, seen.formationUnreadable = plan.Unreadable, cannotRead(seen.formation, key, err)
 }
 
-// readMembers reads the members record. One that cannot be read is not taken for
-// one that was never written: the ensemble has served, and must be asked. Neither
-// is one that names somebody else's server, which no operator writes.
+// readMembers reads the members record. An unreadable record is not treated as missing: the ensemble has
+// served, so its membership must be queried. A record that lists a non-member, which no operator writes, is
+// also treated as unreadable.
 func (seen *observed) readMembers() {
 	recorded, err := zkconfig.ParseMembership(seen.record.Data[agentapi.MembershipKey])
 	known, strangers := membership(seen.ensemble, workload.DomainOf(seen.ensemble, recorded), recorded)
@@ -85,13 +85,14 @@ func (seen *observed) readMembers() {
 	seen.recorded, seen.facts.Record = recorded, known
 }
 
-// noVersion is above every version that a configuration can have. The upper half
-// of a version counts elections, and one in each second would take 34 years.
+// noVersion is greater than any possible configuration version. The upper 32 bits of a version count
+// elections, and reaching this value at one election per second would take 34 years.
 const noVersion = 1 << 62
 
+// errNoVoter indicates that a record lists no voter.
 var errNoVoter = errors.New("it names no voter")
 
-// cannotRead tells a person where a record is wrong.
+// cannotRead returns an error that identifies the invalid key of a record.
 func cannotRead(record *corev1.ConfigMap, key string, err error) error {
 	return fmt.Errorf("ConfigMap %s, key %q cannot be read: %w", record.Name, key, err)
 }

@@ -16,11 +16,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// recoverFrom is the value of [v1alpha1.AnnotationRecoverFrom].
+// recoverFrom matches the value of [v1alpha1.AnnotationRecoverFrom].
 var recoverFrom = regexp.MustCompile(`^(\d{1,2})@(0x[0-9a-f]{1,16})/life-(\d{1,10})(?:,lost=(\d{1,2}(?:\.\d{1,2}){0,14}))?$`)
 
-// observeRecovery reads from which disk a person asks to go on. What names another life has been done,
-// or was meant for another ensemble.
+// observeRecovery parses the annotation in which the user selects the disk to recover from. A request for
+// another incarnation is ignored, because it was already completed or was meant for another ensemble.
 func (seen *observed) observeRecovery() {
 	value, asked := seen.ensemble.Annotations[v1alpha1.AnnotationRecoverFrom]
 	if !asked {
@@ -50,7 +50,7 @@ func (seen *observed) observeRecovery() {
 	seen.facts.Life.Recovery = recovery
 }
 
-// lifeWarnings say why no life begins although a person asks for it.
+// lifeWarnings explains why a requested recovery or restore has not started.
 func (seen *observed) lifeWarnings(d plan.Decision, failed error) (warnings []string) {
 	f := &seen.facts
 	if recovery := f.Life.Recovery; recovery != nil && d.Action != plan.BeginLife {
@@ -61,7 +61,8 @@ func (seen *observed) lifeWarnings(d plan.Decision, failed error) (warnings []st
 	if seen.restore != nil && d.Action != plan.BeginLife {
 		if obstacle := f.RestoreObstacle(); obstacle != plan.NoObstacle {
 			why := seen.tellObstacle(obstacle)
-			if obstacle == plan.WritesRefused && kube.Permanent(failed, lookAgain) == nil { // no condition tells of these
+			// No condition reports transient errors.
+			if obstacle == plan.WritesRefused && kube.Permanent(failed, lookAgain) == nil {
 				why = fmt.Sprintf("the dry run of a write that the new life needs is tried again: %v", cmp.Or(kube.Each(failed)...))
 			}
 			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, seen.restore.Name, why))
@@ -70,7 +71,7 @@ func (seen *observed) lifeWarnings(d plan.Decision, failed error) (warnings []st
 	return warnings
 }
 
-// obstacleWords tell the obstacles that name nobody.
+// obstacleWords holds the messages for obstacles that do not refer to specific members.
 var obstacleWords = map[plan.Obstacle]string{
 	plan.RecordsNotReady:   "the formation record is not closed, or the members record cannot be read",
 	plan.TemplateWithheld:  "all members would start with a revision that spec.update keeps from them; approve it, end the pause, or put the spec back",
@@ -79,7 +80,7 @@ var obstacleWords = map[plan.Obstacle]string{
 	plan.MajorityMayReturn: "a majority of the voters has its data",
 }
 
-// tellObstacle says what keeps a life from beginning, and what a person can do.
+// tellObstacle describes what prevents a new incarnation from starting and what the user can do.
 func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 	switch obstacle {
 	case plan.VolumesGo:
@@ -113,7 +114,7 @@ func (seen *observed) tellObstacle(obstacle plan.Obstacle) string {
 	}
 }
 
-// untoldDisks names the members whose disks may hold anything.
+// untoldDisks lists the members whose disk contents are unknown.
 func (seen *observed) untoldDisks() string {
 	var untold []string
 	for i := range seen.members {
@@ -130,7 +131,7 @@ func (seen *observed) untoldDisks() string {
 	return strings.Join(untold, ", ")
 }
 
-// newest is a member with the newest data, a server before an observer, or nil.
+// newest returns a member with the newest data, preferring voters to observers, or nil.
 func (seen *observed) newest() *observedMember {
 	at := slices.IndexFunc(seen.members, func(m observedMember) bool { return seen.facts.Life.Newest[m.Group].Has(m.Ordinal) })
 	if at < 0 {
@@ -139,7 +140,7 @@ func (seen *observed) newest() *observedMember {
 	return &seen.members[at]
 }
 
-// newestDisks says where the newest data is, and up to when.
+// newestDisks describes which member has the newest data and its last transaction.
 func (seen *observed) newestDisks() string {
 	m := seen.newest()
 	if m == nil {
@@ -152,7 +153,7 @@ func (seen *observed) newestDisks() string {
 	return line
 }
 
-// majorityLostLine says what is left, and what a person gives up who goes on.
+// majorityLostLine describes what data remains and what the user would lose by recovering from it.
 func (seen *observed) majorityLostLine() string {
 	l := &seen.facts.Life
 	var lost []string
@@ -169,8 +170,9 @@ func (seen *observed) majorityLostLine() string {
 		seen.uncomparedDisks() + seen.howToGoOn()
 }
 
-// uncomparedDisks names the volumes of observers that tell nothing because they have no Pod: without a
-// members record none is started. They may have writes of which the lost disks had the only other copies.
+// uncomparedDisks lists the observer PVCs that could not be inspected because they have no Pod; observers are
+// not started without a members record. They may contain writes whose only other copies were on the lost
+// disks.
 func (seen *observed) uncomparedDisks() string {
 	var names []string
 	for _, c := range seen.claims {
@@ -184,7 +186,7 @@ func (seen *observed) uncomparedDisks() string {
 	return "Observers' disks were not compared, and may have newer data: " + workload.Some(names) + ". "
 }
 
-// howToGoOn tells a person how to begin a life with the newest disk.
+// howToGoOn returns the instructions for starting a new incarnation from the newest disk.
 func (seen *observed) howToGoOn() string {
 	l, m, name := &seen.facts.Life, seen.newest(), seen.ensemble.Name
 	switch {
@@ -205,7 +207,8 @@ func (seen *observed) howToGoOn() string {
 		seen.newestDisks(), price, name, v1alpha1.AnnotationRecoverFrom, value)
 }
 
-// wayBack tells how to go on from the data of the life before, while the new one has none.
+// wayBack returns the instructions for returning to the previous incarnation's data while the new one has
+// none.
 func (seen *observed) wayBack() string {
 	if f := &seen.facts; !f.FromBackup || f.Life.Earlier == 0 || !f.MajorityLost() {
 		return ""

@@ -9,7 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// remain reports whether one of the claims holds data of before, or may come to.
+// remain reports whether any PVC contains, or may receive, data from an earlier ensemble.
 func (r *Reconciler) remain(ctx context.Context, seen *observed) (bool, error) {
 	if len(seen.claims) == 0 {
 		return false, nil
@@ -18,20 +18,19 @@ func (r *Reconciler) remain(ctx context.Context, seen *observed) (bool, error) {
 	return slices.ContainsFunc(seen.claims, func(c claim) bool { return !c.neverBound() || !c.asksForABlankVolume(controllers) }), err
 }
 
-// neverBound reports whether a claim has never had a volume.
+// neverBound reports whether a PVC has never been bound to a volume.
 func (c *claim) neverBound() bool {
 	return c.Spec.VolumeName == "" && c.Status.Phase == corev1.ClaimPending
 }
 
-// asksForABlankVolume reports whether a claim is one that a StatefulSet's controller
-// made, and asks for no volume in particular. One that a person or a backup made may
-// be about to get a volume that was kept, as the volume alone can say, or may be
-// filled from a snapshot.
+// asksForABlankVolume reports whether a PVC was created by the StatefulSet controller and requests no
+// particular volume. A PVC created by a user or a backup tool may be about to bind to a retained volume,
+// which only that volume's claimRef would show, or may be populated from a VolumeSnapshot.
 func (c *claim) asksForABlankVolume(controllers string) bool {
 	return !c.namesItsData() && controllers != "" && kube.ManagerOf(c, "f:accessModes") == controllers
 }
 
-// namesItsData reports whether a claim says what its volume is to hold, or which volumes will do.
+// namesItsData reports whether a PVC has a data source or a volume selector.
 func (c *claim) namesItsData() bool {
 	return c.Spec.DataSource != nil || c.Spec.DataSourceRef != nil || c.Spec.Selector != nil
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// report writes the status, then tells the events.
+// report writes the status, then emits events and logs the result.
 func (r *Reconciler) report(ctx context.Context, seen *observed, d plan.Decision, done *outcome) error {
 	before := seen.ensemble.Status
 	after, err := r.write(ctx, seen.ensemble, statusOf(seen, d, done))
@@ -30,22 +30,21 @@ func (r *Reconciler) report(ctx context.Context, seen *observed, d plan.Decision
 	return nil
 }
 
-// statusDeadline bounds the write of a status. It is a time of its own: that of the pass
-// may be used up by the very write that the status tells of.
+// statusDeadline is the timeout for a status write. It is separate from the reconcile timeout, which may have
+// been used up by the write whose failure the status reports.
 const statusDeadline = 5 * time.Second
 
-// reportBlind says that the observation failed. The last facts about the members stay in
-// the status; whether clients are served, and what the quorum would outlive, is no longer
-// known.
+// reportBlind reports that the ensemble could not be observed. The last known member states stay in the
+// status, but availability and fault tolerance become Unknown.
 func (r *Reconciler) reportBlind(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, failed error) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
-		return nil // it is the operator that ends
+		return nil // the operator is shutting down
 	}
 	return r.reportUnseen(ctx, e, v1alpha1.ReasonObserveFailed, "Waiting to look at the ensemble: ", failed.Error())
 }
 
-// reportDeleted says of an ensemble that it is being deleted. That lasts as long as a
-// finalizer holds it, and nobody looks after it meanwhile.
+// reportDeleted reports that the ensemble is being deleted. That lasts until its finalizers are removed, and
+// it is not reconciled in the meantime.
 func (r *Reconciler) reportDeleted(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, err error) {
 	k, err := r.keeperOf(ctx, e)
 	switch {
@@ -59,7 +58,7 @@ func (r *Reconciler) reportDeleted(ctx context.Context, e *v1alpha1.ZooKeeperEns
 	return 0, client.IgnoreNotFound(r.reportUnseen(ctx, e, v1alpha1.ReasonObjectsTerminating, "", why))
 }
 
-// reportUnseen reports that nobody knows how an ensemble is, and why.
+// reportUnseen reports that the state of an ensemble is unknown, and why.
 func (r *Reconciler) reportUnseen(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, reason, activity, why string) error {
 	after := *e.Status.DeepCopy()
 	after.ObservedGeneration = e.Generation
@@ -75,8 +74,8 @@ func (r *Reconciler) reportUnseen(ctx context.Context, e *v1alpha1.ZooKeeperEnse
 	return nil
 }
 
-// unseenConditions are what is known while nobody observes. Whether only a person can help
-// is as it was, unless that was said of another specification.
+// unseenConditions returns the conditions of an ensemble that is not being observed. The Stalled condition
+// keeps its value unless it was set for another generation.
 func unseenConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, reason, why string) []metav1.Condition {
 	unknown := func(kind string) metav1.Condition {
 		c := kube.Condition(kind, false, reason, why)
@@ -96,8 +95,7 @@ func unseenConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, rea
 	return append(all, unknownSecurity(s, reason, why)...)
 }
 
-// write writes the status in one patch, and only when it changed. It returns the
-// status as it is then.
+// write updates the status with a single patch if it has changed, and returns the resulting status.
 func (r *Reconciler) write(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status v1alpha1.ZooKeeperEnsembleStatus,
 ) (v1alpha1.ZooKeeperEnsembleStatus, error) {
@@ -105,7 +103,7 @@ func (r *Reconciler) write(
 	if equality.Semantic.DeepEqual(e.Status, status) {
 		return e.Status, nil
 	}
-	if !errors.Is(ctx.Err(), context.Canceled) { // else it is the operator that ends
+	if !errors.Is(ctx.Err(), context.Canceled) { // otherwise the operator is shutting down
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), statusDeadline)
 		defer cancel()
@@ -121,8 +119,8 @@ func (r *Reconciler) write(
 	return is.Status, nil
 }
 
-// keepBackedUp takes the one condition of another controller as it is by now. A patch replaces the whole
-// list, and members took seconds to answer since it was read.
+// keepBackedUp copies in the latest BackedUp condition, which another controller owns. A patch replaces the
+// whole list of conditions, and seconds may have passed since the ensemble was read.
 func (r *Reconciler) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	unkept := kube.ConditionIn(status.Conditions, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonOtherOperator
@@ -134,20 +132,19 @@ func (r *Reconciler) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnse
 	}
 }
 
-// reported remembers, for each ensemble, which version of it the last status was
-// written over. Seeing that version again means that the cache lags behind: the
-// status would be written and its events told a second time. Forgetting it, as a
-// restarted operator does, costs no more than that.
+// reported records the resource version that each ensemble had before its last status write. Seeing that
+// version again means that the cache is stale, and that the status and its events would be written twice.
+// Losing this state on an operator restart costs no more than that.
 //
-// It remembers as well what that status says, see [reported.isNews].
+// It also records the status that was written; see [reported.isNews].
 type reported struct {
 	over memory[string] // resource version
 	said memory[v1alpha1.ZooKeeperEnsembleStatus]
 }
 
-// isNews reports whether a change of an ensemble is more than the operator's own
-// report of it. A report that began the next pass would have no pause follow what is
-// said with other words each time, as kube.Refusals and errors can be.
+// isNews reports whether an update event is anything other than the operator's own status write. If that
+// write triggered a reconcile, a message that differs each time, as error messages can, would cause a hot
+// loop.
 func (r *reported) isNews(change event.UpdateEvent) bool {
 	was, before := change.ObjectOld.(*v1alpha1.ZooKeeperEnsemble)
 	is, after := change.ObjectNew.(*v1alpha1.ZooKeeperEnsemble)
@@ -158,12 +155,14 @@ func (r *reported) isNews(change event.UpdateEvent) bool {
 	return !known || !equality.Semantic.DeepEqual(said, is.Status) || equality.Semantic.DeepEqual(was.Status, is.Status)
 }
 
+// note records the resource version that a status write replaced.
 func (r *reported) note(before, after *v1alpha1.ZooKeeperEnsemble) {
 	if before.ResourceVersion != after.ResourceVersion {
 		r.over.note(before.UID, before.ResourceVersion)
 	}
 }
 
+// stale reports whether the ensemble was read from a cache that lacks the last status write.
 func (r *reported) stale(e *v1alpha1.ZooKeeperEnsemble) bool {
 	over, ok := r.over.recall(e.UID)
 	return ok && over == e.ResourceVersion

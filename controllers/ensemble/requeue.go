@@ -7,20 +7,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// How long a pass may be followed by none when nothing else wakes the loop.
-// Changes of Pods and of the objects that we own wake it at once.
+// Requeue delays, which apply if no event triggers a reconcile first. Changes to Pods and owned objects
+// trigger one immediately.
 const (
-	afterStep     = 200 * time.Millisecond // a step was taken: look again
+	afterStep     = 200 * time.Millisecond // a step was executed
 	whileChanging = time.Second            // members are about to change
 	whileSettled  = 10 * time.Second       // nothing is expected to change
 )
 
-// beat is the time between the moments at which settled passes begin. To wake a sleeping process costs
-// much of what a pass does, and passes that begin together share it.
+// beat is the interval to which steady-state reconciles are aligned. Waking an idle process is a large part
+// of the cost of a reconcile, and reconciles that start together share that cost.
 const beat = 250 * time.Millisecond
 
-// requeueAfter is when to look again. Settled ensembles are spread over the beats of the last
-// tenth, so that many of them are not asked all at once.
+// requeueAfter returns the delay before the next reconcile. In steady state it is jittered over the last
+// tenth of the interval, so that ensembles are not all queried at once.
 func requeueAfter(d plan.Decision, now time.Time) time.Duration {
 	after := reasons[d.Reason].requeue
 	if after == whileSettled {

@@ -9,8 +9,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// memoryWarnings names the Pods whose memory no longer suits their heap. Outdated Pods are left out:
-// they were made from another template.
+// memoryWarnings warns about Pods whose memory no longer suits their heap size. Outdated Pods are skipped,
+// because they were created from another template.
 func (seen *observed) memoryWarnings() (warnings []string) {
 	for i := range seen.members {
 		m := &seen.members[i]
@@ -42,6 +42,7 @@ func onlyMemory(c *corev1.Container) (kept corev1.ResourceRequirements) {
 // per Pod would cost megabytes with a thousand ensembles.
 var memoryLists = lru.New(64)
 
+// memoryList returns a shared, read-only resource list that contains only the given memory quantity.
 func memoryList(memory resource.Quantity) corev1.ResourceList {
 	known, _ := memoryLists.Get(memory.Value())
 	list, ok := known.(corev1.ResourceList)

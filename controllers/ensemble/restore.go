@@ -20,17 +20,17 @@ import (
 
 // Keys of the formation record that only the operator reads.
 const (
-	restoreKey = "restore" // the UID of the ZooKeeperRestore with which the life began
-	archiveKey = "archive" // what that restores, as JSON: the object may be deleted before the life has its data
+	restoreKey = "restore" // UID of the ZooKeeperRestore that started the incarnation
+	archiveKey = "archive" // its source as JSON, in case it is deleted before the data is restored
 )
 
-// observeRestore finds the oldest ZooKeeperRestore that confirms this life and needs no check any more.
-// One that does not fit stands in the way of none that does.
+// observeRestore finds the oldest ZooKeeperRestore that confirms the current incarnation and has passed its
+// checks. A restore that is too large does not block one that fits.
 func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
 	e, list := seen.ensemble, &v1alpha1.ZooKeeperRestoreList{}
 	if err := r.List(ctx, list, client.InNamespace(e.Namespace)); err != nil {
 		if meta.IsNoMatchError(err) {
-			return nil // the operator is newer than its definitions
+			return nil // the installed CRDs are older than the operator
 		}
 		return err
 	}
@@ -50,7 +50,7 @@ func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// capacity is what the members have for a restored tree.
+// capacity returns the members' capacity for restored data.
 func (seen *observed) capacity() workload.Capacity {
 	room := workload.Capacity{Config: seen.config, Serves: seen.facts.MayServe(), Free: map[string]*agentapi.Free{}}
 	for i := range seen.members {
@@ -61,7 +61,7 @@ func (seen *observed) capacity() workload.Capacity {
 	return room
 }
 
-// restoreUnchanged reads from the API server itself that nobody has taken a restore back.
+// restoreUnchanged verifies with an uncached read that the restore has not been deleted or replaced.
 func (r *Reconciler) restoreUnchanged(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) error {
 	now := &v1alpha1.ZooKeeperRestore{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(restore), now); err != nil {
@@ -73,7 +73,7 @@ func (r *Reconciler) restoreUnchanged(ctx context.Context, restore *v1alpha1.Zoo
 	return nil
 }
 
-// noteRestore writes into the data of a formation record all that a restore needs to come to its end.
+// noteRestore stores everything that is needed to complete a restore in the formation record's data.
 func noteRestore(data map[string]string, restore *v1alpha1.ZooKeeperRestore) error {
 	data[restoreKey] = string(restore.UID)
 	if restore.Spec.Archive == nil {
@@ -84,7 +84,8 @@ func noteRestore(data map[string]string, restore *v1alpha1.ZooKeeperRestore) err
 	return err
 }
 
-// restoreUID is that of the ZooKeeperRestore with which this life began, "" where none is on record.
+// restoreUID returns the UID of the ZooKeeperRestore that started this incarnation, or "" if none is
+// recorded.
 func (seen *observed) restoreUID() string {
 	if seen.formation == nil || lifeOf(seen.formation) != seen.life {
 		return ""
@@ -92,14 +93,14 @@ func (seen *observed) restoreUID() string {
 	return seen.formation.Data[restoreKey]
 }
 
-// archiveSource is the archive that this life begins with, nil where it begins with none.
+// archiveSource returns the archive that this incarnation is restored from, or nil.
 func (seen *observed) archiveSource() *v1alpha1.ArchiveSource {
 	if seen.life == 0 {
 		return seen.ensemble.Spec.Bootstrap.Archive
 	}
 	source := &v1alpha1.ArchiveSource{}
 	if seen.formation == nil || json.Unmarshal([]byte(seen.formation.Data[archiveKey]), source) != nil || source.Store == nil {
-		return nil // a person can send a file instead
+		return nil // the user can upload a file instead
 	}
 	return source
 }

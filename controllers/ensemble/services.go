@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// observeServices looks at the Services that are ours and are not being deleted.
+// observeServices reads the ensemble's Services that are not being deleted.
 func (r *Reconciler) observeServices(ctx context.Context, seen *observed) error {
 	e, services := seen.ensemble, &corev1.ServiceList{}
 	if err := r.List(ctx, services, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name))); err != nil {
@@ -32,11 +32,11 @@ func (r *Reconciler) observeServices(ctx context.Context, seen *observed) error 
 	return r.observeExtraServices(ctx, seen, ours)
 }
 
-// observeExtraServices finds the Services that no member depends on: the additional ones, and those of
-// single members. Like the client Service, they are made once the ensemble is formed.
+// observeExtraServices finds the additional and per-member Services, which no member depends on. Like the
+// client Service, they are created after bootstrap.
 //
-// The Services of members follow the members record. While that is lost they stay as they are, since a
-// deleted Service loses its address.
+// Per-member Services follow the members record. While the record is missing they are left unchanged, because
+// a deleted Service loses its address.
 func (r *Reconciler) observeExtraServices(ctx context.Context, seen *observed, ours []*corev1.Service) error {
 	e, f := seen.ensemble, &seen.facts
 	if f.Invalid {
@@ -62,6 +62,7 @@ func (r *Reconciler) observeExtraServices(ctx context.Context, seen *observed, o
 	return nil
 }
 
+// wantedExtraServices returns the desired additional and per-member Services.
 func (seen *observed) wantedExtraServices() (wanted []*corev1ac.ServiceApplyConfiguration) {
 	e, f := seen.ensemble, &seen.facts
 	for i := range e.Spec.Services.Additional {
@@ -78,8 +79,8 @@ func (seen *observed) wantedExtraServices() (wanted []*corev1ac.ServiceApplyConf
 	return wanted
 }
 
-// findExtraService finds a Service that is wanted. A foreign Service of that name is a warning and
-// no conflict: no member needs the Service, so repairs go on.
+// findExtraService looks up a desired Service. A foreign Service with the same name causes a warning rather
+// than a conflict: no member needs the Service, so repairs continue.
 func (r *Reconciler) findExtraService(ctx context.Context, seen *observed, wanted *corev1ac.ServiceApplyConfiguration) error {
 	e, name, live := seen.ensemble, *wanted.Name, &corev1.Service{}
 	exists, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: name}, live)
@@ -102,8 +103,9 @@ func (r *Reconciler) findExtraService(ctx context.Context, seen *observed, wante
 	return nil
 }
 
-// observeAddresses finds where the extra Services are reached, and the client Service where
-// it leads out of the cluster. It tells of those that exist, whatever is specified by now.
+// observeAddresses collects the addresses of the additional and per-member Services, and of the client
+// Service if it is exposed outside the cluster. It reports the Services that exist, regardless of the current
+// spec.
 func (seen *observed) observeAddresses(ours []*corev1.Service) {
 	e := seen.ensemble
 	outward := func(t corev1.ServiceType) bool {
@@ -119,7 +121,7 @@ func (seen *observed) observeAddresses(ours []*corev1.Service) {
 	}
 }
 
-// applyExtraService makes, adopts, changes or deletes a Service that no member depends on.
+// applyExtraService creates, adopts, updates or deletes a Service that no member depends on.
 func (r *Reconciler) applyExtraService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service managed, done *outcome) error {
 	wanted := service.desired != nil
 	adopts := wanted && service.live != nil && isOrphan(e, service.live)

@@ -10,33 +10,32 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// sightings remembers since when each member has looked as it does. The times that
-// Kubernetes gives are those of other clocks, and ours can be set: an hour between
-// the two makes a server that was started a moment ago one that has been away for
-// long. So what leads to the deletion of a Pod must also have lasted while this
-// process looked on, by a clock that is never set. Forgetting it, as a restarted
-// operator does, makes a repair wait as long once more.
+// sightings is the health history: it records how long each member has been in its current state. Kubernetes
+// timestamps come from other clocks, and the local wall clock can be set, so clock skew can make a newly
+// started server appear to have been down for a long time. Any state that leads to deleting a Pod must
+// therefore also have been observed by this process for long enough on the monotonic clock. Losing this state
+// on an operator restart makes a repair wait for the full timeout again.
 //
-// Kubernetes counts restarts over the whole life of a Pod, so those of a crash of today
-// are counted here, from when the server last served.
-type sightings struct{ memory[map[types.UID]sighting] } // by Pod
+// Kubernetes counts restarts over the lifetime of a Pod, so the restarts since the server last served are
+// counted here.
+type sightings struct{ memory[map[types.UID]sighting] } // by Pod UID
 
-// sighting is how a member looked, and since when.
+// sighting is the last observed state of a member and the time at which that state began.
 type sighting struct {
 	appearance string
 	since      time.Time
-	served     bool  // a server has served in its Pod
-	calm       int32 // restarts when it served last, or when that was first seen
-	answered   bool  // it said how it is, the last time
+	served     bool  // the server has served in this Pod
+	calm       int32 // restart count when it last served, or when it was first known to have served
+	answered   bool  // it responded to the last query
 }
 
-// answered reports whether the member of a Pod said how it is when it was asked last.
+// answered reports whether a Pod's member responded to the last query.
 func (w *sightings) answered(ensemble, pod types.UID) bool {
 	before, _ := w.recall(ensemble)
 	return before[pod].answered
 }
 
-// update notes how the members look now, and tells each for how long it has looked so.
+// update records the current state of the members and sets how long each has been in that state.
 func (w *sightings) update(ensemble types.UID, members []observedMember, now time.Time) {
 	before, _ := w.recall(ensemble)
 	after := map[types.UID]sighting{}
@@ -65,9 +64,8 @@ func (w *sightings) update(ensemble types.UID, members []observedMember, now tim
 	w.note(ensemble, after)
 }
 
-// appearance names what may make a member that does not serve one that is down, in one
-// life of its container. It is empty where nothing can be said: that is no sign of
-// the contrary either.
+// appearance returns a key for a state that may lead to a non-serving member being considered down, specific
+// to one container instance. It is empty if the state is unknown, which is not evidence of recovery either.
 func (m *observedMember) appearance() string {
 	switch {
 	case m.diagnosis().Reason == agentapi.Reloading: // it gets the full time to rejoin afterwards
@@ -81,7 +79,7 @@ func (m *observedMember) appearance() string {
 	}
 }
 
-// allRestarts is how often any container of a Pod was started again.
+// allRestarts returns the total restart count of all containers of a Pod.
 func allRestarts(pod *corev1.Pod) int32 {
 	var n int32
 	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
@@ -92,6 +90,7 @@ func allRestarts(pod *corev1.Pod) int32 {
 	return n
 }
 
+// restarts returns the restart count of the server container.
 func restarts(pod *corev1.Pod) int32 {
 	if status := containerStatus(pod); status != nil {
 		return status.RestartCount

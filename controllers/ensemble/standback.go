@@ -14,29 +14,27 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// maxSilence is for how long an operator that works may leave the status as it is,
-// although it does not say what is: a pass ends within its deadline, and whatever
-// changes the resource begins the next one. As long again is for its restart.
+// maxSilence is the longest time that a working operator may leave an incorrect status uncorrected. Any
+// change to the resource triggers a reconcile, which finishes within its timeout. The same time is allowed
+// again for an operator restart.
 const maxSilence = 2 * passDeadline
 
-// stances remembers, for each ensemble that another operator keeps, when that one
-// last had the last word in the status. Forgetting it, as a restarted operator does,
-// costs that it is asked once more.
+// stances records, for each ensemble that another operator owns, when that operator was last seen to maintain
+// the status. Losing this state on an operator restart causes one extra probe.
 type stances struct{ memory[stance] }
 
+// stance is this operator's state for an ensemble that another operator owns.
 type stance struct {
-	words string    // what this operator says
-	since time.Time // since when the other one owes the status a word
+	words string    // this operator's message
+	since time.Time // when we started waiting for the owning operator to update the status
 }
 
-// standBack leaves an ensemble to the operator that keeps it, and says so where
-// the two do not overwrite each other.
+// standBack leaves an ensemble to its owning operator and reports that without competing for the status.
 //
-// An operator that works puts the line of activity right at once, whoever changed
-// it. So it is asked once, by writing that line, and has answered where something
-// else stands there later: then only an event and the log tell that this operator
-// stands back. Where it does not answer, or leaves a new specification unobserved,
-// nobody looks after the ensemble, and the conditions say so.
+// A working operator immediately corrects status.activity, whoever changed it. This operator therefore probes
+// the owner once by writing that field. If the field is overwritten, the owner is running, and only an event
+// and a log line are produced. If it is not, or a new generation stays unobserved, no operator is managing
+// the ensemble, and the conditions are set to say so.
 func (r *Reconciler) standBack(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k keeper) {
 	words, now := r.standsBack(e, k), time.Now()
 	s, known := r.stances.recall(e.UID)
@@ -57,12 +55,12 @@ func (r *Reconciler) standBack(ctx context.Context, e *v1alpha1.ZooKeeperEnsembl
 	}
 	if _, err := r.write(ctx, e, after); err != nil {
 		log.FromContext(ctx).Error(err, "Standing back could not be told")
-		return // as if nothing had been said
+		return // not recorded, so the next reconcile tries again
 	}
 	r.stances.note(e.UID, s)
 }
 
-// standsBack tells who keeps an ensemble, and the command that hands it over.
+// standsBack returns a message that names the owning operator and the command that hands the ensemble over.
 func (r *Reconciler) standsBack(e *v1alpha1.ZooKeeperEnsemble, k keeper) string {
 	by, us := k.by, r.Settings.Operator()
 	return kube.Line(fmt.Sprintf("Waiting, because %s %s names another operator, %s, and %s stands back. To hand the ensemble over: "+
@@ -70,9 +68,8 @@ func (r *Reconciler) standsBack(e *v1alpha1.ZooKeeperEnsemble, k keeper) string 
 		e.Namespace, strings.ToLower(kube.KindOf(by)), by.GetName(), v1alpha1.AnnotationOperator, us))
 }
 
-// unkept says that nobody looks after an ensemble. The last facts about the members stay
-// in the status; whether clients are served, and what the quorum would outlive, is no
-// longer known.
+// unkept updates a status to say that no operator is managing the ensemble. The last known member states are
+// kept, but availability and fault tolerance become Unknown.
 func unkept(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, words string) {
 	s.ObservedGeneration, s.Activity = generation, words
 	for _, c := range append([]metav1.Condition{

@@ -16,8 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// statusOf is the status: what was observed, what was decided, and what came of it.
-// It is pure.
+// statusOf computes the status from the snapshot, the decision and the outcome. It has no side effects.
 func statusOf(seen *observed, d plan.Decision, done *outcome) v1alpha1.ZooKeeperEnsembleStatus {
 	refused := kube.Permanent(done.err(), lookAgain)
 	s := membersOf(seen)
@@ -37,8 +36,8 @@ func statusOf(seen *observed, d plan.Decision, done *outcome) v1alpha1.ZooKeeper
 	return s
 }
 
-// membersOf is the part of the status that nothing was decided for, with the
-// conditions as they were.
+// membersOf computes the part of the status that does not depend on the decision. Conditions are copied
+// unchanged.
 func membersOf(seen *observed) v1alpha1.ZooKeeperEnsembleStatus {
 	s := v1alpha1.ZooKeeperEnsembleStatus{
 		Conditions:         slices.Clone(seen.ensemble.Status.Conditions),
@@ -78,6 +77,7 @@ func membersOf(seen *observed) v1alpha1.ZooKeeperEnsembleStatus {
 	return s
 }
 
+// memberStatus returns the status entry of one member.
 func memberStatus(seen *observed, m *observedMember) v1alpha1.MemberStatus {
 	s := v1alpha1.MemberStatus{
 		Ordinal: m.Ordinal, ID: m.id, Role: v1alpha1.MemberRoleNonVoter,
@@ -108,7 +108,7 @@ func memberStatus(seen *observed, m *observedMember) v1alpha1.MemberStatus {
 	return s
 }
 
-// commonVersion is the version that every answering server reports, or "".
+// commonVersion returns the version that every responding server reports, or "".
 func commonVersion(seen *observed) string {
 	version := ""
 	for i := range seen.members {
@@ -123,7 +123,7 @@ func commonVersion(seen *observed) string {
 	return version
 }
 
-// conditionsOf judges an observation, a decision and what was refused of it.
+// conditionsOf computes the conditions from the snapshot, the decision and any rejected write.
 func conditionsOf(seen *observed, d plan.Decision, refused error) []metav1.Condition {
 	words := activity(seen, d)
 	if seen.awaitsEndpoints(d) {
@@ -131,7 +131,7 @@ func conditionsOf(seen *observed, d plan.Decision, refused error) []metav1.Condi
 	}
 	ready := kube.Condition(v1alpha1.ConditionReady, isAsSpecified(d), string(d.Reason), words)
 	if was := meta.FindStatusCondition(seen.ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && was != nil {
-		ready.Status, ready.ObservedGeneration = was.Status, was.ObservedGeneration // the last truth
+		ready.Status, ready.ObservedGeneration = was.Status, was.ObservedGeneration // keep the last known value
 	}
 	working := d.Action != plan.Done && !d.Stalled && d.Reason != plan.Paused && d.Reason != plan.Stopped
 	reconciling := kube.Condition(v1alpha1.ConditionReconciling, working, string(d.Reason), words)
@@ -139,7 +139,8 @@ func conditionsOf(seen *observed, d plan.Decision, refused error) []metav1.Condi
 	if refused != nil {
 		reason := refusal(refused)
 		ready = kube.Condition(v1alpha1.ConditionReady, false, reason, refused.Error())
-		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, refused.Error()) // never both, by kstatus
+		// The kstatus conventions do not allow Reconciling and Stalled to be true together.
+		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, refused.Error())
 	}
 	return []metav1.Condition{available(seen), ready, reconciling, stalled}
 }
@@ -147,8 +148,8 @@ func conditionsOf(seen *observed, d plan.Decision, refused error) []metav1.Condi
 // isAsSpecified reports whether the planner has nothing left to do.
 func isAsSpecified(d plan.Decision) bool { return d.Action == plan.Done || d.Reason == plan.Stopped }
 
-// refusal says who refused a step: the servers, or the API server. Where something
-// only has to be gone first, nobody did.
+// refusal returns the condition reason for a failed step: rejected by the servers, rejected by the API
+// server, or only waiting for an object to be deleted.
 func refusal(refused error) string {
 	switch {
 	case errors.Is(refused, errReconfig):

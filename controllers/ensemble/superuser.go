@@ -10,18 +10,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// mostRecalls is how many settled passes in a row do without reading the super user's Secret. So it is read
-// at least once a minute. No cache can hold it: the operator may not watch Secrets.
+// mostRecalls is the number of consecutive steady-state reconciles that may reuse the superuser Secret, so
+// that it is read at least once a minute. The informer cache cannot hold it, because the operator may not
+// watch Secrets.
 const mostRecalls = 5
 
-// superuserReading is the super user's Secret as a settled pass has read it.
+// superuserReading is a copy of the superuser Secret from a steady-state reconcile.
 type superuserReading struct {
 	version string
 	data    map[string][]byte
-	recalls int // how many passes have used it since
+	recalls int // number of reconciles that have reused it
 }
 
-// findSuperuser reads the super user's Secret, unless the last pass found all as specified with a recent reading.
+// findSuperuser reads the superuser Secret, unless the previous reconcile was in steady state and has a
+// recent copy.
 func (r *Reconciler) findSuperuser(ctx context.Context, seen *observed) (err error) {
 	name := workload.SuperuserName(seen.ensemble.Name)
 	if last, known := r.comparisons.recall(seen.ensemble.UID); known && last.superuser.recalls < mostRecalls {
@@ -33,8 +35,8 @@ func (r *Reconciler) findSuperuser(ctx context.Context, seen *observed) (err err
 	return err
 }
 
-// superuserOutdated reports whether a pass has to begin again, since it is no longer the settled one and the Secret
-// is not what it recalled. So no step and no object rests on an old reading.
+// superuserOutdated reports whether the reconcile must start over because the ensemble has left steady state
+// and the reused Secret has changed. This ensures that no step or object is based on a stale Secret.
 func (r *Reconciler) superuserOutdated(ctx context.Context, seen *observed) (bool, error) {
 	if seen.recalls == 0 || seen.unchanged != nil {
 		return false, nil

@@ -12,8 +12,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// noteTerminating notes a claim that is being deleted, and tells of it at once.
-// Kubernetes takes no deletion back; the claim is there only as long as its Pod is.
+// noteTerminating records a terminating PVC and warns about it immediately. A deletion cannot be undone, and
+// the PVC exists only as long as its Pod does.
 func (seen *observed) noteTerminating(c *claim) {
 	if c.DeletionTimestamp == nil {
 		return
@@ -26,10 +26,10 @@ func (seen *observed) noteTerminating(c *claim) {
 	}
 }
 
-// claimsUnchanged reads from the API server itself, before Pods are ended, whether a claim
-// is being deleted of which that was not seen: members take seconds to answer, and a
-// claim goes with its Pod. No precondition of a write on one object speaks of another,
-// so what is deleted after this is as if it had been deleted after the write.
+// claimsUnchanged verifies with an uncached read, before Pods are deleted, that no PVC has started
+// terminating since the snapshot. Querying the members takes seconds, and a terminating PVC disappears with
+// its Pod. Write preconditions cannot span objects, so a deletion after this check is equivalent to one after
+// the write.
 func (r *Reconciler) claimsUnchanged(ctx context.Context, seen *observed) error {
 	list := &corev1.PersistentVolumeClaimList{}
 	if err := r.Live.List(ctx, list, client.InNamespace(seen.ensemble.Namespace)); err != nil {
@@ -46,10 +46,10 @@ func (r *Reconciler) claimsUnchanged(ctx context.Context, seen *observed) error 
 	return nil
 }
 
-// memberClaims are the claims on which members run or ran.
+// memberClaims returns all PVCs that members use or have used, including foreign ones.
 func (seen *observed) memberClaims() claims { return slices.Concat(seen.claims, seen.borrowed) }
 
-// terminating lists the claims that are being deleted, each with its volume.
+// terminating lists the terminating PVCs with their PersistentVolumes.
 func (seen *observed) terminating() string {
 	var names []string
 	for _, c := range seen.memberClaims() {
@@ -60,7 +60,7 @@ func (seen *observed) terminating() string {
 	return strings.Join(names, ", ")
 }
 
-// exceptTerminating excepts from what is said to stay the volumes that do not.
+// exceptTerminating returns a message suffix that excludes terminating PVCs from the volumes that are kept.
 func (seen *observed) exceptTerminating() string {
 	if names := seen.terminating(); names != "" {
 		return ", but for those whose claims are being deleted: " + names
@@ -68,9 +68,8 @@ func (seen *observed) exceptTerminating() string {
 	return ""
 }
 
-// howToSaveData says how data gets to safety that goes with Pods, and what is being
-// deleted. The volume of a Pod that is deleted by hand is lost as well, so that only
-// members are named of which the others have a copy.
+// howToSaveData lists the terminating PVCs and explains how to save their data. Deleting a Pod manually also
+// loses its volume, so it suggests that only for members whose data the others have a copy of.
 func (seen *observed) howToSaveData() string {
 	f := &seen.facts
 	servers := &f.Groups[plan.Voters]
@@ -90,7 +89,7 @@ func (seen *observed) howToSaveData() string {
 		"The way out: " + way + ". Being deleted: " + seen.terminating()
 }
 
-// highestOf is the Pod name of the server with the highest of some ordinals.
+// highestOf returns the Pod name of the voter with the highest of the ordinals.
 func (seen *observed) highestOf(ordinals plan.Set) string {
 	return podName(seen.ensemble, plan.Voters, ordinals.Span()-1)
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// faultTolerance judges whether the quorum outlives the loss of any one node,
-// and of any one zone where the members are spread over zones. The default spread
-// counts only on nodes that have zones.
+// faultTolerance computes the FaultTolerant condition: whether the quorum survives the loss of any one node
+// and, if members are spread across zones, of any one zone. The default spread is considered only if the
+// nodes have zones.
 func faultTolerance(seen *observed) metav1.Condition {
 	if seen.facts.Electorate() > seen.facts.Voters().Len() {
 		return unknownTolerance(v1alpha1.ReasonForeignMember, "Where a voter runs that is none of the ensemble's is not known")
@@ -44,8 +44,8 @@ func faultTolerance(seen *observed) metav1.Condition {
 	return tolerates("zone", zones)
 }
 
-// tolerates judges the loss of the place that carries the most voters. Each
-// element of places is where one voter runs.
+// tolerates checks whether the quorum survives the loss of any one node or zone. Each element of places is
+// the location of one voter.
 func tolerates(kind string, places []string) metav1.Condition {
 	c := kube.Condition(v1alpha1.ConditionFaultTolerant, true, v1alpha1.ReasonQuorumSpread,
 		"The quorum outlives the loss of any one "+kind)
@@ -65,14 +65,17 @@ func tolerates(kind string, places []string) metav1.Condition {
 	return c
 }
 
+// unknownTolerance returns the FaultTolerant condition with status Unknown.
 func unknownTolerance(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: v1alpha1.ConditionFaultTolerant, Status: metav1.ConditionUnknown, Reason: reason, Message: message}
 }
 
+// judgesZones reports whether fault tolerance takes zones into account.
 func (seen *observed) judgesZones() bool {
 	return spreadOverZones(seen.ensemble) || seen.spreadByTemplate() && seen.voterZones() != nil
 }
 
+// spreadOverZones reports whether the spec asks for members to be spread across zones.
 func spreadOverZones(e *v1alpha1.ZooKeeperEnsemble) bool {
 	p := &e.Spec.Placement
 	return p.ZoneSpread == v1alpha1.ZoneSpreadPreferred || p.ZoneSpread == v1alpha1.ZoneSpreadRequired ||

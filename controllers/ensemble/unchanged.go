@@ -11,12 +11,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// comparisons remembers the last pass over each ensemble, where that found all as specified. To build
-// the same objects and compare them with the same versions again would be a quarter of the next pass.
-// Members are asked and the planner decides all the same.
+// comparisons caches the inputs of each ensemble's last reconcile if it found everything up to date.
+// Rebuilding the same objects and comparing them with the same versions would take a quarter of the next
+// reconcile. The members are still queried and the planner still runs.
 type comparisons struct{ memory[comparison] }
 
-// comparison is what a pass without a write rested on.
+// comparison holds the inputs and the decision of a reconcile that wrote nothing.
 type comparison struct {
 	sources   sources
 	objects   []objectVersion
@@ -24,25 +24,26 @@ type comparison struct {
 	superuser superuserReading
 }
 
-// sources are all that the objects are built from.
+// sources holds all inputs from which the objects are built.
 type sources struct {
-	input    workload.Input // without the resource and its StatefulSets
-	ensemble string         // the resource version
-	sets     [2]string      // by group, the resource versions
+	input    workload.Input // without the ensemble and its StatefulSets
+	ensemble string         // resource version of the ensemble
+	sets     [2]string      // resource versions of the StatefulSets, by group
 	formed   bool
 }
 
-// objectVersion is an object as a pass has read it.
+// objectVersion identifies the version of an object that a reconcile read.
 type objectVersion struct {
 	kind          reflect.Type
-	name, version string // the version is empty where there was none
+	name, version string // version is empty if the object did not exist
 }
 
-// noteVersion notes an object that was looked for by a name.
+// noteVersion records the version of an object that was looked up by name.
 func (seen *observed) noteVersion(name string, o client.Object) {
 	seen.versions = append(seen.versions, objectVersion{reflect.TypeOf(o).Elem(), name, o.GetResourceVersion()})
 }
 
+// sources returns the snapshot's inputs for building the objects, in comparable form.
 func (seen *observed) sources() sources {
 	s := sources{input: seen.input, ensemble: seen.ensemble.ResourceVersion, formed: seen.formed()}
 	s.input.Ensemble, s.input.Live, s.input.LiveObservers = nil, nil, nil
@@ -54,7 +55,8 @@ func (seen *observed) sources() sources {
 	return s
 }
 
-// noteComparison remembers a pass that has found all as specified, and had nothing to write.
+// noteComparison caches a reconcile that found everything up to date and wrote nothing, or else clears the
+// cache.
 func (r *Reconciler) noteComparison(seen *observed, d plan.Decision, done *outcome) {
 	if d.Action != plan.Done || done.applied || done.changed() || len(done.warnings) > 0 || seen.superuser == nil {
 		r.comparisons.forget(seen.ensemble.UID)
@@ -68,7 +70,7 @@ func (r *Reconciler) noteComparison(seen *observed, d plan.Decision, done *outco
 	r.comparisons.note(seen.ensemble.UID, comparison{seen.sources(), objects, d, superuser})
 }
 
-// lastComparison returns that of the last pass where it still holds, and else nil.
+// lastComparison returns the previous reconcile's comparison if it is still valid, or nil.
 func (r *Reconciler) lastComparison(ctx context.Context, seen *observed) *comparison {
 	last, known := r.comparisons.recall(seen.ensemble.UID)
 	changed := func(was objectVersion) bool {
@@ -82,8 +84,8 @@ func (r *Reconciler) lastComparison(ctx context.Context, seen *observed) *compar
 	return &last
 }
 
-// decideOnObjects decides. Where the decision is not that of the last comparison, the objects are built
-// after all and it is made again, so that no step rests on a memory.
+// decideOnObjects plans the next step. If the decision differs from the cached one, it builds the objects and
+// plans again, so that no step is based on the in-memory cache.
 func (r *Reconciler) decideOnObjects(ctx context.Context, seen *observed) (plan.Decision, error) {
 	d := r.decide(ctx, seen)
 	if seen.unchanged == nil || d == seen.unchanged.decision {

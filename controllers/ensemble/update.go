@@ -17,12 +17,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// defaultProgressDeadline is spec.update.progressDeadlineSeconds where it is
-// left out.
+// defaultProgressDeadline is the default of spec.update.progressDeadlineSeconds.
 const defaultProgressDeadline = 600
 
-// observeUpdate collects what a roll rests on. Whatever lies in the past is read
-// from the Pods, so that another operator comes to the same conclusion.
+// observeUpdate collects the inputs for a rolling update. All history is read from the Pods, so that another
+// operator instance reaches the same conclusion.
 func (r *Reconciler) observeUpdate(ctx context.Context, seen *observed) error {
 	spec, u := seen.ensemble.Spec.Update, &seen.facts.Update
 	u.Paused = spec.Paused
@@ -30,7 +29,8 @@ func (r *Reconciler) observeUpdate(ctx context.Context, seen *observed) error {
 	u.Handover = spec.LeaderHandover == v1alpha1.LeaderHandoverQuorumPort
 	if set := seen.statefulSet; set != nil {
 		approved := seen.ensemble.Annotations[v1alpha1.AnnotationApprove]
-		u.Approved = approved != "" && approved == set.Status.UpdateRevision || rolledOut(set) // the revision that all ran last needs no approval
+		// The pinned revision, which all members ran last, needs no approval.
+		u.Approved = approved != "" && approved == set.Status.UpdateRevision || rolledOut(set)
 	}
 	settle := time.Duration(spec.SettleSeconds) * time.Second
 	deadline := time.Duration(cmp.Or(spec.ProgressDeadlineSeconds, defaultProgressDeadline)) * time.Second
@@ -53,22 +53,22 @@ func (seen *observed) awaitsClientPorts() bool {
 	return seen.any(seen.holdsRoll) || seen.any(awaitsHandshake) && seen.any(isOutdatedWithCertificate)
 }
 
-// isLate reports whether a member should serve by now, if its Pod is old enough. That of the first
-// member of a backup is as old as the wait for the backup was long, and tells nothing. In a later life
-// all Pods have waited so.
+// isLate reports whether a member should be serving by now, provided that its Pod is old enough. During a
+// restore, the age of the first member's Pod includes the wait for the backup and is not meaningful. In a
+// later incarnation that applies to all Pods.
 func (seen *observed) isLate(m *observedMember) bool {
 	awaitsData := seen.facts.FromBackup && (seen.record == nil || seen.life > 0)
 	return !m.Health.Serves() && (!awaitsData || m.Crashes)
 }
 
-// wrongVersion reports whether a member of the newest revision says that it runs
-// neither the version that this was made for nor the specified one.
+// wrongVersion reports whether a member at the newest revision reports a ZooKeeper version that matches
+// neither its Pod template nor the spec.
 func (seen *observed) wrongVersion(m *observedMember) bool {
 	return m.Revision == plan.Current && seen.belies(m) && m.report.Version != seen.ensemble.Spec.Version
 }
 
-// belies reports whether a member says that it runs another version than its Pod was made
-// for, as where an image holds another one than its tag says.
+// belies reports whether a member reports a different ZooKeeper version than its Pod was created for, for
+// example because the image does not match its tag.
 func (seen *observed) belies(m *observedMember) bool {
 	set := seen.sets()[m.Group].live
 	made := workload.VersionOf(set)
@@ -76,17 +76,17 @@ func (seen *observed) belies(m *observedMember) bool {
 	case m.Revision == plan.Current:
 	case m.Ran:
 		made = cmp.Or(workload.HeldVersionOf(set), made)
-	default: // the newest template was accepted beside whatever its Pod was made for
+	default: // the Pod's intended version is unknown, but the newest template was validated against it
 		return workload.CheckVersion([]string{m.report.Version}, made) != nil
 	}
 	return made != "" && m.report.Version != "" && m.report.Version != made
 }
 
-// readyFor is for how long the Pod has been ready, 0 while it is not.
+// readyFor returns how long the Pod has been ready, or 0 if it is not ready.
 func readyFor(pod *corev1.Pod) time.Duration { return conditionFor(pod, corev1.ConditionTrue) }
 
-// unreadyFor is for how long the Pod has not been ready, 0 while it is. A Pod
-// without that condition counts from its creation.
+// unreadyFor returns how long the Pod has not been ready, or 0 if it is ready. For a Pod without a Ready
+// condition it returns the Pod's age.
 func unreadyFor(pod *corev1.Pod) time.Duration {
 	if _, known := readiness(pod); !known {
 		return time.Since(pod.CreationTimestamp.Time)
@@ -94,7 +94,7 @@ func unreadyFor(pod *corev1.Pod) time.Duration {
 	return conditionFor(pod, corev1.ConditionFalse)
 }
 
-// conditionFor is for how long the Pod's Ready condition has had a status.
+// conditionFor returns how long the Pod's Ready condition has had the given status, or 0.
 func conditionFor(pod *corev1.Pod, status corev1.ConditionStatus) time.Duration {
 	if c, known := readiness(pod); known && c.Status == status {
 		return time.Since(c.LastTransitionTime.Time)
@@ -102,6 +102,7 @@ func conditionFor(pod *corev1.Pod, status corev1.ConditionStatus) time.Duration 
 	return 0
 }
 
+// readiness returns the Pod's Ready condition and whether it exists.
 func readiness(pod *corev1.Pod) (corev1.PodCondition, bool) {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodReady {
@@ -111,7 +112,7 @@ func readiness(pod *corev1.Pod) (corev1.PodCondition, bool) {
 	return corev1.PodCondition{}, false
 }
 
-// observeBudgets reads what the disruption budgets over the members' Pods allow.
+// observeBudgets reads the PodDisruptionBudgets that select member Pods and whether they allow an eviction.
 func (r *Reconciler) observeBudgets(ctx context.Context, seen *observed) error {
 	e, u := seen.ensemble, &seen.facts.Update
 	budgets := &policyv1.PodDisruptionBudgetList{}
@@ -141,9 +142,9 @@ func (r *Reconciler) observeBudgets(ctx context.Context, seen *observed) error {
 	return nil
 }
 
-// cutOff reports whether our budget has allowed the eviction of a member's Pod
-// that is not being deleted all the same, as when whoever asked for it died in
-// between. The disruption controller waits two minutes for such a Pod to go.
+// cutOff reports whether the ensemble's PDB allowed the eviction of a Pod that is nevertheless not
+// terminating, for example because the requester crashed midway. The disruption controller waits two minutes
+// for such a Pod to be deleted.
 func (seen *observed) cutOff(m *observedMember) bool {
 	if m.pod == nil || m.pod.DeletionTimestamp != nil {
 		return false
@@ -152,7 +153,7 @@ func (seen *observed) cutOff(m *observedMember) bool {
 	return booked
 }
 
-// selects reports of each group whether a budget is over a Pod of it.
+// selects reports, for each group, whether a PDB selects any of its Pods.
 func selects(b *policyv1.PodDisruptionBudget, seen *observed) (groups [2]bool) {
 	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
 	if err != nil {
@@ -165,10 +166,10 @@ func selects(b *policyv1.PodDisruptionBudget, seen *observed) (groups [2]bool) {
 	return groups
 }
 
-// runningVersions are the versions from which the members can be changed. That of an image which
-// holds another one than its tag says does not count: it would refuse the specification that
-// corrects it. The version that the StatefulSet was last made for counts where no server
-// reports one, or a Pod was made for it.
+// runningVersions returns the ZooKeeper versions that a version change must be compatible with. The version
+// of an image that does not match its tag is excluded, because it would cause the spec that corrects it to be
+// rejected. The version of the StatefulSet's newest template is included if no server reports a version or if
+// a Pod was created from that template.
 func runningVersions(seen *observed) []string {
 	var versions []string
 	for i := range seen.members {

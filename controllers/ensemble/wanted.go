@@ -21,28 +21,27 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// managed is one object that is kept as the specification says: what it should
-// be and what it is.
+// managed pairs the desired and the live state of an object that the operator manages.
 type managed struct {
-	desired runtime.ApplyConfiguration  // nil when there should be none
-	live    client.Object               // nil when there is none
+	desired runtime.ApplyConfiguration  // nil if the object should not exist
+	live    client.Object               // nil if the object does not exist
 	needed  bool                        // no Pod can start without it
-	draft   func() (*kube.Draft, error) // a copy of desired, to be sent
+	draft   func() (*kube.Draft, error) // returns a copy of desired to send to the API server
 }
 
-// optional is an object that should be.
+// optional returns a managed object that Pods do not need in order to start.
 func optional[E any, T kube.Configuration[E, T]](desired T) managed {
 	return managed{desired: desired, draft: func() (*kube.Draft, error) { return kube.DraftOf(desired) }}
 }
 
-// required is an object without which no Pod can start.
+// required returns a managed object that Pods need in order to start.
 func required[E any, T kube.Configuration[E, T]](desired T) managed {
 	o := optional(desired)
 	o.needed = true
 	return o
 }
 
-// input collects what the objects are built from.
+// input collects the input for building the objects.
 func (r *Reconciler) input(seen *observed) workload.Input {
 	in := workload.Input{
 		Ensemble:          seen.ensemble,
@@ -73,8 +72,8 @@ func (r *Reconciler) input(seen *observed) workload.Input {
 	return in
 }
 
-// complete reports whether there are members, and every one of them serves with the
-// newest revision.
+// complete reports whether there is at least one desired member and all of them are serving at the newest
+// revision.
 func (seen *observed) complete() bool {
 	wanted := func(m *observedMember) bool { return seen.facts.Wanted(&m.Member) }
 	return seen.any(wanted) && !seen.any(func(m *observedMember) bool {
@@ -82,19 +81,19 @@ func (seen *observed) complete() bool {
 	})
 }
 
-// mayComeBack reports whether a member can still be given the template that all of them
-// ran last, beside the newest, or its volume holds what it left there: the StatefulSet
-// remembers it, and not all run the newest permanently.
+// mayComeBack reports whether the pinned revision, which all members ran last, still matters: a member may be
+// recreated with it, or may have data on its volume that it wrote. That is so until the newest revision is
+// fully rolled out.
 func (seen *observed) mayComeBack(set *appsv1.StatefulSet) bool {
 	return set != nil && (!seen.complete() || !rolledOut(set))
 }
 
-// clusterDomain is the one in which the members know one another. Once it is
-// committed it is a part of every server's address, and stays. Where nothing is on record
-// that can be read, members that serve have shown that theirs is right.
+// clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server
+// address and does not change. If no readable record has it, serving members show that the domain in their
+// StatefulSet is correct.
 func (r *Reconciler) clusterDomain(seen *observed) string {
 	domain := workload.DomainOf(seen.ensemble, seen.recorded)
-	if domain == "" && seen.life > 0 && seen.formation != nil { // the disks of before have it too
+	if domain == "" && seen.life > 0 && seen.formation != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(seen.formation.Data[agentapi.FormationServersKey])
 		domain = workload.DomainOf(seen.ensemble, first)
 	}
@@ -104,8 +103,7 @@ func (r *Reconciler) clusterDomain(seen *observed) string {
 	return cmp.Or(domain, r.Settings.ClusterDomain)
 }
 
-// domainWarning tells that the operator was given another cluster domain than the
-// one that the members keep.
+// domainWarning warns if the operator is configured with a different cluster domain than the members use.
 func (r *Reconciler) domainWarning(seen *observed) []string {
 	kept := r.clusterDomain(seen)
 	if kept == r.Settings.ClusterDomain {
@@ -115,7 +113,8 @@ func (r *Reconciler) domainWarning(seen *observed) []string {
 		kept, r.Settings.ClusterDomain)}
 }
 
-// observeWanted finds what the ordinary objects should be, unless nothing has changed since they were so.
+// observeWanted computes the desired objects, unless nothing has changed since they were last found up to
+// date.
 func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
 	seen.warnings = slices.Concat(seen.warnings, seen.config.Warnings(), r.domainWarning(seen), seen.defaultsWarning())
 	seen.input = r.input(seen)
@@ -127,8 +126,8 @@ func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
 	return r.buildWanted(ctx, seen)
 }
 
-// buildWanted builds the ordinary objects and finds what they are now. The size of the
-// StatefulSets is set when it is decided.
+// buildWanted builds the desired objects and looks up their live state. The replica counts of the
+// StatefulSets are set later, from the decision.
 func (r *Reconciler) buildWanted(ctx context.Context, seen *observed) (err error) {
 	defer func() { seen.facts.NameConflict = seen.nameConflict != nil }()
 	if seen.wanted, seen.invalid, err = seen.build(); err != nil {
@@ -138,7 +137,7 @@ func (r *Reconciler) buildWanted(ctx context.Context, seen *observed) (err error
 		seen.invalid = r.checkTemplates(ctx, seen)
 	}
 	if seen.facts.Invalid = seen.invalid != nil; seen.facts.Invalid {
-		return nil // it is reported, and not tried again until it changes
+		return nil // reported in the status and not retried until the spec changes
 	}
 	if err := seen.observeHolds(); err != nil {
 		return err
@@ -146,7 +145,8 @@ func (r *Reconciler) buildWanted(ctx context.Context, seen *observed) (err error
 	return r.findManaged(ctx, seen)
 }
 
-// findManaged finds the objects that were built, and those that are no longer wanted.
+// findManaged looks up the live state of the desired objects and finds the objects that are no longer
+// desired.
 func (r *Reconciler) findManaged(ctx context.Context, seen *observed) (err error) {
 	o, e := &seen.wanted, seen.ensemble
 	add := func(name string, wanted managed, live client.Object) {
@@ -191,7 +191,7 @@ func (r *Reconciler) findManaged(ctx context.Context, seen *observed) (err error
 	return err
 }
 
-// build makes the objects. The first error is about the specification.
+// build builds the desired objects. The first error result reports an invalid spec.
 func (seen *observed) build() (o workload.Objects, invalid, err error) {
 	if invalid = cmp.Or(checkChange(seen, seen.configsInUse()), seen.credentials.invalid); invalid != nil {
 		return o, invalid, nil
@@ -203,23 +203,24 @@ func (seen *observed) build() (o workload.Objects, invalid, err error) {
 	switch {
 	case invalid != nil:
 		return workload.Objects{}, invalid, nil
-	case seen.facts.Life.Ends: // nobody is left to be kept from a template
+	case seen.facts.Life.Ends: // all members are being stopped, so there is no reason to withhold the template
 	case seen.ensemble.Spec.Update.Paused:
 		seen.facts.Update.Withheld, err = withhold(seen, &o)
 	case in.Complete && seen.facts.Record != nil && seen.statefulSet != nil && !rolledOut(seen.statefulSet):
-		_, err = withhold(seen, &o) // what all run is to be what they come back with, before it has a successor
+		_, err = withhold(seen, &o) // pin the revision that all members run before applying a newer one
 	}
 	return o, nil, err
 }
 
-// configsInUse are the ConfigMaps that members run with or can be given, by what they have answered.
+// configsInUse returns the ConfigMaps that members use or may be started with, taking their responses into
+// account.
 func (seen *observed) configsInUse() []*corev1.ConfigMap {
 	used := seen.usedConfigs()
 	return slices.DeleteFunc(slices.Clone(seen.runningConfigs), func(c *corev1.ConfigMap) bool { return !used[c.Name] })
 }
 
-// checkChange finds what cannot be changed from what runs or may come back. Before
-// an ensemble ever served anything may be changed: it has nothing to lose.
+// checkChange rejects version and configuration changes that are incompatible with what members run or may
+// return to. An ensemble that has never served has no data to lose, so it accepts any change.
 func checkChange(seen *observed, running []*corev1.ConfigMap) error {
 	if !seen.hasData() {
 		return nil
@@ -247,8 +248,8 @@ func (seen *observed) neverServedWith(config string) bool {
 	return config != workload.HeldConfigMapOf(seen.statefulSet) && seen.serves() && !seen.any(served)
 }
 
-// withhold keeps a newer template from the StatefulSets, and reports whether there
-// is one.
+// withhold keeps the current Pod templates in the desired StatefulSets, and reports whether a newer one was
+// withheld.
 func withhold(seen *observed, o *workload.Objects) (withheld bool, err error) {
 	for _, set := range []struct {
 		wanted **appsv1ac.StatefulSetApplyConfiguration
@@ -268,7 +269,7 @@ func withhold(seen *observed, o *workload.Objects) (withheld bool, err error) {
 	return withheld, nil
 }
 
-// findUnwanted notes an object of ours that the specification no longer wants.
+// findUnwanted marks an object of the ensemble for deletion because the spec no longer calls for it.
 func (r *Reconciler) findUnwanted(ctx context.Context, seen *observed, name string, into client.Object) error {
 	err := r.Get(ctx, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}, into)
 	seen.noteVersion(name, into)

@@ -7,7 +7,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// whyDown is why Kubernetes says that a Pod's server does not run.
+// whyDown returns the reason why a Pod's server is down.
 func whyDown(pod *corev1.Pod) string {
 	if why := kube.WhyDown(pod, workload.ServerContainer); why != "" {
 		return why
@@ -18,7 +18,7 @@ func whyDown(pod *corev1.Pod) string {
 	return "shut out by a serving majority"
 }
 
-// whyGoing is who ends a Pod, where Kubernetes says so.
+// whyGoing returns the reason why a Pod is being disrupted, or "" if Kubernetes reports none.
 func whyGoing(pod *corev1.Pod) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
@@ -28,8 +28,7 @@ func whyGoing(pod *corev1.Pod) string {
 	return ""
 }
 
-// lastEnd is how a container ended the last time, for one that has been started
-// again and serves nobody yet, "" where it never ended.
+// lastEnd describes how a restarted server container last exited, or returns "" if it never did.
 func lastEnd(pod *corev1.Pod) string {
 	status := containerStatus(pod)
 	if status == nil || status.State.Running == nil || status.LastTerminationState.Terminated == nil {

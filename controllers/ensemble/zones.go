@@ -16,11 +16,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// observeZones warns where the loss of one zone loses the quorum, whatever the spec says about
-// zones, and about a StorageClass that has placed volumes without regard to the Pods.
+// observeZones warns if the loss of one zone would lose the quorum, regardless of the spec, and about
+// StorageClasses that place volumes without regard to Pod scheduling.
 func (r *Reconciler) observeZones(ctx context.Context, seen *observed) error {
 	crowded := false
-	if zones := seen.voterZones(); len(zones) >= 3 { // fewer voters survive no loss at all
+	if zones := seen.voterZones(); len(zones) >= 3 { // fewer voters cannot survive any loss
 		c := tolerates("zone", zones)
 		if crowded = c.Status == metav1.ConditionFalse; crowded {
 			seen.warnings = append(seen.warnings, c.Message+". Fix: Provide nodes in three zones and set spec.placement.zoneSpread to Required. "+
@@ -78,12 +78,14 @@ func awaitsNodeOfVolume(pod *corev1.Pod) bool {
 // bindingModes caches the volumeBindingMode of StorageClasses, which the operator may not watch.
 type bindingModes struct{ byClass sync.Map }
 
+// bindingMode is the cached binding mode of a StorageClass and the time at which it was read.
 type bindingMode struct {
 	immediate bool
 	at        time.Time
 }
 
-// isImmediate is false for a class that cannot be read: it only decides about a warning.
+// isImmediate reports whether a StorageClass has volumeBindingMode Immediate. It returns false if the class
+// cannot be read, because the result only affects a warning.
 func (b *bindingModes) isImmediate(ctx context.Context, reader client.Reader, name string) bool {
 	cached, _ := b.byClass.Load(name)
 	if known, ok := cached.(bindingMode); ok && time.Since(known.at) < zoneLasts {
