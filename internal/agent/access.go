@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io/fs"
 	"net"
@@ -21,40 +20,22 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// access is who may use the server.
-type access struct {
-	tunnel      string // address
-	required    string // schemes
-	sasl        string
-	saslDir     string
-	principal   string
-	credentials string // for [member.State]
-}
-
-func (a *access) addFlags(flags *flag.FlagSet) {
-	flags.StringVar(&a.tunnel, agentapi.FlagTunnel, "", "address at which the operator is let through to the server")
-	flags.StringVar(&a.required, agentapi.FlagRequire, "", "schemes of which a client needs one, such as sasl,x509")
-	flags.StringVar(&a.sasl, agentapi.FlagSASL, "", "how clients log in: users or kerberos")
-	flags.StringVar(&a.principal, agentapi.FlagPrincipal, "", "the server's principal in Kerberos")
-	flags.StringVar(&a.saslDir, "sasl-dir", agentapi.SASLDir, "mount of the users, or of the keytab")
-}
-
-// prepareAccess gives the server the files and properties by which it knows clients.
-func (s *settings) prepareAccess() error {
-	set := func(key, value string) { s.Further = append(s.Further, zkconfig.Property{Key: key, Value: value}) }
-	if s.required != "" {
+// prepareAccess writes the server's JAAS file and sets its authentication properties.
+func (a *Agent) prepareAccess() error {
+	set := func(key, value string) { a.Further = append(a.Further, zkconfig.Property{Key: key, Value: value}) }
+	if a.requiredAuth != "" {
 		set("enforce.auth.enabled", "true")
-		set("enforce.auth.schemes", s.required)
-		if err := s.clients.AdmitAgent(); err != nil {
+		set("enforce.auth.schemes", a.requiredAuth)
+		if err := a.clientKeys.AdmitAgent(); err != nil {
 			return err
 		}
 	}
-	if s.sasl == "" {
+	if a.sasl == "" {
 		return nil
 	}
 	var config string
-	files := sasl.Read(s.saslDir)
-	switch s.sasl {
+	files := sasl.Read(a.saslDir)
+	switch a.sasl {
 	case agentapi.SASLUsers:
 		var leftOut error
 		if config, leftOut = sasl.Users(files); leftOut != nil {
@@ -62,63 +43,60 @@ func (s *settings) prepareAccess() error {
 		}
 		set("fips-mode", "false") // in which releases after 3.9.5 refuse DIGEST-MD5
 	case agentapi.SASLKerberos:
-		config = sasl.Kerberos(s.saslDir, s.principal, s.PodName+"."+s.HostSuffix)
+		config = sasl.Kerberos(a.saslDir, a.principal, a.PodName+"."+a.HostSuffix)
 	default:
-		return fmt.Errorf("%w: --%s=%s", fs.ErrInvalid, agentapi.FlagSASL, s.sasl)
+		return fmt.Errorf("%w: --%s=%s", fs.ErrInvalid, agentapi.FlagSASL, a.sasl)
 	}
-	s.credentials = agentapi.CredentialsHash(s.superuserDigest(), files)
+	a.credentialsHash = agentapi.CredentialsHash(a.superuserDigest(), files)
 	set("authProvider.sasl", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
-	return os.WriteFile(filepath.Join(s.keys.Installed, agentapi.JAAS), []byte(config), 0o600)
+	return os.WriteFile(filepath.Join(a.tlsDir, agentapi.JAAS), []byte(config), 0o600)
 }
 
 // dialServer connects to the server in plain text, or with the agent's certificate where a session
 // needs credentials.
-func (s *settings) dialServer(ctx context.Context, purpose tunnel.Purpose) (net.Conn, error) {
-	if purpose == tunnel.Word || s.required == "" {
-		return new(net.Dialer).DialContext(ctx, "tcp", s.clientAddr)
+func (a *Agent) dialServer(ctx context.Context, purpose tunnel.Purpose) (net.Conn, error) {
+	if purpose == tunnel.Word || a.requiredAuth == "" {
+		return new(net.Dialer).DialContext(ctx, "tcp", a.clientAddr)
 	}
-	conn, err := s.clients.Dial(ctx)
+	conn, err := a.clientKeys.Dial(ctx)
 	if err != nil && !errors.Is(err, syscall.ECONNREFUSED) {
 		logf("no TLS with the server: %v", err)
 	}
 	return conn, err
 }
 
-// proveCommit has the ensemble commit something through the server.
-func (s *settings) proveCommit(ctx context.Context, addr string) error {
+// proveCommit commits a transaction through the local server.
+func (a *Agent) proveCommit(ctx context.Context, addr string) error {
 	client := zkclient.Client{Dial: func(ctx context.Context, _ string, purpose tunnel.Purpose) (net.Conn, error) {
-		return s.dialServer(ctx, purpose)
+		return a.dialServer(ctx, purpose)
 	}}
 	return client.ProveCommit(ctx, addr)
 }
 
-// superuserDigest is the one that is mounted now, "" where there is none.
-func (s *settings) superuserDigest() string {
-	digest, _ := os.ReadFile(filepath.Join(mount.Dir(s.SuperuserDir), agentapi.Digest))
+// superuserDigest returns the currently mounted digest, or "" if there is none.
+func (a *Agent) superuserDigest() string {
+	digest, _ := os.ReadFile(filepath.Join(mount.Dir(a.SuperuserDir), agentapi.Digest))
 	return strings.TrimSpace(string(digest))
 }
 
-// tunnelVisitors is how many connections the tunnel keeps. One that speaks TLS needs more memory than others.
-const tunnelVisitors = 64
-
-// serveTunnel lets the operator through to the server, until the process ends.
-func (s *settings) serveTunnel(ctx context.Context) error {
-	if s.tunnel == "" {
+// serveTunnel forwards the operator's connections to the server until the process exits.
+func (a *Agent) serveTunnel(ctx context.Context) error {
+	if a.tunnelAddr == "" {
 		return nil
 	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", s.tunnel)
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", a.tunnelAddr)
 	if err != nil {
 		return err
 	}
 	go func() {
-		for room := (&crowded{Listener: listener, most: tunnelVisitors}); ; {
-			conn, err := room.Accept()
+		for limited := (&limitListener{Listener: listener, limit: maxTLSConnections}); ; {
+			conn, err := limited.Accept()
 			if err != nil { // as where the node has no file left
-				logf("accept at %s: %v", s.tunnel, err)
+				logf("accept at %s: %v", a.tunnelAddr, err)
 				<-time.After(time.Second)
 				continue
 			}
-			go tunnel.Serve(ctx, conn, s.superuserDigest(), s.dialServer)
+			go tunnel.Serve(ctx, conn, a.superuserDigest(), a.dialServer)
 		}
 	}()
 	return nil

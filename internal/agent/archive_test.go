@@ -23,9 +23,9 @@ import (
 // openArchive has the member answer the archiver, and returns where.
 func (k *keeper) openArchive(state func() agentapi.State) string {
 	k.Helper()
-	k.archive.open, k.archive.address = true, freeAddress(k.T)
+	k.archiveEnabled, k.archiveAddr = true, freeAddress(k.T)
 	k.must(k.serveArchive(k.Context(), state))
-	return k.archive.address
+	return k.archiveAddr
 }
 
 func clientOf(password string) link.Client {
@@ -35,9 +35,9 @@ func clientOf(password string) link.Client {
 func TestTheArchivePortIsClosedWithoutItsFlag(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
-	k.archive.address = "no address at which anybody could listen"
+	k.archiveAddr = "no address at which anybody could listen"
 	k.must(k.serveArchive(t.Context(), nil))
-	if k.archive.open = true; k.serveArchive(t.Context(), nil) == nil {
+	if k.archiveEnabled = true; k.serveArchive(t.Context(), nil) == nil {
 		t.Error("it does not listen with its flag either")
 	}
 }
@@ -91,7 +91,7 @@ func TestWhatTheArchiverIsToldOfTransactions(t *testing.T) {
 			t.Parallel()
 			k := newKeeper(t, realFiles, nil)
 			k.says(c.mode, 0x200000003)
-			k.prove = func(context.Context, string) error { panic("a question for transactions commits something") }
+			k.checkWrite = func(context.Context, string) error { panic("a question for transactions commits something") }
 			log, committed, err := clientOf(password).Transactions(t.Context(), k.openArchive(nil), c.after, c.at)
 			info, _ := zkfiles.CheckLog(bytes.NewReader(log), "answer")
 			if !errors.Is(err, c.err) || info.Txns != c.txns || err == nil && committed != 0x200000003 {
@@ -108,7 +108,7 @@ func TestABaseKeepsNobodyWaiting(t *testing.T) {
 	k.says("leader", 0x200000004)
 	begun, goOn := make(chan struct{}), make(chan struct{})
 	var proofs atomic.Int32
-	k.prove = func(context.Context, string) error {
+	k.checkWrite = func(context.Context, string) error {
 		if proofs.Add(1) == 1 {
 			close(begun)
 			<-goOn

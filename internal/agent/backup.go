@@ -55,12 +55,12 @@ func (v *volumes) awaitsBackup() bool {
 	return v.awaits
 }
 
-// serveBackups answers the super user, one request at a time: each reads or writes all the data.
-func (s *settings) serveBackups(ctx context.Context) error {
+// serveBackups serves the superuser one request at a time, because each reads or writes all data.
+func (a *Agent) serveBackups(ctx context.Context) error {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+agentapi.BackupPath, s.saveBackup)
-	mux.HandleFunc("PUT "+agentapi.BackupPath, s.receiveBackup)
-	return listen(ctx, s.backups, &http.Server{ReadHeaderTimeout: headTimeout, Handler: s.forSuperuser(alone(&s.moving, mux.ServeHTTP))})
+	mux.HandleFunc("GET "+agentapi.BackupPath, a.saveBackup)
+	mux.HandleFunc("PUT "+agentapi.BackupPath, a.receiveBackup)
+	return listen(ctx, a.backupAddr, &http.Server{ReadHeaderTimeout: headTimeout, Handler: a.requireSuperuser(alone(&a.transferMu, mux.ServeHTTP))})
 }
 
 // alone lets one request through at a time, and for as long as it makes progress.
@@ -105,12 +105,11 @@ func (p *idleGuard) Write(text []byte) (int, error) {
 	return p.ResponseWriter.Write(text)
 }
 
-// forSuperuser lets in who knows the password of the super user, who may read and write every
-// znode. The agent knows its digest, as the server does.
-func (s *settings) forSuperuser(next http.Handler) http.Handler {
+// requireSuperuser rejects requests without the superuser's password, which it checks against the digest.
+func (a *Agent) requireSuperuser(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name, password, _ := r.BasicAuth()
-		if name != agentapi.Superuser || subtle.ConstantTimeCompare([]byte(s.superuserDigest()), []byte(agentapi.SuperuserDigest(password))) != 1 {
+		if name != agentapi.Superuser || subtle.ConstantTimeCompare([]byte(a.superuserDigest()), []byte(agentapi.SuperuserDigest(password))) != 1 {
 			w.Header().Set("WWW-Authenticate", `Basic realm="super user"`)
 			http.Error(w, "this is for the super user of the ensemble", http.StatusUnauthorized)
 			return
@@ -121,13 +120,13 @@ func (s *settings) forSuperuser(next http.Handler) http.Handler {
 
 // saveBackup sends the tree. Everything was checked when the first byte is sent, and is
 // checked again while it is read; a connection that is cut off tells that it is not whole.
-func (s *settings) saveBackup(w http.ResponseWriter, r *http.Request) {
+func (a *Agent) saveBackup(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	if query.Get(agentapi.BackupUncommitted) == "true" {
-		s.rescuing.Lock()
-		defer s.rescuing.Unlock()
+		a.uncommittedBackupMu.Lock()
+		defer a.uncommittedBackupMu.Unlock()
 	}
-	manifest, cut, err := s.planBackup(r.Context(), query)
+	manifest, cut, err := a.planBackup(r.Context(), query)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusConflict)
 		return
@@ -141,9 +140,9 @@ func (s *settings) saveBackup(w http.ResponseWriter, r *http.Request) {
 
 // planBackup finds the files that hold all that was committed when it was asked for, or all
 // that is on this disk.
-func (s *settings) planBackup(ctx context.Context, query url.Values) (backupfile.Manifest, *zkfiles.Cut, error) {
-	m := backupfile.Manifest{Member: s.PodName + "." + s.HostSuffix, Version: query.Get(agentapi.BackupVersion), Time: time.Now().UTC().Truncate(time.Second)}
-	data, logs := s.Files()
+func (a *Agent) planBackup(ctx context.Context, query url.Values) (backupfile.Manifest, *zkfiles.Cut, error) {
+	m := backupfile.Manifest{Member: a.PodName + "." + a.HostSuffix, Version: query.Get(agentapi.BackupVersion), Time: time.Now().UTC().Truncate(time.Second)}
+	data, logs := a.Files()
 	plan := zkfiles.PlanCut
 	if query.Get(agentapi.BackupHistory) == "true" {
 		plan = zkfiles.PlanHistory
@@ -158,7 +157,7 @@ func (s *settings) planBackup(ctx context.Context, query url.Values) (backupfile
 		}
 		return m, cut, err
 	}
-	at, err := s.committed(ctx, data, logs)
+	at, err := a.lastCommitted(ctx, data, logs)
 	if err != nil {
 		return m, nil, err
 	}
@@ -166,29 +165,28 @@ func (s *settings) planBackup(ctx context.Context, query url.Values) (backupfile
 	return m, cut, err
 }
 
-// committed returns the last transaction that was committed when it was asked for.
+// lastCommitted returns the last transaction that was committed at the time of the call.
 //
-// Only the leader knows it. Its log can hold what a quorum has not committed yet, behind
-// the zxid that it tells; all before that is committed, since the others followed it when it
-// was elected. Of another member nobody knows which of its files a quorum ever saw. A leader
-// that was cut off calls itself one for some seconds while another one is elected, so it has to
-// commit something first.
-func (s *settings) committed(ctx context.Context, data, logs fs.FS) (zkfiles.Zxid, error) {
+// Only the leader knows it. Its log may hold uncommitted transactions after the zxid that it
+// reports, but everything up to that zxid is committed. A follower's files may hold transactions
+// that never reached a quorum. A partitioned leader still reports itself as leader for some
+// seconds, so it must pass a write check first.
+func (a *Agent) lastCommitted(ctx context.Context, data, logs fs.FS) (zkfiles.Zxid, error) {
 	ctx, cancel := context.WithTimeout(ctx, loggedTimeout)
 	defer cancel()
-	if err := s.prove(ctx, s.clientAddr); err != nil {
+	if err := a.checkWrite(ctx, a.clientAddr); err != nil {
 		return 0, fmt.Errorf("this member commits nothing: %w", err)
 	}
-	upTo, _, err := s.leads(ctx)
+	upTo, _, err := a.leaderStatus(ctx)
 	if err != nil {
 		return 0, err
 	}
 	return awaitLogged(ctx, data, logs, upTo)
 }
 
-// leads returns the zxid and the version that the server tells, if it calls itself the leader.
-func (s *settings) leads(ctx context.Context) (upTo zkfiles.Zxid, version string, err error) {
-	text, err := fourletter.Ask(ctx, s.clientAddr, "srvr")
+// leaderStatus returns the server's zxid and version, or an error if it is not the leader.
+func (a *Agent) leaderStatus(ctx context.Context) (upTo zkfiles.Zxid, version string, err error) {
+	text, err := fourletter.Ask(ctx, a.clientAddr, "srvr")
 	if err != nil {
 		return 0, "", err
 	}
@@ -234,27 +232,27 @@ func awaitLogged(ctx context.Context, data, logs fs.FS, upTo zkfiles.Zxid) (zkfi
 
 // receiveBackup gives a blank member that waits for it the data of a backup, and answers with
 // the transaction whose state that is.
-func (s *settings) receiveBackup(w http.ResponseWriter, r *http.Request) {
+func (a *Agent) receiveBackup(w http.ResponseWriter, r *http.Request) {
 	to, err := backupfile.ParsePoint(r.URL.Query().Get(agentapi.BackupUntil))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if !s.volumes.awaitsBackup() {
+	if !a.volumes.awaitsBackup() {
 		http.Error(w, errNotAwaited.Error(), http.StatusConflict)
 		return
 	}
-	if life := r.URL.Query().Get(agentapi.BackupLife); life != "" && life != s.Life.String() {
-		http.Error(w, fmt.Sprintf("the backup is for life %.10s, and this member waits for that of life %s", life, s.Life), http.StatusConflict)
+	if life := r.URL.Query().Get(agentapi.BackupLife); life != "" && life != a.Life.String() {
+		http.Error(w, fmt.Sprintf("the backup is for life %.10s, and this member waits for that of life %s", life, a.Life), http.StatusConflict)
 		return
 	}
 	now := time.Now()
 	if theirs, err := time.Parse(time.RFC3339, r.URL.Query().Get(agentapi.BackupNow)); err == nil && theirs.After(now) {
 		now = theirs // of two clocks one may be behind
 	}
-	received, err := prepare.Receive(s.Options, r.Body, to, now)
+	received, err := prepare.Receive(a.Options, r.Body, to, now)
 	if err == nil {
-		err = s.volumes.install(received)
+		err = a.volumes.install(received)
 	}
 	if err != nil {
 		logf("refused a backup: %v", err)

@@ -23,7 +23,7 @@ const password = "correct-horse"
 // keeper is a member that is asked for backups.
 type keeper struct {
 	*testing.T
-	*settings
+	*Agent
 }
 
 // newKeeper is a member with what is mounted, and with the files of a server.
@@ -31,11 +31,11 @@ func newKeeper(t *testing.T, files string, formation map[string]string) *keeper 
 	t.Helper()
 	root := t.TempDir()
 	commits := func(context.Context, string) error { return nil }
-	s := &settings{backups: freeAddress(t), clientAddr: freeAddress(t), prove: commits, Options: prepare.Options{
+	config := Config{backupAddr: freeAddress(t), clientAddr: freeAddress(t), Options: prepare.Options{
 		PodName: "zk-0", PodUID: "pod", IDOffset: 1, HostSuffix: "zk-servers.ns.svc", DataDir: root + "/data", LogDir: root + "/log",
 		ConfigDir: root + "/config", FormationDir: root + "/formation", MembersDir: root + "/members", SuperuserDir: root + "/superuser", StateDir: root + "/state",
 	}}
-	k := &keeper{t, s}
+	k := &keeper{t, &Agent{Config: config, checkWrite: commits}}
 	for _, folder := range []string{"data", "log", "members", "state"} {
 		k.must(os.MkdirAll(filepath.Join(root, folder), 0o700))
 	}
@@ -51,7 +51,7 @@ func newKeeper(t *testing.T, files string, formation map[string]string) *keeper 
 		k.must(os.CopyFS(root+"/data/version-2", os.DirFS(files)))
 		k.must(os.CopyFS(root+"/log/version-2", os.DirFS(files)))
 	}
-	k.must(s.serveBackups(t.Context()))
+	k.must(k.serveBackups(t.Context()))
 	return k
 }
 
@@ -84,7 +84,7 @@ func (k *keeper) says(mode string, zxid zkfiles.Zxid) {
 // asks sends a request with a password, and returns the answer.
 func (k *keeper) asks(method, query, password string, body io.Reader) (int, []byte) {
 	k.Helper()
-	request, err := http.NewRequestWithContext(k.Context(), method, "http://"+k.backups+agentapi.BackupPath+"?"+query, body)
+	request, err := http.NewRequestWithContext(k.Context(), method, "http://"+k.backupAddr+agentapi.BackupPath+"?"+query, body)
 	k.must(err)
 	request.SetBasicAuth(agentapi.Superuser, password)
 	response, err := http.DefaultClient.Do(request)
@@ -181,7 +181,7 @@ func cutOff(t *testing.T) *keeper {
 	t.Helper()
 	k := newKeeper(t, realFiles, nil)
 	k.says("leader", 0x200000004)
-	k.prove = func(context.Context, string) error { return context.DeadlineExceeded }
+	k.checkWrite = func(context.Context, string) error { return context.DeadlineExceeded }
 	return k
 }
 
@@ -198,10 +198,10 @@ func TestTheRestOfADamagedDiskIsSaved(t *testing.T) {
 	if code != http.StatusOK || !bytes.Contains(saved, []byte(`"damage": "log.200000001, offset `)) || !bytes.Contains(saved, []byte(`"version": "3.9.5"`)) {
 		t.Errorf("%d: %.500s", code, saved)
 	}
-	k.rescuing.Lock()
+	k.uncommittedBackupMu.Lock()
 	ended := make(chan struct{})
 	go func() {
-		k.letSave(t.Context())
+		k.awaitUncommittedBackup(t.Context())
 		close(ended)
 	}()
 	select {
@@ -209,7 +209,7 @@ func TestTheRestOfADamagedDiskIsSaved(t *testing.T) {
 		t.Error("the member ends while its disk is saved")
 	case <-time.After(50 * time.Millisecond):
 	}
-	k.rescuing.Unlock()
+	k.uncommittedBackupMu.Unlock()
 	<-ended
 }
 

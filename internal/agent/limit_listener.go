@@ -6,59 +6,62 @@ import (
 	"sync"
 )
 
-// visitors is how many connections the agent keeps. Each needs memory of the
-// server's container.
-const visitors = 512
+// These limit the open connections of each port. Every connection uses memory of the ZooKeeper
+// container, and a TLS connection uses more than a plaintext one.
+const (
+	maxConnections    = 512
+	maxTLSConnections = 64
+)
 
-// crowded is a listener that keeps a number of connections. A connection that comes when
-// there are as many takes the place of the oldest one of the address that has most of
-// them: a flood drowns itself, and the kubelet's question waits for its answer meanwhile.
-type crowded struct {
+// limitListener limits the number of open connections. At the limit it closes the oldest
+// connection of the client that has the most, so a flood evicts its own connections.
+// netutil.LimitListener would stop accepting instead, and so block the kubelet's probes.
+type limitListener struct {
 	net.Listener
-	most int
+	limit int
 
-	mu   sync.Mutex
-	kept []*visit // in the order in which they came
+	mu    sync.Mutex
+	conns []*limitedConn // oldest first
 }
 
 // Accept waits for the next connection.
-func (c *crowded) Accept() (net.Conn, error) {
-	conn, err := c.Listener.Accept()
+func (l *limitListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	v := &visit{Conn: conn, room: c, from: host(conn.RemoteAddr())}
-	c.mu.Lock()
-	var oldest *visit
-	if len(c.kept) >= c.most {
-		oldest = c.leastWelcome()
+	accepted := &limitedConn{Conn: conn, listener: l, remoteHost: host(conn.RemoteAddr())}
+	l.mu.Lock()
+	var evicted *limitedConn
+	if len(l.conns) >= l.limit {
+		evicted = l.evictionCandidate()
 	}
-	c.kept = append(c.kept, v)
-	c.mu.Unlock()
-	if oldest != nil {
-		_ = oldest.Close()
+	l.conns = append(l.conns, accepted)
+	l.mu.Unlock()
+	if evicted != nil {
+		_ = evicted.Close()
 	}
-	return v, nil
+	return accepted, nil
 }
 
-// leastWelcome is the oldest connection of the address that has most of them.
-func (c *crowded) leastWelcome() *visit {
+// evictionCandidate returns the oldest connection of the host that has the most.
+func (l *limitListener) evictionCandidate() *limitedConn {
 	count, most := map[string]int{}, 0
-	for _, v := range c.kept {
-		count[v.from]++
-		most = max(most, count[v.from])
+	for _, c := range l.conns {
+		count[c.remoteHost]++
+		most = max(most, count[c.remoteHost])
 	}
-	return c.kept[slices.IndexFunc(c.kept, func(v *visit) bool { return count[v.from] == most })]
+	return l.conns[slices.IndexFunc(l.conns, func(c *limitedConn) bool { return count[c.remoteHost] == most })]
 }
 
-// visit is a connection that leaves the room when it is closed.
-type visit struct {
+// limitedConn counts against its listener's limit until it is closed.
+type limitedConn struct {
 	net.Conn
-	room *crowded
-	from string // whose it is: an address without its port
+	listener   *limitListener
+	remoteHost string
 }
 
-// host is an address without its port.
+// host returns an address without its port.
 func host(addr net.Addr) string {
 	host, _, err := net.SplitHostPort(addr.String())
 	if err != nil {
@@ -67,10 +70,10 @@ func host(addr net.Addr) string {
 	return host
 }
 
-// Close makes room.
-func (v *visit) Close() error {
-	v.room.mu.Lock()
-	v.room.kept = slices.DeleteFunc(v.room.kept, func(other *visit) bool { return other == v })
-	v.room.mu.Unlock()
-	return v.Conn.Close()
+// Close closes the connection and removes it from the listener.
+func (c *limitedConn) Close() error {
+	c.listener.mu.Lock()
+	c.listener.conns = slices.DeleteFunc(c.listener.conns, func(other *limitedConn) bool { return other == c })
+	c.listener.mu.Unlock()
+	return c.Conn.Close()
 }

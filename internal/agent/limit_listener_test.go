@@ -10,31 +10,30 @@ import (
 	"time"
 )
 
-// crowd serves in a room for so many connections. Each question is answered after
-// what is given.
-func crowd(t *testing.T, most int, first func()) *crowded {
+// serveLimited starts an HTTP server with a connection limit.
+func serveLimited(t *testing.T, limit int, beforeResponse func()) *limitListener {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	room := &crowded{Listener: listener, most: most}
+	limited := &limitListener{Listener: listener, limit: limit}
 	server := &http.Server{
 		ReadHeaderTimeout: time.Minute,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			first()
+			beforeResponse()
 			_, _ = io.WriteString(w, "ok")
 		}),
 	}
 	t.Cleanup(func() { _ = server.Close() })
-	go func() { _ = server.Serve(room) }()
-	return room
+	go func() { _ = server.Serve(limited) }()
+	return limited
 }
 
-// isAnswered asks a question and wants its answer.
-func isAnswered(ctx context.Context, t *testing.T, room *crowded) {
+// expectResponse sends a request and checks the response.
+func expectResponse(ctx context.Context, t *testing.T, limited *limitListener) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+room.Addr().String(), nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+limited.Addr().String(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,15 +47,14 @@ func isAnswered(ctx context.Context, t *testing.T, room *crowded) {
 	}
 }
 
-// TestWhoFillsTheRoomIsNotKept holds more connections than there is room for and
-// asks a question all the same.
-func TestWhoFillsTheRoomIsNotKept(t *testing.T) {
+// A request succeeds although idle connections exceed the limit.
+func TestLimitListener_EvictsOldestConnection(t *testing.T) {
 	t.Parallel()
-	const most = 10
-	room := crowd(t, most, func() {})
+	const limit = 10
+	limited := serveLimited(t, limit, func() {})
 	var idle []net.Conn
-	for range 3 * most {
-		conn, err := net.Dial("tcp", room.Addr().String())
+	for range 3 * limit {
+		conn, err := net.Dial("tcp", limited.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -65,35 +63,34 @@ func TestWhoFillsTheRoomIsNotKept(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	isAnswered(ctx, t, room)
+	expectResponse(ctx, t, limited)
 	_ = idle[0].SetReadDeadline(time.Now().Add(10 * time.Second))
 	if _, err := idle[0].Read(make([]byte, 1)); err == nil || strings.Contains(err.Error(), "timeout") {
 		t.Errorf("the oldest connection is kept: %v", err)
 	}
-	room.mu.Lock()
-	defer room.mu.Unlock()
-	if len(room.kept) > most {
-		t.Errorf("%d connections are kept", len(room.kept))
+	limited.mu.Lock()
+	defer limited.mu.Unlock()
+	if len(limited.conns) > limit {
+		t.Errorf("%d connections are kept", len(limited.conns))
 	}
 }
 
-// TestAFloodTakesNobodyElsesPlace waits for an answer while connections from another
-// address fill the room many times.
-func TestAFloodTakesNobodyElsesPlace(t *testing.T) {
+// A pending request succeeds although connections from another address exceed the limit.
+func TestLimitListener_FloodDoesNotEvictOtherClients(t *testing.T) {
 	t.Parallel()
-	const most = 10
-	asked, flooded := make(chan struct{}), make(chan struct{})
-	room := crowd(t, most, func() {
-		close(asked)
+	const limit = 10
+	requested, flooded := make(chan struct{}), make(chan struct{})
+	limited := serveLimited(t, limit, func() {
+		close(requested)
 		<-flooded
 	})
 	go func() {
 		defer close(flooded)
-		<-asked
+		<-requested
 		from := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
-		var flood [5 * most]net.Conn
+		var flood [5 * limit]net.Conn
 		for i := range flood {
-			conn, err := from.DialContext(t.Context(), "tcp", room.Addr().String())
+			conn, err := from.DialContext(t.Context(), "tcp", limited.Addr().String())
 			if err != nil {
 				t.Error(err)
 				return
@@ -101,7 +98,7 @@ func TestAFloodTakesNobodyElsesPlace(t *testing.T) {
 			defer conn.Close()
 			flood[i] = conn
 		}
-		_, _ = flood[0].Read(make([]byte, 1)) // it ends when the room has been full
+		_, _ = flood[0].Read(make([]byte, 1)) // returns once the limit is reached
 	}()
-	isAnswered(t.Context(), t, room)
+	expectResponse(t.Context(), t, limited)
 }

@@ -52,7 +52,7 @@ func newArchived(t *testing.T, release, more string) *archived {
 	var agents []string
 	for i := range a.members {
 		k, p := newKeeper(t, "", nil), zkserver.FreePorts(t)
-		k.clientAddr, k.prove = fmt.Sprintf("127.0.0.1:%d", p.Client), new(zkclient.Client).ProveCommit
+		k.clientAddr, k.checkWrite = fmt.Sprintf("127.0.0.1:%d", p.Client), new(zkclient.Client).ProveCommit
 		a.members[i], agents = k, append(agents, k.openArchive(func() agentapi.State { return agentapi.State{} }))
 		a.settings += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;%s\n", i+1, p.Quorum, p.Election, k.clientAddr)
 	}
@@ -105,7 +105,7 @@ func (a *archived) leader() (ordinal int, at zkfiles.Zxid) {
 	a.await("a server leads", func() bool {
 		ordinal = slices.IndexFunc(a.members[:], func(k *keeper) bool {
 			var err error
-			at, _, err = k.leads(a.Context())
+			at, _, err = k.leaderStatus(a.Context())
 			return err == nil
 		})
 		return ordinal >= 0

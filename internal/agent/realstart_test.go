@@ -88,7 +88,7 @@ func second[T any](_ T, err error) error { return err }
 func (k *keeper) launch(release, more string, flags ...string) *zkserver.Server {
 	k.Helper()
 	p := zkserver.FreePorts(k.T)
-	k.clientAddr, k.prove = net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Client)), new(zkclient.Client).ProveCommit
+	k.clientAddr, k.checkWrite = net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Client)), new(zkclient.Client).ProveCommit
 	config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\ntickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=600000\nstandaloneEnabled=false\n"+
 		"admin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n%s",
 		k.DataDir, k.LogDir, p.Quorum, p.Election, p.Client, more)

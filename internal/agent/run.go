@@ -4,18 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"flag"
-	"fmt"
-	"io/fs"
 	"net"
 	"net/http"
-	"net/netip"
 	"os"
-	"os/exec"
 	"os/signal"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -30,30 +22,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// settings are the flags and the environment of the command run.
-type settings struct {
-	prepare.Options
-	access
-	archive    archivePort
-	volumes    volumes
-	moving     sync.Mutex   // held while a backup is on its way
-	rescuing   sync.Mutex   // held while what no quorum vouches for is sent
-	pid        atomic.Int64 // of the server, once it runs
-	prove      func(ctx context.Context, addr string) error
-	keys       keys.Keys
-	quorumTLS  zkconfig.QuorumTLS
-	clients    keys.Clients
-	clientTLS  bool
-	family     string
-	podIP      netip.Addr
-	listen     string
-	metrics    string
-	backups    string
-	clientAddr string
-	resolvConf string
-	server     string
-}
-
 const (
 	// mountInterval is how often mounts are read again while the member waits
 	// for something in them.
@@ -64,94 +32,38 @@ const (
 	reminderInterval = 30 * time.Second
 )
 
-func parseSettings(args []string) (*settings, error) {
-	s := &settings{Options: prepare.Options{PodName: os.Getenv(agentapi.EnvPodName), PodUID: os.Getenv(agentapi.EnvPodUID), AnyServes: anyServes}}
-	s.prove, s.JVMFlags = s.proveCommit, os.Getenv(agentapi.EnvJVMFlags)
-	flags := flag.NewFlagSet("run", flag.ContinueOnError)
-	s.addFlags(flags)
-	s.archive.addFlags(flags)
-	flags.BoolVar(&s.TLSOnly, agentapi.FlagTLSOnly, false, "the server takes plain text on the loopback alone")
-	flags.Int64Var(&s.IDOffset, agentapi.FlagIDOffset, 1, "server id minus Pod ordinal")
-	flags.StringVar(&s.HostSuffix, agentapi.FlagHostSuffix, "", "what follows the Pod's name in its host name")
-	flags.Func(agentapi.FlagLife, "the life for which the Pod was made (default: the first)", func(text string) (err error) {
-		s.Life, err = agentapi.ParseLife(text)
-		return err
-	})
-	flags.StringVar(&s.family, agentapi.FlagIPFamily, "", "IPv4 or IPv6: which address in POD_IP the others dial (default: the first)")
-	flags.StringVar(&s.DataDir, agentapi.FlagDataDir, agentapi.DataDir, "data volume")
-	flags.StringVar(&s.LogDir, agentapi.FlagLogDir, "", "volume of the transaction log (default: the data volume)")
-	flags.StringVar(&s.ConfigDir, "config-dir", agentapi.ConfigDir, "mount of the checked zoo.cfg")
-	flags.StringVar(&s.MembersDir, "members-dir", agentapi.MembersDir, "mount of the members record")
-	flags.StringVar(&s.FormationDir, "formation-dir", agentapi.FormationDir, "mount of the formation record")
-	flags.StringVar(&s.SuperuserDir, "superuser-dir", agentapi.SuperuserDir, "mount of the super-user's digest")
-	flags.StringVar(&s.StateDir, "state-dir", agentapi.StateDir, "directory that lives as long as the Pod")
-	flags.TextVar(&s.quorumTLS, agentapi.FlagQuorumTLS, zkconfig.QuorumPlain, "how the server speaks with the others: Plain, Accept, Speak or Only")
-	flags.StringVar(&s.keys.Staged, "staged-tls-dir", agentapi.StagedTLSDir, "mount of the keys and certificates")
-	flags.BoolVar(&s.clientTLS, agentapi.FlagClientTLS, false, "the server speaks TLS with clients as well")
-	flags.BoolVar(&s.clients.Asked, agentapi.FlagClientCAs, false, "clients are asked for certificates")
-	flags.StringVar(&s.clients.Mounted, "client-tls-dir", agentapi.ClientTLSDir, "mount of the certificate for clients")
-	flags.StringVar(&s.keys.Installed, "tls-dir", agentapi.TLSDir, "directory in memory from which the server reads them")
-	flags.StringVar(&s.listen, "listen", fmt.Sprintf(":%d", agentapi.AgentPort), "address for probes and for the operator")
-	flags.StringVar(&s.metrics, "metrics-listen", fmt.Sprintf(":%d", agentapi.MetricsPort), "address for Prometheus")
-	flags.StringVar(&s.backups, "backup-listen", fmt.Sprintf("127.0.0.1:%d", agentapi.BackupPort), "address for backups, on the loopback")
-	flags.StringVar(&s.clientAddr, "client-addr", fmt.Sprintf("127.0.0.1:%d", agentapi.ClientPort), "address at which the server answers four-letter words")
-	flags.StringVar(&s.resolvConf, "resolv-conf", "/etc/resolv.conf", "file with the name servers; empty: do not wait for names")
-	flags.StringVar(&s.server, "server", "zkServer.sh", "program that starts the server")
-	if err := flags.Parse(args); err != nil {
-		return nil, fmt.Errorf("%w: %w", fs.ErrInvalid, err)
-	}
-	if s.LogDir == "" {
-		s.LogDir = s.DataDir
-	}
-	return s, s.complete()
-}
-
-func (s *settings) complete() (err error) {
-	if s.PodName == "" || s.PodUID == "" || s.HostSuffix == "" {
-		return fmt.Errorf("%w: POD_NAME, POD_UID and --host-suffix are required", fs.ErrInvalid)
-	}
-	if s.podIP, err = agentapi.AddressOf(s.family, strings.Split(os.Getenv(agentapi.EnvPodIP), ",")); err != nil {
-		return fmt.Errorf("%w: POD_IP: %w", fs.ErrInvalid, err)
-	}
-	s.keys.Election = netip.AddrPortFrom(s.podIP, agentapi.ElectionPort).String()
-	s.clients.Installed, s.clients.Address = s.keys.Installed, fmt.Sprintf("127.0.0.1:%d", agentapi.SecurePort)
-	quorum := s.quorumTLS != zkconfig.QuorumPlain
-	watchable := keys.Watchable(quorum, s.clientTLS)
-	if !watchable {
-		logf("no inotify instance is left on the node (fs.inotify.max_user_instances): the server takes new keys and certificates only when it is restarted")
-	}
-	if s.clients.Watched = watchable; quorum {
-		s.Further = s.keys.Properties(s.quorumTLS, watchable)
-	}
-	if s.server, err = exec.LookPath(s.server); err != nil {
-		return fmt.Errorf("%w: %w", fs.ErrInvalid, err)
-	}
-	return nil
-}
-
 // runMember returns the exit code of the server.
 func runMember(ctx context.Context, args []string) (int, error) {
-	s, err := parseSettings(args)
+	config, err := parseConfig(args)
 	if err != nil {
 		return 0, err
 	}
-	if err := s.prepareAccess(); err != nil {
+	a, err := newAgent(config)
+	if err != nil {
 		return 0, err
 	}
-	if err := s.serveTunnel(ctx); err != nil {
+	return a.run(ctx)
+}
+
+// run starts the listeners, prepares the volumes and runs the server. It returns the server's exit code.
+func (a *Agent) run(ctx context.Context) (int, error) {
+	if err := a.prepareAccess(); err != nil {
 		return 0, err
 	}
-	probed := s.probed() //nolint:contextcheck // Answers are shared by all who ask, so no context of one of them ends them.
-	if err := serve(ctx, s.listen, s.withDNSReport(ctx, probed.Handler())); err != nil {
+	if err := a.serveTunnel(ctx); err != nil {
 		return 0, err
 	}
-	if err := serve(ctx, s.metrics, s.measured(probed)); err != nil {
+	probed := a.newProbeMember() //nolint:contextcheck // Answers are shared by all who ask, so no context of one of them ends them.
+	if err := serve(ctx, a.probeAddr, a.withDNSReport(ctx, probed.Handler())); err != nil {
+		return 0, err
+	}
+	if err := serve(ctx, a.metricsAddr, a.metricsHandler(probed)); err != nil {
 		logf("no metrics: %v", err) // a member serves clients without them
 	}
-	if err := s.serveBackups(ctx); err != nil {
+	if err := a.serveBackups(ctx); err != nil {
 		logf("no backups: %v", err) // nor does it need these
 	}
-	if err := s.serveArchive(ctx, probed.State); err != nil {
+	if err := a.serveArchive(ctx, probed.State); err != nil {
 		logf("no archive: %v", err)
 	}
 	// Until the server runs, the signals only end the context below; from then
@@ -161,8 +73,8 @@ func runMember(ctx context.Context, args []string) (int, error) {
 	ctx, cancel := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer cancel()
 
-	s.serveClients(ctx, probed)
-	configFile, err := s.makeReady(ctx, probed)
+	a.syncClientCertificate(ctx, probed)
+	configFile, err := a.awaitStartConditions(ctx, probed)
 	if ctx.Err() != nil {
 		logf("told to stop before the server was started")
 		return 0, nil
@@ -171,61 +83,61 @@ func runMember(ctx context.Context, args []string) (int, error) {
 		return 0, err
 	}
 	probed.Update(func(state *agentapi.State) {
-		state.Phase, state.Waiting, state.Credentials = agentapi.Running, "", s.credentials
+		state.Phase, state.Waiting, state.Credentials = agentapi.Running, "", a.credentialsHash
 	})
-	if s.quorumTLS != zkconfig.QuorumPlain {
-		go s.keys.Follow(ctx, func(seen agentapi.Certificates) {
+	if a.quorumTLS != zkconfig.QuorumPlain {
+		go a.quorumKeys.Follow(ctx, func(seen agentapi.Certificates) {
 			probed.Update(func(state *agentapi.State) { state.Quorum = &seen })
 		}, func(err error) { logf("install certificates: %v", err) })
 	}
-	s.delayReadiness(ctx, probed)
-	if err := s.tellFamily(); err != nil {
+	a.delayReadiness(ctx, probed)
+	if err := a.setJVMIPFamily(); err != nil {
 		return 0, err
 	}
 	go logLoading(ctx, probed)
-	code, err := supervise.Run([]string{s.server, "start-foreground", configFile}, stop, func(pid int) { s.pid.Store(int64(pid)) })
+	code, err := supervise.Run([]string{a.serverCommand, "start-foreground", configFile}, stop, func(pid int) { a.pid.Store(int64(pid)) })
 	if err == nil {
 		logf("the server ended with exit code %d", code)
 	}
-	s.letSave(ctx)
+	a.awaitUncommittedBackup(ctx)
 	if ctx.Err() != nil { // after a crash, the container restarts at the same address
 		delayShutdown(probed)
 	}
 	return code, err
 }
 
-// probed is the member as the kubelet and the operator see it.
-func (s *settings) probed() (probed *probe.Member) {
-	disk := &survey{stamp: s.Stamp, read: s.Survey}
+// newProbeMember returns the member state that the kubelet and the operator query.
+func (a *Agent) newProbeMember() (probed *probe.Member) {
+	disk := &survey{stamp: a.Stamp, read: a.Survey}
 	catchUp := &catchup.Detector{QuorumPorts: []int{agentapi.QuorumPort, agentapi.HandoverPort}}
-	probed = probe.NewMember(s.clientAddr, s.PodUID, func(state *agentapi.State) {
-		state.Saved, state.ConfigVersion = prepare.Saved(s.DataDir), prepare.ConfigVersion(s.DataDir)
-		state.Free = s.Free()
+	probed = probe.NewMember(a.clientAddr, a.PodUID, func(state *agentapi.State) {
+		state.Saved, state.ConfigVersion = prepare.Saved(a.DataDir), prepare.ConfigVersion(a.DataDir)
+		state.Free = a.Free()
 		if !probed.Idle() {
 			catchUp.Reset()
 			return
 		}
-		state.Disk, state.Diagnosis = disk.tell(time.Now()), catchUp.Diagnose(int(s.pid.Load()), time.Now())
+		state.Disk, state.Diagnosis = disk.tell(time.Now()), catchUp.Diagnose(int(a.pid.Load()), time.Now())
 	})
 	return probed
 }
 
-// tellFamily has the server listen where the others dial. It listens at the address of its own name,
-// for which /etc/hosts has all of the Pod's, and of those Java takes IPv4 unless it is told otherwise.
-func (s *settings) tellFamily() error {
-	if !s.podIP.Is6() {
+// setJVMIPFamily makes the server listen on the IP family that its peers use. The server binds to its own
+// host name, /etc/hosts maps that to all Pod addresses, and Java prefers IPv4 by default.
+func (a *Agent) setJVMIPFamily() error {
+	if !a.podIP.Is6() {
 		return nil
 	}
 	const flags = "SERVER_JVMFLAGS"
 	return os.Setenv(flags, os.Getenv(flags)+" -Djava.net.preferIPv6Addresses=true")
 }
 
-// letSave keeps the agent running until a backup of this disk is sent, or the container is told to
-// stop. A server that ends at every start would cut it off otherwise.
-func (s *settings) letSave(ctx context.Context) {
+// awaitUncommittedBackup waits until a running backup of this disk completes or the container is
+// stopped. Otherwise a server in a crash loop would interrupt every such backup.
+func (a *Agent) awaitUncommittedBackup(ctx context.Context) {
 	sent := make(chan struct{})
 	go func() {
-		s.rescuing.Lock()
+		a.uncommittedBackupMu.Lock()
 		close(sent)
 	}()
 	select {
@@ -234,46 +146,46 @@ func (s *settings) letSave(ctx context.Context) {
 	}
 }
 
-// serveClients gives the server what clients are shown, now and whenever it changes.
-func (s *settings) serveClients(ctx context.Context, probed *probe.Member) {
-	if !s.clientTLS {
+// syncClientCertificate installs the serving certificate for clients, and again whenever it changes.
+func (a *Agent) syncClientCertificate(ctx context.Context, probed *probe.Member) {
+	if !a.clientTLS {
 		return
 	}
 	tell := func(shown agentapi.ClientCertificate) {
 		probed.Update(func(state *agentapi.State) { state.Client = &shown })
 	}
-	tell(s.clients.Install())
-	go s.clients.Follow(ctx, tell)
+	tell(a.clientKeys.Install())
+	go a.clientKeys.Follow(ctx, tell)
 }
 
-// measured answers Prometheus.
-func (s *settings) measured(probed *probe.Member) http.Handler {
-	return metrics.Source{Member: probed, DataDir: s.DataDir, LogDir: s.LogDir, PID: func() int { return int(s.pid.Load()) }}.Handler()
+// metricsHandler serves the Prometheus metrics.
+func (a *Agent) metricsHandler(probed *probe.Member) http.Handler {
+	return metrics.Source{Member: probed, DataDir: a.DataDir, LogDir: a.LogDir, PID: func() int { return int(a.pid.Load()) }}.Handler()
 }
 
-// makeReady returns when the server may be started.
-func (s *settings) makeReady(ctx context.Context, probed *probe.Member) (configFile string, err error) {
-	result, err := s.prepare(ctx, probed)
+// awaitStartConditions returns when the volumes are prepared and DNS resolves this Pod's name.
+func (a *Agent) awaitStartConditions(ctx context.Context, probed *probe.Member) (configFile string, err error) {
+	result, err := a.prepare(ctx, probed)
 	if err != nil {
 		return "", err
 	}
-	if s.resolvConf == "" {
+	if a.resolvConf == "" {
 		return result.ConfigFile, nil
 	}
-	names, err := resolve.FromFile(s.resolvConf)
+	names, err := resolve.FromFile(a.resolvConf)
 	if err != nil {
 		return "", err
 	}
 	names.Report = func(reason string) { wait(probed, reason) }
-	return result.ConfigFile, names.Wait(ctx, result.Host, s.podIP)
+	return result.ConfigFile, names.Wait(ctx, result.Host, a.podIP)
 }
 
-// prepare tries until nothing is missing any more.
-func (s *settings) prepare(ctx context.Context, probed *probe.Member) (prepare.Result, error) {
+// prepare retries prepareOnce until its prerequisites are met.
+func (a *Agent) prepare(ctx context.Context, probed *probe.Member) (prepare.Result, error) {
 	var said string
 	var when time.Time
 	for {
-		result, err := s.prepareOnce(ctx)
+		result, err := a.prepareOnce(ctx)
 		missing, isMissing := errors.AsType[*prepare.WaitError](err)
 		if !isMissing {
 			if err == nil {
@@ -298,16 +210,16 @@ func (s *settings) prepare(ctx context.Context, probed *probe.Member) (prepare.R
 	}
 }
 
-// prepareOnce prepares the volumes once what the server speaks TLS with is installed.
-func (s *settings) prepareOnce(ctx context.Context) (prepare.Result, error) {
-	if s.quorumTLS != zkconfig.QuorumPlain {
-		if _, err := s.keys.Install(); errors.Is(err, keys.ErrMissing) {
+// prepareOnce installs the quorum TLS keys, then prepares the volumes.
+func (a *Agent) prepareOnce(ctx context.Context) (prepare.Result, error) {
+	if a.quorumTLS != zkconfig.QuorumPlain {
+		if _, err := a.quorumKeys.Install(); errors.Is(err, keys.ErrMissing) {
 			return prepare.Result{}, &prepare.WaitError{Reason: err.Error()}
 		} else if err != nil {
 			return prepare.Result{}, err
 		}
 	}
-	return s.volumes.prepare(ctx, s.Options)
+	return a.volumes.prepare(ctx, a.Options)
 }
 
 func wait(probed *probe.Member, reason string) {
@@ -347,12 +259,12 @@ func listen(ctx context.Context, address string, server *http.Server) error {
 	}
 	server.MaxHeaderBytes = 4 << 10
 	server.SetKeepAlivesEnabled(false)
-	room := net.Listener(&crowded{Listener: listener, most: visitors})
+	limited := net.Listener(&limitListener{Listener: listener, limit: maxConnections})
 	if server.TLSConfig != nil {
-		room = tls.NewListener(&crowded{Listener: listener, most: tunnelVisitors}, server.TLSConfig)
+		limited = tls.NewListener(&limitListener{Listener: listener, limit: maxTLSConnections}, server.TLSConfig)
 	}
 	go func() {
-		if err := server.Serve(room); err != nil {
+		if err := server.Serve(limited); err != nil {
 			logf("no longer answering at %s: %v", address, err)
 		}
 	}()

@@ -40,7 +40,7 @@ func connect(t *testing.T, address, text string) net.Conn {
 
 // Whoever holds a connection to the agent's port without asking anything is cut off,
 // before the kubelet has given up on its own question: a probe has three seconds.
-func TestASlowVisitorIsCutOff(t *testing.T) {
+func TestServe_ClosesSlowConnections(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		says   string
@@ -69,7 +69,7 @@ func TestASlowVisitorIsCutOff(t *testing.T) {
 }
 
 // Whoever does not take the answer is cut off as well.
-func TestAVisitorThatTakesNoAnswerIsCutOff(t *testing.T) {
+func TestServe_ClosesConnectionsThatDoNotRead(t *testing.T) {
 	t.Parallel()
 	ended := make(chan error, 1)
 	address := served(t, func(w http.ResponseWriter, _ *http.Request) {

@@ -1,0 +1,61 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"net/netip"
+	"os/exec"
+	"sync"
+	"sync/atomic"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// Agent runs one ZooKeeper server and serves its probes, metrics and backups.
+type Agent struct {
+	Config
+
+	quorumKeys      keys.Keys
+	clientKeys      keys.Clients
+	credentialsHash string       // of the SASL credentials that the server started with
+	pid             atomic.Int64 // of the server, 0 until it starts
+	volumes         volumes
+
+	// checkWrite commits a transaction through the server at addr. Tests replace it.
+	checkWrite func(ctx context.Context, addr string) error
+
+	// Each kind of transfer has its own lock, so archiving never blocks a user's backup.
+	transferMu          sync.Mutex // held during a user's backup and during any restore
+	uncommittedBackupMu sync.Mutex // held during a backup that is taken without a quorum
+	archiveBaseMu       sync.Mutex // held while a base backup is sent to the archiver
+	archiveTailMu       sync.Mutex // guards archiveTail
+	archiveTail         zkfiles.Tail
+}
+
+// newAgent sets up the TLS key stores and finds the server command in PATH.
+func newAgent(config Config) (*Agent, error) {
+	a := &Agent{Config: config}
+	a.checkWrite = a.proveCommit
+	quorum := a.quorumTLS != zkconfig.QuorumPlain
+	watchable := keys.Watchable(quorum, a.clientTLS)
+	if !watchable {
+		logf("no inotify instance is left on the node (fs.inotify.max_user_instances): the server takes new keys and certificates only when it is restarted")
+	}
+	a.quorumKeys = keys.Keys{Staged: a.stagedTLSDir, Installed: a.tlsDir, Election: netip.AddrPortFrom(a.podIP, agentapi.ElectionPort).String()}
+	a.clientKeys = keys.Clients{
+		Mounted: a.clientTLSDir, Installed: a.tlsDir, Asked: a.requestClientCerts, Watched: watchable,
+		Address: fmt.Sprintf("127.0.0.1:%d", agentapi.SecurePort),
+	}
+	if quorum {
+		a.Further = a.quorumKeys.Properties(a.quorumTLS, watchable)
+	}
+	var err error
+	if a.serverCommand, err = exec.LookPath(a.serverCommand); err != nil {
+		return nil, fmt.Errorf("%w: %w", fs.ErrInvalid, err)
+	}
+	return a, nil
+}
