@@ -10,18 +10,8 @@ cd "$ROOT"
 # The oldest supported version, and the last one that does not validate a StatefulSet's Pod template.
 (($#)) || set -- 1.30.3 1.33.4
 
-# install_server VERSION FOLDER
-install_server() {
-  local conda
-  conda=$(type -P micromamba mamba conda | head -n 1) || true
-  [[ -n $conda ]] || die "Kubernetes $1 comes from conda-forge: install micromamba, mamba or conda (https://mamba.readthedocs.io), and run this again"
-  log "installing Kubernetes $1 from conda-forge"
-  "$conda" create --yes --quiet --no-deps --override-channels --channel conda-forge --prefix "$2/env" "kubernetes-server=$1" >&2 ||
-    die "cannot install Kubernetes $1: \"${conda##*/} search --channel conda-forge kubernetes-server\" lists the versions"
-}
-
 for version; do
-  keep "$CACHE/kubernetes/$version" install_server "$version"
+  keep "$CACHE/kubernetes/$version" "$LIB/conda.sh" "kubernetes-server=$version"
 done
 built=$("$LIB/binaries.sh" etcd kubectl)
 "$LIB/tool.sh" helm >/dev/null
