@@ -8,7 +8,7 @@ source "$(dirname "$0")/lib/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
 
-# Published with the kind release in lib/modules/kind. It has the Kubernetes minor version of the built image.
+# Published with the kind release in lib/modules/kind. It has the Kubernetes minor version of lib/modules/kubernetes.
 PUBLISHED_NODE_IMAGE=docker.io/kindest/node:v1.36.4@sha256:099e049362a1526b2db71494e1947aae99bd16290d7c895f2b7ea312e3cbfaed
 
 # The Pod range and the Service range of each IP family.
@@ -176,6 +176,8 @@ create() {
   configuration >"$CLUSTER_STATE/kind.yaml"
   "$kind" create cluster --name "$CLUSTER" --config "$CLUSTER_STATE/kind.yaml" --kubeconfig "$KUBECONFIG" \
     --quiet --image "$image" >&2
+  "$ENGINE" exec "$CONTROL_PLANE" cat /usr/bin/kubectl >"$CLUSTER_STATE/kubectl"
+  chmod 0755 "$CLUSTER_STATE/kubectl"
 }
 
 # The kubeconfig that lets a node's pod-network service watch the others.

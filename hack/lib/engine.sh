@@ -3,7 +3,7 @@
 #
 # Two ways lead to the same cluster. "published": Docker or podman works, so
 # nodes and ZooKeeper run the published images. "built", where Docker Hub is silent:
-# everything is built from Go modules, Debian packages and Maven Central, and
+# the images are built from conda-forge, Go modules, Debian and Maven Central, and
 # podman runs it. CLUSTER_WAY overrides the choice.
 
 CLUSTER=${CLUSTER:-zookeeper-operator}
@@ -77,15 +77,12 @@ everywhere() {
   return "$failed"
 }
 
-# kubectl is the cluster's own: built beside it, or taken out of a node.
+# kubectl runs the copy that cluster.sh took from a node, so its version matches the cluster.
+# A cluster created by an older cluster.sh may have no copy.
 kubectl() {
   if [[ -z ${KUBECTL:-} ]]; then
-    if [[ $WAY == built ]]; then
-      KUBECTL=$("$LIB/binaries.sh" kubectl)
-    else
-      KUBECTL=$CLUSTER_STATE/kubectl
-      [[ -x $KUBECTL ]] || "$ENGINE" cp "$CONTROL_PLANE:/usr/bin/kubectl" "$KUBECTL"
-    fi
+    KUBECTL=$CLUSTER_STATE/kubectl
+    [[ -x $KUBECTL ]] || KUBECTL=$("$LIB/binaries.sh" kubectl)
   fi
   "$KUBECTL" "$@"
 }
