@@ -58,7 +58,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 		"helm install zk charts/zookeeper-operator --set watchNamespaces={aa,bb}": "unexpected arguments",
 		"kind load archive image.tar":                                             "no whole command",
 		"make upp":                                                                "No rule",
-		"make e2e LABLES=A1":                                                      "no script reads",
+		"make e2e LABLES=gate":                                                    "no script reads",
 		"RELEASE_NAME=1 make image":                                               "no script reads",
 		"hack/lib/none.sh":                                                        "no such file",
 	} {

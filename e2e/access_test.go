@@ -23,7 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
-var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", "access"), func() {
+var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "access"), func() {
 	var (
 		zk      = Running("required", serverLines(v1alpha1.ServerLinesWithClientPorts)).Knowing(5, 0)
 		company *certs.Authority
@@ -42,7 +42,7 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 		must(zk.says(ctx, v1alpha1.ConditionSecure, "True"))
 	}
 
-	It("come in three rolls, and shut out all others", Label("D9"), func(ctx SpecContext) {
+	It("come in three rolls, and shut out all others", Label("required-tls"), func(ctx SpecContext) {
 		planned, from := zk.plan(ctx, plugin, requireAll).members("RestartMember"), time.Now()
 		require(ctx)
 		zk.expectRolls(from, 3)
@@ -64,7 +64,7 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 		Expect(zk.plugin(ctx, plugin, "", "export", zk.Name, "--path", "/copied")).To(ContainSubstring(`"data":"hers"`))
 	}, NodeTimeout(threeRolls+time.Minute))
 
-	It("let the operator go from 3 to 5 and back", Label("D10"), func(ctx SpecContext) {
+	It("let the operator go from 3 to 5 and back", Label("required-tls"), func(ctx SpecContext) {
 		require(ctx)
 		from := time.Now()
 		for _, size := range []int32{5, 3} {
@@ -75,7 +75,7 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(threeRolls+2*scaleTimeout))
 
-	It("let in a user of SASL who is added", Label("D11"), func(ctx SpecContext) {
+	It("let in a user of SASL who is added", Label("sasl"), func(ctx SpecContext) {
 		require(ctx)
 		secrets := zk.cluster.Kube.CoreV1().Secrets(zk.Namespace)
 		users := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "users"}, StringData: map[string]string{"alice": "hers"}}
@@ -99,7 +99,7 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 		must(zk.logIn(ctx, "bob", "his"))
 	}, NodeTimeout(2*threeRolls))
 
-	It("go in three rolls, although the certificate is deleted at once", Label("D12"), func(ctx SpecContext) {
+	It("go in three rolls, although the certificate is deleted at once", Label("required-tls"), func(ctx SpecContext) {
 		require(ctx)
 		from := time.Now()
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
@@ -112,7 +112,7 @@ var _ = Describe("Required TLS and authentication", Ordered, full, Label("tls", 
 	}, NodeTimeout(2*threeRolls))
 })
 
-var _ = Describe("An ensemble that requires TLS and credentials from its beginning", Ordered, full, Label("tls", "access"), func() {
+var _ = Describe("An ensemble that requires TLS and credentials from its beginning", Ordered, Label("tls", "access"), func() {
 	zk := Watched("issued", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.TLS.Client = &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSRequired, IssuerRef: &v1alpha1.IssuerReference{Name: "company"}}
 		s.TLS.Client.ClientCertificates = v1alpha1.ClientCertificatesOptional
@@ -122,7 +122,7 @@ var _ = Describe("An ensemble that requires TLS and credentials from its beginni
 		}
 	})
 
-	It("asks cert-manager for its certificate, and lets a shell in", Label("D13"), func(ctx SpecContext) {
+	It("asks cert-manager for its certificate, and lets a shell in", Label("cert-manager"), func(ctx SpecContext) {
 		company, plugin, name := zk.trust(ctx), buildPlugin(ctx), zk.Name+"-tls-issued"
 		kubectl := func(line string) string { return zk.kubectlWith(ctx, plugin, "", strings.Fields(line)...) }
 		kubectl("apply --server-side -f " + certificateCRD(ctx))

@@ -24,8 +24,8 @@ import (
 // a few times before it says so in an event.
 const refusalTold = 30 * time.Second
 
-var _ = Describe("A namespace with a quota, a minimum and a ratio", full, func() {
-	It("is told as what refuses the Pods, and met by the server's resources alone", Label("C8", "admission"), func(ctx SpecContext) {
+var _ = Describe("A namespace with a quota, a minimum and a ratio", func() {
+	It("is told as what refuses the Pods, and met by the server's resources alone", Label("admission"), func(ctx SpecContext) {
 		namespace := NewNamespace(ctx, "quota")
 		must(cluster.Client.Create(ctx, &corev1.ResourceQuota{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "compute"},
@@ -60,10 +60,10 @@ var _ = Describe("A namespace with a quota, a minimum and a ratio", full, func()
 	}, NodeTimeout(6*time.Minute))
 })
 
-var _ = Describe("A namespace that enforces the restricted Pod security standard", Ordered, full, func() {
+var _ = Describe("A namespace that enforces the restricted Pod security standard", Ordered, func() {
 	zk := Running("modest")
 
-	It("is quoted where a change offends against it, and that costs one follower at the most", Label("C8", "admission"), func(ctx SpecContext) {
+	It("is quoted where a change offends against it, and that costs one follower at the most", Label("admission"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsNonRoot: new(false), RunAsUser: new(int64(0))}
@@ -103,10 +103,10 @@ func (e *Ensemble) missing(ctx context.Context, before []corev1.Pod) []string {
 	return names
 }
 
-var _ = Describe("A namespace whose admission changes what is written", Ordered, full, func() {
+var _ = Describe("A namespace whose admission changes what is written", Ordered, func() {
 	zk := Watched("mutated")
 
-	It("has the last word: the status names the field, and nobody fights", Label("C8", "admission"), func(ctx SpecContext) {
+	It("has the last word: the status names the field, and nobody fights", Label("admission"), func(ctx SpecContext) {
 		cluster.Mutate(ctx, zk.Namespace)
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)

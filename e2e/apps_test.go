@@ -23,7 +23,7 @@ var (
 )
 
 // The ensemble has no profile and no config. Its volumes can move to another node, for the drain.
-var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, full, Label("apps"), func() {
+var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps"), func() {
 	zk := Running("zk", StorageClass("shared")).Knowing(5, 0)
 
 	startCurator := func(ctx context.Context, name string, program Program) *Application {

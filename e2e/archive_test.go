@@ -123,7 +123,7 @@ func FromArchive(store v1alpha1.Store, of *Ensemble, zxid int64) Change {
 	}
 }
 
-var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func() {
+var _ = Describe("An archive in a bucket", Ordered, Label("archive"), func() {
 	var (
 		s3     s3Server
 		folder string
@@ -133,7 +133,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 	BeforeAll(func(ctx SpecContext) { folder, s3 = buildPlugin(ctx), startS3(ctx) }, NodeTimeout(15*time.Minute))
 	zk := Watched("archived") // after the image, whose build can keep the API server from answering
 
-	It("gets a first base that a real server starts from, and one that is wished; then the operator is silent", Label("F4"), func(ctx SpecContext) {
+	It("gets a first base that a real server starts from, and one that is wished; then the operator is silent", Label("archive-verify"), func(ctx SpecContext) {
 		over := zk.Disturb("begin an archive")
 		s3.admit(ctx, zk)
 		ArchivedTo(s3.bucket)(&zk.spec)
@@ -150,7 +150,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		Hold(ctx, history.SettleTime+15*time.Second, "it stays backed up", zk.backedUp("True", v1alpha1.ReasonArchiving))
 	}, NodeTimeout(10*time.Minute))
 
-	It("outlives its archiver and its store, whose loss is told within a minute", Label("F5"), func(ctx SpecContext) {
+	It("outlives its archiver and its store, whose loss is told within a minute", Label("archive-outage"), func(ctx SpecContext) {
 		over, before, from := zk.Disturb("take the archiver and the store away"), zk.pods(ctx), time.Now()
 		zk.kubectl(ctx, "kubectl delete pod --grace-period=1 -l "+v1alpha1.LabelComponent+"="+v1alpha1.ComponentArchiver)
 		zk.awaitArchived(ctx, zk.Log.Acknowledged())
@@ -168,7 +168,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		over()
 	}, NodeTimeout(8*time.Minute))
 
-	It("begins another ensemble with exactly the writes up to a chosen one, once a wrong target is corrected", Label("F6"), func(ctx SpecContext) {
+	It("begins another ensemble with exactly the writes up to a chosen one, once a wrong target is corrected", Label("point-in-time"), func(ctx SpecContext) {
 		chosen = max(chosen, 1)
 		at := zk.zxidOf(ctx, chosen)
 		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(s3.bucket, zk, at+1<<40))
@@ -189,7 +189,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		}
 	}, NodeTimeout(8*time.Minute))
 
-	It("is encrypted beside an ensemble with TLS, and restored only with the private key", Label("F12"), func(ctx SpecContext) {
+	It("is encrypted beside an ensemble with TLS, and restored only with the private key", Label("archive-encryption"), func(ctx SpecContext) {
 		key := got(age.GenerateX25519Identity())
 		secret := Unwatched(NewNamespace(ctx, "secret"), "secret", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), offerTLS, ArchivedTo(s3.bucket))
 		secret.spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient(key.Recipient().String())}, IdentitySecret: "age"}
@@ -227,7 +227,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		must(secret.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
 	}, NodeTimeout(12*time.Minute))
 
-	It("has credentials that reach no member, no log and no bundle", Label("F7"), func(ctx SpecContext) {
+	It("has credentials that reach no member, no log and no bundle", Label("archive-credentials"), func(ctx SpecContext) {
 		file := filepath.Join(folder, "bundle.zip")
 		zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file)
 		bundle, texts := got(zip.OpenReader(file)), map[string]string{}
@@ -251,7 +251,7 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 		}
 	}, NodeTimeout(3*time.Minute))
 
-	It("alone brings back an ensemble whose namespace is gone, and never an older tree than that one has stored", Label("F8"), func(ctx SpecContext) {
+	It("alone brings back an ensemble whose namespace is gone, and never an older tree than that one has stored", Label("namespace-loss"), func(ctx SpecContext) {
 		last := zk.Log.Acknowledged()
 		zk.awaitArchived(ctx, last)
 		zk.Retire(ctx)
@@ -280,8 +280,8 @@ var _ = Describe("An archive in a bucket", Ordered, full, Label("archive"), func
 	}, NodeTimeout(12*time.Minute))
 })
 
-var _ = Describe("An archive on a claim", full, Label("archive"), func() {
-	It("is added to an ensemble that runs, passes its test, is removed, and begins an ensemble of the newest version", Label("F9"), func(ctx SpecContext) {
+var _ = Describe("An archive on a claim", Label("archive"), func() {
+	It("is added to an ensemble that runs, passes its test, is removed, and begins an ensemble of the newest version", Label("archive-pvc"), func(ctx SpecContext) {
 		claim := v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}
 		zk := Unwatched(NewNamespace(ctx, "claimed"), "claimed", Replicas(1), Version(oldest))
 		must(zk.Create(ctx))

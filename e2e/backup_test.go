@@ -28,7 +28,7 @@ var _ = Describe("A backup", Ordered, func() {
 
 	BeforeAll(func(ctx SpecContext) { folder = buildPlugin(ctx) })
 
-	It("is the beginning of another ensemble, with the writes up to a moment and no other", Label("F1", "backup"), gate, func(ctx SpecContext) {
+	It("is the beginning of another ensemble, with the writes up to a moment and no other", Label("backup-restore", "backup"), gate, func(ctx SpecContext) {
 		kept := got(zk.CreateZnode(ctx, 0, "/kept", "before the mistake"))
 		at := zk.lastZxid(ctx, folder)
 		got(zk.CreateZnode(ctx, 1, "/mistake", "after it"))
@@ -50,7 +50,7 @@ var _ = Describe("A backup", Ordered, func() {
 		}
 	}, NodeTimeout(8*time.Minute))
 
-	It("gives back a part of the tree that a client has spoiled, and touches no other", Label("F3", "backup"), full, func(ctx SpecContext) {
+	It("gives back a part of the tree that a client has spoiled, and touches no other", Label("export", "backup"), func(ctx SpecContext) {
 		for _, path := range []string{"/app", "/app/changed", "/app/deleted"} {
 			got(zk.CreateZnode(ctx, 0, path, "as it was"))
 		}
@@ -72,7 +72,7 @@ var _ = Describe("A backup", Ordered, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(5*time.Minute))
 
-	It("is made in the cluster on a schedule, by an account that may do nothing else", Label("F1", "backup"), full, func(ctx SpecContext) {
+	It("is made in the cluster on a schedule, by an account that may do nothing else", Label("backup-schedule", "backup"), func(ctx SpecContext) {
 		example := string(got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs", "examples", "backup-cronjob.yaml"))))
 		operator := got(zk.cluster.Operator(ctx))
 		example = strings.NewReplacer("[zk]", "["+zk.Name+"]", "zk-superuser", zk.Name+"-superuser", "zk-0, zk-1, zk-2", strings.Join(zk.Members(), ", "), "backup, zk,", "backup, "+zk.Name+",").Replace(example)
@@ -83,7 +83,7 @@ var _ = Describe("A backup", Ordered, func() {
 		Expect(zk.kubectlWith(ctx, folder, "", "logs", "job/now")).To(MatchRegexp(`/backups/saved-[0-9-]+.tar.gz: .* [KM]iB, the tree of 0x`))
 	}, NodeTimeout(5*time.Minute))
 
-	It("of the last disk brings back what it held when a majority of the volumes is lost", Label("F2", "backup"), full, func(ctx SpecContext) {
+	It("of the last disk brings back what it held when a majority of the volumes is lost", Label("recovery", "backup"), func(ctx SpecContext) {
 		const survivor = 0
 		kept := got(zk.CreateZnode(ctx, survivor, "/survives", "on one disk of three"))
 		victims := []int{1, 2}

@@ -34,7 +34,7 @@ var _ = Describe("A first spec with which no member comes up", func() {
 		Describe(wrong.name, Ordered, gate, func() {
 			zk := Watched(wrong.ensemble, Replicas(wrong.replicas), wrong.bad)
 
-			It("heals when the spec is put right", Label("B14", "bad-spec"), func(ctx SpecContext) {
+			It("heals when the spec is put right", Label("bad-spec"), func(ctx SpecContext) {
 				must(zk.Create(ctx))
 				Await(ctx, 2*time.Minute, "no server comes up", func(ctx context.Context) error {
 					for _, ordinal := range zk.Ordinals() {

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-var _ = Describe("A node of the test cluster", full, Label("blackhole"), func() {
+var _ = Describe("A node of the test cluster", Label("blackhole"), func() {
 	// The spec only looks up routes and rules. It sends no packet.
 	It("drops packets to unused Pod and Service addresses", func(ctx SpecContext) {
 		nodes := got(cluster.Kube.CoreV1().Nodes().List(ctx, metav1.ListOptions{})).Items

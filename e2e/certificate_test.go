@@ -42,7 +42,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		must(zk.keepCertificate(ctx, got(servers.Issue("zookeeper", time.Hour, zk.hosts()...)), servers.PEM, clients.PEM))
 	})
 
-	It("comes in one roll, beside plain text, and tells clients apart", Label("D5", "tls"), gate, func(ctx SpecContext) {
+	It("comes in one roll, beside plain text, and tells clients apart", Label("client-tls", "tls"), gate, func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, offerTLS) })
 		for _, ordinal := range zk.Ordinals() {
 			Expect(got(zk.Securely(ctx, ordinal, alice, "/alices", "hers")).Data).To(Equal("hers"))
@@ -55,7 +55,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		Expect(err).To(HaveOccurred(), "who has a certificate of another authority")
 	}, NodeTimeout(2*rollTimeout))
 
-	It("shows a renewed certificate without a restart, and never garbage", Label("D6", "tls"), full, func(ctx SpecContext) {
+	It("shows a renewed certificate without a restart, and never garbage", Label("client-tls", "certificate-renewal", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		before := zk.pods(ctx)
@@ -98,7 +98,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		must(zk.allUntouched(before)(ctx))
 	}, NodeTimeout(rollTimeout+4*mountedWithin))
 
-	It("takes a renewed authority of the same name beside the last one, without a restart", Label("D15", "tls"), full, func(ctx SpecContext) {
+	It("takes a renewed authority of the same name beside the last one, without a restart", Label("client-tls", "ca-renewal", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		Expect(zk.Securely(ctx, 0, bob, "/bobs", "his")).Error().To(HaveOccurred(), "before it is known")
@@ -115,7 +115,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		must(zk.allUntouched(before)(ctx))
 	}, NodeTimeout(rollTimeout+2*mountedWithin))
 
-	It("is not disturbed by connections that never speak", Label("D8", "tls"), full, func(ctx SpecContext) {
+	It("is not disturbed by connections that never speak", Label("client-tls", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		before, from := zk.pods(ctx), time.Now()
@@ -130,7 +130,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		Expect(got(zk.Securely(ctx, 0, nobody, "/everybodys", "all")).Data).To(Equal("all"))
 	}, NodeTimeout(rollTimeout+4*time.Minute))
 
-	It("goes in one roll", Label("D7", "tls"), full, func(ctx SpecContext) {
+	It("goes in one roll", Label("client-tls", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		zk.expectRoll(ctx, func() error {

@@ -18,10 +18,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("A storage class that does not exist", Ordered, full, func() {
+var _ = Describe("A storage class that does not exist", Ordered, func() {
 	zk := Watched("classless", StorageClass("fats"))
 
-	It("is named with the commands that start anew, and these do", Label("C7", "storage"), func(ctx SpecContext) {
+	It("is named with the commands that start anew, and these do", Label("storage-class", "storage"), func(ctx SpecContext) {
 		must(zk.Create(ctx))
 		Await(ctx, 2*time.Minute, "the status says why", func(ctx context.Context) error {
 			if err := zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonVolumesNotBound); err != nil {
@@ -80,11 +80,11 @@ func (e *Ensemble) defaultClass(ctx context.Context) string {
 	return ""
 }
 
-var _ = Describe("A cluster domain that the operator was told wrong", Ordered, Serial, full, func() {
+var _ = Describe("A cluster domain that the operator was told wrong", Ordered, Serial, func() {
 	const wrong = "wrong.example"
 	young := Watched("young")
 
-	It("restarts nobody who serves, and is put right without deleting anything", Label("C7", "create"), func(ctx SpecContext) {
+	It("restarts nobody who serves, and is put right without deleting anything", Label("cluster-domain"), func(ctx SpecContext) {
 		serving := Unwatched(NewNamespace(ctx, "serving"), "serving")
 		must(serving.Create(ctx))
 		serving.AwaitReady(ctx)

@@ -23,7 +23,7 @@ func (e *Ensemble) clientPortsListed(ctx context.Context, ordinal int) int {
 	return strings.Count(got(e.GetZnode(ctx, ordinal, "/zookeeper/config")).Data, ":2181")
 }
 
-var _ = Describe("Settings for clients", Ordered, ContinueOnFailure, full, Label("client-settings"), func() {
+var _ = Describe("Settings for clients", Ordered, ContinueOnFailure, Label("client-settings"), func() {
 	zk := Running("settings")
 
 	It("change the server lines without a restart or an election", func(ctx SpecContext) {

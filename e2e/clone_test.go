@@ -18,10 +18,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("Volumes that are cloned into another namespace", Ordered, full, func() {
+var _ = Describe("Volumes that are cloned into another namespace", Ordered, func() {
 	zk := Running("origin", LogVolume())
 
-	It("never reach the ensemble that they came from, and serve under its name", Label("C5", "volumes"), func(ctx SpecContext) {
+	It("never reach the ensemble that they came from, and serve under its name", Label("volume-clone", "volumes"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/origin", "kept"))
 		before, saved, from := zk.pods(ctx), zk.backUp(ctx), time.Now()
 

@@ -24,7 +24,7 @@ import (
 var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("config", Config(map[string]string{"maxClientCnxns": "42"}))
 
-	It("is rolled out", Label("B4", "config"), func(ctx SpecContext) {
+	It("is rolled out", Label("config"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, Config(map[string]string{"maxClientCnxns": "43"})) })
 		for _, ordinal := range zk.Ordinals() {
 			properties := got(zkconfig.Parse(got(zk.Run(ctx, ordinal, "cat /data/conf/zoo.cfg"))))
@@ -33,7 +33,7 @@ var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, ga
 		}
 	}, NodeTimeout(rollTimeout))
 
-	It("that is wrong changes nothing and is explained", Label("B4", "config"), func(ctx SpecContext) {
+	It("that is wrong changes nothing and is explained", Label("config"), func(ctx SpecContext) {
 		before, set := zk.pods(ctx), got(zk.StatefulSet(ctx))
 		Expect(zk.Change(ctx, Config(map[string]string{"dataDir": "/tmp"}))).To(MatchError(ContainSubstring("use spec.storage.data")))
 		for _, wrong := range []struct {
@@ -57,7 +57,7 @@ var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, ga
 		Expect(got(zk.StatefulSet(ctx)).Generation).To(Equal(set.Generation), "the StatefulSet was left alone")
 	}, NodeTimeout(3*time.Minute))
 
-	It("with a canary waits for approval after one follower", Label("A15", "canary"), func(ctx SpecContext) {
+	It("with a canary waits for approval after one follower", Label("canary"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Updating(v1alpha1.Update{Canary: 1})))
 		zk.AwaitHealthy(ctx, healTimeout)
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()

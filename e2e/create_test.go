@@ -26,7 +26,7 @@ var _ = Describe("An ensemble of three", Ordered, ContinueOnFailure, gate, func(
 	}
 	zk := Running("basic", Config(settings))
 
-	It("is created by one resource, its members on three nodes", Label("A1", "create"), func(ctx SpecContext) {
+	It("is created by one resource, its members on three nodes", Label("create"), func(ctx SpecContext) {
 		nodes := map[string]bool{}
 		for _, ordinal := range zk.Ordinals() {
 			pod := got(zk.Pod(ctx, ordinal))
@@ -48,14 +48,14 @@ var _ = Describe("An ensemble of three", Ordered, ContinueOnFailure, gate, func(
 		Expect(budgets.Items[0].Status.ExpectedPods).To(BeEquivalentTo(3))
 	}, NodeTimeout(time.Minute))
 
-	It("is found by an application that names its ConfigMap", Label("A1", "create"), func(ctx SpecContext) {
+	It("is found by an application that names its ConfigMap", Label("create"), func(ctx SpecContext) {
 		example := string(got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs", "examples", "client.yaml"))))
 		zk.kubectlWith(ctx, "", strings.ReplaceAll(example, "zk-discovery", zk.Name+"-discovery"), "apply", "-f", "-")
 		zk.kubectlWith(ctx, "", "", "wait", "--for=condition=complete", "job/zk-client", "--timeout=2m")
 		Expect(zk.kubectlWith(ctx, "", "", "logs", "job/zk-client")).To(MatchRegexp(`\[.*zookeeper.*\]`))
 	}, NodeTimeout(3*time.Minute))
 
-	It("gives each member an identity that outlives its Pod", Label("A2", "identity"), func(ctx SpecContext) {
+	It("gives each member an identity that outlives its Pod", Label("identity"), func(ctx SpecContext) {
 		identity := func(ordinal int) (myid, host string) {
 			return got(zk.Run(ctx, ordinal, "cat /data/myid")), got(zk.Run(ctx, ordinal, "hostname -f"))
 		}
@@ -86,7 +86,7 @@ var _ = Describe("An ensemble of three", Ordered, ContinueOnFailure, gate, func(
 		})
 	}, NodeTimeout(3*time.Minute))
 
-	It("runs the configuration that was asked for", Label("A3", "config"), func(ctx SpecContext) {
+	It("runs the configuration that was asked for", Label("config"), func(ctx SpecContext) {
 		var memberships []zkconfig.Membership
 		for _, ordinal := range zk.Ordinals() {
 			properties := got(zkconfig.Parse(got(zk.Run(ctx, ordinal, "cat /data/conf/zoo.cfg"))))
@@ -112,14 +112,14 @@ var _ = Describe("An ensemble of three", Ordered, ContinueOnFailure, gate, func(
 		}
 	}, NodeTimeout(time.Minute))
 
-	It("shows on one member what was written through another", Label("A4", "sanity"), func(ctx SpecContext) {
+	It("shows on one member what was written through another", Label("replication"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/hello", "world"))
 		for _, ordinal := range zk.Ordinals() {
 			Expect(zk.GetZnode(ctx, ordinal, "/hello")).To(Equal(written), "through %s", zk.Member(ordinal))
 		}
 	}, NodeTimeout(time.Minute))
 
-	It("logs to the container's output and not to its disk", Label("A6", "logging"), func(ctx SpecContext) {
+	It("logs to the container's output and not to its disk", Label("logging"), func(ctx SpecContext) {
 		const usage = `find /tmp /logs -type f -size +0 -exec ls -ln {} + | awk '{print $5, $9}' | sort`
 		before := map[int]string{}
 		for _, ordinal := range zk.Ordinals() {
@@ -143,7 +143,7 @@ var _ = Describe("An ensemble of three", Ordered, ContinueOnFailure, gate, func(
 		})
 	}, NodeTimeout(2*time.Minute))
 
-	It("runs java without privileges under the restricted standard", Label("A7", "security"), func(ctx SpecContext) {
+	It("runs java without privileges under the restricted standard", Label("unprivileged", "security"), func(ctx SpecContext) {
 		const status = `for p in /proc/[0-9]*; do [ "$(cat "$p/comm" 2>/dev/null)" = java ] && cat "$p/status"; done; true`
 		for _, ordinal := range zk.Ordinals() {
 			fields := statusFields(got(zk.Run(ctx, ordinal, status)))
@@ -154,7 +154,7 @@ var _ = Describe("An ensemble of three", Ordered, ContinueOnFailure, gate, func(
 		}
 	}, NodeTimeout(time.Minute))
 
-	It("restarts a killed server in place", Label("A10", "process-failure"), func(ctx SpecContext) {
+	It("restarts a killed server in place", Label("process-failure"), func(ctx SpecContext) {
 		for _, victim := range []int{zk.Follower(), zk.Leader()} {
 			before := got(zk.Pod(ctx, victim))
 			over := zk.Disturb("kill -9 the JVM", victim)

@@ -39,7 +39,7 @@ func rehearse(zk *Ensemble, heading string, spec func(SpecContext, *reader)) {
 	}, NodeTimeout(12*time.Minute))
 }
 
-var _ = Describe("The page on disaster recovery", full, Label("H2", "documents", "disaster"), func() {
+var _ = Describe("The page on disaster recovery", Label("documents", "disaster"), func() {
 	It("has no command that is not rehearsed", func() {
 		Expect(commandsOf(disasterPage)).To(HaveEach(HaveField("Heading", BeElementOf(rehearsed))))
 	})
@@ -115,7 +115,7 @@ var _ = Describe("The page on disaster recovery", full, Label("H2", "documents",
 		KeepNamesServed()
 		zk := Running("zk")
 
-		It("a voter is cut off and its server runs: no recovery begins, and the majority returns", Label("F2", "life"), func(ctx SpecContext) {
+		It("a voter is cut off and its server runs: no recovery begins, and the majority returns", Label("recovery"), func(ctx SpecContext) {
 			zk.keepOperatorBesideFirst(ctx)
 			folder, node, lost := buildPlugin(ctx), got(zk.Pod(ctx, 2)).Spec.NodeName, got(zk.Pod(ctx, 1))
 			over := zk.Disturb("cut one voter off, and lose the disk of another", zk.Ordinals()...)

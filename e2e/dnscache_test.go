@@ -16,7 +16,7 @@ import (
 // A stale address among the voters costs up to 30 s.
 const electionPause = 10 * time.Second
 
-var _ = Describe("With a DNS cache of 30 s", Ordered, Serial, full, Label("dns-cache"), func() {
+var _ = Describe("With a DNS cache of 30 s", Ordered, Serial, Label("dns-cache"), func() {
 	BeforeAll(func(ctx SpecContext) {
 		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/dns-cache.sh", nil, "off")) }, NodeTimeout(4*time.Minute))
 		got(script(ctx, "lib/dns-cache.sh", nil, "on"))

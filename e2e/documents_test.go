@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
 )
 
-var _ = Describe("The quickstart", full, Label("H1", "documents", "quickstart"), func() {
+var _ = Describe("The quickstart", Label("documents", "quickstart"), func() {
 	It("works as it is written", func(ctx SpecContext) {
 		// The cluster has its operator already.
 		commands := slices.DeleteFunc(commandsOf("quickstart.md"), func(c doccommands.Command) bool { return c.Heading == "Install the operator" })
@@ -30,8 +30,8 @@ var _ = Describe("The quickstart", full, Label("H1", "documents", "quickstart"),
 })
 
 // No probe watches these ensembles: some examples would shut it out.
-var _ = Describe("The example", full, Label("H1", "documents", "examples"), func() {
-	// These hold no ensemble. A1, E1 and F1 apply them beside theirs.
+var _ = Describe("The example", Label("documents", "examples"), func() {
+	// These hold no ensemble. The specs labelled create, plugin and backup-schedule apply them beside theirs.
 	companions := []string{"client.yaml", "viewer-role.yaml", "backup-cronjob.yaml"}
 	special := map[string]func(context.Context, *Ensemble, string){
 		"encrypted.yaml":        applyWithIssuer,

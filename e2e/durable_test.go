@@ -19,7 +19,7 @@ import (
 var _ = Describe("The data of an ensemble", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("durable")
 
-	It("survives that the ensemble is deleted and created again", Label("A5", "durability"), func(ctx SpecContext) {
+	It("survives that the ensemble is deleted and created again", Label("durability"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/durable", "kept"))
 		claims := map[int]types.UID{}
 		for _, ordinal := range zk.Ordinals() {

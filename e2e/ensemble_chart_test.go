@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("The chart zookeeper", full, Label("ensemble-chart"), func() {
+var _ = Describe("The chart zookeeper", Label("ensemble-chart"), func() {
 	It("installs as a dependency, and passes helm test", func(ctx SpecContext) {
 		charts, parent := filepath.Join(got(moduleRoot()), "charts"), GinkgoT().TempDir()
 		must(os.CopyFS(parent, os.DirFS(filepath.Join(charts, "testdata", "application"))))

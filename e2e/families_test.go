@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("An ensemble of IPv6 on a cluster of both families", Ordered, full, Label("G3", "families"), func() {
+var _ = Describe("An ensemble of IPv6 on a cluster of both families", Ordered, Label("ipv6"), func() {
 	BeforeAll(func(ctx SpecContext) {
 		if ranges := got(cluster.Kube.CoreV1().Nodes().List(ctx, metav1.ListOptions{})).Items[0].Spec.PodCIDRs; len(ranges) < 2 {
 			Skip(fmt.Sprintf("the Pods of this cluster have one IP family, %v; on a host with IPv6, make down cluster gives them both", ranges))

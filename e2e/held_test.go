@@ -27,11 +27,11 @@ var unproved = []struct {
 	{"a flag that the JVM does not know", Flags("-XX:+NoSuchFlag"), Flags()},
 }
 
-var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFailure, full, func() {
+var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFailure, func() {
 	zk := Running("held", Updating(v1alpha1.Update{ProgressDeadlineSeconds: 60}))
 
 	for _, change := range unproved {
-		It("runs on one member only, whoever deletes Pods: "+change.name, Label("C2", "rollout"), func(ctx SpecContext) {
+		It("runs on one member only, whoever deletes Pods: "+change.name, Label("bad-revision", "rollout"), func(ctx SpecContext) {
 			proved := zk.pods(ctx)
 			// The other two, one of them the leader, at once.
 			others := zk.allBut(zk.breakOne(ctx, change.bad))
@@ -48,7 +48,7 @@ var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFail
 		}, NodeTimeout(8*time.Minute))
 	}
 
-	It("does not spread while a canary waits for approval", Label("C2", "rollout"), func(ctx SpecContext) {
+	It("does not spread while a canary waits for approval", Label("bad-revision", "rollout"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Updating(v1alpha1.Update{Canary: 1}), CPU("60m")))
 		Await(ctx, 2*time.Minute, "the canary waits for approval", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonApprovalNeeded)
@@ -70,11 +70,11 @@ var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFail
 	}, NodeTimeout(8*time.Minute))
 })
 
-var _ = Describe("A bad revision that stands at its first member", Ordered, Serial, full, func() {
+var _ = Describe("A bad revision that stands at its first member", Ordered, Serial, func() {
 	KeepNamesServed()
 	zk := Running("standing", StorageClass("shared"))
 
-	It("is spread neither by kubectl rollout, nor by a drain, nor by a lost node", Label("C2", "node-failure"), func(ctx SpecContext) {
+	It("is spread neither by kubectl rollout, nor by a drain, nor by a lost node", Label("bad-revision", "node-failure"), func(ctx SpecContext) {
 		proved := zk.pods(ctx)
 		failed := zk.breakOne(ctx, Image(nowhere))
 		others := zk.allBut(failed)

@@ -25,13 +25,13 @@ import (
 // mebibyte is how long an answer to mntr once had to be for nobody to read it.
 const mebibyte = 1 << 20
 
-var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure, full, func() {
+var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure, func() {
 	// The names at the root make mntr expensive, and the watcher alone asks twice a second. A server
 	// also works off the questions that were given up. With less CPU than they take, it falls behind
 	// for good, and its liveness probe restarts it.
 	zk := Running("besieged", CPU("250m"))
 
-	It("stays ready with 5,000 names at the root, and rolls", Label("C3", "hostile"), func(ctx SpecContext) {
+	It("stays ready with 5,000 names at the root, and rolls", Label("hostile"), func(ctx SpecContext) {
 		before, from := zk.pods(ctx), time.Now()
 		// In parts, each of which a command in a Pod has time for on a slow machine.
 		for first := 0; first < 5000; first += 500 {
@@ -46,7 +46,7 @@ var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("260m")) })
 	}, NodeTimeout(10*time.Minute))
 
-	It("stays ready under a flood on every open port", Label("C3", "hostile"), func(ctx SpecContext) {
+	It("stays ready under a flood on every open port", Label("hostile"), func(ctx SpecContext) {
 		before, from := zk.pods(ctx), time.Now()
 		floods := []struct {
 			name string
@@ -78,10 +78,10 @@ var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure
 	}, NodeTimeout(6*time.Minute))
 })
 
-var _ = Describe("An ensemble among hostile neighbours", Ordered, full, func() {
+var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
 	zk := Running("honest")
 
-	It("is looked after beside members that answer garbage of any length", Label("C3", "hostile"), func(ctx SpecContext) {
+	It("is looked after beside members that answer garbage of any length", Label("hostile"), func(ctx SpecContext) {
 		image := strings.TrimSpace(got(script(ctx, "lib/hostile-image.sh", nil)))
 		before, from := zk.pods(ctx), time.Now()
 		var liars []*Ensemble

@@ -14,7 +14,7 @@ import (
 
 // The transaction that closes a session lists the paths of its ephemeral znodes. With ZooKeeper's
 // own limits no server can read one of more than 2 MiB, not even from its log (ZOOKEEPER-4306).
-var _ = Describe("A client that exits with 2.5 MB of ephemeral paths", Ordered, full, Label("apps", "large-session"), func() {
+var _ = Describe("A client that exits with 2.5 MB of ephemeral paths", Ordered, Label("apps", "large-session"), func() {
 	const parent = "/large-session"
 	zk := Running("large-session")
 

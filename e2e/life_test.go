@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("An ensemble that lost two of three disks for good", Ordered, full, Label("F2", "life"), func() {
+var _ = Describe("An ensemble that lost two of three disks for good", Ordered, Label("recovery"), func() {
 	zk := Running("reborn", LogVolume())
 	var survivor int
 	var victims []int
@@ -103,7 +103,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, f
 	)
 })
 
-var _ = Describe("An ensemble that is restored in place", Ordered, full, Serial, Label("F10", "life"), func() {
+var _ = Describe("An ensemble that is restored in place", Ordered, Serial, Label("restore-in-place"), func() {
 	zk := Running("undone", LogVolume())
 
 	It("has exactly the writes up to a chosen one, although the operator is killed on the way", func(ctx SpecContext) {
@@ -141,7 +141,7 @@ var _ = Describe("An ensemble that is restored in place", Ordered, full, Serial,
 	}, NodeTimeout(12*time.Minute))
 })
 
-var _ = Describe("An ensemble with an archive", full, Label("F11", "life"), func() {
+var _ = Describe("An ensemble with an archive", Label("restore-in-place"), func() {
 	It("goes back to a moment in place, serves on while that is refused, and is archived in its new life", func(ctx SpecContext) {
 		folder := buildPlugin(ctx)
 		zk := Unwatched(NewNamespace(ctx, "rewound"), "rewound", ArchivedTo(v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}))

@@ -19,7 +19,7 @@ import (
 var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("frozen")
 
-	It("leave a server alone that is frozen for 30 seconds", Label("A11", "liveness"), func(ctx SpecContext) {
+	It("leave a server alone that is frozen for 30 seconds", Label("liveness"), func(ctx SpecContext) {
 		victim := zk.Leader()
 		before := got(zk.Pod(ctx, victim))
 		over := zk.Disturb("freeze the leader for 30 s", victim)
@@ -33,7 +33,7 @@ var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, gate, fun
 		must(zk.compare(ctx, before, untouched))
 	}, NodeTimeout(3*time.Minute))
 
-	It("restart a frozen server within 70 seconds", Label("A11", "liveness"), func(ctx SpecContext) {
+	It("restart a frozen server within 70 seconds", Label("liveness"), func(ctx SpecContext) {
 		victim := zk.Follower()
 		before := got(zk.Pod(ctx, victim))
 		over := zk.Disturb("freeze a follower permanently", victim)
@@ -46,7 +46,7 @@ var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, gate, fun
 		must(zk.compare(ctx, before, restartedOnce))
 	}, NodeTimeout(4*time.Minute))
 
-	It("keep clients from a server without quorum and do not restart it", Label("A11", "readiness"), func(ctx SpecContext) {
+	It("keep clients from a server without quorum and do not restart it", Label("readiness"), func(ctx SpecContext) {
 		survivor := zk.Follower()
 		before := got(zk.Pod(ctx, survivor))
 		var victims []int

@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("A server that loads its data for a long time", Ordered, full, func() {
+var _ = Describe("A server that loads its data for a long time", Ordered, func() {
 	zk := Running("loading")
 
 	It("is not restarted, is reported as loading, and serves afterwards", Label("loading"), func(ctx SpecContext) {

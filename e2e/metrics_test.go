@@ -13,20 +13,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
+var _ = Describe("Prometheus", Ordered, ContinueOnFailure, func() {
 	zk := Watched("measured").Knowing(5, 0)
 	var prometheus *Prometheus
 
 	BeforeAll(func(ctx SpecContext) { prometheus = zk.StartPrometheus(ctx) }, NodeTimeout(beginTimeout))
 
-	It("has no alert about a new ensemble", Label("E2", "metrics"), func(ctx SpecContext) {
+	It("has no alert about a new ensemble", Label("metrics"), func(ctx SpecContext) {
 		from := time.Now()
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
 		prometheus.ExpectAlerts(ctx, from)
 	}, NodeTimeout(2*beginTimeout))
 
-	It("is told what is so", Label("E2", "metrics"), func(ctx SpecContext) {
+	It("is told what is so", Label("metrics"), func(ctx SpecContext) {
 		for _, ordinal := range zk.Ordinals() {
 			name, does := zk.Member(ordinal), "following"
 			if ordinal == zk.Leader() {
@@ -85,18 +85,18 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, full, func() {
 			over()
 		}},
 	} {
-		It("has no alert about "+event.name, Label("E2", "metrics"), func(ctx SpecContext) {
+		It("has no alert about "+event.name, Label("metrics"), func(ctx SpecContext) {
 			from := time.Now()
 			event.make(ctx)
 			prometheus.ExpectAlerts(ctx, from)
 		}, NodeTimeout(3*scaleTimeout))
 	}
 
-	It("answers each question of the dashboard", Label("E2", "metrics"), func(ctx SpecContext) {
+	It("answers each question of the dashboard", Label("metrics"), func(ctx SpecContext) {
 		prometheus.ExpectDashboard(ctx)
 	}, NodeTimeout(time.Minute))
 
-	It("has two alerts about a member that stays away", Label("E2", "metrics"), func(ctx SpecContext) {
+	It("has two alerts about a member that stays away", Label("metrics"), func(ctx SpecContext) {
 		from, victim := time.Now(), zk.Follower()
 		over := zk.Disturb("keep a member away", victim)
 		must(zk.RefusePods(ctx))

@@ -20,10 +20,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("An ensemble that has the name of its neighbour's observers", Ordered, Serial, full, func() {
+var _ = Describe("An ensemble that has the name of its neighbour's observers", Ordered, Serial, func() {
 	neighbour := Watched("zk-observers")
 
-	It("keeps its volumes, its Pods and its life, whatever happens to the neighbour", Label("C1", "neighbour"), func(ctx SpecContext) {
+	It("keeps its volumes, its Pods and its life, whatever happens to the neighbour", Label("name-collision"), func(ctx SpecContext) {
 		Expect(neighbour.Create(ctx)).To(MatchError(ContainSubstring("metadata.name ends with -observers or -servers")))
 		putBack := cluster.allowAnyName(ctx)
 		Await(ctx, policyTimeout, "it can be created without that rule, as before there was one", neighbour.Create)

@@ -17,13 +17,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Serial, full, func() {
+var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Serial, func() {
 	KeepNamesServed()
 
 	Describe("with a member whose volume is bound to it", Ordered, func() {
 		zk := Running("bound")
 
-		It("costs no write, and the member is back when the node is", Label("A12", "node-failure"), func(ctx SpecContext) {
+		It("costs no write, and the member is back when the node is", Label("node-failure"), func(ctx SpecContext) {
 			victim := zk.movable(ctx)
 			before, from := got(zk.Pod(ctx, victim)), time.Now()
 			over := zk.Disturb("power off its node", victim)
@@ -45,7 +45,7 @@ var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Ser
 	Describe("with a member whose volume can be mounted elsewhere", Ordered, func() {
 		zk := Running("shared", StorageClass("shared"))
 
-		It("costs no write, and the member moves once the node is declared dead", Label("A12", "node-failure"), func(ctx SpecContext) {
+		It("costs no write, and the member moves once the node is declared dead", Label("node-failure"), func(ctx SpecContext) {
 			victim := zk.movable(ctx)
 			before, claims, from := got(zk.Pod(ctx, victim)), zk.claimUIDs(ctx), time.Now()
 			node := before.Spec.NodeName
@@ -65,11 +65,11 @@ var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Ser
 	})
 })
 
-var _ = Describe("Two of three workers that are powered off", Ordered, Serial, full, func() {
+var _ = Describe("Two of three workers that are powered off", Ordered, Serial, func() {
 	KeepNamesServed()
 	zk := Running("dark").Knowing(3, 0)
 
-	It("keep a scale to 1 from touching anything until they are back", Label("B1", "node-failure"), func(ctx SpecContext) {
+	It("keep a scale to 1 from touching anything until they are back", Label("scale", "node-failure"), func(ctx SpecContext) {
 		zk.keepOperatorBesideFirst(ctx)
 		survivor, claims := got(zk.Pod(ctx, 0)), zk.claimUIDs(ctx)
 		over := zk.Disturb("power off two nodes", 1, 2)
@@ -112,10 +112,10 @@ func (e *Ensemble) movable(ctx context.Context) int {
 	return -1
 }
 
-var _ = Describe("Drains", Ordered, ContinueOnFailure, Serial, full, func() {
+var _ = Describe("Drains", Ordered, ContinueOnFailure, Serial, func() {
 	zk := Running("drained", StorageClass("shared"))
 
-	It("move a member with its volume", Label("A13", "drain"), func(ctx SpecContext) {
+	It("move a member with its volume", Label("drain"), func(ctx SpecContext) {
 		victim := zk.Follower()
 		before := got(zk.Pod(ctx, victim))
 		zk.cluster.CordonUntilEnd(ctx, before.Spec.NodeName)
@@ -124,7 +124,7 @@ var _ = Describe("Drains", Ordered, ContinueOnFailure, Serial, full, func() {
 		Expect(got(zk.Pod(ctx, victim)).Spec.NodeName).NotTo(Equal(before.Spec.NodeName), "the member moved")
 	}, NodeTimeout(5*time.Minute))
 
-	It("are refused while a member is away, and go through after the uncordon", Label("A13", "drain"), func(ctx SpecContext) {
+	It("are refused while a member is away, and go through after the uncordon", Label("drain"), func(ctx SpecContext) {
 		workers := got(zk.cluster.Workers(ctx))
 		for _, node := range workers {
 			zk.cluster.CordonUntilEnd(ctx, node)
@@ -169,10 +169,10 @@ func (e *Ensemble) drain(ctx context.Context, ordinal int) {
 	e.AwaitNewPod(ctx, before, time.Minute)
 }
 
-var _ = Describe("A drain and a roll at once", Ordered, full, func() {
+var _ = Describe("A drain and a roll at once", Ordered, func() {
 	zk := Running("torn")
 
-	It("never take two members away", Label("B8", "drain"), func(ctx SpecContext) {
+	It("never take two members away", Label("drain"), func(ctx SpecContext) {
 		from := time.Now()
 		must(zk.Change(ctx, CPU("60m")))
 		// Every member is drained as soon as the budget allows it, unless the roll

@@ -20,7 +20,7 @@ import (
 var _ = Describe("Observers", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("observed", LogVolume()).Knowing(3, 2)
 
-	It("join, serve reads, and never count for the quorum", Label("B10", "observers"), func(ctx SpecContext) {
+	It("join, serve reads, and never count for the quorum", Label("observers"), func(ctx SpecContext) {
 		voters := zk.pods(ctx)
 		must(zk.Change(ctx, Observing(2)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
@@ -59,7 +59,7 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, gate, func() {
 		Expect(zk.Since(from).LeaderChanges).To(BeZero())
 	}, NodeTimeout(2*scaleTimeout))
 
-	It("do not make a majority with the last voter", Label("B10", "observers"), func(ctx SpecContext) {
+	It("do not make a majority with the last voter", Label("observers"), func(ctx SpecContext) {
 		frozen := zk.allBut(zk.Follower())
 		over := zk.Disturb("freeze two of three voters", frozen...)
 		for _, ordinal := range frozen {
@@ -80,7 +80,7 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, gate, func() {
 		over()
 	}, NodeTimeout(3*time.Minute))
 
-	It("are left alone with everything else once settled", Label("B13", "silence"), func(ctx SpecContext) {
+	It("are left alone with everything else once settled", Label("steady-state"), func(ctx SpecContext) {
 		pods, from := zk.pods(ctx), time.Now()
 		Hold(ctx, 90*time.Second+history.SettleTime, "nothing happens", func(ctx context.Context) error {
 			return errors.Join(zk.allUntouched(pods)(ctx), zk.says(ctx, v1alpha1.ConditionReady, "True"))
@@ -96,7 +96,7 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, gate, func() {
 		Expect(zk.watch.writes).NotTo(BeZero(), "write requests on record from before")
 	}, NodeTimeout(3*time.Minute))
 
-	It("leave together", Label("B10", "observers"), func(ctx SpecContext) {
+	It("leave together", Label("observers"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Observing(0)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
 		zk.expectCommitted(ctx)

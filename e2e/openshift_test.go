@@ -74,7 +74,7 @@ metadata: {name: %[1]s}
 spec: {policyName: %[1]s, validationActions: [Deny]}
 `
 
-var _ = Describe("A cluster that assigns user IDs as OpenShift does", Serial, full, Label("openshift"), func() {
+var _ = Describe("A cluster that assigns user IDs as OpenShift does", Serial, Label("openshift"), func() {
 	It("admits the operator, members, the archiver, a Job and the shell", func(ctx SpecContext) {
 		folder, store := buildPlugin(ctx), v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}
 		zk := Unwatched(NewNamespace(ctx, "openshift"), "assigned", Replicas(1), Observing(1), ArchivedTo(store))

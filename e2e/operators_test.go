@@ -28,10 +28,10 @@ const (
 	secondRelease = "second"
 )
 
-var _ = Describe("A second operator over the namespace of an ensemble", Ordered, Serial, full, func() {
+var _ = Describe("A second operator over the namespace of an ensemble", Ordered, Serial, func() {
 	zk := Running("shared")
 
-	It("stands back until the ensemble is handed over, which restarts no Pod", Label("C10", "operators"), func(ctx SpecContext) {
+	It("stands back until the ensemble is handed over, which restarts no Pod", Label("second-operator", "operators"), func(ctx SpecContext) {
 		before, second := zk.pods(ctx), NewNamespace(ctx, secondRelease)
 		writes := &auditReader{of: second}
 		must(writes.begin(ctx, zk.cluster))

@@ -22,7 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("The kubectl plugin", Ordered, full, func() {
+var _ = Describe("The kubectl plugin", Ordered, func() {
 	zk := Running("plugin", Version(between)).Knowing(5, 0)
 	var folder string
 
@@ -37,7 +37,7 @@ var _ = Describe("The kubectl plugin", Ordered, full, func() {
 		{"a version", []Change{Version(zookeeperVersion)}, v1alpha1.ReasonAsSpecified},
 		{"a size and a property", []Change{Replicas(5), Config(map[string]string{"maxClientCnxns": "77"})}, v1alpha1.ReasonAsSpecified},
 	} {
-		It("tells the steps of "+change.name+" before it is changed, and they come true", Label("E1", "plugin"), func(ctx SpecContext) {
+		It("tells the steps of "+change.name+" before it is changed, and they come true", Label("plugin"), func(ctx SpecContext) {
 			plan := zk.plan(ctx, folder, change.changes...)
 			Expect(plan.Ends).To(Equal(change.ends))
 			before, from := zk.Members(), time.Now()
@@ -56,7 +56,7 @@ var _ = Describe("The kubectl plugin", Ordered, full, func() {
 		}, NodeTimeout(10*time.Minute))
 	}
 
-	It("finds that an operator works, as helm test does", Label("E1", "plugin"), func(ctx SpecContext) {
+	It("finds that an operator works, as helm test does", Label("plugin"), func(ctx SpecContext) {
 		found := zk.plugin(ctx, folder, "", "check", "install")
 		Expect(found).To(And(MatchRegexp(`(?m)^operator +ok .* works$`), MatchRegexp(`(?m)^nodes +ok +3 nodes`)))
 		operator := got(zk.cluster.Operator(ctx))
@@ -66,7 +66,7 @@ var _ = Describe("The kubectl plugin", Ordered, full, func() {
 		Expect(string(said)).To(ContainSubstring("Succeeded"))
 	}, NodeTimeout(4*time.Minute))
 
-	It("restarts an ensemble, and shows how it is", Label("E1", "plugin"), func(ctx SpecContext) {
+	It("restarts an ensemble, and shows how it is", Label("plugin"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error {
 			zk.plugin(ctx, folder, "", "restart", zk.Name)
 			return nil
@@ -82,7 +82,7 @@ var _ = Describe("The kubectl plugin", Ordered, full, func() {
 		}
 	}, NodeTimeout(10*time.Minute))
 
-	It("asks members through the API server, with the rights of somebody who only looks", Label("E1", "plugin"), func(ctx SpecContext) {
+	It("asks members through the API server, with the rights of somebody who only looks", Label("plugin"), func(ctx SpecContext) {
 		as := "--as=" + zk.viewer(ctx)
 		top, srvr, logs := zk.plugin(ctx, folder, "", "top", zk.Name, as), zk.plugin(ctx, folder, "", "srvr", zk.Name, as), zk.plugin(ctx, folder, "", "logs", zk.Name, as)
 		for _, member := range zk.Members() {

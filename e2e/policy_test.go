@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("A network that enforces policies", Ordered, Serial, full, Label("policy"), func() {
+var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 	BeforeAll(func(ctx SpecContext) {
 		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/policies.sh", nil, "off")) })
 		got(script(ctx, "lib/policies.sh", nil, "on"))
@@ -28,7 +28,7 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, full, Labe
 		}}}
 	})
 
-	It("lets each Pod reach the ports that are for it", Label("D14"), func(ctx SpecContext) {
+	It("lets each Pod reach the ports that are for it", Label("network-policy"), func(ctx SpecContext) {
 		pods := zk.cluster.Kube.CoreV1().Pods(zk.Namespace)
 		got(pods.Create(ctx, harmlessPod(zk.Namespace, "caller", "sleep", "infinity"), metav1.CreateOptions{}))
 		Await(ctx, time.Minute, "the caller runs", zk.cluster.podRuns(zk.Namespace, "caller"))

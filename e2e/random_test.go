@@ -37,10 +37,10 @@ func setting[T any](name, otherwise string, parse func(string) (T, error)) T {
 // two observers.
 const randomTimeout = 8 * time.Minute
 
-var _ = Describe("Random planned changes", Ordered, Serial, full, func() {
+var _ = Describe("Random planned changes", Ordered, Serial, func() {
 	zk := Running("random", Version(between)).Knowing(5, 2)
 
-	It("lose nothing and stop nobody", Label("C9", "random"), func(ctx SpecContext) {
+	It("lose nothing and stop nobody", Label("random"), func(ctx SpecContext) {
 		run, from := newRandomRun(zk), time.Now()
 		end := zk.Contend(ctx)
 		run.change(ctx, run.planner.version())

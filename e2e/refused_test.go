@@ -17,10 +17,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-var _ = Describe("An ensemble of whose objects the API server refuses some permanently", Ordered, full, func() {
+var _ = Describe("An ensemble of whose objects the API server refuses some permanently", Ordered, func() {
 	zk := Watched("refused", LogVolume(), Retention(v1alpha1.RetentionDelete))
 
-	It("forms, is recorded and is repaired all the same, and says who refuses what", Label("C4", "refused"), func(ctx SpecContext) {
+	It("forms, is recorded and is repaired all the same, and says who refuses what", Label("refused-writes"), func(ctx SpecContext) {
 		refusals := []Refusal{
 			{Operation: admissionv1.Create, Resource: "services", Only: zk.Name}, // no member needs that of the clients
 			{Operation: admissionv1.Create, Group: "policy", Resource: "poddisruptionbudgets"},
@@ -59,7 +59,7 @@ var _ = Describe("An ensemble of whose objects the API server refuses some perma
 		over()
 	}, NodeTimeout(10*time.Minute))
 
-	It("waits with a roll while nobody may be evicted, and says why", Label("C4", "refused"), func(ctx SpecContext) {
+	It("waits with a roll while nobody may be evicted, and says why", Label("refused-writes"), func(ctx SpecContext) {
 		zk.AwaitHealthy(ctx, healTimeout)
 		evictions := Refusal{Operation: admissionv1.Create, Resource: "pods/eviction"}
 		lift, pods := cluster.Refuse(ctx, zk.Namespace, evictions), zk.pods(ctx)

@@ -20,8 +20,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("Releases of the chart for a namespace each", Serial, full, func() {
-	It("work side by side, and one comes back under another name and is upgraded", Label("C11", "operators"), func(ctx SpecContext) {
+var _ = Describe("Releases of the chart for a namespace each", Serial, func() {
+	It("work side by side, and one comes back under another name and is upgraded", Label("namespaced-install", "operators"), func(ctx SpecContext) {
 		values := cluster.valuesBeside(ctx)
 		// The first operator watches all namespaces, and would do the work of these.
 		DeferCleanup(func(ctx SpecContext) {

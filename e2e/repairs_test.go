@@ -26,7 +26,7 @@ import (
 var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnFailure, func() {
 	zk := Running("meddled").Knowing(5, 0)
 
-	It("is repaired when objects are deleted, and nobody is restarted", Label("B9", "repair"), gate, func(ctx SpecContext) {
+	It("is repaired when objects are deleted, and nobody is restarted", Label("repair"), gate, func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		for _, list := range []client.ObjectList{
 			&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{},
@@ -37,7 +37,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		must(zk.allUntouched(before)(ctx))
 	}, NodeTimeout(3*time.Minute))
 
-	It("is undone when it is kubectl scale statefulset", Label("B9", "scale"), full, func(ctx SpecContext) {
+	It("is undone when it is kubectl scale statefulset", Label("repair", "scale"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		must(zk.scaleStatefulSet(ctx, 5))
 		Await(ctx, 2*time.Minute, "the Pods that nobody asked for were there and go", func(ctx context.Context) error {
@@ -58,7 +58,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		zk.expectCommitted(ctx)
 	}, NodeTimeout(6*time.Minute))
 
-	It("is repaired when the StatefulSet is deleted without its Pods, and nobody is restarted", Label("B9", "repair"), full, func(ctx SpecContext) {
+	It("is repaired when the StatefulSet is deleted without its Pods, and nobody is restarted", Label("repair"), func(ctx SpecContext) {
 		before, set := zk.pods(ctx), got(zk.StatefulSet(ctx))
 		must(zk.cluster.Client.Delete(ctx, set, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 		zk.awaitNewStatefulSet(ctx, set.UID)
@@ -69,7 +69,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		}
 	}, NodeTimeout(3*time.Minute))
 
-	It("costs no data when the StatefulSet is deleted with its Pods", Label("B9", "repair"), full, func(ctx SpecContext) {
+	It("costs no data when the StatefulSet is deleted with its Pods", Label("repair"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/meddled", "kept"))
 		set, claims := got(zk.StatefulSet(ctx)), zk.claimUIDs(ctx)
 		over := zk.Disturb("delete the StatefulSet and its Pods", zk.Ordinals()...)
@@ -91,7 +91,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		}
 	}, NodeTimeout(6*time.Minute))
 
-	It("costs nothing when Pods are deleted one after another", Label("B9", "repair"), full, func(ctx SpecContext) {
+	It("costs nothing when Pods are deleted one after another", Label("repair"), func(ctx SpecContext) {
 		for _, ordinal := range zk.Ordinals() {
 			before := got(zk.Pod(ctx, ordinal))
 			must(zk.DeletePod(ctx, ordinal))
@@ -102,7 +102,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 
 	// It comes last: what kubectl writes into the template would go with the
 	// StatefulSet, and without it the template is another one.
-	It("is done by our order when it is kubectl rollout restart", Label("B9", "rollout"), gate, func(ctx SpecContext) {
+	It("is done by our order when it is kubectl rollout restart", Label("repair", "rollout"), gate, func(ctx SpecContext) {
 		at := time.Now().Format(time.RFC3339)
 		zk.expectRoll(ctx, func() error { return zk.rolloutRestart(ctx, at) })
 		for _, pod := range zk.pods(ctx) {

@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-var _ = Describe("The objects of a namespace that were restored from a backup", Ordered, ContinueOnFailure, full, func() {
+var _ = Describe("The objects of a namespace that were restored from a backup", Ordered, ContinueOnFailure, func() {
 	zk := Running("restored")
 
-	It("are adopted, and the data is back, when they come before the resource", Label("C7", "restore"), func(ctx SpecContext) {
+	It("are adopted, and the data is back, when they come before the resource", Label("restored-objects"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/before", "kept"))
 		saved, over := zk.saveAndDelete(ctx)
 		open(saved) // as if it had been saved while the ensemble formed
@@ -40,7 +40,7 @@ var _ = Describe("The objects of a namespace that were restored from a backup", 
 		}
 	}, NodeTimeout(8*time.Minute))
 
-	It("do no harm when they come after the resource", Label("C7", "restore"), func(ctx SpecContext) {
+	It("do no harm when they come after the resource", Label("restored-objects"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/after", "kept"))
 		saved, over := zk.saveAndDelete(ctx)
 		must(zk.Create(ctx))

@@ -26,7 +26,7 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
 	var first string // the revision before any change
 	BeforeAll(func(ctx SpecContext) { first = got(zk.Get(ctx)).Status.UpdateRevision })
 
-	It("changes one member at a time, the leader last, with one leader change", Label("A8", "rollout"), func(ctx SpecContext) {
+	It("changes one member at a time, the leader last, with one leader change", Label("rollout"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
 		for _, pod := range zk.pods(ctx) {
 			Expect(pod.Spec.Containers[0].Resources.Requests.Cpu().String()).To(Equal("60m"), "what %s requests", pod.Name)
@@ -34,14 +34,14 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
 		Expect(got(zk.Get(ctx)).Status.UpdatedReplicas).To(BeEquivalentTo(3))
 	}, NodeTimeout(rollTimeout))
 
-	It("is rolled back by putting the spec back", Label("A9", "rollout"), func(ctx SpecContext) {
+	It("is rolled back by putting the spec back", Label("rollback", "rollout"), func(ctx SpecContext) {
 		must(zk.Change(ctx, CPU("60m"))) // which is no change after the spec before
 		zk.AwaitHealthy(ctx, rollTimeout)
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("50m")) })
 		Expect(got(zk.Get(ctx)).Status.UpdateRevision).To(Equal(first), "the revision is the old one again")
 	}, NodeTimeout(2*rollTimeout))
 
-	It("stops at the first member that does not come up, and heals when the spec is put back", Label("A9", "rollout"), func(ctx SpecContext) {
+	It("stops at the first member that does not come up, and heals when the spec is put back", Label("rollback", "rollout"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
 		must(zk.Change(ctx, Image(nowhere)))
 		Await(ctx, 2*time.Minute, "the update is stalled", func(ctx context.Context) error {
@@ -60,7 +60,7 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
 		Expect(zk.Since(from).LeaderChanges).To(BeZero(), "leader changes")
 	}, NodeTimeout(6*time.Minute))
 
-	It("cannot be had by a client: nobody else reconfigures", Label("B7", "security"), func(ctx SpecContext) {
+	It("cannot be had by a client: nobody else reconfigures", Label("reconfig-acl", "security"), func(ctx SpecContext) {
 		before, known := zk.Log.Config()
 		Expect(known).To(BeTrue())
 		for _, attempt := range got(zk.Trespass(ctx, zk.Follower(), zk.Leader())) {

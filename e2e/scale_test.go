@@ -22,7 +22,7 @@ const scaleTimeout = 4 * time.Minute
 var _ = Describe("Scaling", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("scale").Knowing(5, 0)
 
-	It("goes from 3 to 5 and back to 3 by kubectl scale, under load", Label("B1", "B9", "scale"), func(ctx SpecContext) {
+	It("goes from 3 to 5 and back to 3 by kubectl scale, under load", Label("scale", "repair"), func(ctx SpecContext) {
 		from, before := time.Now(), zk.pods(ctx)
 		must(zk.Scale(ctx, 5))
 		zk.AwaitHealthy(ctx, scaleTimeout)
@@ -40,7 +40,7 @@ var _ = Describe("Scaling", Ordered, ContinueOnFailure, gate, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(2*scaleTimeout))
 
-	It("goes from 3 to 1 and back to 3 under load", Label("B1", "scale"), func(ctx SpecContext) {
+	It("goes from 3 to 1 and back to 3 under load", Label("scale"), func(ctx SpecContext) {
 		from, claims := time.Now(), zk.claimUIDs(ctx)
 		must(zk.Change(ctx, Replicas(1)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
@@ -55,10 +55,10 @@ var _ = Describe("Scaling", Ordered, ContinueOnFailure, gate, func() {
 	}, NodeTimeout(2*scaleTimeout))
 })
 
-var _ = Describe("The size of an ensemble that forms", Ordered, full, func() {
+var _ = Describe("The size of an ensemble that forms", Ordered, func() {
 	zk := Watched("forming").Knowing(5, 0)
 
-	It("can be changed before it was ever Ready", Label("B1", "scale"), func(ctx SpecContext) {
+	It("can be changed before it was ever Ready", Label("scale"), func(ctx SpecContext) {
 		must(zk.Create(ctx))
 		Await(ctx, time.Minute, "the first Pod exists", func(ctx context.Context) error {
 			_, err := zk.Pod(ctx, 0)
@@ -71,10 +71,10 @@ var _ = Describe("The size of an ensemble that forms", Ordered, full, func() {
 	}, NodeTimeout(2*scaleTimeout))
 })
 
-var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, full, func() {
+var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, func() {
 	zk := Running("sizes", Replicas(5)).Knowing(7, 0)
 
-	It("can be changed in the middle of a roll", Label("B1", "scale", "rollout"), func(ctx SpecContext) {
+	It("can be changed in the middle of a roll", Label("scale", "rollout"), func(ctx SpecContext) {
 		from, before := time.Now(), zk.Members()
 		must(zk.Change(ctx, CPU("60m")))
 		Await(ctx, 2*time.Minute, "the second member goes", zk.wentAway(from, 2))
@@ -88,7 +88,7 @@ var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, full, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(3*scaleTimeout))
 
-	It("go down to one under load", Label("B1", "scale"), func(ctx SpecContext) {
+	It("go down to one under load", Label("scale"), func(ctx SpecContext) {
 		from := time.Now()
 		for _, replicas := range []int32{5, 3, 1} {
 			must(zk.Scale(ctx, replicas))
@@ -98,7 +98,7 @@ var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, full, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(4*scaleTimeout))
 
-	It("can be changed although the super user was lost, once the leader knows the new one", Label("B1", "B7", "scale"), func(ctx SpecContext) {
+	It("can be changed although the super user was lost, once the leader knows the new one", Label("scale", "reconfig-acl"), func(ctx SpecContext) {
 		from, before := time.Now(), zk.Members()
 		superuser := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: zk.Name + "-superuser", Namespace: zk.Namespace}}
 		must(zk.cluster.Client.Delete(ctx, superuser))
@@ -110,10 +110,10 @@ var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, full, func() {
 	}, NodeTimeout(2*scaleTimeout))
 })
 
-var _ = Describe("Volumes of members that left", Ordered, ContinueOnFailure, full, func() {
+var _ = Describe("Volumes of members that left", Ordered, ContinueOnFailure, func() {
 	zk := Running("returning")
 
-	It("are no danger when they come back while the only voter restarts", Label("B1", "scale"), func(ctx SpecContext) {
+	It("are no danger when they come back while the only voter restarts", Label("scale"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Replicas(1)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
 		survivor := got(zk.Pod(ctx, 0))
@@ -191,7 +191,7 @@ func (e *Ensemble) claimUIDs(ctx context.Context) map[string]types.UID {
 var _ = Describe("Retention", Ordered, gate, func() {
 	zk := Running("retention", LogVolume())
 
-	It("keeps the volumes of who left by default, and deletes them when asked to", Label("A14", "storage"), func(ctx SpecContext) {
+	It("keeps the volumes of who left by default, and deletes them when asked to", Label("retention", "storage"), func(ctx SpecContext) {
 		all := zk.claimUIDs(ctx)
 		Expect(all).To(HaveLen(6), "claims of three members with two volumes each")
 		must(zk.Change(ctx, Replicas(1)))
@@ -206,7 +206,7 @@ var _ = Describe("Retention", Ordered, gate, func() {
 		Expect(zk.pods(ctx)).To(BeEmpty())
 	}, NodeTimeout(2*scaleTimeout))
 
-	It("keeps the volumes of a deleted ensemble by default", Label("A14", "storage"), func(ctx SpecContext) {
+	It("keeps the volumes of a deleted ensemble by default", Label("retention", "storage"), func(ctx SpecContext) {
 		// Nobody watches any more: this is about a deleted ensemble of its own.
 		zk.spec.Storage.Retention, zk.spec.Replicas = "", 1
 		must(zk.Create(ctx))

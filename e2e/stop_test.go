@@ -21,7 +21,7 @@ import (
 var _ = Describe("A stopped ensemble", Ordered, ContinueOnFailure, gate, func() {
 	zk := Running("stopped").Knowing(5, 0)
 
-	It("is Ready again only when a client can connect through the Service", Label("B15", "stop", "endpoints"), func(ctx SpecContext) {
+	It("is Ready again only when a client can connect through the Service", Label("stop", "endpoints"), func(ctx SpecContext) {
 		service := got(zk.cluster.Kube.CoreV1().Services(zk.Namespace).Get(ctx, zk.Name, metav1.GetOptions{}))
 		address := net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(int(v1alpha1.ClientPort)))
 		over := zk.Disturb("stop the ensemble", zk.Ordinals()...)
@@ -42,7 +42,7 @@ var _ = Describe("A stopped ensemble", Ordered, ContinueOnFailure, gate, func() 
 
 	for _, sizes := range []struct{ before, after int32 }{{3, 5}, {5, 3}} {
 		It(fmt.Sprintf("of %d comes back with its data and its members first, and then has %d", sizes.before, sizes.after),
-			Label("B15", "stop"), func(ctx SpecContext) {
+			Label("stop"), func(ctx SpecContext) {
 				written := got(zk.CreateZnode(ctx, 0, fmt.Sprintf("/stopped-%d", sizes.before), "kept"))
 				recorded, claims := zk.Members(), zk.claimUIDs(ctx)
 				over := zk.Disturb("stop the ensemble", zk.Ordinals()...)

@@ -23,10 +23,10 @@ import (
 // when the operator is killed at that moment.
 const evictionForgotten = 2 * time.Minute
 
-var _ = Describe("An operator that is killed", Ordered, ContinueOnFailure, Serial, full, func() {
+var _ = Describe("An operator that is killed", Ordered, ContinueOnFailure, Serial, func() {
 	zk := Running("killed").Knowing(5, 0)
 
-	It("in a roll is followed by one that finishes it", Label("B5", "rollout"), func(ctx SpecContext) {
+	It("in a roll is followed by one that finishes it", Label("operator-restart", "rollout"), func(ctx SpecContext) {
 		over := zk.DisturbOperator("kill the operator again and again")
 		from := time.Now()
 		must(zk.Change(ctx, CPU("60m")))
@@ -46,7 +46,7 @@ var _ = Describe("An operator that is killed", Ordered, ContinueOnFailure, Seria
 		Expect(zk.Since(from).LeaderChanges).To(Equal(1), "leader changes")
 	}, NodeTimeout(15*time.Minute))
 
-	It("in a scale is followed by one that finishes it", Label("B5", "scale"), func(ctx SpecContext) {
+	It("in a scale is followed by one that finishes it", Label("operator-restart", "scale"), func(ctx SpecContext) {
 		over := zk.DisturbOperator("kill the operator again and again")
 		from := time.Now()
 		for _, scale := range []struct {
@@ -120,10 +120,10 @@ func (e *Ensemble) joinerRuns(ctx context.Context) error {
 	return err
 }
 
-var _ = Describe("An operator that is cut off from the members", Ordered, Serial, full, func() {
+var _ = Describe("An operator that is cut off from the members", Ordered, Serial, func() {
 	zk := Running("muted")
 
-	It("does nothing and says that it does not know", Label("B6", "partition"), func(ctx SpecContext) {
+	It("does nothing and says that it does not know", Label("partition"), func(ctx SpecContext) {
 		operator, before := got(zk.cluster.Operator(ctx)), zk.pods(ctx)
 		ports := []string{
 			operator.Status.PodIP, strconv.Itoa(int(v1alpha1.ClientPort)), strconv.Itoa(int(v1alpha1.AgentPort)),
@@ -154,10 +154,10 @@ var _ = Describe("An operator that is cut off from the members", Ordered, Serial
 	}, NodeTimeout(6*time.Minute))
 })
 
-var _ = Describe("An operator that is upgraded", Ordered, Serial, full, func() {
+var _ = Describe("An operator that is upgraded", Ordered, Serial, func() {
 	zk := Running("upgraded")
 
-	It("restarts no Pod until the Pods change for another reason", Label("B16", "upgrade"), func(ctx SpecContext) {
+	It("restarts no Pod until the Pods change for another reason", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
 		// The same programs under another name: to Kubernetes and to the operator
 		// this is another image.
 		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-upgrade"})))
@@ -191,7 +191,7 @@ var _ = Describe("An operator that is upgraded", Ordered, Serial, full, func() {
 		Hold(ctx, 30*time.Second, "no Pod is restarted", zk.allUntouched(after))
 	}, NodeTimeout(10*time.Minute))
 
-	It("replaces only the failed member when a bad spec of before is put back", Label("B16", "upgrade"), func(ctx SpecContext) {
+	It("replaces only the failed member when a bad spec of before is put back", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
 		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-held"})))
 		before := zk.pods(ctx)
 		failed := zk.breakOne(ctx, Image(nowhere))

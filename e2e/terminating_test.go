@@ -17,10 +17,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("Volume claims that are being deleted", Ordered, full, func() {
+var _ = Describe("Volume claims that are being deleted", Ordered, func() {
 	zk := Running("doomed")
 
-	It("are named at once, and nothing is done that would lose their data", Label("C6", "volumes"), func(ctx SpecContext) {
+	It("are named at once, and nothing is done that would lose their data", Label("pvc-deletion", "volumes"), func(ctx SpecContext) {
 		written, before := got(zk.CreateZnode(ctx, 0, "/doomed", "kept")), zk.pods(ctx)
 		over := zk.Disturb("delete the claims of a running ensemble")
 		claims := got(zk.claims(ctx))

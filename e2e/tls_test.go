@@ -30,7 +30,7 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 	// No policy stands between strangers and the members: TLS alone has to.
 	zk := Running("encrypted", func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Network.Policy = v1alpha1.NetworkPolicyDisabled })
 
-	It("comes in three rolls, and shuts strangers out", Label("D1", "tls"), gate, func(ctx SpecContext) {
+	It("comes in three rolls, and shuts strangers out", Label("quorum-tls", "tls"), gate, func(ctx SpecContext) {
 		for _, attempt := range got(zk.AskAsStranger(ctx, zk.Leader())) {
 			Expect(attempt.Refused).To(Equal(strings.Contains(attempt.What, "key")), "before, %s: %s", attempt.What, attempt.Answer)
 		}
@@ -48,7 +48,7 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 		Expect(zk.rogueCopies(ctx)).To(BeFalse(), "a server that no list names is sent the tree")
 	}, NodeTimeout(threeRolls))
 
-	It("gets another key and then that of a user without a restart, and elects with it", Label("D2", "tls"), full, func(ctx SpecContext) {
+	It("gets another key and then that of a user without a restart, and elects with it", Label("quorum-tls", "key-rotation", "tls"), func(ctx SpecContext) {
 		zk.speakTLS(ctx)
 		var last string
 		Await(ctx, time.Minute, "every member shows the key", func(ctx context.Context) (err error) {
@@ -93,7 +93,7 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 		over()
 	}, NodeTimeout(threeRolls+24*time.Minute))
 
-	It("is taken back and wanted again in the middle, and goes", Label("D4", "tls"), full, func(ctx SpecContext) {
+	It("is taken back and wanted again in the middle, and goes", Label("quorum-tls", "tls"), func(ctx SpecContext) {
 		zk.speakTLS(ctx)
 		from := time.Now()
 		must(zk.Change(ctx, QuorumTLS(v1alpha1.QuorumTLSDisabled)))

@@ -19,7 +19,7 @@ import (
 )
 
 // The screens go to kubectl-zk-tour.md among the artifacts, of which docs/reference has a copy.
-var _ = Describe("A tour of the kubectl plugin", Ordered, full, Label("E1", "plugin", "tour"), func() {
+var _ = Describe("A tour of the kubectl plugin", Ordered, Label("plugin", "tour"), func() {
 	zk := Running("zk", canaries(1)).Knowing(5, 0)
 	var t *terminal
 

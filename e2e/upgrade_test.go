@@ -25,7 +25,7 @@ import (
 
 var _ = Describe("An operator upgrade", func() {
 	for _, release := range releases.All() {
-		Context("from release "+release.Name, Ordered, Serial, full, Label("B16", "upgrade", "from-"+release.Name), func() {
+		Context("from release "+release.Name, Ordered, Serial, Label("operator-upgrade", "upgrade", "from-release", "from-"+release.Name), func() {
 			if release.Rolls {
 				upgradeWithRollingUpdate(release)
 			} else {

@@ -20,19 +20,19 @@ import (
 // Versions from which and through which an ensemble is upgraded.
 const oldest, between = "3.7.2", "3.8.6"
 
-var _ = Describe("The version of ZooKeeper", Ordered, full, func() {
+var _ = Describe("The version of ZooKeeper", Ordered, func() {
 	zk := Running("versions", Version(oldest), Updating(v1alpha1.Update{ProgressDeadlineSeconds: 30}))
 
-	It("is not raised past a minor version", Label("B12", "upgrade"), func(ctx SpecContext) {
+	It("is not raised past a minor version", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
 		zk.expectRefused(ctx, Version(zookeeperVersion), Version(oldest), "3.8")
 	}, NodeTimeout(3*time.Minute))
 
-	It("is raised to the next minor version under load", Label("B12", "upgrade"), func(ctx SpecContext) {
+	It("is raised to the next minor version under load", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, Version(between)) })
 		Expect(got(zk.Get(ctx)).Status.Version).To(Equal(between))
 	}, NodeTimeout(rollTimeout))
 
-	It("is not believed when the image holds another one", Label("B12", "upgrade"), func(ctx SpecContext) {
+	It("is not believed when the image holds another one", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
 		// The image is the one that already runs, so something else has to make the
 		// difference for which Pods are replaced.
@@ -53,7 +53,7 @@ var _ = Describe("The version of ZooKeeper", Ordered, full, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(8*time.Minute))
 
-	It("is not lowered where that is unsafe", Label("B12", "upgrade"), func(ctx SpecContext) {
+	It("is not lowered where that is unsafe", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
 		zk.expectRefused(ctx, Version(oldest), Version(zookeeperVersion), "3.8")
 	}, NodeTimeout(3*time.Minute))
 })
@@ -75,10 +75,10 @@ func (e *Ensemble) expectRefused(ctx context.Context, change, back Change, word 
 	must(e.allUntouched(before)(ctx))
 }
 
-var _ = Describe("Volumes of a class that cannot grow", Ordered, full, func() {
+var _ = Describe("Volumes of a class that cannot grow", Ordered, func() {
 	zk := Running("small", DataSize("300Mi"))
 
-	It("stay as they are, and the status says why", Label("B11", "storage"), func(ctx SpecContext) {
+	It("stay as they are, and the status says why", Label("volume-expansion", "storage"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		err := zk.Change(ctx, DataSize("256Mi"))
 		Expect(apierrors.IsInvalid(err)).To(BeTrue(), "a size that shrinks is refused: %v", err)

@@ -28,7 +28,7 @@ var losses = []TableEntry{
 var _ = Describe("A member that lost its disk", Ordered, gate, func() {
 	zk := Running("wiped", LogVolume())
 
-	DescribeTable("comes back by itself as a voter in sync", Label("B3", "disk-loss"), func(ctx SpecContext, lost ...Volume) {
+	DescribeTable("comes back by itself as a voter in sync", Label("disk-loss"), func(ctx SpecContext, lost ...Volume) {
 		victim := zk.Follower()
 		if len(lost) > 1 {
 			victim = zk.Leader()
@@ -50,7 +50,7 @@ var _ = Describe("An ensemble that lost two of three disks", Ordered, gate, func
 	zk := Running("twice", LogVolume())
 
 	DescribeTable("forms no quorum of blanks, says what is wrong, and heals when one disk is back",
-		Label("B2", "disk-loss"), func(ctx SpecContext, lost ...Volume) {
+		Label("majority-loss", "disk-loss"), func(ctx SpecContext, lost ...Volume) {
 			victims := []int{zk.Leader(), zk.Follower()}
 			survivor := 3 - victims[0] - victims[1]
 			over := zk.Disturb("lose two disks", victims...)

@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("Nodes in zones", Serial, full, Label("zones"), func() {
+var _ = Describe("Nodes in zones", Serial, Label("zones"), func() {
 	// The operator caches the zone of a node for a minute.
 	const zoneTimeout = 3 * time.Minute
 	var workers []string

@@ -30,7 +30,7 @@ if [[ ${1:-} != gate ]]; then
   "$LIB/tool.sh" versitygw >/dev/null
   "$LIB/policies.sh" prepare
 fi
-if [[ ${1:-upgrade} =~ upgrade|B16|full ]]; then
+if [[ ${1:-upgrade} =~ upgrade ]]; then
   for release in $(releases); do
     IMAGE_REF=$release "$HACK/image.sh" compile
   done

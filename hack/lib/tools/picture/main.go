@@ -1,4 +1,4 @@
-// Command picture draws the graphs of the dashboard as a PNG, from the results that the spec E2 got
+// Command picture draws the graphs of the dashboard as a PNG, from the results that the metrics specs got
 // from Prometheus. It needs no Grafana.
 //
 //	picture DASHBOARD RESULTS > dashboard.png
