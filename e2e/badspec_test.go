@@ -31,7 +31,7 @@ var wrongs = []struct {
 
 var _ = Describe("A first spec with which no member comes up", func() {
 	for _, wrong := range wrongs {
-		Describe(wrong.name, Ordered, gate, func() {
+		Describe(wrong.name, Ordered, func() {
 			zk := Watched(wrong.ensemble, Replicas(wrong.replicas), wrong.bad)
 
 			It("heals when the spec is put right", Label("bad-spec"), func(ctx SpecContext) {

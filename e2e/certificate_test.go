@@ -42,7 +42,7 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 		must(zk.keepCertificate(ctx, got(servers.Issue("zookeeper", time.Hour, zk.hosts()...)), servers.PEM, clients.PEM))
 	})
 
-	It("comes in one roll, beside plain text, and tells clients apart", Label("client-tls", "tls"), gate, func(ctx SpecContext) {
+	It("comes in one roll, beside plain text, and tells clients apart", Label("client-tls", "tls"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, offerTLS) })
 		for _, ordinal := range zk.Ordinals() {
 			Expect(got(zk.Securely(ctx, ordinal, alice, "/alices", "hers")).Data).To(Equal("hers"))

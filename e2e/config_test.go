@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, gate, func() {
+var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, func() {
 	zk := Running("config", Config(map[string]string{"maxClientCnxns": "42"}))
 
 	It("is rolled out", Label("config"), func(ctx SpecContext) {

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("The data of an ensemble", Ordered, ContinueOnFailure, gate, func() {
+var _ = Describe("The data of an ensemble", Ordered, ContinueOnFailure, func() {
 	zk := Running("durable")
 
 	It("survives that the ensemble is deleted and created again", Label("durability"), func(ctx SpecContext) {

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, gate, func() {
+var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, func() {
 	zk := Running("frozen")
 
 	It("leave a server alone that is frozen for 30 seconds", Label("liveness"), func(ctx SpecContext) {

@@ -169,7 +169,7 @@ func (e *Ensemble) drain(ctx context.Context, ordinal int) {
 	e.AwaitNewPod(ctx, before, time.Minute)
 }
 
-var _ = Describe("A drain and a roll at once", Ordered, func() {
+var _ = Describe("A drain and a roll at once", Ordered, gate, func() {
 	zk := Running("torn")
 
 	It("never take two members away", Label("drain"), func(ctx SpecContext) {

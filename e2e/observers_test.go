@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("Observers", Ordered, ContinueOnFailure, gate, func() {
+var _ = Describe("Observers", Ordered, ContinueOnFailure, func() {
 	zk := Running("observed", LogVolume()).Knowing(3, 2)
 
 	It("join, serve reads, and never count for the quorum", Label("observers"), func(ctx SpecContext) {

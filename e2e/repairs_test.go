@@ -26,7 +26,7 @@ import (
 var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnFailure, func() {
 	zk := Running("meddled").Knowing(5, 0)
 
-	It("is repaired when objects are deleted, and nobody is restarted", Label("repair"), gate, func(ctx SpecContext) {
+	It("is repaired when objects are deleted, and nobody is restarted", Label("repair"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		for _, list := range []client.ObjectList{
 			&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{},
@@ -102,7 +102,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 
 	// It comes last: what kubectl writes into the template would go with the
 	// StatefulSet, and without it the template is another one.
-	It("is done by our order when it is kubectl rollout restart", Label("repair", "rollout"), gate, func(ctx SpecContext) {
+	It("is done by our order when it is kubectl rollout restart", Label("repair", "rollout"), func(ctx SpecContext) {
 		at := time.Now().Format(time.RFC3339)
 		zk.expectRoll(ctx, func() error { return zk.rolloutRestart(ctx, at) })
 		for _, pod := range zk.pods(ctx) {

@@ -21,12 +21,12 @@ const rollTimeout = 4 * time.Minute
 // nowhere is an image that no node has and no registry provides.
 const nowhere = "registry.invalid/zookeeper:none"
 
-var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
+var _ = Describe("A rolling update", Ordered, ContinueOnFailure, func() {
 	zk := Running("rolling", Updating(v1alpha1.Update{ProgressDeadlineSeconds: 30}))
 	var first string // the revision before any change
 	BeforeAll(func(ctx SpecContext) { first = got(zk.Get(ctx)).Status.UpdateRevision })
 
-	It("changes one member at a time, the leader last, with one leader change", Label("rollout"), func(ctx SpecContext) {
+	It("changes one member at a time, the leader last, with one leader change", Label("rollout"), gate, func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
 		for _, pod := range zk.pods(ctx) {
 			Expect(pod.Spec.Containers[0].Resources.Requests.Cpu().String()).To(Equal("60m"), "what %s requests", pod.Name)
@@ -60,7 +60,7 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, gate, func() {
 		Expect(zk.Since(from).LeaderChanges).To(BeZero(), "leader changes")
 	}, NodeTimeout(6*time.Minute))
 
-	It("cannot be had by a client: nobody else reconfigures", Label("reconfig-acl", "security"), func(ctx SpecContext) {
+	It("cannot be had by a client: nobody else reconfigures", Label("reconfig-acl", "security"), gate, func(ctx SpecContext) {
 		before, known := zk.Log.Config()
 		Expect(known).To(BeTrue())
 		for _, attempt := range got(zk.Trespass(ctx, zk.Follower(), zk.Leader())) {

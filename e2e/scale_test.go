@@ -188,7 +188,7 @@ func (e *Ensemble) claimUIDs(ctx context.Context) map[string]types.UID {
 	return out
 }
 
-var _ = Describe("Retention", Ordered, gate, func() {
+var _ = Describe("Retention", Ordered, func() {
 	zk := Running("retention", LogVolume())
 
 	It("keeps the volumes of who left by default, and deletes them when asked to", Label("retention", "storage"), func(ctx SpecContext) {

@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("A stopped ensemble", Ordered, ContinueOnFailure, gate, func() {
+var _ = Describe("A stopped ensemble", Ordered, ContinueOnFailure, func() {
 	zk := Running("stopped").Knowing(5, 0)
 
 	It("is Ready again only when a client can connect through the Service", Label("stop", "endpoints"), func(ctx SpecContext) {

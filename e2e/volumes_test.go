@@ -25,7 +25,7 @@ var losses = []TableEntry{
 	Entry("both volumes", NodeTimeout(6*time.Minute), DataVolume, LogVolumeOfData),
 }
 
-var _ = Describe("A member that lost its disk", Ordered, gate, func() {
+var _ = Describe("A member that lost its disk", Ordered, func() {
 	zk := Running("wiped", LogVolume())
 
 	DescribeTable("comes back by itself as a voter in sync", Label("disk-loss"), func(ctx SpecContext, lost ...Volume) {
@@ -46,7 +46,7 @@ var _ = Describe("A member that lost its disk", Ordered, gate, func() {
 	}, losses)
 })
 
-var _ = Describe("An ensemble that lost two of three disks", Ordered, gate, func() {
+var _ = Describe("An ensemble that lost two of three disks", Ordered, func() {
 	zk := Running("twice", LogVolume())
 
 	DescribeTable("forms no quorum of blanks, says what is wrong, and heals when one disk is back",
