@@ -1,5 +1,5 @@
 # Every recipe is one script or one command: what they do and where they cache
-# is in hack/README.md. Variables: VERSION (of image or release), LABELS (e2e), FUZZTIME,
+# is in hack/README.md. Variables: VERSION (of image or release), SHARD and LABELS (e2e), FUZZTIME,
 # SIGNING_KEY (release), SHARE_CACHE (release-check).
 
 SHELL := /usr/bin/env bash -euo pipefail
@@ -30,7 +30,7 @@ test-kubernetes: ## Run the API, chart and version tests on older Kubernetes rel
 compat: ## Check that nothing released was removed or changed. make test includes this.
 	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -count 1 ./internal/releases
 
-e2e: ## Run the promises on the cluster: all of them, or those that LABELS selects.
+e2e: ## Run all end-to-end shards in turn, one SHARD, or the specs that LABELS selects.
 	@hack/e2e.sh "$(LABELS)"
 
 cluster: ## Make the test cluster, or repair it.

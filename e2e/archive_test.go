@@ -123,7 +123,7 @@ func FromArchive(store v1alpha1.Store, of *Ensemble, zxid int64) Change {
 	}
 }
 
-var _ = Describe("An archive in a bucket", Ordered, Label("archive"), func() {
+var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func() {
 	var (
 		s3     s3Server
 		folder string

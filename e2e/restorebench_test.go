@@ -25,7 +25,7 @@ import (
 
 // A benchmark, and no promise: it is declared only where ZK_ARCHIVE_MB is the size of a tree.
 // docs/benchmarks.md has what it measured.
-var _ = Describe("The time of a restore", Serial, Label("bench"), func() {
+var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 	megabytes := setting("ZK_ARCHIVE_MB", "0", strconv.Atoi)
 	if megabytes == 0 {
 		return

@@ -1,46 +1,113 @@
 #!/usr/bin/env bash
-# Runs the promises on the cluster, with the operator of this tree installed.
+# Runs the end-to-end tests. e2e/shards.txt defines the shards.
 #
-#   hack/e2e.sh [LABEL-FILTER]
+#   hack/e2e.sh                            all shards in turn
+#   SHARD=NAME hack/e2e.sh                 one shard
+#   [SHARD=NAME] hack/e2e.sh LABEL-FILTER  the specs that match a Ginkgo label filter
+#   hack/e2e.sh --list                     print the names of the shards
+#   [SHARD=NAME] hack/e2e.sh --dry-run [LABEL-FILTER]
+#                                          print the selected specs or the command, and run nothing
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
 cd "$ROOT"
 
-"$HACK/cluster.sh" up
-# These take minutes and the specs two hours, so they come first.
-if [[ -z ${1:-} ]]; then
-  "$LIB/real-servers.sh"
-  log "going through all that the planner may see, deeper than in the unit tests"
-  PLAN_DEPTH=whole go test -timeout 60m ./controllers/ensemble/plan
-  log "holding the stand-in of the tests for the controller of StatefulSets against the real one"
-  KUBEBUILDER_ASSETS=$("$LIB/envtest-assets.sh")
-  KUBE_CONTROLLER_MANAGER=$("$LIB/binaries.sh" kube-controller-manager)
-  export KUBEBUILDER_ASSETS KUBE_CONTROLLER_MANAGER
-  go test -timeout 10m -run '^TestTheControllerOfStatefulSets$' ./controllers/ensemble
+mapfile -t shards < <(awk '/^[^#]/ { print $1 }' e2e/shards.txt)
+
+# run_all goes on after a shard fails, and ends with a summary.
+run_all() {
+  local name start result summary=() failed=()
+  for name in "${shards[@]}"; do
+    log "== shard $name"
+    start=$SECONDS result=passed
+    SHARD=$name "$HACK/e2e.sh" "${dry_run[@]}" || result=FAILED failed+=("$name")
+    summary+=("$(printf '%-24s %-7s %4ds' "$name" "$result" "$((SECONDS - start))")")
+  done
+  printf '%s\n' "" "${summary[@]}"
+  ((${#failed[@]} == 0)) || die "these shards failed: ${failed[*]}. To repeat one, run: make e2e SHARD=${failed[0]}"
+}
+
+# list_specs [LABEL-FILTER] prints the selected specs that also match the filter, and fails if there is none.
+list_specs() {
+  local filter=${1:-$labels}
+  [[ -z ${1:-} || -z $labels ]] || filter="($labels) && ($1)"
+  "$suite" -test.run='^TestPromises$' -ginkgo.{dry-run,fail-on-empty,v,no-color,silence-skips} \
+    -ginkgo.label-filter="$filter" "${files[@]/#--/-ginkgo.}" 2>&1
+}
+
+selects() { list_specs "$1" >/dev/null; }
+
+# prepare builds what the selected specs need, because that can take longer than their timeouts.
+prepare() {
+  local release
+  if selects 'metrics || from-release'; then
+    "$LIB/tool.sh" promtool >/dev/null
+    "$LIB/tool.sh" prometheus >/dev/null
+  fi
+  if selects s3; then
+    "$LIB/tool.sh" versitygw >/dev/null
+  fi
+  if selects network-policy; then
+    "$LIB/policies.sh" prepare
+  fi
+  if selects from-release; then
+    for release in $(releases); do
+      IMAGE_REF=$release "$HACK/image.sh" compile
+    done
+  fi
+}
+
+run_specs() {
+  local output ginkgo procs
+  suite=e2e/e2e.test # Ginkgo runs a suite in the folder of its binary.
+  trap 'rm -f "$suite"' EXIT
+  log "building the specs"
+  go test -c -tags e2e -o "$suite" ./e2e
+  output=$(list_specs) || die "LABELS='$labels' is invalid or selects no spec${shard:+ of shard $shard}. See e2e/README.md for the labels. Ginkgo reported:
+$output"
+  if ((${#dry_run[@]})); then
+    echo "$output"
+    return
+  fi
+
+  "$HACK/cluster.sh" up
+  "$LIB/operator.sh"
+  use_engine
+  prepare
+  ginkgo=$("$LIB/tool.sh" ginkgo)
+  PATH=$(dirname "$("$LIB/binaries.sh" kubectl)"):$PATH
+  export PATH
+  export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
+  mkdir -p "$E2E_ARTIFACTS"
+  # On two processors a third spec at the side makes elections last for seconds.
+  procs=${E2E_PROCS:-$(($(nproc) > 2 ? 3 : 2))}
+  log "running the specs${shard:+ of shard $shard}${labels:+ with the labels $labels}; artifacts in $E2E_ARTIFACTS"
+  "$ginkgo" --procs="$procs" --label-filter="$labels" "${files[@]}" --timeout="${E2E_TIMEOUT:-3h}" \
+    --junit-report="e2e${shard:+-$shard}.xml" --output-dir="$E2E_ARTIFACTS" "$suite"
+}
+
+dry_run=()
+case ${1:-} in
+--list) exec printf '%s\n' "${shards[@]}" ;;
+--dry-run) dry_run=("$1") && shift ;;
+esac
+shard=${SHARD:-} labels=${1:-} files=()
+if [[ -z $shard$labels ]]; then
+  run_all
+  exit
 fi
-"$LIB/operator.sh"
-use_engine
-ginkgo=$("$LIB/tool.sh" ginkgo)
-if [[ ${1:-} != gate ]]; then
-  # Before the specs that use them, whose time is bounded.
-  "$LIB/tool.sh" promtool >/dev/null
-  "$LIB/tool.sh" prometheus >/dev/null
-  "$LIB/tool.sh" versitygw >/dev/null
-  "$LIB/policies.sh" prepare
-fi
-if [[ ${1:-upgrade} =~ upgrade ]]; then
-  for release in $(releases); do
-    IMAGE_REF=$release "$HACK/image.sh" compile
+if [[ -n $shard ]]; then
+  read -r _ kind content < <(awk '/^[^#]/ && $1 == ENVIRON["SHARD"]' e2e/shards.txt) ||
+    die "there is no shard '$shard'. Set SHARD to one of: ${shards[*]}"
+  if [[ $kind == run ]]; then
+    [[ -z $labels ]] || die "shard $shard has no specs for LABELS to select. Run: make e2e SHARD=$shard"
+    log "$content"
+    ((${#dry_run[@]})) || env -u SHARD -u MAKEFLAGS bash -c "$content"
+    exit
+  fi
+  for file in $content; do
+    files+=("--focus-file=/${file}_test\.go\$")
   done
 fi
-PATH=$(dirname "$("$LIB/binaries.sh" kubectl)"):$PATH
-export PATH
-export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
-mkdir -p "$E2E_ARTIFACTS"
-# On two processors a third spec at the side makes elections last for seconds.
-procs=${E2E_PROCS:-$(($(nproc) > 2 ? 3 : 2))}
-log "running the specs${1:+ with the labels $1}; artifacts in $E2E_ARTIFACTS"
-"$ginkgo" --tags=e2e --procs="$procs" --label-filter="${1:-}" --timeout="${E2E_TIMEOUT:-3h}" \
-  --junit-report=e2e.xml --output-dir="$E2E_ARTIFACTS" ./e2e
+run_specs
