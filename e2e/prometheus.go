@@ -113,7 +113,7 @@ func (p *Prometheus) between(ctx context.Context, query string, from, to time.Ti
 }
 
 // ExpectDashboard fails unless each query of the chart's dashboard had data since the server began.
-// The results go to dashboard.json among the artifacts, from which the picture of the documents is drawn.
+// The results go to dashboard.json among the artifacts.
 func (p *Prometheus) ExpectDashboard(ctx context.Context) {
 	ginkgo.GinkgoHelper()
 	results, now := map[string]model.Matrix{}, time.Now()
