@@ -10,13 +10,16 @@ CACHE := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/zookeeper-operator
 LABELS ?=
 FUZZTIME ?= 30s
 
-.PHONY: help up test unit compat test-kubernetes e2e cluster down lint fmt generate verify fuzz bench image image-check macos-check build release release-check clean
+.PHONY: help up quick test unit compat test-kubernetes e2e cluster down lint fmt generate verify fuzz bench image image-check macos-check build release release-check clean
 
 help: ## Show this list.
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 up: ## Make the cluster, install the operator on it, and run a three-member ensemble.
 	@hack/up.sh
+
+quick: ## Run the tests that need only Go, in under two minutes.
+	@go test -short ./...
 
 test: ## Run every check and test that a change must pass, those on the cluster included.
 	@hack/test.sh
@@ -28,7 +31,8 @@ test-kubernetes: ## Run the API, chart and version tests on older Kubernetes rel
 	@hack/test-kubernetes.sh
 
 compat: ## Check that nothing released was removed or changed. make test includes this.
-	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -count 1 ./internal/releases
+	@hack/lib/test-tools.sh helm
+	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) ZK_TEST_STRICT=1 go test -count 1 ./internal/releases
 
 e2e: ## Run all end-to-end shards in turn, one SHARD, or the specs that LABELS selects.
 	@hack/e2e.sh "$(LABELS)"
@@ -55,10 +59,12 @@ fuzz: ## Fuzz every parser for FUZZTIME each.
 	@hack/lib/fuzz.sh "$(FUZZTIME)"
 
 bench: ## Run the benchmarks, and roll and restore ensembles on the cluster (75 minutes).
+	@hack/lib/test-tools.sh helm
 	@KUBEBUILDER_ASSETS=$$(hack/lib/envtest-assets.sh) go test -timeout 1h -run '^$$' -bench . -benchmem ./...
 	@hack/lib/cost.sh -of quorum-tls,client-tls,both-tls -pairs 3
 	@hack/lib/cost.sh -of client-tls,client-no-provider -reconnects 1000 -pairs 1
-	@ZK_ARCHIVE_MB=200 go test -count 1 -timeout 30m -run '^TestWhatAnArchiveCosts$$' -v ./internal/agent
+	@hack/lib/test-tools.sh zookeeper versitygw
+	@ZK_ARCHIVE_MB=200 go test -timeout 30m -run '^$$' -bench '^BenchmarkArchive$$' -benchtime 1x -v ./internal/agent
 	@ZK_ARCHIVE_MB=200 hack/e2e.sh bench
 	@hack/lib/rollbench.sh
 	@QUORUM_TLS=Required E2E_ARTIFACTS=$${E2E_ARTIFACTS:-$$PWD/artifacts}/tls hack/lib/rollbench.sh -only ours -rolls 3 -tree 10

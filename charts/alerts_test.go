@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/backup"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 const (
@@ -79,11 +80,7 @@ func TestAlertsOfServers(t *testing.T) {
 
 func promtool(t *testing.T, args ...string) {
 	t.Helper()
-	tool, err := exec.CommandContext(t.Context(), "../hack/lib/tool.sh", "promtool").Output()
-	if err != nil {
-		t.Fatalf("build promtool: %v", err)
-	}
-	if out, err := exec.CommandContext(t.Context(), strings.TrimSpace(string(tool)), args...).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), prereq.Tool(t, "promtool"), args...).CombinedOutput(); err != nil {
 		t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/doccommands"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // foreign are the programs that the documents call and whose arguments no test checks.
@@ -85,17 +86,12 @@ type reader struct {
 
 func newReader(t *testing.T) *reader {
 	t.Helper()
-	paths, err := exec.Command("../hack/lib/binaries.sh", "kubectl", "kind").Output()
-	if err != nil {
-		t.Fatalf("build kubectl and kind: %v", err)
-	}
+	prereq.Scripts(t)
+	prereq.Programs(t, "grep", "grep")
+	programs := map[string]string{"helm": helm(t), "kind": prereq.Tool(t, "kind"), "kubectl": prereq.Tool(t, "kubectl")}
 	r := &reader{
-		installation: newInstallation(t), programs: map[string]string{"helm": helm},
+		installation: newInstallation(t), programs: programs,
 		texts: documents(t), schema: ensembleSchema(t), answers: map[string]error{},
-	}
-	for path := range strings.Lines(string(paths)) {
-		path = strings.TrimSpace(path)
-		r.programs[filepath.Base(path)] = path
 	}
 	r.environment = append(r.environment, "KUBECACHEDIR="+t.TempDir(), "LC_ALL=C")
 	for _, line := range []string{"create -f charts/" + crdFolder, "wait --for=condition=Established crd --all"} {

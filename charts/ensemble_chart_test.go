@@ -38,7 +38,7 @@ func parentChart(t *testing.T) string {
 // templateOf runs helm template with arguments that are separated by spaces.
 func templateOf(t *testing.T, release, folder, arguments string) (string, error) {
 	t.Helper()
-	text, err := exec.CommandContext(t.Context(), helm, append([]string{"template", release, folder, "--namespace=apps"}, strings.Fields(arguments)...)...).CombinedOutput()
+	text, err := exec.CommandContext(t.Context(), helm(t), append([]string{"template", release, folder, "--namespace=apps"}, strings.Fields(arguments)...)...).CombinedOutput()
 	return string(text), err
 }
 
@@ -182,7 +182,7 @@ func TestEnsembleChartTestPod(t *testing.T) {
 	restricted := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
 		GenerateName: "restricted-", Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
 	}}
-	if err := server.Create(t.Context(), restricted); err != nil {
+	if err := server.Client(t).Create(t.Context(), restricted); err != nil {
 		t.Fatal(err)
 	}
 	for arguments, want := range map[string]string{
@@ -218,7 +218,7 @@ func TestEnsembleChartTestPod(t *testing.T) {
 				continue
 			}
 			o.SetNamespace(restricted.Name)
-			if err := server.Create(t.Context(), o, client.DryRunAll, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
+			if err := server.Client(t).Create(t.Context(), o, client.DryRunAll, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
 				t.Errorf("%s: %v", arguments, err)
 			}
 		}

@@ -6,12 +6,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // The kustomization of a release must reach every place that names the registry or the namespace.
 func TestKustomizeMovesTheWholeInstallation(t *testing.T) {
 	t.Parallel()
-	manifest, err := exec.CommandContext(t.Context(), helm, "template", chart, chart, "--no-hooks", "--kube-version", "1.36.0",
+	manifest, err := exec.CommandContext(t.Context(), helm(t), "template", chart, chart, "--no-hooks", "--kube-version", "1.36.0",
 		"--namespace", "zookeeper-operator-system", "--set", "image.digest=sha256:"+strings.Repeat("a", 64)).Output()
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +29,7 @@ func TestKustomizeMovesTheWholeInstallation(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	kubectl := filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl")
+	kubectl := prereq.Tool(t, "kubectl")
 	built, err := exec.CommandContext(t.Context(), kubectl, "kustomize", folder).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, built)

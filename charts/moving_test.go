@@ -20,6 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // installation is an API server of its own, in which Helm installs the chart. No
@@ -33,6 +35,8 @@ type installation struct {
 
 func newInstallation(t *testing.T) installation {
 	t.Helper()
+	prereq.Envtest(t)
+	helm(t)
 	environment := &envtest.Environment{}
 	config, err := environment.Start()
 	if err != nil {
@@ -59,7 +63,7 @@ func newInstallation(t *testing.T) installation {
 // helm runs a command of Helm, and returns what it prints.
 func (i installation) helm(arguments ...string) (string, error) {
 	i.Helper()
-	command := exec.CommandContext(i.Context(), helm, arguments...)
+	command := exec.CommandContext(i.Context(), helm(i.T), arguments...)
 	command.Env = i.environment
 	text, err := command.CombinedOutput()
 	if err != nil {

@@ -29,7 +29,7 @@ func TestPodsNameAUserOnlyWhereTheyMust(t *testing.T) {
 		for _, file := range []string{"deployment.yaml", "tests/install.yaml", "tests/ensemble.yaml"} {
 			args = append(args, "--show-only", "templates/"+file)
 		}
-		out, err := exec.CommandContext(t.Context(), helm, append(args, c.args...)...).CombinedOutput()
+		out, err := exec.CommandContext(t.Context(), helm(t), append(args, c.args...)...).CombinedOutput()
 		text := string(out)
 		if err != nil || strings.Count(text, "runAsUser:") != c.users || strings.Count(text, "runAsNonRoot: true") != 3 || strings.Contains(text, "fsGroup") {
 			t.Errorf("%s: want %d Pods with a user: %v\n%s", name, c.users, err, text)

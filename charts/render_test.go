@@ -35,7 +35,7 @@ func helmTemplate(t *testing.T, values ...string) (string, error) {
 		args = append(args, "--set", value)
 	}
 	var failure bytes.Buffer
-	command := exec.CommandContext(t.Context(), helm, args...)
+	command := exec.CommandContext(t.Context(), helm(t), args...)
 	command.Stderr = &failure
 	text, err := command.Output()
 	if err != nil {
@@ -106,7 +106,7 @@ func generatedRules(t *testing.T) []rbacv1.PolicyRule {
 
 func TestLint(t *testing.T) {
 	t.Parallel()
-	if out, err := exec.CommandContext(t.Context(), helm, "lint", "--strict", "--kube-version", "1.36.0", chart).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), helm(t), "lint", "--strict", "--kube-version", "1.36.0", chart).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
@@ -169,11 +169,11 @@ func TestObjects(t *testing.T) {
 // refuses unknown fields.
 func TestServerAcceptsEverything(t *testing.T) {
 	for _, ns := range []string{namespace, "a"} {
-		if err := server.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}); err != nil {
+		if err := server.Client(t).Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	strict := client.WithFieldValidation(server, metav1.FieldValidationStrict)
+	strict := client.WithFieldValidation(server.Client(t), metav1.FieldValidationStrict)
 	for name, values := range map[string][]string{
 		"default":  nil,
 		"extended": extended,
@@ -200,17 +200,17 @@ func TestOperatorPodIsRestricted(t *testing.T) {
 		Name:   "restricted",
 		Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
 	}}
-	if err := server.Create(t.Context(), ns); err != nil {
+	if err := server.Client(t).Create(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
 	template := deployment(t).Spec.Template
 	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	pod.Name, pod.Namespace = "operator", ns.Name
-	if err := server.Create(t.Context(), pod.DeepCopy(), client.DryRunAll); err != nil {
+	if err := server.Client(t).Create(t.Context(), pod.DeepCopy(), client.DryRunAll); err != nil {
 		t.Errorf("refused: %v", err)
 	}
 	pod.Spec.SecurityContext = nil
-	if err := server.Create(t.Context(), pod, client.DryRunAll); err == nil {
+	if err := server.Client(t).Create(t.Context(), pod, client.DryRunAll); err == nil {
 		t.Error("a Pod without security context was accepted, so the namespace enforces nothing")
 	}
 }

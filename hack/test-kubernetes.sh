@@ -14,7 +14,8 @@ for version; do
   keep "$CACHE/kubernetes/$version" "$LIB/conda.sh" "kubernetes-server=$version"
 done
 built=$("$LIB/binaries.sh" etcd kubectl)
-"$LIB/tool.sh" helm >/dev/null
+"$LIB/test-tools.sh" helm kind kubectl
+export ZK_TEST_STRICT=1
 
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m
 for version; do

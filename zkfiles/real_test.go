@@ -510,9 +510,6 @@ func listing(t *testing.T, fsys fs.FS) string {
 // what the tools of each release print.
 func TestAgreesWithZooKeepersTools(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs the jars of ZooKeeper")
-	}
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

@@ -64,19 +64,19 @@ func TestBackupsAndArchives(t *testing.T) {
 		{"two targets", archive(`ensemble: {name: zk}, target: {zxid: "0x1", time: "2026-11-26T14:02:11Z"}`), "remove one of the two"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), written(c.spec), client.DryRunAll), c.refused)
+			expectRefusal(t, server.Client(t).Create(t.Context(), written(c.spec), client.DryRunAll), c.refused)
 		})
 	}
-	expectRefusal(t, server.Create(t.Context(), ensemble(named("zk-archiver")), client.DryRunAll), "ends with -archiver")
+	expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(named("zk-archiver")), client.DryRunAll), "ends with -archiver")
 }
 
 func TestABackupIsOfOneEnsemble(t *testing.T) {
 	backup := &v1alpha1.ZooKeeperBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: strings.Repeat("a", 64)}, Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: "zk"},
 	}
-	expectRefusal(t, server.Create(t.Context(), backup), "use a shorter name")
+	expectRefusal(t, server.Client(t).Create(t.Context(), backup), "use a shorter name")
 	backup.Name = backup.Name[1:]
-	expectRefusal(t, server.Create(t.Context(), backup), "")
+	expectRefusal(t, server.Client(t).Create(t.Context(), backup), "")
 	backup.Spec.Ensemble = "other"
-	expectRefusal(t, server.Update(t.Context(), backup), "ensemble cannot change")
+	expectRefusal(t, server.Client(t).Update(t.Context(), backup), "ensemble cannot change")
 }

@@ -18,7 +18,7 @@ import (
 // one word what is the matter, before anything else.
 func TestPrintColumns(t *testing.T) {
 	e := ensemble(named("columns"))
-	if err := server.Create(t.Context(), e); err != nil {
+	if err := server.Client(t).Create(t.Context(), e); err != nil {
 		t.Fatal(err)
 	}
 	e.Status = v1alpha1.ZooKeeperEnsembleStatus{
@@ -28,7 +28,7 @@ func TestPrintColumns(t *testing.T) {
 			{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonQuorumServes, LastTransitionTime: metav1.Now()},
 		},
 	}
-	expectRefusal(t, server.Status().Update(t.Context(), e), "")
+	expectRefusal(t, server.Client(t).Status().Update(t.Context(), e), "")
 	normal, wide := columns(t, e.Name)
 	if want := "Name=columns Ready=2/3 Status=MemberDown Up-to-date=3 Available=True"; normal != want {
 		t.Errorf("kubectl get shows\n%s\nwant\n%s", normal, want)
@@ -72,11 +72,11 @@ func tableOf(t *testing.T, name string) metav1.Table {
 
 func httpGet(t *testing.T, path string) (*http.Client, *http.Request) {
 	t.Helper()
-	caller, err := rest.HTTPClientFor(connection)
+	caller, err := rest.HTTPClientFor(server.Config(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	address, err := url.JoinPath(connection.Host, path)
+	address, err := url.JoinPath(server.Config(t).Host, path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,7 @@ func TestDocumentsAreValid(t *testing.T) {
 		t.Run(where, func(t *testing.T) {
 			e := manifest(t, text)
 			e.SetNamespace("default")
-			expectRefusal(t, server.Create(t.Context(), e, client.DryRunAll, client.FieldValidation("Strict")), "")
+			expectRefusal(t, server.Client(t).Create(t.Context(), e, client.DryRunAll, client.FieldValidation("Strict")), "")
 		})
 	}
 }
@@ -55,7 +55,7 @@ func TestManifestsOfDocumentsAreValid(t *testing.T) {
 			if object.GetKind() != "ClusterRole" {
 				object.SetNamespace("default")
 			}
-			expectRefusal(t, server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), "")
+			expectRefusal(t, server.Client(t).Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), "")
 		})
 	}
 	if offered < 4 {
@@ -85,7 +85,7 @@ func TestTheClientOfTheQuickstartMayRun(t *testing.T) {
 	namespace.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Namespace"))
 	namespace.SetName("restricted")
 	namespace.SetLabels(map[string]string{"pod-security.kubernetes.io/enforce": "restricted"})
-	if err := server.Create(t.Context(), namespace); err != nil {
+	if err := server.Client(t).Create(t.Context(), namespace); err != nil {
 		t.Fatal(err)
 	}
 	for name, change := range map[string]struct {
@@ -107,7 +107,7 @@ func TestTheClientOfTheQuickstartMayRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			object.SetNamespace(namespace.GetName())
-			expectRefusal(t, server.Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), change.refused)
+			expectRefusal(t, server.Client(t).Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), change.refused)
 		})
 	}
 }

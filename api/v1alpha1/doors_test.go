@@ -59,7 +59,7 @@ func TestOwnedPropertiesHaveOneDoor(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), ensemble(c.change), client.DryRunAll), c.refused)
+			expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(c.change), client.DryRunAll), c.refused)
 		})
 	}
 }
@@ -86,7 +86,7 @@ func TestRootIsChosenTwice(t *testing.T) {
 		{"root, and said so", context(&root, &no), ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), ensemble(c.change), client.DryRunAll), c.refused)
+			expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(c.change), client.DryRunAll), c.refused)
 		})
 	}
 }

@@ -34,7 +34,7 @@ func TestNamesOfAnothersObjects(t *testing.T) {
 		"zk-superuser": "", "zk-formation": "", "zk-members": "", "zk-config": "", "zk-config-0123456789": "", "zk-0": "", "data-zk": "", "log-zk-0": "",
 	} {
 		t.Run(name, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), ensemble(named(name)), client.DryRunAll), refused)
+			expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(named(name)), client.DryRunAll), refused)
 		})
 	}
 }
@@ -46,16 +46,16 @@ func TestNamesOfBeforeKeepWorking(t *testing.T) {
 	storeDespite(t, e, reservedName)
 
 	e.Status.Activity = "As specified"
-	expectRefusal(t, server.Status().Update(t.Context(), e), "")
+	expectRefusal(t, server.Client(t).Status().Update(t.Context(), e), "")
 	patched := e.DeepCopy()
 	patched.Status.Activity = "Waiting"
-	expectRefusal(t, server.Status().Patch(t.Context(), patched, client.MergeFrom(e)), "")
+	expectRefusal(t, server.Client(t).Status().Patch(t.Context(), patched, client.MergeFrom(e)), "")
 	patched.Spec.Replicas = 5
-	expectRefusal(t, server.Update(t.Context(), patched), "")
+	expectRefusal(t, server.Client(t).Update(t.Context(), patched), "")
 	patched.Labels = map[string]string{"team": "storage"}
-	expectRefusal(t, server.Update(t.Context(), patched), "")
-	expectRefusal(t, server.Delete(t.Context(), patched), "")
-	expectRefusal(t, server.Create(t.Context(), ensemble(named("zk-observers")), client.DryRunAll), reservedName)
+	expectRefusal(t, server.Client(t).Update(t.Context(), patched), "")
+	expectRefusal(t, server.Client(t).Delete(t.Context(), patched), "")
+	expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(named("zk-observers")), client.DryRunAll), reservedName)
 }
 
 // A property that became the operator's must not keep an ensemble from being told so, paused or corrected.
@@ -67,14 +67,14 @@ func TestPropertiesOfBeforeKeepWorking(t *testing.T) {
 	if !serverBefore(t, "1.33") { // older servers also apply new rules to an unchanged spec when the status is written
 		before := e.DeepCopy()
 		e.Status.Activity = "Stalled"
-		expectRefusal(t, server.Status().Patch(t.Context(), e, client.MergeFrom(before)), "")
+		expectRefusal(t, server.Client(t).Status().Patch(t.Context(), e, client.MergeFrom(before)), "")
 	}
 	e.Spec.Replicas, e.Spec.Mode = 5, v1alpha1.ModePause
-	expectRefusal(t, server.Update(t.Context(), e), "")
+	expectRefusal(t, server.Client(t).Update(t.Context(), e), "")
 	e.Spec.Config["snapCount"] = "50000"
-	expectRefusal(t, server.Update(t.Context(), e), "spec.config: Forbidden: "+refused+"; use spec.storage.data")
+	expectRefusal(t, server.Client(t).Update(t.Context(), e), "spec.config: Forbidden: "+refused+"; use spec.storage.data")
 	delete(e.Spec.Config, "dataDir")
-	expectRefusal(t, server.Update(t.Context(), e), "")
+	expectRefusal(t, server.Client(t).Update(t.Context(), e), "")
 }
 
 // storeDespite creates an ensemble while the CRD lacks the rule of a message. The fields lead to
@@ -84,7 +84,7 @@ func storeDespite(t *testing.T, e *v1alpha1.ZooKeeperEnsemble, message string, f
 	crd := &unstructured.Unstructured{}
 	crd.SetAPIVersion("apiextensions.k8s.io/v1")
 	crd.SetKind("CustomResourceDefinition")
-	if err := server.Get(t.Context(), client.ObjectKey{Name: "zookeeperensembles.zkensemble.dev"}, crd); err != nil {
+	if err := server.Client(t).Get(t.Context(), client.ObjectKey{Name: "zookeeperensembles.zkensemble.dev"}, crd); err != nil {
 		t.Fatal(err)
 	}
 	probe := e.DeepCopy()
@@ -93,7 +93,7 @@ func storeDespite(t *testing.T, e *v1alpha1.ZooKeeperEnsemble, message string, f
 	rules := schemaOf(crd, fields)[key].([]any)
 	schemaOf(crd, fields)[key] = slices.DeleteFunc(slices.Clone(rules), func(rule any) bool { return strings.Contains(fmt.Sprint(rule), message) })
 	install(t, crd, probe, "")
-	expectRefusal(t, server.Create(t.Context(), e), "")
+	expectRefusal(t, server.Client(t).Create(t.Context(), e), "")
 	schemaOf(crd, fields)[key] = rules
 	install(t, crd, probe, message)
 }
@@ -111,12 +111,12 @@ func schemaOf(crd *unstructured.Unstructured, fields []string) map[string]any {
 // install writes a CRD, and waits until the API server validates a probe by it.
 func install(t *testing.T, crd *unstructured.Unstructured, probe *v1alpha1.ZooKeeperEnsemble, refused string) {
 	t.Helper()
-	if err := server.Update(t.Context(), crd); err != nil {
+	if err := server.Client(t).Update(t.Context(), crd); err != nil {
 		t.Fatal(err)
 	}
 	var last error
 	err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
-		last = server.Create(ctx, probe.DeepCopy(), client.DryRunAll)
+		last = server.Client(t).Create(ctx, probe.DeepCopy(), client.DryRunAll)
 		return (last == nil) == (refused == ""), nil
 	})
 	if err != nil {

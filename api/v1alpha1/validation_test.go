@@ -368,7 +368,7 @@ func TestCreate(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), c.ensemble, client.DryRunAll), c.refused)
+			expectRefusal(t, server.Client(t).Create(t.Context(), c.ensemble, client.DryRunAll), c.refused)
 		})
 	}
 }
@@ -435,11 +435,11 @@ func TestUpdate(t *testing.T) {
 	for i, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			c.old.Name = fmt.Sprintf("update-%d", i)
-			if err := server.Create(t.Context(), c.old); err != nil {
+			if err := server.Client(t).Create(t.Context(), c.old); err != nil {
 				t.Fatal(err)
 			}
 			c.new.Name, c.new.ResourceVersion = c.old.Name, c.old.ResourceVersion
-			expectRefusal(t, server.Update(t.Context(), c.new, client.DryRunAll), c.refused)
+			expectRefusal(t, server.Client(t).Update(t.Context(), c.new, client.DryRunAll), c.refused)
 		})
 	}
 }
@@ -454,7 +454,7 @@ func TestNumbersAsSizes(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), manifest(t, `
+			expectRefusal(t, server.Client(t).Create(t.Context(), manifest(t, `
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata: {name: sizes, namespace: default}
@@ -480,7 +480,7 @@ func TestPropertiesAreStrings(t *testing.T) {
 		`[a]`:   "must be of type integer,string",
 	} {
 		t.Run(value, func(t *testing.T) {
-			expectRefusal(t, server.Create(t.Context(), manifest(t, `
+			expectRefusal(t, server.Client(t).Create(t.Context(), manifest(t, `
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata: {name: properties, namespace: default}
@@ -495,7 +495,7 @@ spec:
 // nothing else: all other defaults are the operator's.
 func TestDefaults(t *testing.T) {
 	e := ensemble(named("defaults"))
-	if err := server.Create(t.Context(), e); err != nil {
+	if err := server.Client(t).Create(t.Context(), e); err != nil {
 		t.Fatal(err)
 	}
 	got := e.Spec
@@ -508,7 +508,7 @@ func TestDefaults(t *testing.T) {
 // TestScale scales by the subresource, as kubectl scale does.
 func TestScale(t *testing.T) {
 	e := ensemble(named("scale"))
-	if err := server.Create(t.Context(), e); err != nil {
+	if err := server.Client(t).Create(t.Context(), e); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -518,9 +518,9 @@ func TestScale(t *testing.T) {
 		scale := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"replicas": c.replicas}}}
 		scale.SetAPIVersion("autoscaling/v1")
 		scale.SetKind("Scale")
-		expectRefusal(t, server.SubResource("scale").Update(t.Context(), e, client.WithSubResourceBody(scale)), c.refused)
+		expectRefusal(t, server.Client(t).SubResource("scale").Update(t.Context(), e, client.WithSubResourceBody(scale)), c.refused)
 	}
-	if err := server.Get(t.Context(), client.ObjectKeyFromObject(e), e); err != nil {
+	if err := server.Client(t).Get(t.Context(), client.ObjectKeyFromObject(e), e); err != nil {
 		t.Fatal(err)
 	}
 	if e.Spec.Replicas != 5 {
@@ -532,7 +532,7 @@ func TestScale(t *testing.T) {
 // operator should write.
 func TestStatus(t *testing.T) {
 	e := ensemble(named("status"))
-	if err := server.Create(t.Context(), e); err != nil {
+	if err := server.Client(t).Create(t.Context(), e); err != nil {
 		t.Fatal(err)
 	}
 	e.Status = v1alpha1.ZooKeeperEnsembleStatus{
@@ -545,14 +545,14 @@ func TestStatus(t *testing.T) {
 		},
 	}
 	want := marshal(t, e.Status)
-	expectRefusal(t, server.Status().Update(t.Context(), e), "")
+	expectRefusal(t, server.Client(t).Status().Update(t.Context(), e), "")
 	if got := marshal(t, e.Status); got != want {
 		t.Errorf("the status came back as\n%swant\n%s", got, want)
 	}
 	e.Status.Members[1].ID = 1
-	expectRefusal(t, server.Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Duplicate value")
+	expectRefusal(t, server.Client(t).Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Duplicate value")
 	e.Status.Members = []v1alpha1.MemberStatus{{ID: 1, Health: "Fine"}}
-	expectRefusal(t, server.Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Unsupported value")
+	expectRefusal(t, server.Client(t).Status().Update(t.Context(), e, &client.SubResourceUpdateOptions{}), "Unsupported value")
 }
 
 // expectRefusal compares the API server's answer with the expected one.

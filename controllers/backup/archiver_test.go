@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 func configOf(t *testing.T, c *corev1.Container) (config contract.Config) {
@@ -180,6 +181,7 @@ func TestARestoredArchiverIsAdopted(t *testing.T) {
 // A manager whose controller watches an unknown kind ends, with all other controllers.
 func TestAnOperatorWaitsForTheDefinition(t *testing.T) {
 	t.Parallel()
+	prereq.Envtest(t)
 	env := &envtest.Environment{CRDDirectoryPaths: []string{definitions + "zkensemble.dev_zookeeperensembles.yaml"}, ErrorIfCRDPathMissing: true}
 	config, err := env.Start()
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -19,10 +18,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -34,6 +33,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube/kubetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/apiserver"
 )
 
 const (
@@ -43,33 +43,17 @@ const (
 )
 
 // apiServer is a real one, shared by all tests; each test has a namespace of its own.
-var apiServer *rest.Config
+var apiServer = &apiserver.Shared{Environment: envtest.Environment{CRDDirectoryPaths: []string{definitions}, ErrorIfCRDPathMissing: true}}
 
 // asOperator reaches it with the permissions that the chart grants.
-var asOperator *rest.Config
+var asOperator kubetest.Account
 
 func TestMain(m *testing.M) {
 	log.SetLogger(zap.New(zap.WriteTo(io.Discard)))
-	env := &envtest.Environment{CRDDirectoryPaths: []string{definitions}, ErrorIfCRDPathMissing: true}
-	env.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
-	kubetest.EnforceOwnerReferences(env)
-	err := v1alpha1.AddToScheme(scheme.Scheme)
-	if err == nil {
-		apiServer, err = env.Start()
-	}
-	if err == nil {
-		apiServer.QPS = -1
-		asOperator, err = kubetest.Operator(ctrl.SetupSignalHandler(), apiServer, "operator")
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "start the API server (is KUBEBUILDER_ASSETS set?):", err)
-		os.Exit(1)
-	}
-	code := m.Run()
-	if err := env.Stop(); err != nil {
-		fmt.Fprintln(os.Stderr, "stop the API server:", err)
-	}
-	os.Exit(code)
+	utilruntime.Must(v1alpha1.AddToScheme(scheme.Scheme))
+	apiServer.Environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
+	kubetest.EnforceOwnerReferences(&apiServer.Environment)
+	os.Exit(apiServer.Run(m))
 }
 
 // harness is an ensemble zk in a namespace that enforces the restricted Pod security standard. The
@@ -92,7 +76,7 @@ func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { retur
 
 func newHarness(t *testing.T, changes ...func(*v1alpha1.ZooKeeperEnsembleSpec)) *harness {
 	t.Helper()
-	return harnessAt(t, apiServer, asOperator, changes...)
+	return harnessAt(t, apiServer.Config(t), asOperator.Config(t, apiServer), changes...)
 }
 
 func harnessAt(t *testing.T, server, account *rest.Config, changes ...func(*v1alpha1.ZooKeeperEnsembleSpec)) *harness {

@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // The alerts about ensembles.
@@ -326,11 +327,7 @@ func checkRules(t *testing.T, tests []ruleTest) {
 	if err := os.WriteFile(file, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	promtool, err := exec.CommandContext(t.Context(), "../../hack/lib/tool.sh", "promtool").Output()
-	if err != nil {
-		t.Fatalf("build promtool: %v", err)
-	}
-	if out, err := exec.CommandContext(t.Context(), strings.TrimSpace(string(promtool)), "test", "rules", file).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), prereq.Tool(t, "promtool"), "test", "rules", file).CombinedOutput(); err != nil {
 		t.Errorf("other alerts are raised: %v\n%s", err, out)
 	}
 }

@@ -86,6 +86,7 @@ func TestMain(m *testing.M) {
 func needAPIServer(tb testing.TB) {
 	tb.Helper()
 	prereq.Envtest(tb)
+	prereq.Tool(tb, "helm")
 	if err := startAPIServerOnce(); err != nil {
 		tb.Fatal(err)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -15,8 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
@@ -25,59 +24,45 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube/kubetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/apiserver"
 )
 
-// apiServer leads to a real one, shared by all tests; each test has a namespace of its own.
-var apiServer client.Client
+// apiServer is a real one, shared by all tests; each test has a namespace of its own.
+var apiServer = &apiserver.Shared{Environment: envtest.Environment{
+	CRDDirectoryPaths: []string{"../../charts/zookeeper-operator/files/crds"}, ErrorIfCRDPathMissing: true,
+}}
 
-// asOperator reaches it with the permissions that the chart grants.
-var asOperator client.Client
+// operatorAccount reaches it with the permissions that the chart grants.
+var operatorAccount kubetest.Account
 
 func TestMain(m *testing.M) {
-	env := &envtest.Environment{CRDDirectoryPaths: []string{"../../charts/zookeeper-operator/files/crds"}, ErrorIfCRDPathMissing: true}
-	kubetest.EnforceOwnerReferences(env)
-	config, err := env.Start()
-	if err == nil {
-		err = v1alpha1.AddToScheme(scheme.Scheme)
-	}
-	if err == nil {
-		apiServer, err = client.New(config, client.Options{})
-	}
-	if err == nil {
-		config, err = kubetest.Operator(ctrl.SetupSignalHandler(), config, "operator")
-	}
-	if err == nil {
-		asOperator, err = client.New(config, client.Options{})
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "start the API server (is KUBEBUILDER_ASSETS set?):", err)
-		os.Exit(1)
-	}
-	code := m.Run()
-	if err := env.Stop(); err != nil {
-		fmt.Fprintln(os.Stderr, "stop the API server:", err)
-	}
-	os.Exit(code)
+	utilruntime.Must(v1alpha1.AddToScheme(scheme.Scheme))
+	kubetest.EnforceOwnerReferences(&apiServer.Environment)
+	os.Exit(apiServer.Run(m))
 }
 
 // harness is an ensemble zk. The test makes each pass, and stands in for the ensemble's controller and for Kubernetes.
 type harness struct {
 	*testing.T
-	r *Reconciler
-	e *v1alpha1.ZooKeeperEnsemble
+	admin, operator client.Client
+	r               *Reconciler
+	e               *v1alpha1.ZooKeeperEnsemble
 }
 
 func newHarness(t *testing.T) *harness {
 	t.Helper()
-	h := &harness{T: t, r: &Reconciler{Client: kube.Client{Client: asOperator, Live: asOperator}, Image: "operator:1", Operator: "operators/first"}}
+	operator, err := client.New(operatorAccount.Config(t, apiServer), client.Options{})
+	h := &harness{T: t, admin: apiServer.Client(t), operator: operator}
+	h.must(err)
+	h.r = &Reconciler{Client: kube.Client{Client: operator, Live: operator}, Image: "operator:1", Operator: "operators/first"}
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	h.must(apiServer.Create(t.Context(), namespace))
+	h.must(h.admin.Create(t.Context(), namespace))
 	h.e = &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: namespace.Name, Name: "zk"}, Spec: v1alpha1.ZooKeeperEnsembleSpec{
 		Version: "3.9.5", Backup: &v1alpha1.Backup{Store: v1alpha1.Store{S3: &v1alpha1.S3Store{Bucket: "backups"}}},
 	}}
-	h.must(apiServer.Create(t.Context(), h.e))
+	h.must(h.admin.Create(t.Context(), h.e))
 	members := map[string]string{v1alpha1.LabelEnsemble: "zk"}
-	h.must(apiServer.Create(t.Context(), &appsv1.StatefulSet{
+	h.must(h.admin.Create(t.Context(), &appsv1.StatefulSet{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: namespace.Name, Name: "zk", OwnerReferences: []metav1.OwnerReference{archiver.Owner(h.e)},
 			Annotations: map[string]string{v1alpha1.AnnotationOperator: h.r.Operator},
@@ -105,7 +90,7 @@ func (h *harness) ask(change func(*v1alpha1.ZooKeeperRestoreSpec)) (*v1alpha1.Zo
 	if change != nil {
 		change(&restore.Spec)
 	}
-	return restore, apiServer.Create(h.Context(), restore)
+	return restore, h.admin.Create(h.Context(), restore)
 }
 
 // says makes two passes, of which the second has nothing to write, and compares the status.
@@ -115,7 +100,7 @@ func (h *harness) says(restore *v1alpha1.ZooKeeperRestore, is, reason, words str
 	for i := range versions {
 		_, err := h.r.Reconcile(h.Context(), restore.DeepCopy())
 		h.must(err)
-		h.must(apiServer.Get(h.Context(), client.ObjectKeyFromObject(restore), restore))
+		h.must(h.admin.Get(h.Context(), client.ObjectKeyFromObject(restore), restore))
 		versions[i] = restore.ResourceVersion
 	}
 	holding := slices.DeleteFunc(slices.Clone(restore.Status.Conditions), func(c metav1.Condition) bool { return c.Status != metav1.ConditionTrue })
@@ -129,13 +114,13 @@ func (h *harness) reports(life int32, by *v1alpha1.ZooKeeperRestore, available b
 	h.Helper()
 	h.e.Status.Life, h.e.Status.RestoreUID, h.e.Status.Activity = life, string(by.UID), "what the ensemble does"
 	kube.SetCondition(&h.e.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionAvailable, available, "Some", ""))
-	h.must(apiServer.Status().Update(h.Context(), h.e))
+	h.must(h.admin.Status().Update(h.Context(), h.e))
 }
 
 func (h *harness) jobs() []batchv1.Job {
 	h.Helper()
 	jobs := &batchv1.JobList{}
-	h.must(apiServer.List(h.Context(), jobs, client.InNamespace(h.e.Namespace)))
+	h.must(h.admin.List(h.Context(), jobs, client.InNamespace(h.e.Namespace)))
 	return jobs.Items
 }
 
@@ -147,9 +132,9 @@ func (h *harness) finish(result contract.Result) *batchv1.Job {
 	h.must(err)
 	pod := &corev1.Pod{ObjectMeta: job.Spec.Template.ObjectMeta, Spec: job.Spec.Template.Spec}
 	pod.Namespace, pod.GenerateName = job.Namespace, job.Name
-	h.must(apiServer.Create(h.Context(), pod))
+	h.must(h.admin.Create(h.Context(), pod))
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: contract.Check, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(message)}}}}
-	h.must(apiServer.Status().Update(h.Context(), pod))
+	h.must(h.admin.Status().Update(h.Context(), pod))
 	steps := []batchv1.JobConditionType{batchv1.JobFailureTarget, batchv1.JobFailed}
 	if job.Status.StartTime = &now; result.Error == "" {
 		job.Status.CompletionTime, steps = &now, []batchv1.JobConditionType{batchv1.JobSuccessCriteriaMet, batchv1.JobComplete}
@@ -157,7 +142,7 @@ func (h *harness) finish(result contract.Result) *batchv1.Job {
 	for _, step := range steps {
 		job.Status.Conditions = append(job.Status.Conditions, batchv1.JobCondition{Type: step, Status: corev1.ConditionTrue, LastTransitionTime: now})
 	}
-	h.must(apiServer.Status().Update(h.Context(), job))
+	h.must(h.admin.Status().Update(h.Context(), job))
 	return job
 }
 
@@ -177,11 +162,11 @@ func TestAnArchiveIsCheckedAndThenRestored(t *testing.T) {
 		t.Fatal("the members would be stopped for an archive that cannot be restored")
 	}
 
-	h.must(archiver.Delete(t.Context(), apiServer, failed))
+	h.must(archiver.Delete(t.Context(), h.admin, failed))
 	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
 	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007", Bytes: 900, LogBytes: 200, Nodes: 4, TreeBytes: 50, TTLNodes: 2, LargestRecordBytes: 90})
 	h.e.Status.Warnings = []string{"ZooKeeperRestore " + restore.Name + " waits: for a reason."}
-	h.must(apiServer.Status().Update(t.Context(), h.e))
+	h.must(h.admin.Status().Update(t.Context(), h.e))
 	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, "waits: for a reason")
 	if s := restore.Status.Source; s == nil || s.Base != "zk-first" || s.Target.Zxid != "0x500000007" || s.Store == nil {
 		t.Fatalf("the source is %+v, which may be another state tomorrow", s)
@@ -207,7 +192,7 @@ func TestARestoreKeepsTheIdentityOfItsCheck(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.e.Spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient("age1" + strings.Repeat("q", 58))}, IdentitySecret: "age"}
-	h.must(apiServer.Update(t.Context(), h.e))
+	h.must(h.admin.Update(t.Context(), h.e))
 	restore, err := h.ask(nil)
 	h.must(err)
 	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
@@ -242,19 +227,19 @@ func TestARefusedWriteStartsNoRestore(t *testing.T) {
 	h := newHarness(t)
 	restore, err := h.ask(nil)
 	h.must(err)
-	h.r.Client.Client = noJobs{apiServer}
+	h.r.Client.Client = noJobs{h.admin}
 	if h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, errPolicy.Error()); restore.Status.Source != nil {
 		t.Fatal("the members would be stopped for an archive that nobody has checked")
 	}
-	h.r.Client.Client = asOperator
+	h.r.Client.Client = h.operator
 	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
 
 	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007"})
-	h.r.Client.Client = noStatus{apiServer}
+	h.r.Client.Client = noStatus{h.admin}
 	if _, err := h.r.Reconcile(t.Context(), restore.DeepCopy()); !errors.Is(err, errPolicy) {
 		t.Errorf("the pass ends with %v", err)
 	}
-	h.r.Client.Client = asOperator
+	h.r.Client.Client = h.operator
 	if h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source == nil {
 		t.Error("the result of the check is lost")
 	}
@@ -280,7 +265,7 @@ func TestARestoreThatDoesNothing(t *testing.T) {
 		t.Error("a Job was started for an ensemble of another operator")
 	}
 	h.r.Operator, h.e.Spec.Backup = "operators/first", nil
-	h.must(apiServer.Update(t.Context(), h.e))
+	h.must(h.admin.Update(t.Context(), h.e))
 	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "has no spec.backup")
 
 	h.reports(7, restore, false)
@@ -303,7 +288,7 @@ func TestATimeThatGoCannotReadIsRefused(t *testing.T) {
 				"ensemble": map[string]any{"name": "zk"}, "target": map[string]any{"time": text},
 			}},
 		}}
-		if err := apiServer.Create(t.Context(), restore, client.DryRunAll); (err == nil) != good {
+		if err := h.admin.Create(t.Context(), restore, client.DryRunAll); (err == nil) != good {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
@@ -324,7 +309,7 @@ func TestWhatIsNoRestoreIsRefused(t *testing.T) {
 	restore, err := h.ask(nil)
 	h.must(err)
 	restore.Spec.Confirm = v1alpha1.Confirmation(h.e, 7)
-	if err := apiServer.Update(t.Context(), restore); err == nil || !strings.Contains(err.Error(), "spec cannot change") {
+	if err := h.admin.Update(t.Context(), restore); err == nil || !strings.Contains(err.Error(), "spec cannot change") {
 		t.Errorf("a restore can be used again: %v", err)
 	}
 }

@@ -13,13 +13,16 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // This needs no container engine. image-check.sh builds the Dockerfile and compares the files too.
 func TestDockerfileConfiguresTheImageLikeThePacker(t *testing.T) {
 	t.Parallel()
+	prereq.Scripts(t)
 	archive := filepath.Join(t.TempDir(), "image.tar")
-	output(t, "env", "IMAGE=localhost/test:1", output(t, "hack/lib/tool.sh", "release"), "archive", t.TempDir(), archive)
+	output(t, "env", "IMAGE=localhost/test:1", prereq.Tool(t, "release"), "archive", t.TempDir(), archive)
 	var image struct {
 		Config struct {
 			User, WorkingDir string

@@ -4,16 +4,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 func TestMissingPrerequisitesAreNamedBeforeAnythingRuns(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS != "linux" {
-		t.Skip("the scripts need Linux")
-	}
+	prereq.Scripts(t)
 	// A user who is not root, and has only the programs that every script needs.
 	path := t.TempDir()
 	for name := range strings.FieldsSeq("bash date dirname flock git go make sha256sum tar timeout") {
@@ -38,6 +37,7 @@ func TestMissingPrerequisitesAreNamedBeforeAnythingRuns(t *testing.T) {
 
 func TestScriptsTellMacUsersHowToInstall(t *testing.T) {
 	t.Parallel()
+	prereq.Scripts(t)
 	said := failure(t, "image.sh", "OSTYPE=darwin25")
 	for _, want := range []string{"docker buildx build", "helm install", "go install ./cmd/kubectl-zk", "docs/install.md"} {
 		if !strings.Contains(said, want) {

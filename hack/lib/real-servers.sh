@@ -13,8 +13,8 @@ if [[ -n ${ZK_JAVA_HOME:-} ]]; then
   export JAVA_HOME=$ZK_JAVA_HOME PATH=$ZK_JAVA_HOME/bin:$PATH
 fi
 PATH=$PATH:/usr/sbin need_packages "${JAVA_PACKAGES[@]}" krb5kdc=krb5-kdc kadmin.local=krb5-admin-server
-"$LIB/tool.sh" versitygw >/dev/null
+"$LIB/test-tools.sh" zookeeper versitygw
 # Whole packages, found by the variable, so that no test that asks for it is left out.
 mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u)
 log "starting real servers on $(java -version 2>&1 | sed -n 1p), for ${packages[*]}"
-ZK_REAL_STARTS=1 go test -count 1 -p 1 -timeout 30m "$@" "${packages[@]}"
+ZK_REAL_STARTS=1 ZK_TEST_STRICT=1 go test -count 1 -p 1 -timeout 30m "$@" "${packages[@]}"

@@ -23,7 +23,7 @@ import (
 // openArchive has the member answer the archiver, and returns where.
 func (k *keeper) openArchive(state func() agentapi.State) string {
 	k.Helper()
-	k.archiveEnabled, k.archiveAddr = true, freeAddress(k.T)
+	k.archiveEnabled, k.archiveAddr = true, freeAddress(k.TB)
 	k.must(k.serveArchive(k.Context(), state))
 	return k.archiveAddr
 }

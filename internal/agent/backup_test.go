@@ -22,20 +22,20 @@ const password = "correct-horse"
 
 // keeper is a member that is asked for backups.
 type keeper struct {
-	*testing.T
+	testing.TB
 	*Agent
 }
 
 // newKeeper is a member with what is mounted, and with the files of a server.
-func newKeeper(t *testing.T, files string, formation map[string]string) *keeper {
-	t.Helper()
-	root := t.TempDir()
+func newKeeper(tb testing.TB, files string, formation map[string]string) *keeper {
+	tb.Helper()
+	root := tb.TempDir()
 	commits := func(context.Context, string) error { return nil }
-	config := Config{backupAddr: freeAddress(t), clientAddr: freeAddress(t), Options: prepare.Options{
+	config := Config{backupAddr: freeAddress(tb), clientAddr: freeAddress(tb), Options: prepare.Options{
 		PodName: "zk-0", PodUID: "pod", IDOffset: 1, HostSuffix: "zk-servers.ns.svc", DataDir: root + "/data", LogDir: root + "/log",
 		ConfigDir: root + "/config", FormationDir: root + "/formation", MembersDir: root + "/members", SuperuserDir: root + "/superuser", StateDir: root + "/state",
 	}}
-	k := &keeper{t, &Agent{Config: config, checkWrite: commits}}
+	k := &keeper{tb, &Agent{Config: config, checkWrite: commits}}
 	for _, folder := range []string{"data", "log", "members", "state"} {
 		k.must(os.MkdirAll(filepath.Join(root, folder), 0o700))
 	}
@@ -51,7 +51,7 @@ func newKeeper(t *testing.T, files string, formation map[string]string) *keeper 
 		k.must(os.CopyFS(root+"/data/version-2", os.DirFS(files)))
 		k.must(os.CopyFS(root+"/log/version-2", os.DirFS(files)))
 	}
-	k.must(k.serveBackups(t.Context()))
+	k.must(k.serveBackups(tb.Context()))
 	return k
 }
 

@@ -9,11 +9,13 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // A client starts with its credentials in the forms that it reads, or does not start.
 func TestAClientIsGivenItsCredentials(t *testing.T) {
 	t.Parallel()
+	prereq.Programs(t, "coreutils dash", "cat", "sh")
 	company, err := certs.New("company")
 	if err != nil {
 		t.Fatal(err)

@@ -21,15 +21,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
-// TestWhatAnArchiveCosts measures, and proves nothing. It needs a quiet machine, and runs where
+// BenchmarkArchive measures what an archiver costs. Run it with -benchtime 1x on a quiet machine.
 // ZK_ARCHIVE_MB is the size of the tree, such as 200. The data is random, so it does not compress.
-func TestWhatAnArchiveCosts(t *testing.T) {
+func BenchmarkArchive(b *testing.B) {
 	megabytes, _ := strconv.Atoi(os.Getenv("ZK_ARCHIVE_MB"))
 	if megabytes == 0 {
-		t.Skip("measures: set ZK_ARCHIVE_MB=200")
+		b.Skip("measures: set ZK_ARCHIVE_MB=200")
 	}
 	const nodeSize = 2000
-	a := newArchived(t, zkserver.Releases[len(zkserver.Releases)-1], "")
+	a := newArchived(b, zkserver.Releases[len(zkserver.Releases)-1], "")
 	a.heap = fmt.Sprintf("%dm", 128+4*megabytes)
 	a.start(0, 1, 2)
 	leader, _ := a.leader()
@@ -60,7 +60,7 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 	}
 	tell := func(what string, took []time.Duration) {
 		slices.Sort(took)
-		t.Logf("%s: %d writes, p50 %s, p99 %s", what, len(took), took[len(took)/2], took[len(took)*99/100])
+		b.Logf("%s: %d writes, p50 %s, p99 %s", what, len(took), took[len(took)/2], took[len(took)*99/100])
 	}
 
 	// Rounds take turns, so that the warming of the servers counts for both. A server writes its whole tree
@@ -95,7 +95,8 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 	for _, kind := range slices.Sorted(maps.Keys(all)) {
 		tell("all rounds "+kind, all[kind])
 	}
-	t.Logf("the archive was up to %s behind", oldest.Round(time.Millisecond))
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(oldest.Seconds(), "max-lag-s")
 
 	r := a.archive("5s")
 	a.caughtUp(r)
@@ -110,19 +111,19 @@ func TestWhatAnArchiveCosts(t *testing.T) {
 		asked = lasting(100 * time.Millisecond)
 		return len(r.state().Wishes) == 0
 	}))
-	t.Logf("a base took %s", time.Since(began).Round(time.Millisecond))
-	t.Logf("it has %d bytes", a.caughtUp(r).Bases[0].Bytes)
+	b.ReportMetric(time.Since(began).Seconds(), "base-s")
+	b.ReportMetric(float64(a.caughtUp(r).Bases[0].Bytes), "base-bytes")
 	r.kill()
-	t.Logf("the archiver needed %d MiB", r.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10)
+	b.ReportMetric(float64(r.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10), "archiver-MiB")
 	a.kill(0, 1, 2)
 
-	to := newKeeper(t, "", awaited)
+	to := newKeeper(b, "", awaited)
 	restore := a.command(contract.Restore, "--member", to.openArchive(func() agentapi.State { return agentapi.State{} }))
-	_, _ = to.volumes.prepare(t.Context(), to.Options)
+	_, _ = to.volumes.prepare(b.Context(), to.Options)
 	began = time.Now()
 	a.must(restore.Run())
-	t.Logf("a restore took %s until the member had its files, and needed %d MiB",
-		time.Since(began).Round(time.Millisecond), restore.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10)
+	b.ReportMetric(time.Since(began).Seconds(), "restore-s")
+	b.ReportMetric(float64(restore.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10), "restore-MiB")
 }
 
 func (k *keeper) wroteSnapshotSince(moment time.Time) bool {

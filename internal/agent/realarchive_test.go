@@ -31,7 +31,7 @@ import (
 
 // archived is three real servers with their agents, a real store, and the real archiver.
 type archived struct {
-	*testing.T
+	testing.TB
 	release, program, settings, heap string
 	members                          [3]*keeper
 	servers                          [3]*zkserver.Server
@@ -41,17 +41,17 @@ type archived struct {
 	identities                       string // the file with every private key that there has been
 }
 
-func newArchived(t *testing.T, release, more string) *archived {
-	t.Helper()
-	a := &archived{T: t, release: release, heap: "128m", program: filepath.Join(t.TempDir(), contract.Program), store: zkserver.LaunchS3(t)}
-	if output, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, output)
+func newArchived(tb testing.TB, release, more string) *archived {
+	tb.Helper()
+	a := &archived{TB: tb, release: release, heap: "128m", program: filepath.Join(tb.TempDir(), contract.Program), store: zkserver.LaunchS3(tb)}
+	if output, err := exec.CommandContext(tb.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
+		tb.Fatalf("%v: %s", err, output)
 	}
-	a.identities = filepath.Join(t.TempDir(), contract.Identity)
+	a.identities = filepath.Join(tb.TempDir(), contract.Identity)
 	a.settings = "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n" + more
 	var agents []string
 	for i := range a.members {
-		k, p := newKeeper(t, "", nil), zkserver.FreePorts(t)
+		k, p := newKeeper(tb, "", nil), zkserver.FreePorts(tb)
 		k.clientAddr, k.checkWrite = fmt.Sprintf("127.0.0.1:%d", p.Client), new(zkclient.Client).ProveCommit
 		a.members[i], agents = k, append(agents, k.openArchive(func() agentapi.State { return agentapi.State{} }))
 		a.settings += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;%s\n", i+1, p.Quorum, p.Election, k.clientAddr)
@@ -76,7 +76,7 @@ func (a *archived) start(ordinals ...int) {
 	for _, i := range ordinals {
 		k := a.members[i]
 		config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\n%s", k.DataDir, k.LogDir, a.settings)
-		a.servers[i] = zkserver.Launch(a.T, zkserver.Jars(a.T, a.release), filepath.Dir(k.DataDir), config, i+1,
+		a.servers[i] = zkserver.Launch(a.TB, zkserver.Jars(a.TB, a.release), filepath.Dir(k.DataDir), config, i+1,
 			"-Dzookeeper.forceSnapshotSync=true", "-Xmx"+a.heap)
 	}
 	for _, i := range ordinals {
@@ -96,7 +96,7 @@ func (a *archived) kill(ordinals ...int) {
 
 func (a *archived) await(what string, is func() bool) {
 	a.Helper()
-	zkserver.Await(a.T, 3*time.Minute, what, is)
+	zkserver.Await(a.TB, 3*time.Minute, what, is)
 }
 
 // leader waits for one, and returns its ordinal and its zxid.
@@ -151,7 +151,7 @@ func (a *archived) newKey() {
 }
 
 func (a *archived) archive(interval string) archiver {
-	address := freeAddress(a.T)
+	address := freeAddress(a.TB)
 	r := archiver{a.command(contract.Run, "--listen", address, "--interval", interval), address}
 	r.Stderr = a.Output()
 	a.must(r.Start())

@@ -117,7 +117,7 @@ func awaitingKeeper(t *testing.T, config string) *keeper {
 
 // archivedToFolder builds the archiver for a single member.
 func archivedToFolder(k *keeper) *archived {
-	a := &archived{T: k.T, program: filepath.Join(k.TempDir(), contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
+	a := &archived{TB: k.TB, program: filepath.Join(k.TempDir(), contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
 	if output, err := exec.CommandContext(k.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
 		k.Fatalf("%v: %s", err, output)
 	}
@@ -156,7 +156,7 @@ func (k *keeper) exitWithEphemerals(count int) {
 
 func (k *keeper) awaitDeleted(znode string) {
 	client := k.connect()
-	zkserver.Await(k.T, time.Minute, fmt.Sprintf("%.40s is deleted", znode), func() bool {
+	zkserver.Await(k.TB, time.Minute, fmt.Sprintf("%.40s is deleted", znode), func() bool {
 		exists, _, err := client.Exists(znode)
 		return err == nil && !exists
 	})

@@ -87,13 +87,13 @@ func second[T any](_ T, err error) error { return err }
 // launch starts a server on the volumes of a member.
 func (k *keeper) launch(release, more string, flags ...string) *zkserver.Server {
 	k.Helper()
-	p := zkserver.FreePorts(k.T)
+	p := zkserver.FreePorts(k.TB)
 	k.clientAddr, k.checkWrite = net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Client)), new(zkclient.Client).ProveCommit
 	config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\ntickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=600000\nstandaloneEnabled=false\n"+
 		"admin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n%s",
 		k.DataDir, k.LogDir, p.Quorum, p.Election, p.Client, more)
-	server := zkserver.Launch(k.T, zkserver.Jars(k.T, release), filepath.Dir(k.DataDir), config, 1, flags...)
-	zkserver.Await(k.T, time.Minute, "the server serves", func() bool { return zkserver.HasSession(k.Context(), p.Client) }, server)
+	server := zkserver.Launch(k.TB, zkserver.Jars(k.TB, release), filepath.Dir(k.DataDir), config, 1, flags...)
+	zkserver.Await(k.TB, time.Minute, "the server serves", func() bool { return zkserver.HasSession(k.Context(), p.Client) }, server)
 	return server
 }
 

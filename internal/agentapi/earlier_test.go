@@ -24,6 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/releases"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -33,6 +34,7 @@ import (
 // mounts, and tells what this tree's operator reads.
 func TestAnEarlierAgentWorksWithTheOperatorOfToday(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "builds the agent of every release")
 	for _, release := range releases.All() {
 		t.Run(release.Name, func(t *testing.T) {
 			t.Parallel()

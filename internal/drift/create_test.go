@@ -28,7 +28,7 @@ func applyAt(t *testing.T, p pair, version, uid string) error {
 			t.Fatal(err)
 		}
 	}
-	return server.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(clone), client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
+	return server.Client(t).Apply(t.Context(), client.ApplyConfigurationFromUnstructured(clone), client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
 }
 
 // TestAnApplyCanOnlyCreate holds the API server to what creating rests on: an
@@ -53,7 +53,7 @@ func TestAnApplyCanOnlyCreate(t *testing.T) {
 			t.Errorf("%s: a refused creation wrote it", kind)
 		}
 		version, uid := p.live.GetResourceVersion(), string(p.live.GetUID())
-		if err := server.Delete(t.Context(), p.live); err != nil {
+		if err := server.Client(t).Delete(t.Context(), p.live); err != nil {
 			t.Fatal(err)
 		}
 		if err := applyAt(t, p, version, uid); !apierrors.IsConflict(err) {

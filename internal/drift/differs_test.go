@@ -130,7 +130,7 @@ func namespace(t *testing.T) string {
 	t.Helper()
 	ns := &corev1.Namespace{}
 	ns.GenerateName = "drift-"
-	if err := server.Create(t.Context(), ns); err != nil {
+	if err := server.Client(t).Create(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
 	return ns.Name
@@ -153,7 +153,7 @@ func applyAs(tb testing.TB, p pair, owner string) {
 	if err := clone.UnmarshalJSON(text); err != nil {
 		tb.Fatal(err)
 	}
-	if err := server.Apply(tb.Context(), client.ApplyConfigurationFromUnstructured(clone), client.FieldOwner(owner), client.ForceOwnership); err != nil {
+	if err := server.Client(tb).Apply(tb.Context(), client.ApplyConfigurationFromUnstructured(clone), client.FieldOwner(owner), client.ForceOwnership); err != nil {
 		tb.Fatal(err)
 	}
 }
@@ -170,7 +170,7 @@ func get(t *testing.T, p pair) {
 		t.Fatalf("%T has no namespace", p.desired)
 	}
 	key := client.ObjectKey{Name: *named.GetName(), Namespace: *spaced.GetNamespace()}
-	if err := server.Get(t.Context(), key, p.live); err != nil {
+	if err := server.Client(t).Get(t.Context(), key, p.live); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -338,7 +338,7 @@ func TestDrift(t *testing.T) {
 			p := pairs(t, ensembleOf(namespace(t)))[c.kind]
 			apply(t, p)
 			c.change(p.live)
-			if err := server.Update(t.Context(), p.live, client.FieldOwner("somebody-else")); err != nil {
+			if err := server.Client(t).Update(t.Context(), p.live, client.FieldOwner("somebody-else")); err != nil {
 				t.Fatal(err)
 			}
 			if got := differs(t, p); got != c.want {
@@ -412,7 +412,7 @@ func TestWidenedPolicy(t *testing.T) {
 		t.Fatalf("as applied: %+v", policy.Spec)
 	}
 	policy.Spec.Ingress[1].From[0].NamespaceSelector = &metav1.LabelSelector{} // the Pods of all namespaces
-	if err := server.Update(t.Context(), policy, client.FieldOwner("somebody")); err != nil {
+	if err := server.Client(t).Update(t.Context(), policy, client.FieldOwner("somebody")); err != nil {
 		t.Fatal(err)
 	}
 	get(t, p)
@@ -450,7 +450,7 @@ func BenchmarkDiffers(b *testing.B) {
 	}
 	p := pair{objects.StatefulSet, &appsv1.StatefulSet{}}
 	applyAs(b, p, v1alpha1.FieldOwner)
-	if err := server.Get(b.Context(), client.ObjectKey{Namespace: "default", Name: "zk"}, p.live); err != nil {
+	if err := server.Client(b).Get(b.Context(), client.ObjectKey{Namespace: "default", Name: "zk"}, p.live); err != nil {
 		b.Fatal(err)
 	}
 	b.ReportAllocs()

@@ -151,7 +151,7 @@ func TestWithholdOnlyTemplates(t *testing.T) {
 	in.Replicas = 5
 	desired := build(t, in).StatefulSet
 	container(servers.live).Image = "edited:1"
-	if err := server.Update(t.Context(), servers.live, client.FieldOwner("somebody-else")); err != nil {
+	if err := server.Client(t).Update(t.Context(), servers.live, client.FieldOwner("somebody-else")); err != nil {
 		t.Fatal(err)
 	}
 	p, held := withhold(t, desired, servers.live)
@@ -175,7 +175,7 @@ func TestWithholdFromAStranger(t *testing.T) {
 	in.Ensemble.Spec.Version = "3.9.6"
 	live := set(servers.live)
 	live.ManagedFields = []metav1.ManagedFieldsEntry{{}} // this clears them
-	if err := server.Update(t.Context(), live, client.FieldOwner("somebody-else")); err != nil {
+	if err := server.Client(t).Update(t.Context(), live, client.FieldOwner("somebody-else")); err != nil {
 		t.Fatal(err)
 	}
 	held, differs, err := workload.Withhold(build(t, in).StatefulSet, live)

@@ -23,17 +23,17 @@ func TestWhatIsTakenOverIsAsIfApplied(t *testing.T) {
 			restored.SetResourceVersion("")
 			restored.SetManagedFields(nil)
 			restored.SetAnnotations(map[string]string{"theirs": "stays"})
-			if err := server.Delete(t.Context(), p.live); err != nil {
+			if err := server.Client(t).Delete(t.Context(), p.live); err != nil {
 				t.Fatal(err)
 			}
-			if err := server.Create(t.Context(), restored, client.FieldOwner("restore")); err != nil {
+			if err := server.Client(t).Create(t.Context(), restored, client.FieldOwner("restore")); err != nil {
 				t.Fatal(err)
 			}
 			taken := restored.DeepCopyObject().(client.Object)
 			if err := drift.TakeOver(taken, v1alpha1.FieldOwner); err != nil {
 				t.Fatal(err)
 			}
-			if err := server.Patch(t.Context(), taken, client.MergeFrom(restored)); err != nil {
+			if err := server.Client(t).Patch(t.Context(), taken, client.MergeFrom(restored)); err != nil {
 				t.Fatal(err)
 			}
 			generation := taken.GetGeneration()

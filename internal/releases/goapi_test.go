@@ -18,6 +18,8 @@ import (
 	"testing"
 
 	"golang.org/x/exp/apidiff"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 const module = "github.com/zkensemble/zookeeper-operator"
@@ -25,6 +27,7 @@ const module = "github.com/zkensemble/zookeeper-operator"
 // TestGoAPI runs apidiff on every public package of each release.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "type-checks every release")
 	gate(t, "go", func(t *testing.T, release Release) []string {
 		t.Helper()
 		released := publicPackages(t, release.Tree(t, root))

@@ -12,12 +12,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // TestReleasedManifestsAreAccepted offers the examples of each release to a real API server
 // that has today's CRDs.
 func TestReleasedManifestsAreAccepted(t *testing.T) {
 	t.Parallel()
+	prereq.Envtest(t)
 	manifests := map[string]map[string]string{}
 	for _, release := range All() {
 		manifests[release.Name] = examples(t, release.Tree(t, root))
@@ -25,7 +28,7 @@ func TestReleasedManifestsAreAccepted(t *testing.T) {
 	environment := &envtest.Environment{CRDDirectoryPaths: []string{filepath.Join(root, crdDir)}, ErrorIfCRDPathMissing: true}
 	config, err := environment.Start()
 	if err != nil {
-		t.Fatalf("start the API server (is KUBEBUILDER_ASSETS set?): %v", err)
+		t.Fatalf("start the API server: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := environment.Stop(); err != nil {

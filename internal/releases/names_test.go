@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // TestNames looks for every command, flag, metric, metric label, alert, reason and discovery
@@ -15,6 +17,7 @@ import (
 // release takes a build of its programs. The file of a new release is written on the first run.
 func TestNames(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "builds all programs")
 	today := names(t, root)
 	gate(t, "names", func(t *testing.T, release Release) []string {
 		t.Helper()

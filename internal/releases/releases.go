@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 //go:embed releases.txt
@@ -35,18 +37,22 @@ func All() []Release {
 }
 
 // Tree returns the cached directory with the files of the release. root is the path of
-// this module. It skips the test when ZK_NO_HISTORY is set.
+// this module. It ends the test when ZK_NO_HISTORY is set or the Git history lacks the release.
 func (r Release) Tree(tb testing.TB, root string) string {
 	tb.Helper()
 	if os.Getenv("ZK_NO_HISTORY") != "" {
 		tb.Skip("ZK_NO_HISTORY is set, and this test needs the Git history")
+	}
+	prereq.Scripts(tb)
+	if exec.CommandContext(tb.Context(), "git", "-C", root, "cat-file", "-e", r.Commit+"^{commit}").Run() != nil {
+		prereq.Missing(tb, "commit "+r.Name+" in the Git history", "git fetch --unshallow, or export ZK_NO_HISTORY=1")
 	}
 	var stderr bytes.Buffer
 	command := exec.CommandContext(tb.Context(), filepath.Join(root, "hack", "lib", "tree.sh"), r.Commit)
 	command.Stderr = &stderr
 	tree, err := command.Output()
 	if err != nil {
-		tb.Fatalf("extract release %s (without the Git history, set ZK_NO_HISTORY=1): %v\n%s", r.Name, err, &stderr)
+		tb.Fatalf("extract release %s: %v\n%s", r.Name, err, &stderr)
 	}
 	return strings.TrimSpace(string(tree))
 }

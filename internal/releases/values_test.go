@@ -4,19 +4,21 @@ import (
 	"encoding/json"
 	"path/filepath"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // TestChartValues renders today's charts with the values.yaml of each release, and looks
 // for each of its keys in today's.
 func TestChartValues(t *testing.T) {
 	t.Parallel()
+	helm := prereq.Tool(t, "helm")
 	gate(t, "values", func(t *testing.T, release Release) []string {
 		t.Helper()
 		files := glob(t, release.Tree(t, root), "charts/*/values.yaml")
 		if len(files) == 0 {
 			t.Fatal("the release has no chart")
 		}
-		helm := run(t, root, "hack/lib/tool.sh", "helm")
 		var removed []string
 		for _, file := range files {
 			name := filepath.Base(filepath.Dir(file))

@@ -159,9 +159,6 @@ func TestWhatIsAskedOrRefusedBeforeTheFirstWrite(t *testing.T) {
 // TestARealServerGetsWhatIsWanted reads each result from the files of the server.
 func TestARealServerGetsWhatIsWanted(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs the jars of ZooKeeper")
-	}
 	const password = "correct-horse"
 	folder, port := t.TempDir(), zkserver.FreePorts(t).Client
 	server := zkserver.Launch(t, zkserver.Jars(t, "3.9.5"), folder, fmt.Sprintf(

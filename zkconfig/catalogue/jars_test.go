@@ -17,9 +17,6 @@ import (
 // name, and one that does not has not.
 func TestCatalogueAgreesWithJars(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs the jars of ZooKeeper")
-	}
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

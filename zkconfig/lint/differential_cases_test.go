@@ -10,16 +10,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// generatedCaseCount keeps the test within a minute on two cores, for all
-// versions together. ZK_PARSER_CASES asks for more of the same sequence.
+// generatedCaseCount is the length of the prefix of a fixed sequence of cases that is
+// tried on each release. ZK_PARSER_CASES sets any other length.
 func generatedCaseCount(t *testing.T) int {
 	t.Helper()
 	wanted := os.Getenv("ZK_PARSER_CASES")
-	if wanted == "" {
+	if wanted == "" && prereq.Exhaustive() {
 		return 3000
+	}
+	if wanted == "" {
+		return 300
 	}
 	count, err := strconv.Atoi(wanted)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/syntax"
@@ -29,12 +30,11 @@ import (
 // few differences on purpose are in the table stricter.
 func TestReadAgreesWithZooKeeper(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs a JVM and the jars of ZooKeeper")
-	}
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
+			prereq.Jars(t, release)
+			prereq.Scripts(t)
 			version, err := zkconfig.ParseVersion(release)
 			if err != nil {
 				t.Fatal(err)

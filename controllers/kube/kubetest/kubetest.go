@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // namespace is that of the operator's service account.
@@ -38,7 +39,7 @@ func EnforceOwnerReferences(env *envtest.Environment) {
 
 // Operator creates the roles of a release of the operator's chart, and returns a configuration that
 // acts as its service account. values are arguments of helm's --set. The working directory must be
-// that of a controller's package.
+// that of a controller's package, and the test must first ask [prereq.Tool] for helm.
 func Operator(ctx context.Context, admin *rest.Config, release string, values ...string) (*rest.Config, error) {
 	manifests, err := renderRoles(ctx, release, values)
 	if err != nil {
@@ -65,12 +66,7 @@ func Operator(ctx context.Context, admin *rest.Config, release string, values ..
 }
 
 func renderRoles(ctx context.Context, release string, values []string) ([]byte, error) {
-	root := filepath.Join("..", "..")
-	helm, err := output(ctx, filepath.Join(root, "hack", "lib", "tool.sh"), "helm")
-	if err != nil {
-		return nil, err
-	}
-	return output(ctx, strings.TrimSpace(string(helm)), "template", release, filepath.Join(root, "charts", "zookeeper-operator"),
+	return output(ctx, prereq.ToolPath("helm"), "template", release, filepath.Join("..", "..", "charts", "zookeeper-operator"),
 		"--namespace", namespace, "--show-only", "templates/rbac.yaml",
 		"--set", strings.Join(append([]string{"fullnameOverride=" + release}, values...), ","))
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -286,13 +287,18 @@ var pairs = choices{
 	marker:    []string{absent, "ours", "foreign", anothers},
 }
 
-// each goes through all cases.
+// each goes through a sample of the cases, or through all in an exhaustive run.
 func (c choices) each(do func(diskCase)) {
+	selected := prereq.Sample(8)
 	two := len(c.ids) > 1
 	for _, data := range c.data {
 		for _, log := range []string{absent, kept} {
 			for _, ids := range c.ids {
-				c.eachRecord(diskCase{observer: c.observer, twoVolumes: two, data: data, log: log, ids: ids}, do)
+				c.eachRecord(diskCase{observer: c.observer, twoVolumes: two, data: data, log: log, ids: ids}, func(s diskCase) {
+					if selected() {
+						do(s)
+					}
+				})
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/supervise"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // The agent collects every child of its process, so each test runs it in a
@@ -38,6 +39,7 @@ func superviseScript(text string) int {
 
 func runScript(t *testing.T, text string, env ...string) (code int, output string) {
 	t.Helper()
+	prereq.Programs(t, "coreutils", "sleep")
 	command := exec.CommandContext(t.Context(), os.Args[0])
 	command.Env = append(os.Environ(), append(env, script+"="+text)...)
 	raw, _ := command.CombinedOutput()

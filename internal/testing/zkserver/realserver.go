@@ -12,10 +12,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // Server is a running JVM and what it logged.
@@ -30,33 +31,33 @@ type Server struct {
 
 // Launch writes the files of a server and starts it, with further flags for the JVM. It ends
 // with the test.
-func Launch(t *testing.T, jars, folder, config string, id int, flags ...string) *Server {
-	t.Helper()
+func Launch(tb testing.TB, jars, folder, config string, id int, flags ...string) *Server {
+	tb.Helper()
 	for name, text := range map[string]string{"data/myid": strconv.Itoa(id) + "\n", "log/.keep": "", "conf/zoo.cfg": config} {
 		path := filepath.Join(folder, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 	}
 	server := &Server{Done: make(chan struct{})}
-	server.Command = exec.CommandContext(t.Context(), "java", slices.Concat([]string{
+	server.Command = exec.CommandContext(tb.Context(), "java", slices.Concat([]string{
 		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true",
-		"-Dlogback.configurationFile=" + filepath.Join(root(t), "hack/lib/zookeeper/conf/logback.xml"),
-		"-Dlog4j.configuration=file:" + filepath.Join(root(t), "hack/lib/zookeeper/conf/log4j.properties"), // for 3.7
+		"-Dlogback.configurationFile=" + filepath.Join(root(tb), "hack/lib/zookeeper/conf/logback.xml"),
+		"-Dlog4j.configuration=file:" + filepath.Join(root(tb), "hack/lib/zookeeper/conf/log4j.properties"), // for 3.7
 	}, flags, []string{"-cp", jars + "/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(folder, "conf/zoo.cfg")})...)
 	server.Command.Dir = folder
 	server.Command.Stdout, server.Command.Stderr = server, server
 	if err := server.Command.Start(); err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	go func() {
 		defer close(server.Done)
 		_ = server.Command.Wait() // the exit code is in ProcessState
 	}()
-	t.Cleanup(func() { <-server.Done })
+	tb.Cleanup(func() { <-server.Done })
 	return server
 }
 
@@ -67,23 +68,19 @@ var Releases = []string{"3.7.2", "3.8.6", "3.9.5"}
 // AllReleases adds the newest patch releases, for tests of what a patch release may change.
 var AllReleases = slices.Concat(Releases, []string{"3.8.7", "3.9.7"})
 
-// Jars returns the directory with a release's jars, which it downloads once.
-func Jars(t *testing.T, release string) string {
-	t.Helper()
-	output, err := exec.CommandContext(t.Context(), filepath.Join(root(t), "hack/lib/zookeeper-jars.sh"), release).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.TrimSpace(string(output))
+// Jars returns the directory with a release's jars. It ends the test as [prereq.Jars] does.
+func Jars(tb testing.TB, release string) string {
+	tb.Helper()
+	return prereq.Jars(tb, release)
 }
 
 // root is the directory of the module. The go command is asked, since a test that is built with
 // -trimpath does not know where its source is.
-func root(t *testing.T) string {
-	t.Helper()
-	module, err := exec.CommandContext(t.Context(), "go", "env", "GOMOD").Output()
+func root(tb testing.TB) string {
+	tb.Helper()
+	module, err := exec.CommandContext(tb.Context(), "go", "env", "GOMOD").Output()
 	if err != nil {
-		t.Fatalf("find the module: %v", err)
+		tb.Fatalf("find the module: %v", err)
 	}
 	return filepath.Dir(string(module))
 }
@@ -111,15 +108,15 @@ func (s *Server) Tail() string {
 }
 
 // Await waits until something is so, and shows what the servers logged where it does not come.
-func Await(t *testing.T, within time.Duration, what string, is func() bool, servers ...*Server) {
-	t.Helper()
+func Await(tb testing.TB, within time.Duration, what string, is func() bool, servers ...*Server) {
+	tb.Helper()
 	for deadline := time.After(within); !is(); {
 		select {
 		case <-deadline:
 			for _, server := range servers {
-				t.Log(server.Tail())
+				tb.Log(server.Tail())
 			}
-			t.Fatalf("waited in vain until %s", what)
+			tb.Fatalf("waited in vain until %s", what)
 		case <-time.After(200 * time.Millisecond):
 		}
 	}
@@ -129,13 +126,13 @@ func Await(t *testing.T, within time.Duration, what string, is func() bool, serv
 type Ports struct{ Client, Quorum, Election, Admin, Secure int }
 
 // FreePorts returns ports that nobody used a moment ago.
-func FreePorts(t *testing.T) Ports {
-	t.Helper()
+func FreePorts(tb testing.TB) Ports {
+	tb.Helper()
 	var p Ports
 	for _, port := range []*int{&p.Client, &p.Quorum, &p.Election, &p.Admin, &p.Secure} {
-		listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+		listener, err := new(net.ListenConfig).Listen(tb.Context(), "tcp", "127.0.0.1:0")
 		if err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 		defer listener.Close()
 		*port = listener.Addr().(*net.TCPAddr).Port

@@ -5,9 +5,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // S3 is a real server of that protocol, with one bucket whose objects are files.
@@ -18,7 +19,7 @@ type S3 struct {
 	// Credentials is a directory with the files accessKeyId and secretAccessKey.
 	Credentials string
 
-	t       *testing.T
+	tb      testing.TB
 	program string
 	port    int
 	command *exec.Cmd
@@ -30,39 +31,35 @@ const (
 	SecretKey = "the-secret-key"
 )
 
-// LaunchS3 starts versitygw, which it builds once. It ends with the test.
-func LaunchS3(t *testing.T) *S3 {
-	t.Helper()
-	program, err := exec.CommandContext(t.Context(), filepath.Join(root(t), "hack/lib/tool.sh"), "versitygw").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &S3{t: t, program: strings.TrimSpace(string(program)), port: FreePorts(t).Client, Bucket: "backups", Credentials: t.TempDir()}
-	s.Endpoint, s.Folder = fmt.Sprintf("http://127.0.0.1:%d", s.port), filepath.Join(t.TempDir(), "buckets", s.Bucket)
+// LaunchS3 starts versitygw. It ends with the test.
+func LaunchS3(tb testing.TB) *S3 {
+	tb.Helper()
+	s := &S3{tb: tb, program: prereq.Tool(tb, "versitygw"), port: FreePorts(tb).Client, Bucket: "backups", Credentials: tb.TempDir()}
+	s.Endpoint, s.Folder = fmt.Sprintf("http://127.0.0.1:%d", s.port), filepath.Join(tb.TempDir(), "buckets", s.Bucket)
 	for _, err := range []error{
 		os.MkdirAll(s.Folder, 0o700), os.Mkdir(filepath.Join(s.Folder, "../../attributes"), 0o700),
 		os.WriteFile(filepath.Join(s.Credentials, "accessKeyId"), []byte(AccessKey), 0o600),
 		os.WriteFile(filepath.Join(s.Credentials, "secretAccessKey"), []byte(SecretKey+"\n"), 0o600),
 	} {
 		if err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 	}
-	t.Cleanup(s.Stop)
+	tb.Cleanup(s.Stop)
 	s.Start()
 	return s
 }
 
 // Start brings the server back after [S3.Stop].
 func (s *S3) Start() {
-	s.t.Helper()
-	s.command = exec.CommandContext(s.t.Context(), s.program, "--quiet", "--port", fmt.Sprintf("127.0.0.1:%d", s.port),
+	s.tb.Helper()
+	s.command = exec.CommandContext(s.tb.Context(), s.program, "--quiet", "--port", fmt.Sprintf("127.0.0.1:%d", s.port),
 		"--access", AccessKey, "--secret", SecretKey, "posix", "--sidecar", filepath.Join(s.Folder, "../../attributes"), filepath.Dir(s.Folder))
 	if err := s.command.Start(); err != nil {
-		s.t.Fatal(err)
+		s.tb.Fatal(err)
 	}
-	Await(s.t, time.Minute, "the store listens", func() bool {
-		conn, err := Dial(s.t.Context(), s.port)
+	Await(s.tb, time.Minute, "the store listens", func() bool {
+		conn, err := Dial(s.tb.Context(), s.port)
 		return err == nil && conn.Close() == nil
 	})
 }

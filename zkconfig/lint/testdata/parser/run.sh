@@ -13,7 +13,7 @@ source=$(dirname "$0")/Parser.java
 jars=$("$LIB/zookeeper-jars.sh" "$version")
 
 compile() {
-  need_packages "${JAVA_PACKAGES[@]}"
+  need javac
   # The classes are cached, and must also run on the Java 11 of some official images.
   javac --release 11 -d "$1" -cp "$jars/*" "$source"
 }
