@@ -1,20 +1,11 @@
 package plan
 
 import (
-	"math/rand/v2"
-	"os"
 	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
-)
-
-// nightly turns on the deepest runs, which take many minutes, and whole all that takes
-// a few. Without either every part is run, and thinned out.
-var (
-	nightly = os.Getenv("PLAN_DEPTH") == "nightly"
-	deep    = nightly || os.Getenv("PLAN_DEPTH") == "whole"
 )
 
 // recorded is the version of every members record in these tests.
@@ -527,24 +518,31 @@ func standings() []standing {
 	return all
 }
 
-// multisets calls visit with every multiset of n standings and the membership
+// multisets calls visit with a sample of the multisets of n standings and the membership
 // and desired size that they stand for. The order of members does not matter to
 // the planner, see order_test.go, and that of standings does not but for which
 // ordinal is the highest.
 func multisets(of []standing, n int, visit func(members []Member, listed Set, desired int32)) {
+	total := 1
+	for i := range n {
+		total = total * (len(of) + i) / (i + 1)
+	}
 	spread(len(of), func(first int) {
 		chosen := make([]int, n)
 		chosen[0] = first
-		choose(of, chosen, 1, make([]Member, n), visit)
+		choose(of, chosen, 1, make([]Member, n), newSampler(first, stride(total)), visit)
 	})
 }
 
-func choose(of []standing, chosen []int, at int, members []Member, visit func([]Member, Set, int32)) {
+func choose(of []standing, chosen []int, at int, members []Member, sample *sampler, visit func([]Member, Set, int32)) {
 	if at < len(chosen) {
 		for i := chosen[at-1]; i < len(of); i++ {
 			chosen[at] = i
-			choose(of, chosen, at+1, members, visit)
+			choose(of, chosen, at+1, members, sample, visit)
 		}
+		return
+	}
+	if !sample.next() {
 		return
 	}
 	var listed Set
@@ -569,36 +567,14 @@ type checker struct {
 	count *atomic.Int64
 }
 
-// judged picks the observations that are judged: all of them, or a quarter, which is
-// another one each time.
-func judged() bool { return deep || rand.IntN(4) == 0 }
-
-// brokenOnTheWay is [brokenPromise] of the observations that are judged.
-func brokenOnTheWay(o *Observation, d Decision) string {
-	if !judged() {
-		return ""
-	}
-	return brokenPromise(o, d)
-}
-
 // all checks the given members in every context.
 func (c checker) all(lists [][]Member, contexts []Observation) {
 	c.t.Helper()
-	sequences(lists, func(members []Member) {
-		var o Observation // one for all of them: it is on the heap, because promises look at it
-		count := int64(0)
-		for i := range contexts {
-			if !judged() {
-				continue
-			}
-			o = contexts[i]
-			o.Members = members
-			if !c.one(&o) {
-				return
-			}
-			count++
+	observations(lists, contexts, func(o *Observation) {
+		if !c.t.Failed() {
+			c.one(o)
+			c.count.Add(1)
 		}
-		c.count.Add(count)
 	})
 }
 
@@ -743,13 +719,7 @@ func TestFourAndFiveMembersKeepThePromises(t *testing.T) {
 				if n == 5 && !nightly {
 					contexts = larger[2:]
 				}
-				if n == 5 && !deep {
-					contexts = larger[len(larger)-1:]
-				}
 				for i := range contexts {
-					if !judged() {
-						continue
-					}
 					varied = o
 					contexts[i](&varied)
 					if !c.one(&varied) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // explorer visits every state that can follow from an ensemble's creation, by
@@ -69,7 +71,7 @@ func (e *explorer) pass(h formationModel, v view, next visitor[formationModel]) 
 	for rotation := range int(h.voters) {
 		h.observe(e.protocol, v, rotation, &e.seen)
 		d := Next(&e.seen)
-		if broken := brokenOnTheWay(&e.seen, d); broken != "" {
+		if broken := e.brokenOnTheWay(&e.seen, d); broken != "" {
 			next("a pass", h, counterexample(broken, &e.seen))
 			return
 		}
@@ -393,6 +395,8 @@ func TestNoTurnOfEventsLosesAWriteOrHangs(t *testing.T) {
 		faults = map[int8]int8{1: 9, 2: 5, 3: 4}
 	case deep:
 		faults[3] = 3
+	case testing.Short():
+		faults = map[int8]int8{1: 3, 2: 1, 3: 1}
 	}
 	for voters, faults := range faults {
 		t.Run(fmt.Sprintf("%d voters, %d faults", voters, faults), func(t *testing.T) {
@@ -413,6 +417,7 @@ func TestNoTurnOfEventsLosesAWriteOrHangs(t *testing.T) {
 // must find what that part prevents.
 func TestEveryPartOfTheProtocolIsNeeded(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "searches with up to three faults")
 	for _, part := range []struct {
 		name   string
 		remove func(*protocol)
@@ -442,6 +447,7 @@ func TestEveryPartOfTheProtocolIsNeeded(t *testing.T) {
 // to, and that the explorer would notice a lost write.
 func TestAVoteForABlankDiskCanLoseAWrite(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "searches with up to three faults")
 	weaker := sound
 	weaker.clientsLast = false
 	e := &explorer{protocol: weaker}

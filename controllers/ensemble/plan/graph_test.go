@@ -15,14 +15,15 @@ type truthful[W any] interface {
 
 // graph is every state that was visited and how it was reached first.
 type graph[W truthful[W]] struct {
-	worlds  []W
-	came    []step
-	index   map[W]int32
-	heals   map[W]bool // states that a good turn of events leads to Done
-	last    [4]W       // that were visited last
-	visits  int
-	forgive string // a broken promise that is passed over, to see what follows
-	broken  string
+	worlds    []W
+	came      []step
+	index     map[W]int32
+	heals     map[W]bool // states that a good turn of events leads to Done
+	last      [4]W       // that were visited last
+	visits    int
+	decisions int    // of the planner, for brokenOnTheWay
+	forgive   string // a broken promise that is passed over, to see what follows
+	broken    string
 }
 
 // step is how a state was first reached.

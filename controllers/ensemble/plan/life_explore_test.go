@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -287,6 +288,7 @@ func (w lifeWorld) heals() bool {
 // at any moment of up to two restores or recoveries, which a person asks for in every way.
 func TestLives(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "searches with up to four faults")
 	start := lifeWorld{disks: [3]lifeDisk{{0, 1}, {0, 2}, {0, 2}}, replicas: 3, recorded: UpTo(3), committed: [mostLives]Set{UpTo(3)}, faults: 4}
 	known, open, asks := map[lifeWorld]bool{start: true}, []lifeWorld{start}, wishes()
 	begun := map[string]int{}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // changes explores what can follow in a formed ensemble that is scaled, rolled
@@ -159,7 +161,7 @@ func (e *changes) operator(w membershipModel, next visitor[membershipModel]) {
 func (e *changes) pass(w membershipModel, s sighting, next visitor[membershipModel]) {
 	o := w.observe(e.custom, s, &e.seen)
 	d := Next(o)
-	if broken := brokenOnTheWay(o, d); broken != "" {
+	if broken := e.brokenOnTheWay(o, d); broken != "" {
 		next("a pass", w, counterexample(broken, o))
 		return
 	}
@@ -607,11 +609,16 @@ func TestNoChangeLosesAWriteOrHangs(t *testing.T) {
 		t.Run(story.name, func(t *testing.T) {
 			t.Parallel()
 			if story.large && !deep {
-				t.Skip("set PLAN_DEPTH=whole")
+				t.Skip("set ZK_TEST_EXHAUSTIVE=1")
 			}
 			first := story.first
-			if nightly {
+			switch {
+			case nightly:
 				first.faults += story.later
+			case testing.Short():
+				first.faults = 0
+			case !deep:
+				first.faults = min(2, first.faults)
 			}
 			e := exploreChanges(usual, story.sizes, first)
 			t.Logf("%d worlds, %d of them on the way to Done", len(e.worlds), len(e.heals))
@@ -629,6 +636,7 @@ func TestNoChangeLosesAWriteOrHangs(t *testing.T) {
 // what that one prevents.
 func TestEveryPreconditionIsNeeded(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "searches with up to three faults")
 	for _, part := range []struct {
 		name   string
 		remove func(*safeguards)

@@ -9,17 +9,15 @@ import (
 func TestTheOrderOfMembersDoesNotMatter(t *testing.T) {
 	t.Parallel()
 	same := func(lists [][]Member, contexts []Observation) {
-		sequences(lists, func(members []Member) {
-			for _, o := range contexts {
-				o.Members = members
-				want := Next(&o)
-				permute(slices.Clone(members), 0, func(permuted []Member) {
-					o.Members = permuted
-					if got := Next(&o); got != want && !t.Failed() {
-						t.Errorf("the order of members changed the decision from %+v\n%s", want, counterexample("order", &o))
-					}
-				})
-			}
+		observations(lists, contexts, func(o *Observation) {
+			members := o.Members
+			want := Next(o)
+			permute(slices.Clone(members), 0, func(permuted []Member) {
+				o.Members = permuted
+				if got := Next(o); got != want && !t.Failed() {
+					t.Errorf("the order of members changed the decision from %+v\n%s", want, counterexample("order", o))
+				}
+			})
 		})
 	}
 	same(times(2, observable()), membersMatter(2))
@@ -54,25 +52,22 @@ func permute(members []Member, from int, visit func([]Member)) {
 func TestUnknownNeverPermitsAStep(t *testing.T) {
 	t.Parallel()
 	silence := func(lists [][]Member, contexts []Observation) {
-		sequences(lists, func(members []Member) {
-			for _, o := range contexts {
-				o.Members = slices.Clone(members)
-				before := Next(&o)
-				if before.Action != Wait && before.Action != Done {
+		observations(lists, contexts, func(o *Observation) {
+			before := Next(o)
+			if before.Action != Wait && before.Action != Done {
+				return
+			}
+			about := derive(o)
+			for i := range o.Members {
+				health := o.Members[i].Health
+				if !about.wants(o.Members[i]) || health == Leading && before.Reason == NoSingleLeader {
 					continue
 				}
-				about := derive(&o)
-				for i := range o.Members {
-					health := o.Members[i].Health
-					if !about.wants(o.Members[i]) || health == Leading && before.Reason == NoSingleLeader {
-						continue
-					}
-					o.Members[i].Health = Unknown
-					if after := Next(&o); after.Action != Wait && !t.Failed() {
-						t.Errorf("member %d became unknown and %s turned into %s\n%s", i, before.Action, after.Action, counterexample("unknown is not down", &o))
-					}
-					o.Members[i].Health = health
+				o.Members[i].Health = Unknown
+				if after := Next(o); after.Action != Wait && !t.Failed() {
+					t.Errorf("member %d became unknown and %s turned into %s\n%s", i, before.Action, after.Action, counterexample("unknown is not down", o))
 				}
+				o.Members[i].Health = health
 			}
 		})
 	}
@@ -90,16 +85,14 @@ func TestUnknownNeverPermitsAStep(t *testing.T) {
 func TestThoseThatLeftAreNobodysConcern(t *testing.T) {
 	t.Parallel()
 	forgotten := func(lists [][]Member, contexts []Observation, group Group) {
-		sequences(lists, func(members []Member) {
-			for _, o := range contexts {
-				o.Members = members
-				want := Next(&o)
-				for _, revision := range []Revision{UnknownRevision, Current, Outdated} {
-					left := Member{Group: group, Ordinal: 9, Health: Down, Revision: revision, Departed: true}
-					o.Members = append(slices.Clone(members), left)
-					if got := Next(&o); got != want && !t.Failed() {
-						t.Errorf("one that left changed the decision from %+v\n%s", want, counterexample("who left has left", &o))
-					}
+		observations(lists, contexts, func(o *Observation) {
+			members := o.Members
+			want := Next(o)
+			for _, revision := range []Revision{UnknownRevision, Current, Outdated} {
+				left := Member{Group: group, Ordinal: 9, Health: Down, Revision: revision, Departed: true}
+				o.Members = append(slices.Clone(members), left)
+				if got := Next(o); got != want && !t.Failed() {
+					t.Errorf("one that left changed the decision from %+v\n%s", want, counterexample("who left has left", o))
 				}
 			}
 		})

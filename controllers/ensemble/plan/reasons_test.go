@@ -10,13 +10,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // everything is what can be looked at when it does not matter how much of it:
 // members of every kind in every context that any part of the enumeration uses,
 // those first in which most is found.
 func everything(visit func(*Observation) (goOn bool)) {
-	for _, part := range []struct {
+	parts := []struct {
 		lists    [][]Member
 		contexts []Observation
 	}{
@@ -37,14 +39,24 @@ func everything(visit func(*Observation) (goOn bool)) {
 		{times(2, kinds()), restoring()},
 		{times(3, rollers()), keep(rolling(3), func(o Observation) bool { return o.Update == Update{Handover: true} })},
 		{times(3, kinds()), changing()},
-	} {
+	}
+	var done atomic.Bool
+	try := func(o *Observation) {
+		if o.Proved = ^o.Unproved; !done.Load() && !visit(o) {
+			done.Store(true)
+		}
+	}
+	// A sample has most of what is looked for. The full product is searched for the rest.
+	for _, part := range parts {
+		observations(part.lists, part.contexts, try)
+	}
+	for _, part := range parts {
 		sequences(part.lists, func(members []Member) {
-			for _, o := range part.contexts {
+			var o Observation
+			for i := 0; i < len(part.contexts) && !done.Load(); i++ {
+				o = part.contexts[i]
 				o.Members = members
-				o.Proved = ^o.Unproved
-				if !visit(&o) {
-					return
-				}
+				try(&o)
 			}
 		})
 	}
@@ -90,6 +102,7 @@ func TestEveryReasonIsGiven(t *testing.T) {
 // TestEveryRuleMatters removes one rule at a time: some decision must change.
 func TestEveryRuleMatters(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "decides each observation once for each rule")
 	without := make([][]rule, len(rules))
 	for i := range rules {
 		without[i] = slices.Delete(slices.Clone(rules), i, i+1)

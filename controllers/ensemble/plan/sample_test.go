@@ -11,8 +11,11 @@ import (
 func TestASampleKeepsThePromises(t *testing.T) {
 	t.Parallel()
 	draws := 400_000
-	if nightly {
+	switch {
+	case nightly:
 		draws *= 100
+	case testing.Short():
+		draws /= 10
 	}
 	check(t, "everything at once", func(c checker) {
 		spread(8, func(seed int) {
