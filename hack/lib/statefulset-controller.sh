@@ -5,6 +5,8 @@
 source "$(dirname "$0")/lib.sh"
 cd "$ROOT"
 
+"$LIB/test-tools.sh" helm
+export ZK_TEST_STRICT=1
 KUBEBUILDER_ASSETS=$("$LIB/envtest-assets.sh")
 KUBE_CONTROLLER_MANAGER=$("$LIB/binaries.sh" kube-controller-manager)
 export KUBEBUILDER_ASSETS KUBE_CONTROLLER_MANAGER
