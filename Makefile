@@ -10,7 +10,7 @@ CACHE := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/zookeeper-operator
 LABELS ?=
 FUZZTIME ?= 30s
 
-.PHONY: help up quick test unit compat test-kubernetes e2e cluster down lint fmt generate verify fuzz bench image image-check macos-check build release release-check clean
+.PHONY: help up quick test unit compat test-kubernetes e2e cluster down lint fmt generate verify docs fuzz bench image image-check macos-check build release release-check clean
 
 help: ## Show this list.
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -54,6 +54,9 @@ generate: ## Write what is generated: deep copies, CRD, RBAC, reference pages.
 
 verify: ## Generate again and want no difference; check modules, licences, vulnerabilities, links.
 	@hack/verify.sh
+
+docs: ## Build the searchable documentation site into artifacts/site (needs Python 3.11 and npm).
+	@hack/docs.sh
 
 fuzz: ## Fuzz every parser for FUZZTIME each.
 	@hack/lib/fuzz.sh "$(FUZZTIME)"

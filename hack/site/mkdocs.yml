@@ -1,0 +1,29 @@
+# Zensical's configuration. stage.py copies the pages and appends the navigation.
+site_name: ZooKeeper Operator
+repo_url: https://github.com/zkensemble/zookeeper-operator
+edit_uri: ""
+docs_dir: pages
+use_directory_urls: false
+theme:
+  font: false
+  features:
+    - content.code.copy
+    - navigation.footer
+    - navigation.indexes
+    - search.highlight
+validation:
+  invalid_links: true
+  invalid_link_anchors: true
+markdown_extensions:
+  - tables
+  - sane_lists
+  - pymdownx.highlight
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
+  - toc:
+      permalink: true
+      # The same anchors as on GitHub.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
