@@ -99,7 +99,7 @@ func TestAnyStatusIsAccepted(t *testing.T) {
 	t.Parallel()
 	h := newIdleHarness(t)
 	e := h.ensemble(1)
-	for seed := range uint64(100) {
+	for seed := range max(seeds(100), 8) {
 		f := filler{rand.New(rand.NewPCG(seed, 0))}
 		if seed == 0 {
 			f.chance = nil

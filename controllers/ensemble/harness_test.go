@@ -57,7 +57,7 @@ func newHarness(tb testing.TB) *harness {
 func newIdleHarness(tb testing.TB) *harness {
 	tb.Helper()
 	needAPIServer(tb)
-	c, err := client.New(apiServer, client.Options{Scheme: testScheme})
+	c, err := client.New(apiServer, client.Options{Scheme: testScheme, Mapper: adminMapper})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -65,6 +65,7 @@ func newIdleHarness(tb testing.TB) *harness {
 	if err := c.Create(tb.Context(), namespace); err != nil {
 		tb.Fatal(err)
 	}
+	responses.enable(tb, namespace.Name)
 	h := &harness{
 		TB: tb, Client: c, namespace: namespace.Name, servers: newServers(tb, c, namespace.Name),
 		agentImage: "agent:1", clusterDomain: "cluster.local", account: asOperator, logger: logr.Discard(),
@@ -139,6 +140,9 @@ func outOfPatience(waited time.Duration, turns int) bool {
 // one before.
 const idle = 5 * time.Millisecond
 
+// quickTurns is after how many turns a wait pauses for longer, so that a wait for a timer costs little CPU.
+const quickTurns = 25
+
 // eventually lets everything go on until the condition holds.
 func (h *harness) eventually(what string, holds func() bool) {
 	h.Helper()
@@ -148,7 +152,7 @@ func (h *harness) eventually(what string, holds func() bool) {
 			h.Fatalf("waited %v in vain until %s\n%s", waited.Round(time.Second), what, h.dump())
 		}
 		h.turn()
-		<-time.After(idle)
+		<-time.After(idle * time.Duration(min(1+h.turns/quickTurns, 10)))
 	}
 }
 

@@ -84,7 +84,7 @@ func TestAnOpenStatefulSetIsArmedFirst(t *testing.T) {
 // come back as it was, and be taken again.
 func TestAStaleCacheTakesNoMemberTwice(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(6) {
+	for seed := range seeds(6) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)

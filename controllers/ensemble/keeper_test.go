@@ -203,7 +203,7 @@ func TestAnOperatorThatComesBackGoesOn(t *testing.T) {
 func TestAnEnsembleIsHandedOverInTheMiddle(t *testing.T) {
 	t.Parallel()
 	const ways = 4
-	for seed := range uint64(ways) {
+	for seed := range seeds(ways) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)

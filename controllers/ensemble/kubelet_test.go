@@ -78,11 +78,11 @@ func kubeletWith(cached, live client.Client, namespace string, m machine) *kubel
 // newClients returns one client that reads from the cache of all tests, and one that does not.
 func newClients(tb testing.TB) (cached, live client.Client) {
 	tb.Helper()
-	live, err := client.New(apiServer, client.Options{Scheme: testScheme})
+	live, err := client.New(apiServer, client.Options{Scheme: testScheme, Mapper: adminMapper})
 	if err != nil {
 		tb.Fatal(err)
 	}
-	cached, err = client.New(apiServer, client.Options{Scheme: testScheme, Cache: &client.CacheOptions{Reader: watched}})
+	cached, err = client.New(apiServer, client.Options{Scheme: testScheme, Mapper: adminMapper, Cache: &client.CacheOptions{Reader: watched}})
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -4,8 +4,7 @@ import (
 	"encoding/binary"
 	"go/parser"
 	"go/token"
-	"hash"
-	"hash/fnv"
+	"hash/maphash"
 	"reflect"
 	"slices"
 	"strconv"
@@ -42,7 +41,8 @@ func fingerprints(seen *observed) map[string]uint64 {
 	of := map[string]uint64{}
 	for _, part := range []reflect.Value{reflect.ValueOf(seen).Elem(), reflect.ValueOf(seen.facts)} {
 		for i := range part.NumField() {
-			sum := fingerprint{fnv.New64a(), map[uintptr]bool{}}
+			sum := fingerprint{&maphash.Hash{}, map[uintptr]bool{}}
+			sum.hash.SetSeed(fingerprintSeed)
 			sum.add(part.Field(i))
 			of[part.Type().Name()+"."+part.Type().Field(i).Name] = sum.hash.Sum64()
 		}
@@ -50,9 +50,11 @@ func fingerprints(seen *observed) map[string]uint64 {
 	return of
 }
 
+var fingerprintSeed = maphash.MakeSeed()
+
 // fingerprint hashes values, and what they point to once.
 type fingerprint struct {
-	hash hash.Hash64
+	hash *maphash.Hash
 	seen map[uintptr]bool
 }
 
@@ -124,9 +126,11 @@ func (f *fingerprint) addMap(v reflect.Value) {
 
 func (f *fingerprint) text(s string) {
 	f.number(uint64(len(s)))
-	_, _ = f.hash.Write([]byte(s))
+	_, _ = f.hash.WriteString(s)
 }
 
 func (f *fingerprint) number(n uint64) {
-	_, _ = f.hash.Write(binary.BigEndian.AppendUint64(nil, n))
+	var encoded [8]byte
+	binary.BigEndian.PutUint64(encoded[:], n)
+	_, _ = f.hash.Write(encoded[:])
 }

@@ -129,7 +129,7 @@ func (o *operator) restart() {
 	if err != nil {
 		o.w.Fatal(err)
 	}
-	live, err := client.New(o.w.account, client.Options{Scheme: testScheme})
+	live, err := client.New(o.w.account, client.Options{Scheme: testScheme, Mapper: c.RESTMapper()})
 	if err != nil {
 		o.w.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // scenario is something that people or the cluster do to an ensemble, and that ends
@@ -41,6 +42,14 @@ const spacing = 10
 // lifetime is how many writes an operator makes before it dies, where it does. A
 // scenario is run that often, so that there is a death after every write.
 const lifetime = 4
+
+// seeds is how many seeds a randomized test tries: two by default, and all with ZK_TEST_EXHAUSTIVE=1.
+func seeds(all uint64) uint64 {
+	if prereq.Exhaustive() {
+		return all
+	}
+	return min(all, 2)
+}
 
 // faultMode is one way to disturb a scenario.
 type faultMode struct {

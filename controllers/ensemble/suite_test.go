@@ -7,8 +7,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	goruntime "runtime"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +19,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -24,6 +27,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
@@ -35,7 +39,7 @@ import (
 )
 
 // apiServer is a real API server with etcd, shared by all tests; each test has
-// a namespace of its own. [needAPIServer] sets this variable and the next four.
+// a namespace of its own. [needAPIServer] sets this variable and the next five.
 var apiServer *rest.Config
 
 // asOperator reaches that API server with the permissions that the chart grants.
@@ -50,6 +54,9 @@ var kubeconfig []byte
 // watched is a cache of everything in that API server, for the stand-ins and for
 // the operators that are driven step by step.
 var watched cache.Cache
+
+// adminMapper is shared by the clients that act as an administrator.
+var adminMapper meta.RESTMapper
 
 var testScheme = runtime.NewScheme()
 
@@ -108,7 +115,7 @@ func startAPIServer() error {
 	env.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
 	kubetest.EnforceOwnerReferences(env)
 	var err error
-	if apiServer, err = env.Start(); err != nil {
+	if apiServer, err = startControlPlane(env); err != nil {
 		return fmt.Errorf("start the API server: %w", err)
 	}
 	ctx, cancel := context.WithCancel(ctrl.SetupSignalHandler())
@@ -120,6 +127,8 @@ func startAPIServer() error {
 	}
 	kubeconfig = env.KubeConfig
 	apiServer.QPS, apiServer.Burst = -1, -1
+	apiServer.NextProtos, apiServer.DisableCompression = []string{"http/1.1"}, true // cheaper than HTTP/2 on loopback
+	apiServer.Wrap(responses.wrap)
 	debug.SetGCPercent(400) // many small harnesses make much garbage
 	if asOperator, err = kubetest.Operator(ctx, apiServer, "operator", "certManager.enabled=true"); err == nil {
 		kubernetes, err = kube.ServerVersion(asOperator)
@@ -130,7 +139,34 @@ func startAPIServer() error {
 	if err := fillCache(ctx); err != nil {
 		return fmt.Errorf("watch the API server: %w", err)
 	}
+	if adminMapper, err = newMapper(apiServer); err != nil {
+		return fmt.Errorf("discover the API: %w", err)
+	}
 	return nil
+}
+
+// startControlPlane starts etcd and the API server with Go runtime settings that spend less CPU on
+// garbage collection and idle threads. Envtest can pass them only through this process's environment.
+func startControlPlane(env *envtest.Environment) (*rest.Config, error) {
+	for name, value := range map[string]string{"GOGC": "400", "GOMAXPROCS": strconv.Itoa(max(1, goruntime.GOMAXPROCS(0)/2))} {
+		if _, set := os.LookupEnv(name); set {
+			continue
+		}
+		if err := os.Setenv(name, value); err != nil {
+			return nil, err
+		}
+		defer os.Unsetenv(name)
+	}
+	return env.Start()
+}
+
+// newMapper returns a REST mapper that clients can share, so that they discover the API once.
+func newMapper(config *rest.Config) (meta.RESTMapper, error) {
+	httpClient, err := rest.HTTPClientFor(config)
+	if err != nil {
+		return nil, err
+	}
+	return apiutil.NewDynamicRESTMapper(config, httpClient)
 }
 
 // fillCache fills the cache and keeps it up to date.

@@ -21,7 +21,7 @@ import (
 func TestTwoOperatorsAndADrain(t *testing.T) {
 	t.Parallel()
 	const ways = 6
-	for seed := range uint64(ways) {
+	for seed := range seeds(ways) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			chance := rand.New(rand.NewPCG(seed, 1))
