@@ -143,14 +143,20 @@ func (h *harness) awaitSettled(e *v1alpha1.ZooKeeperEnsemble) {
 			enough = longest + 3
 		}
 	}
+	settled := func() bool {
+		if h.reason(e, v1alpha1.ConditionReady, metav1.ConditionTrue) != v1alpha1.ReasonAsSpecified {
+			return false
+		}
+		// Ready comes from the cache, so it counts only if the cache has caught up and had this version.
+		version := e.ResourceVersion
+		return h.inStep() && h.seen(e.Name, e) && e.ResourceVersion == version
+	}
 	turns, writes := 0, -1
 	h.eventually("the ensemble is Ready and comes to rest", func() bool {
-		if now := h.writes(); now != writes || h.reason(e, v1alpha1.ConditionReady, metav1.ConditionTrue) != v1alpha1.ReasonAsSpecified {
+		if now := h.writes(); now != writes || !settled() {
 			turns, writes = 0, now
 		}
-		if turns++; turns > enough && !h.inStep() {
-			turns = 0
-		}
+		turns++
 		return turns > enough
 	})
 	h.get(e.Name, e)
