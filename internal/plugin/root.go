@@ -53,9 +53,9 @@ func Arguments(line []string) []string {
 func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-zk",
-		Short: "Show and steer ZooKeeper ensembles, and check their configuration",
-		Long: "Show and steer the ZooKeeper ensembles of a cluster, and tell what a change would do before it is made. " +
-			"Check and explain zoo.cfg and read a server's files, for which no cluster is needed.\n\n" +
+		Short: "Inspect and manage ZooKeeper ensembles",
+		Long: "Inspect, manage, back up and restore the ZooKeeper ensembles in a Kubernetes cluster, and preview changes before you " +
+			"apply them. Some commands work offline on zoo.cfg, manifests, snapshots and transaction logs.\n\n" +
 			"Documentation: https://github.com/zkensemble/zookeeper-operator/tree/main/docs",
 		Example: "  kubectl zk status zk\n" +
 			"  kubectl zk plan -f zk.yaml\n" +
@@ -69,7 +69,7 @@ func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
-	root.AddGroup(&cobra.Group{ID: "cluster", Title: "Ensembles of a cluster:"}, &cobra.Group{ID: "files", Title: "Files, without a cluster:"})
+	root.AddGroup(&cobra.Group{ID: "cluster", Title: "Cluster Commands:"}, &cobra.Group{ID: "files", Title: "Offline Commands:"})
 	add := func(group string, commands ...*cobra.Command) {
 		for _, c := range commands {
 			c.GroupID = group

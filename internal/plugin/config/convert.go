@@ -24,9 +24,9 @@ func NewConvertCommand(s cli.Streams) *cobra.Command {
 	o, name := lintOptions{version: newestVersion}, "zk"
 	command := &cobra.Command{
 		Use:   "convert -f FILE",
-		Short: "Write the ZooKeeperEnsemble for a zoo.cfg",
-		Long: "Write the ZooKeeperEnsemble for a zoo.cfg: as many members, and the properties that are yours to set. What the operator " +
-			"does itself, or would refuse, is left out, and a comment says why. It is a new ensemble: no data moves.",
+		Short: "Convert a zoo.cfg to a ZooKeeperEnsemble manifest",
+		Long: "Print a ZooKeeperEnsemble manifest with the same number of members and the same settings as a zoo.cfg. Properties that " +
+			"the operator manages or would reject are omitted, with a comment that explains why. No data is migrated.",
 		Example: "  kubectl zk convert -f zoo.cfg > zk.yaml\n  kubectl zk plan -f zk.yaml",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -37,10 +37,10 @@ func NewConvertCommand(s cli.Streams) *cobra.Command {
 		},
 	}
 	flags := command.Flags()
-	flags.StringVarP(&o.file, "filename", "f", "", "the zoo.cfg to convert; - reads standard input")
-	flags.StringVar(&o.dynamic, "dynamic", "", "the file that dynamicConfigFile names")
-	flags.StringVar(&o.version, "version", o.version, "the version of ZooKeeper that the ensemble is to run")
-	flags.StringVar(&name, "name", name, "the name of the ensemble")
+	flags.StringVarP(&o.file, "filename", "f", "", "zoo.cfg to convert, or - for standard input")
+	flags.StringVar(&o.dynamic, "dynamic", "", "dynamic configuration file (dynamicConfigFile)")
+	flags.StringVar(&o.version, "version", o.version, "ZooKeeper version of the new ensemble")
+	flags.StringVar(&name, "name", name, "name of the new ensemble")
 	cli.RequireFlag(command, "filename")
 	return command
 }

@@ -18,9 +18,10 @@ import (
 func NewExplainCommand(s cli.Streams) *cobra.Command {
 	output := "text"
 	command := &cobra.Command{
-		Use:     "explain KEY",
-		Short:   "Explain a property of zoo.cfg, a field, or a reason",
-		Long:    "Explain a property of zoo.cfg, a field of ZooKeeperEnsemble, or a reason of its status. A misspelled key names the right one and ends with exit status 1.",
+		Use:   "explain KEY",
+		Short: "Describe a zoo.cfg property, a field or a status reason",
+		Long: "Describe a zoo.cfg property, a ZooKeeperEnsemble field or a status reason. For a misspelled key, the command suggests " +
+			"the right one and exits with status 1.",
 		Example: "  kubectl zk explain syncLimit\n  kubectl zk explain spec.update.canary\n  kubectl zk explain QuorumLost",
 		Args:    cobra.ExactArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -33,7 +34,7 @@ func NewExplainCommand(s cli.Streams) *cobra.Command {
 			return explain(arguments[0], output, s)
 		},
 	}
-	command.Flags().StringVarP(&output, "output", "o", "text", "text or json")
+	command.Flags().StringVarP(&output, "output", "o", "text", "output format: text or json")
 	return command
 }
 

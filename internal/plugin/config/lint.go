@@ -23,9 +23,9 @@ func NewLintCommand(s cli.Streams) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "lint -f FILE",
 		Short: "Check a zoo.cfg or a ZooKeeperEnsemble for mistakes",
-		Long: "Check zoo.cfg as the server would read it, and say what it accepts silently. A manifest with a " +
-			"ZooKeeperEnsemble is checked as the operator would check it once it is applied.\n\n" +
-			"Exit status: 0 without errors, 1 with errors, 2 when something could not be read.",
+		Long: "Check a zoo.cfg as the server would parse it, including mistakes that the server silently accepts. A ZooKeeperEnsemble " +
+			"manifest is validated as the operator would validate it.\n\n" +
+			"The exit status is 0 without errors, 1 with errors, and 2 if a file cannot be read.",
 		Example: "  kubectl zk lint -f zoo.cfg --version 3.9\n" +
 			"  kubectl zk lint -f - -o json < zoo.cfg\n" +
 			"  kubectl zk lint -f ensemble.yaml",
@@ -38,12 +38,12 @@ func NewLintCommand(s cli.Streams) *cobra.Command {
 		},
 	}
 	flags := command.Flags()
-	flags.StringVarP(&o.file, "filename", "f", "", "the zoo.cfg or manifest to check; - reads standard input")
-	flags.StringVar(&o.dynamic, "dynamic", "", "the file that dynamicConfigFile names")
-	flags.StringVar(&o.version, "version", "3.9", "the version of ZooKeeper that reads the file")
-	flags.Int64Var(&o.myID, "myid", 0, "the id of the server that reads the file")
-	flags.StringVar(&o.jvmFlags, "jvm-flags", "", "the JVM flags of the server, whose -D settings count as well")
-	flags.StringVarP(&o.output, "output", "o", "text", "text or json")
+	flags.StringVarP(&o.file, "filename", "f", "", "zoo.cfg or manifest to check, or - for standard input")
+	flags.StringVar(&o.dynamic, "dynamic", "", "dynamic configuration file (dynamicConfigFile)")
+	flags.StringVar(&o.version, "version", "3.9", "ZooKeeper version to check against")
+	flags.Int64Var(&o.myID, "myid", 0, "ID of the server that reads the file")
+	flags.StringVar(&o.jvmFlags, "jvm-flags", "", "the server's JVM flags, whose -D settings are taken into account")
+	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	return command
 }
 

@@ -39,23 +39,24 @@ func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o backupOptions
 	command := &cobra.Command{
 		Use:   "backup NAME",
-		Short: "Save the whole tree of an ensemble into a file, while it serves",
-		Long: "Save the whole tree of an ensemble into a file, while it serves. The file holds every write that was acknowledged before the " +
-			"command, with all access rules, and whoever reads it reads every znode. It is a compressed tar archive of the files with which " +
-			"a ZooKeeper server starts. It takes the right to read the Secret of the super user.",
+		Short: "Back up a running ensemble to a file",
+		Long: "Back up a running ensemble to a file. The backup contains every write that was acknowledged before the command started, " +
+			"with all ACLs. It is a compressed tar archive of a snapshot and transaction logs.\n\n" +
+			"Anyone who can read an unencrypted backup can read every znode. You need permission to read the ensemble's superuser " +
+			"Secret.",
 		Example: "  kubectl zk backup zk\n" +
-			"  kubectl zk backup zk --history -o zk.tar.gz     # to go back in time as well\n" +
+			"  kubectl zk backup zk --history -o zk.tar.gz     # for point-in-time recovery\n" +
 			"  kubectl zk backup zk -o /backups --keep=14\n" +
 			"  kubectl zk backup zk -r \"$(age-keygen -y key.txt)\"   # encrypted\n" +
-			"  kubectl zk backup zk --member zk-0              # where there is no quorum",
+			"  kubectl zk backup zk --member zk-0              # without a quorum",
 		Args: cobra.ExactArgs(1),
 	}
 	flags := command.Flags()
-	flags.StringVarP(&o.output, "output", "o", ".", "the file to write, which must not exist; a folder, in which it is named after the ensemble and the time; or - for standard output")
-	flags.BoolVar(&o.history, "history", false, "save all earlier states that the leader still has, so that restore --to can go back to each of them")
-	flags.StringVar(&o.member, "member", "", "save what is on the disk of this member, also where there is no quorum: it may lack writes that were acknowledged, and have some that were not")
-	flags.IntVar(&o.keep, "keep", 0, "keep only so many backups of the ensemble in the folder, the newest; older ones are deleted once the new one is saved")
-	flags.StringArrayVarP(&o.recipients, "recipient", "r", nil, "encrypt it to this public key of age, such as age1…; may be given several times")
+	flags.StringVarP(&o.output, "output", "o", ".", "new file to write; a directory, to write NAME-TIMESTAMP.tar.gz there; or - for standard output")
+	flags.BoolVar(&o.history, "history", false, "include all history that the leader still has, for point-in-time recovery with restore --to")
+	flags.StringVar(&o.member, "member", "", "back up this member's disk, even without a quorum; it may lack acknowledged writes and contain unacknowledged ones")
+	flags.IntVar(&o.keep, "keep", 0, "after a successful backup, keep only this many backups of the ensemble in the directory")
+	flags.StringArrayVarP(&o.recipients, "recipient", "r", nil, "encrypt to this age public key (age1...); can be repeated")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {

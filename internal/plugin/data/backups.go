@@ -21,9 +21,10 @@ import (
 func NewBackupsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "backups NAME",
-		Short: "List the moments that the store can restore",
-		Long: "List the bases in the store of an ensemble that has spec.backup, each with the last moment that can be restored from it. " +
-			"It asks the archiver, and needs no operator. It ends with exit status 1 where the archiver has a problem.",
+		Short: "List backups and recovery windows",
+		Long: "List the base backups in the store that spec.backup configures, each with the range of time that it can restore. The " +
+			"command queries the archiver, so it works when the operator is down.\n\n" +
+			"The exit status is 1 if the archiver reports a problem.",
 		Example: "  kubectl zk backups zk",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -29,10 +29,11 @@ func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o exportOptions
 	command := &cobra.Command{
 		Use:   "export (NAME | -f FILE) --path PATH",
-		Short: "Write a part of the tree as JSON, as it is or as it was",
-		Long: "Write a znode and all below it as JSON, with data and access rules, as they were at one transaction. They come from an ensemble, " +
-			"or without a cluster from a backup or the folder of a server. Ephemeral znodes are left out. kubectl zk import puts the others " +
-			"into an ensemble.\n\nAn export is no backup: it has no versions, zxids or counters of sequential znodes.",
+		Short: "Export a subtree as JSON",
+		Long: "Export a znode and its descendants as JSON, with their data and ACLs as of one transaction. The source is an ensemble " +
+			"or, offline, a backup or a server's data directory. Ephemeral znodes are omitted. Use kubectl zk import to load the file " +
+			"into an ensemble.\n\n" +
+			"An export is not a backup: it has no znode versions, zxids or sequence counters.",
 		Example: "  kubectl zk export zk --path /kafka/topics -o topics.json\n" +
 			"  kubectl zk export zk --path /kafka/topics --to 2026-11-26T14:02:11Z\n" +
 			"  kubectl zk export -f zk.tar.gz --path /solr",
@@ -40,9 +41,9 @@ func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	}
 	flags := command.Flags()
 	o.addFlags(flags)
-	flags.StringVar(&o.path, "path", "", "the znode to begin at; / for the whole tree")
-	flags.StringVar(&o.to, "to", "", "the last transaction to take, as a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z; all when left out")
-	flags.StringVarP(&o.output, "output", "o", "-", "the file to write, which must not exist; - for standard output")
+	flags.StringVar(&o.path, "path", "", "root znode of the subtree; / exports everything")
+	flags.StringVar(&o.to, "to", "", "last transaction to include: a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z (default: the latest)")
+	flags.StringVarP(&o.output, "output", "o", "-", "file to write, which must not exist, or - for standard output")
 	cli.RequireFlag(command, "path")
 	var point backupfile.Point
 	fromCluster := kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {

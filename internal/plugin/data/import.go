@@ -25,9 +25,10 @@ import (
 func NewDiffCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "diff NAME -f FILE",
-		Short: "Show how an ensemble differs from an export",
-		Long: "Show the znodes in which an ensemble differs from a file of kubectl zk export: + for one that only the file has, - for one that " +
-			"only the ensemble has, ~ for one that differs. No data is printed. It ends with exit status 1 where there is a difference.",
+		Short: "Compare an ensemble with an export",
+		Long: "List the znodes that differ between an ensemble and a file from kubectl zk export: + is only in the file, - is only in " +
+			"the ensemble, and ~ is in both but differs. Znode data is not printed.\n\n" +
+			"The exit status is 1 if there are differences.",
 		Example: "  kubectl zk diff zk -f topics.json",
 	}
 	return withExport(command, s, connect, func(_ context.Context, _ *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error {
@@ -57,7 +58,7 @@ func withExport(
 ) *cobra.Command {
 	var name string
 	command.Args = cobra.ExactArgs(1)
-	command.Flags().StringVarP(&name, "filename", "f", "", "the file of kubectl zk export, - for standard input")
+	command.Flags().StringVarP(&name, "filename", "f", "", "file from kubectl zk export, or - for standard input")
 	cli.RequireFlag(command, "filename")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		file, err := openInput(s, name)
@@ -91,18 +92,20 @@ func NewImportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o importOptions
 	command := &cobra.Command{
 		Use:   "import NAME -f FILE",
-		Short: "Put the znodes of an export into an ensemble",
-		Long: "Create the znodes of a file of kubectl zk export that an ensemble lacks, with their data and access rules. It writes as a client " +
-			"does, with the rights of the super user, so watches fire. A znode that somebody changes meanwhile ends it, and it can be run again.\n\n" +
-			"The znodes get new versions and zxids, and the counters of sequential znodes begin anew. Applications that rely on these need a restore.",
+		Short: "Import znodes from an export",
+		Long: "Create the znodes from an export file that are missing in an ensemble, with their data and ACLs. The command writes as a " +
+			"superuser client, so watches fire. It stops if another client changes one of the znodes meanwhile, and is safe to run " +
+			"again.\n\n" +
+			"Imported znodes get new versions and zxids, and sequence counters are reset. If an application depends on these, use " +
+			"kubectl zk restore instead.",
 		Example: "  kubectl zk import zk -f topics.json --dry-run\n" +
 			"  kubectl zk import zk -f topics.json --overwrite --prune",
 	}
 	flags := command.Flags()
-	flags.BoolVar(&o.Overwrite, "overwrite", false, "also set data and access rules of znodes that exist and differ")
-	flags.BoolVar(&o.Prune, "prune", false, "also delete the znodes below the path of the export that it does not have")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "print the writes, and make none")
-	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask, also where znodes are changed or deleted")
+	flags.BoolVar(&o.Overwrite, "overwrite", false, "also update the data and ACLs of existing znodes that differ")
+	flags.BoolVar(&o.Prune, "prune", false, "also delete znodes in the subtree that are not in the export")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only print the writes")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt before changing or deleting znodes")
 	return withExport(command, s, connect, func(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, live, desired subtree.Export) error {
 		writes, remaining, err := subtree.Writes(live.Znodes, desired.Znodes, o.Options)
 		if err == nil {

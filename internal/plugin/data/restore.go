@@ -39,13 +39,13 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	o := restoreOptions{timeout: 10 * time.Minute}
 	command := &cobra.Command{
 		Use:   "restore NAME (-f FILE | --from-archive)",
-		Short: "Give an ensemble the tree of a backup",
-		Long: "Give an ensemble the tree of a backup, or that of an earlier moment which the backup holds. A new ensemble that was " +
-			"created with spec.bootstrap.from: Backup waits for it. Any other takes it with --in-place: the backup is checked, all members " +
-			"are stopped, and their data is moved aside. All sessions are over then, and their ephemeral znodes gone; clients " +
-			"of the ensemble that was saved are told so, and connect anew.\n\n" +
-			"Instead of a backup, it takes the folder version-2 of any ZooKeeper server: a copy of the leader's, or of a server that was stopped. " +
-			"Name the folder of the logs as well where that is another one.",
+		Short: "Restore an ensemble from a backup",
+		Long: "Restore an ensemble from a backup, or with --to recover to an earlier point in time. A new ensemble with " +
+			"spec.bootstrap.from: Backup waits for this command. Any other ensemble needs --in-place, which verifies the backup, " +
+			"stops all members and moves their data aside. All sessions expire and their ephemeral znodes are deleted, so clients " +
+			"must open new sessions.\n\n" +
+			"To migrate from another ZooKeeper installation, pass a version-2 directory instead of a backup: a copy of the leader's, " +
+			"or that of a stopped server. If the transaction logs are in a separate directory, pass it with a second -f.",
 		Example: "  kubectl zk restore zk -f zk.tar.gz\n" +
 			"  kubectl zk restore zk -f zk.tar.gz --to 2026-11-26T14:02:11Z\n" +
 			"  kubectl zk restore zk -f zk.tar.gz --in-place\n" +
@@ -57,12 +57,12 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	}
 	flags := command.Flags()
 	o.addFlags(flags)
-	flags.StringVar(&o.to, "to", "", "the last transaction to keep, as a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z; all when left out")
-	flags.DurationVar(&o.timeout, "timeout", o.timeout, "for how long to wait until the first member has started, or an archive is restored")
-	flags.BoolVar(&o.inPlace, "in-place", false, "replace the data of an ensemble that has some")
-	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place: take what the archiver of spec.backup has stored, and no file")
-	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive: the Secret with the private key of age; that of spec.backup.encryption when left out")
-	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask before the data is replaced")
+	flags.StringVar(&o.to, "to", "", "last transaction to restore: a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z (default: the latest)")
+	flags.DurationVar(&o.timeout, "timeout", o.timeout, "how long to wait for the first member to start, or for a restore from the archive to complete")
+	flags.BoolVar(&o.inPlace, "in-place", false, "replace the data of an existing ensemble")
+	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place, restore from the store in spec.backup instead of a file")
+	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive, the Secret with the age private key (default: the one in spec.backup.encryption)")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt before replacing the data")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		point, err := parsePointFlag(command, o.to)
 		if err = cmp.Or(o.check(), err); err != nil {

@@ -26,8 +26,8 @@ type backupSource struct {
 }
 
 func (b *backupSource) addFlags(flags *pflag.FlagSet) {
-	flags.StringArrayVarP(&b.files, "filename", "f", nil, "the backup, - for standard input; or a folder with the files of a server")
-	flags.StringVarP(&b.identity, "identity", "i", "", "the file with the private key of age, for a backup that is encrypted")
+	flags.StringArrayVarP(&b.files, "filename", "f", nil, "backup file, a server's data directory, or - for standard input")
+	flags.StringVarP(&b.identity, "identity", "i", "", "file with the age private key for an encrypted backup")
 }
 
 // open returns the decrypted and decompressed backup.

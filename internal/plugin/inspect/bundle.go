@@ -34,15 +34,15 @@ func NewBundleCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	file, since := "", 24*time.Hour
 	command := &cobra.Command{
 		Use:   "bundle NAME",
-		Short: "Collect what a bug report needs into one file",
-		Long: "Collect what a bug report needs into one file: the objects of an ensemble, its events, what its members and the operator " +
-			"log and measure. Secrets are not read, nor is any znode, and values that may be secret are removed from everything else. " +
-			"What you are not allowed to read is left out, and named in the file's README.txt.",
+		Short: "Collect a support bundle for a bug report",
+		Long: "Write a zip file with an ensemble's Kubernetes objects, events, member logs and metrics, and the operator's logs. " +
+			"Secrets and znodes are not read, and values that may be secret are redacted. Anything that you lack permission to read " +
+			"is omitted and listed in the bundle's README.txt.",
 		Example: "  kubectl zk bundle zk\n  kubectl zk bundle zk -o zk.zip --since=1h",
 		Args:    cobra.ExactArgs(1),
 	}
-	command.Flags().StringVarP(&file, "output", "o", "", "the file to write, which must not exist; by default named after the ensemble and the time")
-	command.Flags().DurationVar(&since, "since", since, "for how long back logs are collected")
+	command.Flags().StringVarP(&file, "output", "o", "", "file to write, which must not exist (default: NAME-TIMESTAMP.zip)")
+	command.Flags().DurationVar(&since, "since", since, "collect logs newer than this duration")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {

@@ -26,14 +26,16 @@ import (
 func NewCheckCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	install := &cobra.Command{
 		Use:   "install",
-		Short: "Check the operator, and what ensembles need of the cluster",
-		Long: "Check that an operator works, and that the cluster has what ensembles need. What you are not allowed to read is left open. " +
-			"It ends with exit status 1 where something is missing without which no ensemble is looked after. \"helm test\" does the same.",
+		Short: "Check the operator and the cluster requirements",
+		Long: "Check that the CRD is installed, that an operator is running and reconciles every ensemble, and that the cluster has a " +
+			"default StorageClass and enough nodes. A check that you lack permission for is reported as unknown. \"helm test\" runs the " +
+			"same checks.\n\n" +
+			"The exit status is 1 if a check fails.",
 		Example: "  kubectl zk check install",
 		Args:    cobra.NoArgs,
 	}
 	checks := checker{s}
-	check := &cobra.Command{Use: "check", Short: "Check an installation of the operator", Long: "Check an installation of the operator."}
+	check := &cobra.Command{Use: "check", Short: "Check the operator installation", Long: "Check the operator installation."}
 	check.AddCommand(kube.WithCluster(install, connect, func(ctx context.Context, c *kube.Cluster, _ []string) error {
 		table, failed := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0), false
 		for _, item := range []struct {

@@ -16,13 +16,13 @@ func NewConnectionCommand(s cli.Streams, connect kube.Connector) *cobra.Command 
 	secure := false
 	command := &cobra.Command{
 		Use: "connection NAME", Aliases: []string{"connect"},
-		Short: "Print the connect string for clients in the cluster",
-		Long: "Print the connect string for clients in the cluster. It names all voters, so that a client finds another one by itself. " +
-			"Add a path to give an application a tree of its own.",
+		Short: "Print the connection string for in-cluster clients",
+		Long: "Print the connection string for clients inside the cluster. It lists all voters, so that clients can fail over. Append a " +
+			"chroot path to give an application its own subtree.",
 		Example: "  kubectl zk connection zk\n  KAFKA_ZOOKEEPER_CONNECT=$(kubectl zk connection zk)/kafka",
 		Args:    cobra.ExactArgs(1),
 	}
-	command.Flags().BoolVar(&secure, "tls", false, "for clients that speak TLS")
+	command.Flags().BoolVar(&secure, "tls", false, "use the TLS client port")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {

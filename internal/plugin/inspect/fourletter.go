@@ -20,10 +20,10 @@ import (
 
 // fourLetterWords lists the supported four-letter words with their help.
 var fourLetterWords = []struct{ word, short, long string }{
-	{"mntr", "Show what all members measure, side by side", "Show what the four-letter word mntr tells of all members, side by side."},
-	{"srvr", "Show how all members are, in ZooKeeper's own words", "Show what the four-letter word srvr tells of all members, side by side."},
-	{"ruok", "Ask all members whether their process runs", "Ask all members whether their process runs. One that answers imok may still serve nobody: see kubectl zk status."},
-	{"isro", "Ask all members whether they take writes", "Ask all members whether they take writes: rw, or ro for one that only reads."},
+	{"mntr", "Show the mntr metrics of all members", "Send the four-letter word mntr to all members, and show their metrics side by side."},
+	{"srvr", "Show the srvr statistics of all members", "Send the four-letter word srvr to all members, and show their mode and statistics side by side."},
+	{"ruok", "Check that each server process is running", "Send the four-letter word ruok to all members. The reply imok means that the process is running, not that it serves clients. For that, use kubectl zk status."},
+	{"isro", "Check whether each member is read-only", "Send the four-letter word isro to all members. The reply is rw for read-write, or ro for read-only."},
 }
 
 func NewFourLetterCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
@@ -32,14 +32,14 @@ func NewFourLetterCommands(s cli.Streams, connect kube.Connector) []*cobra.Comma
 		output := ""
 		command := &cobra.Command{
 			Use: w.word + " NAME [PATTERN]", Short: w.short,
-			Long:    w.long + " A pattern leaves out every line that does not contain it. It ends with exit status 1 where a member gives no answer.",
+			Long:    w.long + " With PATTERN, show only the keys that contain it.\n\nThe exit status is 1 if a member does not respond.",
 			Example: fmt.Sprintf("  kubectl zk %s zk", w.word),
 			Args:    cobra.RangeArgs(1, 2),
 		}
 		if w.word == "mntr" {
 			command.Example += "\n  kubectl zk mntr zk latency\n  kubectl zk mntr zk -o json"
 		}
-		command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; for people when left out")
+		command.Flags().StringVarP(&output, "output", "o", "", "output format: json or yaml (default: text)")
 		commands = append(commands, kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 			if output != "" && output != "json" && output != "yaml" {
 				return fmt.Errorf("-o %s: write json or yaml", output)

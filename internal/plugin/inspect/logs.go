@@ -31,17 +31,17 @@ func NewLogsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	tail := int64(-1)
 	command := &cobra.Command{
 		Use:   "logs NAME",
-		Short: "Show what all members log, in the order of time",
-		Long: "Show what all members log, in the order of time, with the member's name before each line. " +
-			"The lines of a Java stack trace stay together.",
+		Short: "Print the logs of all members, merged by time",
+		Long: "Print the logs of all members, merged by timestamp. Each line starts with the member's name. The lines of a Java stack " +
+			"trace stay together.",
 		Example: "  kubectl zk logs zk --since=10m\n  kubectl zk logs zk -f --tail=20",
 		Args:    cobra.ExactArgs(1),
 	}
 	flags := command.Flags()
-	flags.BoolVarP(&options.Follow, "follow", "f", false, "go on with what is logged from now on")
-	flags.BoolVarP(&options.Previous, "previous", "p", false, "what the containers logged that ran before the present ones")
-	flags.DurationVar(&since, "since", 0, "only what is newer than this, such as 10m")
-	flags.Int64Var(&tail, "tail", tail, "only so many lines of each member, all when -1")
+	flags.BoolVarP(&options.Follow, "follow", "f", false, "stream new lines, across container restarts")
+	flags.BoolVarP(&options.Previous, "previous", "p", false, "print the logs of the previous containers, for example after a crash")
+	flags.DurationVar(&since, "since", 0, "print only lines newer than this duration, such as 10m")
+	flags.Int64Var(&tail, "tail", tail, "number of recent lines to print per member; -1 prints all")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsembleWithMembers(ctx, arguments[0])
 		if err != nil {

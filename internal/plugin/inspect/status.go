@@ -43,16 +43,17 @@ func NewStatusCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var watch bool
 	command := &cobra.Command{
 		Use:   "status [NAME]",
-		Short: "Show how ensembles are",
-		Long: "Show how an ensemble is and what the operator does, or all ensembles, a line each. " +
-			"With a name it ends with exit status 1 where the ensemble is not as specified.",
+		Short: "Show ensemble status",
+		Long: "Show the conditions and members of an ensemble, and what the operator is doing. Without a name, list the ensembles in " +
+			"the namespace.\n\n" +
+			"With a name, the exit status is 1 if the ensemble is not Ready.",
 		Example: "  kubectl zk status\n  kubectl zk status -A\n  kubectl zk status zk",
 		Args:    cobra.MaximumNArgs(1),
 	}
-	command.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "the ensembles of all namespaces")
-	command.Flags().StringVarP(&o.output, "output", "o", "", "json, yaml, name or wide")
-	command.Flags().BoolVarP(&o.verbose, "verbose", "v", false, "also ask each member what it does, which needs no operator")
-	command.Flags().BoolVarP(&watch, "watch", "w", false, "show it again whenever it changes, until you press Ctrl-C")
+	command.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "list ensembles in all namespaces")
+	command.Flags().StringVarP(&o.output, "output", "o", "", "output format: json, yaml, name or wide")
+	command.Flags().BoolVarP(&o.verbose, "verbose", "v", false, "also query each member directly; works when the operator is down")
+	command.Flags().BoolVarP(&watch, "watch", "w", false, "print the status whenever it changes, until you press Ctrl-C")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		if len(arguments) == 1 && o.allNamespaces {
 			return fmt.Errorf("name an ensemble, or ask for all with -A, not both")

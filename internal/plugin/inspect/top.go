@@ -18,15 +18,15 @@ func NewTopCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	watch, interval := false, 2*time.Second
 	command := &cobra.Command{
 		Use:   "top NAME",
-		Short: "Show what the members do at this moment",
-		Long: "Show what the members do at this moment: the reads and writes of their clients per second and how long one takes on average, how " +
-			"long the transaction log takes to reach the disk, requests that wait, connections, and how full the fullest volume is. " +
-			"Rates and times are those of an interval, which the command waits for.",
+		Short: "Show the load and latency of each member",
+		Long: "Show for each member the reads and writes per second, their mean latency, the fsync time of the transaction log, " +
+			"outstanding requests, connections and the usage of the fullest volume. The command samples the metrics twice, --interval " +
+			"apart.",
 		Example: "  kubectl zk top zk\n  kubectl zk top zk --watch --interval=10s",
 		Args:    cobra.ExactArgs(1),
 	}
-	command.Flags().BoolVarP(&watch, "watch", "w", false, "go on, until you press Ctrl-C")
-	command.Flags().DurationVar(&interval, "interval", interval, "the time that rates are taken over")
+	command.Flags().BoolVarP(&watch, "watch", "w", false, "refresh until you press Ctrl-C")
+	command.Flags().DurationVar(&interval, "interval", interval, "time between samples")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		if interval <= 0 {
 			return fmt.Errorf("--interval=%s: write a time above zero, such as 2s", interval)

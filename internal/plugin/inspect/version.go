@@ -16,12 +16,12 @@ func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	clientOnly := false
 	command := &cobra.Command{
 		Use:     "version",
-		Short:   "Show the versions of this program and of the operators",
-		Long:    "Show the version of this program, and of the operators of the cluster.",
+		Short:   "Print the plugin and operator versions",
+		Long:    "Print the version of this plugin and of each operator in the cluster.",
 		Example: "  kubectl zk version\n  kubectl zk version --client",
 		Args:    cobra.NoArgs,
 	}
-	command.Flags().BoolVar(&clientOnly, "client", false, "only that of this program")
+	command.Flags().BoolVar(&clientOnly, "client", false, "print only the plugin version, without contacting the cluster")
 	table := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0)
 	listVersions := func(ctx context.Context, c *kube.Cluster, _ []string) error {
 		operators, _, err := listOperators(ctx, c)

@@ -18,8 +18,8 @@ func NewWhyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:     "why NAME",
 		Aliases: []string{"explain-wait"},
-		Short:   "Explain what an ensemble waits for, and what you can do",
-		Long:    "Explain what an ensemble waits for, what ends it, and what you can do.",
+		Short:   "Explain why an ensemble is not ready",
+		Long:    "Explain the reason of an ensemble's Ready condition: what the operator is waiting for, and what you can do.",
 		Example: "  kubectl zk why zk",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -26,39 +26,43 @@ func NewCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
 	commands := make([]*cobra.Command, 0, 7)
 	for _, c := range []operation{
 		{
-			use: "approve NAME", short: "Approve the revision that the canaries run",
-			long:    "Approve the revision that the canaries run, so that all other members get it.",
+			use: "approve NAME", short: "Approve a canary revision",
+			long:    "Approve the revision that the canary members run, so that the rolling update continues to the other members.",
 			prepare: approve,
 		},
 		{
-			use: "pause NAME", short: "Keep members from a newer revision",
-			long:    "Keep members from a newer revision, also in the middle of a roll. Members that are down are still repaired.",
+			use: "pause NAME", short: "Pause rolling updates",
+			long:    "Pause rolling updates, including one in progress. The operator still repairs members that are down.",
 			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(e, true), nil },
 		},
 		{
-			use: "resume NAME", short: "Let members have the newest revision again",
-			long:    "Let members have the newest revision again, after a pause.",
+			use: "resume NAME", short: "Resume rolling updates",
+			long:    "Resume rolling updates after a pause.",
 			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return setPaused(e, false), nil },
 		},
 		{
-			use: "stop NAME", short: "End all members, and keep their volumes",
-			long:    "End all members of an ensemble. Its volumes and records stay, and start brings the same members back.",
+			use: "stop NAME", short: "Stop all members and keep their data",
+			long: "Stop all members of an ensemble, which disconnects its clients. The PVCs and the membership are kept, so that kubectl zk " +
+				"start brings back the same members.",
 			prepare: stop,
 		},
 		{
-			use: "start NAME", short: "Start the members of an ensemble that was stopped",
-			long:    "Start the members of an ensemble that was stopped, on the volumes that they had.",
+			use: "start NAME", short: "Start a stopped ensemble",
+			long:    "Start the members of a stopped ensemble on their existing volumes.",
 			prepare: start,
 		},
 		{
-			use: "restart NAME", short: "Restart all members, one at a time and the leader last",
-			long:    "Restart all members, one at a time and the leader last. They get the agent of the operator that is installed now.",
+			use: "restart NAME", short: "Do a rolling restart, the leader last",
+			long:    "Restart all members one at a time, the leader last. The new Pods run the agent of the installed operator version.",
 			prepare: restart,
 		},
 		{
 			use: "scale NAME --replicas=N", short: "Change the number of voters",
-			long:    "Change the number of voters. New ones vote once all of them follow in sync; those that leave keep their volumes, unless the ensemble says otherwise.",
-			flags:   func(c *cobra.Command) { c.Flags().Int32Var(&replicas, "replicas", 0, "number of voters; an odd one") },
+			long: "Change the number of voters. New members become voters once all of them are in sync. The PVCs of removed members are " +
+				"kept, unless spec.storage.retention is Delete.",
+			flags: func(c *cobra.Command) {
+				c.Flags().Int32Var(&replicas, "replicas", 0, "number of voters; use an odd number")
+			},
 			prepare: func(e *v1alpha1.ZooKeeperEnsemble) (change, error) { return scale(e, replicas) },
 		},
 	} {
@@ -74,8 +78,8 @@ func newCommand(s cli.Streams, connect kube.Connector, c operation) *cobra.Comma
 		Use: c.use, Short: c.short, Long: c.long, Args: cobra.ExactArgs(1),
 		Example: "  kubectl zk " + strings.NewReplacer("NAME", "zk", "N", "5").Replace(c.use),
 	}
-	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask, also where clients lose something")
-	command.Flags().StringVar(&dryRun, "dry-run", dryRun, "none; client, which only prints; or server, which also has the API server check it")
+	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not prompt for confirmation")
+	command.Flags().StringVar(&dryRun, "dry-run", dryRun, "none, client (only print the change) or server (also validate it on the API server)")
 	if c.flags != nil {
 		c.flags(command)
 	}

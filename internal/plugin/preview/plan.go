@@ -15,15 +15,17 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var exitCode bool
 	command := &cobra.Command{
 		Use:   "plan -f FILE",
-		Short: "Show what a changed specification would do, before it is applied",
-		Long: "Show the steps that the operator would take for a specification, and what clients notice of them. Nothing is changed. " +
-			"The API server checks the file; the steps are those of the operator's own planner, if every member comes up.",
-		Example: "  kubectl zk plan -f zk.yaml\n  kubectl zk plan -f zk.yaml --exit-code     # in a pull request",
+		Short: "Preview the effect of a manifest before you apply it",
+		Long: "Show the steps that the operator would take for a manifest, and their impact on clients. Nothing is changed. The API " +
+			"server validates the manifest in a dry run, and the operator's planner computes the steps, assuming that every member " +
+			"starts successfully.\n\n" +
+			"The exit status is 1 if the operator would reject the spec.",
+		Example: "  kubectl zk plan -f zk.yaml\n  kubectl zk plan -f zk.yaml --exit-code     # in CI",
 		Args:    cobra.NoArgs,
 	}
-	command.Flags().StringVarP(&file, "filename", "f", "", "manifest of a ZooKeeperEnsemble, - for standard input")
-	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; for people when left out")
-	command.Flags().BoolVar(&exitCode, "exit-code", false, "end with exit status 1 where a member would be restarted or taken out")
+	command.Flags().StringVarP(&file, "filename", "f", "", "ZooKeeperEnsemble manifest, or - for standard input")
+	command.Flags().StringVarP(&output, "output", "o", "", "output format: json or yaml (default: text)")
+	command.Flags().BoolVar(&exitCode, "exit-code", false, "exit with status 1 if a member would be restarted or removed")
 	cli.RequireFlag(command, "filename")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, _ []string) error {
 		text, _, err := cli.ReadText(file, s.In)

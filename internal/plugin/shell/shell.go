@@ -29,16 +29,17 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var id identity
 	command := &cobra.Command{
 		Use:   "shell NAME [-- COMMAND...]",
-		Short: "Open ZooKeeper's own shell, in a Pod of its own",
-		Long: "Open ZooKeeper's own shell, zkCli.sh, in a Pod of its own, which is gone when you quit. The Pod has the image of the ensemble and meets " +
-			"the restricted Pod security standard. In a member's Pod the shell would take the server's memory. " +
-			"It speaks TLS where plain text is closed. Credentials come from Secrets in the ensemble's namespace, which only that Pod reads.",
+		Short: "Run zkCli.sh in a temporary Pod",
+		Long: "Run zkCli.sh in a temporary Pod, which is deleted when you quit. A separate Pod keeps the shell from using a member's " +
+			"memory. It runs the ensemble's image and meets the restricted Pod Security Standard.\n\n" +
+			"The shell uses TLS if the ensemble requires it. Credentials are mounted from Secrets in the ensemble's namespace; the " +
+			"plugin does not read them.",
 		Example: "  kubectl zk shell zk\n  kubectl zk shell zk -- ls /\n" +
 			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka",
 		Args: cobra.MinimumNArgs(1),
 	}
-	command.Flags().StringVar(&id.certificate, certificateFlag, "", "Secret with tls.crt and tls.key of a client, which the shell shows")
-	command.Flags().StringVar(&id.user, userFlag, "", "user of spec.authentication.sasl.usersSecretName, as whom the shell logs in")
+	command.Flags().StringVar(&id.certificate, certificateFlag, "", "Secret with the client certificate (tls.crt and tls.key) to authenticate with")
+	command.Flags().StringVar(&id.user, userFlag, "", "SASL user to authenticate as, from spec.authentication.sasl.usersSecretName")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {

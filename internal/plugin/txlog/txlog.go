@@ -21,12 +21,12 @@ func NewCommand(s cli.Streams) *cobra.Command {
 	var o options
 	command := &cobra.Command{
 		Use:   "txlog FILE|FOLDER...",
-		Short: "List, check and cut transaction logs and snapshots of a server",
-		Long: "List the transactions in the logs of a server, check its logs and snapshots, or copy those that are the " +
-			"state of one zxid. A folder is a dataDir or its version-2; where the logs are elsewhere, name the folder " +
-			"of the snapshots first and that of the logs second. Data of nodes is never printed.\n\n" +
-			"Exit status: 0 when nothing is wrong, 1 when a file is damaged or transactions are missing, 2 when " +
-			"something could not be read or written.",
+		Short: "List, check or truncate transaction logs and snapshots",
+		Long: "List the transactions in a server's logs, check its logs and snapshots for corruption, or copy them up to a zxid. FOLDER " +
+			"is a dataDir or its version-2 directory. If the logs are in a separate directory, pass the snapshot directory first. " +
+			"Znode data is never printed, and the source files are never changed.\n\n" +
+			"The exit status is 0 if the files are intact, 1 if a file is corrupt or transactions are missing, and 2 if a file cannot " +
+			"be read or written.",
 		Example: "  kubectl zk txlog version-2 --path /kafka/topics --after 0x500000000\n" +
 			"  kubectl zk txlog version-2 --check\n" +
 			"  kubectl zk txlog /data /datalog --cut 0x500000007 --to /restored",
@@ -34,13 +34,13 @@ func NewCommand(s cli.Streams) *cobra.Command {
 		RunE: func(_ *cobra.Command, arguments []string) error { return o.run(arguments, s) },
 	}
 	flags := command.Flags()
-	flags.StringVar(&o.after, "after", "0x0", "list transactions after this zxid")
-	flags.StringVar(&o.upto, "upto", zkfiles.Zxid(math.MaxInt64).String(), "list transactions up to this zxid")
-	flags.StringVar(&o.path, "path", "", "list what happened to this node and those below it")
-	flags.BoolVar(&o.check, "check", false, "check the files, and list them instead of transactions")
-	flags.StringVar(&o.cut, "cut", "", "copy the snapshot and the logs that are the state of this zxid")
-	flags.StringVar(&o.to, "to", "", "the folder that --cut makes")
-	flags.StringVarP(&o.output, "output", "o", "text", "text, or json: one object a line")
+	flags.StringVar(&o.after, "after", "0x0", "list only transactions after this zxid")
+	flags.StringVar(&o.upto, "upto", zkfiles.Zxid(math.MaxInt64).String(), "list only transactions up to this zxid")
+	flags.StringVar(&o.path, "path", "", "list only changes to this znode and its descendants")
+	flags.BoolVar(&o.check, "check", false, "check and list the files instead of listing transactions")
+	flags.StringVar(&o.cut, "cut", "", "copy the snapshot and logs up to this zxid into --to")
+	flags.StringVar(&o.to, "to", "", "new directory for the output of --cut")
+	flags.StringVarP(&o.output, "output", "o", "text", "output format: text, or json for one object per line")
 	command.MarkFlagsMutuallyExclusive("check", "cut")
 	command.MarkFlagsRequiredTogether("cut", "to")
 	return command
