@@ -51,3 +51,20 @@ func TestFindingsAndHelpFitATerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestHelp_OwnFlagsComeBeforeKubectlFlags(t *testing.T) {
+	t.Parallel()
+	for command, flag := range map[string]string{
+		"status": "--watch", "scale": "--replicas", "restore": "--in-place", "export": "--path", "shell": "--sasl-user", "check install": "--help",
+	} {
+		got := runWith("", append(strings.Fields(command), "--help")...)
+		_, flags, _ := strings.Cut(got.out, "\nFlags:\n")
+		own, kubectl, _ := strings.Cut(flags, "\nKubectl Flags:\n")
+		if !strings.Contains(own, flag) || strings.Contains(own, "--kubeconfig") || !strings.Contains(kubectl, "--kubeconfig") || strings.Contains(kubectl, flag) {
+			t.Errorf("%s does not list %s first and --kubeconfig separately:\n%s", command, flag, got.out)
+		}
+	}
+	if got := runWith("", "__complete", "status", "--kube"); !strings.Contains(got.out, "--kubeconfig") {
+		t.Errorf("kubectl's flags are not completed: %+v", got)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -66,7 +67,9 @@ func NewScheme() (*runtime.Scheme, error) {
 // WithCluster adds kubectl's flags and name completion to a command, and makes it run do on the cluster.
 func WithCluster(command *cobra.Command, connect Connector, do func(ctx context.Context, c *Cluster, arguments []string) error) *cobra.Command {
 	flags := genericclioptions.NewConfigFlags(true)
-	flags.AddFlags(command.Flags())
+	kubectlFlags := pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
+	flags.AddFlags(kubectlFlags)
+	addKubectlFlags(command, kubectlFlags)
 	command.RunE = func(command *cobra.Command, arguments []string) error {
 		c, err := connect(flags)
 		if err != nil {
