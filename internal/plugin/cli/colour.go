@@ -7,6 +7,7 @@ import (
 // Painter adds terminal colours, or none.
 type Painter bool
 
+// Styles for [Painter.Paint].
 const (
 	Bold   = "1"
 	Red    = "31;1"
@@ -15,6 +16,7 @@ const (
 	Green  = "32"
 )
 
+// Paint returns text in a style, or unchanged if colours are off.
 func (p Painter) Paint(style, text string) string {
 	if !p {
 		return text

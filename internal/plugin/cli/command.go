@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
+// CheckOutput rejects an output format other than text and json.
 func CheckOutput(format string) error {
 	if format != "text" && format != "json" {
 		return fmt.Errorf("unknown output format %q: use text or json", format)

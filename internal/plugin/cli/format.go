@@ -21,6 +21,7 @@ func ByteSize(n int64) string {
 	return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
 }
 
+// Plural returns a count followed by the singular or plural of a word.
 func Plural(n int, word string) string {
 	if n == 1 {
 		return "1 " + word
@@ -41,6 +42,7 @@ func Encode(w io.Writer, value any, output string) error {
 	return err
 }
 
+// OrDash returns text, or "-" if it is empty.
 func OrDash(text string) string { return cmp.Or(text, "-") }
 
 // Age formats the time since from, as kubectl does.

@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
+// NewConvertCommand returns the convert command.
 func NewConvertCommand(s cli.Streams) *cobra.Command {
 	o, name := lintOptions{version: newestVersion}, "zk"
 	command := &cobra.Command{

@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
+// NewExplainCommand returns the explain command.
 func NewExplainCommand(s cli.Streams) *cobra.Command {
 	output := "text"
 	command := &cobra.Command{

@@ -18,6 +18,7 @@ type lintOptions struct {
 	myID                                     int64
 }
 
+// NewLintCommand returns the lint command.
 func NewLintCommand(s cli.Streams) *cobra.Command {
 	var o lintOptions
 	command := &cobra.Command{

@@ -35,6 +35,7 @@ type backupOptions struct {
 	recipients     []string
 }
 
+// NewBackupCommand returns the backup command.
 func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o backupOptions
 	command := &cobra.Command{

@@ -18,6 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewBackupsCommand returns the backups command.
 func NewBackupsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "backups NAME",

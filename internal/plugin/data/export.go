@@ -25,6 +25,7 @@ type exportOptions struct {
 	path, to, output string
 }
 
+// NewExportCommand returns the export command.
 func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o exportOptions
 	command := &cobra.Command{

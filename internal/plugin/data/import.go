@@ -22,6 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
 
+// NewDiffCommand returns the diff command.
 func NewDiffCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "diff NAME -f FILE",
@@ -88,6 +89,7 @@ type importOptions struct {
 	dryRun, yes bool
 }
 
+// NewImportCommand returns the import command.
 func NewImportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o importOptions
 	command := &cobra.Command{

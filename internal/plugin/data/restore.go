@@ -35,6 +35,7 @@ type restoreOptions struct {
 	incarnation               string // the status.life that must accept the backup, or "" for any
 }
 
+// NewRestoreCommand returns the restore command.
 func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	o := restoreOptions{timeout: 10 * time.Minute}
 	command := &cobra.Command{

@@ -19,6 +19,7 @@ type Source struct {
 	File *zkfiles.File // nil for the whole directory
 }
 
+// NewSource resolves an argument: a dataDir, its version-2 directory, or one snapshot or log.
 func NewSource(argument string) (Source, error) {
 	info, err := os.Stat(argument)
 	if err != nil {
@@ -40,6 +41,7 @@ func NewSource(argument string) (Source, error) {
 	return Source{Dir: folder, FS: os.DirFS(folder), File: &zkfiles.File{Name: name, Size: info.Size()}}, nil
 }
 
+// IsDir reports whether a path is a directory.
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()

@@ -30,6 +30,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewBundleCommand returns the bundle command.
 func NewBundleCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	file, since := "", 24*time.Hour
 	command := &cobra.Command{

@@ -23,6 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewCheckCommand returns the check command.
 func NewCheckCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	install := &cobra.Command{
 		Use:   "install",

@@ -12,6 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewConnectionCommand returns the connection command.
 func NewConnectionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	secure := false
 	command := &cobra.Command{

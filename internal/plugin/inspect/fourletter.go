@@ -26,6 +26,7 @@ var fourLetterWords = []struct{ word, short, long string }{
 	{"isro", "Check whether each member is read-only", "Send the four-letter word isro to all members. The reply is rw for read-write, or ro for read-only."},
 }
 
+// NewFourLetterCommands returns the commands mntr, srvr, ruok and isro.
 func NewFourLetterCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
 	commands := make([]*cobra.Command, 0, len(fourLetterWords))
 	for _, w := range fourLetterWords {

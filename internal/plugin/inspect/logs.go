@@ -25,6 +25,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewLogsCommand returns the logs command.
 func NewLogsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	options := corev1.PodLogOptions{Container: workload.ServerContainer, Timestamps: true}
 	var since time.Duration

@@ -38,6 +38,7 @@ func (o statusOptions) row(table io.Writer, columns []string, wide ...string) {
 	fmt.Fprintln(table, strings.Join(columns, "\t"))
 }
 
+// NewStatusCommand returns the status command.
 func NewStatusCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o statusOptions
 	var watch bool

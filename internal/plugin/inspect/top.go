@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewTopCommand returns the top command.
 func NewTopCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	watch, interval := false, 2*time.Second
 	command := &cobra.Command{

@@ -12,6 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewVersionCommand returns the version command.
 func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	clientOnly := false
 	command := &cobra.Command{

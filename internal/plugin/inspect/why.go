@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/reasons"
 )
 
+// NewWhyCommand returns the why command.
 func NewWhyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:     "why NAME",

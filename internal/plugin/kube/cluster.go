@@ -30,6 +30,7 @@ type Cluster struct {
 // Connector connects to the cluster that the flags select. Tests provide their own.
 type Connector func(*genericclioptions.ConfigFlags) (*Cluster, error)
 
+// Connect is the [Connector] for a real cluster.
 func Connect(flags *genericclioptions.ConfigFlags) (*Cluster, error) {
 	config, err := flags.ToRESTConfig()
 	if err != nil {
@@ -51,9 +52,10 @@ func Connect(flags *genericclioptions.ConfigFlags) (*Cluster, error) {
 		return nil, err
 	}
 	server, err := newAPIServer(config)
-	return &Cluster{c, namespace, server}, err
+	return &Cluster{Client: c, Namespace: namespace, Pods: server}, err
 }
 
+// NewScheme returns a scheme with the built-in kinds and those of the operator.
 func NewScheme() (*runtime.Scheme, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {

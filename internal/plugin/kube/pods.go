@@ -36,10 +36,12 @@ func newAPIServer(config *rest.Config) (apiServer, error) {
 	return apiServer{config, core}, err
 }
 
+// Logs implements [PodAccess].
 func (s apiServer) Logs(ctx context.Context, pod client.ObjectKey, options *corev1.PodLogOptions) (io.ReadCloser, error) {
 	return s.core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 }
 
+// PortForward implements [PodAccess].
 func (s apiServer) PortForward(ctx context.Context, pod client.ObjectKey, port int32) (string, error) {
 	dialer, err := s.dialer(pod)
 	if err != nil {

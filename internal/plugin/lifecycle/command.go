@@ -21,6 +21,7 @@ type operation struct {
 	prepare          func(*v1alpha1.ZooKeeperEnsemble) (change, error)
 }
 
+// NewCommands returns the lifecycle commands.
 func NewCommands(s cli.Streams, connect kube.Connector) []*cobra.Command {
 	replicas := int32(0)
 	commands := make([]*cobra.Command, 0, 7)

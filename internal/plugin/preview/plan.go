@@ -10,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewCommand returns the plan command.
 func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var file, output string
 	var exitCode bool

@@ -25,6 +25,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
+// NewCommand returns the shell command.
 func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var id identity
 	command := &cobra.Command{

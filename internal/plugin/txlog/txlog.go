@@ -17,6 +17,7 @@ type options struct {
 	check                              bool
 }
 
+// NewCommand returns the txlog command.
 func NewCommand(s cli.Streams) *cobra.Command {
 	var o options
 	command := &cobra.Command{
