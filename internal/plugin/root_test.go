@@ -2,6 +2,8 @@ package plugin
 
 import (
 	"bytes"
+	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -66,5 +68,14 @@ func TestHelp_OwnFlagsComeBeforeKubectlFlags(t *testing.T) {
 	}
 	if got := runWith("", "__complete", "status", "--kube"); !strings.Contains(got.out, "--kubeconfig") {
 		t.Errorf("kubectl's flags are not completed: %+v", got)
+	}
+}
+
+func TestRun_MissingKubeconfig(t *testing.T) {
+	t.Parallel()
+	var stderr strings.Builder
+	code := Run([]string{"status", "--kubeconfig", filepath.Join(t.TempDir(), "missing")}, nil, io.Discard, &stderr)
+	if code != exitFailed || !strings.HasPrefix(stderr.String(), "error: load the kubeconfig: ") {
+		t.Errorf("exit status %d: %s", code, &stderr)
 	}
 }

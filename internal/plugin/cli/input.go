@@ -29,7 +29,7 @@ func (s Streams) Confirm(warning string) error {
 	fmt.Fprintf(s.Err, "%s Go on? [y/N] ", warning)
 	answer, err := bufio.NewReader(s.In).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
-		return err
+		return fmt.Errorf("read the confirmation: %w", err)
 	}
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
 		return fmt.Errorf("nothing was changed")

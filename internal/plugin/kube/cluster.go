@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -34,14 +35,14 @@ type Connector func(*genericclioptions.ConfigFlags) (*Cluster, error)
 func Connect(flags *genericclioptions.ConfigFlags) (*Cluster, error) {
 	config, err := flags.ToRESTConfig()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("load the kubeconfig: %w", err)
 	}
 	if config.Timeout == 0 {
 		config.Timeout = requestTimeout
 	}
 	namespace, _, err := flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("read the namespace from the kubeconfig: %w", err)
 	}
 	scheme, err := NewScheme()
 	if err != nil {
@@ -49,10 +50,13 @@ func Connect(flags *genericclioptions.ConfigFlags) (*Cluster, error) {
 	}
 	c, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("create the API client: %w", err)
 	}
 	server, err := newAPIServer(config)
-	return &Cluster{Client: c, Namespace: namespace, Pods: server}, err
+	if err != nil {
+		return nil, fmt.Errorf("create the client for Pod logs and port-forwarding: %w", err)
+	}
+	return &Cluster{Client: c, Namespace: namespace, Pods: server}, nil
 }
 
 // NewScheme returns a scheme with the built-in kinds and those of the operator.
