@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// The screens go to kubectl-zk-tour.md among the artifacts, of which docs/reference has a copy.
+// The screens go to kubectl-zk-tour.md among the artifacts.
 var _ = Describe("A tour of the kubectl plugin", Ordered, Label("plugin", "tour"), func() {
 	zk := Running("zk", canaries(1)).Knowing(5, 0)
 	var t *terminal
