@@ -26,12 +26,12 @@ func (seen *observed) password() string {
 }
 
 // servers returns a client that queries the members of this ensemble.
-func (r *Reconciler) servers(seen *observed) *zkclient.Client {
+func (r *observerT) servers(seen *observed) *zkclient.Client {
 	return r.Members.ThroughTunnels(seen.password())
 }
 
 // observeAccess derives the client access settings from the Pods, the StatefulSets and the members record.
-func (r *Reconciler) observeAccess(_ context.Context, seen *observed) error {
+func (r *observerT) observeAccess(_ context.Context, seen *observed) error {
 	a, e := &seen.access, &seen.encryption
 	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(seen.ensemble), seen.recorded.ListsClientPorts(), e.Forming
 	// Without a valid certificate, clients would have no other way to connect.

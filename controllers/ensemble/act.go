@@ -31,7 +31,7 @@ import (
 // not wait for those updates: an object that the API server permanently rejects must not keep the formation
 // record open or a member down. All other steps wait until every object is up to date. Optional objects are
 // written last.
-func (r *Reconciler) act(ctx context.Context, seen *observed, d plan.Decision) *outcome {
+func (r *executorT) act(ctx context.Context, seen *observed, d plan.Decision) *outcome {
 	done := &outcome{}
 	if !done.note(r.recheck(ctx, seen, d)) || seen.closes(d) && !done.note(r.podsUnchanged(ctx, seen)) {
 		return done
@@ -87,7 +87,7 @@ func (seen *observed) opens(d plan.Decision) bool {
 }
 
 // take executes the planned step and records the result.
-func (r *Reconciler) take(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
+func (r *executorT) take(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	done.took = done.note(r.step(ctx, seen, d))
 }
 
@@ -97,16 +97,16 @@ func (r *Reconciler) take(ctx context.Context, seen *observed, d plan.Decision, 
 // that cannot be replaced.
 func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decision) (*observed, plan.Decision, *outcome) {
 	var denied []error
-	for err := r.rehearse(ctx, seen, d); err != nil; err = r.rehearse(ctx, seen, d) {
+	for err := r.executor().rehearse(ctx, seen, d); err != nil; err = r.executor().rehearse(ctx, seen, d) {
 		denied = append(denied, err)
 		if d.Action == plan.RestartMember {
 			d = seen.facts.Without(d) // a rolling update must keep its order
 			break
 		}
 		seen = seen.withRefusal(d, errors.Is(err, errNoAnswer) || strings.Contains(err.Error(), "failed calling webhook"))
-		d = r.decide(ctx, seen)
+		d = r.observer().decide(ctx, seen)
 	}
-	done := r.act(ctx, seen, d)
+	done := r.executor().act(ctx, seen, d)
 	for _, err := range denied {
 		done.noteOnce(err)
 	}
@@ -115,7 +115,7 @@ func (r *Reconciler) actPast(ctx context.Context, seen *observed, d plan.Decisio
 
 // rehearse dry-runs a step that changes a Pod or PVC or starts a new incarnation. It returns an error if the
 // API server rejects the step permanently or times out. Other errors surface when the step is executed.
-func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) rehearse(ctx context.Context, seen *observed, d plan.Decision) error {
 	switch d.Action {
 	case plan.ReplacePod, plan.RestartMember, plan.ExpandVolumes, plan.DeleteVolumes:
 	case plan.BeginLife:
@@ -133,11 +133,6 @@ func (r *Reconciler) rehearse(ctx context.Context, seen *observed, d plan.Decisi
 		return nil
 	}
 	return err
-}
-
-// dry returns a reconciler that sends all writes as dry runs.
-func (r *Reconciler) dry() *Reconciler {
-	return &Reconciler{Client: kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}, Settings: r.Settings}
 }
 
 // answerTimeout is the timeout for requests that are not essential to a reconcile.
@@ -207,7 +202,7 @@ func (seen *observed) withRefusal(d plan.Decision, all bool) *observed {
 }
 
 // step executes the action of a decision.
-func (r *Reconciler) step(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) step(ctx context.Context, seen *observed, d plan.Decision) error {
 	switch d.Action {
 	case plan.Wait, plan.Grow, plan.Shrink:
 		return nil // replica counts are applied with the other objects
@@ -238,14 +233,14 @@ func (r *Reconciler) step(ctx context.Context, seen *observed, d plan.Decision) 
 
 // recheck reads the objects that a step depends on directly from the API server, because a user may have
 // changed them while the members were being queried.
-func (r *Reconciler) recheck(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) recheck(ctx context.Context, seen *observed, d plan.Decision) error {
 	if d.Action == plan.Wait || d.Action == plan.Done {
 		return nil
 	}
-	if err := r.specUnchanged(ctx, seen.ensemble); err != nil {
+	if err := r.Owner.specUnchanged(ctx, seen.ensemble); err != nil {
 		return err
 	}
-	if err := r.keeperUnchanged(ctx, seen.ensemble); err != nil {
+	if err := r.Owner.keeperUnchanged(ctx, seen.ensemble); err != nil {
 		return err
 	}
 	switch d.Action {
@@ -260,7 +255,7 @@ func (r *Reconciler) recheck(ctx context.Context, seen *observed, d plan.Decisio
 
 // specUnchanged verifies with an uncached read that the spec has not changed. Querying the members takes
 // seconds, and a change that was reverted in the meantime must not be carried out.
-func (r *Reconciler) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
+func (r *ownerT) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(e), now); err != nil {
 		return err
@@ -274,7 +269,7 @@ func (r *Reconciler) specUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEns
 // openFormation creates the formation record. The record either allows members with empty disks to vote or,
 // for a restore, allows none to vote and names the server that receives the backup. It uses create rather
 // than update, so if two operators race, one of them fails.
-func (r *Reconciler) openFormation(ctx context.Context, seen *observed) error {
+func (r *executorT) openFormation(ctx context.Context, seen *observed) error {
 	in := seen.input
 	if seen.facts.FromBackup {
 		return r.createFormation(ctx, seen, workload.BackupRecord(in))
@@ -285,7 +280,7 @@ func (r *Reconciler) openFormation(ctx context.Context, seen *observed) error {
 // closeFormation permanently closes the formation record, or writes a closed one if it is missing or
 // unreadable. The same write adopts a record that has no owner. If the ensemble was bootstrapped from a
 // backup, the servers that now have the data are recorded as the initial servers.
-func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
+func (r *executorT) closeFormation(ctx context.Context, seen *observed) error {
 	if seen.formation == nil {
 		return r.createFormation(ctx, seen, r.closedRecord(seen))
 	}
@@ -305,12 +300,12 @@ func (r *Reconciler) closeFormation(ctx context.Context, seen *observed) error {
 }
 
 // closedRecord returns a replacement for a lost formation record. It never allows an empty disk to vote.
-func (r *Reconciler) closedRecord(seen *observed) *corev1.ConfigMap {
+func (r *executorT) closedRecord(seen *observed) *corev1.ConfigMap {
 	record := seen.recordOfMembers()
 	switch {
 	case !seen.stillRestoring():
 	case seen.life == 0:
-		return workload.BackupRecord(r.input(seen))
+		return workload.BackupRecord(seen.input)
 	default:
 		record.Data[agentapi.FormationDataKey] = agentapi.FormationBackup
 	}
@@ -324,14 +319,14 @@ func (seen *observed) recordOfMembers() *corev1.ConfigMap {
 
 // createFormation creates the formation record. As the first object of an ensemble, it also records the
 // owning operator and the defaults.
-func (r *Reconciler) createFormation(ctx context.Context, seen *observed, record *corev1.ConfigMap) error {
+func (r *executorT) createFormation(ctx context.Context, seen *observed, record *corev1.ConfigMap) error {
 	record.Annotations = seen.input.Defaults.Annotations()
-	metav1.SetMetaDataAnnotation(&record.ObjectMeta, v1alpha1.AnnotationOperator, r.Settings.Operator())
+	metav1.SetMetaDataAnnotation(&record.ObjectMeta, v1alpha1.AnnotationOperator, r.Owner.Name)
 	return r.createRecord(ctx, record)
 }
 
 // recordMembers writes the committed membership to the members record.
-func (r *Reconciler) recordMembers(ctx context.Context, seen *observed) error {
+func (r *executorT) recordMembers(ctx context.Context, seen *observed) error {
 	record, was := workload.InLife(workload.MembersRecord(seen.ensemble, seen.committed), seen.life), cmp.Or(seen.record, seen.earlierRecord)
 	if was == nil {
 		return r.createRecord(ctx, record)
@@ -342,7 +337,7 @@ func (r *Reconciler) recordMembers(ctx context.Context, seen *observed) error {
 }
 
 // createRecord creates a record ConfigMap that does not exist yet.
-func (r *Reconciler) createRecord(ctx context.Context, record *corev1.ConfigMap) error {
+func (r *executorT) createRecord(ctx context.Context, record *corev1.ConfigMap) error {
 	return kube.Refused(kube.KindOf(record), record.Name, r.Create(ctx, record))
 }
 
@@ -352,7 +347,7 @@ func (r *Reconciler) createRecord(ctx context.Context, record *corev1.ConfigMap)
 // a user or a stale cache cannot take down a second member. A member that is known to be down is deleted,
 // because an exhausted PDB would reject its eviction forever. The resource version precondition makes the
 // deletion fail if the Pod has changed since it was evaluated.
-func (r *Reconciler) restart(ctx context.Context, seen *observed, m *observedMember) error {
+func (r *executorT) restart(ctx context.Context, seen *observed, m *observedMember) error {
 	if m.Health == plan.Down {
 		return kube.Refused(kube.KindOf(m.pod), m.pod.Name, r.Delete(ctx, m.pod, client.Preconditions{
 			UID:             new(m.pod.UID),
@@ -374,7 +369,7 @@ var errChanged = errors.New("changed since the step was decided")
 // podsRunning verifies with an uncached read that no Pod is terminating or was replaced since it was queried.
 // For an ensemble without a PDB this is the only safeguard. Pods of removed members are ignored, because one
 // that is stuck terminating on a lost node would block all other restarts.
-func (r *Reconciler) podsRunning(ctx context.Context, seen *observed, taken plan.Group) error {
+func (r *executorT) podsRunning(ctx context.Context, seen *observed, taken plan.Group) error {
 	return r.compareLive(ctx, seen, func(m *observedMember, now *corev1.Pod) bool {
 		beside := taken == plan.Voters && m.Group == plan.Observers // the quorum does not depend on observers
 		return beside || !seen.facts.Wanted(&m.Member) || now != nil && !kube.IsTerminating(now)
@@ -383,8 +378,8 @@ func (r *Reconciler) podsRunning(ctx context.Context, seen *observed, taken plan
 
 // compareLive compares each Pod in the snapshot with the Pod of the same UID on the API server (nil if there
 // is none). It returns [errChanged] if any differs, because the step was then planned on stale data.
-func (r *Reconciler) compareLive(ctx context.Context, seen *observed, same func(was *observedMember, now *corev1.Pod) bool) error {
-	pods, err := r.livePods(ctx, seen.ensemble)
+func (r *executorT) compareLive(ctx context.Context, seen *observed, same func(was *observedMember, now *corev1.Pod) bool) error {
+	pods, err := livePods(ctx, r.Live, seen.ensemble)
 	if err != nil {
 		return err
 	}
@@ -398,16 +393,9 @@ func (r *Reconciler) compareLive(ctx context.Context, seen *observed, same func(
 	return nil
 }
 
-// livePods lists the Pods of all members directly from the API server.
-func (r *Reconciler) livePods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) ([]corev1.Pod, error) {
-	pods := &corev1.PodList{}
-	err := r.Live.List(ctx, pods, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name)))
-	return pods.Items, err
-}
-
 // reconfigure sends a reconfig request to the leader. The request fails if the committed configuration has
 // changed since the step was planned. The next reconcile checks the result regardless of the response.
-func (r *Reconciler) reconfigure(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) reconfigure(ctx context.Context, seen *observed, d plan.Decision) error {
 	change := zkclient.Change{Version: seen.committed.Version}
 	switch ordinals := slices.Collect(d.Members.All()); d.Action {
 	case plan.AddMembers:
@@ -431,7 +419,7 @@ func (r *Reconciler) reconfigure(ctx context.Context, seen *observed, d plan.Dec
 	if seen.superuser == nil {
 		return errNoSuperuser
 	}
-	_, err := r.servers(seen).Reconfig(ctx, seen.leader().target().ClientAddr, seen.password(), change)
+	_, err := r.Members.ThroughTunnels(seen.password()).Reconfig(ctx, seen.leader().target().ClientAddr, seen.password(), change)
 	if err != nil {
 		return fmt.Errorf("%w: %w", errReconfig, err)
 	}
@@ -466,7 +454,7 @@ const spareConfigs = 3
 
 // pruneConfigs deletes configuration ConfigMaps that no Pod uses, except for the given number of the newest.
 // A configuration that is needed again is recreated from the spec.
-func (r *Reconciler) pruneConfigs(ctx context.Context, seen *observed, spare int) error {
+func (r *executorT) pruneConfigs(ctx context.Context, seen *observed, spare int) error {
 	used := seen.usedConfigs()
 	if newest := seen.wanted.ConfigMap; newest != nil { // otherwise the StatefulSet already references it
 		used[*newest.Name] = true

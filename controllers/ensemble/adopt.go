@@ -55,7 +55,7 @@ func labelsOf(e *v1alpha1.ZooKeeperEnsemble, o client.Object) map[string]string 
 
 // noteOrphan records an ownerless object for adoption. If the object can never be brought to the desired
 // state, it is treated as belonging to someone else, and the first result explains why.
-func (r *Reconciler) noteOrphan(ctx context.Context, seen *observed, o client.Object) (why, err error) {
+func (r *observerT) noteOrphan(ctx context.Context, seen *observed, o client.Object) (why, err error) {
 	switch o := o.(type) {
 	case *appsv1.StatefulSet:
 		why = workload.CheckAdoption(seen.ensemble, o)
@@ -73,13 +73,13 @@ func (r *Reconciler) noteOrphan(ctx context.Context, seen *observed, o client.Ob
 // checkSuperuser explains why a Secret cannot be adopted as the superuser Secret. Without this check, any
 // account that can create Secrets could install its own superuser, and a superuser that the members do not
 // know would restart all of them.
-func (r *Reconciler) checkSuperuser(ctx context.Context, seen *observed, secret *corev1.Secret) (why, err error) {
+func (r *observerT) checkSuperuser(ctx context.Context, seen *observed, secret *corev1.Secret) (why, err error) {
 	digest := string(secret.Data[agentapi.Digest])
 	if (workload.Superuser{Password: string(secret.Data[workload.SuperuserPasswordKey])}).Digest() != digest {
 		return fmt.Errorf("%s %s has no owner, and its password and digest do not belong together: "+
 			"delete it, and it is made anew", kube.KindOf(secret), secret.Name), nil
 	}
-	pods, err := r.livePods(ctx, seen.ensemble)
+	pods, err := livePods(ctx, r.Live, seen.ensemble)
 	if err != nil {
 		return nil, err
 	}
@@ -104,16 +104,16 @@ func (seen *observed) runs(pod *corev1.Pod) bool {
 // mayOwn verifies with an uncached read that the ensemble is unchanged before it takes ownership of anything.
 // The cache may still show an ensemble that was deleted with its dependents orphaned, and any object attached
 // to it, including a PVC, would be garbage collected. Another operator may also own the ensemble by now.
-func (r *Reconciler) mayOwn(ctx context.Context, seen *observed) error {
+func (r *executorT) mayOwn(ctx context.Context, seen *observed) error {
 	gains := slices.ContainsFunc(seen.claims, func(c claim) bool { return c.isToBeOwned(seen.ensemble) })
 	if len(seen.orphans) == 0 && !gains {
 		return nil
 	}
-	return r.stillKept(ctx, seen.ensemble)
+	return r.Owner.stillKept(ctx, seen.ensemble)
 }
 
 // stillKept returns an error if the ensemble was deleted, its spec changed, or another operator now owns it.
-func (r *Reconciler) stillKept(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
+func (r *ownerT) stillKept(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	if err := r.specUnchanged(ctx, e); err != nil {
 		return err
 	}
@@ -122,14 +122,14 @@ func (r *Reconciler) stillKept(ctx context.Context, e *v1alpha1.ZooKeeperEnsembl
 
 // adopt takes ownership of each orphaned object, unless it was modified since it was read. The next reconcile
 // corrects any drift, as for every other object.
-func (r *Reconciler) adopt(ctx context.Context, seen *observed, done *outcome) {
+func (r *executorT) adopt(ctx context.Context, seen *observed, done *outcome) {
 	for _, was := range seen.orphans {
 		done.note(r.adoptOne(ctx, seen.ensemble, was, done))
 	}
 }
 
 // adoptOne sets the ensemble as the owner of one object and takes over its managed fields.
-func (r *Reconciler) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, was client.Object, done *outcome) error {
+func (r *executorT) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, was client.Object, done *outcome) error {
 	is, ok := was.DeepCopyObject().(client.Object)
 	if !ok {
 		return fmt.Errorf("%T is no object", was)

@@ -365,7 +365,7 @@ func TestOnlyMembersVouchForASuperuser(t *testing.T) {
 		}
 	}
 	refused := func(set *appsv1.StatefulSet, secret *corev1.Secret) bool {
-		why, err := r.checkSuperuser(t.Context(), &observed{ensemble: e, statefulSet: set}, secret)
+		why, err := r.observer().checkSuperuser(t.Context(), &observed{ensemble: e, statefulSet: set}, secret)
 		if err != nil {
 			t.Fatal(err)
 		}

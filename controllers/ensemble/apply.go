@@ -18,7 +18,7 @@ import (
 // apply updates each managed object that differs from its desired state. A rejected write does not block
 // other objects, except for the StatefulSets: they are written only after everything that their Pods need in
 // order to start. That includes the superuser Secret, whose digest every server reads at startup.
-func (r *Reconciler) apply(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
+func (r *executorT) apply(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	if !done.note(r.mayOwn(ctx, seen)) {
 		return
 	}
@@ -36,7 +36,7 @@ func (r *Reconciler) apply(ctx context.Context, seen *observed, d plan.Decision,
 
 // applyManaged writes all managed objects except the StatefulSets, and reports whether everything that the
 // Pods need in order to start exists.
-func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *outcome) bool {
+func (r *executorT) applyManaged(ctx context.Context, seen *observed, done *outcome) bool {
 	startable := seen.superuser != nil
 	if !startable {
 		done.note(r.createSuperuser(ctx, seen))
@@ -63,7 +63,7 @@ func (r *Reconciler) applyManaged(ctx context.Context, seen *observed, done *out
 }
 
 // applySets writes the StatefulSets that are not being deleted.
-func (r *Reconciler) applySets(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
+func (r *executorT) applySets(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	sizes := [2]int32{plan.Voters: d.Replicas, plan.Observers: d.ObserverReplicas}
 	if d.Action == plan.Shrink {
 		sizes[d.Group] = d.Size
@@ -100,7 +100,7 @@ func (seen *observed) stillRestoring() bool {
 }
 
 // createSuperuser creates the superuser Secret with a new password.
-func (r *Reconciler) createSuperuser(ctx context.Context, seen *observed) error {
+func (r *executorT) createSuperuser(ctx context.Context, seen *observed) error {
 	secret := workload.SuperuserSecret(seen.ensemble, workload.NewSuperuser())
 	return kube.Refused("Secret", secret.Name, r.Create(ctx, secret))
 }
@@ -112,7 +112,7 @@ const desiredAnnotation = "zkensemble.dev/desired-replicas"
 
 // applySet writes a StatefulSet if it differs from the desired state. The write fails if the StatefulSet
 // changed since it was read, so a replica count that was planned from stale data is never applied.
-func (r *Reconciler) applySet(ctx context.Context, seen *observed, g plan.Group, size int32, open bool, done *outcome) error {
+func (r *executorT) applySet(ctx context.Context, seen *observed, g plan.Group, size int32, open bool, done *outcome) error {
 	set := seen.sets()[g]
 	if set.wanted == nil {
 		return nil
@@ -120,7 +120,7 @@ func (r *Reconciler) applySet(ctx context.Context, seen *observed, g plan.Group,
 	wanted := variantOf(set.wanted)
 	wanted.WithAnnotations(map[string]string{desiredAnnotation: strconv.Itoa(int(seen.facts.Groups[g].Desired))})
 	if g == plan.Voters {
-		wanted.WithAnnotations(map[string]string{v1alpha1.AnnotationOperator: r.Settings.Operator()})
+		wanted.WithAnnotations(map[string]string{v1alpha1.AnnotationOperator: r.Owner.Name})
 	}
 	wanted.Spec.WithReplicas(size).WithUpdateStrategy(workload.UpdateStrategy(set.live, open))
 	var live client.Object
@@ -137,7 +137,7 @@ func (r *Reconciler) applySet(ctx context.Context, seen *observed, g plan.Group,
 }
 
 // applyOne writes one object if it differs from the desired state, or deletes it if it is no longer desired.
-func (r *Reconciler) applyOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, o managed, done *outcome) error {
+func (r *executorT) applyOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, o managed, done *outcome) error {
 	if o.desired == nil {
 		log.FromContext(ctx).Info("Deleting object that is not wanted any more", "object", o.live.GetName(), "type", kube.KindOf(o.live))
 		done.applied = true
@@ -154,10 +154,10 @@ func (r *Reconciler) applyOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble
 
 // ensure brings an object to its desired state unless another operator owns the ensemble, and reports whether
 // a write was needed.
-func (r *Reconciler) ensure(
+func (r *executorT) ensure(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, o *kube.Draft, live client.Object, done *outcome,
 ) (written bool, err error) {
-	written, warning, err := r.Ensure(ctx, o, live, func(ctx context.Context) error { return r.keeperUnchanged(ctx, e) })
+	written, warning, err := r.Ensure(ctx, o, live, func(ctx context.Context) error { return r.Owner.keeperUnchanged(ctx, e) })
 	done.warn(warning)
 	done.applied = done.applied || written
 	return written, err

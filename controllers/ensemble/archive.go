@@ -31,7 +31,7 @@ const deliveryTime = time.Minute
 
 // restoreArchive manages the restore Job and records its progress. The Job is replaced if it was created for
 // a different spec, or if the member has lost the restored data.
-func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
+func (r *executorT) restoreArchive(ctx context.Context, seen *observed, done *outcome) error {
 	e, job := seen.ensemble, &batchv1.Job{}
 	wanted := r.archiveJob(seen)
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
@@ -42,7 +42,7 @@ func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *o
 		if err := archiver.Fit(ctx, r.Live, r.archiverInput(seen), wanted, seen.archiveSource()); err != nil {
 			return err
 		}
-		if err := kube.Join(r.specUnchanged(ctx, e), r.keeperUnchanged(ctx, e)); err != nil {
+		if err := kube.Join(r.Owner.specUnchanged(ctx, e), r.Owner.keeperUnchanged(ctx, e)); err != nil {
 			return err
 		}
 		log.FromContext(ctx).Info("Starting a restore", "job", wanted.Name)
@@ -51,27 +51,27 @@ func (r *Reconciler) restoreArchive(ctx context.Context, seen *observed, done *o
 		done.restore = archiver.Outcome{Failed: true, Why: conflictWith(e, job).Error()}
 		return nil
 	}
-	if done.restore, err = archiver.OutcomeOf(ctx, &r.Client, job); err != nil {
+	if done.restore, err = archiver.OutcomeOf(ctx, r.Client, job); err != nil {
 		return err
 	}
 	if lost := done.restore.Succeeded && time.Since(done.restore.Ended) > deliveryTime; archiver.SameWork(job, wanted) && !lost {
 		return nil
 	}
 	done.restore = archiver.Outcome{}
-	if err := r.keeperUnchanged(ctx, e); err != nil {
+	if err := r.Owner.keeperUnchanged(ctx, e); err != nil {
 		return err
 	}
 	return archiver.Delete(ctx, r, job)
 }
 
 // archiverInput returns the input for building the restore Job.
-func (r *Reconciler) archiverInput(seen *observed) archiver.Input {
-	return archiver.Input{Ensemble: seen.ensemble, Members: seen.statefulSet, Image: r.Settings.AgentImage}
+func (r *executorT) archiverInput(seen *observed) archiver.Input {
+	return archiver.Input{Ensemble: seen.ensemble, Members: seen.statefulSet, Image: r.AgentImage}
 }
 
 // archiveJob returns the Job that restores the data of the current incarnation. All incarnations use the same
 // Job name, so each Job replaces the previous one.
-func (r *Reconciler) archiveJob(seen *observed) *batchv1.Job {
+func (r *executorT) archiveJob(seen *observed) *batchv1.Job {
 	in, name := r.archiverInput(seen), workload.BootstrapName(seen.ensemble.Name)
 	if seen.life == 0 {
 		return archiver.BootstrapJob(in, name)

@@ -75,7 +75,7 @@ func (all claims) span() int32 {
 func (c *claim) left() bool { return c.Labels[v1alpha1.LabelDeparted] != "" }
 
 // findClaims finds the ensemble's PVCs and any foreign PVCs with conflicting names.
-func (r *Reconciler) findClaims(ctx context.Context, seen *observed) error {
+func (r *observerT) findClaims(ctx context.Context, seen *observed) error {
 	list, err := r.listClaims(ctx, seen)
 	if err != nil {
 		return err
@@ -106,7 +106,7 @@ func (seen *observed) mayForm() bool {
 // listClaims lists the PVCs in the namespace. It bypasses the cache when the result decides whether to
 // bootstrap, scale or stop the ensemble, and when the cache lacks a PVC that a Pod mounts. A PVC without the
 // operator's label is never cached, and it may be terminating.
-func (r *Reconciler) listClaims(ctx context.Context, seen *observed) ([]corev1.PersistentVolumeClaim, error) {
+func (r *observerT) listClaims(ctx context.Context, seen *observed) ([]corev1.PersistentVolumeClaim, error) {
 	f := &seen.facts
 	voters, observers := &f.Groups[plan.Voters], &f.Groups[plan.Observers]
 	if seen.formation != nil && (!f.Stop || voters.Live == 0) && voters.Live == voters.Desired && observers.Live == observers.Desired {
@@ -180,7 +180,7 @@ func goesWithAnother(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolume
 }
 
 // observeVolumes compares the PVCs with their specified sizes and finds the PVCs of departed members.
-func (r *Reconciler) observeVolumes(ctx context.Context, seen *observed) error {
+func (r *observerT) observeVolumes(ctx context.Context, seen *observed) error {
 	classes := map[string]plan.Volumes{}
 	for i := range seen.claims {
 		c := &seen.claims[i]
@@ -249,7 +249,7 @@ func sizeOf(e *v1alpha1.ZooKeeperEnsemble, c *claim) plan.Volumes {
 // expandable checks whether the StorageClass of an undersized PVC allows expansion, reading each class once
 // per reconcile. If the operator is not permitted to read the class, it assumes so and leaves the check to
 // the API server.
-func (r *Reconciler) expandable(ctx context.Context, c *claim, classes map[string]plan.Volumes) (plan.Volumes, error) {
+func (r *observerT) expandable(ctx context.Context, c *claim, classes map[string]plan.Volumes) (plan.Volumes, error) {
 	if c.Spec.StorageClassName == nil || *c.Spec.StorageClassName == "" {
 		return plan.VolumesFixed, nil
 	}
@@ -278,7 +278,7 @@ func (r *Reconciler) expandable(ctx context.Context, c *claim, classes map[strin
 // reference with the retention policy, and sets the incarnation and the operator's label. The departed label
 // is removed before the member can join, so a delayed deletion that was planned while the member was away
 // fails its resource version precondition.
-func (r *Reconciler) syncClaims(ctx context.Context, seen *observed, done *outcome) {
+func (r *executorT) syncClaims(ctx context.Context, seen *observed, done *outcome) {
 	for _, c := range seen.claims {
 		if c.DeletionTimestamp != nil {
 			continue
@@ -305,7 +305,7 @@ func differsInMetadata(a, b *corev1.PersistentVolumeClaim) bool {
 
 // retain removes the ensemble's owner reference from PVCs that must be retained, even when nothing else is
 // written. This is always safe, and the user may delete the ensemble after a spec that cannot be applied.
-func (r *Reconciler) retain(ctx context.Context, seen *observed, done *outcome) {
+func (r *executorT) retain(ctx context.Context, seen *observed, done *outcome) {
 	if seen.facts.Paused || seen.ensemble.Spec.Storage.Retention == v1alpha1.RetentionDelete {
 		return
 	}
@@ -366,7 +366,7 @@ func syncOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim)
 }
 
 // changeClaims applies a change to each PVC of a member.
-func (r *Reconciler) changeClaims(ctx context.Context, seen *observed, d plan.Decision, change func(claim, *corev1.PersistentVolumeClaim)) error {
+func (r *executorT) changeClaims(ctx context.Context, seen *observed, d plan.Decision, change func(claim, *corev1.PersistentVolumeClaim)) error {
 	if !seen.claims.has(d.Group, d.Ordinal) {
 		return fmt.Errorf("the volume claims of %s: %w", podName(seen.ensemble, d.Group, d.Ordinal), errChanged)
 	}
@@ -404,14 +404,14 @@ type partly struct{ error }
 func (p partly) Unwrap() error { return p.error }
 
 // markDeparted labels the PVCs of a removed member as departed.
-func (r *Reconciler) markDeparted(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) markDeparted(ctx context.Context, seen *observed, d plan.Decision) error {
 	return r.changeClaims(ctx, seen, d, func(_ claim, pvc *corev1.PersistentVolumeClaim) {
 		metav1.SetMetaDataLabel(&pvc.ObjectMeta, v1alpha1.LabelDeparted, "true")
 	})
 }
 
 // expandVolumes raises the storage request of each PVC of a member to the specified size.
-func (r *Reconciler) expandVolumes(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) expandVolumes(ctx context.Context, seen *observed, d plan.Decision) error {
 	return r.changeClaims(ctx, seen, d, func(c claim, pvc *corev1.PersistentVolumeClaim) {
 		want := workload.ClaimSize(seen.ensemble, c.volume)
 		if asked := pvc.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(want) < 0 && pvc.DeletionTimestamp == nil {
@@ -421,7 +421,7 @@ func (r *Reconciler) expandVolumes(ctx context.Context, seen *observed, d plan.D
 }
 
 // deleteVolumes deletes the PVCs of a departed member. No other function deletes PVCs.
-func (r *Reconciler) deleteVolumes(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) deleteVolumes(ctx context.Context, seen *observed, d plan.Decision) error {
 	return seen.eachClaim(d, func(c claim) (changes bool, err error) {
 		if c.DeletionTimestamp != nil {
 			return false, nil

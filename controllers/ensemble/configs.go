@@ -38,7 +38,7 @@ func (c *composed) configOf(e *v1alpha1.ZooKeeperEnsemble) *workload.Config {
 
 // observeConfigs reads the ConfigMaps that members use or may be started with, and records those that were
 // deleted.
-func (r *Reconciler) observeConfigs(ctx context.Context, seen *observed) error {
+func (r *observerT) observeConfigs(ctx context.Context, seen *observed) error {
 	before, _ := r.configs.recall(seen.ensemble.UID)
 	now := map[string]map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(seen.usedConfigs())) {

@@ -67,24 +67,13 @@ type Reconciler struct {
 	// an ensemble becomes Ready, see [DefaultEndpointDelay].
 	EndpointDelay time.Duration
 
-	commitProofs    commitProofs
-	followerAnswers followerAnswers
-	dryRuns         dryRuns
-	zones           zones
-	bindingModes    bindingModes
-	reported        reported
-	outages         outages
-	disprovedClaims disprovedClaims
-	backoffs        backoffs
-	sightings       sightings
-	idleness        idleness
-	keepers         keepers
-	firstEndpoints  firstEndpoints
-	stances         stances
-	configs         configs
-	composed        composed
-	comparisons     comparisons
-	tallies         tallies
+	// In-memory state, one field for each package that keeps any.
+	observations observeMemory
+	reports      statusMemory
+	keepers      keepers
+	tallies      tallies
+	backoffs     backoffs
+	stances      stances
 }
 
 // Settings holds the configuration from the operator's flags and environment.
@@ -112,7 +101,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, e *v1alpha1.ZooKeeperEnsembl
 func (r *Reconciler) begin(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble,
 ) (seen *observed, d plan.Decision, wait time.Duration, err error) {
-	if r.reported.stale(e) {
+	if r.reports.IsStale(e) {
 		return nil, d, afterStep, nil // the cache does not have the last status update yet
 	}
 	if e.DeletionTimestamp != nil {
@@ -124,18 +113,18 @@ func (r *Reconciler) begin(
 		return nil, d, wait, nil
 	}
 	if err == nil {
-		seen, err = r.observe(ctx, e)
+		seen, err = r.observer().observe(ctx, e)
 	}
 	if err == nil {
-		d, err = r.decideOnObjects(ctx, seen)
+		d, err = r.observer().decideOnObjects(ctx, seen)
 	}
 	outdated := false
 	if err == nil {
-		outdated, err = r.superuserOutdated(ctx, seen)
+		outdated, err = r.observer().superuserOutdated(ctx, seen)
 	}
 	if err != nil {
-		r.comparisons.forget(e.UID) // objects may drift for as long as observation fails
-		return nil, d, 0, errors.Join(err, r.reportBlind(ctx, e, err))
+		r.observations.ForgetComparison(e.UID) // objects may drift for as long as observation fails
+		return nil, d, 0, errors.Join(err, r.reporter().reportBlind(ctx, e, err))
 	}
 	if outdated {
 		return r.begin(ctx, e) // this time without the cached comparison
@@ -151,11 +140,11 @@ func (r *Reconciler) carryOut(ctx context.Context, seen *observed, decision plan
 		r.tallies.countStep(seen.ensemble.UID, decision.Action)
 	}
 	done.noteOptional(seen.claimRefused)
-	r.noteComparison(seen, decision, done)
+	r.observer().noteComparison(seen, decision, done)
 	if decision.Action == plan.Done && done.changed() {
 		decision = plan.Decision{Reason: plan.RevisionUnknown} // a write made the snapshot stale
 	}
-	if err := r.report(ctx, seen, decision, done); err != nil {
+	if err := r.reporter().report(ctx, seen, decision, done); err != nil {
 		return ctrl.Result{}, err
 	}
 	rest := r.backoffs.after(seen.ensemble.UID, decision, time.Now())
@@ -193,7 +182,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	wake := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("zookeeperensemble").
-		For(&v1alpha1.ZooKeeperEnsemble{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: r.reported.isNews, DeleteFunc: r.forgets})).
+		For(&v1alpha1.ZooKeeperEnsemble{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: r.reports.NeedsReconcile, DeleteFunc: r.forgets})).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&corev1.Service{}).
 		Owns(&corev1.ConfigMap{}).

@@ -22,7 +22,7 @@ type credentials struct {
 
 // observeCredentials reads the objects that spec.authentication.sasl references. Servers read them only at
 // startup, so a change of content must change the Pod template.
-func (r *Reconciler) observeCredentials(ctx context.Context, seen *observed) error {
+func (r *observerT) observeCredentials(ctx context.Context, seen *observed) error {
 	sasl := seen.ensemble.Spec.Authentication.SASL
 	if sasl == nil || seen.config.Check() != nil { // a referenced name may be invalid
 		return nil //nolint:nilerr // The check is reported where the objects are built.
@@ -43,7 +43,7 @@ func (r *Reconciler) observeCredentials(ctx context.Context, seen *observed) err
 var saslPath = field.NewPath("spec", "authentication", "sasl")
 
 // readUsers reads and validates the Secret that holds the SASL users.
-func (r *Reconciler) readUsers(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
+func (r *observerT) readUsers(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
 	secret, name, path := &corev1.Secret{}, sasl.UsersSecretName, saslPath.Child("usersSecretName")
 	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); len(secret.Data) == 0 {
 		wrong = append(wrong, field.Invalid(path, name, "the Secret is missing or empty; give it a key for each user, with the password as value"))
@@ -57,7 +57,7 @@ func (r *Reconciler) readUsers(ctx context.Context, namespace string, sasl *v1al
 }
 
 // readKerberos reads and validates the keytab Secret and the krb5.conf ConfigMap.
-func (r *Reconciler) readKerberos(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
+func (r *observerT) readKerberos(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
 	k, secret, config := sasl.Kerberos, &corev1.Secret{}, &corev1.ConfigMap{}
 	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.KeytabSecretName}, secret); err == nil {
 		_, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.Krb5ConfigMapName}, config)

@@ -32,7 +32,7 @@ type dnsCheck struct {
 }
 
 // observeDNS checks how the voters that the next step depends on resolve one another.
-func (r *Reconciler) observeDNS(ctx context.Context, seen *observed) {
+func (r *observerT) observeDNS(ctx context.Context, seen *observed) {
 	voters := seen.facts.MustResolve()
 	if voters == seen.dns.voters || seen.ensemble.Annotations[v1alpha1.AnnotationSkipDNSCheck] == "true" {
 		return

@@ -19,7 +19,7 @@ func TestThePatienceIsTheLongerOne(t *testing.T) {
 	h.awaitSettled(e)
 	seen := &observed{ensemble: e, statefulSet: &appsv1.StatefulSet{}}
 	h.get("zk", seen.statefulSet)
-	if err := h.operators[0].r.observeConfigs(t.Context(), seen); err != nil {
+	if err := h.operators[0].r.observer().observeConfigs(t.Context(), seen); err != nil {
 		t.Fatal(err)
 	}
 	for limit, want := range map[string]time.Duration{

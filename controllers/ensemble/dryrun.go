@@ -25,7 +25,7 @@ type dryRunResult struct {
 // validate a Pod template, and an invalid spec must not change anything, including the objects that are
 // written before the StatefulSets. Rejections that are unrelated to the template are reported by the real
 // write.
-func (r *Reconciler) checkTemplates(ctx context.Context, seen *observed) (invalid error) {
+func (r *observerT) checkTemplates(ctx context.Context, seen *observed) (invalid error) {
 	if seen.facts.Paused {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (r *Reconciler) checkTemplates(ctx context.Context, seen *observed) (invali
 }
 
 // validate runs the dry runs for one StatefulSet, and reports whether their result is final.
-func (r *Reconciler) validate(ctx context.Context, set setOf, template string) (result dryRunResult, answered bool) {
+func (r *observerT) validate(ctx context.Context, set setOf, template string) (result dryRunResult, answered bool) {
 	err := r.dryRun(ctx, set)
 	result = dryRunResult{template: template, invalid: whyInvalid(err)}
 	if result.invalid == nil {
@@ -64,7 +64,7 @@ func (r *Reconciler) validate(ctx context.Context, set setOf, template string) (
 }
 
 // dryRun sends a StatefulSet to the API server as a dry run.
-func (r *Reconciler) dryRun(ctx context.Context, set setOf) error {
+func (r *observerT) dryRun(ctx context.Context, set setOf) error {
 	sent, err := kube.DraftOf(set.wanted)
 	if err != nil {
 		return err

@@ -78,7 +78,7 @@ func (e *encryption) inUse() bool {
 }
 
 // observeEncryption derives the quorum TLS mode from the Pods and StatefulSets, and reads the staged keys.
-func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) error {
+func (r *observerT) observeEncryption(ctx context.Context, seen *observed) error {
 	seen.observeCertificate()
 	e := &seen.encryption
 	e.Wanted, e.Settled = workload.WantedQuorumTLS(seen.ensemble), seen.complete()
@@ -110,7 +110,7 @@ func (r *Reconciler) observeEncryption(ctx context.Context, seen *observed) erro
 
 // observeGivenKey reads the Secret named by spec.tls.quorum.secretName. An invalid Secret does not stop
 // members from serving: they keep their current key or start with one that the operator generates.
-func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error {
+func (r *observerT) observeGivenKey(ctx context.Context, seen *observed) error {
 	e, name := &seen.encryption, workload.QuorumSecretName(seen.ensemble)
 	if name == "" {
 		e.wish.Given = e.Wanted == zkconfig.QuorumPlain // members keep their key while migrating to plaintext
@@ -130,7 +130,7 @@ func (r *Reconciler) observeGivenKey(ctx context.Context, seen *observed) error 
 
 // countOrphans counts member Pods that are still running after their StatefulSet was deleted, and that the
 // recreated StatefulSet will adopt. Pods that merely have matching labels are ignored.
-func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
+func (r *observerT) countOrphans(ctx context.Context, seen *observed) error {
 	var missing []string
 	if seen.statefulSet == nil {
 		missing = append(missing, seen.ensemble.Name)
@@ -141,7 +141,7 @@ func (r *Reconciler) countOrphans(ctx context.Context, seen *observed) error {
 	if missing == nil || seen.mayForm() && !seen.facts.EarlierEnsemble {
 		return nil // no StatefulSet is missing, or no Pod was ever started
 	}
-	pods, err := r.livePods(ctx, seen.ensemble)
+	pods, err := livePods(ctx, r.Live, seen.ensemble)
 	for i := range pods {
 		pod := &pods[i]
 		if !slices.ContainsFunc(missing, func(set string) bool { return wasMadeBy(set, pod) }) {
@@ -163,7 +163,7 @@ func wasMadeBy(set string, pod *corev1.Pod) bool {
 }
 
 // observeKeys reads the staged keys and determines which members use them.
-func (r *Reconciler) observeKeys(ctx context.Context, seen *observed) (err error) {
+func (r *observerT) observeKeys(ctx context.Context, seen *observed) (err error) {
 	e := &seen.encryption
 	if err := r.observeGivenKey(ctx, seen); err != nil {
 		return err
@@ -236,7 +236,7 @@ var errKeyLost = errors.New("the members do not accept the next key yet")
 
 // stageKeys performs the next step of key rotation. It returns an error while there is no key that a Pod can
 // start with.
-func (r *Reconciler) stageKeys(ctx context.Context, seen *observed) error {
+func (r *executorT) stageKeys(ctx context.Context, seen *observed) error {
 	e := &seen.encryption
 	switch {
 	case !e.used:

@@ -30,7 +30,7 @@ type endpoints struct {
 type firstEndpoints struct{ memory[time.Time] }
 
 // observeEndpoints checks the client Service and the readiness of the Pods.
-func (r *Reconciler) observeEndpoints(ctx context.Context, seen *observed) error {
+func (r *observerT) observeEndpoints(ctx context.Context, seen *observed) error {
 	e := seen.ensemble
 	selects, err := r.serviceSelectsReadyPod(ctx, seen)
 	if err != nil {
@@ -64,7 +64,7 @@ func (r *Reconciler) observeEndpoints(ctx context.Context, seen *observed) error
 }
 
 // serviceSelectsReadyPod reports whether Kubernetes gives the client Service an endpoint.
-func (r *Reconciler) serviceSelectsReadyPod(ctx context.Context, seen *observed) (bool, error) {
+func (r *observerT) serviceSelectsReadyPod(ctx context.Context, seen *observed) (bool, error) {
 	if !seen.formed() {
 		return false, nil
 	}

@@ -16,7 +16,7 @@ import (
 
 // recordEvents emits events for an executed step, adopted objects, condition changes and changed warnings.
 // Waiting is reported only in the status.
-func (r *Reconciler) recordEvents(seen *observed, d plan.Decision, done *outcome, before, after v1alpha1.ZooKeeperEnsembleStatus) {
+func (r *reporterT) recordEvents(seen *observed, d plan.Decision, done *outcome, before, after v1alpha1.ZooKeeperEnsembleStatus) {
 	e := seen.ensemble
 	if done.step(d) {
 		var related runtime.Object
@@ -41,7 +41,7 @@ const maxElection = 30 * time.Second
 
 // recordConditionEvents emits an event when the ensemble becomes available, when it has been unavailable for
 // longer than an election, and when it stalls.
-func (r *Reconciler) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before, after v1alpha1.ZooKeeperEnsembleStatus) {
+func (r *reporterT) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before, after v1alpha1.ZooKeeperEnsembleStatus) {
 	was, is := kube.ConditionIn(before.Conditions, v1alpha1.ConditionAvailable), kube.ConditionIn(after.Conditions, v1alpha1.ConditionAvailable)
 	switch {
 	case is.Status == metav1.ConditionTrue && was.Status != metav1.ConditionTrue:

@@ -40,12 +40,12 @@ func TestAReportWakesNobody(t *testing.T) {
 		return event.UpdateEvent{ObjectOld: e.DeepCopy(), ObjectNew: is}
 	}
 	was := e.DeepCopy()
-	if err := r.reportBlind(t.Context(), e, errors.New("the words of now")); err != nil {
+	if err := r.reporter().reportBlind(t.Context(), e, errors.New("the words of now")); err != nil {
 		t.Fatal(err)
 	}
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	h.get(e.Name, now)
-	if r.reported.isNews(event.UpdateEvent{ObjectOld: was, ObjectNew: now}) {
+	if r.reports.NeedsReconcile(event.UpdateEvent{ObjectOld: was, ObjectNew: now}) {
 		t.Error("the operator wakes itself")
 	}
 	for what, f := range map[string]func(*v1alpha1.ZooKeeperEnsemble){
@@ -56,7 +56,7 @@ func TestAReportWakesNobody(t *testing.T) {
 		},
 		"a resync": func(*v1alpha1.ZooKeeperEnsemble) {},
 	} {
-		if !r.reported.isNews(change(f)) {
+		if !r.reports.NeedsReconcile(change(f)) {
 			t.Errorf("%s wakes nobody", what)
 		}
 	}

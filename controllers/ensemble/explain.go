@@ -16,7 +16,7 @@ import (
 
 // explain collects the reasons why Pods are missing, unscheduled or stuck, as reported by Kubernetes. It
 // makes requests only for such Pods and is best effort: anything that cannot be read is omitted.
-func (r *Reconciler) explain(ctx context.Context, seen *observed) error {
+func (r *observerT) explain(ctx context.Context, seen *observed) error {
 	for i := range seen.members {
 		m := &seen.members[i]
 		absent := m.pod == nil && m.Ordinal < seen.facts.Groups[m.Group].Live
@@ -35,7 +35,7 @@ func (r *Reconciler) explain(ctx context.Context, seen *observed) error {
 }
 
 // refusedPod returns the reason why the StatefulSet controller could not create a Pod, from its latest event.
-func (r *Reconciler) refusedPod(ctx context.Context, seen *observed, m *observedMember) string {
+func (r *observerT) refusedPod(ctx context.Context, seen *observed, m *observedMember) string {
 	set := seen.sets()[m.Group].live
 	about := fmt.Sprintf("Pod %s in StatefulSet %s ", podName(seen.ensemble, m.Group, m.Ordinal), set.Name)
 	newest := r.NewestEvent(ctx, set, func(e *corev1.Event) bool {
@@ -49,7 +49,7 @@ func (r *Reconciler) refusedPod(ctx context.Context, seen *observed, m *observed
 }
 
 // unboundClaims describes the PVCs of a member that cannot be bound.
-func (r *Reconciler) unboundClaims(ctx context.Context, seen *observed, m *observedMember) string {
+func (r *observerT) unboundClaims(ctx context.Context, seen *observed, m *observedMember) string {
 	var words strings.Builder
 	for i := range seen.claims {
 		c := &seen.claims[i]
@@ -65,7 +65,7 @@ func (r *Reconciler) unboundClaims(ctx context.Context, seen *observed, m *obser
 }
 
 // whyUnbound returns the reason why a PVC is not bound, or "" if it is just pending.
-func (r *Reconciler) whyUnbound(ctx context.Context, c *claim) string {
+func (r *observerT) whyUnbound(ctx context.Context, c *claim) string {
 	if name := c.Spec.StorageClassName; name != nil && *name != "" {
 		err := r.Live.Get(ctx, client.ObjectKey{Name: *name}, &storagev1.StorageClass{})
 		if apierrors.IsNotFound(err) {

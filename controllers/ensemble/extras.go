@@ -17,7 +17,7 @@ import (
 //
 // A rejected write becomes a warning if the Ready condition has something else to report, such as a pending
 // approval.
-func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
+func (r *executorT) applyExtras(ctx context.Context, seen *observed, d plan.Decision, done *outcome) {
 	if err := done.err(); !d.Apply || len(done.adopted) > 0 || errors.Is(err, errChanged) || errors.Is(err, kube.ErrNamespaceTerminating) {
 		return
 	}
@@ -48,7 +48,7 @@ func (r *Reconciler) applyExtras(ctx context.Context, seen *observed, d plan.Dec
 const webhookTimeout = 12 * time.Second
 
 // extrasOf returns one function per optional object, which writes that object if it differs.
-func (r *Reconciler) extrasOf(seen *observed, done *outcome) (writes []func(context.Context) error) {
+func (r *executorT) extrasOf(seen *observed, done *outcome) (writes []func(context.Context) error) {
 	if !seen.awaitsIssuer() {
 		writes = append(writes, func(ctx context.Context) error { return r.askIssuer(ctx, seen) })
 	}
@@ -64,7 +64,7 @@ func (r *Reconciler) extrasOf(seen *observed, done *outcome) (writes []func(cont
 		}
 		if c.Name == modified || !kube.IsTerminating(changed) && differsInMetadata(c.PersistentVolumeClaim, changed) {
 			writes = append(writes, func(ctx context.Context) error {
-				if err := r.stillKept(ctx, seen.ensemble); err != nil {
+				if err := r.Owner.stillKept(ctx, seen.ensemble); err != nil {
 					return err
 				}
 				return r.Change(ctx, c.PersistentVolumeClaim, changed)

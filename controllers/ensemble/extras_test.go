@@ -143,7 +143,7 @@ func TestNoExtraIsWrittenAfterAHandOver(t *testing.T) {
 			seen, d := h.begin(e)
 			h.handOver("operators/another")
 			before := h.writes()
-			if done := h.operators[0].r.act(t.Context(), seen, d); !errors.Is(done.err(), errChanged) || h.writes() != before {
+			if done := h.operators[0].r.executor().act(t.Context(), seen, d); !errors.Is(done.err(), errChanged) || h.writes() != before {
 				t.Errorf("%v, after the writes %v", done.err(), h.operators[0].faults.done[before:])
 			}
 		})

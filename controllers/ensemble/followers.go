@@ -18,7 +18,7 @@ import (
 // If a member reports a configuration that differs from the members record, its leader may be a non-member.
 // The response is then used only if it contains a foreign voter. Otherwise a member is about to become the
 // leader and can be queried directly.
-func (r *Reconciler) askFollowers(ctx context.Context, seen *observed) {
+func (r *observerT) askFollowers(ctx context.Context, seen *observed) {
 	uid := seen.ensemble.UID
 	asked, doubt := seen.following()
 	switch {
@@ -59,7 +59,7 @@ func (seen *observed) following() (following []*observedMember, doubt bool) {
 
 // askCommitted queries the first member for the committed configuration, and all the others if that fails. It
 // records whether any member responded.
-func (r *Reconciler) askCommitted(ctx context.Context, seen *observed, asked []*observedMember) zkconfig.Membership {
+func (r *observerT) askCommitted(ctx context.Context, seen *observed, asked []*observedMember) zkconfig.Membership {
 	began := time.Now()
 	committed := r.newest(ctx, seen, asked[:1])
 	if len(committed.Servers) == 0 {
@@ -72,7 +72,7 @@ func (r *Reconciler) askCommitted(ctx context.Context, seen *observed, asked []*
 
 // newest queries the members in parallel and returns the newest committed configuration. The result is empty
 // if none responds.
-func (r *Reconciler) newest(ctx context.Context, seen *observed, members []*observedMember) zkconfig.Membership {
+func (r *observerT) newest(ctx context.Context, seen *observed, members []*observedMember) zkconfig.Membership {
 	answers := make([]zkconfig.Membership, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {

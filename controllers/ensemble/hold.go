@@ -73,7 +73,7 @@ func (seen *observed) closes(d plan.Decision) bool {
 // podsUnchanged verifies the Pods with an uncached read before a StatefulSet is pinned again. The cache may
 // not yet show a Pod that the previous reconcile deleted. If pinned too early, the StatefulSet would recreate
 // that Pod at the old revision, and it would have to restart again.
-func (r *Reconciler) podsUnchanged(ctx context.Context, seen *observed) error {
+func (r *executorT) podsUnchanged(ctx context.Context, seen *observed) error {
 	return r.compareLive(ctx, seen, func(was *observedMember, now *corev1.Pod) bool {
 		return now != nil && kube.IsTerminating(now) == kube.IsTerminating(was.pod)
 	})

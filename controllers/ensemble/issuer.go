@@ -35,13 +35,13 @@ func (seen *observed) awaitsIssuer() bool {
 
 // askIssuerFirst requests the initial certificate and reports whether Pods may be created. A new ensemble
 // does not start without it.
-func (r *Reconciler) askIssuerFirst(ctx context.Context, seen *observed, done *outcome) bool {
+func (r *executorT) askIssuerFirst(ctx context.Context, seen *observed, done *outcome) bool {
 	return !seen.awaitsIssuer() || done.note(r.askIssuer(ctx, seen)) || seen.statefulSet != nil || seen.hasServed()
 }
 
 // askIssuer reconciles the Certificate of an ensemble that references an issuer. Certificates are read
 // uncached and never watched, because the CRD may not be installed.
-func (r *Reconciler) askIssuer(ctx context.Context, seen *observed) error {
+func (r *executorT) askIssuer(ctx context.Context, seen *observed) error {
 	wanted := workload.Certificate(seen.input)
 	if wanted == nil {
 		return nil
@@ -64,7 +64,7 @@ func (r *Reconciler) askIssuer(ctx context.Context, seen *observed) error {
 }
 
 // changeCertificate merges the desired spec into an existing Certificate.
-func (r *Reconciler) changeCertificate(ctx context.Context, seen *observed, live, wanted *unstructured.Unstructured) error {
+func (r *executorT) changeCertificate(ctx context.Context, seen *observed, live, wanted *unstructured.Unstructured) error {
 	changed, spec := live.DeepCopy(), map[string]any{}
 	// Preserve fields that others added, such as the duration.
 	for _, from := range []*unstructured.Unstructured{changed, wanted} {
@@ -77,14 +77,14 @@ func (r *Reconciler) changeCertificate(ctx context.Context, seen *observed, live
 	if reflect.DeepEqual(live, changed) {
 		return nil
 	}
-	if err := r.stillKept(ctx, seen.ensemble); err != nil {
+	if err := r.Owner.stillKept(ctx, seen.ensemble); err != nil {
 		return err
 	}
 	return r.Change(ctx, live, changed)
 }
 
 // createCertificate creates the Certificate, unless cert-manager would overwrite an unrelated Secret.
-func (r *Reconciler) createCertificate(ctx context.Context, seen *observed, certificate client.Object) error {
+func (r *executorT) createCertificate(ctx context.Context, seen *observed, certificate client.Object) error {
 	secret := &corev1.Secret{}
 	switch exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(certificate), secret); {
 	case err != nil:
@@ -92,7 +92,7 @@ func (r *Reconciler) createCertificate(ctx context.Context, seen *observed, cert
 	case exists && secret.Annotations["cert-manager.io/certificate-name"] != certificate.GetName():
 		return fmt.Errorf("cert-manager would overwrite Secret %s, which it did not make: remove it, or name it in spec.tls.client.secretName", secret.Name)
 	}
-	if err := r.stillKept(ctx, seen.ensemble); err != nil {
+	if err := r.Owner.stillKept(ctx, seen.ensemble); err != nil {
 		return err
 	}
 	err := r.Create(ctx, certificate)

@@ -19,10 +19,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Operator returns the name that identifies this operator on the ensembles that it owns. All Pods of one
-// installation share the name.
-func (s Settings) Operator() string { return s.Namespace + "/" + s.Release }
-
 // keeper describes which operator owns an ensemble.
 type keeper struct {
 	namers []client.Object // objects that may carry the operator annotation, in order of precedence
@@ -40,12 +36,12 @@ type keepers struct{ memory[bool] }
 // operator annotation or an admission policy reverts it; that error is reported with the other rejected
 // writes.
 func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, unclaimed, err error) {
-	k, err := r.keeperOf(ctx, e)
+	k, err := r.owner().keeperOf(ctx, e)
 	if err != nil {
 		return 0, nil, err
 	}
 	if k.other == "" || k.goes {
-		claimed, err := r.claim(ctx, k)
+		claimed, err := r.owner().claim(ctx, k)
 		switch {
 		case lookAgain(err), claimed && (err == nil || kube.IsReverted(err)):
 			return afterStep, nil, nil // the cache does not show the new owner yet
@@ -55,7 +51,7 @@ func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (w
 		}
 		log.FromContext(ctx).Error(err, "Taking over was refused")
 	}
-	if err := r.closeRestored(ctx, e, k); err != nil {
+	if err := r.owner().closeRestored(ctx, e, k); err != nil {
 		log.FromContext(ctx).Error(err, "Closing a formation record that was restored open was refused")
 	}
 	r.standBack(ctx, e, k)
@@ -66,7 +62,7 @@ func (r *Reconciler) keep(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (w
 // operator. That operator may never run, and members with empty volumes could get a vote in the meantime. The
 // owning operator would close it too. This is the only change that a non-owning operator makes to a managed
 // object, and it leaves the record for the owner to adopt.
-func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k keeper) error {
+func (r *ownerT) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k keeper) error {
 	for _, o := range k.namers {
 		record, is := o.(*corev1.ConfigMap)
 		if !is || !isOrphan(e, record) || e.Spec.Mode == v1alpha1.ModePause || !isOpenRecord(record) {
@@ -81,17 +77,17 @@ func (r *Reconciler) closeRestored(ctx context.Context, e *v1alpha1.ZooKeeperEns
 
 // keeperOf determines which operator owns an ensemble. An object without the operator annotation never
 // overrides one that has it.
-func (r *Reconciler) keeperOf(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (keeper, error) {
+func (r *ownerT) keeperOf(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (keeper, error) {
 	namers, err := namers(ctx, e, r.Find)
 	k := keeper{namers: namers, by: firstNaming(namers)}
 	if err != nil || k.by == nil {
 		return k, err
 	}
-	if name := operatorOf(k.by); name == r.Settings.Operator() {
-		r.keepers.note(e.UID, true)
+	if name := operatorOf(k.by); name == r.Name {
+		r.Owned.note(e.UID, true)
 	} else {
-		_, before := r.keepers.recall(e.UID)
-		k.other, k.goes = name, r.Settings.TakeOver && !before
+		_, before := r.Owned.recall(e.UID)
+		k.other, k.goes = name, r.TakeOver && !before
 	}
 	return k, nil
 }
@@ -137,10 +133,10 @@ type reading func(ctx context.Context, key client.ObjectKey, into client.Object)
 // claim sets the operator annotation to this operator on each object, and reports whether it changed any. An
 // ownerless object is annotated before it is adopted. The write fails if the object changed since it was
 // read, so only one of several operators gets an unowned ensemble.
-func (r *Reconciler) claim(ctx context.Context, k keeper) (claimed bool, err error) {
+func (r *ownerT) claim(ctx context.Context, k keeper) (claimed bool, err error) {
 	var left kube.Refusals
 	for _, was := range k.namers {
-		if operatorOf(was) == r.Settings.Operator() {
+		if operatorOf(was) == r.Name {
 			continue
 		}
 		is, ok := was.DeepCopyObject().(client.Object)
@@ -149,7 +145,7 @@ func (r *Reconciler) claim(ctx context.Context, k keeper) (claimed bool, err err
 		}
 		annotations := map[string]string{}
 		maps.Copy(annotations, was.GetAnnotations())
-		annotations[v1alpha1.AnnotationOperator] = r.Settings.Operator()
+		annotations[v1alpha1.AnnotationOperator] = r.Name
 		is.SetAnnotations(annotations)
 		switch err := r.Change(ctx, was, is); {
 		case kube.IsReverted(err):
@@ -167,7 +163,7 @@ func (r *Reconciler) claim(ctx context.Context, k keeper) (claimed bool, err err
 // keeperUnchanged verifies with an uncached read that no other operator has taken over. Querying the members
 // takes seconds, and the ensemble may have been handed over in the meantime. This also applies if the
 // StatefulSet is missing: recreating it with this operator's name would undo the handover.
-func (r *Reconciler) keeperUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
+func (r *ownerT) keeperUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) error {
 	set := &appsv1.StatefulSet{}
 	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(e), set)
 	if err != nil {
@@ -181,7 +177,7 @@ func (r *Reconciler) keeperUnchanged(ctx context.Context, e *v1alpha1.ZooKeeperE
 		}
 		by = firstNaming(namers)
 	}
-	if by != nil && operatorOf(by) != r.Settings.Operator() {
+	if by != nil && operatorOf(by) != r.Name {
 		return fmt.Errorf("%s %s: %w", kube.KindOf(by), by.GetName(), errChanged)
 	}
 	return nil

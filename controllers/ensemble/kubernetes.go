@@ -20,7 +20,7 @@ const (
 
 // dryRunPodTemplate validates the Pod template of a StatefulSet on an API server that would store it
 // unchecked. A rolling update would otherwise delete a member whose new Pod cannot be created.
-func (r *Reconciler) dryRunPodTemplate(ctx context.Context, set setOf) error {
+func (r *observerT) dryRunPodTemplate(ctx context.Context, set setOf) error {
 	if !r.Settings.Kubernetes.Before(validatesPodTemplates) {
 		return nil
 	}

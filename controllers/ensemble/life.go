@@ -89,7 +89,7 @@ func (seen *observed) serves() bool {
 
 // observeLife determines whether an earlier incarnation must be stopped, what data the disks contain, and
 // whether the user has requested a recovery.
-func (r *Reconciler) observeLife(ctx context.Context, seen *observed) (err error) {
+func (r *observerT) observeLife(ctx context.Context, seen *observed) (err error) {
 	seen.facts.Life.Outage = r.idleness.lasts(seen, time.Now()) > seen.downAfter()
 	seen.observeDisks()
 	seen.observeRecovery()
@@ -102,7 +102,7 @@ func (r *Reconciler) observeLife(ctx context.Context, seen *observed) (err error
 // earlierLifeRemains reports whether a Pod of an earlier incarnation exists, according to an uncached read,
 // or could still be created. A StatefulSet creates Pods from a new template only after its controller has
 // observed that template with no Pods left.
-func (r *Reconciler) earlierLifeRemains(ctx context.Context, seen *observed) (bool, error) {
+func (r *observerT) earlierLifeRemains(ctx context.Context, seen *observed) (bool, error) {
 	makesEarlier := func(set *appsv1.StatefulSet) bool {
 		return set != nil && (workload.LifeOf(&set.Spec.Template.Spec) < seen.life || *set.Spec.Replicas == 0 && !rolledOut(set))
 	}
@@ -111,7 +111,7 @@ func (r *Reconciler) earlierLifeRemains(ctx context.Context, seen *observed) (bo
 	if makesEarlier(seen.statefulSet) || observers {
 		return true, nil
 	}
-	pods, err := r.livePods(ctx, seen.ensemble)
+	pods, err := livePods(ctx, r.Live, seen.ensemble)
 	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return seen.isEarlier(&pod) }), err
 }
 
@@ -214,7 +214,7 @@ func (seen *observed) noteList(m *observedMember) {
 
 // beginLife records a new incarnation. The write fails if the formation record changed since it was read, so
 // if two operators race, one of them fails.
-func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decision) error {
+func (r *executorT) beginLife(ctx context.Context, seen *observed, d plan.Decision) error {
 	known, survivor := max(zkfiles.Zxid(seen.life)<<32, zkfiles.Zxid(seen.recorded.Version)), ""
 	if d.Reason == plan.RecoveryBegins {
 		last, _ := seen.member(plan.Voters, d.Ordinal).lastZxid()
@@ -238,7 +238,7 @@ func (r *Reconciler) beginLife(ctx context.Context, seen *observed, d plan.Decis
 
 // rehearseLife dry-runs the writes that follow the start of a new incarnation and returns those that are
 // rejected. No voter can join while a write is rejected, so a serving ensemble would be stopped indefinitely.
-func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err error) {
+func (r *executorT) rehearseLife(ctx context.Context, seen *observed) (err error) {
 	next := *seen
 	next.life++
 	next.input.Life, next.input.Spreads = next.life, true
@@ -250,7 +250,7 @@ func (r *Reconciler) rehearseLife(ctx context.Context, seen *observed) (err erro
 	if next.wanted, err = workload.Build(next.input); err != nil {
 		return err
 	}
-	if err := r.findManaged(ctx, &next); err != nil {
+	if err := r.FindManaged(ctx, &next); err != nil {
 		return err
 	}
 	// Check the StatefulSets first: the timeout may expire, and no incarnation can start without them.
@@ -284,7 +284,7 @@ func tryWrites(ctx context.Context, writes []func(context.Context, *outcome), ma
 
 // wishUnchanged verifies with uncached reads that the user's request for a new incarnation, the Pods and the
 // PVCs are unchanged.
-func (r *Reconciler) wishUnchanged(ctx context.Context, seen *observed) error {
+func (r *executorT) wishUnchanged(ctx context.Context, seen *observed) error {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(seen.ensemble), now); err != nil {
 		return err

@@ -180,21 +180,21 @@ func TestTheBudgetIsTheArbiterOfRestarts(t *testing.T) {
 	}
 	first, second := &seen.members[0], &seen.members[1]
 	h.servers.refuse(true) // so that the first one is not back before the second is asked for
-	if err := r.restart(t.Context(), seen, first); err != nil {
+	if err := r.executor().restart(t.Context(), seen, first); err != nil {
 		t.Fatalf("the first eviction must be granted: %v", err)
 	}
-	if err := r.restart(t.Context(), seen, second); !errors.Is(err, errChanged) {
+	if err := r.executor().restart(t.Context(), seen, second); !errors.Is(err, errChanged) {
 		t.Fatalf("nobody is evicted while another Pod is not as it was, got %v", err)
 	}
 	alone := &observed{ensemble: e, members: []observedMember{*second}}
-	if err := r.restart(t.Context(), alone, second); !apierrors.IsTooManyRequests(err) {
+	if err := r.executor().restart(t.Context(), alone, second); !apierrors.IsTooManyRequests(err) {
 		t.Fatalf("the budget must refuse the second eviction, got %v", err)
 	}
 	second.Health = plan.Down
-	if err := r.restart(t.Context(), seen, second); err != nil {
+	if err := r.executor().restart(t.Context(), seen, second); err != nil {
 		t.Fatalf("a member that is certainly down is deleted whatever the budget says: %v", err)
 	}
-	if err := r.restart(t.Context(), seen, second); err == nil {
+	if err := r.executor().restart(t.Context(), seen, second); err == nil {
 		t.Fatal("a Pod that changed since it was judged must not be deleted")
 	}
 }

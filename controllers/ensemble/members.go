@@ -19,7 +19,7 @@ import (
 )
 
 // observePods finds the Pod of each desired or existing member.
-func (r *Reconciler) observePods(ctx context.Context, seen *observed) error {
+func (r *observerT) observePods(ctx context.Context, seen *observed) error {
 	pods, err := r.findPods(ctx, seen)
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func (r *Reconciler) observePods(ctx context.Context, seen *observed) error {
 // findPods lists the member Pods from the cache, or from the API server if the cache lacks a Pod that a
 // StatefulSet should have. Such a Pod may still exist, because the cache selects on the operator's label and
 // anyone can remove that label.
-func (r *Reconciler) findPods(ctx context.Context, seen *observed) ([]corev1.Pod, error) {
+func (r *observerT) findPods(ctx context.Context, seen *observed) ([]corev1.Pod, error) {
 	cached := &corev1.PodList{}
 	err := r.List(ctx, cached, client.InNamespace(seen.ensemble.Namespace),
 		client.MatchingLabels(workload.EnsembleSelector(seen.ensemble.Name)), client.UnsafeDisableDeepCopy)
@@ -53,7 +53,7 @@ func (r *Reconciler) findPods(ctx context.Context, seen *observed) ([]corev1.Pod
 	if !seen.lacks(known, func(_ *appsv1.StatefulSet, pod string) []string { return []string{pod} }) {
 		return cached.Items, nil
 	}
-	pods, err := r.livePods(ctx, seen.ensemble)
+	pods, err := livePods(ctx, r.Live, seen.ensemble)
 	for i := range pods {
 		if pod := &pods[i]; !known[pod.Name] && seen.runs(pod) && !isSeen(pod) {
 			seen.warnings = append(seen.warnings, fmt.Sprintf("Pod %s lacks the label by which the operator learns of its changes at once: "+
@@ -145,7 +145,7 @@ func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
 }
 
 // askMembers queries all members that have a Pod IP, in parallel.
-func (r *Reconciler) askMembers(ctx context.Context, seen *observed) error {
+func (r *observerT) askMembers(ctx context.Context, seen *observed) error {
 	var targets []zkclient.Target
 	var asked []*observedMember
 	for i := range seen.members {
@@ -156,7 +156,7 @@ func (r *Reconciler) askMembers(ctx context.Context, seen *observed) error {
 	seen.asked = time.Now()
 	reports := r.servers(seen).Ask(ctx, targets)
 	r.askAgain(ctx, seen, asked, reports)
-	r.tallies.countAsking(seen.ensemble.UID, time.Since(seen.asked))
+	r.Counters.countAsking(seen.ensemble.UID, time.Since(seen.asked))
 	for i, report := range reports {
 		m := asked[i]
 		m.report = own(report, m.pod)
@@ -170,7 +170,7 @@ func (r *Reconciler) askMembers(ctx context.Context, seen *observed) error {
 
 // askAgain retries the members that responded in the previous reconcile but not in this one. A single
 // response that is lost, or delayed by a flood of connections, should not change a member's health.
-func (r *Reconciler) askAgain(ctx context.Context, seen *observed, asked []*observedMember, reports []zkclient.Report) {
+func (r *observerT) askAgain(ctx context.Context, seen *observed, asked []*observedMember, reports []zkclient.Report) {
 	var targets []zkclient.Target
 	var of []int
 	for i := range reports {
@@ -191,7 +191,7 @@ func (r *Reconciler) askAgain(ctx context.Context, seen *observed, asked []*obse
 }
 
 // judgeMembers evaluates each member's health from its response and its Kubernetes status.
-func (r *Reconciler) judgeMembers(_ context.Context, seen *observed) error {
+func (r *observerT) judgeMembers(_ context.Context, seen *observed) error {
 	limit := seen.downAfter()
 	r.sightings.update(seen.ensemble.UID, seen.members, time.Now())
 	shutOut, followed := servingMajority(seen), silentFollower(seen)

@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 )
 
 // memory is an in-memory cache with one value per ensemble. It is lost when the operator restarts, so it must
@@ -23,15 +22,3 @@ func (m *memory[T]) note(ensemble types.UID, is T) { m.of.Store(ensemble, is) }
 
 // forget removes the value for an ensemble.
 func (m *memory[T]) forget(ensemble types.UID) { m.of.Delete(ensemble) }
-
-// forgets removes a deleted ensemble from all in-memory caches.
-func (r *Reconciler) forgets(gone event.DeleteEvent) bool {
-	for _, m := range []interface{ forget(types.UID) }{
-		&r.commitProofs, &r.followerAnswers, &r.dryRuns, &r.reported.over, &r.reported.said, &r.outages, &r.backoffs,
-		&r.sightings, &r.idleness, &r.keepers, &r.stances, &r.configs, &r.composed, &r.comparisons, &r.tallies,
-		&r.firstEndpoints,
-	} {
-		m.forget(gone.Object.GetUID())
-	}
-	return true
-}

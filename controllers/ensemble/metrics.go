@@ -47,7 +47,10 @@ var (
 )
 
 // Descriptions returns the descriptors of all operator metrics except those of controller-runtime.
-func Descriptions() []*prometheus.Desc {
+func Descriptions() []*prometheus.Desc { return allDescriptions() }
+
+// allDescriptions returns the descriptions of the ensemble metrics.
+func allDescriptions() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		infoDesc, conditionDesc, sinceDesc, replicasDesc, membersDesc, outdatedDesc, terminatingDesc, generationDesc, observedDesc, expiresDesc,
 		renewByDesc, stepsDesc, askingDesc, proofsDesc, availableDesc, reasonSecondsDesc,
@@ -129,22 +132,7 @@ func (c Collector) Collect(ch chan<- prometheus.Metric) {
 	//nolint:forbidigo // Prometheus gives collectors no context.
 	ctx, cancel := context.WithTimeout(context.Background(), collectDeadline)
 	defer cancel()
-	ensembles, claims := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
-	if err := c.Reconciler.List(ctx, ensembles); err != nil {
-		ch <- prometheus.NewInvalidMetric(conditionDesc, err)
-		return
-	}
-	if err := c.Reconciler.List(ctx, claims, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
-		ch <- prometheus.NewInvalidMetric(terminatingDesc, err)
-		return
-	}
-	terminating := countTerminating(claims.Items)
-	for i := range ensembles.Items {
-		e := &ensembles.Items[i]
-		did, _ := c.Reconciler.tallies.recall(e.UID)
-		collect(ch, e, terminating[client.ObjectKeyFromObject(e)], &did)
-		collectDeprecated(ch, e)
-	}
+	c.Reconciler.tallies.Collect(ctx, c.Reconciler, ch)
 }
 
 // countTerminating counts the terminating PVCs of each ensemble, except those of departed members, which are
@@ -210,4 +198,24 @@ func oneIf(is bool) float64 {
 		return 1
 	}
 	return 0
+}
+
+// Collect sends the metrics of every ensemble in the cache.
+func (t *tallies) Collect(ctx context.Context, reader client.Reader, ch chan<- prometheus.Metric) {
+	ensembles, claims := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
+	if err := reader.List(ctx, ensembles); err != nil {
+		ch <- prometheus.NewInvalidMetric(conditionDesc, err)
+		return
+	}
+	if err := reader.List(ctx, claims, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
+		ch <- prometheus.NewInvalidMetric(terminatingDesc, err)
+		return
+	}
+	terminating := countTerminating(claims.Items)
+	for i := range ensembles.Items {
+		e := &ensembles.Items[i]
+		did, _ := t.recall(e.UID)
+		collect(ch, e, terminating[client.ObjectKeyFromObject(e)], &did)
+		collectDeprecated(ch, e)
+	}
 }

@@ -39,7 +39,7 @@ const (
 
 // observeNodes reads the node state of each unresponsive member and the zone of each voter. An unreadable
 // node is recorded in the snapshot and is not an error.
-func (r *Reconciler) observeNodes(ctx context.Context, seen *observed) error {
+func (r *observerT) observeNodes(ctx context.Context, seen *observed) error {
 	var forbidden error // after one Forbidden error, skip the remaining nodes
 	for i := range seen.members {
 		m := &seen.members[i]

@@ -79,7 +79,7 @@ type observed struct {
 }
 
 // observe builds a snapshot by reading the Kubernetes objects and querying the members.
-func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*observed, error) {
+func (r *observerT) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*observed, error) {
 	seen := &observed{ensemble: e, config: r.composed.configOf(e)}
 	for _, look := range []func(context.Context, *observed) error{
 		r.observeObjects, r.observeRecords, r.observePods, r.observeConfigs, r.askMembers, r.observeNodes, r.judgeMembers,
@@ -100,7 +100,7 @@ func (r *Reconciler) observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble)
 
 // observeObjects reads the ensemble's objects. A cache miss falls back to the API server, because the
 // formation record and objects with other owners must never be missed.
-func (r *Reconciler) observeObjects(ctx context.Context, seen *observed) error {
+func (r *observerT) observeObjects(ctx context.Context, seen *observed) error {
 	e, f := seen.ensemble, &seen.facts
 	var err error
 	if seen.statefulSet, err = find(ctx, r, seen, e.Name, &appsv1.StatefulSet{}); err != nil {
@@ -132,7 +132,7 @@ func (r *Reconciler) observeObjects(ctx context.Context, seen *observed) error {
 
 // findObservers finds the observer StatefulSet. An ensemble without observers ignores a foreign object of
 // that name.
-func (r *Reconciler) findObservers(ctx context.Context, seen *observed) (*appsv1.StatefulSet, error) {
+func (r *observerT) findObservers(ctx context.Context, seen *observed) (*appsv1.StatefulSet, error) {
 	name := workload.ObserversName(seen.ensemble.Name)
 	if seen.ensemble.Spec.Observers.Replicas > 0 {
 		return find(ctx, r, seen, name, &appsv1.StatefulSet{})
@@ -147,7 +147,7 @@ func (r *Reconciler) findObservers(ctx context.Context, seen *observed) (*appsv1
 
 // find reads an object from the cache, falling back to the API server. It returns nil if the object does not
 // exist or belongs to something else, and records the latter as a name conflict.
-func find[T client.Object](ctx context.Context, r *Reconciler, seen *observed, name string, into T) (T, error) {
+func find[T client.Object](ctx context.Context, r *observerT, seen *observed, name string, into T) (T, error) {
 	var none T
 	key := client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}
 	exists, err := r.Find(ctx, key, into)
@@ -183,7 +183,7 @@ func conflictWith(e *v1alpha1.ZooKeeperEnsemble, o client.Object) error {
 
 // observeRecords reads the formation record and the members record. If there is no formation record, it looks
 // for objects left by an earlier ensemble.
-func (r *Reconciler) observeRecords(ctx context.Context, seen *observed) error {
+func (r *observerT) observeRecords(ctx context.Context, seen *observed) error {
 	f := &seen.facts
 	if err := r.findClaims(ctx, seen); err != nil {
 		return err

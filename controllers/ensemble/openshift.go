@@ -12,7 +12,7 @@ import (
 
 // observeOpenShift determines whether a new ensemble lets OpenShift assign its user and group IDs. The result
 // is stored with the ensemble's defaults, so a failed discovery is an error rather than a negative result.
-func (r *Reconciler) observeOpenShift(_ context.Context, seen *observed) error {
+func (r *observerT) observeOpenShift(_ context.Context, seen *observed) error {
 	if seen.statefulSet != nil || seen.formation != nil || !workload.NeedsPlatformIDs(seen.ensemble) {
 		return nil
 	}

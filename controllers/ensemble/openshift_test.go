@@ -54,7 +54,7 @@ func TestOnlyANewEnsembleOnOpenShiftGetsPlatformIDs(t *testing.T) {
 		seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}}
 		seen.ensemble.Namespace = "shop"
 		c.change(seen)
-		r := &Reconciler{Client: kube.Client{Client: discovering{err: c.discovery}}}
+		r := &observerT{observeMemory: &observeMemory{}, Client: &kube.Client{Client: discovering{err: c.discovery}}}
 		if err := r.observeOpenShift(t.Context(), seen); !errors.Is(err, c.wantErr) {
 			t.Errorf("%s: got the error %v, want %v", name, err, c.wantErr)
 		}

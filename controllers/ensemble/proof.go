@@ -30,15 +30,15 @@ type commitProof struct {
 
 // outOfTime reports whether this reconcile has used up its time for queries. A query in progress is not
 // canceled. A slow ensemble continues in the next reconcile, where the earlier results are cached.
-func (r *Reconciler) outOfTime(seen *observed) bool {
-	return time.Since(seen.asked) > cmp.Or(r.Questions, maxAsking)
+func (r *observerT) outOfTime(seen *observed) bool {
+	return time.Since(seen.asked) > cmp.Or(r.QueryBudget, maxAsking)
 }
 
 // maxAsking is the default time after which a reconcile starts no further queries.
 const maxAsking = 6 * time.Second
 
 // decide plans the next step from the snapshot and runs any write checks that the planner requests.
-func (r *Reconciler) decide(ctx context.Context, seen *observed) plan.Decision {
+func (r *observerT) decide(ctx context.Context, seen *observed) plan.Decision {
 	f := &seen.facts
 	r.observeDNS(ctx, seen)
 	for {
@@ -63,7 +63,7 @@ func (r *Reconciler) decide(ctx context.Context, seen *observed) plan.Decision {
 // tries the most recently started member. If that fails or is slow it tries all the others, because one voter
 // that rejects sessions does not mean that the quorum cannot commit. If no known voter is serving, the
 // membership may have changed, so it checks through the leader.
-func (r *Reconciler) proveCommits(ctx context.Context, seen *observed, leader *observedMember) bool {
+func (r *observerT) proveCommits(ctx context.Context, seen *observed, leader *observedMember) bool {
 	uid, serving := seen.ensemble.UID, seen.serving()
 	if len(serving) == 0 {
 		serving = []*observedMember{leader}
@@ -100,7 +100,7 @@ const hedgeAfter = 2 * time.Second
 
 // noteProof records which of the queried voters passed the write check, and reports whether the quorum
 // commits.
-func (r *Reconciler) noteProof(seen *observed, p commitProof, asked, proved plan.Set) bool {
+func (r *observerT) noteProof(seen *observed, p commitProof, asked, proved plan.Set) bool {
 	f := &seen.facts
 	f.Proved, f.Unproved = f.Proved|proved, f.Unproved|asked&^proved
 	if f.Unproved == 0 {
@@ -112,7 +112,7 @@ func (r *Reconciler) noteProof(seen *observed, p commitProof, asked, proved plan
 }
 
 // proveThrough creates a session through each of the voters in parallel, and returns those that succeeded.
-func (r *Reconciler) proveThrough(ctx context.Context, seen *observed, voters plan.Set) plan.Set {
+func (r *observerT) proveThrough(ctx context.Context, seen *observed, voters plan.Set) plan.Set {
 	var asking sync.WaitGroup
 	var mu sync.Mutex
 	var proved plan.Set
@@ -128,7 +128,7 @@ func (r *Reconciler) proveThrough(ctx context.Context, seen *observed, voters pl
 		})
 	}
 	asking.Wait()
-	r.tallies.countProofs(seen.ensemble.UID, proved.Len(), voters.Len()-proved.Len())
+	r.Counters.countProofs(seen.ensemble.UID, proved.Len(), voters.Len()-proved.Len())
 	return proved
 }
 

@@ -94,7 +94,7 @@ func TestTheOthersAreAskedBesideAVoterThatTakesLong(t *testing.T) {
 	o := h.operators[0]
 	o.restart() // and remembers no proof
 	o.pass()
-	if _, proved := o.r.commitProofs.of.Load(e.UID); !proved {
+	if _, proved := o.r.observations.commitProofs.recall(e.UID); !proved {
 		t.Errorf("of the voters %v one was given up", asked)
 	}
 	h.awaitSettled(e)

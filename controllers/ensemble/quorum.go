@@ -17,7 +17,7 @@ import (
 
 // askQuorum checks that the quorum commits writes and reads its committed membership. Each query is skipped
 // if the result is already known, so an ensemble in steady state receives neither.
-func (r *Reconciler) askQuorum(ctx context.Context, seen *observed) {
+func (r *observerT) askQuorum(ctx context.Context, seen *observed) {
 	f := &seen.facts
 	for i := range seen.members {
 		f.Members = append(f.Members, seen.members[i].Member)

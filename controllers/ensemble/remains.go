@@ -10,7 +10,7 @@ import (
 )
 
 // remain reports whether any PVC contains, or may receive, data from an earlier ensemble.
-func (r *Reconciler) remain(ctx context.Context, seen *observed) (bool, error) {
+func (r *observerT) remain(ctx context.Context, seen *observed) (bool, error) {
 	if len(seen.claims) == 0 {
 		return false, nil
 	}

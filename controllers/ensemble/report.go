@@ -19,7 +19,7 @@ import (
 )
 
 // report writes the status, then emits events and logs the result.
-func (r *Reconciler) report(ctx context.Context, seen *observed, d plan.Decision, done *outcome) error {
+func (r *reporterT) report(ctx context.Context, seen *observed, d plan.Decision, done *outcome) error {
 	before := seen.ensemble.Status
 	after, err := r.write(ctx, seen.ensemble, statusOf(seen, d, done))
 	if err != nil {
@@ -36,7 +36,7 @@ const statusDeadline = 5 * time.Second
 
 // reportBlind reports that the ensemble could not be observed. The last known member states stay in the
 // status, but availability and fault tolerance become Unknown.
-func (r *Reconciler) reportBlind(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, failed error) error {
+func (r *reporterT) reportBlind(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, failed error) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return nil // the operator is shutting down
 	}
@@ -46,20 +46,20 @@ func (r *Reconciler) reportBlind(ctx context.Context, e *v1alpha1.ZooKeeperEnsem
 // reportDeleted reports that the ensemble is being deleted. That lasts until its finalizers are removed, and
 // it is not reconciled in the meantime.
 func (r *Reconciler) reportDeleted(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, err error) {
-	k, err := r.keeperOf(ctx, e)
+	k, err := r.owner().keeperOf(ctx, e)
 	switch {
 	case err != nil:
-		return 0, errors.Join(err, r.reportBlind(ctx, e, err))
+		return 0, errors.Join(err, r.reporter().reportBlind(ctx, e, err))
 	case k.other != "":
 		r.standBack(ctx, e, k)
 		return whileSettled, nil
 	}
 	why := fmt.Sprintf("The ensemble is being deleted, held by the finalizers %q", e.Finalizers)
-	return 0, client.IgnoreNotFound(r.reportUnseen(ctx, e, v1alpha1.ReasonObjectsTerminating, "", why))
+	return 0, client.IgnoreNotFound(r.reporter().reportUnseen(ctx, e, v1alpha1.ReasonObjectsTerminating, "", why))
 }
 
 // reportUnseen reports that the state of an ensemble is unknown, and why.
-func (r *Reconciler) reportUnseen(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, reason, activity, why string) error {
+func (r *reporterT) reportUnseen(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, reason, activity, why string) error {
 	after := *e.Status.DeepCopy()
 	after.ObservedGeneration = e.Generation
 	after.Activity = activity + why
@@ -96,7 +96,7 @@ func unseenConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, rea
 }
 
 // write updates the status with a single patch if it has changed, and returns the resulting status.
-func (r *Reconciler) write(
+func (r *reporterT) write(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status v1alpha1.ZooKeeperEnsembleStatus,
 ) (v1alpha1.ZooKeeperEnsembleStatus, error) {
 	status = bounded(status)
@@ -111,17 +111,17 @@ func (r *Reconciler) write(
 	r.keepBackedUp(ctx, e, &status)
 	is := e.DeepCopy()
 	is.Status = status
-	r.reported.said.note(e.UID, *status.DeepCopy())
+	r.said.note(e.UID, *status.DeepCopy())
 	if err := r.Status().Patch(ctx, is, client.MergeFrom(e)); err != nil {
 		return status, err
 	}
-	r.reported.note(e, is)
+	r.recordWrite(e, is)
 	return is.Status, nil
 }
 
 // keepBackedUp copies in the latest BackedUp condition, which another controller owns. A patch replaces the
 // whole list of conditions, and seconds may have passed since the ensemble was read.
-func (r *Reconciler) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
+func (r *reporterT) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
 	now := &v1alpha1.ZooKeeperEnsemble{}
 	unkept := kube.ConditionIn(status.Conditions, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonOtherOperator
 	if e.Spec.Backup == nil || unkept || r.Get(ctx, client.ObjectKeyFromObject(e), now) != nil {
@@ -132,20 +132,10 @@ func (r *Reconciler) keepBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnse
 	}
 }
 
-// reported records the resource version that each ensemble had before its last status write. Seeing that
-// version again means that the cache is stale, and that the status and its events would be written twice.
-// Losing this state on an operator restart costs no more than that.
-//
-// It also records the status that was written; see [reported.isNews].
-type reported struct {
-	over memory[string] // resource version
-	said memory[v1alpha1.ZooKeeperEnsembleStatus]
-}
-
-// isNews reports whether an update event is anything other than the operator's own status write. If that
+// NeedsReconcile reports whether an update event is anything other than the operator's own status write. If that
 // write triggered a reconcile, a message that differs each time, as error messages can, would cause a hot
 // loop.
-func (r *reported) isNews(change event.UpdateEvent) bool {
+func (r *statusMemory) NeedsReconcile(change event.UpdateEvent) bool {
 	was, before := change.ObjectOld.(*v1alpha1.ZooKeeperEnsemble)
 	is, after := change.ObjectNew.(*v1alpha1.ZooKeeperEnsemble)
 	if !before || !after || was.Generation != is.Generation || !maps.Equal(was.Annotations, is.Annotations) {
@@ -155,15 +145,15 @@ func (r *reported) isNews(change event.UpdateEvent) bool {
 	return !known || !equality.Semantic.DeepEqual(said, is.Status) || equality.Semantic.DeepEqual(was.Status, is.Status)
 }
 
-// note records the resource version that a status write replaced.
-func (r *reported) note(before, after *v1alpha1.ZooKeeperEnsemble) {
+// recordWrite records the resource version that a status write replaced.
+func (r *statusMemory) recordWrite(before, after *v1alpha1.ZooKeeperEnsemble) {
 	if before.ResourceVersion != after.ResourceVersion {
 		r.over.note(before.UID, before.ResourceVersion)
 	}
 }
 
-// stale reports whether the ensemble was read from a cache that lacks the last status write.
-func (r *reported) stale(e *v1alpha1.ZooKeeperEnsemble) bool {
+// IsStale reports whether the ensemble was read from a cache that lacks the last status write.
+func (r *statusMemory) IsStale(e *v1alpha1.ZooKeeperEnsemble) bool {
 	over, ok := r.over.recall(e.UID)
 	return ok && over == e.ResourceVersion
 }

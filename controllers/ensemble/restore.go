@@ -26,7 +26,7 @@ const (
 
 // observeRestore finds the oldest ZooKeeperRestore that confirms the current incarnation and has passed its
 // checks. A restore that is too large does not block one that fits.
-func (r *Reconciler) observeRestore(ctx context.Context, seen *observed) error {
+func (r *observerT) observeRestore(ctx context.Context, seen *observed) error {
 	e, list := seen.ensemble, &v1alpha1.ZooKeeperRestoreList{}
 	if err := r.List(ctx, list, client.InNamespace(e.Namespace)); err != nil {
 		if meta.IsNoMatchError(err) {
@@ -62,7 +62,7 @@ func (seen *observed) capacity() workload.Capacity {
 }
 
 // restoreUnchanged verifies with an uncached read that the restore has not been deleted or replaced.
-func (r *Reconciler) restoreUnchanged(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) error {
+func (r *executorT) restoreUnchanged(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) error {
 	now := &v1alpha1.ZooKeeperRestore{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(restore), now); err != nil {
 		return err

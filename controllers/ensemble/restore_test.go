@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
@@ -167,7 +168,7 @@ func TestOfTwoRestoresThatAreDueTheOlderIsDone(t *testing.T) {
 			Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: "zk", Confirm: v1alpha1.Confirmation(seen.ensemble, 0)},
 		}
 	}
-	r := &Reconciler{}
+	r := &observerT{Client: &kube.Client{}}
 	r.Client.Client = listsRestores{items: []v1alpha1.ZooKeeperRestore{due("a", time.Minute), due("b", time.Hour), due("c", 0)}}
 	if err := r.observeRestore(t.Context(), seen); err != nil || seen.restore == nil || seen.restore.Name != "b" {
 		t.Errorf("%+v is done: %v", seen.restore, err)

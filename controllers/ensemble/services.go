@@ -16,7 +16,7 @@ import (
 )
 
 // observeServices reads the ensemble's Services that are not being deleted.
-func (r *Reconciler) observeServices(ctx context.Context, seen *observed) error {
+func (r *observerT) observeServices(ctx context.Context, seen *observed) error {
 	e, services := seen.ensemble, &corev1.ServiceList{}
 	if err := r.List(ctx, services, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name))); err != nil {
 		return err
@@ -37,7 +37,7 @@ func (r *Reconciler) observeServices(ctx context.Context, seen *observed) error 
 //
 // Per-member Services follow the members record. While the record is missing they are left unchanged, because
 // a deleted Service loses its address.
-func (r *Reconciler) observeExtraServices(ctx context.Context, seen *observed, ours []*corev1.Service) error {
+func (r *observerT) observeExtraServices(ctx context.Context, seen *observed, ours []*corev1.Service) error {
 	e, f := seen.ensemble, &seen.facts
 	if f.Invalid {
 		return nil
@@ -81,7 +81,7 @@ func (seen *observed) wantedExtraServices() (wanted []*corev1ac.ServiceApplyConf
 
 // findExtraService looks up a desired Service. A foreign Service with the same name causes a warning rather
 // than a conflict: no member needs the Service, so repairs continue.
-func (r *Reconciler) findExtraService(ctx context.Context, seen *observed, wanted *corev1ac.ServiceApplyConfiguration) error {
+func (r *observerT) findExtraService(ctx context.Context, seen *observed, wanted *corev1ac.ServiceApplyConfiguration) error {
 	e, name, live := seen.ensemble, *wanted.Name, &corev1.Service{}
 	exists, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: name}, live)
 	service := optional(wanted)
@@ -122,11 +122,11 @@ func (seen *observed) observeAddresses(ours []*corev1.Service) {
 }
 
 // applyExtraService creates, adopts, updates or deletes a Service that no member depends on.
-func (r *Reconciler) applyExtraService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service managed, done *outcome) error {
+func (r *executorT) applyExtraService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service managed, done *outcome) error {
 	wanted := service.desired != nil
 	adopts := wanted && service.live != nil && isOrphan(e, service.live)
 	if adopts || !wanted { // a deleted Service does not get its address back
-		if err := r.stillKept(ctx, e); err != nil {
+		if err := r.Owner.stillKept(ctx, e); err != nil {
 			return err
 		}
 	}

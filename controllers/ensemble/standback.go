@@ -53,7 +53,7 @@ func (r *Reconciler) standBack(ctx context.Context, e *v1alpha1.ZooKeeperEnsembl
 	case now.Sub(s.since) > maxSilence:
 		unkept(&after, e.Generation, words)
 	}
-	if _, err := r.write(ctx, e, after); err != nil {
+	if _, err := r.reporter().write(ctx, e, after); err != nil {
 		log.FromContext(ctx).Error(err, "Standing back could not be told")
 		return // not recorded, so the next reconcile tries again
 	}

@@ -24,7 +24,7 @@ type superuserReading struct {
 
 // findSuperuser reads the superuser Secret, unless the previous reconcile was in steady state and has a
 // recent copy.
-func (r *Reconciler) findSuperuser(ctx context.Context, seen *observed) (err error) {
+func (r *observerT) findSuperuser(ctx context.Context, seen *observed) (err error) {
 	name := workload.SuperuserName(seen.ensemble.Name)
 	if last, known := r.comparisons.recall(seen.ensemble.UID); known && last.superuser.recalls < mostRecalls {
 		seen.superuser = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: last.superuser.version}, Data: last.superuser.data}
@@ -37,7 +37,7 @@ func (r *Reconciler) findSuperuser(ctx context.Context, seen *observed) (err err
 
 // superuserOutdated reports whether the reconcile must start over because the ensemble has left steady state
 // and the reused Secret has changed. This ensures that no step or object is based on a stale Secret.
-func (r *Reconciler) superuserOutdated(ctx context.Context, seen *observed) (bool, error) {
+func (r *observerT) superuserOutdated(ctx context.Context, seen *observed) (bool, error) {
 	if seen.recalls == 0 || seen.unchanged != nil {
 		return false, nil
 	}

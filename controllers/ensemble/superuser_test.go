@@ -14,7 +14,7 @@ import (
 func (h *harness) untilRecalled(e *v1alpha1.ZooKeeperEnsemble, passes int) {
 	h.Helper()
 	h.eventually("the super user's Secret is recalled", func() bool {
-		last, known := h.operators[0].r.comparisons.recall(e.UID)
+		last, known := h.operators[0].r.observations.comparisons.recall(e.UID)
 		return known && last.superuser.recalls == passes
 	})
 }

@@ -30,7 +30,7 @@ func (seen *observed) noteTerminating(c *claim) {
 // terminating since the snapshot. Querying the members takes seconds, and a terminating PVC disappears with
 // its Pod. Write preconditions cannot span objects, so a deletion after this check is equivalent to one after
 // the write.
-func (r *Reconciler) claimsUnchanged(ctx context.Context, seen *observed) error {
+func (r *executorT) claimsUnchanged(ctx context.Context, seen *observed) error {
 	list := &corev1.PersistentVolumeClaimList{}
 	if err := r.Live.List(ctx, list, client.InNamespace(seen.ensemble.Namespace)); err != nil {
 		return err

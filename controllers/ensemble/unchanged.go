@@ -57,7 +57,7 @@ func (seen *observed) sources() sources {
 
 // noteComparison caches a reconcile that found everything up to date and wrote nothing, or else clears the
 // cache.
-func (r *Reconciler) noteComparison(seen *observed, d plan.Decision, done *outcome) {
+func (r *observerT) noteComparison(seen *observed, d plan.Decision, done *outcome) {
 	if d.Action != plan.Done || done.applied || done.changed() || len(done.warnings) > 0 || seen.superuser == nil {
 		r.comparisons.forget(seen.ensemble.UID)
 		return
@@ -71,7 +71,7 @@ func (r *Reconciler) noteComparison(seen *observed, d plan.Decision, done *outco
 }
 
 // lastComparison returns the previous reconcile's comparison if it is still valid, or nil.
-func (r *Reconciler) lastComparison(ctx context.Context, seen *observed) *comparison {
+func (r *observerT) lastComparison(ctx context.Context, seen *observed) *comparison {
 	last, known := r.comparisons.recall(seen.ensemble.UID)
 	changed := func(was objectVersion) bool {
 		is, _ := reflect.TypeAssert[client.Object](reflect.New(was.kind))
@@ -86,7 +86,7 @@ func (r *Reconciler) lastComparison(ctx context.Context, seen *observed) *compar
 
 // decideOnObjects plans the next step. If the decision differs from the cached one, it builds the objects and
 // plans again, so that no step is based on the in-memory cache.
-func (r *Reconciler) decideOnObjects(ctx context.Context, seen *observed) (plan.Decision, error) {
+func (r *observerT) decideOnObjects(ctx context.Context, seen *observed) (plan.Decision, error) {
 	d := r.decide(ctx, seen)
 	if seen.unchanged == nil || d == seen.unchanged.decision {
 		return d, nil

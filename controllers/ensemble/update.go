@@ -22,7 +22,7 @@ const defaultProgressDeadline = 600
 
 // observeUpdate collects the inputs for a rolling update. All history is read from the Pods, so that another
 // operator instance reaches the same conclusion.
-func (r *Reconciler) observeUpdate(ctx context.Context, seen *observed) error {
+func (r *observerT) observeUpdate(ctx context.Context, seen *observed) error {
 	spec, u := seen.ensemble.Spec.Update, &seen.facts.Update
 	u.Paused = spec.Paused
 	u.Canary = int(spec.Canary)
@@ -113,7 +113,7 @@ func readiness(pod *corev1.Pod) (corev1.PodCondition, bool) {
 }
 
 // observeBudgets reads the PodDisruptionBudgets that select member Pods and whether they allow an eviction.
-func (r *Reconciler) observeBudgets(ctx context.Context, seen *observed) error {
+func (r *observerT) observeBudgets(ctx context.Context, seen *observed) error {
 	e, u := seen.ensemble, &seen.facts.Update
 	budgets := &policyv1.PodDisruptionBudgetList{}
 	if err := r.List(ctx, budgets, client.InNamespace(e.Namespace), client.UnsafeDisableDeepCopy); err != nil {

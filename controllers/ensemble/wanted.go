@@ -42,7 +42,7 @@ func required[E any, T kube.Configuration[E, T]](desired T) managed {
 }
 
 // input collects the input for building the objects.
-func (r *Reconciler) input(seen *observed) workload.Input {
+func (r *observerT) input(seen *observed) workload.Input {
 	in := workload.Input{
 		Ensemble:          seen.ensemble,
 		Config:            seen.config,
@@ -91,7 +91,7 @@ func (seen *observed) mayComeBack(set *appsv1.StatefulSet) bool {
 // clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server
 // address and does not change. If no readable record has it, serving members show that the domain in their
 // StatefulSet is correct.
-func (r *Reconciler) clusterDomain(seen *observed) string {
+func (r *observerT) clusterDomain(seen *observed) string {
 	domain := workload.DomainOf(seen.ensemble, seen.recorded)
 	if domain == "" && seen.life > 0 && seen.formation != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(seen.formation.Data[agentapi.FormationServersKey])
@@ -104,7 +104,7 @@ func (r *Reconciler) clusterDomain(seen *observed) string {
 }
 
 // domainWarning warns if the operator is configured with a different cluster domain than the members use.
-func (r *Reconciler) domainWarning(seen *observed) []string {
+func (r *observerT) domainWarning(seen *observed) []string {
 	kept := r.clusterDomain(seen)
 	if kept == r.Settings.ClusterDomain {
 		return nil
@@ -115,7 +115,7 @@ func (r *Reconciler) domainWarning(seen *observed) []string {
 
 // observeWanted computes the desired objects, unless nothing has changed since they were last found up to
 // date.
-func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
+func (r *observerT) observeWanted(ctx context.Context, seen *observed) error {
 	seen.warnings = slices.Concat(seen.warnings, seen.config.Warnings(), r.domainWarning(seen), seen.defaultsWarning())
 	seen.input = r.input(seen)
 	seen.config = seen.input.Config
@@ -128,7 +128,7 @@ func (r *Reconciler) observeWanted(ctx context.Context, seen *observed) error {
 
 // buildWanted builds the desired objects and looks up their live state. The replica counts of the
 // StatefulSets are set later, from the decision.
-func (r *Reconciler) buildWanted(ctx context.Context, seen *observed) (err error) {
+func (r *observerT) buildWanted(ctx context.Context, seen *observed) (err error) {
 	defer func() { seen.facts.NameConflict = seen.nameConflict != nil }()
 	if seen.wanted, seen.invalid, err = seen.build(); err != nil {
 		return err
@@ -147,7 +147,7 @@ func (r *Reconciler) buildWanted(ctx context.Context, seen *observed) (err error
 
 // findManaged looks up the live state of the desired objects and finds the objects that are no longer
 // desired.
-func (r *Reconciler) findManaged(ctx context.Context, seen *observed) (err error) {
+func (r *observerT) findManaged(ctx context.Context, seen *observed) (err error) {
 	o, e := &seen.wanted, seen.ensemble
 	add := func(name string, wanted managed, live client.Object) {
 		if err == nil {
@@ -270,7 +270,7 @@ func withhold(seen *observed, o *workload.Objects) (withheld bool, err error) {
 }
 
 // findUnwanted marks an object of the ensemble for deletion because the spec no longer calls for it.
-func (r *Reconciler) findUnwanted(ctx context.Context, seen *observed, name string, into client.Object) error {
+func (r *observerT) findUnwanted(ctx context.Context, seen *observed, name string, into client.Object) error {
 	err := r.Get(ctx, client.ObjectKey{Namespace: seen.ensemble.Namespace, Name: name}, into)
 	seen.noteVersion(name, into)
 	if err == nil && isOurs(seen.ensemble, into) && !kube.IsTerminating(into) {

@@ -18,7 +18,7 @@ import (
 
 // observeZones warns if the loss of one zone would lose the quorum, regardless of the spec, and about
 // StorageClasses that place volumes without regard to Pod scheduling.
-func (r *Reconciler) observeZones(ctx context.Context, seen *observed) error {
+func (r *observerT) observeZones(ctx context.Context, seen *observed) error {
 	crowded := false
 	if zones := seen.voterZones(); len(zones) >= 3 { // fewer voters cannot survive any loss
 		c := tolerates("zone", zones)

@@ -67,7 +67,7 @@ func TestAQuorumInOneZoneIsReported(t *testing.T) {
 	} {
 		seen, objects := inZones(c.zones, c.mode)
 		c.change(seen)
-		r := &Reconciler{Client: kube.Client{Live: fake.NewClientBuilder().WithObjects(objects...).Build()}}
+		r := &observerT{observeMemory: &observeMemory{}, Client: &kube.Client{Live: fake.NewClientBuilder().WithObjects(objects...).Build()}}
 		if err := kube.Join(r.observeNodes(t.Context(), seen), r.observeZones(t.Context(), seen)); err != nil {
 			t.Fatal(err)
 		}
