@@ -198,7 +198,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         ensemble:
           list-mode: lax
-          files: ["**/controllers/ensemble/*.go", "!**/controllers/ensemble/forecast_test.go"]
+          files: ["**/controllers/ensemble/*.go", "**/controllers/ensemble/internal/**", "!**/controllers/ensemble/forecast_test.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator
               desc: a controller knows no other kind and no program
@@ -213,6 +213,73 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
+        ensemble-state:
+          list-mode: lax
+          files: ["**/controllers/ensemble/internal/state/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: the phases are connected only by package ensemble
+          allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+        ensemble-metrics:
+          list-mode: lax
+          files: ["**/controllers/ensemble/internal/metrics/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: the phases are connected only by package ensemble
+          allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state
+        ensemble-owner:
+          list-mode: lax
+          files: ["**/controllers/ensemble/internal/owner/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: the phases are connected only by package ensemble
+          allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state
+        ensemble-status:
+          list-mode: lax
+          files: ["**/controllers/ensemble/internal/status/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: the phases are connected only by package ensemble
+          allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state
+        ensemble-observe:
+          list-mode: lax
+          files: ["**/controllers/ensemble/internal/observe/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: the phases are connected only by package ensemble
+          allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics
+        ensemble-act:
+          list-mode: lax
+          files: ["**/controllers/ensemble/internal/act/*.go"]
+          deny:
+            - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
+              desc: the phases are connected only by package ensemble
+          allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/owner
         kinds:
           list-mode: lax
           files: ["**/controllers/**", "!**/controllers/ensemble/**", "!**/controllers/*.go", "!**/controllers/plan/**", "!**/controllers/workload/**"]

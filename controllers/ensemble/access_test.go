@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -176,7 +177,7 @@ func TestALockedEnsembleThatNeverServedIsStartedAgain(t *testing.T) {
 	e, set := h.ensemble(1, requiresTLS, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{badFlag} }), &appsv1.StatefulSet{}
 	h.eventually("there is a Pod", func() bool { return len(h.pods()) == 1 })
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{badFlag, "-Xss512k"} })
-	h.eventually("there is another revision", func() bool { return h.get("zk", set) && !lags(set) && !rolledOut(set) })
+	h.eventually("there is another revision", func() bool { return h.get("zk", set) && !state.StatusIsStale(set) && !state.RolledOut(set) })
 	h.change(e, stopped)
 	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 && h.get("zk", set) && *set.Spec.Replicas == 0 })
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeRun })
@@ -190,7 +191,7 @@ func TestTheHeldRevisionKeepsItsPortInTheService(t *testing.T) {
 	e, set, service := h.settled(3), &appsv1.StatefulSet{}, &corev1.Service{}
 	h.change(e, requiresTLS)
 	h.eventually("the Service loses port 2181", func() bool { return h.get("zk", service) && service.Spec.Ports[0].Port != v1alpha1.ClientPort })
-	if h.get("zk", set); !rolledOut(set) {
+	if h.get("zk", set); !state.RolledOut(set) {
 		t.Error("a Pod that is deleted comes back with it")
 	}
 	h.changeTemplate(e)

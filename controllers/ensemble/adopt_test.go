@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -365,7 +366,7 @@ func TestOnlyMembersVouchForASuperuser(t *testing.T) {
 		}
 	}
 	refused := func(set *appsv1.StatefulSet, secret *corev1.Secret) bool {
-		why, err := r.observer().checkSuperuser(t.Context(), &observed{ensemble: e, statefulSet: set}, secret)
+		why, err := r.observer().CheckSuperuser(t.Context(), &state.Snapshot{Ensemble: e, VoterSet: set}, secret)
 		if err != nil {
 			t.Fatal(err)
 		}

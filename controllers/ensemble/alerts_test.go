@@ -18,6 +18,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
@@ -38,65 +40,65 @@ const (
 const alertsFile = "../../charts/zookeeper-operator/files/alerts.yaml"
 
 // whole is what is seen of three members that serve as specified.
-func whole() *observed {
+func whole() *state.Snapshot {
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "zk", Generation: 2}}
 	e.Spec.Replicas = 3
 	three := &plan.Membership{Version: 1, Voters: plan.UpTo(3)}
-	seen := &observed{ensemble: e, facts: plan.Observation{
+	snap := &state.Snapshot{Ensemble: e, Facts: plan.Observation{
 		Founders: 3, VolumeSpan: 3, Record: three, Committed: three, Groups: [2]plan.GroupState{plan.Voters: {Live: 3, Desired: 3, Hold: plan.Hold{Exists: true, RolledOut: true}}},
 		Commits: true, Proved: plan.UpTo(3), Synced: 3, QuorumSize: 3,
 	}}
 	for ordinal := range int32(3) {
-		seen.members = append(seen.members, observedMember{
-			Member: plan.Member{Ordinal: ordinal, Pod: plan.Present, Health: plan.Following, Revision: plan.Current},
-			id:     int64(ordinal) + 1,
-			pod:    &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: podName(e, plan.Voters, ordinal)}, Spec: corev1.PodSpec{NodeName: fmt.Sprint("node-", ordinal)}},
+		snap.Members = append(snap.Members, state.Member{
+			Member:  plan.Member{Ordinal: ordinal, Pod: plan.Present, Health: plan.Following, Revision: plan.Current},
+			ID:      int64(ordinal) + 1,
+			LivePod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: state.PodName(e, plan.Voters, ordinal)}, Spec: corev1.PodSpec{NodeName: fmt.Sprint("node-", ordinal)}},
 		})
 	}
-	seen.members[2].Health = plan.Leading
-	return seen
+	snap.Members[2].Health = plan.Leading
+	return snap
 }
 
 // What is to be seen of the members.
 
-func (seen *observed) all(health plan.Health) {
-	for i := range seen.members {
-		seen.members[i].Health = health
+func all(snap *state.Snapshot, health plan.Health) {
+	for i := range snap.Members {
+		snap.Members[i].Health = health
 	}
-	seen.facts.Committed, seen.facts.Commits, seen.facts.Proved, seen.facts.Synced, seen.facts.QuorumSize = nil, false, 0, 0, 0
+	snap.Facts.Committed, snap.Facts.Commits, snap.Facts.Proved, snap.Facts.Synced, snap.Facts.QuorumSize = nil, false, 0, 0, 0
 }
 
-func (seen *observed) noPods() {
-	seen.all(plan.Down)
-	for i := range seen.members {
-		seen.members[i].Pod, seen.members[i].pod = plan.NoPod, nil
+func noPods(snap *state.Snapshot) {
+	all(snap, plan.Down)
+	for i := range snap.Members {
+		snap.Members[i].Pod, snap.Members[i].LivePod = plan.NoPod, nil
 	}
 }
 
 // fresh is an ensemble of which nothing is there yet but its specification.
-func fresh(seen *observed) {
-	seen.noPods()
-	seen.members = nil
-	f := &seen.facts
+func fresh(snap *state.Snapshot) {
+	noPods(snap)
+	snap.Members = nil
+	f := &snap.Facts
 	f.Formation, f.Founders, f.VolumeSpan, f.Record = plan.Missing, 0, 0, nil
 	f.Groups[plan.Voters].Live, f.Groups[plan.Voters].Hold = 0, plan.Hold{}
 }
 
-func stoppedPermanently(seen *observed) {
-	seen.noPods()
-	seen.facts.Stop, seen.facts.Groups[plan.Voters].Live = true, 0
+func stoppedPermanently(snap *state.Snapshot) {
+	noPods(snap)
+	snap.Facts.Stop, snap.Facts.Groups[plan.Voters].Live = true, 0
 }
 
-func wrongSpec(seen *observed) {
-	seen.facts.Invalid, seen.invalid = true, errors.New("a wrong specification")
+func wrongSpec(snap *state.Snapshot) {
+	snap.Facts.Invalid, snap.SpecErr = true, errors.New("a wrong specification")
 }
 
 // statusFor is the status that a pass writes.
-func statusFor(seen *observed, refused error) *v1alpha1.ZooKeeperEnsembleStatus {
-	for i := range seen.members {
-		seen.facts.Members = append(seen.facts.Members, seen.members[i].Member)
+func statusFor(snap *state.Snapshot, refused error) *v1alpha1.ZooKeeperEnsembleStatus {
+	for i := range snap.Members {
+		snap.Facts.Members = append(snap.Facts.Members, snap.Members[i].Member)
 	}
-	status := statusOf(seen, plan.Next(&seen.facts), &outcome{refused: []error{refused}})
+	status := status.Compute(snap, plan.Next(&snap.Facts), &state.Outcome{Errors: []error{refused}})
 	return &status
 }
 
@@ -109,117 +111,117 @@ func TestAlerts(t *testing.T) {
 	none := func(*v1alpha1.ZooKeeperEnsembleStatus) {}
 	raised := map[string]bool{}
 	for name, c := range map[string]struct {
-		see     func(*observed)
+		see     func(*state.Snapshot)
 		refused error
 		then    func(*v1alpha1.ZooKeeperEnsembleStatus)
 		want    []string
 	}{
-		"as specified": {func(*observed) {}, nil, none, nil},
+		"as specified": {func(*state.Snapshot) {}, nil, none, nil},
 		"one member is away": {
-			func(seen *observed) { seen.members[0].Health = plan.Unknown }, nil, none,
+			func(snap *state.Snapshot) { snap.Members[0].Health = plan.Unknown }, nil, none,
 			[]string{memberAway, notAsSpecified},
 		},
 		"the quorum is lost": {
-			func(seen *observed) { seen.all(plan.Electing) }, nil, none,
+			func(snap *state.Snapshot) { all(snap, plan.Electing) }, nil, none,
 			[]string{unavailable, memberAway, notAsSpecified},
 		},
-		"nobody leads": {func(seen *observed) { seen.all(plan.Following) }, nil, none, []string{unavailable, notAsSpecified}},
+		"nobody leads": {func(snap *state.Snapshot) { all(snap, plan.Following) }, nil, none, []string{unavailable, notAsSpecified}},
 		"nothing is committed": {
-			func(seen *observed) { seen.facts.Commits, seen.facts.Proved = false, 0 }, nil, none,
+			func(snap *state.Snapshot) { snap.Facts.Commits, snap.Facts.Proved = false, 0 }, nil, none,
 			[]string{unavailable, notAsSpecified},
 		},
 		"nobody can be reached": {
-			func(seen *observed) { seen.all(plan.Unknown) }, nil, none,
+			func(snap *state.Snapshot) { all(snap, plan.Unknown) }, nil, none,
 			[]string{notKnown, memberAway, notAsSpecified},
 		},
-		"the record cannot be read, and one leads": {func(seen *observed) {
-			seen.facts.Unreadable, seen.facts.Record, seen.facts.Committed, seen.recordUnreadable = true, nil, nil, errors.New("garbage")
-			seen.facts.Commits, seen.facts.Proved = false, 0
+		"the record cannot be read, and one leads": {func(snap *state.Snapshot) {
+			snap.Facts.Unreadable, snap.Facts.Record, snap.Facts.Committed, snap.MembersRecordErr = true, nil, nil, errors.New("garbage")
+			snap.Facts.Commits, snap.Facts.Proved = false, 0
 		}, nil, none, []string{notKnown, needsHelp}},
-		"the leader and one more cannot be reached": {func(seen *observed) {
-			seen.all(plan.Unknown)
-			seen.members[0].Health = plan.Following
+		"the leader and one more cannot be reached": {func(snap *state.Snapshot) {
+			all(snap, plan.Unknown)
+			snap.Members[0].Health = plan.Following
 		}, nil, none, []string{notKnown, memberAway, notAsSpecified}},
-		"the record cannot be read, and nobody leads": {func(seen *observed) {
-			seen.all(plan.Electing)
-			seen.facts.Unreadable, seen.facts.Record, seen.recordUnreadable = true, nil, errors.New("garbage")
+		"the record cannot be read, and nobody leads": {func(snap *state.Snapshot) {
+			all(snap, plan.Electing)
+			snap.Facts.Unreadable, snap.Facts.Record, snap.MembersRecordErr = true, nil, errors.New("garbage")
 		}, nil, none, []string{unavailable, memberAway, needsHelp}},
 
-		"paused": {func(seen *observed) { seen.facts.Paused = true }, nil, none, []string{personAway}},
-		"paused, and the quorum is lost": {func(seen *observed) {
-			seen.facts.Paused = true
-			seen.all(plan.Electing)
+		"paused": {func(snap *state.Snapshot) { snap.Facts.Paused = true }, nil, none, []string{personAway}},
+		"paused, and the quorum is lost": {func(snap *state.Snapshot) {
+			snap.Facts.Paused = true
+			all(snap, plan.Electing)
 		}, nil, none, []string{unavailable, memberAway, personAway}},
-		"paused, and nobody can be reached": {func(seen *observed) {
-			seen.facts.Paused = true
-			seen.all(plan.Unknown)
+		"paused, and nobody can be reached": {func(snap *state.Snapshot) {
+			snap.Facts.Paused = true
+			all(snap, plan.Unknown)
 		}, nil, none, []string{notKnown, memberAway, personAway}},
 		"stopped": {stoppedPermanently, nil, none, nil},
 		"stopped, and a write is refused": {
 			stoppedPermanently, kube.Refused("Service", "zk", errors.New("a policy")), none,
 			[]string{notAsSpecified},
 		},
-		"stopped, with a wrong specification": {func(seen *observed) {
-			stoppedPermanently(seen)
-			wrongSpec(seen)
+		"stopped, with a wrong specification": {func(snap *state.Snapshot) {
+			stoppedPermanently(snap)
+			wrongSpec(snap)
 		}, nil, none, []string{needsHelp}},
-		"an update waits for approval": {func(seen *observed) {
-			seen.facts.Update.Canary = 1
-			seen.members[0].Revision, seen.members[2].Revision = plan.Outdated, plan.Outdated
-			seen.statefulSet = &appsv1.StatefulSet{}
+		"an update waits for approval": {func(snap *state.Snapshot) {
+			snap.Facts.Update.Canary = 1
+			snap.Members[0].Revision, snap.Members[2].Revision = plan.Outdated, plan.Outdated
+			snap.VoterSet = &appsv1.StatefulSet{}
 		}, nil, none, []string{personAway}},
 
-		"forming": {func(seen *observed) {
-			seen.all(plan.Electing)
-			seen.facts.Formation, seen.facts.Record = plan.Open, nil
+		"forming": {func(snap *state.Snapshot) {
+			all(snap, plan.Electing)
+			snap.Facts.Formation, snap.Facts.Record = plan.Open, nil
 		}, nil, none, []string{memberAway, notAsSpecified}},
-		"the first specification is wrong": {func(seen *observed) {
-			fresh(seen)
-			wrongSpec(seen)
+		"the first specification is wrong": {func(snap *state.Snapshot) {
+			fresh(snap)
+			wrongSpec(snap)
 		}, nil, none, []string{needsHelp}},
-		"a name is taken before anything is there": {func(seen *observed) {
-			fresh(seen)
-			seen.facts.NameConflict, seen.nameConflict = true, errors.New("Service zk belongs to something else")
+		"a name is taken before anything is there": {func(snap *state.Snapshot) {
+			fresh(snap)
+			snap.Facts.NameConflict, snap.NameConflict = true, errors.New("Service zk belongs to something else")
 		}, nil, none, []string{needsHelp}},
-		"no volume is bound": {func(seen *observed) {
-			seen.noPods()
-			seen.facts.Formation, seen.facts.Record, seen.facts.Unbound = plan.Open, nil, true
+		"no volume is bound": {func(snap *state.Snapshot) {
+			noPods(snap)
+			snap.Facts.Formation, snap.Facts.Record, snap.Facts.Unbound = plan.Open, nil, true
 		}, nil, none, []string{memberAway, needsHelp}},
 		"a wrong specification under one that serves": {wrongSpec, nil, none, []string{needsHelp}},
 
-		"another operator keeps it, and does not answer": {func(*observed) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
-			unkept(s, 2, "another operator")
+		"another operator keeps it, and does not answer": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+			setUnmanaged(s, 2, "another operator")
 		}, []string{notKnown, needsHelp}},
-		"the operator cannot look": {func(*observed) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
-			for _, c := range unseenConditions(s, 2, v1alpha1.ReasonObserveFailed, "forbidden") {
+		"the operator cannot look": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+			for _, c := range status.UnknownConditions(s, 2, v1alpha1.ReasonObserveFailed, "forbidden") {
 				kube.SetCondition(&s.Conditions, 2, c)
 			}
 		}, []string{notKnown, notAsSpecified}},
-		"nothing is said yet": {func(*observed) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+		"nothing is said yet": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			*s = v1alpha1.ZooKeeperEnsembleStatus{}
 		}, []string{notKnown}},
-		"a certificate has time": {func(*observed) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+		"a certificate has time": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			s.TLS.CertificateRenewBy = new(metav1.Now()) // promtool's clock begins in 1970
 		}, nil},
-		"a certificate was not renewed": {func(*observed) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+		"a certificate was not renewed": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			s.TLS.CertificateRenewBy = new(metav1.Unix(1, 0))
 		}, []string{"ZooKeeperCertificateNotRenewed"}},
-		"all members are on one node": {func(seen *observed) {
-			for i := range seen.members {
-				seen.members[i].pod.Spec.NodeName = "node"
+		"all members are on one node": {func(snap *state.Snapshot) {
+			for i := range snap.Members {
+				snap.Members[i].LivePod.Spec.NodeName = "node"
 			}
 		}, nil, none, []string{oneNode}},
-		"claims are being deleted": {func(seen *observed) {
+		"claims are being deleted": {func(snap *state.Snapshot) {
 			going := claimOf("data-zk-1", true, nil)
-			seen.facts.Groups[plan.Voters].Terminating = plan.SetOf(1)
-			seen.claims = claims{{PersistentVolumeClaim: &going, ordinal: 1}}
+			snap.Facts.Groups[plan.Voters].Terminating = plan.SetOf(1)
+			snap.PVCs = state.PVCs{{PersistentVolumeClaim: &going, Ordinal: 1}}
 		}, nil, none, []string{claimsGo}},
 	} {
-		seen := whole()
-		c.see(seen)
-		status := statusFor(seen, c.refused)
+		snap := whole()
+		c.see(snap)
+		status := statusFor(snap, c.refused)
 		c.then(status)
-		tests = append(tests, ruleTestOf(t, name, seen, status, c.want))
+		tests = append(tests, ruleTestOf(t, name, snap, status, c.want))
 		for _, alert := range c.want {
 			raised[alert] = true
 		}
@@ -281,15 +283,15 @@ type ruleSample struct {
 }
 
 // ruleTestOf has an ensemble keep its status for 25 hours, in which it changed nothing.
-func ruleTestOf(t *testing.T, name string, seen *observed, status *v1alpha1.ZooKeeperEnsembleStatus, want []string) ruleTest {
+func ruleTestOf(t *testing.T, name string, snap *state.Snapshot, status *v1alpha1.ZooKeeperEnsembleStatus, want []string) ruleTest {
 	t.Helper()
-	e := seen.ensemble.DeepCopy()
+	e := snap.Ensemble.DeepCopy()
 	e.Status = *status
 	for i := range e.Status.Conditions {
 		e.Status.Conditions[i].LastTransitionTime = metav1.Unix(0, 0) // when the test begins
 	}
 	var claims []corev1.PersistentVolumeClaim
-	for _, c := range seen.claims {
+	for _, c := range snap.PVCs {
 		claims = append(claims, *c.PersistentVolumeClaim)
 	}
 	test := ruleTest{Name: name, Interval: "10m", Series: []series{

@@ -137,7 +137,7 @@ func TestAReportKeepsBackedUp(t *testing.T) {
 	}
 	kube.SetCondition(&status.Conditions, 1, kube.Condition(v1alpha1.ConditionReady, true, v1alpha1.ReasonAsSpecified, ""))
 	r := &Reconciler{Client: kube.Client{Client: h.Client}}
-	after, err := r.reporter().write(t.Context(), e, status)
+	after, err := r.reporter().Write(t.Context(), e, status)
 	if err != nil || kube.ConditionIn(after.Conditions, v1alpha1.ConditionBackedUp).Reason != v1alpha1.ReasonStoreFailing || len(after.Conditions) != 2 {
 		t.Errorf("the conditions are %v: %v", after.Conditions, err)
 	}

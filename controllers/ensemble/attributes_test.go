@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
 )
 
 func TestClaimsGetTheirAttributesOneAtATime(t *testing.T) {
@@ -23,8 +24,8 @@ func TestClaimsGetTheirAttributesOneAtATime(t *testing.T) {
 		h.awaitSettled(e)
 		got := make([]string, len(want))
 		for _, pvc := range h.claims() {
-			c, _ := claimNamed(e, &pvc)
-			got[c.ordinal] = ptr.Deref(pvc.Spec.VolumeAttributesClassName, "")
+			c, _ := observe.ParsePVC(e, &pvc)
+			got[c.Ordinal] = ptr.Deref(pvc.Spec.VolumeAttributesClassName, "")
 		}
 		warnings := strings.Join(e.Status.Warnings, "\n")
 		if !slices.Equal(got, want) || !strings.Contains(warnings, awaited) || awaited == "" && warnings != "" {

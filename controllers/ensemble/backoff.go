@@ -5,6 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
@@ -12,7 +14,7 @@ import (
 // which happens when the leader responds but commits nothing. The delay doubles each time so that many such
 // ensembles do not starve the others, and is never much longer than the problem has lasted. A single success
 // does not reset it, because a leader may alternate between success and failure.
-type backoffs struct{ memory[backoff] }
+type backoffs struct{ state.Cache[backoff] }
 
 // backoff is the last requeue delay of an ensemble and the time at which it expires.
 type backoff struct {
@@ -22,23 +24,23 @@ type backoff struct {
 
 // Limits of the requeue backoff.
 const (
-	maxBackoff = time.Minute      // upper limit of the delay
-	relapse    = 30 * time.Second // a problem that recurs within this time continues the backoff
+	maxBackoff        = time.Minute      // upper limit of the delay
+	backoffResetAfter = 30 * time.Second // a problem that recurs within this time continues the backoff
 )
 
 // after returns the delay before the ensemble is reconciled again.
 func (r *backoffs) after(ensemble types.UID, d plan.Decision, now time.Time) time.Duration {
 	wait := requeueAfter(d, now)
-	last, ok := r.recall(ensemble)
-	lasts := ok && now.Before(last.until.Add(relapse))
+	last, ok := r.Get(ensemble)
+	lasts := ok && now.Before(last.until.Add(backoffResetAfter))
 	switch {
-	case reasons[d.Reason].costly:
+	case status.Reasons[d.Reason].BackOff:
 		if lasts {
 			wait = min(2*last.rest, maxBackoff)
 		}
-		r.note(ensemble, backoff{wait, now.Add(wait)})
+		r.Set(ensemble, backoff{wait, now.Add(wait)})
 	case !lasts:
-		r.forget(ensemble)
+		r.Delete(ensemble)
 	}
 	return wait
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
@@ -18,17 +19,17 @@ func TestAnEnsembleThatCostsWorkersRests(t *testing.T) {
 		if got != want*time.Second {
 			t.Errorf("rest %d takes %v", i, got)
 		}
-		if got := r.after("healthy", plan.Decision{Reason: plan.MembersNotServing}, now); got != whileChanging {
+		if got := r.after("healthy", plan.Decision{Reason: plan.MembersNotServing}, now); got != state.RequeueWhileChanging {
 			t.Errorf("a healthy ensemble waits %v", got)
 		}
 		now = now.Add(got)
 	}
-	if got := r.after("unread", plan.Decision{Reason: plan.MembershipUnread}, now); got != whileChanging {
+	if got := r.after("unread", plan.Decision{Reason: plan.MembershipUnread}, now); got != state.RequeueWhileChanging {
 		t.Errorf("the first rest takes %v", got)
 	}
-	now = now.Add(relapse + time.Second)
+	now = now.Add(backoffResetAfter + time.Second)
 	r.after("lying", plan.Decision{Reason: plan.AsSpecified}, now)
-	if got := r.after("lying", in, now); got != whileChanging {
+	if got := r.after("lying", in, now); got != state.RequeueWhileChanging {
 		t.Errorf("after it went well the first rest takes %v", got)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
@@ -106,8 +107,8 @@ func TestAnyStatusIsAccepted(t *testing.T) {
 		}
 		whatever := v1alpha1.ZooKeeperEnsembleStatus{}
 		f.fill(reflect.ValueOf(&whatever).Elem())
-		e.Status = bounded(whatever)
-		if again := bounded(e.Status); !equality.Semantic.DeepEqual(e.Status, again) {
+		e.Status = status.Bounded(whatever)
+		if again := status.Bounded(e.Status); !equality.Semantic.DeepEqual(e.Status, again) {
 			t.Errorf("seed %d: what is within the bounds must stay as it is:\n%s", seed, cmp.Diff(e.Status, again))
 		}
 		want := e.Status.DeepCopy()
@@ -122,27 +123,6 @@ func TestAnyStatusIsAccepted(t *testing.T) {
 				t.Errorf("seed %d: the condition %s is lost", seed, kind)
 			}
 		}
-	}
-}
-
-// People see plain lines, and how much was left out.
-func TestWhatIsLeftOutIsTold(t *testing.T) {
-	t.Parallel()
-	var many []string
-	for i := range 40 {
-		many = append(many, fmt.Sprintf("warning %d", i))
-	}
-	got := bounded(v1alpha1.ZooKeeperEnsembleStatus{Warnings: many, Activity: "one\ntwo \x1b[31mred", Members: []v1alpha1.MemberStatus{
-		{ID: 101, Ordinal: 100, Role: v1alpha1.MemberRoleNonVoter}, {ID: 101, Role: v1alpha1.MemberRoleObserver}, {ID: 301, Ordinal: 300},
-	}})
-	if len(got.Warnings) != maxWarnings || got.Warnings[30] != "warning 30" || got.Warnings[31] != "… and 9 more" {
-		t.Errorf("of 40 warnings 31 are told and the rest is counted: %q", got.Warnings)
-	}
-	if want := "one; two  [31mred"; got.Activity != want {
-		t.Errorf("the line is %q, want %q", got.Activity, want)
-	}
-	if want := []v1alpha1.MemberStatus{{ID: 101, Role: v1alpha1.MemberRoleObserver}}; !slices.Equal(got.Members, want) {
-		t.Errorf("of two members with one id the listed one is told, and one that no server can be is not: %v", got.Members)
 	}
 }
 

@@ -7,7 +7,9 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,7 +22,7 @@ import (
 // that selects member Pods also matters.
 func CacheOptions() cache.Options {
 	ours := cache.ByObject{Label: labels.SelectorFromSet(workload.ManagedLabels())}
-	return cache.Options{DefaultTransform: trim, ByObject: map[client.Object]cache.ByObject{
+	return cache.Options{DefaultTransform: trimObject, ByObject: map[client.Object]cache.ByObject{
 		&appsv1.StatefulSet{}:           ours,
 		&appsv1.Deployment{}:            ours,
 		&batchv1.Job{}:                  ours,
@@ -32,8 +34,8 @@ func CacheOptions() cache.Options {
 	}}
 }
 
-// trim removes the fields that the reconciler never reads from the cache.
-func trim(o any) (any, error) {
+// trimObject removes the fields that the reconciler never reads from the cache.
+func trimObject(o any) (any, error) {
 	switch o := o.(type) {
 	case *corev1.Pod:
 		trimPod(o)
@@ -51,13 +53,13 @@ func trimPod(pod *corev1.Pod) {
 	pod.ManagedFields = nil
 	pod.Spec = corev1.PodSpec{
 		NodeName: pod.Spec.NodeName, InitContainers: pod.Spec.InitContainers, Containers: pod.Spec.Containers,
-		Volumes: only(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil || v.Projected != nil }),
+		Volumes: filtered(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil || v.Projected != nil }),
 	}
 	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for i, c := range containers {
-			ports := only(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == v1alpha1.ClientPort })
+			ports := filtered(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == v1alpha1.ClientPort })
 			containers[i] = corev1.Container{
-				Name: c.Name, Image: c.Image, Command: c.Command, Ports: ports, Env: only(c.Env, workload.SetsMaxBuffer), Resources: onlyMemory(&c),
+				Name: c.Name, Image: c.Image, Command: c.Command, Ports: ports, Env: filtered(c.Env, workload.SetsMaxBuffer), Resources: onlyMemory(&c),
 			}
 		}
 	}
@@ -68,12 +70,35 @@ func trimPod(pod *corev1.Pod) {
 	}
 }
 
-// only filters a slice and copies the result, so that the original backing array can be freed.
-func only[T any](all []T, keep func(T) bool) []T {
+// filtered filters a slice and copies the result, so that the original backing array can be freed.
+func filtered[T any](all []T, keep func(T) bool) []T {
 	return slices.Clone(slices.DeleteFunc(all, func(one T) bool { return !keep(one) }))
 }
 
-// isSeen reports whether an object has the label that the cache selects on.
-func isSeen(o client.Object) bool {
-	return labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(o.GetLabels()))
+// onlyMemory returns the part of a container's resources that [workload.MemoryWarning] reads.
+func onlyMemory(c *corev1.Container) (kept corev1.ResourceRequirements) {
+	if c.Name != workload.ServerContainer {
+		return kept
+	}
+	if limit, ok := c.Resources.Limits[corev1.ResourceMemory]; ok {
+		kept.Limits = memoryList(limit)
+	} else if request, ok := c.Resources.Requests[corev1.ResourceMemory]; ok {
+		kept.Requests = memoryList(request)
+	}
+	return kept
+}
+
+// memoryLists lets cached Pods of one size share a map. Cached objects are never changed, and one map
+// per Pod would cost megabytes with a thousand ensembles.
+var memoryLists = lru.New(64)
+
+// memoryList returns a shared, read-only resource list that contains only the given memory quantity.
+func memoryList(memory resource.Quantity) corev1.ResourceList {
+	known, _ := memoryLists.Get(memory.Value())
+	list, ok := known.(corev1.ResourceList)
+	if !ok {
+		list = corev1.ResourceList{corev1.ResourceMemory: memory}
+		memoryLists.Add(memory.Value(), list)
+	}
+	return list
 }

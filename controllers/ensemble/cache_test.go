@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
@@ -72,7 +73,7 @@ func TestAClaimWithoutTheOperatorsLabelIsWatched(t *testing.T) {
 	h.awaitSettled(e)
 	var claim corev1.PersistentVolumeClaim
 	h.get("data-zk-0", &claim)
-	if !isSeen(&claim) {
+	if !observe.HasCacheLabel(&claim) {
 		t.Errorf("the claim has the labels %v", claim.Labels)
 	}
 	h.invariants.give(&claim)

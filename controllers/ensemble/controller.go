@@ -3,13 +3,13 @@ package ensemble
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
@@ -22,28 +22,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/act"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/owner"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
-
-// +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperensembles,verbs=get;list;watch
-// +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperensembles/status,verbs=get;patch
-// +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperensembles/finalizers,verbs=update
-// +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups="",resources=secrets,verbs=get;create;patch
-// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;delete
-// +kubebuilder:rbac:groups="",resources=pods/eviction,verbs=create
-// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch;delete
-// +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
-// +kubebuilder:rbac:groups="",resources=events,verbs=list
-
-// passDeadline is the timeout for one reconcile, including the wait for unresponsive members.
-const passDeadline = 30 * time.Second
 
 // workers is the number of concurrent reconciles. A reconcile spends most of its time waiting for members,
 // and one lost node can make dozens of ensembles wait at the same time.
@@ -68,12 +56,12 @@ type Reconciler struct {
 	EndpointDelay time.Duration
 
 	// In-memory state, one field for each package that keeps any.
-	observations observeMemory
-	reports      statusMemory
-	keepers      keepers
-	tallies      tallies
+	observations observe.Caches
+	reports      status.Caches
+	owned        owner.Owned
+	counters     metrics.Counters
 	backoffs     backoffs
-	stances      stances
+	standby      standbyStates
 }
 
 // Settings holds the configuration from the operator's flags and environment.
@@ -89,90 +77,75 @@ type Settings struct {
 
 // Reconcile reconciles one ensemble.
 func (r *Reconciler) Reconcile(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (ctrl.Result, error) {
-	seen, decision, wait, err := r.begin(ctx, e)
-	if seen == nil {
+	snap, decision, wait, err := r.observeAndDecide(ctx, e)
+	if snap == nil {
 		return ctrl.Result{RequeueAfter: wait}, err
 	}
-	return r.carryOut(ctx, seen, decision)
+	return r.executeAndReport(ctx, snap, decision)
 }
 
-// begin observes an ensemble and plans the next step. If there is nothing to execute, it returns a nil
+// observeAndDecide observes an ensemble and plans the next step. If there is nothing to execute, it returns a nil
 // snapshot and the requeue delay.
-func (r *Reconciler) begin(
+func (r *Reconciler) observeAndDecide(
 	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble,
-) (seen *observed, d plan.Decision, wait time.Duration, err error) {
+) (snap *state.Snapshot, d plan.Decision, wait time.Duration, err error) {
 	if r.reports.IsStale(e) {
-		return nil, d, afterStep, nil // the cache does not have the last status update yet
+		return nil, d, state.RequeueAfterStep, nil // the cache does not have the last status update yet
 	}
 	if e.DeletionTimestamp != nil {
 		wait, err = r.reportDeleted(ctx, e) // its objects are garbage collected
 		return nil, d, wait, err
 	}
-	wait, unclaimed, err := r.keep(ctx, e)
+	wait, unclaimed, err := r.ensureOwnership(ctx, e)
 	if wait > 0 {
 		return nil, d, wait, nil
 	}
 	if err == nil {
-		seen, err = r.observer().observe(ctx, e)
+		snap, err = r.observer().Observe(ctx, e)
 	}
 	if err == nil {
-		d, err = r.observer().decideOnObjects(ctx, seen)
+		d, err = r.observer().DecideOnObjects(ctx, snap)
 	}
 	outdated := false
 	if err == nil {
-		outdated, err = r.observer().superuserOutdated(ctx, seen)
+		outdated, err = r.observer().SuperuserOutdated(ctx, snap)
 	}
 	if err != nil {
 		r.observations.ForgetComparison(e.UID) // objects may drift for as long as observation fails
-		return nil, d, 0, errors.Join(err, r.reporter().reportBlind(ctx, e, err))
+		return nil, d, 0, errors.Join(err, r.reporter().ReportObserveFailure(ctx, e, err))
 	}
 	if outdated {
-		return r.begin(ctx, e) // this time without the cached comparison
+		return r.observeAndDecide(ctx, e) // this time without the cached comparison
 	}
-	seen.claimRefused = unclaimed
-	return seen, d, 0, nil
+	snap.OwnershipErr = unclaimed
+	return snap, d, 0, nil
 }
 
-// carryOut executes a decision and reports the result. Both use the same snapshot, which is not modified.
-func (r *Reconciler) carryOut(ctx context.Context, seen *observed, decision plan.Decision) (ctrl.Result, error) {
-	seen, decision, done := r.actPast(ctx, seen, decision)
-	if done.step(decision) {
-		r.tallies.countStep(seen.ensemble.UID, decision.Action)
+// executeAndReport executes a decision and reports the result. Both use the same snapshot, which is not modified.
+func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot, decision plan.Decision) (ctrl.Result, error) {
+	snap, decision, outcome := r.executeSkippingRejectedSteps(ctx, snap, decision)
+	if outcome.ExecutedStep(decision) {
+		r.counters.CountStep(snap.Ensemble.UID, decision.Action)
 	}
-	done.noteOptional(seen.claimRefused)
-	r.observer().noteComparison(seen, decision, done)
-	if decision.Action == plan.Done && done.changed() {
+	outcome.RecordOptional(snap.OwnershipErr)
+	r.observer().CacheComparison(snap, decision, outcome)
+	if decision.Action == plan.Done && outcome.Changed() {
 		decision = plan.Decision{Reason: plan.RevisionUnknown} // a write made the snapshot stale
 	}
-	if err := r.reporter().report(ctx, seen, decision, done); err != nil {
+	if err := r.reporter().Report(ctx, snap, decision, outcome); err != nil {
 		return ctrl.Result{}, err
 	}
-	rest := r.backoffs.after(seen.ensemble.UID, decision, time.Now())
-	if seen.awaitsEndpoints(decision) && seen.endpoints.wait > 0 {
-		rest = min(rest, seen.endpoints.wait)
+	rest := r.backoffs.after(snap.Ensemble.UID, decision, time.Now())
+	if status.AwaitsEndpoints(snap, decision) && snap.Endpoints.Wait > 0 {
+		rest = min(rest, snap.Endpoints.Wait)
 	}
-	switch refused := kube.Permanent(done.err(), lookAgain); {
+	switch refused := kube.Permanent(outcome.Err(), state.IsRetryable); {
 	case refused != nil && kube.IsWaiting(refused):
-		rest = max(rest, whileSettled)
-	case refused != nil && rest <= whileSettled:
+		rest = max(rest, state.RequeueSteadyState)
+	case refused != nil && rest <= state.RequeueSteadyState:
 		return ctrl.Result{}, refused
 	}
 	return ctrl.Result{RequeueAfter: rest}, nil
-}
-
-// lookAgain reports whether an error should be retried without backoff: a concurrent write won, the
-// PodDisruptionBudget rejected an eviction, or the outcome is unknown.
-func lookAgain(err error) bool {
-	for _, again := range []error{
-		errChanged, errNoSuperuser, errKeyLost, zkclient.ErrUnknownOutcome, zkclient.ErrNoSession, zkclient.ErrBadVersion,
-		zkclient.ErrReconfigInProgress, zkclient.ErrNewConfigNoQuorum,
-	} {
-		if errors.Is(err, again) {
-			return true
-		}
-	}
-	return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err) ||
-		apierrors.IsTooManyRequests(err)
 }
 
 // SetupWithManager registers the reconciler and its watches. The retry delay of a failed reconcile is capped
@@ -182,7 +155,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	wake := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("zookeeperensemble").
-		For(&v1alpha1.ZooKeeperEnsemble{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: r.reports.NeedsReconcile, DeleteFunc: r.forgets})).
+		For(&v1alpha1.ZooKeeperEnsemble{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: r.reports.NeedsReconcile, DeleteFunc: r.forget})).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&corev1.Service{}).
 		Owns(&corev1.ConfigMap{}).
@@ -192,9 +165,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.PersistentVolumeClaim{}, wake).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,
-			ReconciliationTimeout:   passDeadline,
+			ReconciliationTimeout:   state.ReconcileTimeout,
 			NewQueue:                kube.NewFairQueue,
-			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](afterStep, whileSettled),
+			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](state.RequeueAfterStep, state.RequeueSteadyState),
 		}).
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 }
@@ -207,3 +180,29 @@ func ensembleOf(_ context.Context, o client.Object) []reconcile.Request {
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
 }
+
+// executeSkippingRejectedSteps executes a decision, unless a dry run shows that the API server permanently rejects its step, for
+// example because of a quota or policy. In that case it plans again without that step, so that one PVC or Pod
+// does not block the others. The dry run precedes all writes, so a StatefulSet is never unpinned for a Pod
+// that cannot be replaced.
+func (r *Reconciler) executeSkippingRejectedSteps(ctx context.Context, snap *state.Snapshot, d plan.Decision) (*state.Snapshot, plan.Decision, *state.Outcome) {
+	var denied []error
+	for err := r.executor().DryRunStep(ctx, snap, d); err != nil; err = r.executor().DryRunStep(ctx, snap, d) {
+		denied = append(denied, err)
+		if d.Action == plan.RestartMember {
+			d = snap.Facts.Without(d) // a rolling update must keep its order
+			break
+		}
+		snap = act.WithRejectedStep(snap, d, errors.Is(err, act.ErrAPITimeout) || strings.Contains(err.Error(), "failed calling webhook"))
+		d = r.observer().Decide(ctx, snap)
+	}
+	outcome := r.executor().Execute(ctx, snap, d)
+	for _, err := range denied {
+		outcome.RecordOnce(err)
+	}
+	return snap, d, outcome
+}
+
+// DefaultEndpointDelay is the time for the first endpoint of a Service to reach the nodes. By default
+// kube-proxy updates its rules at most once a second.
+const DefaultEndpointDelay = 2 * time.Second

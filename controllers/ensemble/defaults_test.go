@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
@@ -18,8 +19,8 @@ func (h *harness) withoutDefaults(replicas int32) *v1alpha1.ZooKeeperEnsemble {
 	e := h.settled(replicas, listsClientPorts)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.ServerLines = "" })
 	h.awaitSettled(e)
-	seen, _ := h.begin(e)
-	in := seen.input
+	snap, _ := h.begin(e)
+	in := snap.Input
 	in.Defaults, in.Live = 0, nil
 	released, err := workload.Build(in)
 	if err != nil {
@@ -137,29 +138,6 @@ func TestARevertedSpecDoesNotApplyPendingDefaults(t *testing.T) {
 	}
 }
 
-func TestDefaultsOutliveTheStatefulSet(t *testing.T) {
-	t.Parallel()
-	recorded := func(defaults workload.DefaultSet) *corev1.ConfigMap {
-		record := &corev1.ConfigMap{}
-		record.Annotations = defaults.Annotations()
-		return record
-	}
-	for name, c := range map[string]struct {
-		seen observed
-		want workload.DefaultSet
-	}{
-		"nothing exists":           {observed{}, workload.AllDefaults()},
-		"the record of a new one":  {observed{formation: recorded(workload.AllDefaults())}, workload.AllDefaults()},
-		"the record of an old one": {observed{formation: recorded(0)}, workload.DefaultSet(0).Protected()},
-		"PVCs of an old one":       {observed{claims: claims{{PersistentVolumeClaim: &corev1.PersistentVolumeClaim{}}}}, workload.DefaultSet(0).Protected()},
-		"Pods of an old one":       {observed{members: []observedMember{{pod: &corev1.Pod{}}}}, 0},
-	} {
-		if got := c.seen.defaults(workload.Input{}); got != c.want {
-			t.Errorf("%s: the defaults are %q, want %q", name, got, c.want)
-		}
-	}
-}
-
 func TestARecreatedEnsembleKeepsTheDefaultsOfItsPVCs(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
@@ -175,9 +153,9 @@ func TestAWithdrawnRestartDoesNotApplyPendingDefaults(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.withoutDefaults(3)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
-	h.editSet("zk", func(set *appsv1.StatefulSet) { set.Spec.Template.Annotations[restartedAtAnnotation] = "now" })
+	h.editSet("zk", func(set *appsv1.StatefulSet) { set.Spec.Template.Annotations[state.RestartedAtAnnotation] = "now" })
 	h.untilWaits(e, v1alpha1.ReasonApprovalNeeded)
-	h.editSet("zk", func(set *appsv1.StatefulSet) { delete(set.Spec.Template.Annotations, restartedAtAnnotation) })
+	h.editSet("zk", func(set *appsv1.StatefulSet) { delete(set.Spec.Template.Annotations, state.RestartedAtAnnotation) })
 	if h.awaitSettled(e); !h.allHave(0) {
 		t.Errorf("members have taken the defaults\n%s", h.dump())
 	}

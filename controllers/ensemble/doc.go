@@ -1,13 +1,11 @@
-// Package ensemble keeps ZooKeeper ensembles as their resources specify.
+// Package ensemble is the controller for ZooKeeperEnsemble resources.
 //
-// One pass observes, decides, acts and reports. It observes the Kubernetes
-// objects and asks every member over the network; package plan decides from
-// that observation alone; the pass then brings the ordinary objects up to date,
-// carries out at most one step and writes the status if it changed.
+// A reconcile has four phases. Package observe builds a snapshot from the Kubernetes objects and the
+// members. Package plan chooses at most one step from that snapshot alone. Package act applies the
+// objects and executes the step. Package status reports the result. This package connects the phases
+// and decides when to requeue.
 //
-// No progress is kept between passes: not in memory, nor in annotations, nor in
-// the status. The memory of an ensemble spares questions and words, and permits no step, see
-// [memory]. Each pass looks again, so the operator can be killed between any two writes, and a
-// second operator with a stale view does no harm: every deletion carries the UID and the resource
-// version that it was decided on.
+// No progress is stored between reconciles. In-memory caches save requests and repeated events, but
+// no step depends on them, so the operator can be killed between any two writes. Every deletion has
+// the UID of the observed object as a precondition, so a second operator with a stale cache does no harm.
 package ensemble

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -40,7 +41,7 @@ func TestAReportWakesNobody(t *testing.T) {
 		return event.UpdateEvent{ObjectOld: e.DeepCopy(), ObjectNew: is}
 	}
 	was := e.DeepCopy()
-	if err := r.reporter().reportBlind(t.Context(), e, errors.New("the words of now")); err != nil {
+	if err := r.reporter().ReportObserveFailure(t.Context(), e, errors.New("the words of now")); err != nil {
 		t.Fatal(err)
 	}
 	now := &v1alpha1.ZooKeeperEnsemble{}
@@ -124,7 +125,7 @@ func TestALossIsToldWhenItLasts(t *testing.T) {
 	}
 	for told := 1; told <= 2; told++ {
 		lose()
-		h.began(e, v1alpha1.ConditionAvailable, time.Duration(told)*2*maxElection)
+		h.began(e, v1alpha1.ConditionAvailable, time.Duration(told)*2*status.MaxElection)
 		h.eventually("the loss is told", func() bool { return lost() == told })
 		for range 5 {
 			h.turn()

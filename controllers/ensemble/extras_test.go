@@ -12,6 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/act"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 )
 
 func withClaimLabel(e *v1alpha1.ZooKeeperEnsemble) {
@@ -104,14 +106,14 @@ func TestSlowExtrasCostAStepOneTimeoutInAll(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
-	webhook := h.installWebhook(&slowWebhook{takes: answerTimeout * 2 / 3, refuses: true})
+	webhook := h.installWebhook(&slowWebhook{takes: act.OptionalRequestTimeout * 2 / 3, refuses: true})
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		withClaimLabel(e)
 		e.Spec.Replicas = 5
 	})
 	h.eventually("the webhook is called", func() bool { return webhook.calls > 0 })
 	h.get("zk", e)
-	if webhook.calls > 2 || !h.asksFor(5) || !strings.Contains(strings.Join(e.Status.Warnings, " "), errNoAnswer.Error()) {
+	if webhook.calls > 2 || !h.asksFor(5) || !strings.Contains(strings.Join(e.Status.Warnings, " "), act.ErrAPITimeout.Error()) {
 		t.Errorf("after %d calls: %s", webhook.calls, h.dump())
 	}
 }
@@ -120,7 +122,7 @@ func TestASlowExtraIsWrittenWhereNoStepFollows(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(1)
-	webhook := h.installWebhook(&slowWebhook{takes: answerTimeout + time.Second})
+	webhook := h.installWebhook(&slowWebhook{takes: act.OptionalRequestTimeout + time.Second})
 	h.change(e, withClaimLabel)
 	h.eventually("the webhook is called", func() bool { return webhook.calls > 0 })
 	if claim := new(corev1.PersistentVolumeClaim); !h.get("data-zk-0", claim) || claim.Labels["team"] != "a" {
@@ -140,11 +142,11 @@ func TestNoExtraIsWrittenAfterAHandOver(t *testing.T) {
 			h := newSteppedHarness(t)
 			e := h.settled(1, withMemberServices)
 			h.change(e, change)
-			seen, d := h.begin(e)
+			snap, d := h.begin(e)
 			h.handOver("operators/another")
 			before := h.writes()
-			if done := h.operators[0].r.executor().act(t.Context(), seen, d); !errors.Is(done.err(), errChanged) || h.writes() != before {
-				t.Errorf("%v, after the writes %v", done.err(), h.operators[0].faults.done[before:])
+			if outcome := h.operators[0].r.executor().Execute(t.Context(), snap, d); !errors.Is(outcome.Err(), state.ErrChanged) || h.writes() != before {
+				t.Errorf("%v, after the writes %v", outcome.Err(), h.operators[0].faults.done[before:])
 			}
 		})
 	}

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -41,7 +42,7 @@ func BenchmarkFleet(b *testing.B) {
 			b.Fatalf("-fleet.sizes has %q: name rising numbers from 10 on", text)
 		}
 		f.grow(program, size)
-		quiet := 3 * whileSettled
+		quiet := 3 * state.RequeueSteadyState
 		if i == len(sizes)-1 {
 			if *fleetBeside != "" {
 				f.measure(*fleetBeside, quiet)
@@ -156,7 +157,7 @@ func (f *fleet) besideHungMembers() time.Duration {
 	}
 	f.await(troubled, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool { return !isReady(h, e) })
 	took := f.slowest(func(h *harness) time.Duration {
-		<-time.After(whileChanging) // changes in a row would all meet the one worker that is free
+		<-time.After(state.RequeueWhileChanging) // changes in a row would all meet the one worker that is free
 		return f.changeSpec(h)
 	})
 	for _, h := range troubled {
@@ -205,6 +206,6 @@ func (f *fleet) await(some []*harness, holds condition) time.Duration {
 		if time.Since(start) > 5*scenarioDeadline {
 			f.Fatalf("waited in vain for %d ensembles, among them:\n%s", len(waiting), waiting[0].dump())
 		}
-		<-time.After(min(time.Duration(len(waiting))*idle, afterStep)) // a look at many takes a processor from the operator
+		<-time.After(min(time.Duration(len(waiting))*idle, state.RequeueAfterStep)) // a look at many takes a processor from the operator
 	}
 }

@@ -83,7 +83,7 @@ func (h *harness) operator(wrap ...func(client.Client) client.Client) (stop func
 	mgr, err := ctrl.NewManager(h.account, ctrl.Options{
 		Scheme:     testScheme,
 		Metrics:    server.Options{BindAddress: "0"},
-		Cache:      cache.Options{ByObject: CacheOptions().ByObject, DefaultTransform: trim, DefaultNamespaces: map[string]cache.Config{h.namespace: {}}},
+		Cache:      cache.Options{ByObject: CacheOptions().ByObject, DefaultTransform: trimObject, DefaultNamespaces: map[string]cache.Config{h.namespace: {}}},
 		Controller: config.Controller{SkipNameValidation: new(true)},
 		Client: client.Options{
 			FieldOwner: v1alpha1.FieldOwner,

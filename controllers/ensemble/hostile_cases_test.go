@@ -12,9 +12,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/act"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // Volumes that are to stay no longer go with the ensemble, also while nothing else is
@@ -48,7 +50,7 @@ func TestVolumesAreRetainedWhateverElseIsWrong(t *testing.T) {
 			h.untilStalls(e, c.reason)
 			h.eventually("no volume goes with the ensemble", func() bool {
 				for _, claim := range h.claims() {
-					if owns(e, &claim) {
+					if state.OwnsPVC(e, &claim) {
 						return false
 					}
 				}
@@ -138,7 +140,7 @@ func TestConfigurationsDoNotPileUp(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(3)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = true })
-	for i := range 3 * spareConfigs {
+	for i := range 3 * act.SpareConfigs {
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 			e.Spec.Config = map[string]string{"maxClientCnxns": fmt.Sprint(100 + i)}
 		})
@@ -155,7 +157,7 @@ func TestConfigurationsDoNotPileUp(t *testing.T) {
 				configs++
 			}
 		}
-		return configs <= spareConfigs+2 // with the one that runs, and the one that is wanted
+		return configs <= act.SpareConfigs+2 // with the one that runs, and the one that is wanted
 	})
 }
 
@@ -225,18 +227,6 @@ func TestWhatKeepsAPodFromStarting(t *testing.T) {
 	}
 }
 
-// A number is read as the server reads it, whatever blanks stand around it: a patience of
-// seconds would end a member in the middle of a long copy.
-func TestThePatienceIsThatOfTheServers(t *testing.T) {
-	t.Parallel()
-	for _, text := range []string{"600", " 600", "600\n", "0600", "600\r\n"} {
-		got := downAfterWith(zkconfig.Properties{{Key: "tickTime", Value: "2000"}, {Key: "initLimit", Value: text}})
-		if got != 40*time.Minute {
-			t.Errorf("initLimit=%q gives a patience of %v", text, got)
-		}
-	}
-}
-
 // The zone of a node is read again: its label may have been put right.
 func TestZonesAreReadAgain(t *testing.T) {
 	t.Parallel()
@@ -245,10 +235,10 @@ func TestZonesAreReadAgain(t *testing.T) {
 	if err := h.Create(t.Context(), node); err != nil {
 		t.Fatal(err)
 	}
-	var z zones
+	var z observe.ZoneCache
 	is := func(want string) {
 		t.Helper()
-		if got, err := z.of(t.Context(), h.Client, node.Name); got != want || err != nil {
+		if got, err := z.Of(t.Context(), h.Client, node.Name); got != want || err != nil {
 			t.Errorf("the zone is %q, %v, want %q", got, err, want)
 		}
 	}
@@ -258,7 +248,7 @@ func TestZonesAreReadAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	is("a")
-	z.byNode.Store(node.Name, zone{"a", time.Now().Add(-zoneLasts)})
+	z.ByNode.Store(node.Name, observe.CachedZone{Name: "a", At: time.Now().Add(-observe.ZoneTTL)})
 	is("b")
 }
 

@@ -15,6 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -227,8 +229,8 @@ func (j *invariants) claim(meant *corev1.PersistentVolumeClaim) string {
 		return ""
 	}
 	e := j.spec()
-	c, _ := claimNamed(e, &claim)
-	id := idOf(e, c.group, c.ordinal)
+	c, _ := observe.ParsePVC(e, &claim)
+	id := state.ServerID(e, c.Group, c.Ordinal)
 	_, member := j.w.servers.Membership().Server(id)
 	switch {
 	case e.Spec.Storage.Retention != v1alpha1.RetentionDelete:
@@ -237,7 +239,7 @@ func (j *invariants) claim(meant *corev1.PersistentVolumeClaim) string {
 		return fmt.Sprintf("volume claim %s was deleted, of a member", claim.Name)
 	case claim.Labels[v1alpha1.LabelDeparted] == "":
 		return fmt.Sprintf("volume claim %s was deleted, which does not say that its member left", claim.Name)
-	case j.w.pods()[podName(e, c.group, c.ordinal)] != nil:
+	case j.w.pods()[state.PodName(e, c.Group, c.Ordinal)] != nil:
 		return fmt.Sprintf("volume claim %s was deleted, which a Pod uses", claim.Name)
 	default:
 		return ""
@@ -286,7 +288,7 @@ func (j *invariants) sized(set *appsv1ac.StatefulSetApplyConfiguration, do func(
 	}
 	for _, s := range truth.Servers {
 		ours := strings.Contains(s.Addresses[0].Host, "."+workload.ServersServiceName("zk")+".")
-		if ours && isOf(e, group, s.ID) && s.ID >= idOf(e, group, size) {
+		if ours && isOf(e, group, s.ID) && s.ID >= state.ServerID(e, group, size) {
 			j.violated("%s has %d replicas, too few for server %d, which is a member", *set.Name, size, s.ID)
 		}
 	}
@@ -330,8 +332,8 @@ func (j *invariants) leave(g plan.Group, size int32) {
 	claims := j.w.claims()
 	for i := range claims {
 		e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: j.spec().ObjectMeta}
-		c, ok := claimNamed(e, &claims[i])
-		if ok && c.group == g && c.ordinal >= size && !c.left() && c.isOurs(e) {
+		c, ok := observe.ParsePVC(e, &claims[i])
+		if ok && c.Group == g && c.Ordinal >= size && !c.HasDeparted() && c.BelongsTo(e) {
 			j.violated("the Pod of a member that left goes, and its volume claim %s does not say so", c.Name)
 		}
 	}
@@ -440,8 +442,8 @@ func (j *invariants) asSpecified(e *v1alpha1.ZooKeeperEnsemble) string {
 				*set.Spec.Replicas, set.Generation, set.Status.ObservedGeneration, len(g.servers), g.size)
 		}
 		for ordinal := range g.size {
-			pod := pods[podName(e, g.group, ordinal)]
-			id := idOf(e, g.group, ordinal)
+			pod := pods[state.PodName(e, g.group, ordinal)]
+			id := state.ServerID(e, g.group, ordinal)
 			server, member := truth.Server(id)
 			switch {
 			case pod == nil || pod.DeletionTimestamp != nil:
@@ -480,18 +482,18 @@ func (j *invariants) ends(e *v1alpha1.ZooKeeperEnsemble) {
 	}
 	claims := j.w.claims()
 	for i := range claims {
-		c, ok := claimNamed(e, &claims[i])
-		if !ok || !c.isMeantFor(e) {
+		c, ok := observe.ParsePVC(e, &claims[i])
+		if !ok || !c.HasLabelsOf(e) {
 			continue
 		}
-		member := c.ordinal < e.Spec.Replicas
-		if c.group == plan.Observers {
-			member = c.ordinal < e.Spec.Observers.Replicas
+		member := c.Ordinal < e.Spec.Replicas
+		if c.Group == plan.Observers {
+			member = c.Ordinal < e.Spec.Observers.Replicas
 		}
 		owned := slices.ContainsFunc(c.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == e.UID })
 		deletes := e.Spec.Storage.Retention == v1alpha1.RetentionDelete
-		if c.left() == member || owned != deletes || deletes && !member {
-			j.violated("in the end, volume claim %s says departed: %t, owned: %t", c.Name, c.left(), owned)
+		if c.HasDeparted() == member || owned != deletes || deletes && !member {
+			j.violated("in the end, volume claim %s says departed: %t, owned: %t", c.Name, c.HasDeparted(), owned)
 		}
 	}
 	var configs corev1.ConfigMapList

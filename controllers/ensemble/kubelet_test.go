@@ -13,6 +13,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 )
 
 // kubelet stands in for what a cluster does and a bare API server does not: the
@@ -218,23 +221,23 @@ const startup = 5 * time.Second
 // status writes the status of a Pod if it changed. A state means that the
 // container does not run. One that crashes again and again is restarted each time.
 func (k *kubelet) status(ctx context.Context, pod *corev1.Pod, ip string, stopped *corev1.ContainerState) error {
-	ready, phase, state := corev1.ConditionFalse, corev1.PodPending, corev1.ContainerState{}
+	ready, phase, current := corev1.ConditionFalse, corev1.PodPending, corev1.ContainerState{}
 	since := metav1.NewTime(time.Now().Add(-k.age))
-	before := containerStatus(pod)
+	before := state.ContainerStatus(pod)
 	if before == nil {
 		before = &corev1.ContainerStatus{}
 	}
 	restarts := before.RestartCount
 	switch was := before.State.Running; {
 	case stopped != nil:
-		state = *stopped
-		if state.Terminated != nil {
+		current = *stopped
+		if current.Terminated != nil {
 			phase = corev1.PodRunning
-		} else if restarts < manyRestarts {
+		} else if restarts < observe.CrashLoopRestarts {
 			restarts++
 		}
 	case was != nil && !since.Before(&was.StartedAt):
-		phase, state = corev1.PodRunning, before.State
+		phase, current = corev1.PodRunning, before.State
 	case before.State.Terminated != nil:
 		restarts++
 		fallthrough
@@ -243,13 +246,13 @@ func (k *kubelet) status(ctx context.Context, pod *corev1.Pod, ip string, stoppe
 		if restarts > 0 || since.Before(&started) {
 			started = since
 		}
-		phase, state.Running = corev1.PodRunning, &corev1.ContainerStateRunning{StartedAt: started}
+		phase, current.Running = corev1.PodRunning, &corev1.ContainerStateRunning{StartedAt: started}
 	}
 	if stopped == nil && k.machine.ready(pod) {
 		ready = corev1.ConditionTrue
 	}
-	was, known := readiness(pod)
-	same := (before.State.Running == nil) == (state.Running == nil) && (before.State.Terminated == nil) == (state.Terminated == nil)
+	was, known := state.ReadyCondition(pod)
+	same := (before.State.Running == nil) == (current.Running == nil) && (before.State.Terminated == nil) == (current.Terminated == nil)
 	if known && same && restarts == before.RestartCount && pod.Status.Phase == phase && pod.Status.PodIP == ip &&
 		was.Status == ready && !since.Before(&was.LastTransitionTime) {
 		return nil
@@ -260,7 +263,7 @@ func (k *kubelet) status(ctx context.Context, pod *corev1.Pod, ip string, stoppe
 		pod.Status.PodIPs = []corev1.PodIP{{IP: ip}}
 	}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: "zookeeper", State: state, Ready: ready == corev1.ConditionTrue, Image: "zookeeper", ImageID: "zookeeper", RestartCount: restarts,
+		Name: "zookeeper", State: current, Ready: ready == corev1.ConditionTrue, Image: "zookeeper", ImageID: "zookeeper", RestartCount: restarts,
 	}}
 	return k.Status().Update(ctx, pod)
 }

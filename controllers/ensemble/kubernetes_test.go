@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube/kubetest"
@@ -187,7 +188,7 @@ func TestKubernetes137KeepsTheLastRevisionThatAllRan(t *testing.T) {
 	h.editSet("zk", func(set *appsv1.StatefulSet) {
 		set.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
 	})
-	h.eventually("the completed StatefulSet is held", func() bool { return h.get("zk", set) && rolledOut(set) && !workload.IsOpen(set) })
+	h.eventually("the completed StatefulSet is held", func() bool { return h.get("zk", set) && state.RolledOut(set) && !workload.IsOpen(set) })
 	proven := set.Status.UpdateRevision
 	broken := h.broken(e)
 	for name, pod := range h.pods() {

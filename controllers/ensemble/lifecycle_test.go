@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -173,28 +174,28 @@ func TestTheBudgetIsTheArbiterOfRestarts(t *testing.T) {
 		return h.get("zk", &budget) && budget.Status.DisruptionsAllowed == 1
 	})
 	r := &Reconciler{Client: kube.Client{Client: h.Client, Live: h.Client}}
-	seen := &observed{ensemble: e}
-	seen.facts.Groups[plan.Voters].Desired = 3
+	snap := &state.Snapshot{Ensemble: e}
+	snap.Facts.Groups[plan.Voters].Desired = 3
 	for _, name := range []string{"zk-0", "zk-1"} {
-		seen.members = append(seen.members, observedMember{Member: plan.Member{Health: plan.Following}, pod: h.pods()[name]})
+		snap.Members = append(snap.Members, state.Member{Member: plan.Member{Health: plan.Following}, LivePod: h.pods()[name]})
 	}
-	first, second := &seen.members[0], &seen.members[1]
+	first, second := &snap.Members[0], &snap.Members[1]
 	h.servers.refuse(true) // so that the first one is not back before the second is asked for
-	if err := r.executor().restart(t.Context(), seen, first); err != nil {
+	if err := r.executor().Restart(t.Context(), snap, first); err != nil {
 		t.Fatalf("the first eviction must be granted: %v", err)
 	}
-	if err := r.executor().restart(t.Context(), seen, second); !errors.Is(err, errChanged) {
+	if err := r.executor().Restart(t.Context(), snap, second); !errors.Is(err, state.ErrChanged) {
 		t.Fatalf("nobody is evicted while another Pod is not as it was, got %v", err)
 	}
-	alone := &observed{ensemble: e, members: []observedMember{*second}}
-	if err := r.executor().restart(t.Context(), alone, second); !apierrors.IsTooManyRequests(err) {
+	alone := &state.Snapshot{Ensemble: e, Members: []state.Member{*second}}
+	if err := r.executor().Restart(t.Context(), alone, second); !apierrors.IsTooManyRequests(err) {
 		t.Fatalf("the budget must refuse the second eviction, got %v", err)
 	}
 	second.Health = plan.Down
-	if err := r.executor().restart(t.Context(), seen, second); err != nil {
+	if err := r.executor().Restart(t.Context(), snap, second); err != nil {
 		t.Fatalf("a member that is certainly down is deleted whatever the budget says: %v", err)
 	}
-	if err := r.executor().restart(t.Context(), seen, second); err == nil {
+	if err := r.executor().Restart(t.Context(), snap, second); err == nil {
 		t.Fatal("a Pod that changed since it was judged must not be deleted")
 	}
 }

@@ -81,12 +81,3 @@ func TestALargeRequestLimitIsRaisedAndLoweredSafely(t *testing.T) {
 	})
 	h.awaitRequestLimit(e, 1<<20-1)
 }
-
-func TestPodsWithoutAStatefulSetStillLimitTheRequests(t *testing.T) {
-	t.Parallel()
-	e := &v1alpha1.ZooKeeperEnsemble{Spec: v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.5", Replicas: 1, Profile: v1alpha1.ProfilePulsar}}
-	seen := &observed{ensemble: e, config: workload.ConfigOf(e), record: &corev1.ConfigMap{}, members: []observedMember{{pod: &corev1.Pod{}}}}
-	if got := seen.requestCap(); got != workload.DefaultMaxBuffer {
-		t.Errorf("the cap is %d", got)
-	}
-}

@@ -25,7 +25,7 @@ import (
 // with what is told of an ensemble.
 func TestEveryMetricIsExported(t *testing.T) {
 	t.Parallel()
-	e := whole().ensemble
+	e := whole().Ensemble
 	e.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsSpecified}}
 	e.Status.TLS.CertificateExpires, e.Status.TLS.CertificateRenewBy = new(metav1.Now()), new(metav1.Now())
 	exported := scrape(t, cached{ensemble: e})
@@ -41,7 +41,7 @@ func TestEveryMetricIsExported(t *testing.T) {
 // Names, units and help texts follow Prometheus' conventions.
 func TestMetricsFollowTheConventions(t *testing.T) {
 	t.Parallel()
-	families, err := registry(t, cached{ensemble: whole().ensemble}).Gather()
+	families, err := registry(t, cached{ensemble: whole().Ensemble}).Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +89,7 @@ func (c cached) List(_ context.Context, list client.ObjectList, _ ...client.List
 // What the operator did is told of the ensemble that it did it for.
 func TestMetricsTellWhatTheOperatorDid(t *testing.T) {
 	t.Parallel()
-	samples := scrape(t, cached{ensemble: whole().ensemble})
+	samples := scrape(t, cached{ensemble: whole().Ensemble})
 	got := map[string]float64{}
 	for metric, label := range map[string]string{
 		"zookeeper_ensemble_steps_total": "step", "zookeeper_ensemble_proofs_total": "result", "zookeeper_ensemble_asking_duration_seconds": "",
@@ -117,11 +117,11 @@ func registry(t *testing.T, cache cached) *prometheus.Registry {
 	elected := make(chan struct{})
 	close(elected)
 	r := &Reconciler{Client: kube.Client{Client: cache}}
-	r.tallies.countStep(cache.ensemble.UID, plan.RestartMember)
+	r.counters.CountStep(cache.ensemble.UID, plan.RestartMember)
 	for _, took := range []time.Duration{time.Second, 2 * time.Second} {
-		r.tallies.countAsking(cache.ensemble.UID, took)
+		r.counters.CountQuery(cache.ensemble.UID, took)
 	}
-	r.tallies.countProofs(cache.ensemble.UID, 2, 1)
+	r.counters.CountWriteChecks(cache.ensemble.UID, 2, 1)
 	registry := prometheus.NewPedanticRegistry() // what is told must have been described
 	if err := registry.Register(Collector{Reconciler: r, Elected: elected}); err != nil {
 		t.Fatal(err)

@@ -195,13 +195,13 @@ func (o *operator) pass() {
 // changed once it is decided.
 func (o *operator) reconcile(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (ctrl.Result, error) {
 	o.w.Helper()
-	seen, decision, wait, err := o.r.begin(ctx, e)
-	if seen == nil {
+	snap, decision, wait, err := o.r.observeAndDecide(ctx, e)
+	if snap == nil {
 		return ctrl.Result{RequeueAfter: wait}, err
 	}
-	before := fingerprints(seen)
-	result, err := o.r.carryOut(ctx, seen, decision)
-	after := fingerprints(seen)
+	before := fingerprints(snap)
+	result, err := o.r.executeAndReport(ctx, snap, decision)
+	after := fingerprints(snap)
 	for _, field := range slices.Sorted(maps.Keys(before)) {
 		if before[field] != after[field] {
 			o.w.invariants.violated("the step %s (%s) changed what was observed: %s", decision.Action, decision.Reason, field)

@@ -1,14 +1,9 @@
 package ensemble
 
 import (
-	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
 // A template that is put back is the very one of before, whatever operator wrote
@@ -34,21 +29,5 @@ func TestASpecThatIsPutBackRestartsNobodyElse(t *testing.T) {
 	}
 	if replaced != 1 {
 		t.Errorf("%d members have new Pods; only one had failed", replaced)
-	}
-}
-
-// A change is judged against every configuration that a Pod runs with, and not
-// only against the newest.
-func TestAChangeIsJudgedAgainstAllThatRuns(t *testing.T) {
-	t.Parallel()
-	e := &v1alpha1.ZooKeeperEnsemble{Spec: v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.5", Replicas: 3}}
-	same := &corev1.ConfigMap{Data: map[string]string{"zoo.cfg": workload.ConfigOf(e).Properties.Render()}}
-	other := &corev1.ConfigMap{Data: map[string]string{"zoo.cfg": same.Data["zoo.cfg"] + "emulate353TTLNodes=true\n"}}
-	seen := &observed{ensemble: e, config: workload.ConfigOf(e), record: &corev1.ConfigMap{}}
-	if err := checkChange(seen, []*corev1.ConfigMap{same}); err != nil {
-		t.Errorf("what is as it was may stay so: %v", err)
-	}
-	if err := checkChange(seen, []*corev1.ConfigMap{same, other}); err == nil || !strings.Contains(err.Error(), "emulate353TTLNodes") {
-		t.Errorf("a property that a running member has cannot be taken away, got %v", err)
 	}
 }

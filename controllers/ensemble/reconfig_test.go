@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
@@ -53,7 +54,7 @@ func TestALostSuperuserHoldsBackTheSizeUntilTheRoll(t *testing.T) {
 		h.resize(e, replicas)
 		var set appsv1.StatefulSet
 		h.eventually("the StatefulSet says what is specified before the leader is restarted", func() bool {
-			return h.seen("zk", &set) && set.Annotations[desiredAnnotation] == strconv.Itoa(int(replicas))
+			return h.seen("zk", &set) && set.Annotations[state.DesiredAnnotation] == strconv.Itoa(int(replicas))
 		})
 		if now := h.pods()[leader.Name]; now == nil || now.UID != leader.UID {
 			t.Error("the leader was restarted already, so that nothing is shown")

@@ -1,7 +1,6 @@
 package ensemble
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -10,12 +9,10 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
@@ -76,11 +73,11 @@ func TestNoMemberIsStoppedForARestoreThatIsNotDue(t *testing.T) {
 	}
 
 	h.servers.estrange(2, false)
-	h.eventually("a life begins", func() bool { return lifeOf(h.servers.formationRecord(t.Context())) > 0 })
+	h.eventually("a life begins", func() bool { return state.IncarnationOf(h.servers.formationRecord(t.Context())) > 0 })
 	h.drop(restore.Name, &v1alpha1.ZooKeeperRestore{})
 	job := &batchv1.Job{}
 	h.eventually("a Job restores the archive, although the ZooKeeperRestore is gone", func() bool { return h.get(workload.BootstrapName("zk"), job) })
-	life := lifeOf(h.servers.formationRecord(t.Context()))
+	life := state.IncarnationOf(h.servers.formationRecord(t.Context()))
 	if command := job.Spec.Template.Spec.Containers[0].Command; !slices.Contains(command, "--to=0x500000007") || !slices.Contains(command, "--life="+life.String()) {
 		t.Errorf("the Job runs %v", command)
 	}
@@ -146,80 +143,6 @@ func TestNoMemberIsStoppedForATreeThatCannotFit(t *testing.T) {
 	h.eventually("the restore begins that fits now", func() bool { return h.get("zk", e) && e.Status.RestoreUID == string(large.UID) })
 }
 
-// listsRestores is a client that has some.
-type listsRestores struct {
-	client.Client
-
-	items []v1alpha1.ZooKeeperRestore
-}
-
-func (c listsRestores) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
-	list.(*v1alpha1.ZooKeeperRestoreList).Items = c.items
-	return nil
-}
-
-func TestOfTwoRestoresThatAreDueTheOlderIsDone(t *testing.T) {
-	t.Parallel()
-	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk", UID: "uid"}}}
-	seen.config = workload.ConfigOf(seen.ensemble)
-	due := func(name string, age time.Duration) v1alpha1.ZooKeeperRestore {
-		return v1alpha1.ZooKeeperRestore{
-			ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))},
-			Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: "zk", Confirm: v1alpha1.Confirmation(seen.ensemble, 0)},
-		}
-	}
-	r := &observerT{Client: &kube.Client{}}
-	r.Client.Client = listsRestores{items: []v1alpha1.ZooKeeperRestore{due("a", time.Minute), due("b", time.Hour), due("c", 0)}}
-	if err := r.observeRestore(t.Context(), seen); err != nil || seen.restore == nil || seen.restore.Name != "b" {
-		t.Errorf("%+v is done: %v", seen.restore, err)
-	}
-}
-
-func TestAnOutageIsOnlyWhatWasSeen(t *testing.T) {
-	t.Parallel()
-	// A letter is a look, ten seconds after the one before. A dot is a look that was not taken.
-	healths := map[rune]plan.Health{'S': plan.Following, 'd': plan.Down, 'e': plan.Electing, '?': plan.Unknown}
-	for looks, want := range map[string]time.Duration{
-		"d":         0,
-		"Sded":      20 * time.Second,
-		"dddSd":     0,
-		"ddd?":      0,
-		"d?d??d":    50 * time.Second, // a member that crashes cannot be reached while it starts
-		"S??????e":  0,
-		"ddd?????e": 0,
-		"ddd.....e": 0,
-	} {
-		var (
-			idle idleness
-			got  time.Duration
-		)
-		seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}, members: make([]observedMember, 2)} // the second has no Pod
-		seen.members[0].Pod = plan.Present
-		for i, look := range looks {
-			if health, taken := healths[look]; taken {
-				seen.members[0].Health = health
-				got = idle.lasts(seen, time.Unix(10*int64(i), 0))
-			}
-		}
-		if got != want {
-			t.Errorf("after %q nobody has served for %s, want %s", looks, got, want)
-		}
-	}
-}
-
-// Blank volumes would take the way back, and are not needed.
-func TestARestoreInAnOutageSaysThatItBeginsByItself(t *testing.T) {
-	t.Parallel()
-	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}, members: make([]observedMember, 1)}
-	seen.config = workload.ConfigOf(seen.ensemble)
-	for health, want := range map[plan.Health]string{plan.Leading: "; repair them", plan.Down: "once nobody has served for 2m0s"} {
-		seen.members[0].Health = health
-		if got := seen.tellObstacle(plan.VotersAway); !strings.HasSuffix(got, want) {
-			t.Errorf("beside a member that is %s the status says %q, want %q at its end", health, got, want)
-		}
-	}
-}
-
 // While no backup has come, the data of before is still there to go on from.
 func TestTheWayBackFromARestore(t *testing.T) {
 	t.Parallel()
@@ -233,7 +156,7 @@ func TestTheWayBackFromARestore(t *testing.T) {
 		state.Disk = &agentapi.Disk{Last: last, Earlier: true}
 		h.servers.SetAgent(id, &state)
 	}
-	life := lifeOf(h.servers.formationRecord(t.Context()))
+	life := state.IncarnationOf(h.servers.formationRecord(t.Context()))
 	value := "1@0x500000007/life-" + life.String()
 	h.eventually("the status has the way back", func() bool {
 		return h.get("zk", e) && strings.HasSuffix(e.Status.Activity, "No disk was changed yet. The newest data is on zk-1, up to 0x500000007. "+
@@ -241,7 +164,7 @@ func TestTheWayBackFromARestore(t *testing.T) {
 	})
 	h.recoverFrom(e, value)
 	h.untilLifeWaits(life)
-	if record := (&corev1.ConfigMap{}); !h.get("zk-formation", record) || record.Data[agentapi.FormationSurvivorKey] != "0x500000007" || record.Data[restoreKey] != "" {
+	if record := (&corev1.ConfigMap{}); !h.get("zk-formation", record) || record.Data[agentapi.FormationSurvivorKey] != "0x500000007" || record.Data[state.RestoreKey] != "" {
 		t.Errorf("the life begins with %v", record.Data)
 	}
 	h.fill()

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
@@ -248,7 +249,7 @@ func (h *setHarness) kubelet() {
 		if h.unready[h.ordinal(&pod)] {
 			status = corev1.ConditionFalse
 		}
-		if was, _ := readiness(&pod); was.Status == status {
+		if was, _ := state.ReadyCondition(&pod); was.Status == status {
 			continue
 		}
 		pod.Status.Phase = corev1.PodRunning
@@ -263,7 +264,7 @@ func (h *setHarness) kubelet() {
 func (h *setHarness) state(before map[types.UID]bool) string {
 	h.Helper()
 	live := h.live()
-	if live == nil || lags(live) {
+	if live == nil || state.StatusIsStale(live) {
 		return "not seen yet"
 	}
 	var pods []string

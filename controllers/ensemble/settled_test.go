@@ -1,6 +1,8 @@
 package ensemble
 
-import "testing"
+import (
+	"testing"
+)
 
 // BenchmarkSettledPass is what an ensemble of three costs that is as specified, each time
 // that it is looked at. The stand-ins for its servers run in the same process.

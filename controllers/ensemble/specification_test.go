@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -128,12 +129,12 @@ func TestEveryReasonHasAnAlarmClockAndWords(t *testing.T) {
 		}
 	}
 	for _, reason := range plan.Reasons() {
-		if reasons[reason].message == nil {
+		if status.Reasons[reason].Message == nil {
 			t.Errorf("there are no words for %s", reason)
 		}
 	}
-	if len(reasons) != len(plan.Reasons()) {
-		t.Errorf("there are %d rows for %d reasons", len(reasons), len(plan.Reasons()))
+	if len(status.Reasons) != len(plan.Reasons()) {
+		t.Errorf("there are %d rows for %d reasons", len(status.Reasons), len(plan.Reasons()))
 	}
 }
 

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
 )
 
 // staleCache is what an operator sees of the API server. Without a source of chance it
@@ -156,7 +157,7 @@ func (v *staleCache) get(ctx context.Context, key client.ObjectKey, into client.
 func isCached(o client.Object) bool {
 	for kind := range CacheOptions().ByObject {
 		if kindOf(kind) == kindOf(o) {
-			return isSeen(o)
+			return observe.HasCacheLabel(o)
 		}
 	}
 	return true
@@ -164,7 +165,7 @@ func isCached(o client.Object) bool {
 
 // asCached trims an object as the cache of an operator does, so that a pass which reads more fails here too.
 func asCached(o runtime.Object) runtime.Object {
-	trimmed, _ := trim(o)
+	trimmed, _ := trimObject(o)
 	return trimmed.(runtime.Object)
 }
 

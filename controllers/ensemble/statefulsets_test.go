@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
@@ -153,7 +154,7 @@ func (k *kubelet) revisions(ctx context.Context, set *appsv1.StatefulSet, pods [
 		if pods[i].Labels[appsv1.ControllerRevisionHashLabelKey] == revision && pods[i].DeletionTimestamp == nil {
 			updated++
 		}
-		if c, known := readiness(&pods[i]); known && c.Status == corev1.ConditionTrue {
+		if c, known := state.ReadyCondition(&pods[i]); known && c.Status == corev1.ConditionTrue {
 			ready++
 		}
 	}
@@ -341,7 +342,7 @@ func (k *kubelet) count(ctx context.Context, from client.Reader, budget *policyv
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		at, evicted := budget.Status.DisruptedPods[pod.Name]
-		c, known := readiness(pod)
+		c, known := state.ReadyCondition(pod)
 		switch {
 		case pod.DeletionTimestamp != nil:
 		case evicted && time.Since(at.Time) < evictions:

@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
@@ -14,15 +16,15 @@ import (
 func (h *harness) untilRecalled(e *v1alpha1.ZooKeeperEnsemble, passes int) {
 	h.Helper()
 	h.eventually("the super user's Secret is recalled", func() bool {
-		last, known := h.operators[0].r.observations.comparisons.recall(e.UID)
-		return known && last.superuser.recalls == passes
+		last, known := h.operators[0].r.observations.Comparisons.Get(e.UID)
+		return known && last.Superuser.Age == passes
 	})
 }
 
 // untilSuperuserIsDue waits until the next pass is a settled one that reads the super user's Secret.
 func (h *harness) untilSuperuserIsDue(e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
-	h.untilRecalled(e, mostRecalls)
+	h.untilRecalled(e, observe.MaxSuperuserAge)
 }
 
 func TestSettledPassesReadTheSuperuserOnceAMinute(t *testing.T) {
@@ -32,7 +34,7 @@ func TestSettledPassesReadTheSuperuserOnceAMinute(t *testing.T) {
 	h.untilSuperuserIsDue(e)
 	all := &readRecorder{read: map[string]bool{}}
 	o.r.Client.Client, o.r.Live = deniedReader{o.r.Client.Client, all}, deniedReader{h.Client, all}
-	const minute = int(time.Minute / whileSettled)
+	const minute = int(time.Minute / state.RequeueSteadyState)
 	for pass := range 2*minute + 1 {
 		clear(all.read)
 		if o.pass(); all.read["Secret"] != (pass%minute == 0) {
@@ -64,7 +66,7 @@ func TestNoStepRestsOnARecalledSuperuser(t *testing.T) {
 			disturb(h, e)
 			h.caughtUp()
 			h.get(e.Name, e)
-			if seen, d := h.begin(e); seen.superuser != nil {
+			if snap, d := h.begin(e); snap.Superuser != nil {
 				t.Errorf("%+v is decided with a Secret that is gone", d)
 			}
 		})

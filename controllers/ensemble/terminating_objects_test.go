@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
@@ -177,7 +178,7 @@ func TestNothingIsMadeInANamespaceThatGoes(t *testing.T) {
 			for range 3 {
 				writes := h.writes()
 				result, err := o.r.Reconcile(t.Context(), e.DeepCopy())
-				if err != nil || result != (ctrl.Result{RequeueAfter: whileSettled}) {
+				if err != nil || result != (ctrl.Result{RequeueAfter: state.RequeueSteadyState}) {
 					t.Errorf("what takes as long as it takes is looked at again after ten seconds: %v, %v", result, err)
 				}
 				if now := h.writes(); now != writes+1 {

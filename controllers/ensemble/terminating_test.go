@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
 // deleteClaims deletes the data volumes of members by hand, which stay as long as
@@ -174,26 +173,6 @@ func TestAMinorityOfVolumesGoesLikeALostOne(t *testing.T) {
 	h.awaitSettled(e)
 	if len(e.Status.Warnings) != 0 {
 		t.Errorf("nothing is being deleted any more: %v", e.Status.Warnings)
-	}
-}
-
-// What is being deleted is never said to stay.
-func TestNoTextSaysThatAVolumeStaysThatIsBeingDeleted(t *testing.T) {
-	t.Parallel()
-	now := metav1.Now()
-	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}, claims: claims{
-		{PersistentVolumeClaim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-zk-0"}}},
-		{PersistentVolumeClaim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-zk-1", DeletionTimestamp: &now}}},
-	}}
-	seen.facts.Stop = true
-	for what, words := range map[string]string{
-		"Stopping":  activity(seen, plan.Decision{Action: plan.Shrink, Reason: plan.Stopping}),
-		"Stopped":   activity(seen, plan.Decision{Reason: plan.Stopped}),
-		"Available": available(seen).Message,
-	} {
-		if !strings.Contains(words, "but for those whose claims are being deleted: data-zk-1") || strings.Contains(words, "data-zk-0") {
-			t.Errorf("%s must except the volume that goes, and no other: %s", what, words)
-		}
 	}
 }
 

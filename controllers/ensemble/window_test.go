@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 )
 
 // runs is the revision with which a Pod was made.
@@ -183,7 +184,7 @@ func TestATemplateThatIsEditedWhileOneIsHeldReachesNobodyElse(t *testing.T) {
 			h.eventually("the operator has seen to it, and one member tries what is newest now", func() bool {
 				h.get("zk", &now)
 				pod := h.pods()[broken]
-				return now.Generation > edited.Generation && !lags(&now) && now.Status.UpdateRevision != proved &&
+				return now.Generation > edited.Generation && !state.StatusIsStale(&now) && now.Status.UpdateRevision != proved &&
 					pod != nil && pod.DeletionTimestamp == nil && runs(pod) == now.Status.UpdateRevision && h.servers.crashes(pod)
 			})
 			for name := range h.pods() {

@@ -13,13 +13,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
 // inZones returns voters on one node each, and the objects of their cluster. The zone "-" is none.
-func inZones(zones string, mode storagev1.VolumeBindingMode) (*observed, []client.Object) {
-	seen := &observed{ensemble: &v1alpha1.ZooKeeperEnsemble{}, statefulSet: &appsv1.StatefulSet{}, facts: plan.Observation{VolumeSpan: int32(len(zones))}}
+func inZones(zones string, mode storagev1.VolumeBindingMode) (*state.Snapshot, []client.Object) {
+	snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, VoterSet: &appsv1.StatefulSet{}, Facts: plan.Observation{VolumeSpan: int32(len(zones))}}
 	objects := []client.Object{&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, VolumeBindingMode: &mode}}
 	for i, zone := range zones {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("node-", i)}}
@@ -28,30 +31,30 @@ func inZones(zones string, mode storagev1.VolumeBindingMode) (*observed, []clien
 		}
 		objects = append(objects, node)
 		pod := &corev1.Pod{Spec: corev1.PodSpec{NodeName: node.Name}}
-		seen.members = append(seen.members, observedMember{Member: plan.Member{Ordinal: int32(i), Pod: plan.Present}, pod: pod})
+		snap.Members = append(snap.Members, state.Member{Member: plan.Member{Ordinal: int32(i), Pod: plan.Present}, LivePod: pod})
 		pvc := &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{StorageClassName: new("disks")}}
-		seen.claims = append(seen.claims, claim{PersistentVolumeClaim: pvc, ordinal: int32(i)})
+		snap.PVCs = append(snap.PVCs, state.PVC{PersistentVolumeClaim: pvc, Ordinal: int32(i)})
 	}
-	return seen, objects
+	return snap, objects
 }
 
 func TestAQuorumInOneZoneIsReported(t *testing.T) {
 	t.Parallel()
 	const late, early = storagev1.VolumeBindingWaitForFirstConsumer, storagev1.VolumeBindingImmediate
 	const crowded, class = `Losing the zone "a"`, "StorageClass disks"
-	byDefault := func(s *observed) {
-		s.statefulSet.Spec.Template.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: corev1.LabelTopologyZone}}
+	byDefault := func(s *state.Snapshot) {
+		s.VoterSet.Spec.Template.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: corev1.LabelTopologyZone}}
 	}
-	required := func(s *observed) { s.ensemble.Spec.Placement.ZoneSpread = v1alpha1.ZoneSpreadRequired }
-	stranded := func(s *observed) {
-		s.members[2].pod = &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{
+	required := func(s *state.Snapshot) { s.Ensemble.Spec.Placement.ZoneSpread = v1alpha1.ZoneSpreadRequired }
+	stranded := func(s *state.Snapshot) {
+		s.Members[2].LivePod = &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{
 			Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes are available: 2 node(s) didn't match PersistentVolume's node affinity.",
 		}}}}
 	}
 	for name, c := range map[string]struct {
 		zones    string
 		mode     storagev1.VolumeBindingMode
-		change   func(*observed)
+		change   func(*state.Snapshot)
 		tolerant metav1.ConditionStatus
 		warnings []string
 	}{
@@ -59,27 +62,27 @@ func TestAQuorumInOneZoneIsReported(t *testing.T) {
 		"nodes without zones":        {"---", early, byDefault, metav1.ConditionTrue, nil},
 		"required, without zones":    {"---", late, required, metav1.ConditionUnknown, nil},
 		"a majority in one zone":     {"aab", late, byDefault, metav1.ConditionFalse, []string{crowded}},
-		"the same without a spread":  {"aab", late, func(*observed) {}, metav1.ConditionTrue, []string{crowded}},
+		"the same without a spread":  {"aab", late, func(*state.Snapshot) {}, metav1.ConditionTrue, []string{crowded}},
 		"the same with Immediate":    {"aaa", early, byDefault, metav1.ConditionFalse, []string{crowded, class}},
 		"five voters in three zones": {"aabbc", early, required, metav1.ConditionTrue, nil},
 		"a single voter":             {"a", early, byDefault, metav1.ConditionFalse, nil},
 		"a Pod away from its volume": {"abc", early, stranded, metav1.ConditionUnknown, []string{class}},
 	} {
-		seen, objects := inZones(c.zones, c.mode)
-		c.change(seen)
-		r := &observerT{observeMemory: &observeMemory{}, Client: &kube.Client{Live: fake.NewClientBuilder().WithObjects(objects...).Build()}}
-		if err := kube.Join(r.observeNodes(t.Context(), seen), r.observeZones(t.Context(), seen)); err != nil {
+		snap, objects := inZones(c.zones, c.mode)
+		c.change(snap)
+		r := &observe.Observer{Caches: &observe.Caches{}, Client: &kube.Client{Live: fake.NewClientBuilder().WithObjects(objects...).Build()}}
+		if err := kube.Join(r.ObserveNodes(t.Context(), snap), r.ObserveZones(t.Context(), snap)); err != nil {
 			t.Fatal(err)
 		}
-		if got := faultTolerance(seen); got.Status != c.tolerant {
+		if got := status.FaultTolerance(snap); got.Status != c.tolerant {
 			t.Errorf("%s: FaultTolerant is %s: %s", name, got.Status, got.Message)
 		}
-		if len(seen.warnings) != len(c.warnings) {
-			t.Fatalf("%s: got the warnings %q, want %q", name, seen.warnings, c.warnings)
+		if len(snap.Warnings) != len(c.warnings) {
+			t.Fatalf("%s: got the warnings %q, want %q", name, snap.Warnings, c.warnings)
 		}
 		for i, want := range c.warnings {
-			if !strings.HasPrefix(seen.warnings[i], want) {
-				t.Errorf("%s: got the warning %q, want %q", name, seen.warnings[i], want)
+			if !strings.HasPrefix(snap.Warnings[i], want) {
+				t.Errorf("%s: got the warning %q, want %q", name, snap.Warnings[i], want)
 			}
 		}
 	}

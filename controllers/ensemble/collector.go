@@ -1,0 +1,46 @@
+package ensemble
+
+import (
+	"context"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics"
+)
+
+// Descriptions returns the descriptors of all operator metrics except those of controller-runtime.
+func Descriptions() []*prometheus.Desc { return metrics.Descriptions() }
+
+// Collector computes the metrics of all ensembles from the cache at scrape time, so that no series is stale
+// or outlives its ensemble.
+type Collector struct {
+	// Reconciler provides the cache and the counters.
+	Reconciler *Reconciler
+	// Elected is closed when this process wins the leader election. The other replicas export no ensemble
+	// metrics, so that each ensemble is reported once.
+	Elected <-chan struct{}
+}
+
+// collectDeadline is the timeout for reading the cache during a scrape.
+const collectDeadline = 5 * time.Second
+
+// Describe implements [prometheus.Collector].
+func (c Collector) Describe(ch chan<- *prometheus.Desc) {
+	for _, d := range Descriptions() {
+		ch <- d
+	}
+}
+
+// Collect implements [prometheus.Collector].
+func (c Collector) Collect(ch chan<- prometheus.Metric) {
+	select {
+	case <-c.Elected:
+	default:
+		return
+	}
+	//nolint:forbidigo // Prometheus gives collectors no context.
+	ctx, cancel := context.WithTimeout(context.Background(), collectDeadline)
+	defer cancel()
+	c.Reconciler.counters.Collect(ctx, c.Reconciler, ch)
+}

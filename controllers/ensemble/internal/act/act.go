@@ -1,0 +1,128 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/owner"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+// Executor writes the objects of an ensemble and executes the planner's step. It keeps no state.
+type Executor struct {
+	*kube.Client
+
+	Members    *zkclient.Client
+	Owner      *owner.Guard
+	AgentImage string
+	// FindManaged looks up the live counterparts of a snapshot's desired objects.
+	FindManaged func(context.Context, *state.Snapshot) error
+}
+
+// Execute updates the managed objects and then executes the planned step. Steps that make the ensemble safer do
+// not wait for those updates: an object that the API server permanently rejects must not keep the formation
+// record open or a member down. All other steps wait until every object is up to date. Optional objects are
+// written last.
+func (r *Executor) Execute(ctx context.Context, snap *state.Snapshot, d plan.Decision) *state.Outcome {
+	outcome := &state.Outcome{}
+	if !outcome.Record(r.recheck(ctx, snap, d)) || pinsRevision(snap, d) && !outcome.Record(r.checkPodsUnchanged(ctx, snap)) {
+		return outcome
+	}
+	switch safe := improvesSafety(d); {
+	case !d.Apply:
+		r.retainPVCs(ctx, snap, outcome)
+		r.takeStep(ctx, snap, d, outcome)
+	case safe && !needsNewestTemplate(snap, d):
+		r.takeStep(ctx, snap, d, outcome)
+		r.apply(ctx, snap, d, outcome)
+	default:
+		r.apply(ctx, snap, d, outcome)
+		if ready := outcome.AllApplied() || safe && outcome.StatefulSetsApplied[d.Group]; ready && !unpinsRevision(snap, d) {
+			r.takeStep(ctx, snap, d, outcome)
+		}
+	}
+	if d.Apply && outcome.AllApplied() && d.Action != plan.Done {
+		outcome.RecordOptional(r.pruneConfigs(ctx, snap, SpareConfigs))
+	}
+	r.applyExtras(ctx, snap, d, outcome)
+	return outcome
+}
+
+// improvesSafety reports whether a step makes the ensemble safer regardless of other problems, and depends only
+// on the object that it changes.
+func improvesSafety(d plan.Decision) bool {
+	switch d.Action {
+	case plan.CloseFormation, plan.RecordMembers, plan.ReplacePod, plan.MarkDeparted, plan.ExpandVolumes:
+		return true
+	default:
+		return false
+	}
+}
+
+// needsNewestTemplate reports whether a step replaces a Pod and needs the StatefulSet to be up to date first. The
+// replacement for an outdated Pod is created from the current StatefulSet, and a terminating StatefulSet
+// creates no Pods.
+func needsNewestTemplate(snap *state.Snapshot, d plan.Decision) bool {
+	if d.Action != plan.ReplacePod {
+		return false
+	}
+	set := snap.StatefulSets()[d.Group].Live
+	return d.PutBack || snap.Member(d.Group, d.Ordinal).Revision == plan.Outdated || set != nil && kube.IsTerminating(set)
+}
+
+// unpinsRevision reports whether a step recreates a Pod at the newest revision while its StatefulSet is still pinned.
+// The StatefulSet controller must first observe that the pin is removed. Otherwise it would create the Pod at
+// the previous revision, and the member would restart twice.
+func unpinsRevision(snap *state.Snapshot, d plan.Decision) bool {
+	takes := d.Action == plan.RestartMember || d.Action == plan.ReplacePod && !d.PutBack
+	return takes && d.Open[d.Group] && !workload.IsOpen(snap.StatefulSets()[d.Group].Live)
+}
+
+// takeStep executes the planned step and records the result.
+func (r *Executor) takeStep(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
+	outcome.StepTaken = outcome.Record(r.runStep(ctx, snap, d))
+}
+
+// runStep executes the action of a decision.
+func (r *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	switch d.Action {
+	case plan.Wait, plan.Grow, plan.Shrink:
+		return nil // replica counts are applied with the other objects
+	case plan.Done:
+		return r.pruneConfigs(ctx, snap, 0)
+	case plan.OpenFormation:
+		return r.openFormation(ctx, snap)
+	case plan.CloseFormation:
+		return r.closeFormation(ctx, snap)
+	case plan.BeginLife:
+		return r.startIncarnation(ctx, snap, d)
+	case plan.RecordMembers:
+		return r.recordMembers(ctx, snap)
+	case plan.ReplacePod, plan.RestartMember:
+		return r.Restart(ctx, snap, snap.Member(d.Group, d.Ordinal))
+	case plan.HandOver, plan.AddMembers, plan.RemoveMembers, plan.UnlistClientPorts, plan.RewriteServerLines:
+		return r.reconfigure(ctx, snap, d)
+	case plan.MarkDeparted:
+		return r.markDeparted(ctx, snap, d)
+	case plan.DeleteVolumes:
+		return r.deleteVolumes(ctx, snap, d)
+	case plan.ExpandVolumes:
+		return r.expandVolumes(ctx, snap, d)
+	default:
+		return fmt.Errorf("no action for the step %s", d.Action)
+	}
+}
+
+// pinsRevision reports whether a decision pins an unpinned StatefulSet again without changing its Pod template.
+func pinsRevision(snap *state.Snapshot, d plan.Decision) bool {
+	for g, of := range snap.Facts.Groups {
+		if h := of.Hold; d.Apply && h.Open && !h.Changes && !d.Open[g] {
+			return true
+		}
+	}
+	return false
+}

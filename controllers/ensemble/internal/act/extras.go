@@ -1,0 +1,92 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// applyExtras writes the objects that no member depends on: a Certificate that is already in use, additional
+// and per-member Services, and PVC labels, annotations and attributes. They are written after the step so
+// that they cannot delay it. It also manages the archive restore Job while the only step is to wait for that
+// Job.
+//
+// A rejected write becomes a warning if the Ready condition has something else to report, such as a pending
+// approval.
+func (r *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
+	if err := outcome.Err(); !d.Apply || len(outcome.Adopted) > 0 || errors.Is(err, state.ErrChanged) || errors.Is(err, kube.ErrNamespaceTerminating) {
+		return
+	}
+	timeout := OptionalRequestTimeout
+	if state.IsAsSpecified(d) {
+		timeout = webhookTimeout
+	}
+	deadline := time.Now().Add(timeout)
+	if snap.AwaitsArchive(d) {
+		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return r.restoreArchive(ctx, snap, outcome) }))
+	}
+	for _, write := range r.extraWrites(snap, outcome) {
+		err := withDeadline(ctx, deadline, write)
+		switch {
+		case state.IsAsSpecified(d):
+			outcome.RecordOptional(err)
+		case err != nil && !state.IsRetryable(err):
+			outcome.Warn(err.Error())
+		}
+		if errors.Is(err, ErrAPITimeout) || errors.Is(err, state.ErrChanged) || ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+// webhookTimeout is the total timeout for the optional writes when no step is pending. It exceeds the 10
+// seconds after which the API server skips an unresponsive webhook whose failure policy is Ignore.
+const webhookTimeout = 12 * time.Second
+
+// extraWrites returns one function per optional object, which writes that object if it differs.
+func (r *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (writes []func(context.Context) error) {
+	if !awaitsIssuer(snap) {
+		writes = append(writes, func(ctx context.Context) error { return r.ensureCertificate(ctx, snap) })
+	}
+	for _, service := range snap.ExtraServices {
+		writes = append(writes, func(ctx context.Context) error { return r.applyExtraService(ctx, snap.Ensemble, service, outcome) })
+	}
+	modified, _ := snap.PVCs.NextToModify(snap.Ensemble)
+	for _, c := range snap.PVCs {
+		changed := c.DeepCopy()
+		workload.SetClaimMetadata(snap.Ensemble, c.Volume, &changed.ObjectMeta)
+		if c.Name == modified {
+			changed.Spec.VolumeAttributesClassName = new(workload.AttributesClass(snap.Ensemble, c.Volume))
+		}
+		if c.Name == modified || !kube.IsTerminating(changed) && differsInMetadata(c.PersistentVolumeClaim, changed) {
+			writes = append(writes, func(ctx context.Context) error {
+				if err := r.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
+					return err
+				}
+				return r.Change(ctx, c.PersistentVolumeClaim, changed)
+			})
+		}
+	}
+	return writes
+}
+
+// applyExtraService creates, adopts, updates or deletes a Service that no member depends on.
+func (r *Executor) applyExtraService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service state.ManagedObject, outcome *state.Outcome) error {
+	wanted := service.Desired != nil
+	adopts := wanted && service.Live != nil && state.IsOrphan(e, service.Live)
+	if adopts || !wanted { // a deleted Service does not get its address back
+		if err := r.Owner.CheckSpecAndOwner(ctx, e); err != nil {
+			return err
+		}
+	}
+	if adopts {
+		return r.adoptOne(ctx, e, service.Live, outcome)
+	}
+	return r.applyOne(ctx, e, service, outcome)
+}

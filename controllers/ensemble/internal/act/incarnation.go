@@ -1,0 +1,103 @@
+package act
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// startIncarnation records a new incarnation. The write fails if the formation record changed since it was read, so
+// if two operators race, one of them fails.
+func (r *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	known, survivor := max(zkfiles.Zxid(snap.Incarnation)<<32, zkfiles.Zxid(snap.RecordedMembership.Version)), ""
+	if d.Reason == plan.RecoveryBegins {
+		last, _ := snap.Member(plan.Voters, d.Ordinal).LastZxid()
+		known, survivor = max(known, last), last.String()
+	}
+	first, err := zkfiles.NewLife(known, time.Now())
+	if err != nil {
+		return err
+	}
+	in := snap.Input
+	in.Life = agentapi.Life(first.Epoch())
+	begun := snap.FormationRecord.DeepCopy()
+	begun.Data = workload.LifeRecord(in, d.Ordinal, survivor).Data
+	if d.Reason == plan.RestoreBegins {
+		if err := cmp.Or(recordRestore(begun.Data, snap.Restore), r.checkRestoreUnchanged(ctx, snap.Restore)); err != nil {
+			return err
+		}
+	}
+	return r.Change(ctx, snap.FormationRecord, begun)
+}
+
+// dryRunNewIncarnation dry-runs the writes that follow the start of a new incarnation and returns those that are
+// rejected. No voter can join while a write is rejected, so a serving ensemble would be stopped indefinitely.
+func (r *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
+	next := *snap
+	next.Incarnation++
+	next.Input.Life, next.Input.Spreads = next.Incarnation, true
+	next.Managed, next.Versions = nil, nil
+	if len(next.TerminatingObjects) > 0 {
+		return kube.Terminating(next.TerminatingObjects[0])
+	}
+	next.Input.Defaults = next.NextDefaults(next.Input)
+	if next.Desired, err = workload.Build(next.Input); err != nil {
+		return err
+	}
+	if err := r.FindManaged(ctx, &next); err != nil {
+		return err
+	}
+	// Check the StatefulSets first: the timeout may expire, and no incarnation can start without them.
+	writes := []func(context.Context, *state.Outcome){func(ctx context.Context, outcome *state.Outcome) {
+		r.applyStatefulSets(ctx, &next, plan.Decision{}, outcome)
+	}}
+	for _, o := range next.Managed {
+		writes = append(writes, func(ctx context.Context, outcome *state.Outcome) {
+			outcome.Record(r.applyOne(ctx, next.Ensemble, o, outcome))
+		})
+	}
+	writes = append(writes, func(ctx context.Context, outcome *state.Outcome) { r.syncPVCMetadata(ctx, &next, outcome) })
+	return DryRunWrites(ctx, writes, snap.Facts.MayServe())
+}
+
+// DryRunWrites runs dry-run writes within a fraction of the reconcile timeout. A transient error or a timeout is
+// inconclusive, so it blocks the new incarnation only if the ensemble may still be serving.
+func DryRunWrites(ctx context.Context, writes []func(context.Context, *state.Outcome), mayServe bool) error {
+	patience, holdsBack := OptionalRequestTimeout, isRejected
+	if mayServe {
+		patience, holdsBack = state.ReconcileTimeout/3, func(err error) bool { return !lacksDryRun(err) }
+	}
+	outcome := &state.Outcome{}
+	err := withDeadline(ctx, time.Now().Add(patience), func(ctx context.Context) error {
+		for _, write := range writes {
+			write(ctx, outcome)
+		}
+		return cmp.Or(outcome.Errors...)
+	})
+	if mayServe && errors.Is(err, ErrAPITimeout) {
+		return err
+	}
+	return kube.Join(slices.DeleteFunc(outcome.Errors, func(err error) bool { return !holdsBack(err) })...)
+}
+
+// recordRestore stores everything that is needed to complete a restore in the formation record's data.
+func recordRestore(data map[string]string, restore *v1alpha1.ZooKeeperRestore) error {
+	data[state.RestoreKey] = string(restore.UID)
+	if restore.Spec.Archive == nil {
+		return nil
+	}
+	source, err := json.Marshal(restore.Status.Source)
+	data[state.ArchiveKey] = string(source)
+	return err
+}

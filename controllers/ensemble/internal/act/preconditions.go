@@ -1,0 +1,122 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// recheck reads the objects that a step depends on directly from the API server, because a user may have
+// changed them while the members were being queried.
+func (r *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	if d.Action == plan.Wait || d.Action == plan.Done {
+		return nil
+	}
+	if err := r.Owner.CheckSpec(ctx, snap.Ensemble); err != nil {
+		return err
+	}
+	if err := r.Owner.CheckOwner(ctx, snap.Ensemble); err != nil {
+		return err
+	}
+	switch d.Action {
+	case plan.Shrink, plan.RestartMember, plan.ReplacePod:
+		return r.checkPVCsUnchanged(ctx, snap)
+	case plan.BeginLife:
+		return r.checkRequestUnchanged(ctx, snap)
+	default:
+		return nil
+	}
+}
+
+// checkPodsRunning verifies with an uncached read that no Pod is terminating or was replaced since it was queried.
+// For an ensemble without a PDB this is the only safeguard. Pods of removed members are ignored, because one
+// that is stuck terminating on a lost node would block all other restarts.
+func (r *Executor) checkPodsRunning(ctx context.Context, snap *state.Snapshot, taken plan.Group) error {
+	return r.compareLivePods(ctx, snap, func(m *state.Member, now *corev1.Pod) bool {
+		beside := taken == plan.Voters && m.Group == plan.Observers // the quorum does not depend on observers
+		return beside || !snap.Facts.Wanted(&m.Member) || now != nil && !kube.IsTerminating(now)
+	})
+}
+
+// compareLivePods compares each Pod in the snapshot with the Pod of the same UID on the API server (nil if there
+// is none). It returns [state.ErrChanged] if any differs, because the step was then planned on stale data.
+func (r *Executor) compareLivePods(ctx context.Context, snap *state.Snapshot, same func(was *state.Member, now *corev1.Pod) bool) error {
+	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	if err != nil {
+		return err
+	}
+	now := map[types.UID]*corev1.Pod{}
+	for i := range pods {
+		now[pods[i].UID] = &pods[i]
+	}
+	if snap.AnyMember(func(m *state.Member) bool { return m.LivePod != nil && !same(m, now[m.LivePod.UID]) }) {
+		return fmt.Errorf("a Pod: %w", state.ErrChanged)
+	}
+	return nil
+}
+
+// checkPodsUnchanged verifies the Pods with an uncached read before a StatefulSet is pinned again. The cache may
+// not yet show a Pod that the previous reconcile deleted. If pinned too early, the StatefulSet would recreate
+// that Pod at the old revision, and it would have to restart again.
+func (r *Executor) checkPodsUnchanged(ctx context.Context, snap *state.Snapshot) error {
+	return r.compareLivePods(ctx, snap, func(was *state.Member, now *corev1.Pod) bool {
+		return now != nil && kube.IsTerminating(now) == kube.IsTerminating(was.LivePod)
+	})
+}
+
+// checkRequestUnchanged verifies with uncached reads that the user's request for a new incarnation, the Pods and the
+// PVCs are unchanged.
+func (r *Executor) checkRequestUnchanged(ctx context.Context, snap *state.Snapshot) error {
+	now := &v1alpha1.ZooKeeperEnsemble{}
+	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(snap.Ensemble), now); err != nil {
+		return err
+	}
+	if key := v1alpha1.AnnotationRecoverFrom; now.Annotations[key] != snap.Ensemble.Annotations[key] {
+		return fmt.Errorf("the annotation %s: %w", key, state.ErrChanged)
+	}
+	if err := r.checkPodsUnchanged(ctx, snap); err != nil {
+		return err
+	}
+	return r.checkPVCsUnchanged(ctx, snap)
+}
+
+// checkRestoreUnchanged verifies with an uncached read that the restore has not been deleted or replaced.
+func (r *Executor) checkRestoreUnchanged(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) error {
+	now := &v1alpha1.ZooKeeperRestore{}
+	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(restore), now); err != nil {
+		return err
+	}
+	if now.UID != restore.UID || kube.IsTerminating(now) {
+		return fmt.Errorf("%s %s: %w", v1alpha1.RestoreKind, now.Name, state.ErrChanged)
+	}
+	return nil
+}
+
+// checkPVCsUnchanged verifies with an uncached read, before Pods are deleted, that no PVC has started
+// terminating since the snapshot. Querying the members takes seconds, and a terminating PVC disappears with
+// its Pod. Write preconditions cannot span objects, so a deletion after this check is equivalent to one after
+// the write.
+func (r *Executor) checkPVCsUnchanged(ctx context.Context, snap *state.Snapshot) error {
+	list := &corev1.PersistentVolumeClaimList{}
+	if err := r.Live.List(ctx, list, client.InNamespace(snap.Ensemble.Namespace)); err != nil {
+		return err
+	}
+	before := snap.MemberPVCs()
+	for i := range list.Items {
+		now := &list.Items[i]
+		stayed := slices.ContainsFunc(before, func(c state.PVC) bool { return c.UID == now.UID && c.DeletionTimestamp == nil })
+		if stayed && now.DeletionTimestamp != nil {
+			return fmt.Errorf("volume claim %s: %w", now.Name, state.ErrChanged)
+		}
+	}
+	return nil
+}

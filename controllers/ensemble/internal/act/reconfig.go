@@ -1,0 +1,62 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// reconfigure sends a reconfig request to the leader. The request fails if the committed configuration has
+// changed since the step was planned. The next reconcile checks the result regardless of the response.
+func (r *Executor) reconfigure(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	change := zkclient.Change{Version: snap.CommittedMembership.Version}
+	switch ordinals := slices.Collect(d.Members.All()); d.Action {
+	case plan.AddMembers:
+		change.Joining = workload.JoiningServers(snap.Input, d.Group == plan.Observers, ordinals)
+		if !snap.CommittedMembership.ListsClientPorts() {
+			change.Joining = zkconfig.Membership{Servers: change.Joining}.WithoutClientPorts().Servers
+		}
+	case plan.UnlistClientPorts:
+		change.Joining = snap.CommittedMembership.WithoutClientPorts().Servers
+	case plan.RewriteServerLines:
+		if change.Joining = workload.WithClientPorts(snap.CommittedMembership); snap.Input.OmitClientPorts {
+			change.Joining = snap.CommittedMembership.WithoutClientPorts().Servers
+		}
+	case plan.RemoveMembers:
+		for _, ordinal := range ordinals {
+			change.Leaving = append(change.Leaving, state.ServerID(snap.Ensemble, d.Group, ordinal))
+		}
+	default:
+		change.Joining = []zkconfig.Server{withOtherQuorumPort(snap.CommittedMembership, state.ServerID(snap.Ensemble, d.Group, d.Ordinal))}
+	}
+	if snap.Superuser == nil {
+		return state.ErrNoSuperuser
+	}
+	_, err := r.Members.ThroughTunnels(snap.SuperuserPassword()).Reconfig(ctx, snap.Leader().Target().ClientAddr, snap.SuperuserPassword(), change)
+	if err != nil {
+		return fmt.Errorf("%w: %w", state.ErrReconfig, err)
+	}
+	return nil
+}
+
+// withOtherQuorumPort returns the server entry with its quorum port switched to the alternate one. A leader whose own
+// quorum address changes gives up leadership but remains a voter.
+func withOtherQuorumPort(committed zkconfig.Membership, id int64) zkconfig.Server {
+	server, _ := committed.Server(id)
+	server.Addresses = slices.Clone(server.Addresses)
+	for i := range server.Addresses {
+		if a := &server.Addresses[i]; a.QuorumPort == int(v1alpha1.HandoverQuorumPort) {
+			a.QuorumPort = int(v1alpha1.QuorumPort)
+		} else {
+			a.QuorumPort = int(v1alpha1.HandoverQuorumPort)
+		}
+	}
+	return server
+}

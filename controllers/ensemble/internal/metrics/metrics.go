@@ -1,0 +1,137 @@
+package metrics
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+)
+
+// desc returns the descriptor of a per-ensemble metric.
+func desc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("zookeeper_ensemble_"+name, help, append([]string{"namespace", "ensemble"}, labels...), nil)
+}
+
+// Descriptors of the per-ensemble metrics.
+var (
+	infoDesc      = desc("info", "1, with the version that the servers report, empty while they report different ones or none, and the mode.", "version", "mode")
+	conditionDesc = desc("condition", "1 for the status that a condition has, 0 for the two others: true, false and unknown. "+
+		"A condition that is not there yet is unknown.", "condition", "status")
+	sinceDesc = desc("condition_timestamp_seconds", "Unix time since when a condition has had its status; the reason is the present one.",
+		"condition", "reason")
+	replicasDesc    = desc("replicas", "Members that the specification asks for, as voter or as observer.", "role")
+	membersDesc     = desc("members", "Members by what the operator last saw of them.", "health")
+	outdatedDesc    = desc("outdated_members", "Voters whose Pod does not run the newest template.")
+	terminatingDesc = desc("terminating_claims", "Volume claims that are being deleted, those of members that left excepted. "+
+		"Each goes, with its data, as soon as its Pod does.")
+	generationDesc    = desc("generation", "Generation of the specification.")
+	observedDesc      = desc("observed_generation", "Generation of the specification that the status is about.")
+	expiresDesc       = desc("certificate_expiration_timestamp_seconds", "Unix time when the first certificate ends that members show to clients.")
+	renewByDesc       = desc("certificate_renew_by_timestamp_seconds", "Unix time when the renewal of that certificate is overdue.")
+	stepsDesc         = desc("steps_total", "Steps that the operator took since it started, by their kind.", "step")
+	queryDurationDesc = desc("asking_duration_seconds", "How long the operator takes to ask all members how they are, those without an answer included.")
+	writeChecksDesc   = desc("proofs_total", "Sessions that the operator opened through a member to see a write committed, by their result: "+
+		"committed or failed. A settled ensemble needs none.", "result")
+)
+
+// Descriptions returns the descriptions of the ensemble metrics.
+func Descriptions() []*prometheus.Desc {
+	return []*prometheus.Desc{
+		infoDesc, conditionDesc, sinceDesc, replicasDesc, membersDesc, outdatedDesc, terminatingDesc, generationDesc, observedDesc, expiresDesc,
+		renewByDesc, stepsDesc, queryDurationDesc, writeChecksDesc, availableDesc, reasonSecondsDesc,
+	}
+}
+
+// countTerminating counts the terminating PVCs of each ensemble, except those of departed members, which are
+// expected to be deleted.
+func countTerminating(claims []corev1.PersistentVolumeClaim) map[types.NamespacedName]int {
+	count := map[types.NamespacedName]int{}
+	for i := range claims {
+		if c := &claims[i]; c.DeletionTimestamp != nil && c.Labels[v1alpha1.LabelDeparted] == "" {
+			count[types.NamespacedName{Namespace: c.Namespace, Name: c.Labels[v1alpha1.LabelEnsemble]}]++
+		}
+	}
+	return count
+}
+
+// collect emits the metrics of one ensemble.
+func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, terminating int, did *counts) {
+	tell := func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
+		ch <- prometheus.MustNewConstMetric(desc, kind, value, append([]string{e.Namespace, e.Name}, labels...)...)
+	}
+	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
+		tell(prometheus.GaugeValue, desc, value, labels...)
+	}
+	gauge(infoDesc, 1, e.Status.Version, string(cmp.Or(e.Spec.Mode, v1alpha1.ModeRun)))
+	for _, kind := range v1alpha1.Conditions {
+		c := cmp.Or(meta.FindStatusCondition(e.Status.Conditions, kind), &metav1.Condition{Status: metav1.ConditionUnknown})
+		for _, status := range []metav1.ConditionStatus{metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown} {
+			gauge(conditionDesc, oneIf(c.Status == status), kind, strings.ToLower(string(status)))
+		}
+		if c.Reason != "" {
+			gauge(sinceDesc, float64(c.LastTransitionTime.Unix()), kind, c.Reason)
+		}
+	}
+	gauge(replicasDesc, float64(e.Spec.Replicas), "voter")
+	gauge(replicasDesc, float64(e.Spec.Observers.Replicas), "observer")
+	byHealth := map[v1alpha1.MemberHealth]int{}
+	for _, m := range e.Status.Members {
+		byHealth[m.Health]++
+	}
+	for _, health := range v1alpha1.MemberHealths {
+		gauge(membersDesc, float64(byHealth[health]), string(health))
+	}
+	gauge(outdatedDesc, float64(e.Status.Replicas-e.Status.UpdatedReplicas))
+	gauge(terminatingDesc, float64(terminating))
+	gauge(generationDesc, float64(e.Generation))
+	gauge(observedDesc, float64(e.Status.ObservedGeneration))
+	if expires := e.Status.TLS.CertificateExpires; expires != nil {
+		gauge(expiresDesc, float64(expires.Unix()))
+	}
+	if due := e.Status.TLS.CertificateRenewBy; due != nil {
+		gauge(renewByDesc, float64(due.Unix()))
+	}
+	for _, step := range plan.Steps() { // include zeros, or Prometheus would miss the first increment
+		tell(prometheus.CounterValue, stepsDesc, float64(did.steps[step]), step.String())
+	}
+	ch <- prometheus.MustNewConstSummary(queryDurationDesc, did.queries, did.queryTime.Seconds(), nil, e.Namespace, e.Name)
+	tell(prometheus.CounterValue, writeChecksDesc, float64(did.committed), "committed")
+	tell(prometheus.CounterValue, writeChecksDesc, float64(did.failed), "failed")
+}
+
+// oneIf returns 1 for true and 0 for false.
+func oneIf(is bool) float64 {
+	if is {
+		return 1
+	}
+	return 0
+}
+
+// Collect sends the metrics of every ensemble in the cache.
+func (t *Counters) Collect(ctx context.Context, reader client.Reader, ch chan<- prometheus.Metric) {
+	ensembles, claims := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
+	if err := reader.List(ctx, ensembles); err != nil {
+		ch <- prometheus.NewInvalidMetric(conditionDesc, err)
+		return
+	}
+	if err := reader.List(ctx, claims, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
+		ch <- prometheus.NewInvalidMetric(terminatingDesc, err)
+		return
+	}
+	terminating := countTerminating(claims.Items)
+	for i := range ensembles.Items {
+		e := &ensembles.Items[i]
+		did, _ := t.Get(e.UID)
+		collect(ch, e, terminating[client.ObjectKeyFromObject(e)], &did)
+		collectDeprecated(ch, e)
+	}
+}

@@ -1,0 +1,55 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+)
+
+// queryBudgetSpent reports whether this reconcile has used up its time for queries. A query in progress is not
+// canceled. A slow ensemble continues in the next reconcile, where the earlier results are cached.
+func (r *Observer) queryBudgetSpent(snap *state.Snapshot) bool {
+	return time.Since(snap.QueriedAt) > cmp.Or(r.QueryBudget, defaultQueryBudget)
+}
+
+// defaultQueryBudget is the default time after which a reconcile starts no further queries.
+const defaultQueryBudget = 6 * time.Second
+
+// Decide plans the next step from the snapshot and runs any write checks that the planner requests.
+func (r *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decision {
+	f := &snap.Facts
+	r.observeDNS(ctx, snap)
+	for {
+		decision := plan.Next(f)
+		if decision.Action != plan.Prove {
+			return decision
+		}
+		if r.queryBudgetSpent(snap) {
+			f.Unproved |= decision.Members // not checked, so the result is unknown
+			continue
+		}
+		proved := r.checkWritesThrough(ctx, snap, decision.Members)
+		f.Proved, f.Unproved = f.Proved|proved, f.Unproved|decision.Members&^proved
+		if f.Unproved != 0 {
+			r.WriteChecks.Delete(snap.Ensemble.UID)
+			f.Commits = f.Proved != 0
+		}
+	}
+}
+
+// DecideOnObjects plans the next step. If the decision differs from the cached one, it builds the objects and
+// plans again, so that no step is based on the in-memory cache.
+func (r *Observer) DecideOnObjects(ctx context.Context, snap *state.Snapshot) (plan.Decision, error) {
+	d := r.Decide(ctx, snap)
+	if snap.CachedComparison == nil || d == snap.CachedComparison.Decision {
+		return d, nil
+	}
+	snap.CachedComparison = nil
+	if err := r.buildDesired(ctx, snap); err != nil {
+		return d, err
+	}
+	return r.Decide(ctx, snap), nil
+}

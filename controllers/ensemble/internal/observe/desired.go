@@ -1,0 +1,259 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// defaultsWarning names the protective defaults that wait for the next rolling update.
+func defaultsWarning(snap *state.Snapshot) []string {
+	if snap.VoterSet == nil {
+		return nil
+	}
+	if pending := workload.DefaultsOf(snap.VoterSet).Pending(); pending != "" {
+		return []string{"The next rolling update applies new protective defaults: " + pending + ". To apply them now, run: kubectl zk restart " + snap.Ensemble.Name}
+	}
+	return nil
+}
+
+// optional returns a managed object that Pods do not need in order to start.
+func optional[E any, T kube.Configuration[E, T]](desired T) state.ManagedObject {
+	return state.ManagedObject{Desired: desired, Draft: func() (*kube.Draft, error) { return kube.DraftOf(desired) }}
+}
+
+// required returns a managed object that Pods need in order to start.
+func required[E any, T kube.Configuration[E, T]](desired T) state.ManagedObject {
+	o := optional(desired)
+	o.Required = true
+	return o
+}
+
+// input collects the input for building the objects.
+func (r *Observer) input(snap *state.Snapshot) workload.Input {
+	in := workload.Input{
+		Ensemble:          snap.Ensemble,
+		Config:            snap.Config,
+		ClusterDomain:     r.clusterDomain(snap),
+		OperatorNamespace: r.Settings.Namespace,
+		AgentImage:        r.Settings.AgentImage,
+		Replicas:          snap.Ensemble.Spec.Replicas,
+		ObserverReplicas:  snap.Ensemble.Spec.Observers.Replicas,
+		QuorumTLS:         snap.QuorumTLS.Next(),
+		ClientTLS:         snap.ClientTLS.Offered > 0,
+		Access:            snap.Access.Next(),
+		PlaintextClosed:   snap.Access.Least().Unadvertised,
+		CredentialsHash:   snap.Credentials.Hash,
+		Spreads:           snap.FormationRecord != nil && snap.Facts.FromBackup,
+		Life:              snap.Incarnation,
+		Live:              snap.VoterSet,
+		LiveObservers:     snap.ObserverSet,
+	}
+	in.PreferClose = r.Settings.Kubernetes.Before(hasPreferSameZone)
+	in.Complete, in.Served = snap.AllUpdatedAndServing(), snap.HasServed()
+	if snap.Superuser != nil {
+		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
+	}
+	in.RequestCap = requestCap(snap)
+	in.Defaults = snap.NextDefaults(in)
+	in.Config, in.OmitClientPorts = in.Config.With(in.Defaults), omitsClientPorts(snap, in.Defaults)
+	return in
+}
+
+// clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server
+// address and does not change. If no readable record has it, serving members show that the domain in their
+// StatefulSet is correct.
+func (r *Observer) clusterDomain(snap *state.Snapshot) string {
+	domain := workload.DomainOf(snap.Ensemble, snap.RecordedMembership)
+	if domain == "" && snap.Incarnation > 0 && snap.FormationRecord != nil { // existing disks use the same domain
+		first, _ := zkconfig.ParseMembership(snap.FormationRecord.Data[agentapi.FormationServersKey])
+		domain = workload.DomainOf(snap.Ensemble, first)
+	}
+	if domain == "" && snap.AnyServes() {
+		domain = workload.DomainOfSet(snap.Ensemble, snap.VoterSet)
+	}
+	return cmp.Or(domain, r.Settings.ClusterDomain)
+}
+
+// domainWarning warns if the operator is configured with a different cluster domain than the members use.
+func (r *Observer) domainWarning(snap *state.Snapshot) []string {
+	kept := r.clusterDomain(snap)
+	if kept == r.Settings.ClusterDomain {
+		return nil
+	}
+	return []string{fmt.Sprintf("the members keep the cluster domain %s of their committed addresses; the operator's clusterDomain is %s",
+		kept, r.Settings.ClusterDomain)}
+}
+
+// observeDesired computes the desired objects, unless nothing has changed since they were last found up to
+// date.
+func (r *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) error {
+	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), r.domainWarning(snap), defaultsWarning(snap))
+	snap.Input = r.input(snap)
+	snap.Config = snap.Input.Config
+	if last := r.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {
+		snap.CachedComparison = last
+		return observeRevisionPins(snap)
+	}
+	return r.buildDesired(ctx, snap)
+}
+
+// buildDesired builds the desired objects and looks up their live state. The replica counts of the
+// StatefulSets are set later, from the decision.
+func (r *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err error) {
+	defer func() { snap.Facts.NameConflict = snap.NameConflict != nil }()
+	if snap.Desired, snap.SpecErr, err = buildObjects(snap); err != nil {
+		return err
+	}
+	if snap.SpecErr == nil {
+		snap.SpecErr = r.checkTemplates(ctx, snap)
+	}
+	if snap.Facts.Invalid = snap.SpecErr != nil; snap.Facts.Invalid {
+		return nil // reported in the status and not retried until the spec changes
+	}
+	if err := observeRevisionPins(snap); err != nil {
+		return err
+	}
+	return r.FindManaged(ctx, snap)
+}
+
+// FindManaged looks up the live state of the desired objects and finds the objects that are no longer
+// desired.
+func (r *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err error) {
+	o, e := &snap.Desired, snap.Ensemble
+	add := func(name string, wanted state.ManagedObject, live client.Object) {
+		if err == nil {
+			wanted.Live, err = find(ctx, r, snap, name, live)
+			recordVersion(snap, name, live)
+			snap.Managed = append(snap.Managed, wanted)
+		}
+	}
+	add(*o.ConfigMap.Name, required(o.ConfigMap), &corev1.ConfigMap{})
+	used := snap.UsedConfigs()
+	for _, config := range snap.LostConfigs {
+		if used[*config.Name] && *config.Name != *o.ConfigMap.Name {
+			add(*config.Name, required(config), &corev1.ConfigMap{})
+		}
+	}
+	add(*o.ServersService.Name, required(o.ServersService), &corev1.Service{})
+	if o.NetworkPolicy != nil {
+		add(*o.NetworkPolicy.Name, optional(o.NetworkPolicy), &networkingv1.NetworkPolicy{})
+	}
+	if o.Budget != nil {
+		add(*o.Budget.Name, optional(o.Budget), &policyv1.PodDisruptionBudget{})
+	}
+	if o.ObserversBudget != nil {
+		add(*o.ObserversBudget.Name, optional(o.ObserversBudget), &policyv1.PodDisruptionBudget{})
+	}
+	add(*o.ClientService.Name, optional(o.ClientService), &corev1.Service{})
+	add(*o.Discovery.Name, optional(o.Discovery), &corev1.ConfigMap{})
+	for _, unwanted := range []struct {
+		is   bool
+		name string
+		into client.Object
+	}{
+		{o.NetworkPolicy == nil, e.Name, &networkingv1.NetworkPolicy{}},
+		{o.Budget == nil, e.Name, &policyv1.PodDisruptionBudget{}},
+		{o.ObserversBudget == nil, workload.ObserversName(e.Name), &policyv1.PodDisruptionBudget{}},
+	} {
+		if unwanted.is && err == nil {
+			err = r.findObsolete(ctx, snap, unwanted.name, unwanted.into)
+		}
+	}
+	return err
+}
+
+// buildObjects builds the desired objects. The first error result reports an invalid spec.
+func buildObjects(snap *state.Snapshot) (o workload.Objects, invalid, err error) {
+	if invalid = cmp.Or(checkChange(snap, snap.ConfigsInUse()), snap.Credentials.Invalid); invalid != nil {
+		return o, invalid, nil
+	}
+	in := snap.Input
+	if o, invalid = workload.Build(in); invalid == nil {
+		invalid = checkBufferLimits(snap, &o)
+	}
+	switch {
+	case invalid != nil:
+		return workload.Objects{}, invalid, nil
+	case snap.Facts.Life.Ends: // all members are being stopped, so there is no reason to withhold the template
+	case snap.Ensemble.Spec.Update.Paused:
+		snap.Facts.Update.Withheld, err = withhold(snap, &o)
+	case in.Complete && snap.Facts.Record != nil && snap.VoterSet != nil && !state.RolledOut(snap.VoterSet):
+		_, err = withhold(snap, &o) // pin the revision that all members run before applying a newer one
+	}
+	return o, nil, err
+}
+
+// checkChange rejects version and configuration changes that are incompatible with what members run or may
+// return to. An ensemble that has never served has no data to lose, so it accepts any change.
+func checkChange(snap *state.Snapshot, running []*corev1.ConfigMap) error {
+	if !hasData(snap) {
+		return nil
+	}
+	if err := workload.CheckVersion(runningVersions(snap), snap.Ensemble.Spec.Version); err != nil {
+		return err
+	}
+	for _, config := range running {
+		if neverServedWith(snap, config.Name) {
+			continue
+		}
+		if err := snap.Config.CheckChange(config); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// neverServedWith reports whether a ConfigMap belongs only to a revision that has not served, so that
+// a change which cannot be undone, such as enabling TTL znodes, has not taken effect and can be reverted.
+func neverServedWith(snap *state.Snapshot, config string) bool {
+	served := func(m *state.Member) bool {
+		return workload.ConfigMapOfPod(m.LivePod) == config && (m.Health.Serves() || !m.NeverServed)
+	}
+	return config != workload.HeldConfigMapOf(snap.VoterSet) && snap.AnyServes() && !snap.AnyMember(served)
+}
+
+// withhold keeps the current Pod templates in the desired StatefulSets, and reports whether a newer one was
+// withheld.
+func withhold(snap *state.Snapshot, o *workload.Objects) (withheld bool, err error) {
+	for _, set := range []struct {
+		wanted **appsv1ac.StatefulSetApplyConfiguration
+		live   *appsv1.StatefulSet
+	}{{&o.StatefulSet, snap.VoterSet}, {&o.Observers, snap.ObserverSet}} {
+		if set.live == nil || *set.wanted == nil {
+			continue
+		}
+		held, differs, err := workload.Withhold(*set.wanted, set.live)
+		if err != nil {
+			return false, err
+		}
+		if differs {
+			*set.wanted, withheld = held, true
+		}
+	}
+	return withheld, nil
+}
+
+// findObsolete marks an object of the ensemble for deletion because the spec no longer calls for it.
+func (r *Observer) findObsolete(ctx context.Context, snap *state.Snapshot, name string, into client.Object) error {
+	err := r.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, into)
+	recordVersion(snap, name, into)
+	if err == nil && state.BelongsTo(snap.Ensemble, into) && !kube.IsTerminating(into) {
+		snap.Managed = append(snap.Managed, state.ManagedObject{Live: into})
+	}
+	return client.IgnoreNotFound(err)
+}

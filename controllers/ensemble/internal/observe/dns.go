@@ -1,0 +1,79 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+// DnsCacheLifetime is how long a member must have run before an agent without DNS reports is
+// assumed to resolve it. CoreDNS and NodeLocal DNSCache cache for 30 s by default; the rest
+// is for the EndpointSlice to be published.
+const DnsCacheLifetime = 40 * time.Second
+
+// observeDNS checks how the voters that the next step depends on resolve one another.
+func (r *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
+	voters := snap.Facts.MustResolve()
+	if voters == snap.DNS.Voters || snap.Ensemble.Annotations[v1alpha1.AnnotationSkipDNSCheck] == "true" {
+		return
+	}
+	var members []*state.Member
+	for ordinal := range voters.All() {
+		members = append(members, snap.Member(plan.Voters, ordinal)) // all of them serve, so each has a Pod
+	}
+	reports, errs := make([]*agentapi.DNSReport, len(members)), make([]error, len(members))
+	var asking sync.WaitGroup
+	for i, m := range members {
+		others := slices.Collect((voters &^ plan.SetOf(m.Ordinal)).All())
+		asking.Go(func() { reports[i], errs[i] = r.Members.AskDNS(ctx, m.Target().AgentAddr, others) })
+	}
+	asking.Wait()
+
+	snap.DNS, snap.Facts.Unresolved = state.DNSCheck{Voters: voters}, 0
+	for i, m := range members {
+		for _, peer := range members {
+			if peer == m {
+				continue
+			}
+			if problem := dnsProblem(m, peer, reports[i], errs[i]); problem != "" {
+				snap.Facts.Unresolved = snap.Facts.Unresolved.With(peer.Ordinal)
+				snap.DNS.Problems = append(snap.DNS.Problems, m.LivePod.Name+" "+problem)
+			}
+		}
+	}
+}
+
+// dnsProblem explains why a member might not resolve a peer to its Pod IP, or returns "".
+func dnsProblem(m, peer *state.Member, report *agentapi.DNSReport, err error) string {
+	switch {
+	case errors.Is(err, zkclient.ErrNoDNSReport):
+		if containerUptime(peer) >= DnsCacheLifetime {
+			return ""
+		}
+		return fmt.Sprintf("runs an older agent that does not report DNS lookups, so %s must first run for %v", peer.LivePod.Name, DnsCacheLifetime)
+	case err == nil && report.PodUID != string(m.LivePod.UID):
+		err = errAnotherPod
+	case err == nil:
+		i := slices.IndexFunc(report.Lookups, func(l agentapi.Lookup) bool { return l.Ordinal == peer.Ordinal })
+		var want netip.Addr
+		if want, err = netip.ParseAddr(workload.AddressOf(peer.LivePod)); err == nil && i >= 0 {
+			return report.Lookups[i].Mismatch(want)
+		}
+	}
+	problem := "did not report how it resolves " + peer.LivePod.Name
+	if err != nil {
+		problem += ": " + err.Error()
+	}
+	return problem
+}

@@ -1,0 +1,82 @@
+package observe
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+// health evaluates a member from its response and, only if it did not respond, from its container status.
+// With neither, the result is Unknown. A responding server is considered down only if a majority has served
+// without it for longer than the timeout, and this process has observed it failing to rejoin for that long.
+//
+// majorityServes is how long the current leader has led a serving majority, or 0 if there is none. followed
+// is true if the leader counts a voter that did not respond.
+func health(m *state.Member, majorityServes, patience time.Duration, followed bool) plan.Health {
+	r := &m.Report
+	switch {
+	case r.Serving:
+		return servingHealth(r)
+	case m.Diagnosis().Reason == agentapi.LoadTimeout: // the kubelet is about to kill it
+		return plan.Down
+	case r.NotServing && !m.IsLoading() && min(majorityServes, conditionFor(m.LivePod, corev1.ConditionFalse), containerUptime(m), m.UnchangedFor) > patience:
+		return plan.Down
+	case r.NotServing || state.IsStarting(m):
+		return plan.Electing
+	case m.LivePod != nil && state.ServerNotRunning(m.LivePod) && podStatusTrusted(m, followed):
+		return plan.Down
+	default:
+		return plan.Unknown
+	}
+}
+
+// agentWaits reports whether this Pod's agent is waiting for a precondition before it starts the server. In
+// an ensemble that has served, this does not prove that the member is down, because the server may start at
+// any moment. In an ensemble that has never served, nothing depends on the member yet.
+func agentWaits(m *state.Member) bool {
+	return state.IsStarting(m) && m.Report.Agent.Phase == agentapi.Waiting
+}
+
+// servingHealth maps the report of a serving member to its health.
+func servingHealth(r *zkclient.Report) plan.Health {
+	switch {
+	case r.Role == zkclient.Leader:
+		return plan.Leading
+	case !r.Broadcasting:
+		return plan.Syncing
+	case r.Role == zkclient.Follower:
+		return plan.Following
+	case r.Role == zkclient.Observer:
+		return plan.Observing
+	default:
+		return plan.Syncing
+	}
+}
+
+// needsNewPod reports whether the agent exited with the code that requests a new Pod.
+func needsNewPod(pod *corev1.Pod) bool {
+	if pod == nil {
+		return false
+	}
+	status := state.ContainerStatus(pod)
+	if status == nil || status.State.Running != nil {
+		return false
+	}
+	for _, ended := range []*corev1.ContainerStateTerminated{status.State.Terminated, status.LastTerminationState.Terminated} {
+		if ended != nil {
+			return ended.ExitCode == agentapi.ExitNeedsNewPod
+		}
+	}
+	return false
+}
+
+// loadsAbandonedRevision reports whether a server that has never responded runs a revision that never served
+// and is no longer desired. The revision may be the reason that it hangs, and it has no vote to lose.
+func loadsAbandonedRevision(m *state.Member) bool {
+	return m.Diagnosis().Reason == agentapi.Loading && m.Revision == plan.Outdated && m.NeverServed && !m.Ran
+}

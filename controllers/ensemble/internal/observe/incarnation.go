@@ -1,0 +1,176 @@
+package observe
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// findIncarnation determines the ensemble's incarnation: the highest one found in a record or Pod template. An
+// ensemble that is recreated on existing PVCs takes it from the PVCs. A members record from an earlier
+// incarnation lists no current member and is treated as missing.
+func findIncarnation(snap *state.Snapshot) {
+	snap.Incarnation = max(state.IncarnationOf(snap.FormationRecord), state.IncarnationOf(snap.MembersRecord))
+	for _, set := range snap.StatefulSets() {
+		if set.Live != nil {
+			snap.Incarnation = max(snap.Incarnation, workload.LifeOf(&set.Live.Spec.Template.Spec))
+		}
+	}
+	if snap.FormationRecord == nil && snap.VoterSet == nil {
+		for _, c := range snap.PVCs {
+			snap.Incarnation = max(snap.Incarnation, workload.LifeOfClaim(&c.ObjectMeta))
+		}
+	}
+	if snap.MembersRecord != nil && state.IncarnationOf(snap.MembersRecord) < snap.Incarnation {
+		snap.MembersRecord, snap.PreviousMembersRecord = nil, snap.MembersRecord
+	}
+}
+
+// hasData reports whether the ensemble has served in any incarnation, and so has data that it may return to.
+func hasData(snap *state.Snapshot) bool {
+	return snap.MembersRecord != nil || snap.PreviousMembersRecord != nil
+}
+
+// outageTracker records the first and the latest reconcile that found no member serving. The Available condition
+// cannot provide this, because it alternates between False and Unknown while members crash.
+type outageTracker struct {
+	state.Cache[struct{ first, latest time.Time }]
+}
+
+// maxObservationGap is the longest interval between two observations while the operator is working normally.
+const maxObservationGap = state.ReconcileTimeout + state.RequeueSteadyState
+
+// duration records an observation and returns how long no member has been serving. An unreachable member may be
+// serving, so an observation with one is not counted, and the duration restarts after a gap in the
+// observations.
+func (i *outageTracker) duration(snap *state.Snapshot, now time.Time) time.Duration {
+	switch {
+	case snap.AnyServes():
+		i.Delete(snap.Ensemble.UID)
+		return 0
+	case snap.AnyMember(func(m *state.Member) bool { return m.Health == plan.Unknown && m.Pod != plan.NoPod }):
+		return 0
+	}
+	looks, known := i.Get(snap.Ensemble.UID)
+	if !known || now.Sub(looks.latest) > maxObservationGap {
+		looks.first = now
+	}
+	looks.latest = now
+	i.Set(snap.Ensemble.UID, looks)
+	return now.Sub(looks.first)
+}
+
+// observeIncarnation determines whether an earlier incarnation must be stopped, what data the disks contain, and
+// whether the user has requested a recovery.
+func (r *Observer) observeIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
+	snap.Facts.Life.Outage = r.outages.duration(snap, time.Now()) > snap.DownAfter()
+	observeDisks(snap)
+	observeRecovery(snap)
+	if snap.Incarnation > 0 && snap.MembersRecord == nil {
+		snap.Facts.Life.Ends, err = r.previousIncarnationRemains(ctx, snap)
+	}
+	return err
+}
+
+// previousIncarnationRemains reports whether a Pod of an earlier incarnation exists, according to an uncached read,
+// or could still be created. A StatefulSet creates Pods from a new template only after its controller has
+// observed that template with no Pods left.
+func (r *Observer) previousIncarnationRemains(ctx context.Context, snap *state.Snapshot) (bool, error) {
+	makesEarlier := func(set *appsv1.StatefulSet) bool {
+		return set != nil && (workload.LifeOf(&set.Spec.Template.Spec) < snap.Incarnation || *set.Spec.Replicas == 0 && !state.RolledOut(set))
+	}
+	groups := &snap.Facts.Groups
+	observers := groups[plan.Voters].Live == 0 && (groups[plan.Observers].Live > 0 || makesEarlier(snap.ObserverSet))
+	if makesEarlier(snap.VoterSet) || observers {
+		return true, nil
+	}
+	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return isOfPreviousIncarnation(snap, &pod) }), err
+}
+
+// isOfPreviousIncarnation reports whether a Pod is a member Pod of an earlier incarnation.
+func isOfPreviousIncarnation(snap *state.Snapshot, pod *corev1.Pod) bool {
+	name := snap.Ensemble.Name
+	return (createdByStatefulSet(name, pod) || createdByStatefulSet(workload.ObserversName(name), pod)) && workload.LifeOf(&pod.Spec) < snap.Incarnation
+}
+
+// observeDisks determines which member has which data from the agents' reports and the PVCs.
+func observeDisks(snap *state.Snapshot) {
+	l := &snap.Facts.Life
+	var newest zkfiles.Zxid
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		if m.Group == plan.Voters && m.Report.Agent == nil {
+			l.Silent = l.Silent.With(m.Ordinal)
+		}
+		last, holds := m.LastZxid()
+		switch {
+		case holds:
+			recordVoterList(snap, m)
+			if last > newest {
+				newest, l.Newest = last, [2]plan.Set{}
+			}
+			if last == newest {
+				l.Newest[m.Group] = l.Newest[m.Group].With(m.Ordinal)
+			}
+		case !hasNoData(snap, m):
+			continue
+		case m.Group == plan.Voters:
+			l.Empty = l.Empty.With(m.Ordinal)
+		}
+		l.Told[m.Group] = l.Told[m.Group].With(m.Ordinal)
+	}
+	for _, list := range l.Lists { // the ensemble may have been recreated on too few volumes
+		for ordinal := range list.Voters.All() {
+			if snap.Member(plan.Voters, ordinal) == nil && !hasVolume(snap, plan.Voters, ordinal) {
+				l.Empty = l.Empty.With(ordinal)
+			}
+		}
+	}
+}
+
+// hasNoData reports whether a member is known to have no data and no vote: either its agent says so, or it
+// has neither a volume nor a node.
+func hasNoData(snap *state.Snapshot, m *state.Member) bool {
+	if disk := m.Disk(); disk != nil {
+		return disk.Last == "" && disk.Problem == "" && !m.Report.Agent.Granted
+	}
+	return (m.LivePod == nil || m.LivePod.Spec.NodeName == "") && !hasVolume(snap, m.Group, m.Ordinal)
+}
+
+// hasVolume reports whether a member's data PVC, regardless of its owner, is bound or is about to get a
+// volume with data, for example from a VolumeSnapshot.
+func hasVolume(snap *state.Snapshot, g plan.Group, ordinal int32) bool {
+	return snap.Facts.Groups[g].Blocked.Has(ordinal) || slices.ContainsFunc(snap.MemberPVCs(), func(c state.PVC) bool {
+		return c.Group == g && c.Ordinal == ordinal && c.Volume == workload.DataVolume && (!c.NeverBound() || c.HasDataSource())
+	})
+}
+
+// recordVoterList records the voter list that a server with data would use in an election.
+func recordVoterList(snap *state.Snapshot, m *state.Member) {
+	l, disk := &snap.Facts.Life, m.Disk()
+	switch {
+	case m.Group != plan.Voters:
+	case disk.Earlier:
+		l.Earlier = l.Earlier.With(m.Ordinal)
+	case slices.Contains(disk.Voters, m.ID):
+		list := plan.Membership{Version: configVersion(m)}
+		for _, id := range disk.Voters {
+			if ordinal := id - workload.VoterID(snap.Ensemble, 0); ordinal >= 0 && ordinal < v1alpha1.MaxReplicas {
+				list.Voters = list.Voters.With(int32(ordinal))
+			} else {
+				list.ForeignVoters++
+			}
+		}
+		l.Lists = append(l.Lists, list)
+	}
+}

@@ -1,0 +1,234 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+// observePods finds the Pod of each desired or existing member.
+func (r *Observer) observePods(ctx context.Context, snap *state.Snapshot) error {
+	pods, err := r.findPods(ctx, snap)
+	if err != nil {
+		return err
+	}
+	f := &snap.Facts
+	servers, observers := f.Groups[plan.Voters].Live, f.Groups[plan.Observers].Live
+	if f.Record != nil {
+		servers, observers = max(servers, f.Record.Voters.Span()), max(observers, f.Record.Observers.Span())
+	} else {
+		servers = max(servers, f.Life.Founder+f.Founders) // once there is a record, initial voters may have left
+	}
+	addMembers(snap, plan.Voters, snap.VoterSet, servers, pods)
+	addMembers(snap, plan.Observers, snap.ObserverSet, observers, pods)
+	return nil
+}
+
+// findPods lists the member Pods from the cache, or from the API server if the cache lacks a Pod that a
+// StatefulSet should have. Such a Pod may still exist, because the cache selects on the operator's label and
+// anyone can remove that label.
+func (r *Observer) findPods(ctx context.Context, snap *state.Snapshot) ([]corev1.Pod, error) {
+	cached := &corev1.PodList{}
+	err := r.List(ctx, cached, client.InNamespace(snap.Ensemble.Namespace),
+		client.MatchingLabels(workload.EnsembleSelector(snap.Ensemble.Name)), client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, err
+	}
+	known := map[string]bool{}
+	for i := range cached.Items {
+		known[cached.Items[i].Name] = true
+	}
+	if !lacksObjects(snap, known, func(_ *appsv1.StatefulSet, pod string) []string { return []string{pod} }) {
+		return cached.Items, nil
+	}
+	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	for i := range pods {
+		if pod := &pods[i]; !known[pod.Name] && isMemberPod(snap, pod) && !HasCacheLabel(pod) {
+			snap.Warnings = append(snap.Warnings, fmt.Sprintf("Pod %s lacks the label by which the operator learns of its changes at once: "+
+				"kubectl label pod %s %s", pod.Name, pod.Name, state.ManagedByLabel()))
+		}
+	}
+	return pods, err
+}
+
+// lacksObjects reports whether any object that belongs to an expected Pod of a StatefulSet is missing from the known
+// names.
+func lacksObjects(snap *state.Snapshot, known map[string]bool, of func(set *appsv1.StatefulSet, pod string) []string) bool {
+	for g, set := range snap.StatefulSets() {
+		for ordinal := range snap.Facts.Groups[g].Live {
+			for _, name := range of(set.Live, state.PodName(snap.Ensemble, plan.Group(g), ordinal)) {
+				if !known[name] {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// addMembers adds the members of a group to the snapshot: the expected number, plus any further ones that
+// have a Pod.
+func addMembers(snap *state.Snapshot, g plan.Group, set *appsv1.StatefulSet, size int32, pods []corev1.Pod) {
+	byOrdinal := map[int32]*corev1.Pod{}
+	for i := range pods {
+		if set == nil || !metav1.IsControlledBy(&pods[i], set) {
+			continue
+		}
+		ordinal, ok := workload.Ordinal(pods[i].Name, set.Name)
+		if !ok || ordinal >= workload.MaxReplicas(g == plan.Observers) {
+			continue
+		}
+		byOrdinal[ordinal] = &pods[i]
+		size = max(size, ordinal+1)
+	}
+	for ordinal := range size {
+		m := state.Member{ID: state.ServerID(snap.Ensemble, g, ordinal), LivePod: byOrdinal[ordinal]}
+		m.Group, m.Ordinal = g, ordinal
+		m.Revision = revision(set, m.LivePod)
+		m.Ran = m.LivePod != nil && set.Status.CurrentRevision == m.LivePod.Labels[appsv1.ControllerRevisionHashLabelKey]
+		m.Departed = hasDeparted(snap, g, ordinal, m.LivePod)
+		switch {
+		case m.LivePod == nil:
+			m.Pod = plan.NoPod
+		case m.LivePod.DeletionTimestamp != nil:
+			m.Pod = plan.Terminating
+		default:
+			m.Pod = plan.Present
+		}
+		snap.Members = append(snap.Members, m)
+	}
+}
+
+// revision compares a Pod with the newest template of its StatefulSet. A missing Pod counts as current,
+// unless the StatefulSet is pinned to an older revision.
+func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
+	switch {
+	case pod == nil && sts != nil && !workload.IsOpen(sts) && !state.StatusIsStale(sts) && !state.RolledOut(sts):
+		return plan.Outdated
+	case pod == nil:
+		return plan.Current
+	case sts == nil || state.StatusIsStale(sts):
+		return plan.UnknownRevision
+	case pod.Labels[appsv1.ControllerRevisionHashLabelKey] == sts.Status.UpdateRevision:
+		return plan.Current
+	default:
+		return plan.Outdated
+	}
+}
+
+// queryMembers queries all members that have a Pod IP, in parallel.
+func (r *Observer) queryMembers(ctx context.Context, snap *state.Snapshot) error {
+	var targets []zkclient.Target
+	var asked []*state.Member
+	for i := range snap.Members {
+		if m := &snap.Members[i]; m.LivePod != nil && m.LivePod.Status.PodIP != "" {
+			targets, asked = append(targets, m.Target()), append(asked, m)
+		}
+	}
+	snap.QueriedAt = time.Now()
+	reports := r.zooKeeper(snap).Ask(ctx, targets)
+	r.retryQueries(ctx, snap, asked, reports)
+	r.Counters.CountQuery(snap.Ensemble.UID, time.Since(snap.QueriedAt))
+	for i, report := range reports {
+		m := asked[i]
+		m.Report = verifyReport(report, m.LivePod)
+		// A granted vote is durable only after it has been used and saved to disk.
+		m.Granted = m.Report.Agent != nil && m.Report.Agent.Granted && m.Report.Agent.Saved
+		awaits := m.Report.Agent != nil && m.Report.Agent.AwaitsBackup
+		snap.Facts.BackupAwaited = snap.Facts.BackupAwaited || snap.Facts.FromBackup && awaits
+	}
+	return nil
+}
+
+// retryQueries retries the members that responded in the previous reconcile but not in this one. A single
+// response that is lost, or delayed by a flood of connections, should not change a member's health.
+func (r *Observer) retryQueries(ctx context.Context, snap *state.Snapshot, asked []*state.Member, reports []zkclient.Report) {
+	var targets []zkclient.Target
+	var of []int
+	for i := range reports {
+		m := state.Member{LivePod: asked[i].LivePod, Report: reports[i]}
+		says := m.Report.Agent != nil && m.Responded()
+		if !says && !kube.IsTerminating(m.LivePod) && r.history.respondedLastTime(snap.Ensemble.UID, m.LivePod.UID) {
+			targets, of = append(targets, m.Report.Target), append(of, i)
+		}
+	}
+	if len(targets) == 0 {
+		return
+	}
+	first := time.Since(snap.QueriedAt)
+	for i, report := range r.zooKeeper(snap).Ask(ctx, targets) {
+		report.Duration += first // measured from the start of the first query
+		reports[of[i]] = report
+	}
+}
+
+// evaluateMembers evaluates each member's health from its response and its Kubernetes status.
+func (r *Observer) evaluateMembers(_ context.Context, snap *state.Snapshot) error {
+	limit := snap.DownAfter()
+	r.history.update(snap.Ensemble.UID, snap.Members, time.Now())
+	shutOut, followed := servingMajority(snap), hasUnreachableFollower(snap)
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		m.Health = health(m, shutOut, limit, followed)
+		m.NeverServed = neverServed(m.LivePod)
+		if m.Health == plan.Electing && (!snap.HasServed() && agentWaits(m) || loadsAbandonedRevision(m)) {
+			m.Health = plan.Down
+		}
+		m.NeedsNewPod = needsNewPod(m.LivePod)
+		m.Lasting = m.Health == plan.Down && isPersistentFailure(m, limit)
+		m.Stranded, m.Crashes = stranded(m), m.RecentRestarts >= CrashLoopRestarts
+	}
+	return nil
+}
+
+// verifyReport returns a report only if it came from the given Pod, as confirmed by the agent that runs alongside the
+// server. Pod IPs are reused, and the next Pod may be a server of another ensemble with its own leader and
+// members. A report from another Pod, or without an agent response, is therefore discarded.
+func verifyReport(report zkclient.Report, pod *corev1.Pod) zkclient.Report {
+	if report.Agent != nil && report.Agent.PodUID == string(pod.UID) {
+		return report
+	}
+	void := zkclient.Report{Target: report.Target, Err: report.Err, Duration: report.Duration}
+	if report.Agent != nil {
+		void.Err = errAnotherPod
+	}
+	return void
+}
+
+// errAnotherPod indicates that a different Pod responded at a Pod's IP address.
+var errAnotherPod = errors.New("another Pod answers at this address")
+
+// HasCacheLabel reports whether an object has the label that the cache selects on.
+func HasCacheLabel(o client.Object) bool {
+	return labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(o.GetLabels()))
+}
+
+// containerStartedAt returns the start time of the running server container, or the zero time.
+func containerStartedAt(m *state.Member) time.Time {
+	if status := state.ContainerStatus(m.LivePod); status != nil && status.State.Running != nil {
+		return status.State.Running.StartedAt.Time
+	}
+	return time.Time{}
+}
+
+// containerUptime returns the time since the server container last started, or 0 if that is unknown.
+func containerUptime(m *state.Member) time.Duration {
+	started := containerStartedAt(m)
+	if started.IsZero() {
+		return 0
+	}
+	return time.Since(started)
+}

@@ -1,0 +1,65 @@
+package observe
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+// Observer reads the state of an ensemble from Kubernetes and from its members.
+type Observer struct {
+	*kube.Client
+	*Caches
+
+	Members       *zkclient.Client
+	Counters      *metrics.Counters
+	Settings      Settings
+	QueryBudget   time.Duration // after which a reconcile starts no further query; 0 means the default
+	EndpointDelay time.Duration // for which the client Service must have an endpoint before Ready
+}
+
+// Settings are the operator's settings that the desired objects depend on.
+type Settings struct {
+	AgentImage    string
+	ClusterDomain string
+	Namespace     string // of the operator
+	Kubernetes    kube.Version
+}
+
+// Caches is what the observe phase caches between reconciles. Its zero value is ready to use.
+type Caches struct {
+	WriteChecks    writeChecks
+	followerChecks followerChecks
+	dryRuns        dryRuns
+	history        healthHistory
+	outages        outageTracker
+	firstEndpoints firstEndpoints
+	configs        configMapCache
+	zooCfgs        zooCfgCache
+	Comparisons    comparisons
+
+	// The entries of these caches expire.
+	zones          ZoneCache
+	bindingModes   bindingModes
+	ignoredReports ignoredReports
+}
+
+// Forget drops what is cached for a deleted ensemble.
+func (m *Caches) Forget(ensemble types.UID) {
+	m.WriteChecks.Delete(ensemble)
+	m.followerChecks.Delete(ensemble)
+	m.dryRuns.Delete(ensemble)
+	m.history.Delete(ensemble)
+	m.outages.Delete(ensemble)
+	m.firstEndpoints.Delete(ensemble)
+	m.configs.Delete(ensemble)
+	m.zooCfgs.Delete(ensemble)
+	m.Comparisons.Delete(ensemble)
+}
+
+// ForgetComparison makes the next reconcile of an ensemble build and compare all its objects.
+func (m *Caches) ForgetComparison(ensemble types.UID) { m.Comparisons.Delete(ensemble) }

@@ -1,0 +1,67 @@
+package observe
+
+import (
+	"errors"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// discovering answers every discovery with one error, or with success.
+type discovering struct {
+	client.Client
+	err error
+}
+
+func (d discovering) RESTMapper() meta.RESTMapper { return answeringMapper{err: d.err} }
+
+type answeringMapper struct {
+	meta.RESTMapper
+	err error
+}
+
+func (m answeringMapper) RESTMapping(schema.GroupKind, ...string) (*meta.RESTMapping, error) {
+	return &meta.RESTMapping{}, m.err
+}
+
+func TestOnlyANewEnsembleOnOpenShiftGetsPlatformIDs(t *testing.T) {
+	t.Parallel()
+	errDown := errors.New("the server is currently unable to handle the request")
+	for name, c := range map[string]struct {
+		discovery error
+		change    func(*state.Snapshot)
+		want      bool
+		wantErr   error
+	}{
+		"on OpenShift":        {nil, func(*state.Snapshot) {}, true, nil},
+		"elsewhere":           {&meta.NoKindMatchError{}, func(*state.Snapshot) {}, false, nil},
+		"discovery fails":     {errDown, func(*state.Snapshot) {}, false, errDown},
+		"an existing one":     {nil, func(s *state.Snapshot) { s.VoterSet = &appsv1.StatefulSet{} }, false, nil},
+		"one that has formed": {nil, func(s *state.Snapshot) { s.FormationRecord = &corev1.ConfigMap{} }, false, nil},
+		"without constraints": {nil, func(s *state.Snapshot) { s.Ensemble.Namespace = "default" }, false, nil},
+		"with its own user": {nil, func(s *state.Snapshot) {
+			s.Ensemble.Spec.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsUser: new(int64(1000))}
+		}, false, nil},
+	} {
+		snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}}
+		snap.Ensemble.Namespace = "shop"
+		c.change(snap)
+		r := &Observer{Caches: &Caches{}, Client: &kube.Client{Client: discovering{err: c.discovery}}}
+		if err := r.observeOpenShift(t.Context(), snap); !errors.Is(err, c.wantErr) {
+			t.Errorf("%s: got the error %v, want %v", name, err, c.wantErr)
+		}
+		snap.VoterSet, snap.FormationRecord = nil, nil
+		if got := snap.NextDefaults(workload.Input{}).Has(workload.DefaultPlatformIDs); got != c.want {
+			t.Errorf("%s: platform IDs are %t", name, got)
+		}
+	}
+}

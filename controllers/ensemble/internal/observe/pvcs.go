@@ -1,0 +1,289 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// mountsPVC reports whether one of the ensemble's StatefulSets has a Pod for the PVC's ordinal. That Pod mounts
+// the PVC by name, regardless of who owns it.
+func mountsPVC(snap *state.Snapshot, c *state.PVC) bool {
+	return c.Ordinal < snap.Facts.Groups[c.Group].Live
+}
+
+// recordForeignPVC records a PVC that has the name of one of the ensemble's PVCs but does not belong to it. Such a
+// PVC may be left over from an earlier ensemble, so it blocks the bootstrap of an ensemble that would mount
+// it and, later, the start of the member with that ordinal.
+//
+// A PVC that a member already mounts contains that member's data and is monitored like the ensemble's own. A
+// PVC that is being garbage collected with an earlier ensemble remains as long as the Pod that was restored
+// with it, so it blocks nothing.
+func recordForeignPVC(snap *state.Snapshot, c *state.PVC) {
+	f, mounted := &snap.Facts, mountsPVC(snap, c)
+	if mounted {
+		snap.ForeignPVCs = append(snap.ForeignPVCs, *c)
+	}
+	if c.Group == plan.Observers && c.Ordinal >= f.Groups[plan.Observers].Desired {
+		return // it may belong to another ensemble with a matching name
+	}
+	why := c.ForeignError(snap.Ensemble)
+	if mayBootstrap(snap) {
+		if !mounted || !c.HasLabelsOf(snap.Ensemble) {
+			snap.NameConflict = errors.Join(snap.NameConflict, why)
+		}
+		return
+	}
+	blocked := &f.Groups[c.Group].Blocked
+	*blocked = blocked.With(c.Ordinal)
+	if !mounted {
+		snap.PVCConflict = errors.Join(snap.PVCConflict, why)
+	}
+}
+
+// hasDeparted reports whether the member with an ordinal was permanently removed; see [state.PVCs.Departed]. A
+// member that uses only foreign PVCs has none of its own that could carry the label.
+func hasDeparted(snap *state.Snapshot, g plan.Group, ordinal int32, pod *corev1.Pod) bool {
+	return snap.PVCs.Departed(g, ordinal, pod) || !snap.PVCs.Has(g, ordinal) && snap.ForeignPVCs.Has(g, ordinal)
+}
+
+// findPVCs finds the ensemble's PVCs and any foreign PVCs with conflicting names.
+func (r *Observer) findPVCs(ctx context.Context, snap *state.Snapshot) error {
+	list, err := r.listPVCs(ctx, snap)
+	if err != nil {
+		return err
+	}
+	for i := range list {
+		c, ok := ParsePVC(snap.Ensemble, &list[i])
+		switch {
+		case !ok:
+		case mayBootstrap(snap) && c.HasLabelsOf(snap.Ensemble) && deletedWithPreviousOwner(snap.Ensemble, c.PersistentVolumeClaim) && !mountsPVC(snap, &c):
+			snap.NameConflict = errors.Join(snap.NameConflict, fmt.Errorf(
+				"volume claim %s goes with an earlier ensemble of this name and is waited for to be gone", c.Name))
+			snap.PVCs = append(snap.PVCs, c)
+		case c.BelongsTo(snap.Ensemble):
+			snap.PVCs = append(snap.PVCs, c)
+		default:
+			recordForeignPVC(snap, &c)
+		}
+	}
+	return nil
+}
+
+// mayBootstrap reports whether none of the objects of a bootstrapped ensemble exist yet. If any does, a deleted
+// record is recreated regardless of conflicting objects.
+func mayBootstrap(snap *state.Snapshot) bool {
+	return snap.FormationRecord == nil && snap.MembersRecord == nil && snap.VoterSet == nil
+}
+
+// listPVCs lists the PVCs in the namespace. It bypasses the cache when the result decides whether to
+// bootstrap, scale or stop the ensemble, and when the cache lacks a PVC that a Pod mounts. A PVC without the
+// operator's label is never cached, and it may be terminating.
+func (r *Observer) listPVCs(ctx context.Context, snap *state.Snapshot) ([]corev1.PersistentVolumeClaim, error) {
+	f := &snap.Facts
+	voters, observers := &f.Groups[plan.Voters], &f.Groups[plan.Observers]
+	if snap.FormationRecord != nil && (!f.Stop || voters.Live == 0) && voters.Live == voters.Desired && observers.Live == observers.Desired {
+		cached := &corev1.PersistentVolumeClaimList{}
+		if err := r.List(ctx, cached, client.InNamespace(snap.Ensemble.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+			return nil, err
+		}
+		if !lacksPVCs(snap, cached.Items) && !votersGrow(snap, cached.Items) {
+			kube.SortByName(cached.Items)
+			return cached.Items, nil
+		}
+	}
+	list := &corev1.PersistentVolumeClaimList{}
+	err := r.Live.List(ctx, list, client.InNamespace(snap.Ensemble.Namespace))
+	kube.SortByName(list.Items)
+	return list.Items, err
+}
+
+// votersGrow reports whether the voter StatefulSet needs more Pods according to the members record or the given
+// PVCs. Scaling up may then reach a PVC that is not cached.
+func votersGrow(snap *state.Snapshot, by []corev1.PersistentVolumeClaim) bool {
+	live, record := snap.Facts.Groups[plan.Voters].Live, snap.Facts.Record
+	return record != nil && record.Voters.Span() > live || slices.ContainsFunc(by, func(pvc corev1.PersistentVolumeClaim) bool {
+		c, ok := ParsePVC(snap.Ensemble, &pvc)
+		return ok && c.Group == plan.Voters && c.Volume == workload.DataVolume && c.Ordinal >= live && !c.HasDeparted() && c.BelongsTo(snap.Ensemble)
+	})
+}
+
+// lacksPVCs reports whether a PVC that one of the ensemble's Pods mounts is missing from the list.
+func lacksPVCs(snap *state.Snapshot, among []corev1.PersistentVolumeClaim) bool {
+	known := map[string]bool{}
+	for i := range among {
+		known[among[i].Name] = true
+	}
+	return lacksObjects(snap, known, func(set *appsv1.StatefulSet, pod string) []string {
+		names := make([]string, 0, len(set.Spec.VolumeClaimTemplates))
+		for i := range set.Spec.VolumeClaimTemplates {
+			names = append(names, set.Spec.VolumeClaimTemplates[i].Name+"-"+pod)
+		}
+		return names
+	})
+}
+
+// ParsePVC derives the member and volume from a PVC's name, regardless of who owns the PVC.
+func ParsePVC(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) (state.PVC, bool) {
+	named, ok := workload.ParseClaimName(e.Name, pvc.Name)
+	c := state.PVC{PersistentVolumeClaim: pvc, Group: plan.Voters, Ordinal: named.Ordinal, Volume: named.Volume}
+	if named.Observer {
+		c.Group = plan.Observers
+	}
+	return c, ok
+}
+
+// deletedWithPreviousOwner reports whether a PVC is being deleted, or will be garbage collected because the ensemble
+// that owned it is gone.
+func deletedWithPreviousOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) bool {
+	return pvc.DeletionTimestamp != nil || slices.ContainsFunc(pvc.OwnerReferences, func(o metav1.OwnerReference) bool {
+		return o.Kind == v1alpha1.Kind && o.UID != e.UID
+	})
+}
+
+// observeVolumes compares the PVCs with their specified sizes and finds the PVCs of departed members.
+func (r *Observer) observeVolumes(ctx context.Context, snap *state.Snapshot) error {
+	classes := map[string]plan.Volumes{}
+	for i := range snap.PVCs {
+		c := &snap.PVCs[i]
+		if m := snap.Member(c.Group, c.Ordinal); m != nil {
+			state := volumeState(snap.Ensemble, c)
+			if state == plan.VolumesTooSmall {
+				var err error
+				if state, err = r.expandable(ctx, c, classes); err != nil {
+					return err
+				}
+			}
+			m.Volumes = worseVolumeState(m.Volumes, state)
+		}
+		recordLeftoverPVC(snap, c)
+		recordTerminatingPVC(snap, c)
+	}
+	for i := range snap.ForeignPVCs {
+		recordTerminatingPVC(snap, &snap.ForeignPVCs[i])
+	}
+	if _, warning := snap.PVCs.NextToModify(snap.Ensemble); warning != "" {
+		snap.Warnings = append(snap.Warnings, warning)
+	}
+	warnOwnedPVCs(snap)
+	return nil
+}
+
+// recordLeftoverPVC marks an unused PVC for deletion if the spec does not retain it. All of the member's PVCs must
+// be labeled as departed; otherwise none is marked.
+func recordLeftoverPVC(snap *state.Snapshot, c *state.PVC) {
+	m := snap.Member(c.Group, c.Ordinal)
+	if snap.Ensemble.Spec.Storage.Retention != v1alpha1.RetentionDelete || !snap.PVCs.Departed(c.Group, c.Ordinal, nil) ||
+		c.DeletionTimestamp != nil || m != nil && m.LivePod != nil {
+		return
+	}
+	leftover := &snap.Facts.Groups[c.Group].ToDelete
+	*leftover = leftover.With(c.Ordinal)
+}
+
+// worseVolumeState combines the states of two volumes. An expansion in progress takes precedence, so that it finishes
+// before the next one starts.
+func worseVolumeState(a, b plan.Volumes) plan.Volumes {
+	for _, state := range []plan.Volumes{plan.VolumesGrowing, plan.VolumesTooSmall, plan.VolumesFixed} {
+		if a == state || b == state {
+			return state
+		}
+	}
+	return plan.VolumesFit
+}
+
+// volumeState compares a PVC with its specified size. An unbound PVC has no size yet.
+func volumeState(e *v1alpha1.ZooKeeperEnsemble, c *state.PVC) plan.Volumes {
+	if c.Status.Phase != corev1.ClaimBound || c.DeletionTimestamp != nil {
+		return plan.VolumesFit
+	}
+	want, asked, has := workload.ClaimSize(e, c.Volume), c.Spec.Resources.Requests[corev1.ResourceStorage], c.Status.Capacity[corev1.ResourceStorage]
+	switch {
+	case asked.Cmp(want) < 0:
+		return plan.VolumesTooSmall
+	case has.Cmp(asked) < 0:
+		return plan.VolumesGrowing
+	default:
+		return plan.VolumesFit
+	}
+}
+
+// expandable checks whether the StorageClass of an undersized PVC allows expansion, reading each class once
+// per reconcile. If the operator is not permitted to read the class, it assumes so and leaves the check to
+// the API server.
+func (r *Observer) expandable(ctx context.Context, c *state.PVC, classes map[string]plan.Volumes) (plan.Volumes, error) {
+	if c.Spec.StorageClassName == nil || *c.Spec.StorageClassName == "" {
+		return plan.VolumesFixed, nil
+	}
+	name := *c.Spec.StorageClassName
+	if state, known := classes[name]; known {
+		return state, nil
+	}
+	class := &storagev1.StorageClass{}
+	err := r.Live.Get(ctx, client.ObjectKey{Name: name}, class)
+	switch {
+	case apierrors.IsNotFound(err):
+		classes[name] = plan.VolumesFixed
+	case apierrors.IsForbidden(err):
+		classes[name] = plan.VolumesTooSmall
+	case err != nil:
+		return plan.VolumesFit, err
+	case class.AllowVolumeExpansion != nil && *class.AllowVolumeExpansion:
+		classes[name] = plan.VolumesTooSmall
+	default:
+		classes[name] = plan.VolumesFixed
+	}
+	return classes[name], nil
+}
+
+// warnOwnedPVCs warns about PVCs that should be retained but would still be deleted with the ensemble, because
+// the operator is paused and writes nothing.
+func warnOwnedPVCs(snap *state.Snapshot) {
+	owned := 0
+	for _, c := range snap.PVCs {
+		if state.OwnsPVC(snap.Ensemble, c.PersistentVolumeClaim) {
+			owned++
+		}
+	}
+	if owned > 0 && snap.Facts.Paused && snap.Ensemble.Spec.Storage.Retention != v1alpha1.RetentionDelete {
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf(
+			"%d volume claims still go with the ensemble, although storage.retention is Retain: the operator writes nothing while mode is Pause", owned))
+	}
+}
+
+// pvcsMayHoldData reports whether any PVC contains, or may receive, data from an earlier ensemble.
+func (r *Observer) pvcsMayHoldData(ctx context.Context, snap *state.Snapshot) (bool, error) {
+	if len(snap.PVCs) == 0 {
+		return false, nil
+	}
+	controllers, err := r.ControllerManagerOf(ctx, snap.Ensemble.Namespace)
+	return slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool { return !c.NeverBound() || !c.RequestsEmptyVolume(controllers) }), err
+}
+
+// recordTerminatingPVC records a terminating PVC and warns about it immediately. A deletion cannot be undone, and
+// the PVC exists only as long as its Pod does.
+func recordTerminatingPVC(snap *state.Snapshot, c *state.PVC) {
+	if c.DeletionTimestamp == nil {
+		return
+	}
+	terminating := &snap.Facts.Groups[c.Group].Terminating
+	*terminating = terminating.With(c.Ordinal)
+	if m := snap.Member(c.Group, c.Ordinal); m != nil && m.LivePod != nil {
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf("volume claim %s is being deleted, which Kubernetes takes back from nobody: "+
+			"it goes as soon as its Pod %s does, and its data with it", c.Name, m.LivePod.Name))
+	}
+}

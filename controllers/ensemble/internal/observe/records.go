@@ -1,0 +1,94 @@
+package observe
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// readFormationRecord reads the formation record. An unreadable record is treated as closed and without initial
+// voters, so that it never gives an empty volume a vote.
+//
+// A record that is not closed and has no owner, as after a restore, grants no votes either. It describes an
+// earlier state, and the members that it lists may have lost their data since.
+func readFormationRecord(snap *state.Snapshot) {
+	readInitialVoters(snap)
+	if f := &snap.Facts; f.Formation != plan.Closed && state.IsOrphan(snap.Ensemble, snap.FormationRecord) {
+		f.Formation = plan.Ownerless
+	}
+}
+
+// readInitialVoters reads the initial voters and whether they may vote.
+func readInitialVoters(snap *state.Snapshot) {
+	f, data := &snap.Facts, snap.FormationRecord.Data
+	founders, err := zkconfig.ParseMembership(data[agentapi.FormationServersKey])
+	if err != nil {
+		markFormationUnreadable(snap, agentapi.FormationServersKey, err)
+		return
+	}
+	switch state := agentapi.FormationState(data[agentapi.FormationStateKey]); {
+	case cmp.Or(data[agentapi.LifeKey], "0") != snap.Incarnation.String(), snap.Incarnation > 0 && state == agentapi.FormationOpen:
+		markFormationUnreadable(snap, agentapi.LifeKey, fmt.Errorf("the ensemble is in life %s, in which no blank volume votes", snap.Incarnation))
+		return
+	case state == agentapi.FormationOpen && len(founders.Voters()) == 0:
+		markFormationUnreadable(snap, agentapi.FormationServersKey, errNoVoter)
+		return
+	case state == agentapi.FormationOpen:
+		f.Formation = plan.Open
+	case state != agentapi.FormationClosed:
+		markFormationUnreadable(snap, agentapi.FormationStateKey, fmt.Errorf("%q is neither %s nor %s", state, agentapi.FormationOpen, agentapi.FormationClosed))
+		return
+	}
+	f.Founders, f.FromBackup = int32(len(founders.Voters())), data[agentapi.FormationDataKey] == agentapi.FormationBackup
+	if f.FromBackup && f.Founders == 1 {
+		f.Life.Founder = int32(min(max(founders.Voters()[0].ID-workload.VoterID(snap.Ensemble, 0), 0), v1alpha1.MaxReplicas-1))
+	}
+}
+
+// markFormationUnreadable records that a key of the formation record is invalid.
+func markFormationUnreadable(snap *state.Snapshot, key string, err error) {
+	snap.Facts.Formation, snap.FormationRecordErr = plan.Unreadable, unreadableRecordError(snap.FormationRecord, key, err)
+}
+
+// readMembersRecord reads the members record. An unreadable record is not treated as missing: the ensemble has
+// served, so its membership must be queried. A record that lists a non-member, which no operator writes, is
+// also treated as unreadable.
+func readMembersRecord(snap *state.Snapshot) {
+	recorded, err := zkconfig.ParseMembership(snap.MembersRecord.Data[agentapi.MembershipKey])
+	known, strangers := classifyMembership(snap.Ensemble, workload.DomainOf(snap.Ensemble, recorded), recorded)
+	switch {
+	case err != nil:
+	case len(recorded.Voters()) == 0:
+		err = errNoVoter
+	case recorded.Version >= maxConfigVersion:
+		err = fmt.Errorf("no server comes to version %x", recorded.Version)
+	case len(strangers) > 0:
+		err = fmt.Errorf("it names what is no member of this ensemble: %s", state.DescribeServers(strangers))
+	}
+	if err != nil {
+		snap.Facts.Unreadable, snap.MembersRecordErr = true, unreadableRecordError(snap.MembersRecord, agentapi.MembershipKey, err)
+		return
+	}
+	snap.RecordedMembership, snap.Facts.Record = recorded, known
+}
+
+// maxConfigVersion is greater than any possible configuration version. The upper 32 bits of a version count
+// elections, and reaching this value at one election per second would take 34 years.
+const maxConfigVersion = 1 << 62
+
+// errNoVoter indicates that a record lists no voter.
+var errNoVoter = errors.New("it names no voter")
+
+// unreadableRecordError returns an error that identifies the invalid key of a record.
+func unreadableRecordError(record *corev1.ConfigMap, key string, err error) error {
+	return fmt.Errorf("ConfigMap %s, key %q cannot be read: %w", record.Name, key, err)
+}

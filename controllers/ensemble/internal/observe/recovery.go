@@ -1,0 +1,80 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// recoverFrom matches the value of [v1alpha1.AnnotationRecoverFrom].
+var recoverFrom = regexp.MustCompile(`^(\d{1,2})@(0x[0-9a-f]{1,16})/life-(\d{1,10})(?:,lost=(\d{1,2}(?:\.\d{1,2}){0,14}))?$`)
+
+// observeRecovery parses the annotation in which the user selects the disk to recover from. A request for
+// another incarnation is ignored, because it was already completed or was meant for another ensemble.
+func observeRecovery(snap *state.Snapshot) {
+	value, asked := snap.Ensemble.Annotations[v1alpha1.AnnotationRecoverFrom]
+	if !asked {
+		return
+	}
+	named := recoverFrom.FindStringSubmatch(value)
+	if named == nil {
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The annotation %s is not like 0@0x500000007/life-0,lost=1.2, and does nothing. "+
+			"Fix: Copy it from status.activity, which has it when a majority of the volumes is lost.", v1alpha1.AnnotationRecoverFrom))
+		return
+	}
+	if named[3] != snap.Incarnation.String() {
+		return
+	}
+	from, _ := strconv.ParseInt(named[1], 10, 32)
+	recovery := &plan.Recovery{From: int32(from)}
+	for text := range strings.SplitSeq(named[4], ".") {
+		if ordinal, err := strconv.ParseInt(text, 10, 32); err == nil {
+			recovery.GivenUp = recovery.GivenUp.With(int32(ordinal))
+		}
+	}
+	if m := snap.Member(plan.Voters, recovery.From); m != nil {
+		last, _ := m.LastZxid()
+		at, err := zkfiles.ParseZxid(named[2])
+		recovery.Moved = err != nil || at != last
+	}
+	snap.Facts.Life.Recovery = recovery
+}
+
+// observeRestore finds the oldest ZooKeeperRestore that confirms the current incarnation and has passed its
+// checks. A restore that is too large does not block one that fits.
+func (r *Observer) observeRestore(ctx context.Context, snap *state.Snapshot) error {
+	e, list := snap.Ensemble, &v1alpha1.ZooKeeperRestoreList{}
+	if err := r.List(ctx, list, client.InNamespace(e.Namespace)); err != nil {
+		if meta.IsNoMatchError(err) {
+			return nil // the installed CRDs are older than the operator
+		}
+		return err
+	}
+	due := slices.DeleteFunc(list.Items, func(restore v1alpha1.ZooKeeperRestore) bool {
+		checked := restore.Spec.Archive == nil || restore.Status.Source != nil && e.Spec.Backup != nil
+		return restore.Spec.Ensemble != e.Name || restore.Spec.Confirm != v1alpha1.Confirmation(e, int32(snap.Incarnation)) || !checked || kube.IsTerminating(&restore)
+	})
+	if len(due) == 0 {
+		return nil
+	}
+	slices.SortFunc(due, func(a, b v1alpha1.ZooKeeperRestore) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	room := snap.RestoreCapacity()
+	fits := slices.IndexFunc(due, func(restore v1alpha1.ZooKeeperRestore) bool { return room.Lack(restore.Status.Size) == "" })
+	snap.Facts.Life.Restore, snap.Facts.Life.TooLarge, snap.Restore = true, fits < 0, &due[max(fits, 0)]
+	return nil
+}

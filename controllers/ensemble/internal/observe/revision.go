@@ -1,0 +1,49 @@
+package observe
+
+import (
+	appsv1 "k8s.io/api/apps/v1"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/drift"
+)
+
+// observeRevisionPins records whether each StatefulSet is pinned to a revision, and whether this reconcile changes
+// its Pod template.
+func observeRevisionPins(snap *state.Snapshot) error {
+	for g, set := range snap.StatefulSets() {
+		if set.Live == nil {
+			continue
+		}
+		h := &snap.Facts.Groups[g].Hold
+		*h = plan.Hold{Exists: true, Open: workload.IsOpen(set.Live), Lags: state.StatusIsStale(set.Live), RolledOut: state.RolledOut(set.Live)}
+		if set.Wanted == nil {
+			continue
+		}
+		var err error
+		if h.Changes, err = templateDiffers(set.Live, set.Wanted); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// templateDiffers reports whether a StatefulSet differs from its desired state in anything other than replicas and
+// update strategy. Mutations that admission made to the written template are ignored, because they would
+// recur on every write.
+func templateDiffers(live *appsv1.StatefulSet, wanted *appsv1ac.StatefulSetApplyConfiguration) (bool, error) {
+	as := state.CloneForEdit(wanted)
+	as.Spec.Replicas, as.Spec.UpdateStrategy = live.Spec.Replicas, workload.UpdateStrategy(live, workload.IsOpen(live))
+	for _, of := range []string{state.DesiredAnnotation, kube.AppliedAnnotation, v1alpha1.AnnotationOperator} {
+		if value, ok := live.Annotations[of]; ok {
+			as.WithAnnotations(map[string]string{of: value})
+		}
+	}
+	d, err := drift.Compare(live, as, v1alpha1.FieldOwner)
+	admitted := d.Admitted() && workload.Written(wanted, live)
+	return d.Any() && !admitted, err
+}

@@ -1,0 +1,42 @@
+package observe
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+)
+
+// MaxSuperuserAge is the number of consecutive steady-state reconciles that may reuse the superuser Secret, so
+// that it is read at least once a minute. The informer cache cannot hold it, because the operator may not
+// watch Secrets.
+const MaxSuperuserAge = 5
+
+// findSuperuser reads the superuser Secret, unless the previous reconcile was in steady state and has a
+// recent copy.
+func (r *Observer) findSuperuser(ctx context.Context, snap *state.Snapshot) (err error) {
+	name := workload.SuperuserName(snap.Ensemble.Name)
+	if last, known := r.Comparisons.Get(snap.Ensemble.UID); known && last.Superuser.Age < MaxSuperuserAge {
+		snap.Superuser = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: last.Superuser.Version}, Data: last.Superuser.Data}
+		snap.SuperuserAge = last.Superuser.Age + 1
+		return nil
+	}
+	snap.Superuser, err = find(ctx, r, snap, name, &corev1.Secret{})
+	return err
+}
+
+// SuperuserOutdated reports whether the reconcile must start over because the ensemble has left steady state
+// and the reused Secret has changed. This ensures that no step or object is based on a stale Secret.
+func (r *Observer) SuperuserOutdated(ctx context.Context, snap *state.Snapshot) (bool, error) {
+	if snap.SuperuserAge == 0 || snap.CachedComparison != nil {
+		return false, nil
+	}
+	r.Comparisons.Delete(snap.Ensemble.UID)
+	now := &corev1.Secret{}
+	_, err := r.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: snap.Superuser.Name}, now)
+	return err == nil && now.ResourceVersion != snap.Superuser.ResourceVersion, err
+}

@@ -1,0 +1,148 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// defaultProgressDeadline is the default of spec.update.progressDeadlineSeconds.
+const defaultProgressDeadline = 600
+
+// observeUpdate collects the inputs for a rolling update. All history is read from the Pods, so that another
+// operator instance reaches the same conclusion.
+func (r *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) error {
+	spec, u := snap.Ensemble.Spec.Update, &snap.Facts.Update
+	u.Paused = spec.Paused
+	u.Canary = int(spec.Canary)
+	u.Handover = spec.LeaderHandover == v1alpha1.LeaderHandoverQuorumPort
+	if set := snap.VoterSet; set != nil {
+		approved := snap.Ensemble.Annotations[v1alpha1.AnnotationApprove]
+		// The pinned revision, which all members ran last, needs no approval.
+		u.Approved = approved != "" && approved == set.Status.UpdateRevision || state.RolledOut(set)
+	}
+	settle := time.Duration(spec.SettleSeconds) * time.Second
+	deadline := time.Duration(cmp.Or(spec.ProgressDeadlineSeconds, defaultProgressDeadline)) * time.Second
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		if m.Pod != plan.Present || m.Revision != plan.Current {
+			continue
+		}
+		u.Settling = u.Settling || settle > 0 && m.Health.Serves() && readyFor(m.LivePod) < settle
+		u.Overdue = u.Overdue || unreadyFor(m.LivePod) > deadline && isLate(snap, m)
+		u.WrongVersion = u.WrongVersion || snap.WrongVersion(m)
+	}
+	u.Settling = u.Settling || awaitsClientPorts(snap)
+	u.Uncertified = rolloutBreaksClientTLS(snap)
+	return r.observePDBs(ctx, snap)
+}
+
+// awaitsClientPorts reports whether an updated member serves but clients may not reach it yet.
+func awaitsClientPorts(snap *state.Snapshot) bool {
+	return snap.AnyMember(snap.BlocksRollout) || snap.AnyMember(state.AwaitsHandshake) && snap.AnyMember(isOutdatedWithCertificate)
+}
+
+// isLate reports whether a member should be serving by now, provided that its Pod is old enough. During a
+// restore, the age of the first member's Pod includes the wait for the backup and is not meaningful. In a
+// later incarnation that applies to all Pods.
+func isLate(snap *state.Snapshot, m *state.Member) bool {
+	awaitsData := snap.Facts.FromBackup && (snap.MembersRecord == nil || snap.Incarnation > 0)
+	return !m.Health.Serves() && (!awaitsData || m.Crashes)
+}
+
+// readyFor returns how long the Pod has been ready, or 0 if it is not ready.
+func readyFor(pod *corev1.Pod) time.Duration { return conditionFor(pod, corev1.ConditionTrue) }
+
+// unreadyFor returns how long the Pod has not been ready, or 0 if it is ready. For a Pod without a Ready
+// condition it returns the Pod's age.
+func unreadyFor(pod *corev1.Pod) time.Duration {
+	if _, known := state.ReadyCondition(pod); !known {
+		return time.Since(pod.CreationTimestamp.Time)
+	}
+	return conditionFor(pod, corev1.ConditionFalse)
+}
+
+// conditionFor returns how long the Pod's Ready condition has had the given status, or 0.
+func conditionFor(pod *corev1.Pod, status corev1.ConditionStatus) time.Duration {
+	if c, known := state.ReadyCondition(pod); known && c.Status == status {
+		return time.Since(c.LastTransitionTime.Time)
+	}
+	return 0
+}
+
+// observePDBs reads the PodDisruptionBudgets that select member Pods and whether they allow an eviction.
+func (r *Observer) observePDBs(ctx context.Context, snap *state.Snapshot) error {
+	e, u := snap.Ensemble, &snap.Facts.Update
+	budgets := &policyv1.PodDisruptionBudgetList{}
+	if err := r.List(ctx, budgets, client.InNamespace(e.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return err
+	}
+	kube.SortByName(budgets.Items)
+	u.BudgetExhausted[plan.Voters] = e.Spec.Disruption.Budget != v1alpha1.BudgetNone
+	var over [2]int
+	for i := range budgets.Items {
+		b := &budgets.Items[i]
+		ours, allows := state.BelongsTo(e, b), b.Status.ObservedGeneration >= b.Generation && b.Status.DisruptionsAllowed > 0
+		if ours && b.Name == e.Name {
+			snap.DisruptedPods, u.BudgetExhausted[plan.Voters] = b.Status.DisruptedPods, !allows
+		}
+		for g, selected := range selectedGroups(b, snap) {
+			if !selected {
+				continue
+			}
+			if over[g]++; !ours && (snap.ForeignPDBs[g] == "" || !allows) {
+				snap.ForeignPDBs[g] = b.Name
+			}
+			u.SecondBudget[g] = over[g] > 1
+			u.BudgetExhausted[g] = u.BudgetExhausted[g] || !ours && !allows
+		}
+	}
+	return nil
+}
+
+// selectedGroups reports, for each group, whether a PDB selects any of its Pods.
+func selectedGroups(b *policyv1.PodDisruptionBudget, snap *state.Snapshot) (groups [2]bool) {
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	if err != nil {
+		return groups
+	}
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		groups[m.Group] = groups[m.Group] || m.LivePod != nil && selector.Matches(labels.Set(m.LivePod.Labels))
+	}
+	return groups
+}
+
+// runningVersions returns the ZooKeeper versions that a version change must be compatible with. The version
+// of an image that does not match its tag is excluded, because it would cause the spec that corrects it to be
+// rejected. The version of the StatefulSet's newest template is included if no server reports a version or if
+// a Pod was created from that template.
+func runningVersions(snap *state.Snapshot) []string {
+	var versions []string
+	for i := range snap.Members {
+		if m := &snap.Members[i]; m.Report.Version != "" && !snap.VersionMismatch(m) {
+			versions = append(versions, m.Report.Version)
+		}
+	}
+	set, says := snap.VoterSet, len(versions) > 0
+	if v := workload.HeldVersionOf(set); v != "" && snap.MayUsePreviousTemplate(set) {
+		versions = append(versions, v)
+	}
+	made := snap.AnyMember(func(m *state.Member) bool { return m.LivePod != nil && m.Revision == plan.Current })
+	if v := workload.VersionOf(set); v != "" && hasData(snap) && (made || !says) {
+		versions = append(versions, v)
+	}
+	return versions
+}

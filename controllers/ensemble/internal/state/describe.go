@@ -1,0 +1,95 @@
+package state
+
+import (
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// DescribeMembers formats the name and health of each member that satisfies a predicate.
+func (snap *Snapshot) DescribeMembers(is func(*Member) bool) string {
+	var b strings.Builder
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		if !is(m) {
+			continue
+		}
+		if b.Len() > 0 {
+			b.WriteString(", ")
+		}
+		fmt.Fprintf(&b, "%s (%s)", PodName(snap.Ensemble, m.Group, m.Ordinal), m.Describe())
+	}
+	return b.String()
+}
+
+// Describe formats a member's health, including the cause if it is known.
+func (m *Member) Describe() string {
+	switch agent := m.Report.Agent; {
+	case m.LivePod == nil:
+		return "no Pod" + m.PendingReason
+	case m.Health.Serves():
+		return m.Health.String() + disruptionReason(m.LivePod)
+	case m.NodeState == NodeLost:
+		return fmt.Sprintf("its node %[1]s does not answer; if that is permanently off: kubectl taint nodes %[1]s %[2]s=nodeshutdown:NoExecute, "+
+			"and the same with - at its end before the node is used again", m.LivePod.Spec.NodeName, corev1.TaintNodeOutOfService)
+	case agent != nil && agent.Waiting != "":
+		return agent.Waiting
+	case m.Diagnosis().Message != "":
+		return m.Diagnosis().Message + lastExit(m.LivePod)
+	case agent != nil && agent.Blank && agent.Joiner && !agent.Saved:
+		return "blank disk, which does not vote until it has copied the data from a quorum"
+	case m.Health == plan.Down:
+		return "down: " + DownReason(m.LivePod) + m.PendingReason
+	default:
+		return m.Health.String() + disruptionReason(m.LivePod) + lastExit(m.LivePod)
+	}
+}
+
+// DescribeServers formats the ID, role and hosts of non-member servers.
+func DescribeServers(strangers []zkconfig.Server) string {
+	said := make([]string, 0, len(strangers))
+	for _, s := range strangers {
+		hosts := make([]string, 0, len(s.Addresses))
+		for _, a := range s.Addresses {
+			hosts = append(hosts, a.Host)
+		}
+		said = append(said, fmt.Sprintf("server %d (%s, %s)", s.ID, s.Role, strings.Join(hosts, "|")))
+	}
+	return strings.Join(said, ", ")
+}
+
+// DownReason returns the reason why a Pod's server is down.
+func DownReason(pod *corev1.Pod) string {
+	if why := kube.WhyDown(pod, workload.ServerContainer); why != "" {
+		return why
+	}
+	if ServerNotRunning(pod) {
+		return "starting"
+	}
+	return "shut out by a serving majority"
+}
+
+// disruptionReason returns the reason why a Pod is being disrupted, or "" if Kubernetes reports none.
+func disruptionReason(pod *corev1.Pod) string {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
+			return ", " + c.Reason + kube.OnNode(pod)
+		}
+	}
+	return ""
+}
+
+// lastExit describes how a restarted server container last exited, or returns "" if it never did.
+func lastExit(pod *corev1.Pod) string {
+	status := ContainerStatus(pod)
+	if status == nil || status.State.Running == nil || status.LastTerminationState.Terminated == nil {
+		return ""
+	}
+	return ", after it ended: " + kube.HowEnded(status.LastTerminationState.Terminated)
+}

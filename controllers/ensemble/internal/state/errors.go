@@ -1,0 +1,54 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+// ErrChanged indicates that an object changed after the step was planned.
+var ErrChanged = errors.New("changed since the step was decided")
+
+// ErrNoSuperuser indicates that the superuser Secret was missing and has only just been recreated.
+var ErrNoSuperuser = errors.New("the Secret of the super user was not there")
+
+// ErrReconfig marks an error as coming from the ZooKeeper servers rather than the API server.
+var ErrReconfig = errors.New("change the membership")
+
+// IsRetryable reports whether an error should be retried without backoff: a concurrent write won, the
+// PodDisruptionBudget rejected an eviction, or the outcome is unknown.
+func IsRetryable(err error) bool {
+	for _, again := range []error{
+		ErrChanged, ErrNoSuperuser, ErrKeyLost, zkclient.ErrUnknownOutcome, zkclient.ErrNoSession, zkclient.ErrBadVersion,
+		zkclient.ErrReconfigInProgress, zkclient.ErrNewConfigNoQuorum,
+	} {
+		if errors.Is(err, again) {
+			return true
+		}
+	}
+	return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err) ||
+		apierrors.IsTooManyRequests(err)
+}
+
+// ErrKeyLost indicates that the quorum key was lost and no new member can start until the next key is
+// accepted.
+var ErrKeyLost = errors.New("the members do not accept the next key yet")
+
+// ConflictError returns an error that explains a name conflict with a foreign object.
+func ConflictError(e *v1alpha1.ZooKeeperEnsemble, o client.Object) error {
+	if kube.IsTerminating(o) {
+		return fmt.Errorf("%s %s exists and is not this ensemble's; it is being deleted and waited for to be gone", kube.KindOf(o), o.GetName())
+	}
+	if ref := metav1.GetControllerOf(o); ref != nil && ref.Kind == v1alpha1.Kind && ref.Name == e.Name {
+		return fmt.Errorf("%s %s is owned by an earlier ensemble of this name, with which Kubernetes deletes it: it is waited for to be gone "+
+			"and then made anew; what is restored from a backup must have no metadata.ownerReferences", kube.KindOf(o), o.GetName())
+	}
+	return fmt.Errorf("%s %s exists and is not this ensemble's: remove or rename it, or give the ensemble another name", kube.KindOf(o), o.GetName())
+}

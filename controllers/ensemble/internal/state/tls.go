@@ -1,0 +1,123 @@
+package state
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// ClientTLS summarizes the serving certificates that members present to TLS clients.
+type ClientTLS struct {
+	Offered   int                 // number of Pods and templates with client TLS
+	Plaintext int                 // number of those without it
+	Expires   time.Time           // earliest certificate expiry, zero if unknown
+	RenewBy   time.Time           // when the renewal of that certificate is overdue
+	Problems  map[string][]string // Pod names by certificate problem
+}
+
+// String explains why members are not serving the specified certificate, or returns "" if they are.
+func (c *ClientTLS) String() string {
+	lines := make([]string, 0, len(c.Problems))
+	for _, problem := range slices.Sorted(maps.Keys(c.Problems)) {
+		lines = append(lines, fmt.Sprintf("%s (%s)", problem, strings.Join(c.Problems[problem], ", ")))
+	}
+	return strings.Join(lines, "; ")
+}
+
+// Count counts a Pod or Pod template and reports whether it has client TLS.
+func (c *ClientTLS) Count(pod *corev1.PodSpec) (offers bool) {
+	if offers = workload.HasClientTLS(pod); offers {
+		c.Offered++
+	} else {
+		c.Plaintext++
+	}
+	return offers
+}
+
+// Add records the serving certificate of a member.
+func (c *ClientTLS) Add(pod string, shown *agentapi.ClientCertificate) {
+	if shown.Problem != "" {
+		c.Problems[shown.Problem] = append(c.Problems[shown.Problem], pod)
+	}
+	if shown.Until.IsZero() {
+		return
+	}
+	if c.Expires.IsZero() || shown.Until.Before(c.Expires) {
+		c.Expires, c.RenewBy = shown.Until, renewBy(shown)
+	}
+}
+
+// maxRenewalWarning is the maximum time before a certificate expires at which a warning is raised.
+const maxRenewalWarning = 7 * 24 * time.Hour
+
+// renewBy returns the time at which renewal is overdue: when a sixth of the certificate's lifetime remains,
+// or a week for a long-lived certificate.
+func renewBy(shown *agentapi.ClientCertificate) time.Time {
+	return shown.Until.Add(-min(max(0, shown.Until.Sub(shown.From)/6), maxRenewalWarning))
+}
+
+// quorumTLS is the current and desired state of TLS between members (quorum TLS).
+type quorumTLS struct {
+	plan.Encryption
+	// Enabled is true if any member uses quorum TLS, may start to use it, or should use it.
+	Enabled bool
+	// Staged is the Secret that holds the members' keys, or nil if it does not exist.
+	Staged            *corev1.Secret
+	Ring              keyring.Ring     // contents of the Secret
+	KeyHolders        []keyring.Member // members whose server may be running with TLS
+	LaggingMembers    string           // members not yet observed to use the staged keys
+	AwaitingHandshake string           // members that must complete a client TLS handshake before the next step
+	DesiredKey        keyring.Wish     // the key that members should present
+	UserKeyErr        error            // why the user-provided key cannot be used
+}
+
+// String describes the progress of the TLS change.
+func (e *quorumTLS) String() string {
+	if e.AwaitingHandshake != "" {
+		return "No way in is closed to clients before a TLS handshake with each member has worked; waiting for " + e.AwaitingHandshake
+	}
+	line := "The members get another key with which they speak TLS to one another, and forget the last one"
+	if !e.Reached() {
+		line = e.progress()
+	}
+	if e.LaggingMembers != "" {
+		line += "; waiting for servers that were not seen to use what is staged for them: " + e.LaggingMembers
+	}
+	return line
+}
+
+// progress describes the current and the desired quorum TLS mode.
+func (e *quorumTLS) progress() string {
+	ways := map[zkconfig.QuorumTLS]string{
+		zkconfig.QuorumPlain: "plain text", zkconfig.QuorumAccept: "plain text, and accept TLS",
+		zkconfig.QuorumSpeak: "TLS, and accept plain text", zkconfig.QuorumOnly: "nothing but TLS",
+	}
+	return fmt.Sprintf("The members speak %s; they come to speak %s with one another by a rolling update for each step",
+		ways[e.Least()], ways[e.Wanted])
+}
+
+// Add counts a Pod and returns its quorum TLS mode.
+func (e *quorumTLS) Add(pod *corev1.Pod, serves bool) zkconfig.QuorumTLS {
+	way := workload.QuorumTLSOf(&pod.Spec)
+	e.Pods[way]++
+	if serves {
+		e.Serving[way]++
+	}
+	e.Enabled = e.Enabled || way != zkconfig.QuorumPlain
+	return way
+}
+
+// InUse reports whether any Pod or Pod template makes outgoing quorum connections with TLS.
+func (e *quorumTLS) InUse() bool {
+	return e.Pods[zkconfig.QuorumSpeak]+e.Pods[zkconfig.QuorumOnly] > 0 || e.Templates[zkconfig.QuorumSpeak] || e.Templates[zkconfig.QuorumOnly]
+}

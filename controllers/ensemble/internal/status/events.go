@@ -1,0 +1,75 @@
+package status
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// recordEvents emits events for an executed step, adopted objects, condition changes and changed warnings.
+// Waiting is reported only in the status.
+func (r *Reporter) recordEvents(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome, before, after v1alpha1.ZooKeeperEnsembleStatus) {
+	e := snap.Ensemble
+	if outcome.ExecutedStep(d) {
+		var related runtime.Object
+		if d.Action == plan.ReplacePod || d.Action == plan.RestartMember || d.Action == plan.HandOver {
+			related = snap.Member(d.Group, d.Ordinal).LivePod
+		}
+		r.Recorder.Eventf(e, related, corev1.EventTypeNormal, string(d.Reason), d.Action.String(), "%s", activity(snap, d))
+	}
+	if len(outcome.Adopted) > 0 {
+		r.Recorder.Eventf(e, nil, corev1.EventTypeNormal, v1alpha1.ReasonObjectsAdopted, "Adopt", "%s", kube.Line(outcome.AdoptedMessage()))
+	}
+	r.recordConditionEvents(e, before, after)
+	if warnings := after.Warnings; len(warnings) > 0 && !slices.Equal(before.Warnings, warnings) {
+		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, v1alpha1.ReasonSpecWarning, "Check", "%s",
+			kube.Line(strings.Join(warnings, "; ")))
+	}
+}
+
+// MaxElection is an upper bound on the duration of a planned leader change. A shorter outage appears in the
+// conditions but emits no warning event.
+const MaxElection = 30 * time.Second
+
+// recordConditionEvents emits an event when the ensemble becomes available, when it has been unavailable for
+// longer than an election, and when it stalls.
+func (r *Reporter) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before, after v1alpha1.ZooKeeperEnsembleStatus) {
+	was, is := kube.ConditionIn(before.Conditions, v1alpha1.ConditionAvailable), kube.ConditionIn(after.Conditions, v1alpha1.ConditionAvailable)
+	switch {
+	case is.Status == metav1.ConditionTrue && was.Status != metav1.ConditionTrue:
+		r.Recorder.Eventf(e, nil, corev1.EventTypeNormal, is.Reason, "AvailableTrue", "%s", is.Message)
+	case is.Status != metav1.ConditionTrue && !slices.Contains(expectedOutages, is.Reason) && r.outages.shouldReport(e, is):
+		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, is.Reason, "Available"+string(is.Status), "%s", is.Message)
+	}
+	was, is = kube.ConditionIn(before.Conditions, v1alpha1.ConditionStalled), kube.ConditionIn(after.Conditions, v1alpha1.ConditionStalled)
+	if is.Status == metav1.ConditionTrue && (was.Status != is.Status || was.Reason != is.Reason) {
+		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, is.Reason, "Stalled", "%s", is.Message)
+	}
+}
+
+// expectedOutages lists the reasons for which the ensemble is not expected to serve clients.
+var expectedOutages = []string{v1alpha1.ReasonForming, v1alpha1.ReasonStopped}
+
+// outages records the start time of the last reported outage. Losing this state on an operator restart costs
+// one duplicate event.
+type outages struct{ state.Cache[int64] } // lastTransitionTime of Available
+
+// shouldReport returns true once per outage, when the outage has lasted longer than an election.
+func (o *outages) shouldReport(e *v1alpha1.ZooKeeperEnsemble, is metav1.Condition) bool {
+	began := is.LastTransitionTime.Time
+	if is.Status == "" || time.Since(began) < MaxElection {
+		return false
+	}
+	before, told := o.Get(e.UID)
+	o.Set(e.UID, began.Unix())
+	return !told || before != began.Unix()
+}

@@ -1,0 +1,45 @@
+package status
+
+import (
+	"context"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// logReconcile logs one line for a reconcile that executed a step or changed the Ready condition. A reconcile that
+// only continues to wait logs nothing except the deciding rule, at verbosity 1.
+func logReconcile(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome, before, after v1alpha1.ZooKeeperEnsembleStatus) {
+	logger := log.FromContext(ctx)
+	if detailed := logger.V(1); detailed.Enabled() {
+		detailed.Info("Decided", "rule", plan.RuleOf(&snap.Facts), "step", d.Action.String(), "reason", string(d.Reason))
+	}
+	if outcome.ExecutedStep(d) {
+		logger.Info("Step taken", append([]any{"step", d.Action.String(), "reason", string(d.Reason)}, stepLogValues(snap, d)...)...)
+		return
+	}
+	was, is := kube.ConditionIn(before.Conditions, v1alpha1.ConditionReady), kube.ConditionIn(after.Conditions, v1alpha1.ConditionReady)
+	if was.Reason != is.Reason || was.Status != is.Status {
+		logger.Info("Ready changed", "ready", string(is.Status), "reason", is.Reason, "message", is.Message)
+	}
+}
+
+// stepLogValues returns the target of a step as log key-value pairs.
+func stepLogValues(snap *state.Snapshot, d plan.Decision) []any {
+	switch d.Action {
+	case plan.ReplacePod, plan.RestartMember, plan.HandOver:
+		return []any{"pod", stepPodName(snap, d), "health", snap.Member(d.Group, d.Ordinal).Health.String()}
+	case plan.MarkDeparted, plan.DeleteVolumes, plan.ExpandVolumes:
+		return []any{"pod", stepPodName(snap, d)}
+	case plan.AddMembers, plan.RemoveMembers:
+		return []any{"pods", stepPodNames(snap, d)}
+	case plan.Grow, plan.Shrink:
+		return []any{"servers", d.Replicas, "observers", d.ObserverReplicas}
+	default:
+		return nil
+	}
+}

@@ -1,0 +1,24 @@
+package status
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+)
+
+// Blank volumes would take the way back, and are not needed.
+func TestARestoreInAnOutageSaysThatItBeginsByItself(t *testing.T) {
+	t.Parallel()
+	snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, Members: make([]state.Member, 1)}
+	snap.Config = workload.ConfigOf(snap.Ensemble)
+	for health, want := range map[plan.Health]string{plan.Leading: "; repair them", plan.Down: "once nobody has served for 2m0s"} {
+		snap.Members[0].Health = health
+		if got := obstacleMessage(snap, plan.VotersAway); !strings.HasSuffix(got, want) {
+			t.Errorf("beside a member that is %s the status says %q, want %q at its end", health, got, want)
+		}
+	}
+}

@@ -1,0 +1,172 @@
+package status
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// Reporter writes the status, the events and the log line of a reconcile.
+type Reporter struct {
+	*kube.Client
+	*Caches
+
+	Recorder events.EventRecorder
+}
+
+// Caches is what the status phase caches between reconciles. Its zero value is ready to use.
+// Losing it costs at most one repeated status write and its events.
+type Caches struct {
+	// replacedVersion is the resource version that the last status write replaced. Reading that version again
+	// means that the informer cache is stale.
+	replacedVersion state.Cache[string]
+	// written is the status that was written last.
+	written state.Cache[v1alpha1.ZooKeeperEnsembleStatus]
+	outages outages
+}
+
+// Forget drops what is cached for a deleted ensemble.
+func (r *Caches) Forget(ensemble types.UID) {
+	r.replacedVersion.Delete(ensemble)
+	r.written.Delete(ensemble)
+	r.outages.Delete(ensemble)
+}
+
+// Report writes the status, then emits events and logs the result.
+func (r *Reporter) Report(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) error {
+	before := snap.Ensemble.Status
+	after, err := r.Write(ctx, snap.Ensemble, Compute(snap, d, outcome))
+	if err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	r.recordEvents(snap, d, outcome, before, after)
+	logReconcile(ctx, snap, d, outcome, before, after)
+	return nil
+}
+
+// statusDeadline is the timeout for a status write. It is separate from the reconcile timeout, which may have
+// been used up by the write whose failure the status reports.
+const statusDeadline = 5 * time.Second
+
+// ReportObserveFailure reports that the ensemble could not be observed. The last known member states stay in the
+// status, but availability and fault tolerance become Unknown.
+func (r *Reporter) ReportObserveFailure(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, failed error) error {
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return nil // the operator is shutting down
+	}
+	return r.ReportUnknown(ctx, e, v1alpha1.ReasonObserveFailed, "Waiting to look at the ensemble: ", failed.Error())
+}
+
+// ReportUnknown reports that the state of an ensemble is unknown, and why.
+func (r *Reporter) ReportUnknown(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, reason, activity, why string) error {
+	after := *e.Status.DeepCopy()
+	after.ObservedGeneration = e.Generation
+	after.Activity = activity + why
+	for _, c := range UnknownConditions(&after, e.Generation, reason, why) {
+		kube.SetCondition(&after.Conditions, e.Generation, c)
+	}
+	after, err := r.Write(ctx, e, after)
+	if err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	r.recordConditionEvents(e, e.Status, after)
+	return nil
+}
+
+// UnknownConditions returns the conditions of an ensemble that is not being observed. The Stalled condition
+// keeps its value unless it was set for another generation.
+func UnknownConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, reason, why string) []metav1.Condition {
+	unknown := func(kind string) metav1.Condition {
+		c := kube.Condition(kind, false, reason, why)
+		c.Status = metav1.ConditionUnknown
+		return c
+	}
+	was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled)
+	stays := was != nil && was.ObservedGeneration == generation
+	stalled := stays && was.Status == metav1.ConditionTrue
+	all := []metav1.Condition{
+		unknown(v1alpha1.ConditionAvailable), unknown(v1alpha1.ConditionReady), unknown(v1alpha1.ConditionFaultTolerant),
+		kube.Condition(v1alpha1.ConditionReconciling, !stalled, reason, why),
+	}
+	if !stays {
+		all = append(all, kube.Condition(v1alpha1.ConditionStalled, false, reason, why))
+	}
+	return append(all, UnknownSecurity(s, reason, why)...)
+}
+
+// Write updates the status with a single patch if it has changed, and returns the resulting status.
+func (r *Reporter) Write(
+	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status v1alpha1.ZooKeeperEnsembleStatus,
+) (v1alpha1.ZooKeeperEnsembleStatus, error) {
+	status = Bounded(status)
+	if equality.Semantic.DeepEqual(e.Status, status) {
+		return e.Status, nil
+	}
+	if !errors.Is(ctx.Err(), context.Canceled) { // otherwise the operator is shutting down
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), statusDeadline)
+		defer cancel()
+	}
+	r.preserveBackedUp(ctx, e, &status)
+	is := e.DeepCopy()
+	is.Status = status
+	r.written.Set(e.UID, *status.DeepCopy())
+	if err := r.Status().Patch(ctx, is, client.MergeFrom(e)); err != nil {
+		return status, err
+	}
+	r.recordWrite(e, is)
+	return is.Status, nil
+}
+
+// preserveBackedUp copies in the latest BackedUp condition, which another controller owns. A patch replaces the
+// whole list of conditions, and seconds may have passed since the ensemble was read.
+func (r *Reporter) preserveBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
+	now := &v1alpha1.ZooKeeperEnsemble{}
+	unkept := kube.ConditionIn(status.Conditions, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonOtherOperator
+	if e.Spec.Backup == nil || unkept || r.Get(ctx, client.ObjectKeyFromObject(e), now) != nil {
+		return
+	}
+	if is := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionBackedUp); is != nil {
+		meta.SetStatusCondition(&status.Conditions, *is)
+	}
+}
+
+// NeedsReconcile reports whether an update event is anything other than the operator's own status write. If that
+// write triggered a reconcile, a message that differs each time, as error messages can, would cause a hot
+// loop.
+func (r *Caches) NeedsReconcile(change event.UpdateEvent) bool {
+	was, before := change.ObjectOld.(*v1alpha1.ZooKeeperEnsemble)
+	is, after := change.ObjectNew.(*v1alpha1.ZooKeeperEnsemble)
+	if !before || !after || was.Generation != is.Generation || !maps.Equal(was.Annotations, is.Annotations) {
+		return true
+	}
+	said, known := r.written.Get(is.UID)
+	return !known || !equality.Semantic.DeepEqual(said, is.Status) || equality.Semantic.DeepEqual(was.Status, is.Status)
+}
+
+// recordWrite records the resource version that a status write replaced.
+func (r *Caches) recordWrite(before, after *v1alpha1.ZooKeeperEnsemble) {
+	if before.ResourceVersion != after.ResourceVersion {
+		r.replacedVersion.Set(before.UID, before.ResourceVersion)
+	}
+}
+
+// IsStale reports whether the ensemble was read from a cache that lacks the last status write.
+func (r *Caches) IsStale(e *v1alpha1.ZooKeeperEnsemble) bool {
+	over, ok := r.replacedVersion.Get(e.UID)
+	return ok && over == e.ResourceVersion
+}

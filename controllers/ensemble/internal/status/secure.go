@@ -1,0 +1,78 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// setSecureCondition sets the Secure condition if the spec configures TLS or authentication, and removes it
+// otherwise.
+func setSecureCondition(snap *state.Snapshot, conditions *[]metav1.Condition) {
+	if s := &snap.Ensemble.Spec; s.TLS == (v1alpha1.TLS{}) && s.Authentication.SASL == nil {
+		meta.RemoveStatusCondition(conditions, v1alpha1.ConditionSecure)
+		return
+	}
+	c := secureCondition(snap)
+	if c.Status == metav1.ConditionTrue && !snap.QuorumTLS.Settled && !meta.IsStatusConditionTrue(*conditions, c.Type) {
+		c.Status, c.Reason = metav1.ConditionUnknown, v1alpha1.ReasonNotConfirmed
+		c.Message = "No Pod is to leave anything open, but not every member has served with the newest revision yet"
+	}
+	kube.SetCondition(conditions, snap.Ensemble.Generation, c)
+}
+
+// secureCondition computes the Secure condition. The message lists every weakness of any current or upcoming member,
+// and the first one is used as the reason.
+func secureCondition(snap *state.Snapshot) metav1.Condition {
+	least, e := snap.Access.Least(), &snap.QuorumTLS
+	plaintext := !least.TLSOnly || snap.AnyMember(state.KeepsPlaintext)
+	var reasons, open []string
+	if min(e.Least(), e.Next()) < zkconfig.QuorumOnly {
+		reasons, open = append(reasons, v1alpha1.ReasonQuorumPlaintext), append(open, "members accept other servers in plain text (spec.tls.quorum.mode)")
+	}
+	if plaintext {
+		reasons, open = append(reasons, v1alpha1.ReasonClientPlaintext), append(open, fmt.Sprintf("port %d takes plain text (spec.tls.client.mode)", v1alpha1.ClientPort))
+	}
+	if !least.Authenticated && (plaintext || !requiresClientCertificates(snap)) {
+		reasons, open = append(reasons, v1alpha1.ReasonAnonymousClients), append(open, "clients need not say who they are (spec.authentication.requireAnyOf)")
+	}
+	if open == nil {
+		return kube.Condition(v1alpha1.ConditionSecure, true, v1alpha1.ReasonAuthenticated, "Members and clients speak nothing but TLS, and prove who they are")
+	}
+	risk := "Anyone who reaches a port may write"
+	if slices.Equal(reasons, []string{v1alpha1.ReasonClientPlaintext}) {
+		risk = "Anyone on the way may read what clients send"
+	}
+	return kube.Condition(v1alpha1.ConditionSecure, false, reasons[0], risk+": "+strings.Join(open, "; "))
+}
+
+// requiresClientCertificates reports whether every server requires a client certificate in the TLS handshake.
+func requiresClientCertificates(snap *state.Snapshot) bool {
+	needs := func(properties zkconfig.Properties) bool {
+		value, _ := properties.Get("ssl.clientAuth")
+		return value == "need"
+	}
+	return needs(snap.Config.Properties) && !slices.ContainsFunc(snap.ConfigsInUse(), func(config *corev1.ConfigMap) bool {
+		properties, err := workload.PropertiesOf(config)
+		return err != nil || !needs(properties)
+	})
+}
+
+// UnknownSecurity returns the Secure condition with status Unknown, for use when the ensemble is not
+// observed. It returns nil if the status has no such condition.
+func UnknownSecurity(s *v1alpha1.ZooKeeperEnsembleStatus, reason, why string) []metav1.Condition {
+	if meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSecure) == nil {
+		return nil
+	}
+	return []metav1.Condition{{Type: v1alpha1.ConditionSecure, Status: metav1.ConditionUnknown, Reason: reason, Message: why}}
+}

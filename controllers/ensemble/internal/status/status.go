@@ -1,0 +1,196 @@
+package status
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+)
+
+// Compute computes the status from the snapshot, the decision and the outcome. It has no side effects.
+func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1alpha1.ZooKeeperEnsembleStatus {
+	refused := kube.Permanent(outcome.Err(), state.IsRetryable)
+	s := observedStatus(snap)
+	s.Activity = activity(snap, d)
+	conditions := conditionsOf(snap, d, refused)
+	if snap.AwaitsArchive(d) {
+		s.Activity = applyRestoreJobStatus(snap, outcome.RestoreJob, conditions)
+	}
+	if refused != nil {
+		s.Activity = withRejection(s.Activity, d, refused)
+	}
+	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), snap.Warnings, memoryWarnings(snap), outcome.Warnings)
+	for _, c := range append(conditions, FaultTolerance(snap)) {
+		kube.SetCondition(&s.Conditions, snap.Ensemble.Generation, c)
+	}
+	setSecureCondition(snap, &s.Conditions)
+	return s
+}
+
+// observedStatus computes the part of the status that does not depend on the decision. Conditions are copied
+// unchanged.
+func observedStatus(snap *state.Snapshot) v1alpha1.ZooKeeperEnsembleStatus {
+	s := v1alpha1.ZooKeeperEnsembleStatus{
+		Conditions:         slices.Clone(snap.Ensemble.Status.Conditions),
+		ObservedGeneration: snap.Ensemble.Generation,
+		Selector:           labels.FormatLabels(workload.Selector(snap.Ensemble.Name)),
+		Version:            commonVersion(snap),
+		ConnectString:      workload.ConnectString(snap.Ensemble, snap.Input.ClientPort()),
+		Services:           snap.ServiceStatuses,
+		Life:               int32(snap.Incarnation),
+		RestoreUID:         snap.RestoreUID(),
+	}
+	if snap.VoterSet != nil && !state.StatusIsStale(snap.VoterSet) {
+		s.UpdateRevision = snap.VoterSet.Status.UpdateRevision
+	}
+	if leader := snap.Leader(); leader != nil {
+		s.Leader = leader.LivePod.Name
+	}
+	if e := &snap.QuorumTLS; e.Enabled {
+		s.TLS.Quorum = e.Least().String()
+	}
+	setCertificateStatus(snap, &s.TLS)
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		s.Members = append(s.Members, memberStatus(snap, m))
+		if m.Group == plan.Observers || m.LivePod == nil {
+			continue
+		}
+		s.Replicas++
+		if snap.Facts.Voter(&m.Member) && m.Health >= plan.Following {
+			s.ReadyReplicas++
+		}
+		if m.Revision == plan.Current {
+			s.UpdatedReplicas++
+		}
+	}
+	s.ReadyVoters = fmt.Sprintf("%d/%d", s.ReadyReplicas, snap.Ensemble.Spec.Replicas)
+	return s
+}
+
+// memberStatus returns the status entry of one member.
+func memberStatus(snap *state.Snapshot, m *state.Member) v1alpha1.MemberStatus {
+	s := v1alpha1.MemberStatus{
+		Ordinal: m.Ordinal, ID: m.ID, Role: v1alpha1.MemberRoleNonVoter,
+		Pod: state.PodName(snap.Ensemble, m.Group, m.Ordinal),
+	}
+	switch listed := snap.Facts.Listed(m.Group).Has(m.Ordinal); {
+	case listed && m.Group == plan.Voters:
+		s.Role = v1alpha1.MemberRoleVoter
+	case listed:
+		s.Role = v1alpha1.MemberRoleObserver
+	}
+	s.Reason, s.Message = string(m.Diagnosis().Reason), m.Diagnosis().Message
+	if m.LivePod != nil {
+		s.Revision = m.LivePod.Labels[appsv1.ControllerRevisionHashLabelKey]
+	}
+	switch m.Health {
+	case plan.Down:
+		s.Health = v1alpha1.MemberHealthDown
+	case plan.Electing:
+		s.Health = v1alpha1.MemberHealthNotServing
+	case plan.Syncing:
+		s.Health = v1alpha1.MemberHealthSyncing
+	case plan.Observing, plan.Following, plan.Leading:
+		s.Health = v1alpha1.MemberHealthServing
+	case plan.Unknown:
+		s.Health = v1alpha1.MemberHealthUnknown
+	}
+	return s
+}
+
+// commonVersion returns the version that every responding server reports, or "".
+func commonVersion(snap *state.Snapshot) string {
+	version := ""
+	for i := range snap.Members {
+		switch v := snap.Members[i].Report.Version; {
+		case v == "":
+		case version == "":
+			version = v
+		case v != version:
+			return ""
+		}
+	}
+	return version
+}
+
+// conditionsOf computes the conditions from the snapshot, the decision and any rejected write.
+func conditionsOf(snap *state.Snapshot, d plan.Decision, refused error) []metav1.Condition {
+	words := activity(snap, d)
+	if AwaitsEndpoints(snap, d) {
+		d = plan.Decision{Action: plan.Wait, Reason: v1alpha1.ReasonEndpointsNotReady}
+	}
+	ready := kube.Condition(v1alpha1.ConditionReady, state.IsAsSpecified(d), string(d.Reason), words)
+	if was := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && was != nil {
+		ready.Status, ready.ObservedGeneration = was.Status, was.ObservedGeneration // keep the last known value
+	}
+	working := d.Action != plan.Done && !d.Stalled && d.Reason != plan.Paused && d.Reason != plan.Stopped
+	reconciling := kube.Condition(v1alpha1.ConditionReconciling, working, string(d.Reason), words)
+	stalled := kube.Condition(v1alpha1.ConditionStalled, d.Stalled, string(d.Reason), words)
+	if refused != nil {
+		reason := rejectionReason(refused)
+		ready = kube.Condition(v1alpha1.ConditionReady, false, reason, refused.Error())
+		// The kstatus conventions do not allow Reconciling and Stalled to be true together.
+		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, refused.Error())
+	}
+	return []metav1.Condition{availableCondition(snap), ready, reconciling, stalled}
+}
+
+// rejectionReason returns the condition reason for a failed step: rejected by the servers, rejected by the API
+// server, or only waiting for an object to be deleted.
+func rejectionReason(refused error) string {
+	switch {
+	case errors.Is(refused, state.ErrReconfig):
+		return v1alpha1.ReasonReconfigRefused
+	case kube.IsWaiting(refused):
+		return v1alpha1.ReasonObjectsTerminating
+	}
+	return v1alpha1.ReasonWriteRefused
+}
+
+// setCertificateStatus fills in the client TLS status once all members have client TLS enabled.
+func setCertificateStatus(snap *state.Snapshot, s *v1alpha1.TLSStatus) {
+	c := &snap.ClientTLS
+	if !workload.WantsClientTLS(snap.Ensemble) || c.Offered == 0 || c.Plaintext > 0 {
+		return
+	}
+	s.ConnectString = workload.ConnectString(snap.Ensemble, v1alpha1.SecurePort)
+	switch {
+	case !c.Expires.IsZero():
+		s.CertificateExpires, s.CertificateRenewBy = &metav1.Time{Time: c.Expires}, &metav1.Time{Time: c.RenewBy}
+	case len(c.Problems) == 0 && !snap.Facts.Stop: // no member is reporting at the moment
+		was := &snap.Ensemble.Status.TLS
+		s.CertificateExpires, s.CertificateRenewBy = was.CertificateExpires, was.CertificateRenewBy
+	}
+}
+
+// AwaitsEndpoints reports whether only the client Service keeps the ensemble from being Ready.
+func AwaitsEndpoints(snap *state.Snapshot, d plan.Decision) bool {
+	return d.Action == plan.Done && snap.Endpoints.Problem != ""
+}
+
+// memoryWarnings warns about Pods whose memory no longer suits their heap size. Outdated Pods are skipped,
+// because they were created from another template.
+func memoryWarnings(snap *state.Snapshot) (warnings []string) {
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		set := snap.StatefulSets()[m.Group].Live
+		if set == nil || m.Pod != plan.Present || m.Revision != plan.Current {
+			continue
+		}
+		if warning := workload.MemoryWarning(&set.Spec.Template.Spec, m.LivePod); warning != "" {
+			warnings = append(warnings, warning)
+		}
+	}
+	return warnings
+}

@@ -1,0 +1,54 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+)
+
+// terminatingPVCs lists the terminating PVCs with their PersistentVolumes.
+func terminatingPVCs(snap *state.Snapshot) string {
+	var names []string
+	for _, c := range snap.MemberPVCs() {
+		if c.DeletionTimestamp != nil {
+			names = append(names, fmt.Sprintf("%s (volume %s)", c.Name, c.Spec.VolumeName))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// exceptTerminating returns a message suffix that excludes terminating PVCs from the volumes that are kept.
+func exceptTerminating(snap *state.Snapshot) string {
+	if names := terminatingPVCs(snap); names != "" {
+		return ", but for those whose claims are being deleted: " + names
+	}
+	return ""
+}
+
+// saveDataInstructions lists the terminating PVCs and explains how to save their data. Deleting a Pod manually also
+// loses its volume, so it suggests that only for members whose data the others have a copy of.
+func saveDataInstructions(snap *state.Snapshot) string {
+	f := &snap.Facts
+	servers := &f.Groups[plan.Voters]
+	joining, voting := servers.Terminating&plan.UpTo(servers.Desired)&^f.Voters(), servers.Terminating&f.Voters()
+	var way string
+	switch {
+	case joining != 0:
+		way = "a new member gets another volume, and then a vote, once its Pod is deleted: kubectl delete pod " + highestPodName(snap, joining)
+	case f.Voters().Len() < 3:
+		way = "set spec.replicas to 3, with spec.mode Run, so that new members copy the data onto volumes that stay"
+	default:
+		way = "put the spec back, then have the members copy the data onto new volumes, one at a time, each only when every member " +
+			"serves in sync: kubectl delete pod " + highestPodName(snap, voting)
+	}
+	return "Refused, for it would lose data: claims of volumes are being deleted, and each goes as soon as its Pod does. " +
+		"To keep a volume whatever happens: kubectl patch pv VOLUME -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'. " +
+		"The way out: " + way + ". Being deleted: " + terminatingPVCs(snap)
+}
+
+// highestPodName returns the Pod name of the voter with the highest of the ordinals.
+func highestPodName(snap *state.Snapshot, ordinals plan.Set) string {
+	return state.PodName(snap.Ensemble, plan.Voters, ordinals.Span()-1)
+}
