@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -105,6 +106,7 @@ func fuzzy(end Zxid, states ...model) []byte {
 // cut is that of the model, and stays so in a repaired snapshot, which needs no further repair.
 func TestFuzzySnapshots(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "replays many random histories")
 	const length = 16
 	repaired := 0
 	for seed := range uint64(2000) {

@@ -20,11 +20,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // The image has no CA files. No test can own a certificate of a public CA, so the server's
 // certificate only names one as its issuer. The error names that CA only if the client has it.
 func TestS3ClientTrustsPublicCAsWithoutCAFiles(t *testing.T) {
+	prereq.Slow(t, "waits for the retries of the S3 client")
 	t.Setenv("SSL_CERT_FILE", os.DevNull)
 	t.Setenv("SSL_CERT_DIR", t.TempDir())
 	t.Setenv("AWS_CA_BUNDLE", "")

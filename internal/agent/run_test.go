@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // served is the address of an agent's port that answers with a handler.
@@ -71,6 +73,7 @@ func TestServe_ClosesSlowConnections(t *testing.T) {
 // Whoever does not take the answer is cut off as well.
 func TestServe_ClosesConnectionsThatDoNotRead(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "waits for a write timeout")
 	ended := make(chan error, 1)
 	address := served(t, func(w http.ResponseWriter, _ *http.Request) {
 		chunk := strings.Repeat("x", 64<<10)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
@@ -125,6 +126,7 @@ func applyFix(static zkconfig.Properties, f Finding) (zkconfig.Properties, bool)
 // It runs alone and counts the time of the processor, which other programs do
 // not stretch.
 func TestValidateIsLinear(t *testing.T) {
+	prereq.Slow(t, "validates very large files")
 	const lines = 100_000
 	for name, line := range map[string]func(i int) string{
 		"the same key": func(int) string { return "snapCount=100000" },

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
 // model is an ensemble whose members install keys at times of their own. Keys are numbers
@@ -246,6 +247,7 @@ func TestMembersAlwaysAcceptEachOther(t *testing.T) {
 // The same holds whenever a user gives a key, renews it or takes it back, and the members end with it.
 func TestMembersAcceptEachOtherWithGivenKeys(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "simulates many key rotations")
 	explore(t, 2, []uint8{0, firstGiven, secondGiven})
 }
 

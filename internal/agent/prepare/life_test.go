@@ -15,6 +15,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -198,6 +199,7 @@ func (l *living) isOfThisLife(t *testing.T, at zkfiles.Zxid) {
 // the new life is there.
 func TestEveryDiskInEveryLife(t *testing.T) {
 	t.Parallel()
+	prereq.Slow(t, "prepares about 900 volumes")
 	root := scratch(t)
 	eachLifeCase(func(c lifeCase) {
 		l := live(t, root, c)
