@@ -160,4 +160,7 @@ func TestTheDNSCheckCanBeSkipped(t *testing.T) {
 		e.Annotations = map[string]string{v1alpha1.AnnotationSkipDNSCheck: "true"}
 	})
 	h.awaitSettled(e)
+	if h.get(e.Name, e); !strings.Contains(strings.Join(e.Status.Warnings, "\n"), v1alpha1.AnnotationSkipDNSCheck+"-") {
+		t.Errorf("no warning says how to remove the annotation: %q", e.Status.Warnings)
+	}
 }

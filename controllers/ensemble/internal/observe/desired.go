@@ -102,7 +102,7 @@ func (r *Observer) domainWarning(snap *state.Snapshot) []string {
 // observeDesired computes the desired objects, unless nothing has changed since they were last found up to
 // date.
 func (r *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) error {
-	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), r.domainWarning(snap), defaultsWarning(snap))
+	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), r.domainWarning(snap), defaultsWarning(snap), skippedDNSCheckWarning(snap))
 	snap.Input = r.input(snap)
 	snap.Config = snap.Input.Config
 	if last := r.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {

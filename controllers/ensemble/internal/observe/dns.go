@@ -77,3 +77,13 @@ func dnsProblem(m, peer *state.Member, report *agentapi.DNSReport, err error) st
 	}
 	return problem
 }
+
+// skippedDNSCheckWarning keeps a forgotten annotation from silently disabling the check for later changes.
+func skippedDNSCheckWarning(snap *state.Snapshot) []string {
+	e := snap.Ensemble
+	if e.Annotations[v1alpha1.AnnotationSkipDNSCheck] != "true" {
+		return nil
+	}
+	return []string{fmt.Sprintf("The DNS check is disabled, so a stale DNS cache can interrupt the quorum during a rolling update or scaling. "+
+		"Fix: kubectl annotate zke %s %s-", e.Name, v1alpha1.AnnotationSkipDNSCheck)}
+}
