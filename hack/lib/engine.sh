@@ -3,7 +3,7 @@
 #
 # Two ways lead to the same cluster. "published": Docker or podman works, so
 # nodes and ZooKeeper run the published images. "built", where Docker Hub is silent:
-# the images are built from conda-forge, Go modules, Debian and Maven Central, and
+# the images are built from Go modules, Debian and Maven Central, and
 # podman runs it. CLUSTER_WAY overrides the choice.
 
 CLUSTER=${CLUSTER:-zookeeper-operator}
