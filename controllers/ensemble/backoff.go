@@ -18,7 +18,7 @@ type backoffs struct{ state.Cache[backoff] }
 
 // backoff is the last requeue delay of an ensemble and the time at which it expires.
 type backoff struct {
-	rest  time.Duration
+	delay time.Duration
 	until time.Time
 }
 
@@ -29,18 +29,18 @@ const (
 )
 
 // after returns the delay before the ensemble is reconciled again.
-func (r *backoffs) after(ensemble types.UID, d plan.Decision, now time.Time) time.Duration {
+func (b *backoffs) after(ensemble types.UID, d plan.Decision, now time.Time) time.Duration {
 	wait := requeueAfter(d, now)
-	last, ok := r.Get(ensemble)
-	lasts := ok && now.Before(last.until.Add(backoffResetAfter))
+	last, ok := b.Get(ensemble)
+	recurring := ok && now.Before(last.until.Add(backoffResetAfter))
 	switch {
 	case status.Reasons[d.Reason].BackOff:
-		if lasts {
-			wait = min(2*last.rest, maxBackoff)
+		if recurring {
+			wait = min(2*last.delay, maxBackoff)
 		}
-		r.Set(ensemble, backoff{wait, now.Add(wait)})
-	case !lasts:
-		r.Delete(ensemble)
+		b.Set(ensemble, backoff{wait, now.Add(wait)})
+	case !recurring:
+		b.Delete(ensemble)
 	}
 	return wait
 }

@@ -21,16 +21,16 @@ import (
 // the size of the cluster. All PodDisruptionBudgets are cached: there are few of them, and an unmanaged one
 // that selects member Pods also matters.
 func CacheOptions() cache.Options {
-	ours := cache.ByObject{Label: labels.SelectorFromSet(workload.ManagedLabels())}
+	managed := cache.ByObject{Label: labels.SelectorFromSet(workload.ManagedLabels())}
 	return cache.Options{DefaultTransform: trimObject, ByObject: map[client.Object]cache.ByObject{
-		&appsv1.StatefulSet{}:           ours,
-		&appsv1.Deployment{}:            ours,
-		&batchv1.Job{}:                  ours,
-		&corev1.Service{}:               ours,
-		&corev1.ConfigMap{}:             ours,
-		&corev1.Pod{}:                   ours,
-		&corev1.PersistentVolumeClaim{}: ours,
-		&networkingv1.NetworkPolicy{}:   ours,
+		&appsv1.StatefulSet{}:           managed,
+		&appsv1.Deployment{}:            managed,
+		&batchv1.Job{}:                  managed,
+		&corev1.Service{}:               managed,
+		&corev1.ConfigMap{}:             managed,
+		&corev1.Pod{}:                   managed,
+		&corev1.PersistentVolumeClaim{}: managed,
+		&networkingv1.NetworkPolicy{}:   managed,
 	}}
 }
 
@@ -72,7 +72,7 @@ func trimPod(pod *corev1.Pod) {
 
 // filtered filters a slice and copies the result, so that the original backing array can be freed.
 func filtered[T any](all []T, keep func(T) bool) []T {
-	return slices.Clone(slices.DeleteFunc(all, func(one T) bool { return !keep(one) }))
+	return slices.Clone(slices.DeleteFunc(all, func(item T) bool { return !keep(item) }))
 }
 
 // onlyMemory returns the part of a container's resources that [workload.MemoryWarning] reads.
@@ -94,8 +94,8 @@ var memoryLists = lru.New(64)
 
 // memoryList returns a shared, read-only resource list that contains only the given memory quantity.
 func memoryList(memory resource.Quantity) corev1.ResourceList {
-	known, _ := memoryLists.Get(memory.Value())
-	list, ok := known.(corev1.ResourceList)
+	cached, _ := memoryLists.Get(memory.Value())
+	list, ok := cached.(corev1.ResourceList)
 	if !ok {
 		list = corev1.ResourceList{corev1.ResourceMemory: memory}
 		memoryLists.Add(memory.Value(), list)

@@ -22,8 +22,8 @@ type Collector struct {
 	Elected <-chan struct{}
 }
 
-// collectDeadline is the timeout for reading the cache during a scrape.
-const collectDeadline = 5 * time.Second
+// collectTimeout is the timeout for reading the cache during a scrape.
+const collectTimeout = 5 * time.Second
 
 // Describe implements [prometheus.Collector].
 func (c Collector) Describe(ch chan<- *prometheus.Desc) {
@@ -40,7 +40,7 @@ func (c Collector) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	//nolint:forbidigo // Prometheus gives collectors no context.
-	ctx, cancel := context.WithTimeout(context.Background(), collectDeadline)
+	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()
 	c.Reconciler.counters.Collect(ctx, c.Reconciler, ch)
 }

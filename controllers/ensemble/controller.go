@@ -111,7 +111,7 @@ func (r *Reconciler) observeAndDecide(
 		wait, err = r.reportDeleted(ctx, e) // its objects are garbage collected
 		return nil, d, wait, err
 	}
-	wait, unclaimed, err := r.ensureOwnership(ctx, e)
+	wait, ownershipErr, err := r.ensureOwnership(ctx, e)
 	if wait > 0 {
 		return nil, d, wait, nil
 	}
@@ -132,7 +132,7 @@ func (r *Reconciler) observeAndDecide(
 	if outdated {
 		return r.observeAndDecide(ctx, e) // this time without the cached comparison
 	}
-	snap.OwnershipErr = unclaimed
+	snap.OwnershipErr = ownershipErr
 	return snap, d, 0, nil
 }
 
@@ -150,24 +150,24 @@ func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot,
 	if err := r.reporter().Report(ctx, snap, decision, outcome); err != nil {
 		return ctrl.Result{}, err
 	}
-	rest := r.backoffs.after(snap.Ensemble.UID, decision, time.Now())
+	delay := r.backoffs.after(snap.Ensemble.UID, decision, time.Now())
 	if status.AwaitsEndpoints(snap, decision) && snap.Endpoints.Wait > 0 {
-		rest = min(rest, snap.Endpoints.Wait)
+		delay = min(delay, snap.Endpoints.Wait)
 	}
-	switch refused := kube.Permanent(outcome.Err(), state.IsRetryable); {
-	case refused != nil && kube.IsWaiting(refused):
-		rest = max(rest, state.RequeueSteadyState)
-	case refused != nil && rest <= state.RequeueSteadyState:
-		return ctrl.Result{}, refused
+	switch rejection := kube.Permanent(outcome.Err(), state.IsRetryable); {
+	case rejection != nil && kube.IsWaiting(rejection):
+		delay = max(delay, state.RequeueSteadyState)
+	case rejection != nil && delay <= state.RequeueSteadyState:
+		return ctrl.Result{}, rejection
 	}
-	return ctrl.Result{RequeueAfter: rest}, nil
+	return ctrl.Result{RequeueAfter: delay}, nil
 }
 
 // SetupWithManager registers the reconciler and its watches. The retry delay of a failed reconcile is capped
 // at the steady-state interval, because the same reconcile also checks the members' health, even if writes
 // are rejected.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	wake := handler.EnqueueRequestsFromMapFunc(ensembleOf)
+	enqueueEnsemble := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("zookeeperensemble").
 		For(&v1alpha1.ZooKeeperEnsemble{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: r.reports.NeedsReconcile, DeleteFunc: r.forget})).
@@ -176,8 +176,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&corev1.ConfigMap{}).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&networkingv1.NetworkPolicy{}).
-		Watches(&corev1.Pod{}, wake).
-		Watches(&corev1.PersistentVolumeClaim{}, wake).
+		Watches(&corev1.Pod{}, enqueueEnsemble).
+		Watches(&corev1.PersistentVolumeClaim{}, enqueueEnsemble).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,
 			ReconciliationTimeout:   state.ReconcileTimeout,
@@ -196,14 +196,14 @@ func ensembleOf(_ context.Context, o client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
 }
 
-// executeSkippingRejectedSteps executes a decision, unless a dry run shows that the API server permanently rejects its step, for
-// example because of a quota or policy. In that case it plans again without that step, so that one PVC or Pod
-// does not block the others. The dry run precedes all writes, so a StatefulSet is never unpinned for a Pod
-// that cannot be replaced.
+// executeSkippingRejectedSteps executes a decision, unless a dry run shows that the API server permanently
+// rejects its step, for example because of a quota or policy. In that case it plans again without that step, so
+// that one PVC or Pod does not block the others. The dry run precedes all writes, so a StatefulSet is never
+// unpinned for a Pod that cannot be replaced.
 func (r *Reconciler) executeSkippingRejectedSteps(ctx context.Context, snap *state.Snapshot, d plan.Decision) (*state.Snapshot, plan.Decision, *state.Outcome) {
-	var denied []error
+	var rejections []error
 	for err := r.executor().DryRunStep(ctx, snap, d); err != nil; err = r.executor().DryRunStep(ctx, snap, d) {
-		denied = append(denied, err)
+		rejections = append(rejections, err)
 		if d.Action == plan.RestartMember {
 			d = snap.Facts.Without(d) // a rolling update must keep its order
 			break
@@ -212,7 +212,7 @@ func (r *Reconciler) executeSkippingRejectedSteps(ctx context.Context, snap *sta
 		d = r.observer().Decide(ctx, snap)
 	}
 	outcome := r.executor().Execute(ctx, snap, d)
-	for _, err := range denied {
+	for _, err := range rejections {
 		outcome.RecordOnce(err)
 	}
 	return snap, d, outcome

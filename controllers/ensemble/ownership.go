@@ -19,46 +19,45 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// ensureOwnership ensures that this operator owns the ensemble before anything else is read. A positive wait means that
-// the reconcile must stop here. An unowned ensemble is still reconciled if the API server rejects the
-// operator annotation or an admission policy reverts it; that error is reported with the other rejected
-// writes.
-func (r *Reconciler) ensureOwnership(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, unclaimed, err error) {
-	k, err := r.guard().Lookup(ctx, e)
+// ensureOwnership ensures that this operator owns the ensemble before anything else is read. A positive wait
+// means that the reconcile must stop here. An unowned ensemble is still reconciled if the API server rejects the
+// operator annotation or an admission policy reverts it; that error is reported with the other rejected writes.
+func (r *Reconciler) ensureOwnership(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, ownershipErr, err error) {
+	ownership, err := r.guard().Lookup(ctx, e)
 	if err != nil {
 		return 0, nil, err
 	}
-	if k.Other == "" || k.TakeOver {
-		claimed, err := r.guard().Claim(ctx, k)
+	if ownership.Other == "" || ownership.TakeOver {
+		claimed, err := r.guard().Claim(ctx, ownership)
 		switch {
 		case state.IsRetryable(err), claimed && (err == nil || kube.IsReverted(err)):
 			return state.RequeueAfterStep, nil, nil // the cache does not show the new owner yet
-		case k.Other == "":
+		case ownership.Other == "":
 			r.standby.Delete(e.UID)
 			return 0, err, nil
 		}
 		log.FromContext(ctx).Error(err, "Taking over was refused")
 	}
-	if err := r.guard().CloseRestoredRecord(ctx, e, k); err != nil {
+	if err := r.guard().CloseRestoredRecord(ctx, e, ownership); err != nil {
 		log.FromContext(ctx).Error(err, "Closing a formation record that was restored open was refused")
 	}
-	r.yieldToOwner(ctx, e, k)
+	r.yieldToOwner(ctx, e, ownership)
 	return state.RequeueSteadyState, nil, nil
 }
 
 // reportDeleted reports that the ensemble is being deleted. That lasts until its finalizers are removed, and
 // it is not reconciled in the meantime.
 func (r *Reconciler) reportDeleted(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (wait time.Duration, err error) {
-	k, err := r.guard().Lookup(ctx, e)
+	ownership, err := r.guard().Lookup(ctx, e)
 	switch {
 	case err != nil:
 		return 0, errors.Join(err, r.reporter().ReportObserveFailure(ctx, e, err))
-	case k.Other != "":
-		r.yieldToOwner(ctx, e, k)
+	case ownership.Other != "":
+		r.yieldToOwner(ctx, e, ownership)
 		return state.RequeueSteadyState, nil
 	}
-	why := fmt.Sprintf("The ensemble is being deleted, held by the finalizers %q", e.Finalizers)
-	return 0, client.IgnoreNotFound(r.reporter().ReportUnknown(ctx, e, v1alpha1.ReasonObjectsTerminating, "", why))
+	message := fmt.Sprintf("The ensemble is being deleted, held by the finalizers %q", e.Finalizers)
+	return 0, client.IgnoreNotFound(r.reporter().ReportUnknown(ctx, e, v1alpha1.ReasonObjectsTerminating, "", message))
 }
 
 // ownerTimeout is the longest time that a working operator may leave an incorrect status uncorrected. Any
@@ -82,23 +81,23 @@ type standbyState struct {
 // the owner once by writing that field. If the field is overwritten, the owner is running, and only an event
 // and a log line are produced. If it is not, or a new generation stays unobserved, no operator is managing
 // the ensemble, and the conditions are set to say so.
-func (r *Reconciler) yieldToOwner(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k owner.Ownership) {
-	words, now := r.otherOwnerMessage(e, k), time.Now()
+func (r *Reconciler) yieldToOwner(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, ownership owner.Ownership) {
+	message, now := r.otherOwnerMessage(e, ownership), time.Now()
 	s, known := r.standby.Get(e.UID)
-	observed, asked := e.Status.ObservedGeneration == e.Generation, e.Status.Activity == words
+	observed, probePending := e.Status.ObservedGeneration == e.Generation, e.Status.Activity == message
 	after := *e.Status.DeepCopy()
 	switch {
-	case !known || s.message != words:
-		s = standbyState{words, now}
-		log.FromContext(ctx).Info("Standing back", "keeper", k.Other)
-		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherOperator, "StandBack", "%s", words)
+	case !known || s.message != message:
+		s = standbyState{message, now}
+		log.FromContext(ctx).Info("Standing back", "keeper", ownership.Other)
+		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherOperator, "StandBack", "%s", message)
 		if observed {
-			after.Activity = words
+			after.Activity = message
 		}
-	case observed && !asked:
+	case observed && !probePending:
 		s.since = now
 	case now.Sub(s.since) > ownerTimeout:
-		setUnmanaged(&after, e.Generation, words)
+		setUnmanaged(&after, e.Generation, message)
 	}
 	if _, err := r.reporter().Write(ctx, e, after); err != nil {
 		log.FromContext(ctx).Error(err, "Standing back could not be told")
@@ -108,28 +107,28 @@ func (r *Reconciler) yieldToOwner(ctx context.Context, e *v1alpha1.ZooKeeperEnse
 }
 
 // otherOwnerMessage returns a message that names the owning operator and the command that hands the ensemble over.
-func (r *Reconciler) otherOwnerMessage(e *v1alpha1.ZooKeeperEnsemble, k owner.Ownership) string {
-	by, us := k.Annotated, r.Settings.Operator()
+func (r *Reconciler) otherOwnerMessage(e *v1alpha1.ZooKeeperEnsemble, ownership owner.Ownership) string {
+	annotated, self := ownership.Annotated, r.Settings.Operator()
 	return kube.Line(fmt.Sprintf("Waiting, because %s %s names another operator, %s, and %s stands back. To hand the ensemble over: "+
-		"kubectl annotate -n %s %s %s %s=%s --overwrite", kube.KindOf(by), by.GetName(), kube.Truncated(kube.Printable(k.Other), status.MaxName), us,
-		e.Namespace, strings.ToLower(kube.KindOf(by)), by.GetName(), v1alpha1.AnnotationOperator, us))
+		"kubectl annotate -n %s %s %s %s=%s --overwrite", kube.KindOf(annotated), annotated.GetName(), kube.Truncated(kube.Printable(ownership.Other), status.MaxName), self,
+		e.Namespace, strings.ToLower(kube.KindOf(annotated)), annotated.GetName(), v1alpha1.AnnotationOperator, self))
 }
 
 // setUnmanaged updates a status to say that no operator is managing the ensemble. The last known member states are
 // kept, but availability and fault tolerance become Unknown.
-func setUnmanaged(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, words string) {
-	s.ObservedGeneration, s.Activity = generation, words
+func setUnmanaged(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, message string) {
+	s.ObservedGeneration, s.Activity = generation, message
 	for _, c := range append([]metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionFaultTolerant, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionReconciling, Status: metav1.ConditionFalse},
 		{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue},
-	}, status.UnknownSecurity(s, v1alpha1.ReasonOtherOperator, words)...) {
-		c.Reason, c.Message = v1alpha1.ReasonOtherOperator, words
+	}, status.UnknownSecurity(s, v1alpha1.ReasonOtherOperator, message)...) {
+		c.Reason, c.Message = v1alpha1.ReasonOtherOperator, message
 		kube.SetCondition(&s.Conditions, generation, c)
 	}
 	if c := kube.ConditionIn(s.Conditions, v1alpha1.ConditionBackedUp); c.Type != "" {
-		kube.SetCondition(&s.Conditions, generation, metav1.Condition{Type: c.Type, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonOtherOperator, Message: words})
+		kube.SetCondition(&s.Conditions, generation, metav1.Condition{Type: c.Type, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonOtherOperator, Message: message})
 	}
 }

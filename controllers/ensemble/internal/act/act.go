@@ -27,28 +27,28 @@ type Executor struct {
 // not wait for those updates: an object that the API server permanently rejects must not keep the formation
 // record open or a member down. All other steps wait until every object is up to date. Optional objects are
 // written last.
-func (r *Executor) Execute(ctx context.Context, snap *state.Snapshot, d plan.Decision) *state.Outcome {
+func (ex *Executor) Execute(ctx context.Context, snap *state.Snapshot, d plan.Decision) *state.Outcome {
 	outcome := &state.Outcome{}
-	if !outcome.Record(r.recheck(ctx, snap, d)) || pinsRevision(snap, d) && !outcome.Record(r.checkPodsUnchanged(ctx, snap)) {
+	if !outcome.Record(ex.recheck(ctx, snap, d)) || pinsRevision(snap, d) && !outcome.Record(ex.checkPodsUnchanged(ctx, snap)) {
 		return outcome
 	}
 	switch safe := improvesSafety(d); {
 	case !d.Apply:
-		r.retainPVCs(ctx, snap, outcome)
-		r.takeStep(ctx, snap, d, outcome)
+		ex.retainPVCs(ctx, snap, outcome)
+		ex.takeStep(ctx, snap, d, outcome)
 	case safe && !needsNewestTemplate(snap, d):
-		r.takeStep(ctx, snap, d, outcome)
-		r.apply(ctx, snap, d, outcome)
+		ex.takeStep(ctx, snap, d, outcome)
+		ex.apply(ctx, snap, d, outcome)
 	default:
-		r.apply(ctx, snap, d, outcome)
+		ex.apply(ctx, snap, d, outcome)
 		if ready := outcome.AllApplied() || safe && outcome.StatefulSetsApplied[d.Group]; ready && !unpinsRevision(snap, d) {
-			r.takeStep(ctx, snap, d, outcome)
+			ex.takeStep(ctx, snap, d, outcome)
 		}
 	}
 	if d.Apply && outcome.AllApplied() && d.Action != plan.Done {
-		outcome.RecordOptional(r.pruneConfigs(ctx, snap, SpareConfigs))
+		outcome.RecordOptional(ex.pruneConfigs(ctx, snap, SpareConfigs))
 	}
-	r.applyExtras(ctx, snap, d, outcome)
+	ex.applyExtras(ctx, snap, d, outcome)
 	return outcome
 }
 
@@ -78,40 +78,40 @@ func needsNewestTemplate(snap *state.Snapshot, d plan.Decision) bool {
 // The StatefulSet controller must first observe that the pin is removed. Otherwise it would create the Pod at
 // the previous revision, and the member would restart twice.
 func unpinsRevision(snap *state.Snapshot, d plan.Decision) bool {
-	takes := d.Action == plan.RestartMember || d.Action == plan.ReplacePod && !d.PutBack
-	return takes && d.Open[d.Group] && !workload.IsOpen(snap.StatefulSets()[d.Group].Live)
+	recreates := d.Action == plan.RestartMember || d.Action == plan.ReplacePod && !d.PutBack
+	return recreates && d.Open[d.Group] && !workload.IsOpen(snap.StatefulSets()[d.Group].Live)
 }
 
 // takeStep executes the planned step and records the result.
-func (r *Executor) takeStep(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
-	outcome.StepTaken = outcome.Record(r.runStep(ctx, snap, d))
+func (ex *Executor) takeStep(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
+	outcome.StepTaken = outcome.Record(ex.runStep(ctx, snap, d))
 }
 
 // runStep executes the action of a decision.
-func (r *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+func (ex *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	switch d.Action {
 	case plan.Wait, plan.Grow, plan.Shrink:
 		return nil // replica counts are applied with the other objects
 	case plan.Done:
-		return r.pruneConfigs(ctx, snap, 0)
+		return ex.pruneConfigs(ctx, snap, 0)
 	case plan.OpenFormation:
-		return r.openFormation(ctx, snap)
+		return ex.openFormation(ctx, snap)
 	case plan.CloseFormation:
-		return r.closeFormation(ctx, snap)
+		return ex.closeFormation(ctx, snap)
 	case plan.BeginLife:
-		return r.startIncarnation(ctx, snap, d)
+		return ex.startIncarnation(ctx, snap, d)
 	case plan.RecordMembers:
-		return r.recordMembers(ctx, snap)
+		return ex.recordMembers(ctx, snap)
 	case plan.ReplacePod, plan.RestartMember:
-		return r.Restart(ctx, snap, snap.Member(d.Group, d.Ordinal))
+		return ex.Restart(ctx, snap, snap.Member(d.Group, d.Ordinal))
 	case plan.HandOver, plan.AddMembers, plan.RemoveMembers, plan.UnlistClientPorts, plan.RewriteServerLines:
-		return r.reconfigure(ctx, snap, d)
+		return ex.reconfigure(ctx, snap, d)
 	case plan.MarkDeparted:
-		return r.markDeparted(ctx, snap, d)
+		return ex.markDeparted(ctx, snap, d)
 	case plan.DeleteVolumes:
-		return r.deleteVolumes(ctx, snap, d)
+		return ex.deleteVolumes(ctx, snap, d)
 	case plan.ExpandVolumes:
-		return r.expandVolumes(ctx, snap, d)
+		return ex.expandVolumes(ctx, snap, d)
 	default:
 		return fmt.Errorf("no action for the step %s", d.Action)
 	}
@@ -119,8 +119,8 @@ func (r *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.Dec
 
 // pinsRevision reports whether a decision pins an unpinned StatefulSet again without changing its Pod template.
 func pinsRevision(snap *state.Snapshot, d plan.Decision) bool {
-	for g, of := range snap.Facts.Groups {
-		if h := of.Hold; d.Apply && h.Open && !h.Changes && !d.Open[g] {
+	for g, group := range snap.Facts.Groups {
+		if h := group.Hold; d.Apply && h.Open && !h.Changes && !d.Open[g] {
 			return true
 		}
 	}

@@ -17,43 +17,43 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// checkBeforeAdoption verifies with an uncached read that the ensemble is unchanged before it takes ownership of anything.
-// The cache may still show an ensemble that was deleted with its dependents orphaned, and any object attached
-// to it, including a PVC, would be garbage collected. Another operator may also own the ensemble by now.
-func (r *Executor) checkBeforeAdoption(ctx context.Context, snap *state.Snapshot) error {
-	gains := slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool { return c.NeedsOwnerReference(snap.Ensemble) })
-	if len(snap.Orphans) == 0 && !gains {
+// checkBeforeAdoption verifies with an uncached read that the ensemble is unchanged before it takes ownership of
+// anything. The cache may still show an ensemble that was deleted with its dependents orphaned, and any object
+// attached to it, including a PVC, would be garbage collected. Another operator may also own the ensemble by now.
+func (ex *Executor) checkBeforeAdoption(ctx context.Context, snap *state.Snapshot) error {
+	adoptsPVC := slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool { return c.NeedsOwnerReference(snap.Ensemble) })
+	if len(snap.Orphans) == 0 && !adoptsPVC {
 		return nil
 	}
-	return r.Owner.CheckSpecAndOwner(ctx, snap.Ensemble)
+	return ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble)
 }
 
 // adopt takes ownership of each orphaned object, unless it was modified since it was read. The next reconcile
 // corrects any drift, as for every other object.
-func (r *Executor) adopt(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
-	for _, was := range snap.Orphans {
-		outcome.Record(r.adoptOne(ctx, snap.Ensemble, was, outcome))
+func (ex *Executor) adopt(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
+	for _, orphan := range snap.Orphans {
+		outcome.Record(ex.adoptOne(ctx, snap.Ensemble, orphan, outcome))
 	}
 }
 
 // adoptOne sets the ensemble as the owner of one object and takes over its managed fields.
-func (r *Executor) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, was client.Object, outcome *state.Outcome) error {
-	is, ok := was.DeepCopyObject().(client.Object)
+func (ex *Executor) adoptOne(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, orphan client.Object, outcome *state.Outcome) error {
+	adopted, ok := orphan.DeepCopyObject().(client.Object)
 	if !ok {
-		return fmt.Errorf("%T is no object", was)
+		return fmt.Errorf("%T is no object", orphan)
 	}
-	setOwner(e, is)
-	if secret, ok := is.(*corev1.Secret); ok && secret.Name == workload.StagedTLSName(e.Name) {
+	setOwner(e, adopted)
+	if secret, ok := adopted.(*corev1.Secret); ok && secret.Name == workload.StagedTLSName(e.Name) {
 		secret.Data = nil // the previous owner may know the keys, and new ones are cheap to generate
 	}
-	if err := drift.TakeOver(is, v1alpha1.FieldOwner); err != nil {
+	if err := drift.TakeOver(adopted, v1alpha1.FieldOwner); err != nil {
 		return err
 	}
-	if err := r.Change(ctx, was, is); err != nil {
+	if err := ex.Change(ctx, orphan, adopted); err != nil {
 		return err
 	}
-	log.FromContext(ctx).Info("Adopted an object without an owner", "object", was.GetName(), "type", kube.KindOf(was))
-	outcome.Adopted = append(outcome.Adopted, kube.KindOf(was)+" "+was.GetName())
+	log.FromContext(ctx).Info("Adopted an object without an owner", "object", orphan.GetName(), "type", kube.KindOf(orphan))
+	outcome.Adopted = append(outcome.Adopted, kube.KindOf(orphan)+" "+orphan.GetName())
 	return nil
 }
 

@@ -19,48 +19,48 @@ const deliveryTime = time.Minute
 
 // restoreArchive manages the restore Job and records its progress. The Job is replaced if it was created for
 // a different spec, or if the member has lost the restored data.
-func (r *Executor) restoreArchive(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) error {
+func (ex *Executor) restoreArchive(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) error {
 	e, job := snap.Ensemble, &batchv1.Job{}
-	wanted := r.archiveJob(snap)
-	exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), job)
+	desired := ex.archiveJob(snap)
+	exists, err := ex.FindLive(ctx, client.ObjectKeyFromObject(desired), job)
 	switch {
 	case err != nil:
 		return err
 	case !exists:
-		if err := archiver.Fit(ctx, r.Live, r.archiverInput(snap), wanted, snap.ArchiveSource()); err != nil {
+		if err := archiver.Fit(ctx, ex.Live, ex.archiverInput(snap), desired, snap.ArchiveSource()); err != nil {
 			return err
 		}
-		if err := kube.Join(r.Owner.CheckSpec(ctx, e), r.Owner.CheckOwner(ctx, e)); err != nil {
+		if err := kube.Join(ex.Owner.CheckSpec(ctx, e), ex.Owner.CheckOwner(ctx, e)); err != nil {
 			return err
 		}
-		log.FromContext(ctx).Info("Starting a restore", "job", wanted.Name)
-		return kube.Refused("Job", wanted.Name, r.Create(ctx, wanted))
+		log.FromContext(ctx).Info("Starting a restore", "job", desired.Name)
+		return kube.Refused("Job", desired.Name, ex.Create(ctx, desired))
 	case !archiver.IsOurs(e, job):
 		outcome.RestoreJob = archiver.Outcome{Failed: true, Why: state.ConflictError(e, job).Error()}
 		return nil
 	}
-	if outcome.RestoreJob, err = archiver.OutcomeOf(ctx, r.Client, job); err != nil {
+	if outcome.RestoreJob, err = archiver.OutcomeOf(ctx, ex.Client, job); err != nil {
 		return err
 	}
-	if lost := outcome.RestoreJob.Succeeded && time.Since(outcome.RestoreJob.Ended) > deliveryTime; archiver.SameWork(job, wanted) && !lost {
+	if lost := outcome.RestoreJob.Succeeded && time.Since(outcome.RestoreJob.Ended) > deliveryTime; archiver.SameWork(job, desired) && !lost {
 		return nil
 	}
 	outcome.RestoreJob = archiver.Outcome{}
-	if err := r.Owner.CheckOwner(ctx, e); err != nil {
+	if err := ex.Owner.CheckOwner(ctx, e); err != nil {
 		return err
 	}
-	return archiver.Delete(ctx, r, job)
+	return archiver.Delete(ctx, ex, job)
 }
 
 // archiverInput returns the input for building the restore Job.
-func (r *Executor) archiverInput(snap *state.Snapshot) archiver.Input {
-	return archiver.Input{Ensemble: snap.Ensemble, Members: snap.VoterSet, Image: r.AgentImage}
+func (ex *Executor) archiverInput(snap *state.Snapshot) archiver.Input {
+	return archiver.Input{Ensemble: snap.Ensemble, Members: snap.VoterSet, Image: ex.AgentImage}
 }
 
 // archiveJob returns the Job that restores the data of the current incarnation. All incarnations use the same
 // Job name, so each Job replaces the previous one.
-func (r *Executor) archiveJob(snap *state.Snapshot) *batchv1.Job {
-	in, name := r.archiverInput(snap), workload.BootstrapName(snap.Ensemble.Name)
+func (ex *Executor) archiveJob(snap *state.Snapshot) *batchv1.Job {
+	in, name := ex.archiverInput(snap), workload.BootstrapName(snap.Ensemble.Name)
 	if snap.Incarnation == 0 {
 		return archiver.BootstrapJob(in, name)
 	}

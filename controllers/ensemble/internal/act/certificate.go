@@ -36,20 +36,20 @@ func awaitsIssuer(snap *state.Snapshot) bool {
 
 // ensureFirstCertificate requests the initial certificate and reports whether Pods may be created. A new ensemble
 // does not start without it.
-func (r *Executor) ensureFirstCertificate(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) bool {
-	return !awaitsIssuer(snap) || outcome.Record(r.ensureCertificate(ctx, snap)) || snap.VoterSet != nil || snap.HasServed()
+func (ex *Executor) ensureFirstCertificate(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) bool {
+	return !awaitsIssuer(snap) || outcome.Record(ex.ensureCertificate(ctx, snap)) || snap.VoterSet != nil || snap.HasServed()
 }
 
 // ensureCertificate reconciles the Certificate of an ensemble that references an issuer. Certificates are read
 // uncached and never watched, because the CRD may not be installed.
-func (r *Executor) ensureCertificate(ctx context.Context, snap *state.Snapshot) error {
-	wanted := workload.Certificate(snap.Input)
-	if wanted == nil {
+func (ex *Executor) ensureCertificate(ctx context.Context, snap *state.Snapshot) error {
+	desired := workload.Certificate(snap.Input)
+	if desired == nil {
 		return nil
 	}
 	live := &unstructured.Unstructured{}
-	live.SetGroupVersionKind(wanted.GroupVersionKind())
-	switch exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(wanted), live); {
+	live.SetGroupVersionKind(desired.GroupVersionKind())
+	switch exists, err := ex.FindLive(ctx, client.ObjectKeyFromObject(desired), live); {
 	case meta.IsNoMatchError(err):
 		return errNoCertManager
 	case apierrors.IsForbidden(err):
@@ -57,18 +57,18 @@ func (r *Executor) ensureCertificate(ctx context.Context, snap *state.Snapshot) 
 	case err != nil:
 		return err
 	case !exists:
-		return r.createCertificate(ctx, snap, wanted)
+		return ex.createCertificate(ctx, snap, desired)
 	case !state.BelongsTo(snap.Ensemble, live):
 		return state.ConflictError(snap.Ensemble, live)
 	}
-	return r.patchCertificate(ctx, snap, live, wanted)
+	return ex.patchCertificate(ctx, snap, live, desired)
 }
 
 // patchCertificate merges the desired spec into an existing Certificate.
-func (r *Executor) patchCertificate(ctx context.Context, snap *state.Snapshot, live, wanted *unstructured.Unstructured) error {
+func (ex *Executor) patchCertificate(ctx context.Context, snap *state.Snapshot, live, desired *unstructured.Unstructured) error {
 	changed, spec := live.DeepCopy(), map[string]any{}
 	// Preserve fields that others added, such as the duration.
-	for _, from := range []*unstructured.Unstructured{changed, wanted} {
+	for _, from := range []*unstructured.Unstructured{changed, desired} {
 		fields, _ := from.Object["spec"].(map[string]any)
 		delete(spec, "commonName") // keep it only if the desired spec sets it
 		maps.Copy(spec, fields)
@@ -78,25 +78,25 @@ func (r *Executor) patchCertificate(ctx context.Context, snap *state.Snapshot, l
 	if reflect.DeepEqual(live, changed) {
 		return nil
 	}
-	if err := r.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
+	if err := ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
 		return err
 	}
-	return r.Change(ctx, live, changed)
+	return ex.Change(ctx, live, changed)
 }
 
 // createCertificate creates the Certificate, unless cert-manager would overwrite an unrelated Secret.
-func (r *Executor) createCertificate(ctx context.Context, snap *state.Snapshot, certificate client.Object) error {
+func (ex *Executor) createCertificate(ctx context.Context, snap *state.Snapshot, certificate client.Object) error {
 	secret := &corev1.Secret{}
-	switch exists, err := r.FindLive(ctx, client.ObjectKeyFromObject(certificate), secret); {
+	switch exists, err := ex.FindLive(ctx, client.ObjectKeyFromObject(certificate), secret); {
 	case err != nil:
 		return err
 	case exists && secret.Annotations["cert-manager.io/certificate-name"] != certificate.GetName():
 		return fmt.Errorf("cert-manager would overwrite Secret %s, which it did not make: remove it, or name it in spec.tls.client.secretName", secret.Name)
 	}
-	if err := r.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
+	if err := ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
 		return err
 	}
-	err := r.Create(ctx, certificate)
+	err := ex.Create(ctx, certificate)
 	if apierrors.IsNotFound(err) {
 		return errNoCertManager // cert-manager was uninstalled after the operator started
 	}

@@ -21,13 +21,13 @@ const SpareConfigs = 3
 
 // pruneConfigs deletes configuration ConfigMaps that no Pod uses, except for the given number of the newest.
 // A configuration that is needed again is recreated from the spec.
-func (r *Executor) pruneConfigs(ctx context.Context, snap *state.Snapshot, spare int) error {
+func (ex *Executor) pruneConfigs(ctx context.Context, snap *state.Snapshot, spare int) error {
 	used := snap.UsedConfigs()
 	if newest := snap.Desired.ConfigMap; newest != nil { // otherwise the StatefulSet already references it
 		used[*newest.Name] = true
 	}
 	configs := &corev1.ConfigMapList{}
-	err := r.List(ctx, configs, client.InNamespace(snap.Ensemble.Namespace),
+	err := ex.List(ctx, configs, client.InNamespace(snap.Ensemble.Namespace),
 		client.MatchingLabels(workload.Labels(snap.Ensemble.Name)), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func (r *Executor) pruneConfigs(ctx context.Context, snap *state.Snapshot, spare
 	})
 	for i := min(spare, len(unused)); i < len(unused); i++ {
 		c := &unused[i]
-		if err := r.Delete(ctx, c, client.Preconditions{UID: new(c.UID)}); client.IgnoreNotFound(err) != nil {
+		if err := ex.Delete(ctx, c, client.Preconditions{UID: new(c.UID)}); client.IgnoreNotFound(err) != nil {
 			return kube.Refused(kube.KindOf(c), c.Name, err)
 		}
 	}

@@ -21,21 +21,21 @@ import (
 
 // DryRunStep dry-runs a step that changes a Pod or PVC or starts a new incarnation. It returns an error if the
 // API server rejects the step permanently or times out. Other errors surface when the step is executed.
-func (r *Executor) DryRunStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+func (ex *Executor) DryRunStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	switch d.Action {
 	case plan.ReplacePod, plan.RestartMember, plan.ExpandVolumes, plan.DeleteVolumes:
 	case plan.BeginLife:
-		return r.dryRunner().dryRunNewIncarnation(log.IntoContext(ctx, logr.Discard()), snap)
+		return ex.dryRunner().dryRunNewIncarnation(log.IntoContext(ctx, logr.Discard()), snap)
 	default:
 		return nil
 	}
 	err := withDeadline(ctx, time.Now().Add(OptionalRequestTimeout), func(ctx context.Context) error {
-		return r.dryRunner().runStep(log.IntoContext(ctx, logr.Discard()), snap, d)
+		return ex.dryRunner().runStep(log.IntoContext(ctx, logr.Discard()), snap, d)
 	})
 	if errors.Is(err, ErrAPITimeout) {
 		return err
 	}
-	if _, some := errors.AsType[partialError](err); some || !isRejected(err) {
+	if _, partial := errors.AsType[partialError](err); partial || !isRejected(err) {
 		return nil
 	}
 	return err
@@ -60,11 +60,11 @@ func withDeadline(ctx context.Context, deadline time.Time, request func(context.
 
 // isRejected reports whether the API server or an admission policy rejected a change and would reject a retry.
 func isRejected(err error) bool {
-	_, answers := errors.AsType[*apierrors.StatusError](err)
+	_, responded := errors.AsType[*apierrors.StatusError](err)
 	switch {
 	case kube.IsReverted(err):
 		return true
-	case !answers || state.IsRetryable(err) || apierrors.IsTimeout(err) || apierrors.IsServerTimeout(err) || apierrors.IsServiceUnavailable(err):
+	case !responded || state.IsRetryable(err) || apierrors.IsTimeout(err) || apierrors.IsServerTimeout(err) || apierrors.IsServiceUnavailable(err):
 		return false
 	default:
 		return !lacksDryRun(err)
@@ -79,37 +79,37 @@ func lacksDryRun(err error) bool { return strings.Contains(err.Error(), "does no
 // rejection that is not specific to one member, such as a failing webhook, is applied to all members, because
 // trying each of them would fail too.
 func WithRejectedStep(snap *state.Snapshot, d plan.Decision, all bool) *state.Snapshot {
-	var refused [2]plan.Set
-	refused[d.Group] = plan.SetOf(d.Ordinal)
+	var rejected [2]plan.Set
+	rejected[d.Group] = plan.SetOf(d.Ordinal)
 	if all {
-		refused = [2]plan.Set{plan.Voters: plan.UpTo(v1alpha1.MaxReplicas), plan.Observers: plan.UpTo(v1alpha1.MaxObservers)}
+		rejected = [2]plan.Set{plan.Voters: plan.UpTo(v1alpha1.MaxReplicas), plan.Observers: plan.UpTo(v1alpha1.MaxObservers)}
 	}
-	other := *snap
-	f := &other.Facts
+	updated := *snap
+	f := &updated.Facts
 	switch d.Action {
 	case plan.BeginLife:
 		f.Life.Refused = true
 	case plan.ExpandVolumes:
 		for g := range f.Groups {
-			f.Groups[g].ExpansionRefused |= refused[g]
+			f.Groups[g].ExpansionRefused |= rejected[g]
 		}
 	case plan.DeleteVolumes:
 		for g := range f.Groups {
-			f.Groups[g].DeletionRefused |= refused[g]
+			f.Groups[g].DeletionRefused |= rejected[g]
 		}
 	default:
 		f.Members = slices.Clone(f.Members)
 		for i := range f.Members {
 			m := &f.Members[i]
-			m.Kept = m.Kept || refused[m.Group].Has(m.Ordinal)
+			m.Kept = m.Kept || rejected[m.Group].Has(m.Ordinal)
 		}
 	}
-	return &other
+	return &updated
 }
 
 // dryRunner returns an executor whose writes are dry runs. It cannot reach the members.
-func (r *Executor) dryRunner() *Executor {
-	dry := *r
-	dry.Client, dry.Members = &kube.Client{Client: client.NewDryRunClient(r.Client.Client), Live: r.Live}, nil
+func (ex *Executor) dryRunner() *Executor {
+	dry := *ex
+	dry.Client, dry.Members = &kube.Client{Client: client.NewDryRunClient(ex.Client.Client), Live: ex.Live}, nil
 	return &dry
 }

@@ -19,7 +19,7 @@ import (
 //
 // A rejected write becomes a warning if the Ready condition has something else to report, such as a pending
 // approval.
-func (r *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
+func (ex *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
 	if err := outcome.Err(); !d.Apply || len(outcome.Adopted) > 0 || errors.Is(err, state.ErrChanged) || errors.Is(err, kube.ErrNamespaceTerminating) {
 		return
 	}
@@ -29,9 +29,9 @@ func (r *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d plan
 	}
 	deadline := time.Now().Add(timeout)
 	if snap.AwaitsArchive(d) {
-		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return r.restoreArchive(ctx, snap, outcome) }))
+		outcome.Record(withDeadline(ctx, deadline, func(ctx context.Context) error { return ex.restoreArchive(ctx, snap, outcome) }))
 	}
-	for _, write := range r.extraWrites(snap, outcome) {
+	for _, write := range ex.extraWrites(snap, outcome) {
 		err := withDeadline(ctx, deadline, write)
 		switch {
 		case state.IsAsSpecified(d):
@@ -50,12 +50,12 @@ func (r *Executor) applyExtras(ctx context.Context, snap *state.Snapshot, d plan
 const webhookTimeout = 12 * time.Second
 
 // extraWrites returns one function per optional object, which writes that object if it differs.
-func (r *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (writes []func(context.Context) error) {
+func (ex *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (writes []func(context.Context) error) {
 	if !awaitsIssuer(snap) {
-		writes = append(writes, func(ctx context.Context) error { return r.ensureCertificate(ctx, snap) })
+		writes = append(writes, func(ctx context.Context) error { return ex.ensureCertificate(ctx, snap) })
 	}
 	for _, service := range snap.ExtraServices {
-		writes = append(writes, func(ctx context.Context) error { return r.applyExtraService(ctx, snap.Ensemble, service, outcome) })
+		writes = append(writes, func(ctx context.Context) error { return ex.applyExtraService(ctx, snap.Ensemble, service, outcome) })
 	}
 	modified, _ := snap.PVCs.NextToModify(snap.Ensemble)
 	for _, c := range snap.PVCs {
@@ -66,10 +66,10 @@ func (r *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (wr
 		}
 		if c.Name == modified || !kube.IsTerminating(changed) && differsInMetadata(c.PersistentVolumeClaim, changed) {
 			writes = append(writes, func(ctx context.Context) error {
-				if err := r.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
+				if err := ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
 					return err
 				}
-				return r.Change(ctx, c.PersistentVolumeClaim, changed)
+				return ex.Change(ctx, c.PersistentVolumeClaim, changed)
 			})
 		}
 	}
@@ -77,16 +77,16 @@ func (r *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (wr
 }
 
 // applyExtraService creates, adopts, updates or deletes a Service that no member depends on.
-func (r *Executor) applyExtraService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service state.ManagedObject, outcome *state.Outcome) error {
-	wanted := service.Desired != nil
-	adopts := wanted && service.Live != nil && state.IsOrphan(e, service.Live)
-	if adopts || !wanted { // a deleted Service does not get its address back
-		if err := r.Owner.CheckSpecAndOwner(ctx, e); err != nil {
+func (ex *Executor) applyExtraService(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, service state.ManagedObject, outcome *state.Outcome) error {
+	isDesired := service.Desired != nil
+	adopts := isDesired && service.Live != nil && state.IsOrphan(e, service.Live)
+	if adopts || !isDesired { // a deleted Service does not get its address back
+		if err := ex.Owner.CheckSpecAndOwner(ctx, e); err != nil {
 			return err
 		}
 	}
 	if adopts {
-		return r.adoptOne(ctx, e, service.Live, outcome)
+		return ex.adoptOne(ctx, e, service.Live, outcome)
 	}
-	return r.applyOne(ctx, e, service, outcome)
+	return ex.applyOne(ctx, e, service, outcome)
 }

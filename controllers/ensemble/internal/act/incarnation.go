@@ -19,7 +19,7 @@ import (
 
 // startIncarnation records a new incarnation. The write fails if the formation record changed since it was read, so
 // if two operators race, one of them fails.
-func (r *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+func (ex *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	known, survivor := max(zkfiles.Zxid(snap.Incarnation)<<32, zkfiles.Zxid(snap.RecordedMembership.Version)), ""
 	if d.Reason == plan.RecoveryBegins {
 		last, _ := snap.Member(plan.Voters, d.Ordinal).LastZxid()
@@ -31,19 +31,19 @@ func (r *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, d
 	}
 	in := snap.Input
 	in.Life = agentapi.Life(first.Epoch())
-	begun := snap.FormationRecord.DeepCopy()
-	begun.Data = workload.LifeRecord(in, d.Ordinal, survivor).Data
+	record := snap.FormationRecord.DeepCopy()
+	record.Data = workload.LifeRecord(in, d.Ordinal, survivor).Data
 	if d.Reason == plan.RestoreBegins {
-		if err := cmp.Or(recordRestore(begun.Data, snap.Restore), r.checkRestoreUnchanged(ctx, snap.Restore)); err != nil {
+		if err := cmp.Or(recordRestore(record.Data, snap.Restore), ex.checkRestoreUnchanged(ctx, snap.Restore)); err != nil {
 			return err
 		}
 	}
-	return r.Change(ctx, snap.FormationRecord, begun)
+	return ex.Change(ctx, snap.FormationRecord, record)
 }
 
 // dryRunNewIncarnation dry-runs the writes that follow the start of a new incarnation and returns those that are
 // rejected. No voter can join while a write is rejected, so a serving ensemble would be stopped indefinitely.
-func (r *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
+func (ex *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
 	next := *snap
 	next.Incarnation++
 	next.Input.Life, next.Input.Spreads = next.Incarnation, true
@@ -55,31 +55,31 @@ func (r *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapsho
 	if next.Desired, err = workload.Build(next.Input); err != nil {
 		return err
 	}
-	if err := r.FindManaged(ctx, &next); err != nil {
+	if err := ex.FindManaged(ctx, &next); err != nil {
 		return err
 	}
 	// Check the StatefulSets first: the timeout may expire, and no incarnation can start without them.
 	writes := []func(context.Context, *state.Outcome){func(ctx context.Context, outcome *state.Outcome) {
-		r.applyStatefulSets(ctx, &next, plan.Decision{}, outcome)
+		ex.applyStatefulSets(ctx, &next, plan.Decision{}, outcome)
 	}}
 	for _, o := range next.Managed {
 		writes = append(writes, func(ctx context.Context, outcome *state.Outcome) {
-			outcome.Record(r.applyOne(ctx, next.Ensemble, o, outcome))
+			outcome.Record(ex.applyOne(ctx, next.Ensemble, o, outcome))
 		})
 	}
-	writes = append(writes, func(ctx context.Context, outcome *state.Outcome) { r.syncPVCMetadata(ctx, &next, outcome) })
+	writes = append(writes, func(ctx context.Context, outcome *state.Outcome) { ex.syncPVCMetadata(ctx, &next, outcome) })
 	return DryRunWrites(ctx, writes, snap.Facts.MayServe())
 }
 
 // DryRunWrites runs dry-run writes within a fraction of the reconcile timeout. A transient error or a timeout is
 // inconclusive, so it blocks the new incarnation only if the ensemble may still be serving.
 func DryRunWrites(ctx context.Context, writes []func(context.Context, *state.Outcome), mayServe bool) error {
-	patience, holdsBack := OptionalRequestTimeout, isRejected
+	timeout, isBlocking := OptionalRequestTimeout, isRejected
 	if mayServe {
-		patience, holdsBack = state.ReconcileTimeout/3, func(err error) bool { return !lacksDryRun(err) }
+		timeout, isBlocking = state.ReconcileTimeout/3, func(err error) bool { return !lacksDryRun(err) }
 	}
 	outcome := &state.Outcome{}
-	err := withDeadline(ctx, time.Now().Add(patience), func(ctx context.Context) error {
+	err := withDeadline(ctx, time.Now().Add(timeout), func(ctx context.Context) error {
 		for _, write := range writes {
 			write(ctx, outcome)
 		}
@@ -88,7 +88,7 @@ func DryRunWrites(ctx context.Context, writes []func(context.Context, *state.Out
 	if mayServe && errors.Is(err, ErrAPITimeout) {
 		return err
 	}
-	return kube.Join(slices.DeleteFunc(outcome.Errors, func(err error) bool { return !holdsBack(err) })...)
+	return kube.Join(slices.DeleteFunc(outcome.Errors, func(err error) bool { return !isBlocking(err) })...)
 }
 
 // recordRestore stores everything that is needed to complete a restore in the formation record's data.

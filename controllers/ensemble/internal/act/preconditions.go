@@ -17,21 +17,21 @@ import (
 
 // recheck reads the objects that a step depends on directly from the API server, because a user may have
 // changed them while the members were being queried.
-func (r *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+func (ex *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	if d.Action == plan.Wait || d.Action == plan.Done {
 		return nil
 	}
-	if err := r.Owner.CheckSpec(ctx, snap.Ensemble); err != nil {
+	if err := ex.Owner.CheckSpec(ctx, snap.Ensemble); err != nil {
 		return err
 	}
-	if err := r.Owner.CheckOwner(ctx, snap.Ensemble); err != nil {
+	if err := ex.Owner.CheckOwner(ctx, snap.Ensemble); err != nil {
 		return err
 	}
 	switch d.Action {
 	case plan.Shrink, plan.RestartMember, plan.ReplacePod:
-		return r.checkPVCsUnchanged(ctx, snap)
+		return ex.checkPVCsUnchanged(ctx, snap)
 	case plan.BeginLife:
-		return r.checkRequestUnchanged(ctx, snap)
+		return ex.checkRequestUnchanged(ctx, snap)
 	default:
 		return nil
 	}
@@ -40,25 +40,25 @@ func (r *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.Dec
 // checkPodsRunning verifies with an uncached read that no Pod is terminating or was replaced since it was queried.
 // For an ensemble without a PDB this is the only safeguard. Pods of removed members are ignored, because one
 // that is stuck terminating on a lost node would block all other restarts.
-func (r *Executor) checkPodsRunning(ctx context.Context, snap *state.Snapshot, taken plan.Group) error {
-	return r.compareLivePods(ctx, snap, func(m *state.Member, now *corev1.Pod) bool {
-		beside := taken == plan.Voters && m.Group == plan.Observers // the quorum does not depend on observers
-		return beside || !snap.Facts.Wanted(&m.Member) || now != nil && !kube.IsTerminating(now)
+func (ex *Executor) checkPodsRunning(ctx context.Context, snap *state.Snapshot, restarted plan.Group) error {
+	return ex.compareLivePods(ctx, snap, func(m *state.Member, live *corev1.Pod) bool {
+		irrelevant := restarted == plan.Voters && m.Group == plan.Observers // the quorum does not depend on observers
+		return irrelevant || !snap.Facts.Wanted(&m.Member) || live != nil && !kube.IsTerminating(live)
 	})
 }
 
 // compareLivePods compares each Pod in the snapshot with the Pod of the same UID on the API server (nil if there
 // is none). It returns [state.ErrChanged] if any differs, because the step was then planned on stale data.
-func (r *Executor) compareLivePods(ctx context.Context, snap *state.Snapshot, same func(was *state.Member, now *corev1.Pod) bool) error {
-	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+func (ex *Executor) compareLivePods(ctx context.Context, snap *state.Snapshot, same func(observed *state.Member, live *corev1.Pod) bool) error {
+	pods, err := state.ListLivePods(ctx, ex.Live, snap.Ensemble)
 	if err != nil {
 		return err
 	}
-	now := map[types.UID]*corev1.Pod{}
+	live := map[types.UID]*corev1.Pod{}
 	for i := range pods {
-		now[pods[i].UID] = &pods[i]
+		live[pods[i].UID] = &pods[i]
 	}
-	if snap.AnyMember(func(m *state.Member) bool { return m.LivePod != nil && !same(m, now[m.LivePod.UID]) }) {
+	if snap.AnyMember(func(m *state.Member) bool { return m.LivePod != nil && !same(m, live[m.LivePod.UID]) }) {
 		return fmt.Errorf("a Pod: %w", state.ErrChanged)
 	}
 	return nil
@@ -67,36 +67,36 @@ func (r *Executor) compareLivePods(ctx context.Context, snap *state.Snapshot, sa
 // checkPodsUnchanged verifies the Pods with an uncached read before a StatefulSet is pinned again. The cache may
 // not yet show a Pod that the previous reconcile deleted. If pinned too early, the StatefulSet would recreate
 // that Pod at the old revision, and it would have to restart again.
-func (r *Executor) checkPodsUnchanged(ctx context.Context, snap *state.Snapshot) error {
-	return r.compareLivePods(ctx, snap, func(was *state.Member, now *corev1.Pod) bool {
-		return now != nil && kube.IsTerminating(now) == kube.IsTerminating(was.LivePod)
+func (ex *Executor) checkPodsUnchanged(ctx context.Context, snap *state.Snapshot) error {
+	return ex.compareLivePods(ctx, snap, func(observed *state.Member, live *corev1.Pod) bool {
+		return live != nil && kube.IsTerminating(live) == kube.IsTerminating(observed.LivePod)
 	})
 }
 
 // checkRequestUnchanged verifies with uncached reads that the user's request for a new incarnation, the Pods and the
 // PVCs are unchanged.
-func (r *Executor) checkRequestUnchanged(ctx context.Context, snap *state.Snapshot) error {
-	now := &v1alpha1.ZooKeeperEnsemble{}
-	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(snap.Ensemble), now); err != nil {
+func (ex *Executor) checkRequestUnchanged(ctx context.Context, snap *state.Snapshot) error {
+	live := &v1alpha1.ZooKeeperEnsemble{}
+	if err := ex.Live.Get(ctx, client.ObjectKeyFromObject(snap.Ensemble), live); err != nil {
 		return err
 	}
-	if key := v1alpha1.AnnotationRecoverFrom; now.Annotations[key] != snap.Ensemble.Annotations[key] {
+	if key := v1alpha1.AnnotationRecoverFrom; live.Annotations[key] != snap.Ensemble.Annotations[key] {
 		return fmt.Errorf("the annotation %s: %w", key, state.ErrChanged)
 	}
-	if err := r.checkPodsUnchanged(ctx, snap); err != nil {
+	if err := ex.checkPodsUnchanged(ctx, snap); err != nil {
 		return err
 	}
-	return r.checkPVCsUnchanged(ctx, snap)
+	return ex.checkPVCsUnchanged(ctx, snap)
 }
 
 // checkRestoreUnchanged verifies with an uncached read that the restore has not been deleted or replaced.
-func (r *Executor) checkRestoreUnchanged(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) error {
-	now := &v1alpha1.ZooKeeperRestore{}
-	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(restore), now); err != nil {
+func (ex *Executor) checkRestoreUnchanged(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) error {
+	live := &v1alpha1.ZooKeeperRestore{}
+	if err := ex.Live.Get(ctx, client.ObjectKeyFromObject(restore), live); err != nil {
 		return err
 	}
-	if now.UID != restore.UID || kube.IsTerminating(now) {
-		return fmt.Errorf("%s %s: %w", v1alpha1.RestoreKind, now.Name, state.ErrChanged)
+	if live.UID != restore.UID || kube.IsTerminating(live) {
+		return fmt.Errorf("%s %s: %w", v1alpha1.RestoreKind, live.Name, state.ErrChanged)
 	}
 	return nil
 }
@@ -105,17 +105,17 @@ func (r *Executor) checkRestoreUnchanged(ctx context.Context, restore *v1alpha1.
 // terminating since the snapshot. Querying the members takes seconds, and a terminating PVC disappears with
 // its Pod. Write preconditions cannot span objects, so a deletion after this check is equivalent to one after
 // the write.
-func (r *Executor) checkPVCsUnchanged(ctx context.Context, snap *state.Snapshot) error {
+func (ex *Executor) checkPVCsUnchanged(ctx context.Context, snap *state.Snapshot) error {
 	list := &corev1.PersistentVolumeClaimList{}
-	if err := r.Live.List(ctx, list, client.InNamespace(snap.Ensemble.Namespace)); err != nil {
+	if err := ex.Live.List(ctx, list, client.InNamespace(snap.Ensemble.Namespace)); err != nil {
 		return err
 	}
 	before := snap.MemberPVCs()
 	for i := range list.Items {
-		now := &list.Items[i]
-		stayed := slices.ContainsFunc(before, func(c state.PVC) bool { return c.UID == now.UID && c.DeletionTimestamp == nil })
-		if stayed && now.DeletionTimestamp != nil {
-			return fmt.Errorf("volume claim %s: %w", now.Name, state.ErrChanged)
+		live := &list.Items[i]
+		wasActive := slices.ContainsFunc(before, func(c state.PVC) bool { return c.UID == live.UID && c.DeletionTimestamp == nil })
+		if wasActive && live.DeletionTimestamp != nil {
+			return fmt.Errorf("volume claim %s: %w", live.Name, state.ErrChanged)
 		}
 	}
 	return nil

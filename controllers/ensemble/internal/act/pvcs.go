@@ -23,7 +23,7 @@ import (
 // reference with the retention policy, and sets the incarnation and the operator's label. The departed label
 // is removed before the member can join, so a delayed deletion that was planned while the member was away
 // fails its resource version precondition.
-func (r *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
+func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
 	for _, c := range snap.PVCs {
 		if c.DeletionTimestamp != nil {
 			continue
@@ -36,7 +36,7 @@ func (r *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, ou
 		maps.Copy(changed.Labels, workload.ManagedLabels())
 		workload.SetLifeOfClaim(&changed.ObjectMeta, snap.Incarnation)
 		if differsInMetadata(c.PersistentVolumeClaim, changed) {
-			outcome.RecordOptional(r.Change(ctx, c.PersistentVolumeClaim, changed))
+			outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, changed))
 		}
 	}
 }
@@ -50,21 +50,21 @@ func differsInMetadata(a, b *corev1.PersistentVolumeClaim) bool {
 
 // retainPVCs removes the ensemble's owner reference from PVCs that must be retained, even when nothing else is
 // written. This is always safe, and the user may delete the ensemble after a spec that cannot be applied.
-func (r *Executor) retainPVCs(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
+func (ex *Executor) retainPVCs(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
 	if snap.Facts.Paused || snap.Ensemble.Spec.Storage.Retention == v1alpha1.RetentionDelete {
 		return
 	}
 	for _, c := range snap.PVCs {
 		kept := c.DeepCopy()
 		syncOwner(snap.Ensemble, kept)
-		outcome.RecordOptional(r.Change(ctx, c.PersistentVolumeClaim, kept))
+		outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, kept))
 	}
 }
 
 // syncOwner adds or removes the ensemble's owner reference on a PVC according to the retention policy.
 func syncOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) {
-	switch wanted := e.Spec.Storage.Retention == v1alpha1.RetentionDelete; {
-	case !wanted:
+	switch shouldOwn := e.Spec.Storage.Retention == v1alpha1.RetentionDelete; {
+	case !shouldOwn:
 		pvc.OwnerReferences = slices.DeleteFunc(pvc.OwnerReferences, state.RefersTo(e))
 	case !state.OwnsPVC(e, pvc):
 		pvc.OwnerReferences = append(pvc.OwnerReferences, metav1.OwnerReference{
@@ -74,7 +74,7 @@ func syncOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim)
 }
 
 // patchPVCs applies a change to each PVC of a member.
-func (r *Executor) patchPVCs(ctx context.Context, snap *state.Snapshot, d plan.Decision, change func(state.PVC, *corev1.PersistentVolumeClaim)) error {
+func (ex *Executor) patchPVCs(ctx context.Context, snap *state.Snapshot, d plan.Decision, change func(state.PVC, *corev1.PersistentVolumeClaim)) error {
 	if !snap.PVCs.Has(d.Group, d.Ordinal) {
 		return fmt.Errorf("the volume claims of %s: %w", state.PodName(snap.Ensemble, d.Group, d.Ordinal), state.ErrChanged)
 	}
@@ -84,22 +84,22 @@ func (r *Executor) patchPVCs(ctx context.Context, snap *state.Snapshot, d plan.D
 		if equality.Semantic.DeepEqual(c.PersistentVolumeClaim, changed) {
 			return false, nil
 		}
-		return true, r.Change(ctx, c.PersistentVolumeClaim, changed)
+		return true, ex.Change(ctx, c.PersistentVolumeClaim, changed)
 	})
 }
 
 // eachPVC calls a function for each PVC of a member. An error for one PVC does not stop the others.
 func eachPVC(snap *state.Snapshot, d plan.Decision, do func(state.PVC) (changes bool, err error)) error {
-	some, refused := false, []error(nil)
+	anyChanged, errs := false, []error(nil)
 	for _, c := range snap.PVCs {
 		if c.Group != d.Group || c.Ordinal != d.Ordinal {
 			continue
 		}
 		changes, err := do(c)
-		refused, some = append(refused, err), some || changes && err == nil
+		errs, anyChanged = append(errs, err), anyChanged || changes && err == nil
 	}
-	err := kube.Join(refused...)
-	if err == nil || !some {
+	err := kube.Join(errs...)
+	if err == nil || !anyChanged {
 		return err
 	}
 	return partialError{err}
@@ -112,30 +112,30 @@ type partialError struct{ error }
 func (p partialError) Unwrap() error { return p.error }
 
 // markDeparted labels the PVCs of a removed member as departed.
-func (r *Executor) markDeparted(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
-	return r.patchPVCs(ctx, snap, d, func(_ state.PVC, pvc *corev1.PersistentVolumeClaim) {
+func (ex *Executor) markDeparted(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	return ex.patchPVCs(ctx, snap, d, func(_ state.PVC, pvc *corev1.PersistentVolumeClaim) {
 		metav1.SetMetaDataLabel(&pvc.ObjectMeta, v1alpha1.LabelDeparted, "true")
 	})
 }
 
 // expandVolumes raises the storage request of each PVC of a member to the specified size.
-func (r *Executor) expandVolumes(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
-	return r.patchPVCs(ctx, snap, d, func(c state.PVC, pvc *corev1.PersistentVolumeClaim) {
-		want := workload.ClaimSize(snap.Ensemble, c.Volume)
-		if asked := pvc.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(want) < 0 && pvc.DeletionTimestamp == nil {
-			pvc.Spec.Resources.Requests[corev1.ResourceStorage] = want
+func (ex *Executor) expandVolumes(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	return ex.patchPVCs(ctx, snap, d, func(c state.PVC, pvc *corev1.PersistentVolumeClaim) {
+		desired := workload.ClaimSize(snap.Ensemble, c.Volume)
+		if requested := pvc.Spec.Resources.Requests[corev1.ResourceStorage]; requested.Cmp(desired) < 0 && pvc.DeletionTimestamp == nil {
+			pvc.Spec.Resources.Requests[corev1.ResourceStorage] = desired
 		}
 	})
 }
 
 // deleteVolumes deletes the PVCs of a departed member. No other function deletes PVCs.
-func (r *Executor) deleteVolumes(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+func (ex *Executor) deleteVolumes(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	return eachPVC(snap, d, func(c state.PVC) (changes bool, err error) {
 		if c.DeletionTimestamp != nil {
 			return false, nil
 		}
 		log.FromContext(ctx).Info("Deleting volume claim of a member that left", "claim", c.Name)
-		err = r.Delete(ctx, c.PersistentVolumeClaim, client.Preconditions{UID: new(c.UID), ResourceVersion: new(c.ResourceVersion)})
+		err = ex.Delete(ctx, c.PersistentVolumeClaim, client.Preconditions{UID: new(c.UID), ResourceVersion: new(c.ResourceVersion)})
 		return true, kube.Refused(kube.KindOf(c.PersistentVolumeClaim), c.Name, client.IgnoreNotFound(err))
 	})
 }

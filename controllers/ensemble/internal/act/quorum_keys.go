@@ -15,32 +15,32 @@ import (
 
 // stageKeys performs the next step of key rotation. It returns an error while there is no key that a Pod can
 // start with.
-func (r *Executor) stageKeys(ctx context.Context, snap *state.Snapshot) error {
-	e := &snap.QuorumTLS
+func (ex *Executor) stageKeys(ctx context.Context, snap *state.Snapshot) error {
+	quorum := &snap.QuorumTLS
 	switch {
-	case !e.Enabled:
+	case !quorum.Enabled:
 		return nil
-	case e.Staged != nil && kube.IsTerminating(e.Staged):
+	case quorum.Staged != nil && kube.IsTerminating(quorum.Staged):
 		return state.ErrKeyLost
-	case e.Staged != nil && !metav1.IsControlledBy(e.Staged, snap.Ensemble):
+	case quorum.Staged != nil && !metav1.IsControlledBy(quorum.Staged, snap.Ensemble):
 		return fmt.Errorf("%s %s is not the ensemble's own, and whoever made it has the key: delete it, and it is made anew",
-			kube.KindOf(e.Staged), e.Staged.Name)
+			kube.KindOf(quorum.Staged), quorum.Staged.Name)
 	}
-	holders := e.KeyHolders
-	if !e.InUse() || e.Forming {
+	holders := quorum.KeyHolders
+	if !quorum.InUse() || quorum.Forming {
 		holders = nil // no need to wait for members until one uses TLS or has served with it
 	}
-	next, turned, err := e.Ring.Turn(holders, e.DesiredKey, time.Now(), keyring.NewKey)
+	next, rotated, err := quorum.Ring.Turn(holders, quorum.DesiredKey, time.Now(), keyring.NewKey)
 	switch {
 	case err != nil:
 		return err
-	case turned && e.Staged == nil:
+	case rotated && quorum.Staged == nil:
 		secret := workload.StagedTLSSecret(snap.Ensemble, next.Data(nil))
-		err = kube.Refused(kube.KindOf(secret), secret.Name, r.Create(ctx, secret))
-	case turned:
-		changed := e.Staged.DeepCopy()
-		changed.Data = next.Data(e.Staged.Data)
-		err = r.Change(ctx, e.Staged, changed)
+		err = kube.Refused(kube.KindOf(secret), secret.Name, ex.Create(ctx, secret))
+	case rotated:
+		changed := quorum.Staged.DeepCopy()
+		changed.Data = next.Data(quorum.Staged.Data)
+		err = ex.Change(ctx, quorum.Staged, changed)
 	}
 	if err == nil && next.Shown == nil && snap.VoterSet != nil {
 		return state.ErrKeyLost // a missing StatefulSet is still recreated for its Pods

@@ -15,7 +15,7 @@ import (
 
 // reconfigure sends a reconfig request to the leader. The request fails if the committed configuration has
 // changed since the step was planned. The next reconcile checks the result regardless of the response.
-func (r *Executor) reconfigure(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+func (ex *Executor) reconfigure(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	change := zkclient.Change{Version: snap.CommittedMembership.Version}
 	switch ordinals := slices.Collect(d.Members.All()); d.Action {
 	case plan.AddMembers:
@@ -39,7 +39,7 @@ func (r *Executor) reconfigure(ctx context.Context, snap *state.Snapshot, d plan
 	if snap.Superuser == nil {
 		return state.ErrNoSuperuser
 	}
-	_, err := r.Members.ThroughTunnels(snap.SuperuserPassword()).Reconfig(ctx, snap.Leader().Target().ClientAddr, snap.SuperuserPassword(), change)
+	_, err := ex.Members.ThroughTunnels(snap.SuperuserPassword()).Reconfig(ctx, snap.Leader().Target().ClientAddr, snap.SuperuserPassword(), change)
 	if err != nil {
 		return fmt.Errorf("%w: %w", state.ErrReconfig, err)
 	}

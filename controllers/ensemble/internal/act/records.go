@@ -17,25 +17,25 @@ import (
 // openFormation creates the formation record. The record either allows members with empty disks to vote or,
 // for a restore, allows none to vote and names the server that receives the backup. It uses create rather
 // than update, so if two operators race, one of them fails.
-func (r *Executor) openFormation(ctx context.Context, snap *state.Snapshot) error {
+func (ex *Executor) openFormation(ctx context.Context, snap *state.Snapshot) error {
 	in := snap.Input
 	if snap.Facts.FromBackup {
-		return r.createFormation(ctx, snap, workload.BackupRecord(in))
+		return ex.createFormation(ctx, snap, workload.BackupRecord(in))
 	}
-	return r.createFormation(ctx, snap, workload.FormationRecord(snap.Ensemble, agentapi.FormationOpen, workload.FormationMembership(in)))
+	return ex.createFormation(ctx, snap, workload.FormationRecord(snap.Ensemble, agentapi.FormationOpen, workload.FormationMembership(in)))
 }
 
 // closeFormation permanently closes the formation record, or writes a closed one if it is missing or
 // unreadable. The same write adopts a record that has no owner. If the ensemble was bootstrapped from a
 // backup, the servers that now have the data are recorded as the initial servers.
-func (r *Executor) closeFormation(ctx context.Context, snap *state.Snapshot) error {
+func (ex *Executor) closeFormation(ctx context.Context, snap *state.Snapshot) error {
 	if snap.FormationRecord == nil {
-		return r.createFormation(ctx, snap, r.replacementFormationRecord(snap))
+		return ex.createFormation(ctx, snap, ex.replacementFormationRecord(snap))
 	}
 	closed := snap.FormationRecord.DeepCopy()
 	switch {
 	case snap.FormationRecordErr != nil:
-		closed.Data = r.replacementFormationRecord(snap).Data
+		closed.Data = ex.replacementFormationRecord(snap).Data
 	case snap.Facts.FromBackup:
 		closed.Data = closedFormationRecord(snap).Data
 		if uid := snap.RestoreUID(); uid != "" {
@@ -44,11 +44,12 @@ func (r *Executor) closeFormation(ctx context.Context, snap *state.Snapshot) err
 	}
 	closed.Data[agentapi.FormationStateKey] = string(agentapi.FormationClosed)
 	setOwner(snap.Ensemble, closed)
-	return r.Change(ctx, snap.FormationRecord, closed)
+	return ex.Change(ctx, snap.FormationRecord, closed)
 }
 
-// replacementFormationRecord returns a replacement for a lost formation record. It never allows an empty disk to vote.
-func (r *Executor) replacementFormationRecord(snap *state.Snapshot) *corev1.ConfigMap {
+// replacementFormationRecord returns a replacement for a lost formation record. It never allows an empty disk to
+// vote.
+func (ex *Executor) replacementFormationRecord(snap *state.Snapshot) *corev1.ConfigMap {
 	record := closedFormationRecord(snap)
 	switch {
 	case !snap.StillRestoring():
@@ -67,24 +68,24 @@ func closedFormationRecord(snap *state.Snapshot) *corev1.ConfigMap {
 
 // createFormation creates the formation record. As the first object of an ensemble, it also records the
 // owning operator and the defaults.
-func (r *Executor) createFormation(ctx context.Context, snap *state.Snapshot, record *corev1.ConfigMap) error {
+func (ex *Executor) createFormation(ctx context.Context, snap *state.Snapshot, record *corev1.ConfigMap) error {
 	record.Annotations = snap.Input.Defaults.Annotations()
-	metav1.SetMetaDataAnnotation(&record.ObjectMeta, v1alpha1.AnnotationOperator, r.Owner.Name)
-	return r.createRecord(ctx, record)
+	metav1.SetMetaDataAnnotation(&record.ObjectMeta, v1alpha1.AnnotationOperator, ex.Owner.Name)
+	return ex.createRecord(ctx, record)
 }
 
 // recordMembers writes the committed membership to the members record.
-func (r *Executor) recordMembers(ctx context.Context, snap *state.Snapshot) error {
-	record, was := workload.InLife(workload.MembersRecord(snap.Ensemble, snap.CommittedMembership), snap.Incarnation), cmp.Or(snap.MembersRecord, snap.PreviousMembersRecord)
-	if was == nil {
-		return r.createRecord(ctx, record)
+func (ex *Executor) recordMembers(ctx context.Context, snap *state.Snapshot) error {
+	record, existing := workload.InLife(workload.MembersRecord(snap.Ensemble, snap.CommittedMembership), snap.Incarnation), cmp.Or(snap.MembersRecord, snap.PreviousMembersRecord)
+	if existing == nil {
+		return ex.createRecord(ctx, record)
 	}
-	changed := was.DeepCopy()
+	changed := existing.DeepCopy()
 	changed.Data = record.Data
-	return r.Change(ctx, was, changed)
+	return ex.Change(ctx, existing, changed)
 }
 
 // createRecord creates a record ConfigMap that does not exist yet.
-func (r *Executor) createRecord(ctx context.Context, record *corev1.ConfigMap) error {
-	return kube.Refused(kube.KindOf(record), record.Name, r.Create(ctx, record))
+func (ex *Executor) createRecord(ctx context.Context, record *corev1.ConfigMap) error {
+	return kube.Refused(kube.KindOf(record), record.Name, ex.Create(ctx, record))
 }

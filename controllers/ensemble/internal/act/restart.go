@@ -18,17 +18,17 @@ import (
 // a user or a stale cache cannot take down a second member. A member that is known to be down is deleted,
 // because an exhausted PDB would reject its eviction forever. The resource version precondition makes the
 // deletion fail if the Pod has changed since it was evaluated.
-func (r *Executor) Restart(ctx context.Context, snap *state.Snapshot, m *state.Member) error {
+func (ex *Executor) Restart(ctx context.Context, snap *state.Snapshot, m *state.Member) error {
 	if m.Health == plan.Down {
-		return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, r.Delete(ctx, m.LivePod, client.Preconditions{
+		return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.Delete(ctx, m.LivePod, client.Preconditions{
 			UID:             new(m.LivePod.UID),
 			ResourceVersion: new(m.LivePod.ResourceVersion),
 		}))
 	}
-	if err := r.checkPodsRunning(ctx, snap, m.Group); err != nil {
+	if err := ex.checkPodsRunning(ctx, snap, m.Group); err != nil {
 		return err
 	}
-	return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, r.SubResource("eviction").Create(ctx, m.LivePod, &policyv1.Eviction{
+	return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.SubResource("eviction").Create(ctx, m.LivePod, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Name: m.LivePod.Name, Namespace: m.LivePod.Namespace},
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(m.LivePod.UID))},
 	}))

@@ -16,7 +16,7 @@ import (
 type Counters struct {
 	state.Cache[counts]
 
-	changing sync.Mutex // one reconcile runs several write checks concurrently
+	mu sync.Mutex // one reconcile runs several write checks concurrently
 }
 
 // counts holds the counters for one ensemble since the operator started.
@@ -28,30 +28,32 @@ type counts struct {
 }
 
 // change updates the counters of an ensemble under the lock.
-func (t *Counters) change(ensemble types.UID, by func(*counts)) {
-	t.changing.Lock()
-	defer t.changing.Unlock()
-	now, _ := t.Get(ensemble)
-	by(&now)
-	t.Set(ensemble, now)
+func (c *Counters) change(ensemble types.UID, update func(*counts)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	totals, _ := c.Get(ensemble)
+	update(&totals)
+	c.Set(ensemble, totals)
 }
 
 // CountStep counts an executed step.
-func (t *Counters) CountStep(ensemble types.UID, step plan.Action) {
-	t.change(ensemble, func(now *counts) {
+func (c *Counters) CountStep(ensemble types.UID, step plan.Action) {
+	c.change(ensemble, func(totals *counts) {
 		steps := map[plan.Action]int{}
-		maps.Copy(steps, now.steps)
+		maps.Copy(steps, totals.steps)
 		steps[step]++
-		now.steps = steps
+		totals.steps = steps
 	})
 }
 
 // CountQuery counts one round of member queries and its duration.
-func (t *Counters) CountQuery(ensemble types.UID, took time.Duration) {
-	t.change(ensemble, func(now *counts) { now.queries, now.queryTime = now.queries+1, now.queryTime+took })
+func (c *Counters) CountQuery(ensemble types.UID, duration time.Duration) {
+	c.change(ensemble, func(totals *counts) { totals.queries, totals.queryTime = totals.queries+1, totals.queryTime+duration })
 }
 
 // CountWriteChecks counts successful and failed write checks.
-func (t *Counters) CountWriteChecks(ensemble types.UID, committed, failed int) {
-	t.change(ensemble, func(now *counts) { now.committed, now.failed = now.committed+committed, now.failed+failed })
+func (c *Counters) CountWriteChecks(ensemble types.UID, committed, failed int) {
+	c.change(ensemble, func(totals *counts) {
+		totals.committed, totals.failed = totals.committed+committed, totals.failed+failed
+	})
 }

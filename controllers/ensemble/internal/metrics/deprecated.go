@@ -17,6 +17,7 @@ var (
 		"Seconds for which the condition Ready has had its status. The label `name` equals `ensemble`.", "name", "reason")
 )
 
+// collectDeprecated emits the deprecated metrics of one ensemble.
 func collectDeprecated(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble) {
 	available := meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable)
 	ch <- prometheus.MustNewConstMetric(availableDesc, prometheus.GaugeValue, oneIf(available), e.Namespace, e.Name, e.Name)

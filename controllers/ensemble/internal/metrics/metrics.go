@@ -53,10 +53,10 @@ func Descriptions() []*prometheus.Desc {
 
 // countTerminating counts the terminating PVCs of each ensemble, except those of departed members, which are
 // expected to be deleted.
-func countTerminating(claims []corev1.PersistentVolumeClaim) map[types.NamespacedName]int {
+func countTerminating(pvcs []corev1.PersistentVolumeClaim) map[types.NamespacedName]int {
 	count := map[types.NamespacedName]int{}
-	for i := range claims {
-		if c := &claims[i]; c.DeletionTimestamp != nil && c.Labels[v1alpha1.LabelDeparted] == "" {
+	for i := range pvcs {
+		if c := &pvcs[i]; c.DeletionTimestamp != nil && c.Labels[v1alpha1.LabelDeparted] == "" {
 			count[types.NamespacedName{Namespace: c.Namespace, Name: c.Labels[v1alpha1.LabelEnsemble]}]++
 		}
 	}
@@ -64,12 +64,12 @@ func countTerminating(claims []corev1.PersistentVolumeClaim) map[types.Namespace
 }
 
 // collect emits the metrics of one ensemble.
-func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, terminating int, did *counts) {
-	tell := func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
+func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, terminating int, totals *counts) {
+	emit := func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(desc, kind, value, append([]string{e.Namespace, e.Name}, labels...)...)
 	}
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
-		tell(prometheus.GaugeValue, desc, value, labels...)
+		emit(prometheus.GaugeValue, desc, value, labels...)
 	}
 	gauge(infoDesc, 1, e.Status.Version, string(cmp.Or(e.Spec.Mode, v1alpha1.ModeRun)))
 	for _, kind := range v1alpha1.Conditions {
@@ -101,37 +101,37 @@ func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, termina
 		gauge(renewByDesc, float64(due.Unix()))
 	}
 	for _, step := range plan.Steps() { // include zeros, or Prometheus would miss the first increment
-		tell(prometheus.CounterValue, stepsDesc, float64(did.steps[step]), step.String())
+		emit(prometheus.CounterValue, stepsDesc, float64(totals.steps[step]), step.String())
 	}
-	ch <- prometheus.MustNewConstSummary(queryDurationDesc, did.queries, did.queryTime.Seconds(), nil, e.Namespace, e.Name)
-	tell(prometheus.CounterValue, writeChecksDesc, float64(did.committed), "committed")
-	tell(prometheus.CounterValue, writeChecksDesc, float64(did.failed), "failed")
+	ch <- prometheus.MustNewConstSummary(queryDurationDesc, totals.queries, totals.queryTime.Seconds(), nil, e.Namespace, e.Name)
+	emit(prometheus.CounterValue, writeChecksDesc, float64(totals.committed), "committed")
+	emit(prometheus.CounterValue, writeChecksDesc, float64(totals.failed), "failed")
 }
 
 // oneIf returns 1 for true and 0 for false.
-func oneIf(is bool) float64 {
-	if is {
+func oneIf(condition bool) float64 {
+	if condition {
 		return 1
 	}
 	return 0
 }
 
 // Collect sends the metrics of every ensemble in the cache.
-func (t *Counters) Collect(ctx context.Context, reader client.Reader, ch chan<- prometheus.Metric) {
-	ensembles, claims := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
+func (c *Counters) Collect(ctx context.Context, reader client.Reader, ch chan<- prometheus.Metric) {
+	ensembles, pvcs := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
 	if err := reader.List(ctx, ensembles); err != nil {
 		ch <- prometheus.NewInvalidMetric(conditionDesc, err)
 		return
 	}
-	if err := reader.List(ctx, claims, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
+	if err := reader.List(ctx, pvcs, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
 		ch <- prometheus.NewInvalidMetric(terminatingDesc, err)
 		return
 	}
-	terminating := countTerminating(claims.Items)
+	terminating := countTerminating(pvcs.Items)
 	for i := range ensembles.Items {
 		e := &ensembles.Items[i]
-		did, _ := t.Get(e.UID)
-		collect(ch, e, terminating[client.ObjectKeyFromObject(e)], &did)
+		totals, _ := c.Get(e.UID)
+		collect(ch, e, terminating[client.ObjectKeyFromObject(e)], &totals)
 		collectDeprecated(ch, e)
 	}
 }

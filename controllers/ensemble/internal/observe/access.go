@@ -10,12 +10,12 @@ import (
 )
 
 // observeAccess derives the client access settings from the Pods, the StatefulSets and the members record.
-func (r *Observer) observeAccess(_ context.Context, snap *state.Snapshot) error {
-	a, e := &snap.Access, &snap.QuorumTLS
-	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(snap.Ensemble), snap.RecordedMembership.ListsClientPorts(), e.Forming
+func (ob *Observer) observeAccess(_ context.Context, snap *state.Snapshot) error {
+	a, quorum := &snap.Access, &snap.QuorumTLS
+	a.Wanted, a.PortsListed, a.Forming = workload.WantedAccess(snap.Ensemble), snap.RecordedMembership.ListsClientPorts(), quorum.Forming
 	// Without a valid certificate, clients would have no other way to connect.
-	a.Settled = e.Settled && snap.Facts.Record != nil && len(snap.ClientTLS.Problems) == 0
-	a.PortsUnknown = snap.Facts.Record == nil && len(snap.PVCs) > 0 && !e.Forming
+	a.Settled = quorum.Settled && snap.Facts.Record != nil && len(snap.ClientTLS.Problems) == 0
+	a.PortsUnknown = snap.Facts.Record == nil && len(snap.PVCs) > 0 && !quorum.Forming
 	a.Certificates = workload.WantsCertificates(snap.Ensemble)
 	collectClientAccess(snap)
 	if set := snap.VoterSet; set != nil && a.LocksStopped() && !snap.Ensemble.Spec.Update.Paused {
@@ -25,7 +25,7 @@ func (r *Observer) observeAccess(_ context.Context, snap *state.Snapshot) error 
 		awaitHandshakes(snap)
 	}
 	if snap.Facts.UnlistsPorts = a.UnlistsPorts(); snap.Facts.UnlistsPorts {
-		e.Settled = false // the next rolling update applies both changes
+		quorum.Settled = false // the next rolling update applies both changes
 	}
 	snap.Facts.RewritesLines = a.RewritesLines(workload.WantsClientPorts(snap.Ensemble))
 	snap.Facts.RestartNeeded = snap.AnyMember(state.NeedsRestart)
@@ -55,7 +55,7 @@ func collectClientAccess(snap *state.Snapshot) {
 		}
 		a.Stopped = a.Stopped && *set.Live.Spec.Replicas == 0
 		a.Present = append(a.Present, workload.AccessOf(&set.Live.Spec.Template.Spec))
-		if access, held := workload.HeldAccessOf(set.Live); held && !state.RolledOut(set.Live) {
+		if access, pinned := workload.HeldAccessOf(set.Live); pinned && !state.RolledOut(set.Live) {
 			a.Held = append(a.Held, access)
 		}
 	}
@@ -68,8 +68,8 @@ func collectClientAccess(snap *state.Snapshot) {
 
 // awaitHandshakes delays the next Pod template until a TLS handshake has succeeded with every server.
 func awaitHandshakes(snap *state.Snapshot) {
-	e := &snap.QuorumTLS
-	if e.AwaitingHandshake = snap.DescribeMembers(state.AwaitsHandshake); e.AwaitingHandshake != "" {
-		snap.Access.Settled, e.Settled, snap.Facts.EncryptionChanges = false, false, true
+	quorum := &snap.QuorumTLS
+	if quorum.AwaitingHandshake = snap.DescribeMembers(state.AwaitsHandshake); quorum.AwaitingHandshake != "" {
+		snap.Access.Settled, quorum.Settled, snap.Facts.EncryptionChanges = false, false, true
 	}
 }

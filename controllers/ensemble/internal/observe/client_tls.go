@@ -41,13 +41,13 @@ func observeCertificate(snap *state.Snapshot) {
 // has no usable serving certificate or no CA for client certificates, while an outdated member has both.
 func rolloutBreaksClientTLS(snap *state.Snapshot) bool {
 	return snap.AnyMember(func(m *state.Member) bool {
-		shown := m.ServingCertificate()
-		return m.Revision == plan.Current && shown != nil && shown.Problem != "" && (shown.Until.IsZero() || shown.NoAuthority)
+		cert := m.ServingCertificate()
+		return m.Revision == plan.Current && cert != nil && cert.Problem != "" && (cert.Until.IsZero() || cert.NoAuthority)
 	}) && snap.AnyMember(isOutdatedWithCertificate)
 }
 
 // isOutdatedWithCertificate reports whether a member runs an older revision with working client TLS.
 func isOutdatedWithCertificate(m *state.Member) bool {
-	shown := m.ServingCertificate()
-	return m.Revision == plan.Outdated && shown != nil && time.Now().Before(shown.Until) && !shown.NoAuthority
+	cert := m.ServingCertificate()
+	return m.Revision == plan.Outdated && cert != nil && time.Now().Before(cert.Until) && !cert.NoAuthority
 }

@@ -23,7 +23,7 @@ func recordVersion(snap *state.Snapshot, name string, o client.Object) {
 
 // comparisonInputs returns the snapshot's inputs for building the objects, in comparable form.
 func comparisonInputs(snap *state.Snapshot) state.ComparisonInputs {
-	s := state.ComparisonInputs{Input: snap.Input, Ensemble: snap.Ensemble.ResourceVersion, Formed: snap.Bootstrapped()}
+	s := state.ComparisonInputs{Input: snap.Input, Ensemble: snap.Ensemble.ResourceVersion, Bootstrapped: snap.Bootstrapped()}
 	s.Input.Ensemble, s.Input.Live, s.Input.LiveObservers = nil, nil, nil
 	for g, set := range snap.StatefulSets() {
 		if set.Live != nil {
@@ -35,9 +35,9 @@ func comparisonInputs(snap *state.Snapshot) state.ComparisonInputs {
 
 // CacheComparison caches a reconcile that found everything up to date and wrote nothing, or else clears the
 // cache.
-func (r *Observer) CacheComparison(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
+func (ob *Observer) CacheComparison(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
 	if d.Action != plan.Done || outcome.Applied || outcome.Changed() || len(outcome.Warnings) > 0 || snap.Superuser == nil {
-		r.Comparisons.Delete(snap.Ensemble.UID)
+		ob.Comparisons.Delete(snap.Ensemble.UID)
 		return
 	}
 	objects := snap.Versions
@@ -45,16 +45,16 @@ func (r *Observer) CacheComparison(snap *state.Snapshot, d plan.Decision, outcom
 		objects = snap.CachedComparison.Objects
 	}
 	superuser := state.CachedSuperuser{Version: snap.Superuser.ResourceVersion, Data: snap.Superuser.Data, Age: snap.SuperuserAge}
-	r.Comparisons.Set(snap.Ensemble.UID, state.Comparison{Inputs: comparisonInputs(snap), Objects: objects, Decision: d, Superuser: superuser})
+	ob.Comparisons.Set(snap.Ensemble.UID, state.Comparison{Inputs: comparisonInputs(snap), Objects: objects, Decision: d, Superuser: superuser})
 }
 
 // lastComparison returns the previous reconcile's comparison if it is still valid, or nil.
-func (r *Observer) lastComparison(ctx context.Context, snap *state.Snapshot) *state.Comparison {
-	last, known := r.Comparisons.Get(snap.Ensemble.UID)
-	changed := func(was state.ObjectVersion) bool {
-		is, _ := reflect.TypeAssert[client.Object](reflect.New(was.Kind))
-		err := r.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: was.Name}, is, client.UnsafeDisableDeepCopy)
-		return client.IgnoreNotFound(err) != nil || is.GetResourceVersion() != was.Version
+func (ob *Observer) lastComparison(ctx context.Context, snap *state.Snapshot) *state.Comparison {
+	last, known := ob.Comparisons.Get(snap.Ensemble.UID)
+	changed := func(cached state.ObjectVersion) bool {
+		current, _ := reflect.TypeAssert[client.Object](reflect.New(cached.Kind))
+		err := ob.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: cached.Name}, current, client.UnsafeDisableDeepCopy)
+		return client.IgnoreNotFound(err) != nil || current.GetResourceVersion() != cached.Version
 	}
 	if !known || last.Inputs != comparisonInputs(snap) || len(snap.LostConfigs) > 0 || slices.ContainsFunc(last.Objects, changed) {
 		return nil

@@ -38,12 +38,12 @@ func (c *zooCfgCache) configOf(e *v1alpha1.ZooKeeperEnsemble) *workload.Config {
 
 // ObserveConfigs reads the ConfigMaps that members use or may be started with, and records those that were
 // deleted.
-func (r *Observer) ObserveConfigs(ctx context.Context, snap *state.Snapshot) error {
-	before, _ := r.configs.Get(snap.Ensemble.UID)
+func (ob *Observer) ObserveConfigs(ctx context.Context, snap *state.Snapshot) error {
+	before, _ := ob.configs.Get(snap.Ensemble.UID)
 	now := map[string]map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(snap.UsedConfigs())) {
 		config := &corev1.ConfigMap{}
-		exists, err := r.Find(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, config)
+		exists, err := ob.Find(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, config)
 		if err != nil {
 			return err
 		}
@@ -59,6 +59,6 @@ func (r *Observer) ObserveConfigs(ctx context.Context, snap *state.Snapshot) err
 		}
 		now[name] = data
 	}
-	r.configs.Set(snap.Ensemble.UID, now)
+	ob.configs.Set(snap.Ensemble.UID, now)
 	return nil
 }

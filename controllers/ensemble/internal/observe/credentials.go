@@ -17,17 +17,17 @@ import (
 
 // observeCredentials reads the objects that spec.authentication.sasl references. Servers read them only at
 // startup, so a change of content must change the Pod template.
-func (r *Observer) observeCredentials(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeCredentials(ctx context.Context, snap *state.Snapshot) error {
 	sasl := snap.Ensemble.Spec.Authentication.SASL
 	if sasl == nil || snap.Config.Check() != nil { // a referenced name may be invalid
 		return nil //nolint:nilerr // The check is reported where the objects are built.
 	}
-	read := r.readUsers
+	read := ob.readUsers
 	if sasl.Kerberos != nil {
-		read = r.readKerberos
+		read = ob.readKerberos
 	}
-	files, wrong, err := read(ctx, snap.Ensemble.Namespace, sasl)
-	if snap.Credentials.Invalid = wrong.ToAggregate(); err != nil || len(wrong) > 0 || snap.Superuser == nil {
+	files, invalid, err := read(ctx, snap.Ensemble.Namespace, sasl)
+	if snap.Credentials.Invalid = invalid.ToAggregate(); err != nil || len(invalid) > 0 || snap.Superuser == nil {
 		return err
 	}
 	snap.Credentials.Hash = agentapi.CredentialsHash(string(snap.Superuser.Data[agentapi.Digest]), files)
@@ -38,34 +38,34 @@ func (r *Observer) observeCredentials(ctx context.Context, snap *state.Snapshot)
 var saslPath = field.NewPath("spec", "authentication", "sasl")
 
 // readUsers reads and validates the Secret that holds the SASL users.
-func (r *Observer) readUsers(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
+func (ob *Observer) readUsers(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, invalid field.ErrorList, err error) {
 	secret, name, path := &corev1.Secret{}, sasl.UsersSecretName, saslPath.Child("usersSecretName")
-	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); len(secret.Data) == 0 {
-		wrong = append(wrong, field.Invalid(path, name, "the Secret is missing or empty; give it a key for each user, with the password as value"))
+	if _, err = ob.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); len(secret.Data) == 0 {
+		invalid = append(invalid, field.Invalid(path, name, "the Secret is missing or empty; give it a key for each user, with the password as value"))
 	}
 	for _, user := range slices.Sorted(maps.Keys(secret.Data)) {
-		if unfit := agentapi.CheckUser(user, string(secret.Data[user])); unfit != nil {
-			wrong = append(wrong, field.Invalid(path, name, fmt.Sprintf("user %s: %v", user, unfit)))
+		if userErr := agentapi.CheckUser(user, string(secret.Data[user])); userErr != nil {
+			invalid = append(invalid, field.Invalid(path, name, fmt.Sprintf("user %s: %v", user, userErr)))
 		}
 	}
-	return secret.Data, wrong, err
+	return secret.Data, invalid, err
 }
 
 // readKerberos reads and validates the keytab Secret and the krb5.conf ConfigMap.
-func (r *Observer) readKerberos(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, wrong field.ErrorList, err error) {
+func (ob *Observer) readKerberos(ctx context.Context, namespace string, sasl *v1alpha1.SASL) (files map[string][]byte, invalid field.ErrorList, err error) {
 	k, secret, config := sasl.Kerberos, &corev1.Secret{}, &corev1.ConfigMap{}
-	if _, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.KeytabSecretName}, secret); err == nil {
-		_, err = r.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.Krb5ConfigMapName}, config)
+	if _, err = ob.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.KeytabSecretName}, secret); err == nil {
+		_, err = ob.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.Krb5ConfigMapName}, config)
 	}
 	files = map[string][]byte{agentapi.Keytab: secret.Data[agentapi.Keytab], agentapi.Krb5Conf: []byte(config.Data[agentapi.Krb5Conf])}
 	const keytabMagic = 5 // the first byte in every version of the format
 	if keytab := files[agentapi.Keytab]; len(keytab) == 0 || keytab[0] != keytabMagic {
-		wrong = append(wrong, field.Invalid(saslPath.Child("kerberos", "keytabSecretName"), k.KeytabSecretName,
+		invalid = append(invalid, field.Invalid(saslPath.Child("kerberos", "keytabSecretName"), k.KeytabSecretName,
 			"the Secret is missing, or its key keytab holds no keytab; create it with --from-file=keytab=FILE"))
 	}
 	if len(files[agentapi.Krb5Conf]) == 0 {
-		wrong = append(wrong, field.Invalid(saslPath.Child("kerberos", "krb5ConfigMapName"), k.Krb5ConfigMapName,
+		invalid = append(invalid, field.Invalid(saslPath.Child("kerberos", "krb5ConfigMapName"), k.Krb5ConfigMapName,
 			"the ConfigMap is missing, or has no key krb5.conf; create it with --from-file=krb5.conf"))
 	}
-	return files, wrong, err
+	return files, invalid, err
 }

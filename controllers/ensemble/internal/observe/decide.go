@@ -11,30 +11,30 @@ import (
 
 // queryBudgetSpent reports whether this reconcile has used up its time for queries. A query in progress is not
 // canceled. A slow ensemble continues in the next reconcile, where the earlier results are cached.
-func (r *Observer) queryBudgetSpent(snap *state.Snapshot) bool {
-	return time.Since(snap.QueriedAt) > cmp.Or(r.QueryBudget, defaultQueryBudget)
+func (ob *Observer) queryBudgetSpent(snap *state.Snapshot) bool {
+	return time.Since(snap.QueriedAt) > cmp.Or(ob.QueryBudget, defaultQueryBudget)
 }
 
 // defaultQueryBudget is the default time after which a reconcile starts no further queries.
 const defaultQueryBudget = 6 * time.Second
 
 // Decide plans the next step from the snapshot and runs any write checks that the planner requests.
-func (r *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decision {
+func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decision {
 	f := &snap.Facts
-	r.observeDNS(ctx, snap)
+	ob.observeDNS(ctx, snap)
 	for {
 		decision := plan.Next(f)
 		if decision.Action != plan.Prove {
 			return decision
 		}
-		if r.queryBudgetSpent(snap) {
+		if ob.queryBudgetSpent(snap) {
 			f.Unproved |= decision.Members // not checked, so the result is unknown
 			continue
 		}
-		proved := r.checkWritesThrough(ctx, snap, decision.Members)
-		f.Proved, f.Unproved = f.Proved|proved, f.Unproved|decision.Members&^proved
+		passed := ob.checkWritesThrough(ctx, snap, decision.Members)
+		f.Proved, f.Unproved = f.Proved|passed, f.Unproved|decision.Members&^passed
 		if f.Unproved != 0 {
-			r.WriteChecks.Delete(snap.Ensemble.UID)
+			ob.WriteChecks.Delete(snap.Ensemble.UID)
 			f.Commits = f.Proved != 0
 		}
 	}
@@ -42,14 +42,14 @@ func (r *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decisi
 
 // DecideOnObjects plans the next step. If the decision differs from the cached one, it builds the objects and
 // plans again, so that no step is based on the in-memory cache.
-func (r *Observer) DecideOnObjects(ctx context.Context, snap *state.Snapshot) (plan.Decision, error) {
-	d := r.Decide(ctx, snap)
+func (ob *Observer) DecideOnObjects(ctx context.Context, snap *state.Snapshot) (plan.Decision, error) {
+	d := ob.Decide(ctx, snap)
 	if snap.CachedComparison == nil || d == snap.CachedComparison.Decision {
 		return d, nil
 	}
 	snap.CachedComparison = nil
-	if err := r.buildDesired(ctx, snap); err != nil {
+	if err := ob.buildDesired(ctx, snap); err != nil {
 		return d, err
 	}
-	return r.Decide(ctx, snap), nil
+	return ob.Decide(ctx, snap), nil
 }

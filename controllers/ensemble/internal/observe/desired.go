@@ -44,13 +44,13 @@ func required[E any, T kube.Configuration[E, T]](desired T) state.ManagedObject 
 }
 
 // input collects the input for building the objects.
-func (r *Observer) input(snap *state.Snapshot) workload.Input {
+func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 	in := workload.Input{
 		Ensemble:          snap.Ensemble,
 		Config:            snap.Config,
-		ClusterDomain:     r.clusterDomain(snap),
-		OperatorNamespace: r.Settings.Namespace,
-		AgentImage:        r.Settings.AgentImage,
+		ClusterDomain:     ob.clusterDomain(snap),
+		OperatorNamespace: ob.Settings.Namespace,
+		AgentImage:        ob.Settings.AgentImage,
 		Replicas:          snap.Ensemble.Spec.Replicas,
 		ObserverReplicas:  snap.Ensemble.Spec.Observers.Replicas,
 		QuorumTLS:         snap.QuorumTLS.Next(),
@@ -63,7 +63,7 @@ func (r *Observer) input(snap *state.Snapshot) workload.Input {
 		Live:              snap.VoterSet,
 		LiveObservers:     snap.ObserverSet,
 	}
-	in.PreferClose = r.Settings.Kubernetes.Before(hasPreferSameZone)
+	in.PreferClose = ob.Settings.Kubernetes.Before(hasPreferSameZone)
 	in.Complete, in.Served = snap.AllUpdatedAndServing(), snap.HasServed()
 	if snap.Superuser != nil {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
@@ -77,7 +77,7 @@ func (r *Observer) input(snap *state.Snapshot) workload.Input {
 // clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server
 // address and does not change. If no readable record has it, serving members show that the domain in their
 // StatefulSet is correct.
-func (r *Observer) clusterDomain(snap *state.Snapshot) string {
+func (ob *Observer) clusterDomain(snap *state.Snapshot) string {
 	domain := workload.DomainOf(snap.Ensemble, snap.RecordedMembership)
 	if domain == "" && snap.Incarnation > 0 && snap.FormationRecord != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(snap.FormationRecord.Data[agentapi.FormationServersKey])
@@ -86,41 +86,41 @@ func (r *Observer) clusterDomain(snap *state.Snapshot) string {
 	if domain == "" && snap.AnyServes() {
 		domain = workload.DomainOfSet(snap.Ensemble, snap.VoterSet)
 	}
-	return cmp.Or(domain, r.Settings.ClusterDomain)
+	return cmp.Or(domain, ob.Settings.ClusterDomain)
 }
 
 // domainWarning warns if the operator is configured with a different cluster domain than the members use.
-func (r *Observer) domainWarning(snap *state.Snapshot) []string {
-	kept := r.clusterDomain(snap)
-	if kept == r.Settings.ClusterDomain {
+func (ob *Observer) domainWarning(snap *state.Snapshot) []string {
+	domain := ob.clusterDomain(snap)
+	if domain == ob.Settings.ClusterDomain {
 		return nil
 	}
 	return []string{fmt.Sprintf("the members keep the cluster domain %s of their committed addresses; the operator's clusterDomain is %s",
-		kept, r.Settings.ClusterDomain)}
+		domain, ob.Settings.ClusterDomain)}
 }
 
 // observeDesired computes the desired objects, unless nothing has changed since they were last found up to
 // date.
-func (r *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) error {
-	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), r.domainWarning(snap), defaultsWarning(snap), skippedDNSCheckWarning(snap))
-	snap.Input = r.input(snap)
+func (ob *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) error {
+	snap.Warnings = slices.Concat(snap.Warnings, snap.Config.Warnings(), ob.domainWarning(snap), defaultsWarning(snap), skippedDNSCheckWarning(snap))
+	snap.Input = ob.input(snap)
 	snap.Config = snap.Input.Config
-	if last := r.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {
+	if last := ob.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {
 		snap.CachedComparison = last
 		return observeRevisionPins(snap)
 	}
-	return r.buildDesired(ctx, snap)
+	return ob.buildDesired(ctx, snap)
 }
 
 // buildDesired builds the desired objects and looks up their live state. The replica counts of the
 // StatefulSets are set later, from the decision.
-func (r *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err error) {
+func (ob *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err error) {
 	defer func() { snap.Facts.NameConflict = snap.NameConflict != nil }()
 	if snap.Desired, snap.SpecErr, err = buildObjects(snap); err != nil {
 		return err
 	}
 	if snap.SpecErr == nil {
-		snap.SpecErr = r.checkTemplates(ctx, snap)
+		snap.SpecErr = ob.checkTemplates(ctx, snap)
 	}
 	if snap.Facts.Invalid = snap.SpecErr != nil; snap.Facts.Invalid {
 		return nil // reported in the status and not retried until the spec changes
@@ -128,18 +128,18 @@ func (r *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err 
 	if err := observeRevisionPins(snap); err != nil {
 		return err
 	}
-	return r.FindManaged(ctx, snap)
+	return ob.FindManaged(ctx, snap)
 }
 
 // FindManaged looks up the live state of the desired objects and finds the objects that are no longer
 // desired.
-func (r *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err error) {
+func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err error) {
 	o, e := &snap.Desired, snap.Ensemble
-	add := func(name string, wanted state.ManagedObject, live client.Object) {
+	add := func(name string, managed state.ManagedObject, live client.Object) {
 		if err == nil {
-			wanted.Live, err = find(ctx, r, snap, name, live)
+			managed.Live, err = find(ctx, ob, snap, name, live)
 			recordVersion(snap, name, live)
-			snap.Managed = append(snap.Managed, wanted)
+			snap.Managed = append(snap.Managed, managed)
 		}
 	}
 	add(*o.ConfigMap.Name, required(o.ConfigMap), &corev1.ConfigMap{})
@@ -161,17 +161,17 @@ func (r *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err e
 	}
 	add(*o.ClientService.Name, optional(o.ClientService), &corev1.Service{})
 	add(*o.Discovery.Name, optional(o.Discovery), &corev1.ConfigMap{})
-	for _, unwanted := range []struct {
-		is   bool
-		name string
-		into client.Object
+	for _, candidate := range []struct {
+		obsolete bool
+		name     string
+		into     client.Object
 	}{
 		{o.NetworkPolicy == nil, e.Name, &networkingv1.NetworkPolicy{}},
 		{o.Budget == nil, e.Name, &policyv1.PodDisruptionBudget{}},
 		{o.ObserversBudget == nil, workload.ObserversName(e.Name), &policyv1.PodDisruptionBudget{}},
 	} {
-		if unwanted.is && err == nil {
-			err = r.findObsolete(ctx, snap, unwanted.name, unwanted.into)
+		if candidate.obsolete && err == nil {
+			err = ob.findObsolete(ctx, snap, candidate.name, candidate.into)
 		}
 	}
 	return err
@@ -231,26 +231,26 @@ func neverServedWith(snap *state.Snapshot, config string) bool {
 // withheld.
 func withhold(snap *state.Snapshot, o *workload.Objects) (withheld bool, err error) {
 	for _, set := range []struct {
-		wanted **appsv1ac.StatefulSetApplyConfiguration
-		live   *appsv1.StatefulSet
+		desired **appsv1ac.StatefulSetApplyConfiguration
+		live    *appsv1.StatefulSet
 	}{{&o.StatefulSet, snap.VoterSet}, {&o.Observers, snap.ObserverSet}} {
-		if set.live == nil || *set.wanted == nil {
+		if set.live == nil || *set.desired == nil {
 			continue
 		}
-		held, differs, err := workload.Withhold(*set.wanted, set.live)
+		pinned, differs, err := workload.Withhold(*set.desired, set.live)
 		if err != nil {
 			return false, err
 		}
 		if differs {
-			*set.wanted, withheld = held, true
+			*set.desired, withheld = pinned, true
 		}
 	}
 	return withheld, nil
 }
 
 // findObsolete marks an object of the ensemble for deletion because the spec no longer calls for it.
-func (r *Observer) findObsolete(ctx context.Context, snap *state.Snapshot, name string, into client.Object) error {
-	err := r.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, into)
+func (ob *Observer) findObsolete(ctx context.Context, snap *state.Snapshot, name string, into client.Object) error {
+	err := ob.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, into)
 	recordVersion(snap, name, into)
 	if err == nil && state.BelongsTo(snap.Ensemble, into) && !kube.IsTerminating(into) {
 		snap.Managed = append(snap.Managed, state.ManagedObject{Live: into})

@@ -17,13 +17,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// DnsCacheLifetime is how long a member must have run before an agent without DNS reports is
+// DNSCacheLifetime is how long a member must have run before an agent without DNS reports is
 // assumed to resolve it. CoreDNS and NodeLocal DNSCache cache for 30 s by default; the rest
 // is for the EndpointSlice to be published.
-const DnsCacheLifetime = 40 * time.Second
+const DNSCacheLifetime = 40 * time.Second
 
 // observeDNS checks how the voters that the next step depends on resolve one another.
-func (r *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
+func (ob *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
 	voters := snap.Facts.MustResolve()
 	if voters == snap.DNS.Voters || snap.Ensemble.Annotations[v1alpha1.AnnotationSkipDNSCheck] == "true" {
 		return
@@ -33,12 +33,12 @@ func (r *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
 		members = append(members, snap.Member(plan.Voters, ordinal)) // all of them serve, so each has a Pod
 	}
 	reports, errs := make([]*agentapi.DNSReport, len(members)), make([]error, len(members))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, m := range members {
 		others := slices.Collect((voters &^ plan.SetOf(m.Ordinal)).All())
-		asking.Go(func() { reports[i], errs[i] = r.Members.AskDNS(ctx, m.Target().AgentAddr, others) })
+		wg.Go(func() { reports[i], errs[i] = ob.Members.AskDNS(ctx, m.Target().AgentAddr, others) })
 	}
-	asking.Wait()
+	wg.Wait()
 
 	snap.DNS, snap.Facts.Unresolved = state.DNSCheck{Voters: voters}, 0
 	for i, m := range members {
@@ -58,10 +58,10 @@ func (r *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
 func dnsProblem(m, peer *state.Member, report *agentapi.DNSReport, err error) string {
 	switch {
 	case errors.Is(err, zkclient.ErrNoDNSReport):
-		if containerUptime(peer) >= DnsCacheLifetime {
+		if containerUptime(peer) >= DNSCacheLifetime {
 			return ""
 		}
-		return fmt.Sprintf("runs an older agent that does not report DNS lookups, so %s must first run for %v", peer.LivePod.Name, DnsCacheLifetime)
+		return fmt.Sprintf("runs an older agent that does not report DNS lookups, so %s must first run for %v", peer.LivePod.Name, DNSCacheLifetime)
 	case err == nil && report.PodUID != string(m.LivePod.UID):
 		err = errAnotherPod
 	case err == nil:

@@ -28,19 +28,19 @@ type dryRunResult struct {
 // validate a Pod template, and an invalid spec must not change anything, including the objects that are
 // written before the StatefulSets. Rejections that are unrelated to the template are reported by the real
 // write.
-func (r *Observer) checkTemplates(ctx context.Context, snap *state.Snapshot) (invalid error) {
+func (ob *Observer) checkTemplates(ctx context.Context, snap *state.Snapshot) (invalid error) {
 	if snap.Facts.Paused {
 		return nil
 	}
-	known, _ := r.dryRuns.Get(snap.Ensemble.UID)
+	known, _ := ob.dryRuns.Get(snap.Ensemble.UID)
 	for group, set := range snap.StatefulSets() {
-		template, differs := workload.NewTemplate(set.Wanted, set.Live)
+		template, differs := workload.NewTemplate(set.Desired, set.Live)
 		result := known[group]
 		if differs && result.template != template {
-			var answered bool
-			if result, answered = r.validate(ctx, set, template); answered {
+			var final bool
+			if result, final = ob.validate(ctx, set, template); final {
 				known[group] = result
-				r.dryRuns.Set(snap.Ensemble.UID, known)
+				ob.dryRuns.Set(snap.Ensemble.UID, known)
 			}
 		}
 		if differs {
@@ -54,12 +54,12 @@ func (r *Observer) checkTemplates(ctx context.Context, snap *state.Snapshot) (in
 }
 
 // validate runs the dry runs for one StatefulSet, and reports whether their result is final.
-func (r *Observer) validate(ctx context.Context, set state.StatefulSetPair, template string) (result dryRunResult, answered bool) {
-	err := r.dryRun(ctx, set)
-	result = dryRunResult{template: template, invalid: whyInvalid(err)}
+func (ob *Observer) validate(ctx context.Context, set state.StatefulSetPair, template string) (result dryRunResult, final bool) {
+	err := ob.dryRun(ctx, set)
+	result = dryRunResult{template: template, invalid: invalidFieldsError(err)}
 	if result.invalid == nil {
-		failed := r.dryRunPodTemplate(ctx, set)
-		if result.invalid = whyInvalid(failed); result.invalid == nil {
+		failed := ob.dryRunPodTemplate(ctx, set)
+		if result.invalid = invalidFieldsError(failed); result.invalid == nil {
 			result.skipped = failed
 		}
 	}
@@ -67,20 +67,20 @@ func (r *Observer) validate(ctx context.Context, set state.StatefulSetPair, temp
 }
 
 // dryRun sends a StatefulSet to the API server as a dry run.
-func (r *Observer) dryRun(ctx context.Context, set state.StatefulSetPair) error {
-	sent, err := kube.DraftOf(set.Wanted)
+func (ob *Observer) dryRun(ctx context.Context, set state.StatefulSetPair) error {
+	draft, err := kube.DraftOf(set.Desired)
 	if err != nil {
 		return err
 	}
 	if set.Live == nil {
-		return r.DryRun(ctx, sent, nil)
+		return ob.DryRun(ctx, draft, nil)
 	}
-	return r.DryRun(ctx, sent, set.Live)
+	return ob.DryRun(ctx, draft, set.Live)
 }
 
-// whyInvalid returns an error that lists the StatefulSet fields that the API server rejected, or nil if there
+// invalidFieldsError returns an error that lists the StatefulSet fields that the API server rejected, or nil if there
 // are none.
-func whyInvalid(err error) error {
+func invalidFieldsError(err error) error {
 	found := append(kube.InvalidFields(err), kube.UnknownFields(err)...)
 	if len(found) == 0 {
 		return nil
@@ -98,15 +98,15 @@ const (
 
 // dryRunPodTemplate validates the Pod template of a StatefulSet on an API server that would store it
 // unchecked. A rolling update would otherwise delete a member whose new Pod cannot be created.
-func (r *Observer) dryRunPodTemplate(ctx context.Context, set state.StatefulSetPair) error {
-	if !r.Settings.Kubernetes.Before(validatesPodTemplates) {
+func (ob *Observer) dryRunPodTemplate(ctx context.Context, set state.StatefulSetPair) error {
+	if !ob.Settings.Kubernetes.Before(validatesPodTemplates) {
 		return nil
 	}
-	template, err := workload.PodTemplateOf(set.Wanted)
+	template, err := workload.PodTemplateOf(set.Desired)
 	if err != nil {
 		return err
 	}
-	return r.Create(ctx, template, client.DryRunAll)
+	return ob.Create(ctx, template, client.DryRunAll)
 }
 
 // notValidatedWarning returns the warning for a Pod template that is rolled out although its dry run failed.

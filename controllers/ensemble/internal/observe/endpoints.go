@@ -19,25 +19,25 @@ import (
 type firstEndpoints struct{ state.Cache[time.Time] }
 
 // observeEndpoints checks the client Service and the readiness of the Pods.
-func (r *Observer) observeEndpoints(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeEndpoints(ctx context.Context, snap *state.Snapshot) error {
 	e := snap.Ensemble
-	selects, err := r.serviceSelectsReadyPod(ctx, snap)
+	selects, err := ob.serviceSelectsReadyPod(ctx, snap)
 	if err != nil {
 		return err
 	}
 	// kube-controller-manager writes the endpoints, and can be down or behind. The status of the StatefulSet
 	// shows whether it has seen a Ready Pod; the delay does not begin before that.
-	lagging := r.EndpointDelay > 0 && (snap.VoterSet == nil || snap.VoterSet.Status.ReadyReplicas == 0)
-	since, known := r.firstEndpoints.Get(e.UID)
+	lagging := ob.EndpointDelay > 0 && (snap.VoterSet == nil || snap.VoterSet.Status.ReadyReplicas == 0)
+	since, known := ob.firstEndpoints.Get(e.UID)
 	switch {
 	case !selects || lagging:
-		r.firstEndpoints.Delete(e.UID)
+		ob.firstEndpoints.Delete(e.UID)
 	case !known:
 		// A restart of the operator must not make a Ready ensemble wait again.
 		if kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionReady).Reason != v1alpha1.ReasonAsSpecified {
 			since = time.Now()
 		}
-		r.firstEndpoints.Set(e.UID, since)
+		ob.firstEndpoints.Set(e.UID, since)
 	}
 	switch unready := snap.DescribeMembers(state.PodUnready); {
 	case unready != "":
@@ -46,22 +46,22 @@ func (r *Observer) observeEndpoints(ctx context.Context, snap *state.Snapshot) e
 		snap.Endpoints.Problem = fmt.Sprintf("Waiting for Service %s to exist and to select the members' Pods", e.Name)
 	case lagging:
 		snap.Endpoints.Problem = fmt.Sprintf("Waiting for kube-controller-manager to see the Ready Pods and to add them to Service %s", e.Name)
-	case time.Since(since) < r.EndpointDelay:
+	case time.Since(since) < ob.EndpointDelay:
 		snap.Endpoints = state.Endpoints{
 			Problem: fmt.Sprintf("Waiting for the endpoints of Service %s to reach the nodes", e.Name),
-			Wait:    r.EndpointDelay - time.Since(since),
+			Wait:    ob.EndpointDelay - time.Since(since),
 		}
 	}
 	return nil
 }
 
 // serviceSelectsReadyPod reports whether Kubernetes gives the client Service an endpoint.
-func (r *Observer) serviceSelectsReadyPod(ctx context.Context, snap *state.Snapshot) (bool, error) {
+func (ob *Observer) serviceSelectsReadyPod(ctx context.Context, snap *state.Snapshot) (bool, error) {
 	if !snap.Bootstrapped() {
 		return false, nil
 	}
 	service := &corev1.Service{}
-	exists, err := r.Find(ctx, client.ObjectKeyFromObject(snap.Ensemble), service)
+	exists, err := ob.Find(ctx, client.ObjectKeyFromObject(snap.Ensemble), service)
 	if err != nil || !exists || len(service.Spec.Selector) == 0 {
 		return false, err
 	}

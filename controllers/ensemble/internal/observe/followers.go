@@ -20,25 +20,25 @@ import (
 // If a member reports a configuration that differs from the members record, its leader may be a non-member.
 // The response is then used only if it contains a foreign voter. Otherwise a member is about to become the
 // leader and can be queried directly.
-func (r *Observer) queryFollowers(ctx context.Context, snap *state.Snapshot) {
+func (ob *Observer) queryFollowers(ctx context.Context, snap *state.Snapshot) {
 	uid := snap.Ensemble.UID
-	asked, doubt := servingMembers(snap)
+	members, foreignLeaderPossible := servingMembers(snap)
 	switch {
-	case len(asked) == 0:
+	case len(members) == 0:
 		return
-	case !doubt || r.ignoredReports.ignores(uid, allFollowers):
-		if state.MayServeWhileUnreachable(snap.Facts.QuorumMissing()) && !r.followerChecks.load(snap, asked) {
-			r.queryCommitted(ctx, snap, asked)
+	case !foreignLeaderPossible || ob.ignoredReports.ignores(uid, allFollowers):
+		if state.MayServeWhileUnreachable(snap.Facts.QuorumMissing()) && !ob.followerChecks.load(snap, members) {
+			ob.queryCommitted(ctx, snap, members)
 		}
 		return
 	}
-	committed := r.queryCommitted(ctx, snap, asked)
+	committed := ob.queryCommitted(ctx, snap, members)
 	if !snap.SessionCommitted {
-		r.ignoredReports.ignore(uid, allFollowers, followersIgnoredFor)
+		ob.ignoredReports.ignore(uid, allFollowers, followersIgnoredFor)
 		return
 	}
 	if known, _ := classifyCommitted(snap, committed); known.ForeignVoters == 0 {
-		r.ignoredReports.ignore(uid, allFollowers, ignoredFor)
+		ob.ignoredReports.ignore(uid, allFollowers, ignoredFor)
 		return
 	}
 	setCommitted(snap, committed)
@@ -47,48 +47,48 @@ func (r *Observer) queryFollowers(ctx context.Context, snap *state.Snapshot) {
 
 // servingMembers returns the serving members, most recently started first, and whether their leader may be a
 // non-member.
-func servingMembers(snap *state.Snapshot) (following []*state.Member, doubt bool) {
-	leads := snap.AnyMember(func(m *state.Member) bool { return m.Health == plan.Leading })
+func servingMembers(snap *state.Snapshot) (serving []*state.Member, foreignLeaderPossible bool) {
+	hasLeader := snap.AnyMember(func(m *state.Member) bool { return m.Health == plan.Leading })
 	for i := range snap.Members {
 		if m := &snap.Members[i]; m.Health.Serves() {
-			following = append(following, m)
-			doubt = doubt || !leads && (snap.Facts.Record == nil || reportsOtherMembership(snap, m))
+			serving = append(serving, m)
+			foreignLeaderPossible = foreignLeaderPossible || !hasLeader && (snap.Facts.Record == nil || reportsOtherMembership(snap, m))
 		}
 	}
-	slices.SortStableFunc(following, func(a, b *state.Member) int { return containerStartedAt(b).Compare(containerStartedAt(a)) })
-	return following, doubt
+	slices.SortStableFunc(serving, func(a, b *state.Member) int { return containerStartedAt(b).Compare(containerStartedAt(a)) })
+	return serving, foreignLeaderPossible
 }
 
 // queryCommitted queries the first member for the committed configuration, and all the others if that fails. It
 // records whether any member responded.
-func (r *Observer) queryCommitted(ctx context.Context, snap *state.Snapshot, asked []*state.Member) zkconfig.Membership {
-	began := time.Now()
-	committed := r.newestMembership(ctx, snap, asked[:1])
+func (ob *Observer) queryCommitted(ctx context.Context, snap *state.Snapshot, members []*state.Member) zkconfig.Membership {
+	started := time.Now()
+	committed := ob.newestMembership(ctx, snap, members[:1])
 	if len(committed.Servers) == 0 {
-		committed = r.newestMembership(ctx, snap, asked[1:])
+		committed = ob.newestMembership(ctx, snap, members[1:])
 	}
 	snap.SessionCommitted = len(committed.Servers) > 0
-	r.followerChecks.store(snap, asked, began)
+	ob.followerChecks.store(snap, members, started)
 	return committed
 }
 
-// newestMembership queries the members in parallel and returns the newest committed configuration. The result is empty
-// if none responds.
-func (r *Observer) newestMembership(ctx context.Context, snap *state.Snapshot, members []*state.Member) zkconfig.Membership {
-	answers := make([]zkconfig.Membership, len(members))
-	var asking sync.WaitGroup
+// newestMembership queries the members in parallel and returns the newest committed configuration. The result is
+// empty if none responds.
+func (ob *Observer) newestMembership(ctx context.Context, snap *state.Snapshot, members []*state.Member) zkconfig.Membership {
+	responses := make([]zkconfig.Membership, len(members))
+	var wg sync.WaitGroup
 	for i, m := range members {
-		asking.Go(func() {
-			if answer, err := r.zooKeeper(snap).Membership(ctx, m.Target().ClientAddr); err == nil {
-				answers[i] = answer
+		wg.Go(func() {
+			if response, err := ob.zooKeeper(snap).Membership(ctx, m.Target().ClientAddr); err == nil {
+				responses[i] = response
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	var newest zkconfig.Membership
-	for _, answer := range answers {
-		if answer.Version > newest.Version {
-			newest = answer
+	for _, response := range responses {
+		if response.Version > newest.Version {
+			newest = response
 		}
 	}
 	return newest
@@ -104,7 +104,7 @@ type followerChecks struct{ state.Cache[followerCheck] }
 // followerCheck is the cached result of one write check through followers.
 type followerCheck struct {
 	members   string // the members that were queried
-	began     time.Time
+	started   time.Time
 	committed bool
 }
 
@@ -118,18 +118,18 @@ const (
 
 // load copies the cached result for the same members into the snapshot, and reports whether there was one
 // that is still valid.
-func (h *followerChecks) load(snap *state.Snapshot, asked []*state.Member) bool {
-	last, ok := h.Get(snap.Ensemble.UID)
-	if !ok || last.members != servingMembersKey(snap, asked) {
+func (c *followerChecks) load(snap *state.Snapshot, members []*state.Member) bool {
+	last, ok := c.Get(snap.Ensemble.UID)
+	if !ok || last.members != servingMembersKey(snap, members) {
 		return false
 	}
-	good := failedFollowerCheckTTL
+	ttl := failedFollowerCheckTTL
 	if last.committed {
-		good = followerCheckTTL
+		ttl = followerCheckTTL
 	}
 	// Check both clocks: the monotonic clock stops during suspend, and the wall clock can be set.
-	for _, since := range []time.Duration{time.Since(last.began), time.Now().Round(0).Sub(last.began.Round(0))} {
-		if since < 0 || since >= good {
+	for _, since := range []time.Duration{time.Since(last.started), time.Now().Round(0).Sub(last.started.Round(0))} {
+		if since < 0 || since >= ttl {
 			return false
 		}
 	}
@@ -138,8 +138,8 @@ func (h *followerChecks) load(snap *state.Snapshot, asked []*state.Member) bool 
 }
 
 // store caches the result of a write check that started at the given time.
-func (h *followerChecks) store(snap *state.Snapshot, asked []*state.Member, began time.Time) {
-	h.Set(snap.Ensemble.UID, followerCheck{servingMembersKey(snap, asked), began, snap.SessionCommitted})
+func (c *followerChecks) store(snap *state.Snapshot, members []*state.Member, started time.Time) {
+	c.Set(snap.Ensemble.UID, followerCheck{servingMembersKey(snap, members), started, snap.SessionCommitted})
 }
 
 // servingMembersKey returns a cache key made of the recorded membership version and each member's container instance.

@@ -15,20 +15,20 @@ import (
 // With neither, the result is Unknown. A responding server is considered down only if a majority has served
 // without it for longer than the timeout, and this process has observed it failing to rejoin for that long.
 //
-// majorityServes is how long the current leader has led a serving majority, or 0 if there is none. followed
-// is true if the leader counts a voter that did not respond.
-func health(m *state.Member, majorityServes, patience time.Duration, followed bool) plan.Health {
-	r := &m.Report
+// majorityUptime is how long the current leader has led a serving majority, or 0 if there is none.
+// hiddenFollower is true if the leader counts a voter that did not respond.
+func health(m *state.Member, majorityUptime, timeout time.Duration, hiddenFollower bool) plan.Health {
+	report := &m.Report
 	switch {
-	case r.Serving:
-		return servingHealth(r)
+	case report.Serving:
+		return servingHealth(report)
 	case m.Diagnosis().Reason == agentapi.LoadTimeout: // the kubelet is about to kill it
 		return plan.Down
-	case r.NotServing && !m.IsLoading() && min(majorityServes, conditionFor(m.LivePod, corev1.ConditionFalse), containerUptime(m), m.UnchangedFor) > patience:
+	case report.NotServing && !m.IsLoading() && min(majorityUptime, conditionFor(m.LivePod, corev1.ConditionFalse), containerUptime(m), m.UnchangedFor) > timeout:
 		return plan.Down
-	case r.NotServing || state.IsStarting(m):
+	case report.NotServing || state.IsStarting(m):
 		return plan.Electing
-	case m.LivePod != nil && state.ServerNotRunning(m.LivePod) && podStatusTrusted(m, followed):
+	case m.LivePod != nil && state.ServerNotRunning(m.LivePod) && podStatusTrusted(m, hiddenFollower):
 		return plan.Down
 	default:
 		return plan.Unknown
@@ -43,15 +43,15 @@ func agentWaits(m *state.Member) bool {
 }
 
 // servingHealth maps the report of a serving member to its health.
-func servingHealth(r *zkclient.Report) plan.Health {
+func servingHealth(report *zkclient.Report) plan.Health {
 	switch {
-	case r.Role == zkclient.Leader:
+	case report.Role == zkclient.Leader:
 		return plan.Leading
-	case !r.Broadcasting:
+	case !report.Broadcasting:
 		return plan.Syncing
-	case r.Role == zkclient.Follower:
+	case report.Role == zkclient.Follower:
 		return plan.Following
-	case r.Role == zkclient.Observer:
+	case report.Role == zkclient.Observer:
 		return plan.Observing
 	default:
 		return plan.Syncing
@@ -67,9 +67,9 @@ func needsNewPod(pod *corev1.Pod) bool {
 	if status == nil || status.State.Running != nil {
 		return false
 	}
-	for _, ended := range []*corev1.ContainerStateTerminated{status.State.Terminated, status.LastTerminationState.Terminated} {
-		if ended != nil {
-			return ended.ExitCode == agentapi.ExitNeedsNewPod
+	for _, terminated := range []*corev1.ContainerStateTerminated{status.State.Terminated, status.LastTerminationState.Terminated} {
+		if terminated != nil {
+			return terminated.ExitCode == agentapi.ExitNeedsNewPod
 		}
 	}
 	return false

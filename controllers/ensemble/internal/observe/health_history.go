@@ -11,7 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// healthHistory is the health history: it records how long each member has been in its current state. Kubernetes
+// healthHistory records how long each member has been in its current state. Kubernetes
 // timestamps come from other clocks, and the local wall clock can be set, so clock skew can make a newly
 // started server appear to have been down for a long time. Any state that leads to deleting a Pod must
 // therefore also have been observed by this process for long enough on the monotonic clock. Losing this state
@@ -29,42 +29,42 @@ type healthRecord struct {
 	since            time.Time
 	served           bool  // the server has served in this Pod
 	baselineRestarts int32 // restart count when it last served, or when it was first known to have served
-	answered         bool  // it responded to the last query
+	responded        bool  // it responded to the last query
 }
 
 // respondedLastTime reports whether a Pod's member responded to the last query.
-func (w *healthHistory) respondedLastTime(ensemble, pod types.UID) bool {
-	before, _ := w.Get(ensemble)
-	return before[pod].answered
+func (h *healthHistory) respondedLastTime(ensemble, pod types.UID) bool {
+	before, _ := h.Get(ensemble)
+	return before[pod].responded
 }
 
 // update records the current state of the members and sets how long each has been in that state.
-func (w *healthHistory) update(ensemble types.UID, members []state.Member, now time.Time) {
-	before, _ := w.Get(ensemble)
+func (h *healthHistory) update(ensemble types.UID, members []state.Member, now time.Time) {
+	before, _ := h.Get(ensemble)
 	after := map[types.UID]healthRecord{}
 	for i := range members {
 		m := &members[i]
 		if m.LivePod == nil {
 			continue
 		}
-		is := before[m.LivePod.UID]
-		if m.Report.Serving || !is.served && !neverServed(m.LivePod) {
-			is = healthRecord{signature: is.signature, since: is.since, served: true, baselineRestarts: allRestarts(m.LivePod)}
+		record := before[m.LivePod.UID]
+		if m.Report.Serving || !record.served && !neverServed(m.LivePod) {
+			record = healthRecord{signature: record.signature, since: record.since, served: true, baselineRestarts: allRestarts(m.LivePod)}
 		}
-		m.RecentRestarts = allRestarts(m.LivePod) - is.baselineRestarts
-		switch looks := failureSignature(m); {
+		m.RecentRestarts = allRestarts(m.LivePod) - record.baselineRestarts
+		switch signature := failureSignature(m); {
 		case m.Report.Serving:
-			is.signature = ""
-		case looks != "" && looks != is.signature:
-			is.signature, is.since = looks, now
+			record.signature = ""
+		case signature != "" && signature != record.signature:
+			record.signature, record.since = signature, now
 		}
-		if is.signature != "" {
-			m.UnchangedFor = now.Sub(is.since)
+		if record.signature != "" {
+			m.UnchangedFor = now.Sub(record.since)
 		}
-		is.answered = m.Report.Agent != nil && m.Report.Err == nil
-		after[m.LivePod.UID] = is
+		record.responded = m.Report.Agent != nil && m.Report.Err == nil
+		after[m.LivePod.UID] = record
 	}
-	w.Set(ensemble, after)
+	h.Set(ensemble, after)
 }
 
 // failureSignature returns a key for a state that may lead to a non-serving member being considered down, specific

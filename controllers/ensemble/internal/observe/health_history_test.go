@@ -12,62 +12,60 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// A clock that jumped, of a node or of the operator, makes every time that
-// Kubernetes gives one of long ago. A server that was started a moment ago is not
-// down for that, and a container that ended once is not permanently down.
-func TestWhatLeadsToADeletionIsWitnessed(t *testing.T) {
+// After a clock jump on a node or in the operator, every Kubernetes timestamp looks old. That must not make a
+// newly started server count as down, or a single container exit count as a persistent failure.
+func TestHealthHistory_FailureMustBeObservedForTimeout(t *testing.T) {
 	t.Parallel()
-	const patience = time.Minute
-	began := time.Now()
+	const timeout = time.Minute
+	start := time.Now()
 	notServing := zkclient.Report{NotServing: true}
 	restarted := notReadySince(3 * time.Hour)
 	restarted.Status.ContainerStatuses[0].RestartCount = 1
-	restarted.Status.ContainerStatuses[0].State.Running.StartedAt = metav1.NewTime(began.Add(-2 * time.Hour))
-	once := podWith(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(began.Add(-2 * time.Hour))}})
+	restarted.Status.ContainerStatuses[0].State.Running.StartedAt = metav1.NewTime(start.Add(-2 * time.Hour))
+	exitedOnce := podWith(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(start.Add(-2 * time.Hour))}})
 	for name, c := range map[string]struct {
-		before  *corev1.Pod
-		said    zkclient.Report
-		between *zkclient.Report
-		now     *corev1.Pod
-		says    zkclient.Report
-		down    bool // and lasting
+		before      *corev1.Pod
+		firstReport zkclient.Report
+		between     *zkclient.Report
+		now         *corev1.Pod
+		lastReport  zkclient.Report
+		down        bool // and the failure is persistent
 	}{
-		"it has not served before our eyes":         {notReadySince(2 * time.Hour), notServing, nil, nil, notServing, true},
-		"an answer that was lost says nothing":      {notReadySince(2 * time.Hour), notServing, &zkclient.Report{}, nil, notServing, true},
-		"it served in between":                      {notReadySince(2 * time.Hour), notServing, &zkclient.Report{Serving: true}, nil, notServing, false},
-		"it was started again":                      {notReadySince(2 * time.Hour), notServing, nil, restarted, notServing, false},
-		"nobody has looked before":                  {nil, notServing, nil, notReadySince(2 * time.Hour), notServing, false},
-		"its container has not run before our eyes": {once, zkclient.Report{}, nil, nil, zkclient.Report{}, true},
-		"its container has ended just now":          {notReadySince(2 * time.Hour), zkclient.Report{Serving: true}, nil, once, zkclient.Report{}, false},
+		"observed not serving throughout": {notReadySince(2 * time.Hour), notServing, nil, nil, notServing, true},
+		"lost response in between":        {notReadySince(2 * time.Hour), notServing, &zkclient.Report{}, nil, notServing, true},
+		"served in between":               {notReadySince(2 * time.Hour), notServing, &zkclient.Report{Serving: true}, nil, notServing, false},
+		"container restarted":             {notReadySince(2 * time.Hour), notServing, nil, restarted, notServing, false},
+		"first observation":               {nil, notServing, nil, notReadySince(2 * time.Hour), notServing, false},
+		"observed stopped throughout":     {exitedOnce, zkclient.Report{}, nil, nil, zkclient.Report{}, true},
+		"container just exited":           {notReadySince(2 * time.Hour), zkclient.Report{Serving: true}, nil, exitedOnce, zkclient.Report{}, false},
 	} {
-		var w healthHistory
-		m := state.Member{LivePod: c.before, Report: c.said, NodeState: state.NodeReady}
-		look := func(after time.Duration) {
+		var history healthHistory
+		m := state.Member{LivePod: c.before, Report: c.firstReport, NodeState: state.NodeReady}
+		observe := func(after time.Duration) {
 			m.UnchangedFor = 0
 			all := []state.Member{m}
-			w.update("ensemble", all, began.Add(after))
+			history.update("ensemble", all, start.Add(after))
 			m = all[0]
 		}
-		look(0)
+		observe(0)
 		if c.between != nil {
 			m.Report = *c.between
-			look(patience)
+			observe(timeout)
 		}
-		m.Report = c.says
+		m.Report = c.lastReport
 		if c.now != nil {
 			m.LivePod = c.now
 		}
-		look(patience + time.Second)
-		got := health(&m, 100*time.Hour, patience, false) == plan.Down && isPersistentFailure(&m, patience)
+		observe(timeout + time.Second)
+		got := health(&m, 100*time.Hour, timeout, false) == plan.Down && isPersistentFailure(&m, timeout)
 		if got != c.down {
-			t.Errorf("%s: permanently down is %t, witnessed for %v", name, got, m.UnchangedFor)
+			t.Errorf("%s: persistent failure = %t after being observed for %v", name, got, m.UnchangedFor)
 		}
 	}
 }
 
-// A container that was started again long ago and crashes now is one that crashed
-// once: what Kubernetes counted before the server served last is no evidence.
-func TestOldRestartsAreNoEvidence(t *testing.T) {
+// Restarts from before the server last served do not count toward a crash loop.
+func TestHealthHistory_IgnoresRestartsBeforeLastServing(t *testing.T) {
 	t.Parallel()
 	start := metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second))
 	pod := func(state corev1.ContainerState, restarts int32, served bool) *corev1.Pod {
@@ -82,46 +80,46 @@ func TestOldRestartsAreNoEvidence(t *testing.T) {
 		return p
 	}
 	serves := zkclient.Report{Serving: true}
-	type sight struct {
+	type observation struct {
 		pod    *corev1.Pod
 		report zkclient.Report
 	}
 	for name, c := range map[string]struct {
-		seen []sight
-		want bool
+		observations []observation
+		want         bool
 	}{
-		"it served until now, after five restarts": {
-			[]sight{{pod(running, 5, true), serves}, {pod(crashing, 6, true), zkclient.Report{}}}, false,
+		"one crash after serving with five earlier restarts": {
+			[]observation{{pod(running, 5, true), serves}, {pod(crashing, 6, true), zkclient.Report{}}}, false,
 		},
-		"it served until now, and crashes again and again": {
-			[]sight{{pod(running, 5, true), serves}, {pod(crashing, 6, true), zkclient.Report{}}, {pod(crashing, 7, true), zkclient.Report{}}}, true,
+		"crash loop after serving": {
+			[]observation{{pod(running, 5, true), serves}, {pod(crashing, 6, true), zkclient.Report{}}, {pod(crashing, 7, true), zkclient.Report{}}}, true,
 		},
-		"it serves in between": {
-			[]sight{{pod(running, 5, true), serves}, {pod(crashing, 6, true), zkclient.Report{}}, {pod(running, 6, true), serves}, {pod(crashing, 7, true), zkclient.Report{}}},
+		"serves between crashes": {
+			[]observation{{pod(running, 5, true), serves}, {pod(crashing, 6, true), zkclient.Report{}}, {pod(running, 6, true), serves}, {pod(crashing, 7, true), zkclient.Report{}}},
 			false,
 		},
-		"nobody saw it serve, and it did": {
-			[]sight{{pod(crashing, 7, true), zkclient.Report{}}}, false,
+		"served before the first observation": {
+			[]observation{{pod(crashing, 7, true), zkclient.Report{}}}, false,
 		},
-		"nobody saw it serve, and it crashes again and again": {
-			[]sight{{pod(crashing, 7, true), zkclient.Report{}}, {pod(crashing, 8, true), zkclient.Report{}}, {pod(crashing, 9, true), zkclient.Report{}}}, true,
+		"crash loop after the first observation": {
+			[]observation{{pod(crashing, 7, true), zkclient.Report{}}, {pod(crashing, 8, true), zkclient.Report{}}, {pod(crashing, 9, true), zkclient.Report{}}}, true,
 		},
-		"no server ever served in it": {
-			[]sight{{pod(crashing, 2, false), zkclient.Report{}}}, true,
+		"never served": {
+			[]observation{{pod(crashing, 2, false), zkclient.Report{}}}, true,
 		},
-		"one served that nobody saw, after two restarts": {
-			[]sight{{pod(crashing, 2, false), zkclient.Report{}}, {pod(crashing, 3, true), zkclient.Report{}}}, false,
+		"served between observations after two restarts": {
+			[]observation{{pod(crashing, 2, false), zkclient.Report{}}, {pod(crashing, 3, true), zkclient.Report{}}}, false,
 		},
 	} {
-		var w healthHistory
+		var history healthHistory
 		var m state.Member
-		for _, s := range c.seen {
+		for _, s := range c.observations {
 			all := []state.Member{{LivePod: s.pod, Report: s.report, NodeState: state.NodeReady}}
-			w.update("ensemble", all, time.Now())
+			history.update("ensemble", all, time.Now())
 			m = all[0]
 		}
 		if got := isPersistentFailure(&m, time.Hour); got != c.want {
-			t.Errorf("%s: permanently down is %t, after %d restarts", name, got, m.RecentRestarts)
+			t.Errorf("%s: persistent failure = %t after %d restarts", name, got, m.RecentRestarts)
 		}
 	}
 }

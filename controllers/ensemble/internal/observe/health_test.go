@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
-// podWith is a scheduled Pod whose server's container is in a state.
+// podWith returns a scheduled Pod whose server container has the given state.
 func podWith(state corev1.ContainerState) *corev1.Pod {
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "zk-0", UID: "this"},
@@ -33,10 +33,10 @@ func podWith(state corev1.ContainerState) *corev1.Pod {
 var (
 	running  = corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	crashing = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
-	ended    = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}}
+	exited   = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}}
 )
 
-// notReadySince is a running Pod that has not been ready for a while.
+// notReadySince returns a running Pod that has not been ready for the given duration.
 func notReadySince(d time.Duration) *corev1.Pod {
 	since := metav1.NewTime(time.Now().Add(-d))
 	pod := podWith(corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: since}})
@@ -46,100 +46,99 @@ func notReadySince(d time.Duration) *corev1.Pod {
 	return pod
 }
 
-func TestDownNeedsEvidence(t *testing.T) {
+func TestHealth_DownRequiresEvidence(t *testing.T) {
 	t.Parallel()
-	const patience, ages = 2 * time.Hour, 100 * time.Hour
-	justRestarted := notReadySince(2 * patience)
+	const timeout, longTime = 2 * time.Hour, 100 * time.Hour
+	justRestarted := notReadySince(2 * timeout)
 	justRestarted.Status.ContainerStatuses[0].State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.Now()}
 	unscheduled := podWith(running)
 	unscheduled.Spec.NodeName, unscheduled.Status = "", corev1.PodStatus{Phase: corev1.PodPending}
-	silent := podWith(running)
-	silent.Status.ContainerStatuses = nil
+	noStatus := podWith(running)
+	noStatus.Status.ContainerStatuses = nil
 	refused := zkclient.Report{Err: fmt.Errorf("dial: %w", syscall.ECONNREFUSED)}
 	preparing := refused
 	preparing.Agent = &agentapi.State{PodUID: "this"}
-	answers := zkclient.Report{NotServing: true}
-	follows := zkclient.Report{Serving: true, Role: zkclient.Follower, Broadcasting: true}
-	syncs := follows
-	syncs.Broadcasting = false
-	leads := zkclient.Report{Serving: true, Role: zkclient.Leader, Broadcasting: true}
-	observes := zkclient.Report{Serving: true, Role: zkclient.Observer, Broadcasting: true}
+	notServing := zkclient.Report{NotServing: true}
+	follower := zkclient.Report{Serving: true, Role: zkclient.Follower, Broadcasting: true}
+	syncing := follower
+	syncing.Broadcasting = false
+	leader := zkclient.Report{Serving: true, Role: zkclient.Leader, Broadcasting: true}
+	observer := zkclient.Report{Serving: true, Role: zkclient.Observer, Broadcasting: true}
 
 	for _, c := range []struct {
 		name           string
 		pod            *corev1.Pod
 		report         zkclient.Report
-		majorityServes time.Duration
+		majorityUptime time.Duration
 		want           plan.Health
 	}{
-		{"silence of a running container is no evidence", podWith(running), zkclient.Report{}, ages, plan.Unknown},
-		{"half an answer is no evidence", notReadySince(2 * patience), zkclient.Report{Err: fourletter.ErrUnexpected}, ages, plan.Unknown},
-		{"a refused question is no evidence", notReadySince(2 * patience), zkclient.Report{Err: fourletter.ErrNotAllowed}, ages, plan.Unknown},
-		{"a refused connection is no evidence", podWith(running), refused, ages, plan.Unknown},
-		{"no word of the container is no evidence", silent, zkclient.Report{}, ages, plan.Unknown},
-		{"a missing Pod is no evidence: it may run on a node that was cut off", nil, zkclient.Report{}, ages, plan.Unknown},
-		{"a container that waits does not run", podWith(crashing), zkclient.Report{}, 0, plan.Down},
-		{"a container that ended does not run", podWith(ended), zkclient.Report{}, 0, plan.Down},
-		{"a Pod without a node does not run", unscheduled, zkclient.Report{}, 0, plan.Down},
-		{"an answer outweighs what Kubernetes last heard", podWith(crashing), follows, ages, plan.Following},
-		{"an agent that answers says that its server is only starting", podWith(running), preparing, ages, plan.Electing},
-		{"without a quorum every healthy server says that it does not serve", notReadySince(2 * patience), answers, 0, plan.Electing},
-		{"beside a serving majority it has time to find its way back", notReadySince(patience / 2), answers, ages, plan.Electing},
-		{"the majority must have served for that long as well", notReadySince(2 * patience), answers, patience / 2, plan.Electing},
-		{"a container that was just restarted has its time again", justRestarted, answers, ages, plan.Electing},
-		{"shut out by a serving majority for too long it is down", notReadySince(2 * patience), answers, ages, plan.Down},
-		{"a follower that is not in sync does not count", podWith(running), syncs, ages, plan.Syncing},
-		{"a follower in sync counts", podWith(running), follows, ages, plan.Following},
-		{"an observer serves without a vote", podWith(running), observes, ages, plan.Observing},
-		{"a leader leads", podWith(running), leads, ages, plan.Leading},
+		{"no response from a running container", podWith(running), zkclient.Report{}, longTime, plan.Unknown},
+		{"incomplete response", notReadySince(2 * timeout), zkclient.Report{Err: fourletter.ErrUnexpected}, longTime, plan.Unknown},
+		{"command not allowed", notReadySince(2 * timeout), zkclient.Report{Err: fourletter.ErrNotAllowed}, longTime, plan.Unknown},
+		{"connection refused", podWith(running), refused, longTime, plan.Unknown},
+		{"no container status", noStatus, zkclient.Report{}, longTime, plan.Unknown},
+		{"missing Pod, which may still run on a partitioned node", nil, zkclient.Report{}, longTime, plan.Unknown},
+		{"waiting container", podWith(crashing), zkclient.Report{}, 0, plan.Down},
+		{"terminated container", podWith(exited), zkclient.Report{}, 0, plan.Down},
+		{"unscheduled Pod", unscheduled, zkclient.Report{}, 0, plan.Down},
+		{"response overrides a stale container status", podWith(crashing), follower, longTime, plan.Following},
+		{"agent responds while the server starts", podWith(running), preparing, longTime, plan.Electing},
+		{"not serving without a quorum", notReadySince(2 * timeout), notServing, 0, plan.Electing},
+		{"not serving for less than the timeout", notReadySince(timeout / 2), notServing, longTime, plan.Electing},
+		{"majority has served for less than the timeout", notReadySince(2 * timeout), notServing, timeout / 2, plan.Electing},
+		{"container restart resets the timeout", justRestarted, notServing, longTime, plan.Electing},
+		{"excluded by a serving majority for longer than the timeout", notReadySince(2 * timeout), notServing, longTime, plan.Down},
+		{"follower not in sync", podWith(running), syncing, longTime, plan.Syncing},
+		{"follower in sync", podWith(running), follower, longTime, plan.Following},
+		{"observer", podWith(running), observer, longTime, plan.Observing},
+		{"leader", podWith(running), leader, longTime, plan.Leading},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			m := &state.Member{LivePod: c.pod, Report: c.report, NodeState: state.NodeReady, UnchangedFor: ages}
-			if got := health(m, c.majorityServes, patience, false); got != c.want {
+			m := &state.Member{LivePod: c.pod, Report: c.report, NodeState: state.NodeReady, UnchangedFor: longTime}
+			if got := health(m, c.majorityUptime, timeout, false); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
 	}
 }
 
-// TestAContainerIsBelievedOnlyOfANodeThatSpeaks goes through what a node can be.
-func TestAContainerIsBelievedOnlyOfANodeThatSpeaks(t *testing.T) {
+func TestHealth_ContainerStatusTrustDependsOnNodeState(t *testing.T) {
 	t.Parallel()
 	lost, evicted, unscheduled := podWith(crashing), podWith(crashing), podWith(crashing)
 	lost.Status.Reason, unscheduled.Spec.NodeName = reasonNodeLost, ""
 	evicted.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
-	failed := podWith(ended)
+	failed := podWith(exited)
 	failed.Status.Phase = corev1.PodFailed
 	for _, c := range []struct {
-		name     string
-		pod      *corev1.Pod
-		node     state.NodeState
-		followed bool
-		want     plan.Health
+		name           string
+		pod            *corev1.Pod
+		node           state.NodeState
+		hiddenFollower bool
+		want           plan.Health
 	}{
 		{"ready", podWith(crashing), state.NodeReady, true, plan.Down},
-		{"gone", podWith(ended), state.NodeGone, true, plan.Down},
+		{"gone", podWith(exited), state.NodeGone, true, plan.Down},
 		{"lost", podWith(crashing), state.NodeLost, false, plan.Unknown},
-		{"lost, with a Pod that had ended", failed, state.NodeLost, false, plan.Unknown},
-		{"not ready", podWith(ended), state.NodeNotReady, false, plan.Unknown},
-		{"could not be read", podWith(crashing), state.NodeUnknown, false, plan.Unknown},
-		{"may not be read", podWith(crashing), state.NodeForbidden, false, plan.Down},
-		{"may not be read, and a silent voter follows", podWith(crashing), state.NodeForbidden, true, plan.Unknown},
-		{"may not be read, and the Pod says that it is lost", lost, state.NodeForbidden, false, plan.Unknown},
-		{"may not be read, and its Pods are evicted", evicted, state.NodeForbidden, false, plan.Unknown},
-		{"not there: the Pod was never scheduled", unscheduled, state.NodeUnknown, true, plan.Down},
+		{"lost, with a failed Pod", failed, state.NodeLost, false, plan.Unknown},
+		{"not ready", podWith(exited), state.NodeNotReady, false, plan.Unknown},
+		{"unreadable", podWith(crashing), state.NodeUnknown, false, plan.Unknown},
+		{"forbidden", podWith(crashing), state.NodeForbidden, false, plan.Down},
+		{"forbidden, with an unreachable follower", podWith(crashing), state.NodeForbidden, true, plan.Unknown},
+		{"forbidden, with Pod reason NodeLost", lost, state.NodeForbidden, false, plan.Unknown},
+		{"forbidden, with an evicted Pod", evicted, state.NodeForbidden, false, plan.Unknown},
+		{"no node, because the Pod is unscheduled", unscheduled, state.NodeUnknown, true, plan.Down},
 	} {
 		m := &state.Member{LivePod: c.pod, NodeState: c.node}
-		if got := health(m, 0, time.Hour, c.followed); got != c.want {
+		if got := health(m, 0, time.Hour, c.hiddenFollower); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }
 
-// Whoever is told to taint a lost node is told as well to take the taint off: no Pod
-// stays on the node until then.
-func TestATaintIsToBeTakenOff(t *testing.T) {
+// The message that suggests tainting a lost node must also explain how to remove the taint, because no Pod
+// can run on the node until then.
+func TestMemberDescribe_LostNodeExplainsTaintRemoval(t *testing.T) {
 	t.Parallel()
 	m := &state.Member{LivePod: podWith(running), NodeState: state.NodeLost}
 	want := "its node " + m.LivePod.Spec.NodeName + " does not answer; if that is permanently off: " +
@@ -150,23 +149,23 @@ func TestATaintIsToBeTakenOff(t *testing.T) {
 	}
 }
 
-func TestOnlyTheAgentsOwnExitAsksForANewPod(t *testing.T) {
+func TestNeedsNewPod_OnlyForAgentExitCode(t *testing.T) {
 	t.Parallel()
-	asked := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: agentapi.ExitNeedsNewPod}}
+	newPodExit := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: agentapi.ExitNeedsNewPod}}
 	backOff := podWith(crashing)
-	backOff.Status.ContainerStatuses[0].LastTerminationState = asked
-	again := podWith(running)
-	again.Status.ContainerStatuses[0].LastTerminationState = asked
+	backOff.Status.ContainerStatuses[0].LastTerminationState = newPodExit
+	restarted := podWith(running)
+	restarted.Status.ContainerStatuses[0].LastTerminationState = newPodExit
 	for name, c := range map[string]struct {
 		pod  *corev1.Pod
 		want bool
 	}{
-		"it ended with that code":                  {podWith(asked), true},
-		"it waits to be restarted after that code": {backOff, true},
-		"it runs again: the kubelet was faster":    {again, false},
-		"it ended with another code":               {podWith(ended), false},
-		"it crashes for another reason":            {podWith(crashing), false},
-		"there is no Pod":                          {nil, false},
+		"exited with the code":             {podWith(newPodExit), true},
+		"in back-off after the code":       {backOff, true},
+		"already restarted by the kubelet": {restarted, false},
+		"exited with another code":         {podWith(exited), false},
+		"in back-off for another reason":   {podWith(crashing), false},
+		"no Pod":                           {nil, false},
 	} {
 		if got := needsNewPod(c.pod); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
@@ -174,24 +173,24 @@ func TestOnlyTheAgentsOwnExitAsksForANewPod(t *testing.T) {
 	}
 }
 
-func TestALoadingMemberIsNotDown(t *testing.T) {
+func TestHealth_LoadingMemberIsNotDown(t *testing.T) {
 	t.Parallel()
-	const patience, long = time.Minute, 30 * time.Minute
-	silent, notServing := zkclient.Report{Err: context.DeadlineExceeded}, zkclient.Report{NotServing: true}
-	follows := zkclient.Report{Serving: true, Role: zkclient.Follower, Broadcasting: true}
+	const timeout, long = time.Minute, 30 * time.Minute
+	noResponse, notServing := zkclient.Report{Err: context.DeadlineExceeded}, zkclient.Report{NotServing: true}
+	follower := zkclient.Report{Serving: true, Role: zkclient.Follower, Broadcasting: true}
 	for _, c := range []struct {
 		name   string
 		server zkclient.Report
 		agent  agentapi.Reason
 		want   plan.Health
 	}{
-		{"the first load", silent, agentapi.Loading, plan.Electing},
-		{"the first load under an older agent", silent, "", plan.Unknown},
-		{"a load that exceeds the allowance", silent, agentapi.LoadTimeout, plan.Down},
-		{"a load that has ended at the last moment", follows, agentapi.LoadTimeout, plan.Following},
+		{"the first load", noResponse, agentapi.Loading, plan.Electing},
+		{"the first load under an older agent", noResponse, "", plan.Unknown},
+		{"a load that exceeds the timeout", noResponse, agentapi.LoadTimeout, plan.Down},
+		{"a load that has ended at the last moment", follower, agentapi.LoadTimeout, plan.Following},
 		{"a later load", notServing, agentapi.Reloading, plan.Electing},
 		{"a long synchronization", notServing, agentapi.Synchronizing, plan.Electing},
-		{"a synchronization that may have ended", silent, agentapi.Synchronizing, plan.Unknown},
+		{"a synchronization that may have ended", noResponse, agentapi.Synchronizing, plan.Unknown},
 		{"no load", notServing, "", plan.Down},
 		{"the diagnosis of a newer agent", notServing, "DiskFull", plan.Down},
 	} {
@@ -200,13 +199,13 @@ func TestALoadingMemberIsNotDown(t *testing.T) {
 		if c.agent != "" {
 			m.Report.Agent.Diagnosis = &agentapi.Diagnosis{Reason: c.agent}
 		}
-		if got := health(m, long, patience, false); got != c.want {
+		if got := health(m, long, timeout, false); got != c.want {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
 	}
 }
 
-func TestOnlyAnAbandonedRevisionIsReplacedWhileItLoads(t *testing.T) {
+func TestLoadsAbandonedRevision_OnlyIfOutdatedAndNeverServed(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		member plan.Member
@@ -214,13 +213,13 @@ func TestOnlyAnAbandonedRevisionIsReplacedWhileItLoads(t *testing.T) {
 	}{
 		"a reverted revision":   {plan.Member{Revision: plan.Outdated, NeverServed: true}, true},
 		"the newest revision":   {plan.Member{Revision: plan.Current, NeverServed: true}, false},
-		"the revision all ran":  {plan.Member{Revision: plan.Outdated, NeverServed: true, Ran: true}, false},
+		"the pinned revision":   {plan.Member{Revision: plan.Outdated, NeverServed: true, Ran: true}, false},
 		"a Pod that has served": {plan.Member{Revision: plan.Outdated}, false},
 	} {
 		m := &state.Member{Member: c.member}
 		m.Report.Agent = &agentapi.State{Diagnosis: &agentapi.Diagnosis{Reason: agentapi.Loading}}
 		if got := loadsAbandonedRevision(m); got != c.want {
-			t.Errorf("%s: %t", name, got)
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
 	}
 }

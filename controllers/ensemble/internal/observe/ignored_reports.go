@@ -32,20 +32,20 @@ const (
 const allFollowers types.UID = "followers"
 
 // ignore ignores a Pod's reports for the given duration and removes expired entries.
-func (l *ignoredReports) ignore(ensemble, pod types.UID, while time.Duration) {
+func (ir *ignoredReports) ignore(ensemble, pod types.UID, duration time.Duration) {
 	now := time.Now()
-	l.until.Range(func(who, until any) bool {
+	ir.until.Range(func(source, until any) bool {
 		if until, ok := until.(time.Time); ok && !now.Before(until) {
-			l.until.Delete(who)
+			ir.until.Delete(source)
 		}
 		return true
 	})
-	l.until.Store(reportSource{ensemble, pod}, now.Add(while))
+	ir.until.Store(reportSource{ensemble, pod}, now.Add(duration))
 }
 
 // ignores reports whether a Pod's reports are currently ignored.
-func (l *ignoredReports) ignores(ensemble, pod types.UID) bool {
-	known, _ := l.until.Load(reportSource{ensemble, pod})
-	until, ok := known.(time.Time)
+func (ir *ignoredReports) ignores(ensemble, pod types.UID) bool {
+	cached, _ := ir.until.Load(reportSource{ensemble, pod})
+	until, ok := cached.(time.Time)
 	return ok && time.Now().Before(until)
 }

@@ -6,19 +6,19 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Two liars that take turns do not make each other forgotten.
-func TestLiarsThatTakeTurnsAreBothRemembered(t *testing.T) {
+// Two Pods that alternately send false reports must not evict each other's entries.
+func TestIgnoredReports_TracksEachPodSeparately(t *testing.T) {
 	t.Parallel()
-	var l ignoredReports
-	l.ignore("zk", "zk-0", ignoredFor)
-	l.ignore("zk", "zk-1", ignoredFor)
-	l.ignore("zk", "zk-2", 0)
+	var reports ignoredReports
+	reports.ignore("zk", "zk-0", ignoredFor)
+	reports.ignore("zk", "zk-1", ignoredFor)
+	reports.ignore("zk", "zk-2", 0)
 	for pod, want := range map[types.UID]bool{"zk-0": true, "zk-1": true, "zk-2": false, allFollowers: false} {
-		if got := l.ignores("zk", pod); got != want {
-			t.Errorf("%s is not to be heard: %t", pod, got)
+		if got := reports.ignores("zk", pod); got != want {
+			t.Errorf("ignores(%s) = %t, want %t", pod, got, want)
 		}
 	}
-	if l.ignores("another", "zk-0") {
-		t.Error("the Pod of another ensemble is not heard")
+	if reports.ignores("another", "zk-0") {
+		t.Error("a Pod of another ensemble is ignored")
 	}
 }

@@ -52,31 +52,31 @@ const maxObservationGap = state.ReconcileTimeout + state.RequeueSteadyState
 // duration records an observation and returns how long no member has been serving. An unreachable member may be
 // serving, so an observation with one is not counted, and the duration restarts after a gap in the
 // observations.
-func (i *outageTracker) duration(snap *state.Snapshot, now time.Time) time.Duration {
+func (o *outageTracker) duration(snap *state.Snapshot, now time.Time) time.Duration {
 	switch {
 	case snap.AnyServes():
-		i.Delete(snap.Ensemble.UID)
+		o.Delete(snap.Ensemble.UID)
 		return 0
 	case snap.AnyMember(func(m *state.Member) bool { return m.Health == plan.Unknown && m.Pod != plan.NoPod }):
 		return 0
 	}
-	looks, known := i.Get(snap.Ensemble.UID)
-	if !known || now.Sub(looks.latest) > maxObservationGap {
-		looks.first = now
+	outage, known := o.Get(snap.Ensemble.UID)
+	if !known || now.Sub(outage.latest) > maxObservationGap {
+		outage.first = now
 	}
-	looks.latest = now
-	i.Set(snap.Ensemble.UID, looks)
-	return now.Sub(looks.first)
+	outage.latest = now
+	o.Set(snap.Ensemble.UID, outage)
+	return now.Sub(outage.first)
 }
 
 // observeIncarnation determines whether an earlier incarnation must be stopped, what data the disks contain, and
 // whether the user has requested a recovery.
-func (r *Observer) observeIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
-	snap.Facts.Life.Outage = r.outages.duration(snap, time.Now()) > snap.DownAfter()
+func (ob *Observer) observeIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
+	snap.Facts.Life.Outage = ob.outages.duration(snap, time.Now()) > snap.DownAfter()
 	observeDisks(snap)
 	observeRecovery(snap)
 	if snap.Incarnation > 0 && snap.MembersRecord == nil {
-		snap.Facts.Life.Ends, err = r.previousIncarnationRemains(ctx, snap)
+		snap.Facts.Life.Ends, err = ob.previousIncarnationRemains(ctx, snap)
 	}
 	return err
 }
@@ -84,16 +84,16 @@ func (r *Observer) observeIncarnation(ctx context.Context, snap *state.Snapshot)
 // previousIncarnationRemains reports whether a Pod of an earlier incarnation exists, according to an uncached read,
 // or could still be created. A StatefulSet creates Pods from a new template only after its controller has
 // observed that template with no Pods left.
-func (r *Observer) previousIncarnationRemains(ctx context.Context, snap *state.Snapshot) (bool, error) {
-	makesEarlier := func(set *appsv1.StatefulSet) bool {
+func (ob *Observer) previousIncarnationRemains(ctx context.Context, snap *state.Snapshot) (bool, error) {
+	createsPrevious := func(set *appsv1.StatefulSet) bool {
 		return set != nil && (workload.LifeOf(&set.Spec.Template.Spec) < snap.Incarnation || *set.Spec.Replicas == 0 && !state.RolledOut(set))
 	}
 	groups := &snap.Facts.Groups
-	observers := groups[plan.Voters].Live == 0 && (groups[plan.Observers].Live > 0 || makesEarlier(snap.ObserverSet))
-	if makesEarlier(snap.VoterSet) || observers {
+	observers := groups[plan.Voters].Live == 0 && (groups[plan.Observers].Live > 0 || createsPrevious(snap.ObserverSet))
+	if createsPrevious(snap.VoterSet) || observers {
 		return true, nil
 	}
-	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
 	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return isOfPreviousIncarnation(snap, &pod) }), err
 }
 
@@ -105,34 +105,34 @@ func isOfPreviousIncarnation(snap *state.Snapshot, pod *corev1.Pod) bool {
 
 // observeDisks determines which member has which data from the agents' reports and the PVCs.
 func observeDisks(snap *state.Snapshot) {
-	l := &snap.Facts.Life
+	incarnation := &snap.Facts.Life
 	var newest zkfiles.Zxid
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if m.Group == plan.Voters && m.Report.Agent == nil {
-			l.Silent = l.Silent.With(m.Ordinal)
+			incarnation.Silent = incarnation.Silent.With(m.Ordinal)
 		}
-		last, holds := m.LastZxid()
+		last, hasZxid := m.LastZxid()
 		switch {
-		case holds:
+		case hasZxid:
 			recordVoterList(snap, m)
 			if last > newest {
-				newest, l.Newest = last, [2]plan.Set{}
+				newest, incarnation.Newest = last, [2]plan.Set{}
 			}
 			if last == newest {
-				l.Newest[m.Group] = l.Newest[m.Group].With(m.Ordinal)
+				incarnation.Newest[m.Group] = incarnation.Newest[m.Group].With(m.Ordinal)
 			}
 		case !hasNoData(snap, m):
 			continue
 		case m.Group == plan.Voters:
-			l.Empty = l.Empty.With(m.Ordinal)
+			incarnation.Empty = incarnation.Empty.With(m.Ordinal)
 		}
-		l.Told[m.Group] = l.Told[m.Group].With(m.Ordinal)
+		incarnation.Told[m.Group] = incarnation.Told[m.Group].With(m.Ordinal)
 	}
-	for _, list := range l.Lists { // the ensemble may have been recreated on too few volumes
+	for _, list := range incarnation.Lists { // the ensemble may have been recreated on too few volumes
 		for ordinal := range list.Voters.All() {
 			if snap.Member(plan.Voters, ordinal) == nil && !hasVolume(snap, plan.Voters, ordinal) {
-				l.Empty = l.Empty.With(ordinal)
+				incarnation.Empty = incarnation.Empty.With(ordinal)
 			}
 		}
 	}
@@ -157,11 +157,11 @@ func hasVolume(snap *state.Snapshot, g plan.Group, ordinal int32) bool {
 
 // recordVoterList records the voter list that a server with data would use in an election.
 func recordVoterList(snap *state.Snapshot, m *state.Member) {
-	l, disk := &snap.Facts.Life, m.Disk()
+	incarnation, disk := &snap.Facts.Life, m.Disk()
 	switch {
 	case m.Group != plan.Voters:
 	case disk.Earlier:
-		l.Earlier = l.Earlier.With(m.Ordinal)
+		incarnation.Earlier = incarnation.Earlier.With(m.Ordinal)
 	case slices.Contains(disk.Voters, m.ID):
 		list := plan.Membership{Version: configVersion(m)}
 		for _, id := range disk.Voters {
@@ -171,6 +171,6 @@ func recordVoterList(snap *state.Snapshot, m *state.Member) {
 				list.ForeignVoters++
 			}
 		}
-		l.Lists = append(l.Lists, list)
+		incarnation.Lists = append(incarnation.Lists, list)
 	}
 }

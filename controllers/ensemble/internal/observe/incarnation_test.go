@@ -12,24 +12,24 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// A claim that is still being filled may hold more than any disk that is there.
-func TestAVolumeThatIsOnItsWayIsNotLost(t *testing.T) {
+// A PVC that is still being populated may have newer data than any existing disk.
+func TestHasNoData_PendingPVCWithDataSourceMayHaveData(t *testing.T) {
 	t.Parallel()
 	pending := &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}}
 	snap, m := &state.Snapshot{PVCs: state.PVCs{{PersistentVolumeClaim: pending, Volume: workload.DataVolume}}}, &state.Member{}
 	if !hasNoData(snap, m) {
-		t.Error("a member without a node, whose claim asks for a blank volume, may hold data")
+		t.Error("hasNoData = false for an unscheduled member whose PVC requests an empty volume")
 	}
 	if pending.Spec.DataSource = (&corev1.TypedLocalObjectReference{Kind: "VolumeSnapshot", Name: "last-night"}); hasNoData(snap, m) {
-		t.Error("a member whose claim is filled from a snapshot is lost")
+		t.Error("hasNoData = true for a member whose PVC is populated from a VolumeSnapshot")
 	}
 }
 
-func TestAnOutageIsOnlyWhatWasSeen(t *testing.T) {
+func TestOutageTracker_CountsOnlyObservedTime(t *testing.T) {
 	t.Parallel()
-	// A letter is a look, ten seconds after the one before. A dot is a look that was not taken.
+	// Each character is an observation, ten seconds after the previous one. A dot is a skipped observation.
 	healths := map[rune]plan.Health{'S': plan.Following, 'd': plan.Down, 'e': plan.Electing, '?': plan.Unknown}
-	for looks, want := range map[string]time.Duration{
+	for observations, want := range map[string]time.Duration{
 		"d":         0,
 		"Sded":      20 * time.Second,
 		"dddSd":     0,
@@ -40,19 +40,19 @@ func TestAnOutageIsOnlyWhatWasSeen(t *testing.T) {
 		"ddd.....e": 0,
 	} {
 		var (
-			idle outageTracker
-			got  time.Duration
+			tracker outageTracker
+			got     time.Duration
 		)
 		snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, Members: make([]state.Member, 2)} // the second has no Pod
 		snap.Members[0].Pod = plan.Present
-		for i, look := range looks {
-			if health, taken := healths[look]; taken {
+		for i, symbol := range observations {
+			if health, observed := healths[symbol]; observed {
 				snap.Members[0].Health = health
-				got = idle.duration(snap, time.Unix(10*int64(i), 0))
+				got = tracker.duration(snap, time.Unix(10*int64(i), 0))
 			}
 		}
 		if got != want {
-			t.Errorf("after %q nobody has served for %s, want %s", looks, got, want)
+			t.Errorf("outage after %q = %s, want %s", observations, got, want)
 		}
 	}
 }

@@ -42,8 +42,8 @@ func runningLimits(snap *state.Snapshot) (running []workload.BufferLimits) {
 // requestCap returns [workload.RequestCap] for the next Pod template. If the StatefulSet was deleted,
 // a Pod stands in for its template.
 func requestCap(snap *state.Snapshot) int64 {
-	wanted := snap.Config.With(workload.AllDefaults()).BufferLimits()
-	if !hasData(snap) || wanted.Request == workload.DefaultMaxBuffer {
+	desired := snap.Config.With(workload.AllDefaults()).BufferLimits()
+	if !hasData(snap) || desired.Request == workload.DefaultMaxBuffer {
 		return 0
 	}
 	running := runningLimits(snap)
@@ -51,11 +51,11 @@ func requestCap(snap *state.Snapshot) int64 {
 		return 0
 	}
 	for _, set := range snap.StatefulSets() {
-		if held := workload.HeldConfigMapOf(set.Live); held != "" && !state.RolledOut(set.Live) {
-			running = append(running, bufferLimits(snap, nil, held))
+		if pinned := workload.HeldConfigMapOf(set.Live); pinned != "" && !state.RolledOut(set.Live) {
+			running = append(running, bufferLimits(snap, nil, pinned))
 		}
 	}
-	return workload.RequestCap(wanted, running[0], running)
+	return workload.RequestCap(desired, running[0], running)
 }
 
 // checkBufferLimits rejects a new Pod template whose servers might be unable to read the ensemble's data. The
@@ -65,9 +65,9 @@ func checkBufferLimits(snap *state.Snapshot, o *workload.Objects) error {
 	if _, isNew := workload.NewTemplate(o.StatefulSet, live); !isNew || !hasData(snap) || workload.IsHeld(o.StatefulSet, live) {
 		return nil
 	}
-	wanted, running := snap.Config.BufferLimits(), runningLimits(snap)
-	if live == nil && slices.Contains(running, wanted) { // a Pod has these limits already
+	desired, running := snap.Config.BufferLimits(), runningLimits(snap)
+	if live == nil && slices.Contains(running, desired) { // a Pod has these limits already
 		return nil
 	}
-	return workload.CheckBufferLimits(snap.Ensemble, wanted, running)
+	return workload.CheckBufferLimits(snap.Ensemble, desired, running)
 }

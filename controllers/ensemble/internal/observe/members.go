@@ -20,8 +20,8 @@ import (
 )
 
 // observePods finds the Pod of each desired or existing member.
-func (r *Observer) observePods(ctx context.Context, snap *state.Snapshot) error {
-	pods, err := r.findPods(ctx, snap)
+func (ob *Observer) observePods(ctx context.Context, snap *state.Snapshot) error {
+	pods, err := ob.findPods(ctx, snap)
 	if err != nil {
 		return err
 	}
@@ -40,9 +40,9 @@ func (r *Observer) observePods(ctx context.Context, snap *state.Snapshot) error 
 // findPods lists the member Pods from the cache, or from the API server if the cache lacks a Pod that a
 // StatefulSet should have. Such a Pod may still exist, because the cache selects on the operator's label and
 // anyone can remove that label.
-func (r *Observer) findPods(ctx context.Context, snap *state.Snapshot) ([]corev1.Pod, error) {
+func (ob *Observer) findPods(ctx context.Context, snap *state.Snapshot) ([]corev1.Pod, error) {
 	cached := &corev1.PodList{}
-	err := r.List(ctx, cached, client.InNamespace(snap.Ensemble.Namespace),
+	err := ob.List(ctx, cached, client.InNamespace(snap.Ensemble.Namespace),
 		client.MatchingLabels(workload.EnsembleSelector(snap.Ensemble.Name)), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func (r *Observer) findPods(ctx context.Context, snap *state.Snapshot) ([]corev1
 	if !lacksObjects(snap, known, func(_ *appsv1.StatefulSet, pod string) []string { return []string{pod} }) {
 		return cached.Items, nil
 	}
-	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
 	for i := range pods {
 		if pod := &pods[i]; !known[pod.Name] && isMemberPod(snap, pod) && !HasCacheLabel(pod) {
 			snap.Warnings = append(snap.Warnings, fmt.Sprintf("Pod %s lacks the label by which the operator learns of its changes at once: "+
@@ -66,10 +66,10 @@ func (r *Observer) findPods(ctx context.Context, snap *state.Snapshot) ([]corev1
 
 // lacksObjects reports whether any object that belongs to an expected Pod of a StatefulSet is missing from the known
 // names.
-func lacksObjects(snap *state.Snapshot, known map[string]bool, of func(set *appsv1.StatefulSet, pod string) []string) bool {
+func lacksObjects(snap *state.Snapshot, known map[string]bool, namesOf func(set *appsv1.StatefulSet, pod string) []string) bool {
 	for g, set := range snap.StatefulSets() {
 		for ordinal := range snap.Facts.Groups[g].Live {
-			for _, name := range of(set.Live, state.PodName(snap.Ensemble, plan.Group(g), ordinal)) {
+			for _, name := range namesOf(set.Live, state.PodName(snap.Ensemble, plan.Group(g), ordinal)) {
 				if !known[name] {
 					return true
 				}
@@ -130,20 +130,20 @@ func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
 }
 
 // queryMembers queries all members that have a Pod IP, in parallel.
-func (r *Observer) queryMembers(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) queryMembers(ctx context.Context, snap *state.Snapshot) error {
 	var targets []zkclient.Target
-	var asked []*state.Member
+	var queried []*state.Member
 	for i := range snap.Members {
 		if m := &snap.Members[i]; m.LivePod != nil && m.LivePod.Status.PodIP != "" {
-			targets, asked = append(targets, m.Target()), append(asked, m)
+			targets, queried = append(targets, m.Target()), append(queried, m)
 		}
 	}
 	snap.QueriedAt = time.Now()
-	reports := r.zooKeeper(snap).Ask(ctx, targets)
-	r.retryQueries(ctx, snap, asked, reports)
-	r.Counters.CountQuery(snap.Ensemble.UID, time.Since(snap.QueriedAt))
+	reports := ob.zooKeeper(snap).Ask(ctx, targets)
+	ob.retryQueries(ctx, snap, queried, reports)
+	ob.Counters.CountQuery(snap.Ensemble.UID, time.Since(snap.QueriedAt))
 	for i, report := range reports {
-		m := asked[i]
+		m := queried[i]
 		m.Report = verifyReport(report, m.LivePod)
 		// A granted vote is durable only after it has been used and saved to disk.
 		m.Granted = m.Report.Agent != nil && m.Report.Agent.Granted && m.Report.Agent.Saved
@@ -155,40 +155,40 @@ func (r *Observer) queryMembers(ctx context.Context, snap *state.Snapshot) error
 
 // retryQueries retries the members that responded in the previous reconcile but not in this one. A single
 // response that is lost, or delayed by a flood of connections, should not change a member's health.
-func (r *Observer) retryQueries(ctx context.Context, snap *state.Snapshot, asked []*state.Member, reports []zkclient.Report) {
+func (ob *Observer) retryQueries(ctx context.Context, snap *state.Snapshot, queried []*state.Member, reports []zkclient.Report) {
 	var targets []zkclient.Target
-	var of []int
+	var indexes []int
 	for i := range reports {
-		m := state.Member{LivePod: asked[i].LivePod, Report: reports[i]}
-		says := m.Report.Agent != nil && m.Responded()
-		if !says && !kube.IsTerminating(m.LivePod) && r.history.respondedLastTime(snap.Ensemble.UID, m.LivePod.UID) {
-			targets, of = append(targets, m.Report.Target), append(of, i)
+		m := state.Member{LivePod: queried[i].LivePod, Report: reports[i]}
+		responded := m.Report.Agent != nil && m.Responded()
+		if !responded && !kube.IsTerminating(m.LivePod) && ob.history.respondedLastTime(snap.Ensemble.UID, m.LivePod.UID) {
+			targets, indexes = append(targets, m.Report.Target), append(indexes, i)
 		}
 	}
 	if len(targets) == 0 {
 		return
 	}
 	first := time.Since(snap.QueriedAt)
-	for i, report := range r.zooKeeper(snap).Ask(ctx, targets) {
+	for i, report := range ob.zooKeeper(snap).Ask(ctx, targets) {
 		report.Duration += first // measured from the start of the first query
-		reports[of[i]] = report
+		reports[indexes[i]] = report
 	}
 }
 
 // evaluateMembers evaluates each member's health from its response and its Kubernetes status.
-func (r *Observer) evaluateMembers(_ context.Context, snap *state.Snapshot) error {
-	limit := snap.DownAfter()
-	r.history.update(snap.Ensemble.UID, snap.Members, time.Now())
-	shutOut, followed := servingMajority(snap), hasUnreachableFollower(snap)
+func (ob *Observer) evaluateMembers(_ context.Context, snap *state.Snapshot) error {
+	timeout := snap.DownAfter()
+	ob.history.update(snap.Ensemble.UID, snap.Members, time.Now())
+	majorityUptime, hiddenFollower := servingMajority(snap), hasUnreachableFollower(snap)
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		m.Health = health(m, shutOut, limit, followed)
+		m.Health = health(m, majorityUptime, timeout, hiddenFollower)
 		m.NeverServed = neverServed(m.LivePod)
 		if m.Health == plan.Electing && (!snap.HasServed() && agentWaits(m) || loadsAbandonedRevision(m)) {
 			m.Health = plan.Down
 		}
 		m.NeedsNewPod = needsNewPod(m.LivePod)
-		m.Lasting = m.Health == plan.Down && isPersistentFailure(m, limit)
+		m.Lasting = m.Health == plan.Down && isPersistentFailure(m, timeout)
 		m.Stranded, m.Crashes = stranded(m), m.RecentRestarts >= CrashLoopRestarts
 	}
 	return nil
@@ -201,11 +201,11 @@ func verifyReport(report zkclient.Report, pod *corev1.Pod) zkclient.Report {
 	if report.Agent != nil && report.Agent.PodUID == string(pod.UID) {
 		return report
 	}
-	void := zkclient.Report{Target: report.Target, Err: report.Err, Duration: report.Duration}
+	discarded := zkclient.Report{Target: report.Target, Err: report.Err, Duration: report.Duration}
 	if report.Agent != nil {
-		void.Err = errAnotherPod
+		discarded.Err = errAnotherPod
 	}
-	return void
+	return discarded
 }
 
 // errAnotherPod indicates that a different Pod responded at a Pod's IP address.

@@ -10,24 +10,23 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// TestAnAnswerCountsOnlyForThePodThatGaveIt compares the Pod with the agent.
-func TestAnAnswerCountsOnlyForThePodThatGaveIt(t *testing.T) {
+func TestVerifyReport_DiscardsReportFromOtherPod(t *testing.T) {
 	t.Parallel()
-	said := zkclient.Report{
+	leader := zkclient.Report{
 		Serving: true, Role: zkclient.Leader, Broadcasting: true, Version: "3.9.5", QuorumSize: 3, SyncedFollowers: 2, LeaderUptime: time.Hour,
 	}
 	with := func(agent *agentapi.State) zkclient.Report {
-		r := said
+		r := leader
 		r.Agent = agent
 		return r
 	}
 	pod := podWith(running)
-	this := with(&agentapi.State{PodUID: "this", Granted: true, ConfigVersion: "1"})
-	if diff := cmp.Diff(this, verifyReport(this, pod)); diff != "" {
+	own := with(&agentapi.State{PodUID: "this", Granted: true, ConfigVersion: "1"})
+	if diff := cmp.Diff(own, verifyReport(own, pod)); diff != "" {
 		t.Error(diff)
 	}
 	for name, agent := range map[string]*agentapi.State{
-		"another Pod": {PodUID: "another", Granted: true, ConfigVersion: "1", Waiting: "for nothing"}, "no name": {}, "no agent": nil,
+		"another Pod": {PodUID: "another", Granted: true, ConfigVersion: "1", Waiting: "for nothing"}, "no Pod UID": {}, "no agent": nil,
 	} {
 		got := verifyReport(with(agent), pod)
 		got.Err = nil

@@ -14,23 +14,23 @@ import (
 // classifyMembership converts a ZooKeeper configuration for the planner and returns the servers in it that do not
 // belong to the ensemble. Those servers are counted but never treated as members.
 func classifyMembership(e *v1alpha1.ZooKeeperEnsemble, domain string, m zkconfig.Membership) (*plan.Membership, []zkconfig.Server) {
-	known := &plan.Membership{Version: m.Version}
-	var strangers []zkconfig.Server
+	membership := &plan.Membership{Version: m.Version}
+	var nonMembers []zkconfig.Server
 	for _, s := range m.Servers {
-		switch g, ordinal, ours := memberOf(e, domain, s); {
-		case ours && g == plan.Voters:
-			known.Voters = known.Voters.With(ordinal)
-		case ours:
-			known.Observers = known.Observers.With(ordinal)
+		switch g, ordinal, isMember := memberOf(e, domain, s); {
+		case isMember && g == plan.Voters:
+			membership.Voters = membership.Voters.With(ordinal)
+		case isMember:
+			membership.Observers = membership.Observers.With(ordinal)
 		default:
-			strangers = append(strangers, s)
-			known.Foreign = true
+			nonMembers = append(nonMembers, s)
+			membership.Foreign = true
 			if s.Role != zkconfig.Observer {
-				known.ForeignVoters++
+				membership.ForeignVoters++
 			}
 		}
 	}
-	return known, strangers
+	return membership, nonMembers
 }
 
 // memberOf returns the group and ordinal of a server, and whether it belongs to the ensemble: its role must
@@ -40,11 +40,11 @@ func memberOf(e *v1alpha1.ZooKeeperEnsemble, domain string, s zkconfig.Server) (
 	if s.Role == zkconfig.Observer {
 		g = plan.Observers
 	}
-	at := s.ID - state.ServerID(e, g, 0)
-	if at < 0 || at >= int64(workload.MaxReplicas(g == plan.Observers)) || len(s.Addresses) == 0 {
+	offset := s.ID - state.ServerID(e, g, 0)
+	if offset < 0 || offset >= int64(workload.MaxReplicas(g == plan.Observers)) || len(s.Addresses) == 0 {
 		return g, 0, false
 	}
-	ordinal := int32(at)
+	ordinal := int32(offset)
 	host := state.PodName(e, g, ordinal) + "." + workload.HostSuffix(workload.Input{Ensemble: e, ClusterDomain: domain})
 	return g, ordinal, !slices.ContainsFunc(s.Addresses, func(a zkconfig.Address) bool { return a.Host != host })
 }
@@ -55,8 +55,8 @@ func setCommitted(snap *state.Snapshot, committed zkconfig.Membership) {
 	snap.Facts.Committed, snap.ForeignServers = classifyCommitted(snap, committed)
 }
 
-// classifyCommitted calls [classifyMembership] for a committed configuration. It uses the recorded cluster domain, which
-// may differ from the one that this operator is configured with.
+// classifyCommitted calls [classifyMembership] for a committed configuration. It uses the recorded cluster
+// domain, which may differ from the one that this operator is configured with.
 func classifyCommitted(snap *state.Snapshot, committed zkconfig.Membership) (*plan.Membership, []zkconfig.Server) {
 	e := snap.Ensemble
 	return classifyMembership(e, cmp.Or(workload.DomainOf(e, snap.RecordedMembership), workload.DomainOf(e, committed)), committed)

@@ -16,18 +16,18 @@ import (
 
 // explainMissingPods collects the reasons why Pods are missing, unscheduled or stuck, as reported by Kubernetes. It
 // makes requests only for such Pods and is best effort: anything that cannot be read is omitted.
-func (r *Observer) explainMissingPods(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) explainMissingPods(ctx context.Context, snap *state.Snapshot) error {
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		absent := m.LivePod == nil && m.Ordinal < snap.Facts.Groups[m.Group].Live
 		if absent {
-			m.PendingReason = r.podCreationError(ctx, snap, m)
+			m.PendingReason = ob.podCreationError(ctx, snap, m)
 			m.Refused = m.PendingReason != ""
 		}
 		if absent || m.LivePod != nil && m.LivePod.Spec.NodeName == "" {
-			m.PendingReason += r.unboundPVCs(ctx, snap, m)
+			m.PendingReason += ob.unboundPVCs(ctx, snap, m)
 		} else if kube.Hangs(m.LivePod) {
-			m.PendingReason = r.WhyHanging(ctx, m.LivePod)
+			m.PendingReason = ob.WhyHanging(ctx, m.LivePod)
 		}
 	}
 	snap.Facts.Unbound = noPVCEverBound(snap)
@@ -35,44 +35,44 @@ func (r *Observer) explainMissingPods(ctx context.Context, snap *state.Snapshot)
 }
 
 // podCreationError returns the reason why the StatefulSet controller could not create a Pod, from its latest event.
-func (r *Observer) podCreationError(ctx context.Context, snap *state.Snapshot, m *state.Member) string {
+func (ob *Observer) podCreationError(ctx context.Context, snap *state.Snapshot, m *state.Member) string {
 	set := snap.StatefulSets()[m.Group].Live
-	about := fmt.Sprintf("Pod %s in StatefulSet %s ", state.PodName(snap.Ensemble, m.Group, m.Ordinal), set.Name)
-	newest := r.NewestEvent(ctx, set, func(e *corev1.Event) bool {
-		return (e.Reason == "FailedCreate" || e.Reason == "SuccessfulCreate") && strings.Contains(e.Message, about)
+	subject := fmt.Sprintf("Pod %s in StatefulSet %s ", state.PodName(snap.Ensemble, m.Group, m.Ordinal), set.Name)
+	newest := ob.NewestEvent(ctx, set, func(e *corev1.Event) bool {
+		return (e.Reason == "FailedCreate" || e.Reason == "SuccessfulCreate") && strings.Contains(e.Message, subject)
 	})
 	if newest == nil || newest.Reason != "FailedCreate" {
 		return ""
 	}
-	_, words, _ := strings.Cut(newest.Message, about)
-	return ": " + strings.TrimPrefix(words, "failed error: ")
+	_, message, _ := strings.Cut(newest.Message, subject)
+	return ": " + strings.TrimPrefix(message, "failed error: ")
 }
 
 // unboundPVCs describes the PVCs of a member that cannot be bound.
-func (r *Observer) unboundPVCs(ctx context.Context, snap *state.Snapshot, m *state.Member) string {
-	var words strings.Builder
+func (ob *Observer) unboundPVCs(ctx context.Context, snap *state.Snapshot, m *state.Member) string {
+	var message strings.Builder
 	for i := range snap.PVCs {
 		c := &snap.PVCs[i]
 		if c.Group != m.Group || c.Ordinal != m.Ordinal || c.Status.Phase == corev1.ClaimBound {
 			continue
 		}
-		if why := r.whyUnbound(ctx, c); why != "" {
+		if reason := ob.whyUnbound(ctx, c); reason != "" {
 			c.Unbindable = true
-			fmt.Fprintf(&words, "; the volume claim %s is not bound: %s", c.Name, why)
+			fmt.Fprintf(&message, "; the volume claim %s is not bound: %s", c.Name, reason)
 		}
 	}
-	return words.String()
+	return message.String()
 }
 
 // whyUnbound returns the reason why a PVC is not bound, or "" if it is just pending.
-func (r *Observer) whyUnbound(ctx context.Context, c *state.PVC) string {
+func (ob *Observer) whyUnbound(ctx context.Context, c *state.PVC) string {
 	if name := c.Spec.StorageClassName; name != nil && *name != "" {
-		err := r.Live.Get(ctx, client.ObjectKey{Name: *name}, &storagev1.StorageClass{})
+		err := ob.Live.Get(ctx, client.ObjectKey{Name: *name}, &storagev1.StorageClass{})
 		if apierrors.IsNotFound(err) {
 			return fmt.Sprintf("there is no StorageClass %s", *name)
 		}
 	}
-	newest := r.NewestEvent(ctx, c.PersistentVolumeClaim, func(e *corev1.Event) bool {
+	newest := ob.NewestEvent(ctx, c.PersistentVolumeClaim, func(e *corev1.Event) bool {
 		return e.Reason == "ProvisioningFailed" || e.Reason == "FailedBinding"
 	})
 	if newest == nil {

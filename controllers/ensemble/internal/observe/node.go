@@ -19,7 +19,7 @@ import (
 
 // ObserveNodes reads the node state of each unresponsive member and the zone of each voter. An unreadable
 // node is recorded in the snapshot and is not an error.
-func (r *Observer) ObserveNodes(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) ObserveNodes(ctx context.Context, snap *state.Snapshot) error {
 	var forbidden error // after one Forbidden error, skip the remaining nodes
 	for i := range snap.Members {
 		m := &snap.Members[i]
@@ -27,17 +27,17 @@ func (r *Observer) ObserveNodes(ctx context.Context, snap *state.Snapshot) error
 			continue
 		}
 		if !m.Responded() {
-			m.NodeState = readNode(ctx, r.Live, m.LivePod.Spec.NodeName)
+			m.NodeState = readNode(ctx, ob.Live, m.LivePod.Spec.NodeName)
 		}
 		if m.Group == plan.Observers {
 			continue
 		}
 		if !state.SpreadOverZones(snap.Ensemble) {
-			m.Zone = r.zones.ifKnown(ctx, r.Live, m.LivePod.Spec.NodeName)
+			m.Zone = ob.zones.ifKnown(ctx, ob.Live, m.LivePod.Spec.NodeName)
 			continue
 		}
 		if m.ZoneErr = forbidden; forbidden == nil {
-			m.Zone, m.ZoneErr = r.zones.Of(ctx, r.Live, m.LivePod.Spec.NodeName)
+			m.Zone, m.ZoneErr = ob.zones.Of(ctx, ob.Live, m.LivePod.Spec.NodeName)
 		}
 		if apierrors.IsForbidden(m.ZoneErr) {
 			forbidden = m.ZoneErr
@@ -127,12 +127,12 @@ func readNode(ctx context.Context, reader client.Reader, name string) state.Node
 //
 // If nodes may not be read, the status is trusted unless the Pod shows that its node was lost, or the leader
 // counts more voters than responded, which means that an unresponsive voter is still following it.
-func podStatusTrusted(m *state.Member, followed bool) bool {
+func podStatusTrusted(m *state.Member, hiddenFollower bool) bool {
 	switch {
 	case m.LivePod.Spec.NodeName == "", m.NodeState == state.NodeReady, m.NodeState == state.NodeGone:
 		return true
 	case m.NodeState == state.NodeForbidden:
-		return !followed && m.LivePod.Status.Reason != reasonNodeLost && conditionStatus(m.LivePod, corev1.DisruptionTarget) != corev1.ConditionTrue
+		return !hiddenFollower && m.LivePod.Status.Reason != reasonNodeLost && conditionStatus(m.LivePod, corev1.DisruptionTarget) != corev1.ConditionTrue
 	default:
 		return false
 	}
@@ -153,15 +153,15 @@ func conditionStatus(pod *corev1.Pod, kind corev1.PodConditionType) corev1.Condi
 
 // hasUnreachableFollower reports whether a leader counts more synced voters than have reported that they are serving.
 func hasUnreachableFollower(snap *state.Snapshot) bool {
-	serve, synced := 0, 0
+	serving, synced := 0, 0
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if m.Report.Serving && snap.Facts.Voter(&m.Member) {
-			serve++
+			serving++
 		}
 		if m.Report.Role == zkclient.Leader {
 			synced = max(synced, m.Report.SyncedVoters())
 		}
 	}
-	return synced > serve
+	return synced > serving
 }

@@ -18,20 +18,20 @@ import (
 )
 
 // Observe builds a snapshot by reading the Kubernetes objects and querying the members.
-func (r *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, error) {
-	snap := &state.Snapshot{Ensemble: e, Config: r.zooCfgs.configOf(e)}
-	for _, look := range []func(context.Context, *state.Snapshot) error{
-		r.observeObjects, r.observeRecords, r.observePods, r.ObserveConfigs, r.queryMembers, r.ObserveNodes, r.evaluateMembers,
-		r.observeIncarnation, r.observeEncryption, r.observeAccess, r.observeCredentials,
-		r.observeOpenShift, r.observeDesired, r.observeServices, r.observeVolumes, r.ObserveZones, r.observeUpdate, r.explainMissingPods,
-		r.observeEndpoints,
+func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, error) {
+	snap := &state.Snapshot{Ensemble: e, Config: ob.zooCfgs.configOf(e)}
+	for _, step := range []func(context.Context, *state.Snapshot) error{
+		ob.observeObjects, ob.observeRecords, ob.observePods, ob.ObserveConfigs, ob.queryMembers, ob.ObserveNodes, ob.evaluateMembers,
+		ob.observeIncarnation, ob.observeEncryption, ob.observeAccess, ob.observeCredentials,
+		ob.observeOpenShift, ob.observeDesired, ob.observeServices, ob.observeVolumes, ob.ObserveZones, ob.observeUpdate, ob.explainMissingPods,
+		ob.observeEndpoints,
 	} {
-		if err := look(ctx, snap); err != nil {
+		if err := step(ctx, snap); err != nil {
 			return nil, err
 		}
 	}
-	r.queryQuorum(ctx, snap)
-	if err := r.observeRestore(ctx, snap); err != nil { // depends on which members are serving
+	ob.queryQuorum(ctx, snap)
+	if err := ob.observeRestore(ctx, snap); err != nil { // depends on which members are serving
 		return nil, err
 	}
 	return snap, nil
@@ -39,22 +39,22 @@ func (r *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (
 
 // observeObjects reads the ensemble's objects. A cache miss falls back to the API server, because the
 // formation record and objects with other owners must never be missed.
-func (r *Observer) observeObjects(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeObjects(ctx context.Context, snap *state.Snapshot) error {
 	e, f := snap.Ensemble, &snap.Facts
 	var err error
-	if snap.VoterSet, err = find(ctx, r, snap, e.Name, &appsv1.StatefulSet{}); err != nil {
+	if snap.VoterSet, err = find(ctx, ob, snap, e.Name, &appsv1.StatefulSet{}); err != nil {
 		return err
 	}
-	if snap.ObserverSet, err = r.findObservers(ctx, snap); err != nil {
+	if snap.ObserverSet, err = ob.findObservers(ctx, snap); err != nil {
 		return err
 	}
-	if snap.FormationRecord, err = find(ctx, r, snap, workload.FormationName(e.Name), &corev1.ConfigMap{}); err != nil {
+	if snap.FormationRecord, err = find(ctx, ob, snap, workload.FormationName(e.Name), &corev1.ConfigMap{}); err != nil {
 		return err
 	}
-	if snap.MembersRecord, err = find(ctx, r, snap, workload.MembersName(e.Name), &corev1.ConfigMap{}); err != nil {
+	if snap.MembersRecord, err = find(ctx, ob, snap, workload.MembersName(e.Name), &corev1.ConfigMap{}); err != nil {
 		return err
 	}
-	if err = r.findSuperuser(ctx, snap); err != nil {
+	if err = ob.findSuperuser(ctx, snap); err != nil {
 		return err
 	}
 	f.Paused = e.Spec.Mode == v1alpha1.ModePause
@@ -71,34 +71,34 @@ func (r *Observer) observeObjects(ctx context.Context, snap *state.Snapshot) err
 
 // findObservers finds the observer StatefulSet. An ensemble without observers ignores a foreign object of
 // that name.
-func (r *Observer) findObservers(ctx context.Context, snap *state.Snapshot) (*appsv1.StatefulSet, error) {
+func (ob *Observer) findObservers(ctx context.Context, snap *state.Snapshot) (*appsv1.StatefulSet, error) {
 	name := workload.ObserversName(snap.Ensemble.Name)
 	if snap.Ensemble.Spec.Observers.Replicas > 0 {
-		return find(ctx, r, snap, name, &appsv1.StatefulSet{})
+		return find(ctx, ob, snap, name, &appsv1.StatefulSet{})
 	}
 	set := &appsv1.StatefulSet{}
-	err := r.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, set)
+	err := ob.Get(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, set)
 	if err != nil || !state.BelongsTo(snap.Ensemble, set) {
 		return nil, client.IgnoreNotFound(err)
 	}
-	return find(ctx, r, snap, name, &appsv1.StatefulSet{})
+	return find(ctx, ob, snap, name, &appsv1.StatefulSet{})
 }
 
 // find reads an object from the cache, falling back to the API server. It returns nil if the object does not
 // exist or belongs to something else, and records the latter as a name conflict.
-func find[T client.Object](ctx context.Context, r *Observer, snap *state.Snapshot, name string, into T) (T, error) {
+func find[T client.Object](ctx context.Context, ob *Observer, snap *state.Snapshot, name string, into T) (T, error) {
 	var none T
 	key := client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}
-	exists, err := r.Find(ctx, key, into)
+	exists, err := ob.Find(ctx, key, into)
 	switch {
 	case err != nil || !exists:
 		return none, err
 	case kube.IsTerminating(into) && state.BelongsTo(snap.Ensemble, into):
 		snap.TerminatingObjects = append(snap.TerminatingObjects, into)
 	case state.IsOrphan(snap.Ensemble, into):
-		why, err := r.recordOrphan(ctx, snap, into)
-		if why != nil || err != nil {
-			snap.NameConflict = errors.Join(snap.NameConflict, why)
+		conflict, err := ob.recordOrphan(ctx, snap, into)
+		if conflict != nil || err != nil {
+			snap.NameConflict = errors.Join(snap.NameConflict, conflict)
 			return none, err
 		}
 	case !metav1.IsControlledBy(into, snap.Ensemble):
@@ -110,9 +110,9 @@ func find[T client.Object](ctx context.Context, r *Observer, snap *state.Snapsho
 
 // observeRecords reads the formation record and the members record. If there is no formation record, it looks
 // for objects left by an earlier ensemble.
-func (r *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) error {
 	f := &snap.Facts
-	if err := r.findPVCs(ctx, snap); err != nil {
+	if err := ob.findPVCs(ctx, snap); err != nil {
 		return err
 	}
 	if findIncarnation(snap); snap.MembersRecord != nil {
@@ -121,7 +121,7 @@ func (r *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) err
 	f.VolumeSpan = snap.PVCs.Span()
 	if snap.FormationRecord == nil {
 		f.Formation, f.FromBackup = plan.Missing, snap.Ensemble.Spec.Bootstrap.Restores()
-		remain, err := r.pvcsMayHoldData(ctx, snap)
+		remain, err := ob.pvcsMayHoldData(ctx, snap)
 		if err != nil {
 			return err
 		}
@@ -133,12 +133,12 @@ func (r *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) err
 		return nil
 	}
 	service := &corev1.Service{}
-	err := r.Get(ctx, client.ObjectKeyFromObject(snap.Ensemble), service)
+	err := ob.Get(ctx, client.ObjectKeyFromObject(snap.Ensemble), service)
 	snap.ClientServiceExists = err == nil && state.BelongsTo(snap.Ensemble, service)
 	return client.IgnoreNotFound(err)
 }
 
 // zooKeeper returns a client that queries the members of this ensemble.
-func (r *Observer) zooKeeper(snap *state.Snapshot) *zkclient.Client {
-	return r.Members.ThroughTunnels(snap.SuperuserPassword())
+func (ob *Observer) zooKeeper(snap *state.Snapshot) *zkclient.Client {
+	return ob.Members.ThroughTunnels(snap.SuperuserPassword())
 }

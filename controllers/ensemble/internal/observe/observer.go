@@ -30,7 +30,7 @@ type Settings struct {
 	Kubernetes    kube.Version
 }
 
-// Caches is what the observe phase caches between reconciles. Its zero value is ready to use.
+// Caches holds the state that the observe phase keeps between reconciles. Its zero value is ready to use.
 type Caches struct {
 	WriteChecks    writeChecks
 	followerChecks followerChecks
@@ -49,17 +49,17 @@ type Caches struct {
 }
 
 // Forget drops what is cached for a deleted ensemble.
-func (m *Caches) Forget(ensemble types.UID) {
-	m.WriteChecks.Delete(ensemble)
-	m.followerChecks.Delete(ensemble)
-	m.dryRuns.Delete(ensemble)
-	m.history.Delete(ensemble)
-	m.outages.Delete(ensemble)
-	m.firstEndpoints.Delete(ensemble)
-	m.configs.Delete(ensemble)
-	m.zooCfgs.Delete(ensemble)
-	m.Comparisons.Delete(ensemble)
+func (c *Caches) Forget(ensemble types.UID) {
+	c.WriteChecks.Delete(ensemble)
+	c.followerChecks.Delete(ensemble)
+	c.dryRuns.Delete(ensemble)
+	c.history.Delete(ensemble)
+	c.outages.Delete(ensemble)
+	c.firstEndpoints.Delete(ensemble)
+	c.configs.Delete(ensemble)
+	c.zooCfgs.Delete(ensemble)
+	c.Comparisons.Delete(ensemble)
 }
 
 // ForgetComparison makes the next reconcile of an ensemble build and compare all its objects.
-func (m *Caches) ForgetComparison(ensemble types.UID) { m.Comparisons.Delete(ensemble) }
+func (c *Caches) ForgetComparison(ensemble types.UID) { c.Comparisons.Delete(ensemble) }

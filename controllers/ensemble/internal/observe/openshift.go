@@ -13,11 +13,11 @@ import (
 
 // observeOpenShift determines whether a new ensemble lets OpenShift assign its user and group IDs. The result
 // is stored with the ensemble's defaults, so a failed discovery is an error rather than a negative result.
-func (r *Observer) observeOpenShift(_ context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeOpenShift(_ context.Context, snap *state.Snapshot) error {
 	if snap.VoterSet != nil || snap.FormationRecord != nil || !workload.NeedsPlatformIDs(snap.Ensemble) {
 		return nil
 	}
-	switch _, err := r.RESTMapper().RESTMapping(schema.GroupKind{Group: "security.openshift.io", Kind: "SecurityContextConstraints"}); {
+	switch _, err := ob.RESTMapper().RESTMapping(schema.GroupKind{Group: "security.openshift.io", Kind: "SecurityContextConstraints"}); {
 	case err == nil:
 		snap.PlatformDefaults = workload.DefaultPlatformIDs
 	case !meta.IsNoMatchError(err):

@@ -16,24 +16,24 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// discovering answers every discovery with one error, or with success.
-type discovering struct {
+// discoveryClient is a client whose API discovery always returns the given error, which may be nil.
+type discoveryClient struct {
 	client.Client
 	err error
 }
 
-func (d discovering) RESTMapper() meta.RESTMapper { return answeringMapper{err: d.err} }
+func (d discoveryClient) RESTMapper() meta.RESTMapper { return fakeMapper{err: d.err} }
 
-type answeringMapper struct {
+type fakeMapper struct {
 	meta.RESTMapper
 	err error
 }
 
-func (m answeringMapper) RESTMapping(schema.GroupKind, ...string) (*meta.RESTMapping, error) {
+func (m fakeMapper) RESTMapping(schema.GroupKind, ...string) (*meta.RESTMapping, error) {
 	return &meta.RESTMapping{}, m.err
 }
 
-func TestOnlyANewEnsembleOnOpenShiftGetsPlatformIDs(t *testing.T) {
+func TestObserveOpenShift_PlatformIDsOnlyForNewEnsemble(t *testing.T) {
 	t.Parallel()
 	errDown := errors.New("the server is currently unable to handle the request")
 	for name, c := range map[string]struct {
@@ -42,12 +42,12 @@ func TestOnlyANewEnsembleOnOpenShiftGetsPlatformIDs(t *testing.T) {
 		want      bool
 		wantErr   error
 	}{
-		"on OpenShift":        {nil, func(*state.Snapshot) {}, true, nil},
-		"elsewhere":           {&meta.NoKindMatchError{}, func(*state.Snapshot) {}, false, nil},
-		"discovery fails":     {errDown, func(*state.Snapshot) {}, false, errDown},
-		"an existing one":     {nil, func(s *state.Snapshot) { s.VoterSet = &appsv1.StatefulSet{} }, false, nil},
-		"one that has formed": {nil, func(s *state.Snapshot) { s.FormationRecord = &corev1.ConfigMap{} }, false, nil},
-		"without constraints": {nil, func(s *state.Snapshot) { s.Ensemble.Namespace = "default" }, false, nil},
+		"on OpenShift":              {nil, func(*state.Snapshot) {}, true, nil},
+		"elsewhere":                 {&meta.NoKindMatchError{}, func(*state.Snapshot) {}, false, nil},
+		"discovery fails":           {errDown, func(*state.Snapshot) {}, false, errDown},
+		"existing StatefulSet":      {nil, func(s *state.Snapshot) { s.VoterSet = &appsv1.StatefulSet{} }, false, nil},
+		"existing formation record": {nil, func(s *state.Snapshot) { s.FormationRecord = &corev1.ConfigMap{} }, false, nil},
+		"without constraints":       {nil, func(s *state.Snapshot) { s.Ensemble.Namespace = "default" }, false, nil},
 		"with its own user": {nil, func(s *state.Snapshot) {
 			s.Ensemble.Spec.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsUser: new(int64(1000))}
 		}, false, nil},
@@ -55,8 +55,8 @@ func TestOnlyANewEnsembleOnOpenShiftGetsPlatformIDs(t *testing.T) {
 		snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}}
 		snap.Ensemble.Namespace = "shop"
 		c.change(snap)
-		r := &Observer{Caches: &Caches{}, Client: &kube.Client{Client: discovering{err: c.discovery}}}
-		if err := r.observeOpenShift(t.Context(), snap); !errors.Is(err, c.wantErr) {
+		ob := &Observer{Caches: &Caches{}, Client: &kube.Client{Client: discoveryClient{err: c.discovery}}}
+		if err := ob.observeOpenShift(t.Context(), snap); !errors.Is(err, c.wantErr) {
 			t.Errorf("%s: got the error %v, want %v", name, err, c.wantErr)
 		}
 		snap.VoterSet, snap.FormationRecord = nil, nil

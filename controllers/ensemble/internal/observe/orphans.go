@@ -18,31 +18,31 @@ import (
 
 // recordOrphan records an ownerless object for adoption. If the object can never be brought to the desired
 // state, it is treated as belonging to someone else, and the first result explains why.
-func (r *Observer) recordOrphan(ctx context.Context, snap *state.Snapshot, o client.Object) (why, err error) {
+func (ob *Observer) recordOrphan(ctx context.Context, snap *state.Snapshot, o client.Object) (conflict, err error) {
 	switch o := o.(type) {
 	case *appsv1.StatefulSet:
-		why = workload.CheckAdoption(snap.Ensemble, o)
+		conflict = workload.CheckAdoption(snap.Ensemble, o)
 	case *corev1.Secret:
 		if o.Name == workload.SuperuserName(snap.Ensemble.Name) {
-			why, err = r.CheckSuperuser(ctx, snap, o)
+			conflict, err = ob.CheckSuperuser(ctx, snap, o)
 		}
 	}
-	if why == nil && err == nil {
+	if conflict == nil && err == nil {
 		snap.Orphans = append(snap.Orphans, o)
 	}
-	return why, err
+	return conflict, err
 }
 
 // CheckSuperuser explains why a Secret cannot be adopted as the superuser Secret. Without this check, any
 // account that can create Secrets could install its own superuser, and a superuser that the members do not
 // know would restart all of them.
-func (r *Observer) CheckSuperuser(ctx context.Context, snap *state.Snapshot, secret *corev1.Secret) (why, err error) {
+func (ob *Observer) CheckSuperuser(ctx context.Context, snap *state.Snapshot, secret *corev1.Secret) (conflict, err error) {
 	digest := string(secret.Data[agentapi.Digest])
 	if (workload.Superuser{Password: string(secret.Data[workload.SuperuserPasswordKey])}).Digest() != digest {
 		return fmt.Errorf("%s %s has no owner, and its password and digest do not belong together: "+
 			"delete it, and it is made anew", kube.KindOf(secret), secret.Name), nil
 	}
-	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
 	if err != nil {
 		return nil, err
 	}

@@ -11,12 +11,12 @@ import (
 // CrashLoopRestarts is the number of restarts after which a container is considered to be in a crash loop.
 const CrashLoopRestarts = 2
 
-// isPersistentFailure reports whether the failure of a member that is down appears to be persistent. The kubelet restarts
-// an exited container in place within seconds, whereas a new Pod may have to wait for a node and volumes. A
-// failure is therefore persistent only if the server runs but cannot join the quorum, the Pod is finished or
-// unschedulable, a container is in a crash loop or cannot be created, or the container has been stopped for
-// longer than the timeout according to both the kubelet and this process.
-func isPersistentFailure(m *state.Member, patience time.Duration) bool {
+// isPersistentFailure reports whether the failure of a member that is down appears to be persistent. The kubelet
+// restarts an exited container in place within seconds, whereas a new Pod may have to wait for a node and
+// volumes. A failure is therefore persistent only if the server runs but cannot join the quorum, the Pod is
+// finished or unschedulable, a container is in a crash loop or cannot be created, or the container has been
+// stopped for longer than the timeout according to both the kubelet and this process.
+func isPersistentFailure(m *state.Member, timeout time.Duration) bool {
 	pod := m.LivePod
 	if pod.Spec.NodeName == "" {
 		return unschedulable(pod)
@@ -32,7 +32,7 @@ func isPersistentFailure(m *state.Member, patience time.Duration) bool {
 			}
 		}
 	}
-	return min(stoppedFor(pod, status), m.UnchangedFor) > patience
+	return min(stoppedFor(pod, status), m.UnchangedFor) > timeout
 }
 
 // isFinished reports whether a Pod is in a terminal phase.
@@ -51,15 +51,15 @@ func unschedulable(pod *corev1.Pod) bool {
 }
 
 // cannotRun reports whether a container is in a crash loop or cannot be created from its image and
-// configuration. The second argument is the number of restarts since the server last served.
-func cannotRun(status *corev1.ContainerStatus, again int32) bool {
+// configuration. recentRestarts is the number of restarts since the server last served.
+func cannotRun(status *corev1.ContainerStatus, recentRestarts int32) bool {
 	waiting := status.State.Waiting
 	if waiting == nil {
 		return false
 	}
 	switch waiting.Reason {
 	case "CrashLoopBackOff":
-		return again >= CrashLoopRestarts
+		return recentRestarts >= CrashLoopRestarts
 	case "", "ContainerCreating", "PodInitializing":
 		return false
 	default:

@@ -41,17 +41,17 @@ func recordForeignPVC(snap *state.Snapshot, c *state.PVC) {
 	if c.Group == plan.Observers && c.Ordinal >= f.Groups[plan.Observers].Desired {
 		return // it may belong to another ensemble with a matching name
 	}
-	why := c.ForeignError(snap.Ensemble)
+	conflict := c.ForeignError(snap.Ensemble)
 	if mayBootstrap(snap) {
 		if !mounted || !c.HasLabelsOf(snap.Ensemble) {
-			snap.NameConflict = errors.Join(snap.NameConflict, why)
+			snap.NameConflict = errors.Join(snap.NameConflict, conflict)
 		}
 		return
 	}
 	blocked := &f.Groups[c.Group].Blocked
 	*blocked = blocked.With(c.Ordinal)
 	if !mounted {
-		snap.PVCConflict = errors.Join(snap.PVCConflict, why)
+		snap.PVCConflict = errors.Join(snap.PVCConflict, conflict)
 	}
 }
 
@@ -62,8 +62,8 @@ func hasDeparted(snap *state.Snapshot, g plan.Group, ordinal int32, pod *corev1.
 }
 
 // findPVCs finds the ensemble's PVCs and any foreign PVCs with conflicting names.
-func (r *Observer) findPVCs(ctx context.Context, snap *state.Snapshot) error {
-	list, err := r.listPVCs(ctx, snap)
+func (ob *Observer) findPVCs(ctx context.Context, snap *state.Snapshot) error {
+	list, err := ob.listPVCs(ctx, snap)
 	if err != nil {
 		return err
 	}
@@ -93,12 +93,12 @@ func mayBootstrap(snap *state.Snapshot) bool {
 // listPVCs lists the PVCs in the namespace. It bypasses the cache when the result decides whether to
 // bootstrap, scale or stop the ensemble, and when the cache lacks a PVC that a Pod mounts. A PVC without the
 // operator's label is never cached, and it may be terminating.
-func (r *Observer) listPVCs(ctx context.Context, snap *state.Snapshot) ([]corev1.PersistentVolumeClaim, error) {
+func (ob *Observer) listPVCs(ctx context.Context, snap *state.Snapshot) ([]corev1.PersistentVolumeClaim, error) {
 	f := &snap.Facts
 	voters, observers := &f.Groups[plan.Voters], &f.Groups[plan.Observers]
 	if snap.FormationRecord != nil && (!f.Stop || voters.Live == 0) && voters.Live == voters.Desired && observers.Live == observers.Desired {
 		cached := &corev1.PersistentVolumeClaimList{}
-		if err := r.List(ctx, cached, client.InNamespace(snap.Ensemble.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		if err := ob.List(ctx, cached, client.InNamespace(snap.Ensemble.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 			return nil, err
 		}
 		if !lacksPVCs(snap, cached.Items) && !votersGrow(snap, cached.Items) {
@@ -107,26 +107,26 @@ func (r *Observer) listPVCs(ctx context.Context, snap *state.Snapshot) ([]corev1
 		}
 	}
 	list := &corev1.PersistentVolumeClaimList{}
-	err := r.Live.List(ctx, list, client.InNamespace(snap.Ensemble.Namespace))
+	err := ob.Live.List(ctx, list, client.InNamespace(snap.Ensemble.Namespace))
 	kube.SortByName(list.Items)
 	return list.Items, err
 }
 
 // votersGrow reports whether the voter StatefulSet needs more Pods according to the members record or the given
 // PVCs. Scaling up may then reach a PVC that is not cached.
-func votersGrow(snap *state.Snapshot, by []corev1.PersistentVolumeClaim) bool {
+func votersGrow(snap *state.Snapshot, pvcs []corev1.PersistentVolumeClaim) bool {
 	live, record := snap.Facts.Groups[plan.Voters].Live, snap.Facts.Record
-	return record != nil && record.Voters.Span() > live || slices.ContainsFunc(by, func(pvc corev1.PersistentVolumeClaim) bool {
+	return record != nil && record.Voters.Span() > live || slices.ContainsFunc(pvcs, func(pvc corev1.PersistentVolumeClaim) bool {
 		c, ok := ParsePVC(snap.Ensemble, &pvc)
 		return ok && c.Group == plan.Voters && c.Volume == workload.DataVolume && c.Ordinal >= live && !c.HasDeparted() && c.BelongsTo(snap.Ensemble)
 	})
 }
 
 // lacksPVCs reports whether a PVC that one of the ensemble's Pods mounts is missing from the list.
-func lacksPVCs(snap *state.Snapshot, among []corev1.PersistentVolumeClaim) bool {
+func lacksPVCs(snap *state.Snapshot, pvcs []corev1.PersistentVolumeClaim) bool {
 	known := map[string]bool{}
-	for i := range among {
-		known[among[i].Name] = true
+	for i := range pvcs {
+		known[pvcs[i].Name] = true
 	}
 	return lacksObjects(snap, known, func(set *appsv1.StatefulSet, pod string) []string {
 		names := make([]string, 0, len(set.Spec.VolumeClaimTemplates))
@@ -139,9 +139,9 @@ func lacksPVCs(snap *state.Snapshot, among []corev1.PersistentVolumeClaim) bool 
 
 // ParsePVC derives the member and volume from a PVC's name, regardless of who owns the PVC.
 func ParsePVC(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) (state.PVC, bool) {
-	named, ok := workload.ParseClaimName(e.Name, pvc.Name)
-	c := state.PVC{PersistentVolumeClaim: pvc, Group: plan.Voters, Ordinal: named.Ordinal, Volume: named.Volume}
-	if named.Observer {
+	parsed, ok := workload.ParseClaimName(e.Name, pvc.Name)
+	c := state.PVC{PersistentVolumeClaim: pvc, Group: plan.Voters, Ordinal: parsed.Ordinal, Volume: parsed.Volume}
+	if parsed.Observer {
 		c.Group = plan.Observers
 	}
 	return c, ok
@@ -156,19 +156,19 @@ func deletedWithPreviousOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.Persist
 }
 
 // observeVolumes compares the PVCs with their specified sizes and finds the PVCs of departed members.
-func (r *Observer) observeVolumes(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeVolumes(ctx context.Context, snap *state.Snapshot) error {
 	classes := map[string]plan.Volumes{}
 	for i := range snap.PVCs {
 		c := &snap.PVCs[i]
 		if m := snap.Member(c.Group, c.Ordinal); m != nil {
-			state := volumeState(snap.Ensemble, c)
-			if state == plan.VolumesTooSmall {
+			volumes := volumeState(snap.Ensemble, c)
+			if volumes == plan.VolumesTooSmall {
 				var err error
-				if state, err = r.expandable(ctx, c, classes); err != nil {
+				if volumes, err = ob.expandable(ctx, c, classes); err != nil {
 					return err
 				}
 			}
-			m.Volumes = worseVolumeState(m.Volumes, state)
+			m.Volumes = worseVolumeState(m.Volumes, volumes)
 		}
 		recordLeftoverPVC(snap, c)
 		recordTerminatingPVC(snap, c)
@@ -198,9 +198,9 @@ func recordLeftoverPVC(snap *state.Snapshot, c *state.PVC) {
 // worseVolumeState combines the states of two volumes. An expansion in progress takes precedence, so that it finishes
 // before the next one starts.
 func worseVolumeState(a, b plan.Volumes) plan.Volumes {
-	for _, state := range []plan.Volumes{plan.VolumesGrowing, plan.VolumesTooSmall, plan.VolumesFixed} {
-		if a == state || b == state {
-			return state
+	for _, volumes := range []plan.Volumes{plan.VolumesGrowing, plan.VolumesTooSmall, plan.VolumesFixed} {
+		if a == volumes || b == volumes {
+			return volumes
 		}
 	}
 	return plan.VolumesFit
@@ -211,11 +211,11 @@ func volumeState(e *v1alpha1.ZooKeeperEnsemble, c *state.PVC) plan.Volumes {
 	if c.Status.Phase != corev1.ClaimBound || c.DeletionTimestamp != nil {
 		return plan.VolumesFit
 	}
-	want, asked, has := workload.ClaimSize(e, c.Volume), c.Spec.Resources.Requests[corev1.ResourceStorage], c.Status.Capacity[corev1.ResourceStorage]
+	desired, requested, capacity := workload.ClaimSize(e, c.Volume), c.Spec.Resources.Requests[corev1.ResourceStorage], c.Status.Capacity[corev1.ResourceStorage]
 	switch {
-	case asked.Cmp(want) < 0:
+	case requested.Cmp(desired) < 0:
 		return plan.VolumesTooSmall
-	case has.Cmp(asked) < 0:
+	case capacity.Cmp(requested) < 0:
 		return plan.VolumesGrowing
 	default:
 		return plan.VolumesFit
@@ -225,16 +225,16 @@ func volumeState(e *v1alpha1.ZooKeeperEnsemble, c *state.PVC) plan.Volumes {
 // expandable checks whether the StorageClass of an undersized PVC allows expansion, reading each class once
 // per reconcile. If the operator is not permitted to read the class, it assumes so and leaves the check to
 // the API server.
-func (r *Observer) expandable(ctx context.Context, c *state.PVC, classes map[string]plan.Volumes) (plan.Volumes, error) {
+func (ob *Observer) expandable(ctx context.Context, c *state.PVC, classes map[string]plan.Volumes) (plan.Volumes, error) {
 	if c.Spec.StorageClassName == nil || *c.Spec.StorageClassName == "" {
 		return plan.VolumesFixed, nil
 	}
 	name := *c.Spec.StorageClassName
-	if state, known := classes[name]; known {
-		return state, nil
+	if volumes, known := classes[name]; known {
+		return volumes, nil
 	}
 	class := &storagev1.StorageClass{}
-	err := r.Live.Get(ctx, client.ObjectKey{Name: name}, class)
+	err := ob.Live.Get(ctx, client.ObjectKey{Name: name}, class)
 	switch {
 	case apierrors.IsNotFound(err):
 		classes[name] = plan.VolumesFixed
@@ -266,11 +266,11 @@ func warnOwnedPVCs(snap *state.Snapshot) {
 }
 
 // pvcsMayHoldData reports whether any PVC contains, or may receive, data from an earlier ensemble.
-func (r *Observer) pvcsMayHoldData(ctx context.Context, snap *state.Snapshot) (bool, error) {
+func (ob *Observer) pvcsMayHoldData(ctx context.Context, snap *state.Snapshot) (bool, error) {
 	if len(snap.PVCs) == 0 {
 		return false, nil
 	}
-	controllers, err := r.ControllerManagerOf(ctx, snap.Ensemble.Namespace)
+	controllers, err := ob.ControllerManagerOf(ctx, snap.Ensemble.Namespace)
 	return slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool { return !c.NeverBound() || !c.RequestsEmptyVolume(controllers) }), err
 }
 

@@ -17,31 +17,31 @@ import (
 
 // queryQuorum checks that the quorum commits writes and reads its committed membership. Each query is skipped
 // if the result is already known, so an ensemble in steady state receives neither.
-func (r *Observer) queryQuorum(ctx context.Context, snap *state.Snapshot) {
+func (ob *Observer) queryQuorum(ctx context.Context, snap *state.Snapshot) {
 	f := &snap.Facts
 	for i := range snap.Members {
 		f.Members = append(f.Members, snap.Members[i].Member)
 	}
 	leader := snap.Leader()
 	if leader == nil {
-		r.queryFollowers(ctx, snap)
+		ob.queryFollowers(ctx, snap)
 		return
 	}
 	f.Synced, f.QuorumSize = leader.Report.SyncedVoters(), leader.Report.QuorumSize
-	f.Commits = r.checkQuorumWrites(ctx, snap, leader)
+	f.Commits = ob.checkQuorumWrites(ctx, snap, leader)
 	f.Update.HandoverTried = hasHandedOver(snap.RecordedMembership, leader.ID)
 	f.SuperuserUnknown = !knowsSuperuser(snap, leader)
-	f.RecordSuspect = needsCommittedMembership(snap) || reportsOtherMembership(snap, leader) && !r.ignoredReports.ignores(snap.Ensemble.UID, leader.LivePod.UID)
-	if !f.RecordSuspect || !f.Commits || r.queryBudgetSpent(snap) {
+	f.RecordSuspect = needsCommittedMembership(snap) || reportsOtherMembership(snap, leader) && !ob.ignoredReports.ignores(snap.Ensemble.UID, leader.LivePod.UID)
+	if !f.RecordSuspect || !f.Commits || ob.queryBudgetSpent(snap) {
 		return // the planner reports that the membership could not be read
 	}
-	committed, err := r.zooKeeper(snap).Membership(ctx, leader.Target().ClientAddr)
+	committed, err := ob.zooKeeper(snap).Membership(ctx, leader.Target().ClientAddr)
 	if err != nil {
 		return // the planner reports that the membership could not be read
 	}
 	setCommitted(snap, committed)
 	if f.Record != nil && committed.Version == f.Record.Version && reportsOtherMembership(snap, leader) {
-		r.ignoredReports.ignore(snap.Ensemble.UID, leader.LivePod.UID, ignoredFor)
+		ob.ignoredReports.ignore(snap.Ensemble.UID, leader.LivePod.UID, ignoredFor)
 	}
 }
 
@@ -68,8 +68,8 @@ func reportsOtherMembership(snap *state.Snapshot, m *state.Member) bool {
 	return record != nil && (m.Report.QuorumSize != record.Voters.Len() || configVersion(m) > record.Version)
 }
 
-// needsCommittedMembership reports whether the committed membership must be read from the servers, either because there is no
-// members record or because a pending step requires a result from the same reconcile.
+// needsCommittedMembership reports whether the committed membership must be read from the servers, either because
+// there is no members record or because a pending step requires a result from the same reconcile.
 func needsCommittedMembership(snap *state.Snapshot) bool {
 	f := &snap.Facts
 	if f.Record == nil || (f.UnlistsPorts || f.RewritesLines) && !f.Update.Paused || f.Groups[plan.Voters].ToDelete|f.Groups[plan.Observers].ToDelete != 0 {
@@ -114,9 +114,9 @@ func servingVoters(snap *state.Snapshot) []*state.Member {
 // synced. Otherwise it returns 0: if every voter is synced, none is excluded from the quorum.
 func servingMajority(snap *state.Snapshot) time.Duration {
 	for i := range snap.Members {
-		r := &snap.Members[i].Report
-		if r.Serving && r.Role == zkclient.Leader && r.SyncedVoters() >= zkconfig.Majority(r.QuorumSize) && r.SyncedVoters() < r.QuorumSize {
-			return r.LeaderUptime
+		report := &snap.Members[i].Report
+		if report.Serving && report.Role == zkclient.Leader && report.SyncedVoters() >= zkconfig.Majority(report.QuorumSize) && report.SyncedVoters() < report.QuorumSize {
+			return report.LeaderUptime
 		}
 	}
 	return 0

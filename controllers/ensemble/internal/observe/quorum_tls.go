@@ -22,51 +22,51 @@ import (
 )
 
 // observeEncryption derives the quorum TLS mode from the Pods and StatefulSets, and reads the staged keys.
-func (r *Observer) observeEncryption(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeEncryption(ctx context.Context, snap *state.Snapshot) error {
 	observeCertificate(snap)
-	e := &snap.QuorumTLS
-	e.Wanted, e.Settled = workload.WantedQuorumTLS(snap.Ensemble), snap.AllUpdatedAndServing()
-	e.Enabled = e.Wanted != zkconfig.QuorumPlain
+	quorum := &snap.QuorumTLS
+	quorum.Wanted, quorum.Settled = workload.WantedQuorumTLS(snap.Ensemble), snap.AllUpdatedAndServing()
+	quorum.Enabled = quorum.Wanted != zkconfig.QuorumPlain
 	for _, set := range []*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet} {
 		if set != nil {
-			way := workload.QuorumTLSOf(&set.Spec.Template.Spec)
-			e.Templates[way], e.Settled = true, e.Settled && state.RolledOut(set)
-			e.Enabled = e.Enabled || way != zkconfig.QuorumPlain
+			mode := workload.QuorumTLSOf(&set.Spec.Template.Spec)
+			quorum.Templates[mode], quorum.Settled = true, quorum.Settled && state.RolledOut(set)
+			quorum.Enabled = quorum.Enabled || mode != zkconfig.QuorumPlain
 		}
 	}
 	for i := range snap.Members {
 		if m := &snap.Members[i]; m.LivePod != nil {
-			e.Add(m.LivePod, m.Health.Serves())
+			quorum.Add(m.LivePod, m.Health.Serves())
 		}
 	}
-	if err := r.countOrphans(ctx, snap); err != nil {
+	if err := ob.countOrphans(ctx, snap); err != nil {
 		return err
 	}
-	forming := snap.Facts.Formation == plan.Open || snap.Facts.Formation == plan.Closed && snap.Facts.FromBackup && snap.MembersRecord == nil
-	e.Forming = forming && !snap.AnyServes()
-	if !e.Enabled {
+	bootstrapping := snap.Facts.Formation == plan.Open || snap.Facts.Formation == plan.Closed && snap.Facts.FromBackup && snap.MembersRecord == nil
+	quorum.Forming = bootstrapping && !snap.AnyServes()
+	if !quorum.Enabled {
 		return nil
 	}
-	err := r.observeKeys(ctx, snap)
-	snap.Facts.EncryptionChanges = !e.Reached() || !e.Ring.Meets(e.DesiredKey, time.Now()) || e.LaggingMembers != ""
+	err := ob.observeKeys(ctx, snap)
+	snap.Facts.EncryptionChanges = !quorum.Reached() || !quorum.Ring.Meets(quorum.DesiredKey, time.Now()) || quorum.LaggingMembers != ""
 	return err
 }
 
 // observeUserKey reads the Secret named by spec.tls.quorum.secretName. An invalid Secret does not stop
 // members from serving: they keep their current key or start with one that the operator generates.
-func (r *Observer) observeUserKey(ctx context.Context, snap *state.Snapshot) error {
-	e, name := &snap.QuorumTLS, workload.QuorumSecretName(snap.Ensemble)
+func (ob *Observer) observeUserKey(ctx context.Context, snap *state.Snapshot) error {
+	quorum, name := &snap.QuorumTLS, workload.QuorumSecretName(snap.Ensemble)
 	if name == "" {
-		e.DesiredKey.Given = e.Wanted == zkconfig.QuorumPlain // members keep their key while migrating to plaintext
+		quorum.DesiredKey.Given = quorum.Wanted == zkconfig.QuorumPlain // members keep their key while migrating to plaintext
 		return nil
 	}
-	e.DesiredKey.Given = true
+	quorum.DesiredKey.Given = true
 	secret := &corev1.Secret{}
-	if _, err := r.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, secret); err != nil {
+	if _, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, secret); err != nil {
 		return err
 	}
-	if e.DesiredKey.Key, e.UserKeyErr = keyring.ReadGiven(secret.Data, time.Now()); e.UserKeyErr != nil {
-		e.UserKeyErr = fmt.Errorf("the Secret %s of spec.tls.quorum.secretName: %w", name, e.UserKeyErr)
+	if quorum.DesiredKey.Key, quorum.UserKeyErr = keyring.ReadGiven(secret.Data, time.Now()); quorum.UserKeyErr != nil {
+		quorum.UserKeyErr = fmt.Errorf("the Secret %s of spec.tls.quorum.secretName: %w", name, quorum.UserKeyErr)
 		snap.Facts.CertificateInvalid = true
 	}
 	return nil
@@ -74,7 +74,7 @@ func (r *Observer) observeUserKey(ctx context.Context, snap *state.Snapshot) err
 
 // countOrphans counts member Pods that are still running after their StatefulSet was deleted, and that the
 // recreated StatefulSet will adopt. Pods that merely have matching labels are ignored.
-func (r *Observer) countOrphans(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) countOrphans(ctx context.Context, snap *state.Snapshot) error {
 	var missing []string
 	if snap.VoterSet == nil {
 		missing = append(missing, snap.Ensemble.Name)
@@ -85,7 +85,7 @@ func (r *Observer) countOrphans(ctx context.Context, snap *state.Snapshot) error
 	if missing == nil || mayBootstrap(snap) && !snap.Facts.EarlierEnsemble {
 		return nil // no StatefulSet is missing, or no Pod was ever started
 	}
-	pods, err := state.ListLivePods(ctx, r.Live, snap.Ensemble)
+	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
 	for i := range pods {
 		pod := &pods[i]
 		if !slices.ContainsFunc(missing, func(set string) bool { return createdByStatefulSet(set, pod) }) {
@@ -107,29 +107,29 @@ func createdByStatefulSet(set string, pod *corev1.Pod) bool {
 }
 
 // observeKeys reads the staged keys and determines which members use them.
-func (r *Observer) observeKeys(ctx context.Context, snap *state.Snapshot) (err error) {
-	e := &snap.QuorumTLS
-	if err := r.observeUserKey(ctx, snap); err != nil {
+func (ob *Observer) observeKeys(ctx context.Context, snap *state.Snapshot) (err error) {
+	quorum := &snap.QuorumTLS
+	if err := ob.observeUserKey(ctx, snap); err != nil {
 		return err
 	}
-	if e.Staged, err = find(ctx, r, snap, workload.StagedTLSName(snap.Ensemble.Name), &corev1.Secret{}); err != nil {
+	if quorum.Staged, err = find(ctx, ob, snap, workload.StagedTLSName(snap.Ensemble.Name), &corev1.Secret{}); err != nil {
 		return err
 	}
-	if e.Staged != nil {
-		e.Ring = keyring.Read(e.Staged.Data)
+	if quorum.Staged != nil {
+		quorum.Ring = keyring.Read(quorum.Staged.Data)
 	}
 	for i := range snap.Members {
-		if holder, holds := quorumKeyHolder(&snap.Members[i]); holds {
-			e.KeyHolders = append(e.KeyHolders, holder)
+		if holder, usesTLS := quorumKeyHolder(&snap.Members[i]); usesTLS {
+			quorum.KeyHolders = append(quorum.KeyHolders, holder)
 		}
 	}
-	proves := e.Least() == zkconfig.QuorumAccept && e.Wanted > e.Least()
-	e.LaggingMembers = snap.DescribeMembers(func(m *state.Member) bool {
-		holder, holds := quorumKeyHolder(m)
-		return holds && (e.Ring.Delays(holder) || proves && !e.Ring.IsUsedBy(holder))
+	verifying := quorum.Least() == zkconfig.QuorumAccept && quorum.Wanted > quorum.Least()
+	quorum.LaggingMembers = snap.DescribeMembers(func(m *state.Member) bool {
+		holder, usesTLS := quorumKeyHolder(m)
+		return usesTLS && (quorum.Ring.Delays(holder) || verifying && !quorum.Ring.IsUsedBy(holder))
 	})
 	// No member starts to connect with TLS until TLS has been verified with every member.
-	e.Settled = e.Settled && (!proves || e.LaggingMembers == "")
+	quorum.Settled = quorum.Settled && (!verifying || quorum.LaggingMembers == "")
 	warnSlowKeys(snap)
 	return nil
 }
@@ -158,18 +158,18 @@ const lostKeyTimeout = 3 * time.Minute
 // warnSlowKeys warns about members that have not picked up the staged keys in time. A member that has just
 // started has not reported its keys yet and causes no warning.
 func warnSlowKeys(snap *state.Snapshot) {
-	e := &snap.QuorumTLS
-	within, meanwhile := keyRotationTimeout, "The last one goes on to work."
-	if e.Ring.Shown == nil {
-		within, meanwhile = lostKeyTimeout, "Until they do, no new member can start."
+	quorum := &snap.QuorumTLS
+	timeout, impact := keyRotationTimeout, "The last one goes on to work."
+	if quorum.Ring.Shown == nil {
+		timeout, impact = lostKeyTimeout, "Until they do, no new member can start."
 	}
-	young := snap.AnyMember(func(m *state.Member) bool {
-		return m.LivePod != nil && m.Report.Agent != nil && m.Report.Agent.Quorum == nil && containerUptime(m) < within
+	justStarted := snap.AnyMember(func(m *state.Member) bool {
+		return m.LivePod != nil && m.Report.Agent != nil && m.Report.Agent.Quorum == nil && containerUptime(m) < timeout
 	})
-	if cmp.Or(e.Ring.Next, e.Ring.Shown) == nil || e.LaggingMembers == "" || young || time.Since(kube.LastWritten(e.Staged)) < within {
+	if cmp.Or(quorum.Ring.Next, quorum.Ring.Shown) == nil || quorum.LaggingMembers == "" || justStarted || time.Since(kube.LastWritten(quorum.Staged)) < timeout {
 		return
 	}
 	snap.Warnings = append(snap.Warnings, fmt.Sprintf("Some members do not use the key that is staged for TLS among them: %s. "+
 		"%s Fix: Restart these servers in their Pods, one at a time: kubectl exec POD -c %s -- sh -c 'kill 1'.",
-		e.LaggingMembers, meanwhile, workload.ServerContainer))
+		quorum.LaggingMembers, impact, workload.ServerContainer))
 }

@@ -30,27 +30,27 @@ func readFormationRecord(snap *state.Snapshot) {
 // readInitialVoters reads the initial voters and whether they may vote.
 func readInitialVoters(snap *state.Snapshot) {
 	f, data := &snap.Facts, snap.FormationRecord.Data
-	founders, err := zkconfig.ParseMembership(data[agentapi.FormationServersKey])
+	initial, err := zkconfig.ParseMembership(data[agentapi.FormationServersKey])
 	if err != nil {
 		markFormationUnreadable(snap, agentapi.FormationServersKey, err)
 		return
 	}
-	switch state := agentapi.FormationState(data[agentapi.FormationStateKey]); {
-	case cmp.Or(data[agentapi.LifeKey], "0") != snap.Incarnation.String(), snap.Incarnation > 0 && state == agentapi.FormationOpen:
+	switch formation := agentapi.FormationState(data[agentapi.FormationStateKey]); {
+	case cmp.Or(data[agentapi.LifeKey], "0") != snap.Incarnation.String(), snap.Incarnation > 0 && formation == agentapi.FormationOpen:
 		markFormationUnreadable(snap, agentapi.LifeKey, fmt.Errorf("the ensemble is in life %s, in which no blank volume votes", snap.Incarnation))
 		return
-	case state == agentapi.FormationOpen && len(founders.Voters()) == 0:
+	case formation == agentapi.FormationOpen && len(initial.Voters()) == 0:
 		markFormationUnreadable(snap, agentapi.FormationServersKey, errNoVoter)
 		return
-	case state == agentapi.FormationOpen:
+	case formation == agentapi.FormationOpen:
 		f.Formation = plan.Open
-	case state != agentapi.FormationClosed:
-		markFormationUnreadable(snap, agentapi.FormationStateKey, fmt.Errorf("%q is neither %s nor %s", state, agentapi.FormationOpen, agentapi.FormationClosed))
+	case formation != agentapi.FormationClosed:
+		markFormationUnreadable(snap, agentapi.FormationStateKey, fmt.Errorf("%q is neither %s nor %s", formation, agentapi.FormationOpen, agentapi.FormationClosed))
 		return
 	}
-	f.Founders, f.FromBackup = int32(len(founders.Voters())), data[agentapi.FormationDataKey] == agentapi.FormationBackup
+	f.Founders, f.FromBackup = int32(len(initial.Voters())), data[agentapi.FormationDataKey] == agentapi.FormationBackup
 	if f.FromBackup && f.Founders == 1 {
-		f.Life.Founder = int32(min(max(founders.Voters()[0].ID-workload.VoterID(snap.Ensemble, 0), 0), v1alpha1.MaxReplicas-1))
+		f.Life.Founder = int32(min(max(initial.Voters()[0].ID-workload.VoterID(snap.Ensemble, 0), 0), v1alpha1.MaxReplicas-1))
 	}
 }
 
@@ -64,21 +64,21 @@ func markFormationUnreadable(snap *state.Snapshot, key string, err error) {
 // also treated as unreadable.
 func readMembersRecord(snap *state.Snapshot) {
 	recorded, err := zkconfig.ParseMembership(snap.MembersRecord.Data[agentapi.MembershipKey])
-	known, strangers := classifyMembership(snap.Ensemble, workload.DomainOf(snap.Ensemble, recorded), recorded)
+	membership, nonMembers := classifyMembership(snap.Ensemble, workload.DomainOf(snap.Ensemble, recorded), recorded)
 	switch {
 	case err != nil:
 	case len(recorded.Voters()) == 0:
 		err = errNoVoter
 	case recorded.Version >= maxConfigVersion:
 		err = fmt.Errorf("no server comes to version %x", recorded.Version)
-	case len(strangers) > 0:
-		err = fmt.Errorf("it names what is no member of this ensemble: %s", state.DescribeServers(strangers))
+	case len(nonMembers) > 0:
+		err = fmt.Errorf("it names what is no member of this ensemble: %s", state.DescribeServers(nonMembers))
 	}
 	if err != nil {
 		snap.Facts.Unreadable, snap.MembersRecordErr = true, unreadableRecordError(snap.MembersRecord, agentapi.MembershipKey, err)
 		return
 	}
-	snap.RecordedMembership, snap.Facts.Record = recorded, known
+	snap.RecordedMembership, snap.Facts.Record = recorded, membership
 }
 
 // maxConfigVersion is greater than any possible configuration version. The upper 32 bits of a version count

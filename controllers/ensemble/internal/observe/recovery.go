@@ -25,56 +25,56 @@ var recoverFrom = regexp.MustCompile(`^(\d{1,2})@(0x[0-9a-f]{1,16})/life-(\d{1,1
 // observeRecovery parses the annotation in which the user selects the disk to recover from. A request for
 // another incarnation is ignored, because it was already completed or was meant for another ensemble.
 func observeRecovery(snap *state.Snapshot) {
-	value, asked := snap.Ensemble.Annotations[v1alpha1.AnnotationRecoverFrom]
-	if !asked {
+	value, requested := snap.Ensemble.Annotations[v1alpha1.AnnotationRecoverFrom]
+	if !requested {
 		return
 	}
-	named := recoverFrom.FindStringSubmatch(value)
-	if named == nil {
+	match := recoverFrom.FindStringSubmatch(value)
+	if match == nil {
 		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The annotation %s is not like 0@0x500000007/life-0,lost=1.2, and does nothing. "+
 			"Fix: Copy it from status.activity, which has it when a majority of the volumes is lost.", v1alpha1.AnnotationRecoverFrom))
 		return
 	}
-	if named[3] != snap.Incarnation.String() {
+	if match[3] != snap.Incarnation.String() {
 		return
 	}
-	from, _ := strconv.ParseInt(named[1], 10, 32)
+	from, _ := strconv.ParseInt(match[1], 10, 32)
 	recovery := &plan.Recovery{From: int32(from)}
-	for text := range strings.SplitSeq(named[4], ".") {
+	for text := range strings.SplitSeq(match[4], ".") {
 		if ordinal, err := strconv.ParseInt(text, 10, 32); err == nil {
 			recovery.GivenUp = recovery.GivenUp.With(int32(ordinal))
 		}
 	}
 	if m := snap.Member(plan.Voters, recovery.From); m != nil {
 		last, _ := m.LastZxid()
-		at, err := zkfiles.ParseZxid(named[2])
-		recovery.Moved = err != nil || at != last
+		zxid, err := zkfiles.ParseZxid(match[2])
+		recovery.Moved = err != nil || zxid != last
 	}
 	snap.Facts.Life.Recovery = recovery
 }
 
 // observeRestore finds the oldest ZooKeeperRestore that confirms the current incarnation and has passed its
 // checks. A restore that is too large does not block one that fits.
-func (r *Observer) observeRestore(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeRestore(ctx context.Context, snap *state.Snapshot) error {
 	e, list := snap.Ensemble, &v1alpha1.ZooKeeperRestoreList{}
-	if err := r.List(ctx, list, client.InNamespace(e.Namespace)); err != nil {
+	if err := ob.List(ctx, list, client.InNamespace(e.Namespace)); err != nil {
 		if meta.IsNoMatchError(err) {
 			return nil // the installed CRDs are older than the operator
 		}
 		return err
 	}
-	due := slices.DeleteFunc(list.Items, func(restore v1alpha1.ZooKeeperRestore) bool {
+	pending := slices.DeleteFunc(list.Items, func(restore v1alpha1.ZooKeeperRestore) bool {
 		checked := restore.Spec.Archive == nil || restore.Status.Source != nil && e.Spec.Backup != nil
 		return restore.Spec.Ensemble != e.Name || restore.Spec.Confirm != v1alpha1.Confirmation(e, int32(snap.Incarnation)) || !checked || kube.IsTerminating(&restore)
 	})
-	if len(due) == 0 {
+	if len(pending) == 0 {
 		return nil
 	}
-	slices.SortFunc(due, func(a, b v1alpha1.ZooKeeperRestore) int {
+	slices.SortFunc(pending, func(a, b v1alpha1.ZooKeeperRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	room := snap.RestoreCapacity()
-	fits := slices.IndexFunc(due, func(restore v1alpha1.ZooKeeperRestore) bool { return room.Lack(restore.Status.Size) == "" })
-	snap.Facts.Life.Restore, snap.Facts.Life.TooLarge, snap.Restore = true, fits < 0, &due[max(fits, 0)]
+	capacity := snap.RestoreCapacity()
+	fits := slices.IndexFunc(pending, func(restore v1alpha1.ZooKeeperRestore) bool { return capacity.Lack(restore.Status.Size) == "" })
+	snap.Facts.Life.Restore, snap.Facts.Life.TooLarge, snap.Restore = true, fits < 0, &pending[max(fits, 0)]
 	return nil
 }

@@ -21,11 +21,11 @@ func observeRevisionPins(snap *state.Snapshot) error {
 		}
 		h := &snap.Facts.Groups[g].Hold
 		*h = plan.Hold{Exists: true, Open: workload.IsOpen(set.Live), Lags: state.StatusIsStale(set.Live), RolledOut: state.RolledOut(set.Live)}
-		if set.Wanted == nil {
+		if set.Desired == nil {
 			continue
 		}
 		var err error
-		if h.Changes, err = templateDiffers(set.Live, set.Wanted); err != nil {
+		if h.Changes, err = templateDiffers(set.Live, set.Desired); err != nil {
 			return err
 		}
 	}
@@ -35,15 +35,15 @@ func observeRevisionPins(snap *state.Snapshot) error {
 // templateDiffers reports whether a StatefulSet differs from its desired state in anything other than replicas and
 // update strategy. Mutations that admission made to the written template are ignored, because they would
 // recur on every write.
-func templateDiffers(live *appsv1.StatefulSet, wanted *appsv1ac.StatefulSetApplyConfiguration) (bool, error) {
-	as := state.CloneForEdit(wanted)
-	as.Spec.Replicas, as.Spec.UpdateStrategy = live.Spec.Replicas, workload.UpdateStrategy(live, workload.IsOpen(live))
-	for _, of := range []string{state.DesiredAnnotation, kube.AppliedAnnotation, v1alpha1.AnnotationOperator} {
-		if value, ok := live.Annotations[of]; ok {
-			as.WithAnnotations(map[string]string{of: value})
+func templateDiffers(live *appsv1.StatefulSet, desired *appsv1ac.StatefulSetApplyConfiguration) (bool, error) {
+	normalized := state.CloneForEdit(desired)
+	normalized.Spec.Replicas, normalized.Spec.UpdateStrategy = live.Spec.Replicas, workload.UpdateStrategy(live, workload.IsOpen(live))
+	for _, key := range []string{state.DesiredAnnotation, kube.AppliedAnnotation, v1alpha1.AnnotationOperator} {
+		if value, ok := live.Annotations[key]; ok {
+			normalized.WithAnnotations(map[string]string{key: value})
 		}
 	}
-	d, err := drift.Compare(live, as, v1alpha1.FieldOwner)
-	admitted := d.Admitted() && workload.Written(wanted, live)
+	d, err := drift.Compare(live, normalized, v1alpha1.FieldOwner)
+	admitted := d.Admitted() && workload.Written(desired, live)
 	return d.Any() && !admitted, err
 }

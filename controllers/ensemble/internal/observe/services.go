@@ -16,20 +16,20 @@ import (
 )
 
 // observeServices reads the ensemble's Services that are not being deleted.
-func (r *Observer) observeServices(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeServices(ctx context.Context, snap *state.Snapshot) error {
 	e, services := snap.Ensemble, &corev1.ServiceList{}
-	if err := r.List(ctx, services, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name))); err != nil {
+	if err := ob.List(ctx, services, client.InNamespace(e.Namespace), client.MatchingLabels(workload.EnsembleSelector(e.Name))); err != nil {
 		return err
 	}
 	kube.SortByName(services.Items)
-	var ours []*corev1.Service
+	var owned []*corev1.Service
 	for i := range services.Items {
 		if s := &services.Items[i]; state.BelongsTo(e, s) && !kube.IsTerminating(s) {
-			ours = append(ours, s)
+			owned = append(owned, s)
 		}
 	}
-	observeAddresses(snap, ours)
-	return r.observeExtraServices(ctx, snap, ours)
+	observeAddresses(snap, owned)
+	return ob.observeExtraServices(ctx, snap, owned)
 }
 
 // observeExtraServices finds the additional and per-member Services, which no member depends on. Like the
@@ -37,25 +37,25 @@ func (r *Observer) observeServices(ctx context.Context, snap *state.Snapshot) er
 //
 // Per-member Services follow the members record. While the record is missing they are left unchanged, because
 // a deleted Service loses its address.
-func (r *Observer) observeExtraServices(ctx context.Context, snap *state.Snapshot, ours []*corev1.Service) error {
+func (ob *Observer) observeExtraServices(ctx context.Context, snap *state.Snapshot, owned []*corev1.Service) error {
 	e, f := snap.Ensemble, &snap.Facts
 	if f.Invalid {
 		return nil
 	}
-	wanted := desiredExtraServices(snap)
-	for _, service := range wanted {
-		exists := slices.ContainsFunc(ours, func(s *corev1.Service) bool { return s.Name == *service.Name })
+	desired := desiredExtraServices(snap)
+	for _, service := range desired {
+		exists := slices.ContainsFunc(owned, func(s *corev1.Service) bool { return s.Name == *service.Name })
 		if !snap.WritesClientService(exists) {
 			continue
 		}
-		if err := r.findExtraService(ctx, snap, service); err != nil {
+		if err := ob.findExtraService(ctx, snap, service); err != nil {
 			return err
 		}
 	}
 	membersKnown := e.Spec.Services.Members == nil || f.Record != nil
-	for _, s := range ours {
+	for _, s := range owned {
 		named := func(w *corev1ac.ServiceApplyConfiguration) bool { return *w.Name == s.Name }
-		if (workload.IsAdditionalService(e.Name, s) || membersKnown && workload.IsMemberService(s)) && !slices.ContainsFunc(wanted, named) {
+		if (workload.IsAdditionalService(e.Name, s) || membersKnown && workload.IsMemberService(s)) && !slices.ContainsFunc(desired, named) {
 			snap.ExtraServices = append(snap.ExtraServices, state.ManagedObject{Live: s}) // to be deleted
 		}
 	}
@@ -63,28 +63,28 @@ func (r *Observer) observeExtraServices(ctx context.Context, snap *state.Snapsho
 }
 
 // desiredExtraServices returns the desired additional and per-member Services.
-func desiredExtraServices(snap *state.Snapshot) (wanted []*corev1ac.ServiceApplyConfiguration) {
+func desiredExtraServices(snap *state.Snapshot) (desired []*corev1ac.ServiceApplyConfiguration) {
 	e, f := snap.Ensemble, &snap.Facts
 	for i := range e.Spec.Services.Additional {
-		wanted = append(wanted, workload.AdditionalService(snap.Input, &e.Spec.Services.Additional[i]))
+		desired = append(desired, workload.AdditionalService(snap.Input, &e.Spec.Services.Additional[i]))
 	}
 	if e.Spec.Services.Members == nil || f.Record == nil {
-		return wanted
+		return desired
 	}
 	for _, g := range []plan.Group{plan.Voters, plan.Observers} {
 		for ordinal := range f.Listed(g).All() {
-			wanted = append(wanted, workload.MemberService(snap.Input, state.PodName(e, g, ordinal)))
+			desired = append(desired, workload.MemberService(snap.Input, state.PodName(e, g, ordinal)))
 		}
 	}
-	return wanted
+	return desired
 }
 
 // findExtraService looks up a desired Service. A foreign Service with the same name causes a warning rather
 // than a conflict: no member needs the Service, so repairs continue.
-func (r *Observer) findExtraService(ctx context.Context, snap *state.Snapshot, wanted *corev1ac.ServiceApplyConfiguration) error {
-	e, name, live := snap.Ensemble, *wanted.Name, &corev1.Service{}
-	exists, err := r.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: name}, live)
-	service := optional(wanted)
+func (ob *Observer) findExtraService(ctx context.Context, snap *state.Snapshot, desired *corev1ac.ServiceApplyConfiguration) error {
+	e, name, live := snap.Ensemble, *desired.Name, &corev1.Service{}
+	exists, err := ob.Find(ctx, client.ObjectKey{Namespace: e.Namespace, Name: name}, live)
+	service := optional(desired)
 	switch {
 	case err != nil:
 		return err
@@ -106,16 +106,16 @@ func (r *Observer) findExtraService(ctx context.Context, snap *state.Snapshot, w
 // observeAddresses collects the addresses of the additional and per-member Services, and of the client
 // Service if it is exposed outside the cluster. It reports the Services that exist, regardless of the current
 // spec.
-func observeAddresses(snap *state.Snapshot, ours []*corev1.Service) {
+func observeAddresses(snap *state.Snapshot, owned []*corev1.Service) {
 	e := snap.Ensemble
-	outward := func(t corev1.ServiceType) bool {
+	isExternal := func(t corev1.ServiceType) bool {
 		return t == corev1.ServiceTypeNodePort || t == corev1.ServiceTypeLoadBalancer
 	}
-	if asked := &e.Spec.Services; asked.Members == nil && len(asked.Additional) == 0 && !outward(asked.Client.Type) && len(e.Status.Services) == 0 {
+	if spec := &e.Spec.Services; spec.Members == nil && len(spec.Additional) == 0 && !isExternal(spec.Client.Type) && len(e.Status.Services) == 0 {
 		return
 	}
-	for _, s := range ours {
-		if workload.IsMemberService(s) || workload.IsAdditionalService(e.Name, s) || s.Name == e.Name && outward(s.Spec.Type) {
+	for _, s := range owned {
+		if workload.IsMemberService(s) || workload.IsAdditionalService(e.Name, s) || s.Name == e.Name && isExternal(s.Spec.Type) {
 			snap.ServiceStatuses = append(snap.ServiceStatuses, workload.ServiceStatus(s))
 		}
 	}

@@ -18,25 +18,25 @@ const MaxSuperuserAge = 5
 
 // findSuperuser reads the superuser Secret, unless the previous reconcile was in steady state and has a
 // recent copy.
-func (r *Observer) findSuperuser(ctx context.Context, snap *state.Snapshot) (err error) {
+func (ob *Observer) findSuperuser(ctx context.Context, snap *state.Snapshot) (err error) {
 	name := workload.SuperuserName(snap.Ensemble.Name)
-	if last, known := r.Comparisons.Get(snap.Ensemble.UID); known && last.Superuser.Age < MaxSuperuserAge {
+	if last, known := ob.Comparisons.Get(snap.Ensemble.UID); known && last.Superuser.Age < MaxSuperuserAge {
 		snap.Superuser = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: last.Superuser.Version}, Data: last.Superuser.Data}
 		snap.SuperuserAge = last.Superuser.Age + 1
 		return nil
 	}
-	snap.Superuser, err = find(ctx, r, snap, name, &corev1.Secret{})
+	snap.Superuser, err = find(ctx, ob, snap, name, &corev1.Secret{})
 	return err
 }
 
 // SuperuserOutdated reports whether the reconcile must start over because the ensemble has left steady state
 // and the reused Secret has changed. This ensures that no step or object is based on a stale Secret.
-func (r *Observer) SuperuserOutdated(ctx context.Context, snap *state.Snapshot) (bool, error) {
+func (ob *Observer) SuperuserOutdated(ctx context.Context, snap *state.Snapshot) (bool, error) {
 	if snap.SuperuserAge == 0 || snap.CachedComparison != nil {
 		return false, nil
 	}
-	r.Comparisons.Delete(snap.Ensemble.UID)
+	ob.Comparisons.Delete(snap.Ensemble.UID)
 	now := &corev1.Secret{}
-	_, err := r.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: snap.Superuser.Name}, now)
+	_, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: snap.Superuser.Name}, now)
 	return err == nil && now.ResourceVersion != snap.Superuser.ResourceVersion, err
 }

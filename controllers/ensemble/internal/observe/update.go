@@ -23,7 +23,7 @@ const defaultProgressDeadline = 600
 
 // observeUpdate collects the inputs for a rolling update. All history is read from the Pods, so that another
 // operator instance reaches the same conclusion.
-func (r *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) error {
 	spec, u := snap.Ensemble.Spec.Update, &snap.Facts.Update
 	u.Paused = spec.Paused
 	u.Canary = int(spec.Canary)
@@ -46,7 +46,7 @@ func (r *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) erro
 	}
 	u.Settling = u.Settling || awaitsClientPorts(snap)
 	u.Uncertified = rolloutBreaksClientTLS(snap)
-	return r.observePDBs(ctx, snap)
+	return ob.observePDBs(ctx, snap)
 }
 
 // awaitsClientPorts reports whether an updated member serves but clients may not reach it yet.
@@ -83,30 +83,30 @@ func conditionFor(pod *corev1.Pod, status corev1.ConditionStatus) time.Duration 
 }
 
 // observePDBs reads the PodDisruptionBudgets that select member Pods and whether they allow an eviction.
-func (r *Observer) observePDBs(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) observePDBs(ctx context.Context, snap *state.Snapshot) error {
 	e, u := snap.Ensemble, &snap.Facts.Update
 	budgets := &policyv1.PodDisruptionBudgetList{}
-	if err := r.List(ctx, budgets, client.InNamespace(e.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if err := ob.List(ctx, budgets, client.InNamespace(e.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return err
 	}
 	kube.SortByName(budgets.Items)
 	u.BudgetExhausted[plan.Voters] = e.Spec.Disruption.Budget != v1alpha1.BudgetNone
-	var over [2]int
+	var pdbCount [2]int
 	for i := range budgets.Items {
 		b := &budgets.Items[i]
-		ours, allows := state.BelongsTo(e, b), b.Status.ObservedGeneration >= b.Generation && b.Status.DisruptionsAllowed > 0
-		if ours && b.Name == e.Name {
+		owned, allows := state.BelongsTo(e, b), b.Status.ObservedGeneration >= b.Generation && b.Status.DisruptionsAllowed > 0
+		if owned && b.Name == e.Name {
 			snap.DisruptedPods, u.BudgetExhausted[plan.Voters] = b.Status.DisruptedPods, !allows
 		}
 		for g, selected := range selectedGroups(b, snap) {
 			if !selected {
 				continue
 			}
-			if over[g]++; !ours && (snap.ForeignPDBs[g] == "" || !allows) {
+			if pdbCount[g]++; !owned && (snap.ForeignPDBs[g] == "" || !allows) {
 				snap.ForeignPDBs[g] = b.Name
 			}
-			u.SecondBudget[g] = over[g] > 1
-			u.BudgetExhausted[g] = u.BudgetExhausted[g] || !ours && !allows
+			u.SecondBudget[g] = pdbCount[g] > 1
+			u.BudgetExhausted[g] = u.BudgetExhausted[g] || !owned && !allows
 		}
 	}
 	return nil
@@ -136,12 +136,12 @@ func runningVersions(snap *state.Snapshot) []string {
 			versions = append(versions, m.Report.Version)
 		}
 	}
-	set, says := snap.VoterSet, len(versions) > 0
+	set, reported := snap.VoterSet, len(versions) > 0
 	if v := workload.HeldVersionOf(set); v != "" && snap.MayUsePreviousTemplate(set) {
 		versions = append(versions, v)
 	}
-	made := snap.AnyMember(func(m *state.Member) bool { return m.LivePod != nil && m.Revision == plan.Current })
-	if v := workload.VersionOf(set); v != "" && hasData(snap) && (made || !says) {
+	hasUpdatedPod := snap.AnyMember(func(m *state.Member) bool { return m.LivePod != nil && m.Revision == plan.Current })
+	if v := workload.VersionOf(set); v != "" && hasData(snap) && (hasUpdatedPod || !reported) {
 		versions = append(versions, v)
 	}
 	return versions

@@ -24,44 +24,44 @@ type writeChecks struct{ state.Cache[writeCheck] }
 
 // writeCheck is a successful write check of one quorum.
 type writeCheck struct {
-	quorum string
-	began  time.Time // taken before the session was created
+	quorum  string
+	started time.Time // taken before the session was created
 }
 
 // checkQuorumWrites verifies that the serving voters can commit a write, unless a valid result is cached. It first
 // tries the most recently started member. If that fails or is slow it tries all the others, because one voter
 // that rejects sessions does not mean that the quorum cannot commit. If no known voter is serving, the
 // membership may have changed, so it checks through the leader.
-func (r *Observer) checkQuorumWrites(ctx context.Context, snap *state.Snapshot, leader *state.Member) bool {
+func (ob *Observer) checkQuorumWrites(ctx context.Context, snap *state.Snapshot, leader *state.Member) bool {
 	uid, serving := snap.Ensemble.UID, servingVoters(snap)
 	if len(serving) == 0 {
 		serving = []*state.Member{leader}
 	}
 	quorum := quorumKey(snap, leader, serving)
-	if r.WriteChecks.isValid(uid, quorum, electedAt(snap, leader)) {
+	if ob.WriteChecks.isValid(uid, quorum, electedAt(snap, leader)) {
 		return true
 	}
-	began := time.Now()
+	started := time.Now()
 	latest := slices.MaxFunc(serving, func(a, b *state.Member) int { return containerStartedAt(a).Compare(containerStartedAt(b)) })
 	first := make(chan plan.Set, 1)
-	go func() { first <- r.checkWritesThrough(ctx, snap, plan.SetOf(latest.Ordinal)) }()
-	var proved plan.Set
-	asked, answered := plan.SetOf(latest.Ordinal), true
+	go func() { first <- ob.checkWritesThrough(ctx, snap, plan.SetOf(latest.Ordinal)) }()
+	var passed plan.Set
+	queried, responded := plan.SetOf(latest.Ordinal), true
 	select {
-	case proved = <-first:
+	case passed = <-first:
 	case <-time.After(hedgeAfter):
-		answered = false
+		responded = false
 	}
-	if proved == 0 {
+	if passed == 0 {
 		for _, m := range serving {
-			asked = asked.With(m.Ordinal)
+			queried = queried.With(m.Ordinal)
 		}
-		proved = r.checkWritesThrough(ctx, snap, asked&^plan.SetOf(latest.Ordinal))
+		passed = ob.checkWritesThrough(ctx, snap, queried&^plan.SetOf(latest.Ordinal))
 	}
-	if !answered {
-		proved |= <-first
+	if !responded {
+		passed |= <-first
 	}
-	return r.recordWriteCheck(snap, writeCheck{quorum, began}, asked, proved)
+	return ob.recordWriteCheck(snap, writeCheck{quorum, started}, queried, passed)
 }
 
 // hedgeAfter is how long to wait for the first voter before checking through the others as well.
@@ -69,43 +69,43 @@ const hedgeAfter = 2 * time.Second
 
 // recordWriteCheck records which of the queried voters passed the write check, and reports whether the quorum
 // commits.
-func (r *Observer) recordWriteCheck(snap *state.Snapshot, p writeCheck, asked, proved plan.Set) bool {
+func (ob *Observer) recordWriteCheck(snap *state.Snapshot, check writeCheck, queried, passed plan.Set) bool {
 	f := &snap.Facts
-	f.Proved, f.Unproved = f.Proved|proved, f.Unproved|asked&^proved
+	f.Proved, f.Unproved = f.Proved|passed, f.Unproved|queried&^passed
 	if f.Unproved == 0 {
-		r.WriteChecks.Set(snap.Ensemble.UID, p)
+		ob.WriteChecks.Set(snap.Ensemble.UID, check)
 	} else {
-		r.WriteChecks.Delete(snap.Ensemble.UID)
+		ob.WriteChecks.Delete(snap.Ensemble.UID)
 	}
 	return f.Proved != 0
 }
 
 // checkWritesThrough creates a session through each of the voters in parallel, and returns those that succeeded.
-func (r *Observer) checkWritesThrough(ctx context.Context, snap *state.Snapshot, voters plan.Set) plan.Set {
-	var asking sync.WaitGroup
+func (ob *Observer) checkWritesThrough(ctx context.Context, snap *state.Snapshot, voters plan.Set) plan.Set {
+	var wg sync.WaitGroup
 	var mu sync.Mutex
-	var proved plan.Set
+	var passed plan.Set
 	for ordinal := range voters.All() {
-		asking.Go(func() {
+		wg.Go(func() {
 			m := snap.Member(plan.Voters, ordinal)
-			if m == nil || m.LivePod == nil || r.zooKeeper(snap).ProveCommit(ctx, m.Target().ClientAddr) != nil {
+			if m == nil || m.LivePod == nil || ob.zooKeeper(snap).ProveCommit(ctx, m.Target().ClientAddr) != nil {
 				return
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			proved = proved.With(ordinal)
+			passed = passed.With(ordinal)
 		})
 	}
-	asking.Wait()
-	r.Counters.CountWriteChecks(snap.Ensemble.UID, proved.Len(), voters.Len()-proved.Len())
-	return proved
+	wg.Wait()
+	ob.Counters.CountWriteChecks(snap.Ensemble.UID, passed.Len(), voters.Len()-passed.Len())
+	return passed
 }
 
 // isValid reports whether the quorum has a cached write check that started after the leader was elected. Both
 // clocks must agree: the monotonic clock stops during suspend, and the wall clock can be set back.
-func (p *writeChecks) isValid(uid types.UID, quorum string, elected time.Time) bool {
-	last, ok := p.Get(uid)
-	return ok && last.quorum == quorum && !elected.After(last.began) && !elected.Round(0).After(last.began.Round(0))
+func (c *writeChecks) isValid(uid types.UID, quorum string, elected time.Time) bool {
+	last, ok := c.Get(uid)
+	return ok && last.quorum == quorum && !elected.After(last.started) && !elected.Round(0).After(last.started.Round(0))
 }
 
 // electedAt returns the latest possible time of the leader's election. It is computed from the uptime that the

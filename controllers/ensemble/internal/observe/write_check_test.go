@@ -12,40 +12,40 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// A proof is of one leader, one membership and the voters that serve, each in one
-// life of its container, and it begins after the election.
-func TestAProofIsOfOneLifeOfEachVoter(t *testing.T) {
+// A cached write check applies to one leader, one membership and one container instance of each serving
+// voter, and must have started after the election.
+func TestWriteChecks_InvalidatedByQuorumChangeOrElection(t *testing.T) {
 	t.Parallel()
-	began := metav1.Now()
-	at := func(uid types.UID, started metav1.Time) *state.Member {
+	start := metav1.Now()
+	member := func(uid types.UID, started metav1.Time) *state.Member {
 		pod := podWith(corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}})
 		pod.UID = uid
 		return &state.Member{ID: 1, LivePod: pod}
 	}
-	one, other := at("a", began), at("b", began)
+	one, other := member("a", start), member("b", start)
 	snap := &state.Snapshot{RecordedMembership: zkconfig.Membership{Version: 7}}
-	is := quorumKey(snap, one, []*state.Member{one, other})
+	key := quorumKey(snap, one, []*state.Member{one, other})
 	newer := &state.Snapshot{RecordedMembership: zkconfig.Membership{Version: 8}}
 	for name, changed := range map[string]string{
-		"another membership":       quorumKey(newer, one, []*state.Member{one, other}),
-		"one voter less":           quorumKey(snap, one, []*state.Member{one}),
-		"another Pod":              quorumKey(snap, one, []*state.Member{one, at("c", began)}),
-		"another life of the same": quorumKey(snap, one, []*state.Member{one, at("b", metav1.NewTime(began.Add(time.Second)))}),
-		"another leader":           quorumKey(snap, &state.Member{ID: 2}, []*state.Member{one, other}),
+		"another membership":    quorumKey(newer, one, []*state.Member{one, other}),
+		"one voter fewer":       quorumKey(snap, one, []*state.Member{one}),
+		"another Pod":           quorumKey(snap, one, []*state.Member{one, member("c", start)}),
+		"a restarted container": quorumKey(snap, one, []*state.Member{one, member("b", metav1.NewTime(start.Add(time.Second)))}),
+		"another leader":        quorumKey(snap, &state.Member{ID: 2}, []*state.Member{one, other}),
 	} {
-		if changed == is {
-			t.Errorf("%s: the proof of before would hold", name)
+		if changed == key {
+			t.Errorf("%s: the quorum key did not change", name)
 		}
 	}
-	var p writeChecks
-	p.Set("zk", writeCheck{is, began.Time})
-	if !p.isValid("zk", is, began.Add(-time.Second)) {
-		t.Error("the proof holds as long as nothing changes")
+	var checks writeChecks
+	checks.Set("zk", writeCheck{key, start.Time})
+	if !checks.isValid("zk", key, start.Add(-time.Second)) {
+		t.Error("the write check is invalid although nothing changed")
 	}
-	if p.isValid("zk", is, began.Add(time.Second)) {
-		t.Error("the proof ends with the next election, whoever wins it")
+	if checks.isValid("zk", key, start.Add(time.Second)) {
+		t.Error("the write check is still valid after an election")
 	}
-	if p.isValid("another", is, began.Add(-time.Second)) {
-		t.Error("the proof is of one ensemble")
+	if checks.isValid("another", key, start.Add(-time.Second)) {
+		t.Error("the write check is valid for another ensemble")
 	}
 }

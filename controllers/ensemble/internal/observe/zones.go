@@ -19,11 +19,11 @@ import (
 
 // ObserveZones warns if the loss of one zone would lose the quorum, regardless of the spec, and about
 // StorageClasses that place volumes without regard to Pod scheduling.
-func (r *Observer) ObserveZones(ctx context.Context, snap *state.Snapshot) error {
-	crowded := false
+func (ob *Observer) ObserveZones(ctx context.Context, snap *state.Snapshot) error {
+	singleZoneRisk := false
 	if zones := snap.VoterZones(); len(zones) >= 3 { // fewer voters cannot survive any loss
 		c := state.FaultToleranceOf("zone", zones)
-		if crowded = c.Status == metav1.ConditionFalse; crowded {
+		if singleZoneRisk = c.Status == metav1.ConditionFalse; singleZoneRisk {
 			snap.Warnings = append(snap.Warnings, c.Message+". Fix: Provide nodes in three zones and set spec.placement.zoneSpread to Required. "+
 				"A volume cannot leave its zone, so then replace the PVCs of one member at a time; see docs/platforms.md.")
 		}
@@ -32,13 +32,13 @@ func (r *Observer) ObserveZones(ctx context.Context, snap *state.Snapshot) error
 	for i := range snap.PVCs {
 		c := &snap.PVCs[i]
 		m, class := snap.Member(c.Group, c.Ordinal), c.Spec.StorageClassName
-		if m != nil && class != nil && *class != "" && (crowded && c.Group == plan.Voters || awaitsNodeOfVolume(m.LivePod)) {
+		if m != nil && class != nil && *class != "" && (singleZoneRisk && c.Group == plan.Voters || awaitsNodeOfVolume(m.LivePod)) {
 			classes = append(classes, *class)
 		}
 	}
 	slices.Sort(classes)
 	for _, class := range slices.Compact(classes) {
-		if r.bindingModes.isImmediate(ctx, r.Live, class) {
+		if ob.bindingModes.isImmediate(ctx, ob.Live, class) {
 			snap.Warnings = append(snap.Warnings, fmt.Sprintf("StorageClass %s has volumeBindingMode Immediate, so a zonal volume gets its zone "+
 				"before the Pod is scheduled, regardless of spec.placement. Fix: Recreate the class with volumeBindingMode WaitForFirstConsumer "+
 				"before you replace a PVC.", class))

@@ -44,40 +44,40 @@ type Guard struct {
 // operator. That operator may never run, and members with empty volumes could get a vote in the meantime. The
 // owning operator would close it too. This is the only change that a non-owning operator makes to a managed
 // object, and it leaves the record for the owner to adopt.
-func (r *Guard) CloseRestoredRecord(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, k Ownership) error {
-	for _, o := range k.candidates {
-		record, is := o.(*corev1.ConfigMap)
-		if !is || !state.IsOrphan(e, record) || e.Spec.Mode == v1alpha1.ModePause || !IsOpenRecord(record) {
+func (guard *Guard) CloseRestoredRecord(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, ownership Ownership) error {
+	for _, o := range ownership.candidates {
+		record, ok := o.(*corev1.ConfigMap)
+		if !ok || !state.IsOrphan(e, record) || e.Spec.Mode == v1alpha1.ModePause || !IsOpenRecord(record) {
 			continue
 		}
 		closed := record.DeepCopy()
 		closed.Data[agentapi.FormationStateKey] = string(agentapi.FormationClosed)
-		return r.Change(ctx, record, closed)
+		return guard.Change(ctx, record, closed)
 	}
 	return nil
 }
 
 // Lookup determines which operator owns an ensemble. An object without the operator annotation never
 // overrides one that has it.
-func (r *Guard) Lookup(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (Ownership, error) {
-	namers, err := objectsWithOwnerAnnotation(ctx, e, r.Find)
-	k := Ownership{candidates: namers, Annotated: firstAnnotated(namers)}
-	if err != nil || k.Annotated == nil {
-		return k, err
+func (guard *Guard) Lookup(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (Ownership, error) {
+	candidates, err := objectsWithOwnerAnnotation(ctx, e, guard.Find)
+	ownership := Ownership{candidates: candidates, Annotated: firstAnnotated(candidates)}
+	if err != nil || ownership.Annotated == nil {
+		return ownership, err
 	}
-	if name := operatorOf(k.Annotated); name == r.Name {
-		r.Owned.Set(e.UID, true)
+	if name := operatorOf(ownership.Annotated); name == guard.Name {
+		guard.Owned.Set(e.UID, true)
 	} else {
-		_, before := r.Owned.Get(e.UID)
-		k.Other, k.TakeOver = name, r.TakeOver && !before
+		_, ownedBefore := guard.Owned.Get(e.UID)
+		ownership.Other, ownership.TakeOver = name, guard.TakeOver && !ownedBefore
 	}
-	return k, nil
+	return ownership, nil
 }
 
 // firstAnnotated returns the first object that has the operator annotation, or nil.
-func firstAnnotated(namers []client.Object) client.Object {
-	if i := slices.IndexFunc(namers, func(o client.Object) bool { return operatorOf(o) != "" }); i >= 0 {
-		return namers[i]
+func firstAnnotated(candidates []client.Object) client.Object {
+	if i := slices.IndexFunc(candidates, func(o client.Object) bool { return operatorOf(o) != "" }); i >= 0 {
+		return candidates[i]
 	}
 	return nil
 }
@@ -85,17 +85,17 @@ func firstAnnotated(namers []client.Object) client.Object {
 // operatorOf returns the operator named in an object's annotation, or "".
 func operatorOf(o client.Object) string { return o.GetAnnotations()[v1alpha1.AnnotationOperator] }
 
-// objectsWithOwnerAnnotation returns the existing objects that may carry the operator annotation: the StatefulSet, then the
-// formation record, which is created first but later mirrors the StatefulSet. Objects that were restored
-// without an owner come last, because they name the operator at the time of the backup.
-func objectsWithOwnerAnnotation(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, look getFunc) ([]client.Object, error) {
+// objectsWithOwnerAnnotation returns the existing objects that may carry the operator annotation: the
+// StatefulSet, then the formation record, which is created first but later mirrors the StatefulSet. Objects that
+// were restored without an owner come last, because they name the operator at the time of the backup.
+func objectsWithOwnerAnnotation(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, get getFunc) ([]client.Object, error) {
 	set, record := &appsv1.StatefulSet{}, &corev1.ConfigMap{}
 	var owned, orphans []client.Object
 	for _, o := range []struct {
 		name string
 		into client.Object
 	}{{e.Name, set}, {workload.FormationName(e.Name), record}} {
-		exists, err := look(ctx, client.ObjectKey{Namespace: e.Namespace, Name: o.name}, o.into)
+		exists, err := get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: o.name}, o.into)
 		switch {
 		case err != nil:
 			return nil, err
@@ -115,31 +115,31 @@ type getFunc func(ctx context.Context, key client.ObjectKey, into client.Object)
 // Claim sets the operator annotation to this operator on each object, and reports whether it changed any. An
 // ownerless object is annotated before it is adopted. The write fails if the object changed since it was
 // read, so only one of several operators gets an unowned ensemble.
-func (r *Guard) Claim(ctx context.Context, k Ownership) (claimed bool, err error) {
-	var left kube.Refusals
-	for _, was := range k.candidates {
-		if operatorOf(was) == r.Name {
+func (guard *Guard) Claim(ctx context.Context, ownership Ownership) (claimed bool, err error) {
+	var reverted kube.Refusals
+	for _, original := range ownership.candidates {
+		if operatorOf(original) == guard.Name {
 			continue
 		}
-		is, ok := was.DeepCopyObject().(client.Object)
+		updated, ok := original.DeepCopyObject().(client.Object)
 		if !ok {
-			return claimed, fmt.Errorf("%T is no object", was)
+			return claimed, fmt.Errorf("%T is no object", original)
 		}
 		annotations := map[string]string{}
-		maps.Copy(annotations, was.GetAnnotations())
-		annotations[v1alpha1.AnnotationOperator] = r.Name
-		is.SetAnnotations(annotations)
-		switch err := r.Change(ctx, was, is); {
+		maps.Copy(annotations, original.GetAnnotations())
+		annotations[v1alpha1.AnnotationOperator] = guard.Name
+		updated.SetAnnotations(annotations)
+		switch err := guard.Change(ctx, original, updated); {
 		case kube.IsReverted(err):
-			left = append(left, err)
+			reverted = append(reverted, err)
 		case err != nil:
 			return claimed, err
 		default:
-			log.FromContext(ctx).Info("Took over the ensemble", "object", is.GetName(), "type", kube.KindOf(is), "from", operatorOf(was))
+			log.FromContext(ctx).Info("Took over the ensemble", "object", updated.GetName(), "type", kube.KindOf(updated), "from", operatorOf(original))
 			claimed = true
 		}
 	}
-	return claimed, kube.Join(left...)
+	return claimed, kube.Join(reverted...)
 }
 
 // IsOpenRecord reports whether a formation record would allow an agent to give an empty volume a vote.

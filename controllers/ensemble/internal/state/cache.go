@@ -11,14 +11,14 @@ import (
 type Cache[T any] struct{ Entries sync.Map } // ensemble UID → T
 
 // Get returns the cached value for an ensemble and whether there is one.
-func (m *Cache[T]) Get(ensemble types.UID) (T, bool) {
-	known, _ := m.Entries.Load(ensemble)
-	last, ok := known.(T)
-	return last, ok
+func (c *Cache[T]) Get(ensemble types.UID) (T, bool) {
+	cached, _ := c.Entries.Load(ensemble)
+	value, ok := cached.(T)
+	return value, ok
 }
 
 // Set stores the value for an ensemble.
-func (m *Cache[T]) Set(ensemble types.UID, is T) { m.Entries.Store(ensemble, is) }
+func (c *Cache[T]) Set(ensemble types.UID, value T) { c.Entries.Store(ensemble, value) }
 
 // Delete removes the value for an ensemble.
-func (m *Cache[T]) Delete(ensemble types.UID) { m.Entries.Delete(ensemble) }
+func (c *Cache[T]) Delete(ensemble types.UID) { c.Entries.Delete(ensemble) }

@@ -16,7 +16,7 @@ func (snap *Snapshot) NextDefaults(in workload.Input) workload.DefaultSet {
 	if snap.VoterSet != nil {
 		return workload.NextDefaults(in, snap.rolloutRestart())
 	}
-	var ofPods, ofClaims workload.DefaultSet
+	var ofPods, ofPVCs workload.DefaultSet
 	hasPods := false
 	for i := range snap.Members {
 		if pod := snap.Members[i].LivePod; pod != nil {
@@ -24,7 +24,7 @@ func (snap *Snapshot) NextDefaults(in workload.Input) workload.DefaultSet {
 		}
 	}
 	for _, c := range snap.PVCs {
-		ofClaims |= defaultsOf(c)
+		ofPVCs |= defaultsOf(c)
 	}
 	switch {
 	case hasPods:
@@ -32,7 +32,7 @@ func (snap *Snapshot) NextDefaults(in workload.Input) workload.DefaultSet {
 	case snap.FormationRecord != nil:
 		return defaultsOf(snap.FormationRecord).Protected()
 	case len(snap.PVCs) > 0:
-		return ofClaims.Protected()
+		return ofPVCs.Protected()
 	default:
 		return workload.AllDefaults() | snap.PlatformDefaults
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func TestDefaultsOutliveTheStatefulSet(t *testing.T) {
+func TestNextDefaults_WithoutStatefulSet(t *testing.T) {
 	t.Parallel()
 	recorded := func(defaults workload.DefaultSet) *corev1.ConfigMap {
 		record := &corev1.ConfigMap{}
@@ -16,16 +16,16 @@ func TestDefaultsOutliveTheStatefulSet(t *testing.T) {
 		return record
 	}
 	for name, c := range map[string]struct {
-		seen Snapshot
+		snap Snapshot
 		want workload.DefaultSet
 	}{
-		"nothing exists":           {Snapshot{}, workload.AllDefaults()},
-		"the record of a new one":  {Snapshot{FormationRecord: recorded(workload.AllDefaults())}, workload.AllDefaults()},
-		"the record of an old one": {Snapshot{FormationRecord: recorded(0)}, workload.DefaultSet(0).Protected()},
-		"PVCs of an old one":       {Snapshot{PVCs: PVCs{{PersistentVolumeClaim: &corev1.PersistentVolumeClaim{}}}}, workload.DefaultSet(0).Protected()},
-		"Pods of an old one":       {Snapshot{Members: []Member{{LivePod: &corev1.Pod{}}}}, 0},
+		"nothing exists":                {Snapshot{}, workload.AllDefaults()},
+		"the record of a new ensemble":  {Snapshot{FormationRecord: recorded(workload.AllDefaults())}, workload.AllDefaults()},
+		"the record of an old ensemble": {Snapshot{FormationRecord: recorded(0)}, workload.DefaultSet(0).Protected()},
+		"PVCs of an old ensemble":       {Snapshot{PVCs: PVCs{{PersistentVolumeClaim: &corev1.PersistentVolumeClaim{}}}}, workload.DefaultSet(0).Protected()},
+		"Pods of an old ensemble":       {Snapshot{Members: []Member{{LivePod: &corev1.Pod{}}}}, 0},
 	} {
-		if got := c.seen.NextDefaults(workload.Input{}); got != c.want {
+		if got := c.snap.NextDefaults(workload.Input{}); got != c.want {
 			t.Errorf("%s: the defaults are %q, want %q", name, got, c.want)
 		}
 	}

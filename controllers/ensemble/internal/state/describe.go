@@ -13,11 +13,11 @@ import (
 )
 
 // DescribeMembers formats the name and health of each member that satisfies a predicate.
-func (snap *Snapshot) DescribeMembers(is func(*Member) bool) string {
+func (snap *Snapshot) DescribeMembers(matches func(*Member) bool) string {
 	var b strings.Builder
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		if !is(m) {
+		if !matches(m) {
 			continue
 		}
 		if b.Len() > 0 {
@@ -52,22 +52,22 @@ func (m *Member) Describe() string {
 }
 
 // DescribeServers formats the ID, role and hosts of non-member servers.
-func DescribeServers(strangers []zkconfig.Server) string {
-	said := make([]string, 0, len(strangers))
-	for _, s := range strangers {
+func DescribeServers(nonMembers []zkconfig.Server) string {
+	descriptions := make([]string, 0, len(nonMembers))
+	for _, s := range nonMembers {
 		hosts := make([]string, 0, len(s.Addresses))
 		for _, a := range s.Addresses {
 			hosts = append(hosts, a.Host)
 		}
-		said = append(said, fmt.Sprintf("server %d (%s, %s)", s.ID, s.Role, strings.Join(hosts, "|")))
+		descriptions = append(descriptions, fmt.Sprintf("server %d (%s, %s)", s.ID, s.Role, strings.Join(hosts, "|")))
 	}
-	return strings.Join(said, ", ")
+	return strings.Join(descriptions, ", ")
 }
 
 // DownReason returns the reason why a Pod's server is down.
 func DownReason(pod *corev1.Pod) string {
-	if why := kube.WhyDown(pod, workload.ServerContainer); why != "" {
-		return why
+	if reason := kube.WhyDown(pod, workload.ServerContainer); reason != "" {
+		return reason
 	}
 	if ServerNotRunning(pod) {
 		return "starting"

@@ -25,11 +25,11 @@ var ErrReconfig = errors.New("change the membership")
 // IsRetryable reports whether an error should be retried without backoff: a concurrent write won, the
 // PodDisruptionBudget rejected an eviction, or the outcome is unknown.
 func IsRetryable(err error) bool {
-	for _, again := range []error{
+	for _, retryable := range []error{
 		ErrChanged, ErrNoSuperuser, ErrKeyLost, zkclient.ErrUnknownOutcome, zkclient.ErrNoSession, zkclient.ErrBadVersion,
 		zkclient.ErrReconfigInProgress, zkclient.ErrNewConfigNoQuorum,
 	} {
-		if errors.Is(err, again) {
+		if errors.Is(err, retryable) {
 			return true
 		}
 	}

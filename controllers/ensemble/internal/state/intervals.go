@@ -10,7 +10,10 @@ const ReconcileTimeout = 30 * time.Second
 // Requeue delays, which apply if no event triggers a reconcile first. Changes to Pods and owned objects
 // trigger one immediately.
 const (
-	RequeueAfterStep     = 200 * time.Millisecond // a step was executed
-	RequeueWhileChanging = time.Second            // members are about to change
-	RequeueSteadyState   = 10 * time.Second       // nothing is expected to change
+	// RequeueAfterStep is the delay after a step was executed.
+	RequeueAfterStep = 200 * time.Millisecond
+	// RequeueWhileChanging is the delay while members are about to change.
+	RequeueWhileChanging = time.Second
+	// RequeueSteadyState is the delay when nothing is expected to change.
+	RequeueSteadyState = 10 * time.Second
 )

@@ -73,9 +73,9 @@ func (m *Member) ServingCertificate() *agentapi.ClientCertificate {
 // AwaitsHandshake reports whether a member is serving at the newest revision but client TLS has not been
 // verified yet. The agent reports that as a problem only after a minute.
 func AwaitsHandshake(m *Member) bool {
-	shown := m.ServingCertificate()
+	cert := m.ServingCertificate()
 	return m.Revision == plan.Current && m.Health.Serves() && workload.HasClientTLS(&m.LivePod.Spec) &&
-		(shown == nil || shown.Problem == "" && shown.Until.IsZero())
+		(cert == nil || cert.Problem == "" && cert.Until.IsZero())
 }
 
 // PodUnready reports whether a member has a Pod that is not Ready. The readiness probe runs every five

@@ -45,8 +45,8 @@ func (outcome *Outcome) RecordOnce(err error) {
 // produces a warning instead of an error.
 func (outcome *Outcome) RecordOptional(err error) {
 	for _, err := range kube.Each(err) {
-		if by, is := errors.AsType[*kube.Reverted](err); is {
-			outcome.Warn(kube.ChangedByAdmission(by.Kind, by.Name, by.Fields))
+		if reverted, ok := errors.AsType[*kube.Reverted](err); ok {
+			outcome.Warn(kube.ChangedByAdmission(reverted.Kind, reverted.Name, reverted.Fields))
 		} else {
 			outcome.Record(err)
 		}

@@ -26,9 +26,9 @@ func IsOrphan(e *v1alpha1.ZooKeeperEnsemble, o client.Object) bool {
 	if len(o.GetOwnerReferences()) > 0 {
 		return false
 	}
-	bears := o.GetLabels()
+	actual := o.GetLabels()
 	for label, value := range labelsOf(e, o) {
-		if bears[label] != value {
+		if actual[label] != value {
 			return false
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// PVC is a PVC of a member.
+// PVC is a PersistentVolumeClaim with the member and volume that it belongs to.
 type PVC struct {
 	*corev1.PersistentVolumeClaim
 	Group   plan.Group
@@ -31,8 +31,8 @@ type PVCs []PVC
 // NextToModify returns the name of the next PVC whose VolumeAttributesClass should change. While the driver
 // is still modifying another PVC it returns a warning instead, because a volume may be slow during
 // modification.
-func (all PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning string) {
-	for _, c := range all {
+func (pvcs PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning string) {
+	for _, c := range pvcs {
 		switch class := workload.AttributesClass(e, c.Volume); {
 		case class == "" || c.Status.Phase != corev1.ClaimBound || c.DeletionTimestamp != nil || c.HasDeparted():
 		case !ptr.Equal(c.Spec.VolumeAttributesClassName, &class):
@@ -49,13 +49,13 @@ func (all PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning strin
 
 // ForeignError explains why a PVC does not belong to the ensemble and how to fix that.
 func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble) error {
-	way := fmt.Sprintf("kubectl label pvc %s %s=%s %s=%s %s", c.Name,
+	fix := fmt.Sprintf("kubectl label pvc %s %s=%s %s=%s %s", c.Name,
 		v1alpha1.LabelEnsemble, e.Name, v1alpha1.LabelComponent, workload.ComponentOf(c.Group == plan.Observers), ManagedByLabel())
 	if c.HasLabelsOf(e) {
-		way = fmt.Sprintf(`kubectl patch pvc %s --type=json -p '[{"op":"remove","path":"/metadata/ownerReferences"}]'`, c.Name)
+		fix = fmt.Sprintf(`kubectl patch pvc %s --type=json -p '[{"op":"remove","path":"/metadata/ownerReferences"}]'`, c.Name)
 	}
 	return fmt.Errorf("volume claim %s exists and is not this ensemble's%s: remove it, or give the ensemble another name; "+
-		"if it holds the data of this ensemble: %s", c.Name, c.otherOwners(e), way)
+		"if it holds the data of this ensemble: %s", c.Name, c.otherOwners(e), fix)
 }
 
 // otherOwners formats the owners of a PVC other than the ensemble, or returns "" if there are none.
@@ -74,9 +74,9 @@ func (c *PVC) otherOwners(e *v1alpha1.ZooKeeperEnsemble) string {
 
 // Departed reports whether the member with an ordinal was permanently removed, meaning that all of its PVCs
 // carry the departed label. A Pod whose PVCs are not known yet is assumed to have unlabeled ones.
-func (all PVCs) Departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
+func (pvcs PVCs) Departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 	known := false
-	for _, c := range all {
+	for _, c := range pvcs {
 		if c.Group == g && c.Ordinal == ordinal {
 			if known = true; !c.HasDeparted() {
 				return false
@@ -87,14 +87,14 @@ func (all PVCs) Departed(g plan.Group, ordinal int32, pod *corev1.Pod) bool {
 }
 
 // Has reports whether the list contains a PVC of the given member.
-func (all PVCs) Has(g plan.Group, ordinal int32) bool {
-	return slices.ContainsFunc(all, func(c PVC) bool { return c.Group == g && c.Ordinal == ordinal })
+func (pvcs PVCs) Has(g plan.Group, ordinal int32) bool {
+	return slices.ContainsFunc(pvcs, func(c PVC) bool { return c.Group == g && c.Ordinal == ordinal })
 }
 
 // Span returns one more than the highest ordinal of a voter whose data PVC is not labeled as departed.
-func (all PVCs) Span() int32 {
+func (pvcs PVCs) Span() int32 {
 	span := int32(0)
-	for _, c := range all {
+	for _, c := range pvcs {
 		if c.Group == plan.Voters && c.Volume == workload.DataVolume && !c.HasDeparted() {
 			span = max(span, c.Ordinal+1)
 		}

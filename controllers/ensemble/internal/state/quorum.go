@@ -26,9 +26,9 @@ func (snap *Snapshot) Leader() *Member {
 }
 
 // AnyMember reports whether any member satisfies a predicate.
-func (snap *Snapshot) AnyMember(is func(*Member) bool) bool {
+func (snap *Snapshot) AnyMember(matches func(*Member) bool) bool {
 	for i := range snap.Members {
-		if is(&snap.Members[i]) {
+		if matches(&snap.Members[i]) {
 			return true
 		}
 	}

@@ -31,8 +31,8 @@ func (snap *Snapshot) StillRestoring() bool {
 	if snap.Incarnation > 0 { // only the members record still shows who has the data
 		return len(snap.RecordedMembership.Voters()) == 1 && snap.Ensemble.Spec.Replicas > 1
 	}
-	one := snap.MembersRecord == nil && snap.Facts.VolumeSpan <= 1 || snap.MembersRecord != nil && snap.VoterSet != nil && len(snap.RecordedMembership.Voters()) <= 1
-	return snap.Ensemble.Spec.Bootstrap.Restores() && !snap.ClientServiceExists && one
+	singleCopy := snap.MembersRecord == nil && snap.Facts.VolumeSpan <= 1 || snap.MembersRecord != nil && snap.VoterSet != nil && len(snap.RecordedMembership.Voters()) <= 1
+	return snap.Ensemble.Spec.Bootstrap.Restores() && !snap.ClientServiceExists && singleCopy
 }
 
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
@@ -52,27 +52,29 @@ func IncarnationOf(record *corev1.ConfigMap) agentapi.Life {
 	if record == nil {
 		return 0
 	}
-	life, _ := agentapi.ParseLife(record.Data[agentapi.LifeKey])
-	return life
+	incarnation, _ := agentapi.ParseLife(record.Data[agentapi.LifeKey])
+	return incarnation
 }
 
 // +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperrestores,verbs=get;list;watch
 
 // Keys of the formation record that only the operator reads.
 const (
-	RestoreKey = "restore" // UID of the ZooKeeperRestore that started the incarnation
-	ArchiveKey = "archive" // its source as JSON, in case it is deleted before the data is restored
+	// RestoreKey holds the UID of the ZooKeeperRestore that started the incarnation.
+	RestoreKey = "restore"
+	// ArchiveKey holds that restore's source as JSON, in case it is deleted before the data is restored.
+	ArchiveKey = "archive"
 )
 
 // RestoreCapacity returns the members' capacity for restored data.
 func (snap *Snapshot) RestoreCapacity() workload.Capacity {
-	room := workload.Capacity{Config: snap.Config, Serves: snap.Facts.MayServe(), Free: map[string]*agentapi.Free{}}
+	capacity := workload.Capacity{Config: snap.Config, Serves: snap.Facts.MayServe(), Free: map[string]*agentapi.Free{}}
 	for i := range snap.Members {
 		if m := &snap.Members[i]; m.Report.Agent != nil {
-			room.Free[m.LivePod.Name] = m.Report.Agent.Free
+			capacity.Free[m.LivePod.Name] = m.Report.Agent.Free
 		}
 	}
-	return room
+	return capacity
 }
 
 // RestoreUID returns the UID of the ZooKeeperRestore that started this incarnation, or "" if none is

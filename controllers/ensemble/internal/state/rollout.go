@@ -59,8 +59,8 @@ func RolledOut(set *appsv1.StatefulSet) bool {
 
 // StatefulSetPair pairs the desired and the live state of a StatefulSet.
 type StatefulSetPair struct {
-	Wanted *appsv1ac.StatefulSetApplyConfiguration
-	Live   *appsv1.StatefulSet
+	Desired *appsv1ac.StatefulSetApplyConfiguration
+	Live    *appsv1.StatefulSet
 }
 
 // StatefulSets returns the voter and observer StatefulSets. Fields are nil where there is none.
@@ -73,11 +73,11 @@ func (snap *Snapshot) StatefulSets() [2]StatefulSetPair {
 
 // CloneForEdit returns a shallow copy of a desired StatefulSet. Callers may change only its replicas, update
 // strategy and annotations.
-func CloneForEdit(wanted *appsv1ac.StatefulSetApplyConfiguration) *appsv1ac.StatefulSetApplyConfiguration {
-	variant, metadata, spec := *wanted, *wanted.ObjectMetaApplyConfiguration, *wanted.Spec
+func CloneForEdit(desired *appsv1ac.StatefulSetApplyConfiguration) *appsv1ac.StatefulSetApplyConfiguration {
+	clone, metadata, spec := *desired, *desired.ObjectMetaApplyConfiguration, *desired.Spec
 	metadata.Annotations = maps.Clone(metadata.Annotations)
-	variant.ObjectMetaApplyConfiguration, variant.Spec = &metadata, &spec
-	return &variant
+	clone.ObjectMetaApplyConfiguration, clone.Spec = &metadata, &spec
+	return &clone
 }
 
 // WrongVersion reports whether a member at the newest revision reports a ZooKeeper version that matches
@@ -90,15 +90,15 @@ func (snap *Snapshot) WrongVersion(m *Member) bool {
 // example because the image does not match its tag.
 func (snap *Snapshot) VersionMismatch(m *Member) bool {
 	set := snap.StatefulSets()[m.Group].Live
-	made := workload.VersionOf(set)
+	expected := workload.VersionOf(set)
 	switch {
 	case m.Revision == plan.Current:
 	case m.Ran:
-		made = cmp.Or(workload.HeldVersionOf(set), made)
+		expected = cmp.Or(workload.HeldVersionOf(set), expected)
 	default: // the Pod's intended version is unknown, but the newest template was validated against it
-		return workload.CheckVersion([]string{m.Report.Version}, made) != nil
+		return workload.CheckVersion([]string{m.Report.Version}, expected) != nil
 	}
-	return made != "" && m.Report.Version != "" && m.Report.Version != made
+	return expected != "" && m.Report.Version != "" && m.Report.Version != expected
 }
 
 // EvictionInterrupted reports whether the ensemble's PDB allowed the eviction of a Pod that is nevertheless not
@@ -108,21 +108,21 @@ func (snap *Snapshot) EvictionInterrupted(m *Member) bool {
 	if m.LivePod == nil || m.LivePod.DeletionTimestamp != nil {
 		return false
 	}
-	_, booked := snap.DisruptedPods[m.LivePod.Name]
-	return booked
+	_, disrupted := snap.DisruptedPods[m.LivePod.Name]
+	return disrupted
 }
 
 // AllUpdatedAndServing reports whether there is at least one desired member and all of them are serving at the newest
 // revision.
 func (snap *Snapshot) AllUpdatedAndServing() bool {
-	wanted := func(m *Member) bool { return snap.Facts.Wanted(&m.Member) }
-	return snap.AnyMember(wanted) && !snap.AnyMember(func(m *Member) bool {
-		return wanted(m) && (m.Pod != plan.Present || m.Revision != plan.Current || !m.Health.Serves())
+	isDesired := func(m *Member) bool { return snap.Facts.Wanted(&m.Member) }
+	return snap.AnyMember(isDesired) && !snap.AnyMember(func(m *Member) bool {
+		return isDesired(m) && (m.Pod != plan.Present || m.Revision != plan.Current || !m.Health.Serves())
 	})
 }
 
-// MayUsePreviousTemplate reports whether the pinned revision, which all members ran last, still matters: a member may be
-// recreated with it, or may have data on its volume that it wrote. That is so until the newest revision is
+// MayUsePreviousTemplate reports whether the pinned revision, which all members ran last, still matters: a member
+// may be recreated with it, or may have data on its volume that it wrote. That is so until the newest revision is
 // fully rolled out.
 func (snap *Snapshot) MayUsePreviousTemplate(set *appsv1.StatefulSet) bool {
 	return set != nil && (!snap.AllUpdatedAndServing() || !RolledOut(set))

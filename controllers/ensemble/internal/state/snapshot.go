@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Snapshot is the snapshot of an ensemble taken by one reconcile. The decision, actions, conditions and
+// Snapshot is the state of an ensemble as observed by one reconcile. The decision, actions, conditions and
 // events are all based on it. It is not modified after the decision is made; see [Outcome]. Its objects are
 // shared with the cache and must never be modified.
 type Snapshot struct {
@@ -122,10 +122,10 @@ type Comparison struct {
 
 // ComparisonInputs holds all inputs from which the objects are built.
 type ComparisonInputs struct {
-	Input    workload.Input // without the ensemble and its StatefulSets
-	Ensemble string         // resource version of the ensemble
-	Sets     [2]string      // resource versions of the StatefulSets, by group
-	Formed   bool
+	Input        workload.Input // without the ensemble and its StatefulSets
+	Ensemble     string         // resource version of the ensemble
+	Sets         [2]string      // resource versions of the StatefulSets, by group
+	Bootstrapped bool
 }
 
 // ObjectVersion identifies the version of an object that a reconcile read.
@@ -139,5 +139,5 @@ type ManagedObject struct {
 	Desired  runtime.ApplyConfiguration  // nil if the object should not exist
 	Live     client.Object               // nil if the object does not exist
 	Required bool                        // no Pod can start without it
-	Draft    func() (*kube.Draft, error) // returns a copy of desired to send to the API server
+	Draft    func() (*kube.Draft, error) // returns a copy of Desired to send to the API server
 }

@@ -45,15 +45,15 @@ func (c *ClientTLS) Count(pod *corev1.PodSpec) (offers bool) {
 }
 
 // Add records the serving certificate of a member.
-func (c *ClientTLS) Add(pod string, shown *agentapi.ClientCertificate) {
-	if shown.Problem != "" {
-		c.Problems[shown.Problem] = append(c.Problems[shown.Problem], pod)
+func (c *ClientTLS) Add(pod string, cert *agentapi.ClientCertificate) {
+	if cert.Problem != "" {
+		c.Problems[cert.Problem] = append(c.Problems[cert.Problem], pod)
 	}
-	if shown.Until.IsZero() {
+	if cert.Until.IsZero() {
 		return
 	}
-	if c.Expires.IsZero() || shown.Until.Before(c.Expires) {
-		c.Expires, c.RenewBy = shown.Until, renewBy(shown)
+	if c.Expires.IsZero() || cert.Until.Before(c.Expires) {
+		c.Expires, c.RenewBy = cert.Until, renewBy(cert)
 	}
 }
 
@@ -62,8 +62,8 @@ const maxRenewalWarning = 7 * 24 * time.Hour
 
 // renewBy returns the time at which renewal is overdue: when a sixth of the certificate's lifetime remains,
 // or a week for a long-lived certificate.
-func renewBy(shown *agentapi.ClientCertificate) time.Time {
-	return shown.Until.Add(-min(max(0, shown.Until.Sub(shown.From)/6), maxRenewalWarning))
+func renewBy(cert *agentapi.ClientCertificate) time.Time {
+	return cert.Until.Add(-min(max(0, cert.Until.Sub(cert.From)/6), maxRenewalWarning))
 }
 
 // quorumTLS is the current and desired state of TLS between members (quorum TLS).
@@ -82,42 +82,42 @@ type quorumTLS struct {
 }
 
 // String describes the progress of the TLS change.
-func (e *quorumTLS) String() string {
-	if e.AwaitingHandshake != "" {
-		return "No way in is closed to clients before a TLS handshake with each member has worked; waiting for " + e.AwaitingHandshake
+func (q *quorumTLS) String() string {
+	if q.AwaitingHandshake != "" {
+		return "No way in is closed to clients before a TLS handshake with each member has worked; waiting for " + q.AwaitingHandshake
 	}
 	line := "The members get another key with which they speak TLS to one another, and forget the last one"
-	if !e.Reached() {
-		line = e.progress()
+	if !q.Reached() {
+		line = q.progress()
 	}
-	if e.LaggingMembers != "" {
-		line += "; waiting for servers that were not seen to use what is staged for them: " + e.LaggingMembers
+	if q.LaggingMembers != "" {
+		line += "; waiting for servers that were not seen to use what is staged for them: " + q.LaggingMembers
 	}
 	return line
 }
 
 // progress describes the current and the desired quorum TLS mode.
-func (e *quorumTLS) progress() string {
-	ways := map[zkconfig.QuorumTLS]string{
+func (q *quorumTLS) progress() string {
+	modes := map[zkconfig.QuorumTLS]string{
 		zkconfig.QuorumPlain: "plain text", zkconfig.QuorumAccept: "plain text, and accept TLS",
 		zkconfig.QuorumSpeak: "TLS, and accept plain text", zkconfig.QuorumOnly: "nothing but TLS",
 	}
 	return fmt.Sprintf("The members speak %s; they come to speak %s with one another by a rolling update for each step",
-		ways[e.Least()], ways[e.Wanted])
+		modes[q.Least()], modes[q.Wanted])
 }
 
 // Add counts a Pod and returns its quorum TLS mode.
-func (e *quorumTLS) Add(pod *corev1.Pod, serves bool) zkconfig.QuorumTLS {
-	way := workload.QuorumTLSOf(&pod.Spec)
-	e.Pods[way]++
+func (q *quorumTLS) Add(pod *corev1.Pod, serves bool) zkconfig.QuorumTLS {
+	mode := workload.QuorumTLSOf(&pod.Spec)
+	q.Pods[mode]++
 	if serves {
-		e.Serving[way]++
+		q.Serving[mode]++
 	}
-	e.Enabled = e.Enabled || way != zkconfig.QuorumPlain
-	return way
+	q.Enabled = q.Enabled || mode != zkconfig.QuorumPlain
+	return mode
 }
 
 // InUse reports whether any Pod or Pod template makes outgoing quorum connections with TLS.
-func (e *quorumTLS) InUse() bool {
-	return e.Pods[zkconfig.QuorumSpeak]+e.Pods[zkconfig.QuorumOnly] > 0 || e.Templates[zkconfig.QuorumSpeak] || e.Templates[zkconfig.QuorumOnly]
+func (q *quorumTLS) InUse() bool {
+	return q.Pods[zkconfig.QuorumSpeak]+q.Pods[zkconfig.QuorumOnly] > 0 || q.Templates[zkconfig.QuorumSpeak] || q.Templates[zkconfig.QuorumOnly]
 }

@@ -25,21 +25,21 @@ func (snap *Snapshot) VoterZones() (zones []string) {
 	return zones
 }
 
-// FaultToleranceOf checks whether the quorum survives the loss of any one node or zone. Each element of places is
+// FaultToleranceOf checks whether the quorum survives the loss of any one node or zone. Each element of locations is
 // the location of one voter.
-func FaultToleranceOf(kind string, places []string) metav1.Condition {
+func FaultToleranceOf(kind string, locations []string) metav1.Condition {
 	c := kube.Condition(v1alpha1.ConditionFaultTolerant, true, v1alpha1.ReasonQuorumSpread,
 		"The quorum outlives the loss of any one "+kind)
-	for _, place := range slices.Compact(slices.Sorted(slices.Values(places))) {
-		there := 0
-		for _, p := range places {
-			if p == place {
-				there++
+	for _, location := range slices.Compact(slices.Sorted(slices.Values(locations))) {
+		count := 0
+		for _, p := range locations {
+			if p == location {
+				count++
 			}
 		}
-		if len(places)-there < zkconfig.Majority(len(places)) {
+		if len(locations)-count < zkconfig.Majority(len(locations)) {
 			c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonQuorumInOnePlace
-			c.Message = fmt.Sprintf("Losing the %s %q, which carries %d of %d voters, loses the quorum", kind, place, there, len(places))
+			c.Message = fmt.Sprintf("Losing the %s %q, which carries %d of %d voters, loses the quorum", kind, location, count, len(locations))
 			return c
 		}
 	}

@@ -12,29 +12,29 @@ import (
 
 // activity returns a one-line description of what the operator is doing or waiting for.
 func activity(snap *state.Snapshot, d plan.Decision) string {
-	words := []string{activityMessage(snap, d)}
+	parts := []string{activityMessage(snap, d)}
 	if f := &snap.Facts; f.MembersWait() && !f.Stop && d.Reason != plan.SuperuserUnknown && d.Action != plan.Done {
-		words = append(words, "the size waits for the leader to be restarted: it does not know the super user of the Secret")
+		parts = append(parts, "the size waits for the leader to be restarted: it does not know the super user of the Secret")
 	}
 	if !d.Apply { // otherwise they are reported with the rejected writes
 		for _, o := range snap.TerminatingObjects {
-			words = append(words, kube.Terminating(o).Error())
+			parts = append(parts, kube.Terminating(o).Error())
 		}
 	}
-	return kube.Line(strings.Join(words, "; "))
+	return kube.Line(strings.Join(parts, "; "))
 }
 
 // withRejection appends a rejected write to the activity message. If there is nothing else to do, it reports only
 // the rejection.
-func withRejection(activity string, d plan.Decision, refused error) string {
-	first, then := "Refused: ", "; refused: "
-	if kube.IsWaiting(refused) {
-		first, then = "Waiting: ", "; waiting: "
+func withRejection(activity string, d plan.Decision, rejection error) string {
+	prefix, separator := "Refused: ", "; refused: "
+	if kube.IsWaiting(rejection) {
+		prefix, separator = "Waiting: ", "; waiting: "
 	}
 	if d.Reason == plan.RevisionUnknown {
-		return first + refused.Error()
+		return prefix + rejection.Error()
 	}
-	return activity + then + refused.Error()
+	return activity + separator + rejection.Error()
 }
 
 // activityMessage returns the message for the reason of a decision.

@@ -12,8 +12,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// What is being deleted is never said to stay.
-func TestNoTextSaysThatAVolumeStaysThatIsBeingDeleted(t *testing.T) {
+// No message may say that a terminating PVC is kept.
+func TestStopMessages_ExcludeTerminatingPVCs(t *testing.T) {
 	t.Parallel()
 	now := metav1.Now()
 	snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, PVCs: state.PVCs{
@@ -21,13 +21,13 @@ func TestNoTextSaysThatAVolumeStaysThatIsBeingDeleted(t *testing.T) {
 		{PersistentVolumeClaim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-zk-1", DeletionTimestamp: &now}}},
 	}}
 	snap.Facts.Stop = true
-	for what, words := range map[string]string{
+	for name, message := range map[string]string{
 		"Stopping":  activity(snap, plan.Decision{Action: plan.Shrink, Reason: plan.Stopping}),
 		"Stopped":   activity(snap, plan.Decision{Reason: plan.Stopped}),
 		"Available": availableCondition(snap).Message,
 	} {
-		if !strings.Contains(words, "but for those whose claims are being deleted: data-zk-1") || strings.Contains(words, "data-zk-0") {
-			t.Errorf("%s must except the volume that goes, and no other: %s", what, words)
+		if !strings.Contains(message, "but for those whose claims are being deleted: data-zk-1") || strings.Contains(message, "data-zk-0") {
+			t.Errorf("%s must list only the terminating PVC: %s", name, message)
 		}
 	}
 }

@@ -82,8 +82,8 @@ func syncedVotersMessage(snap *state.Snapshot) string {
 
 // unreachableVotersMessage lists the voters that cannot be queried or, if there are none, describes the problem.
 func unreachableVotersMessage(snap *state.Snapshot) string {
-	if silent := snap.DescribeMembers(snap.Unreachable); silent != "" {
-		return "cannot be reached: " + silent
+	if unreachable := snap.DescribeMembers(snap.Unreachable); unreachable != "" {
+		return "cannot be reached: " + unreachable
 	}
 	if len(snap.ForeignServers) > 0 {
 		return "cannot be asked: " + state.DescribeServers(snap.ForeignServers)

@@ -16,6 +16,7 @@ import (
 // The limits of the status schema. The status is written in a single request, so one field over its limit
 // would block all status updates.
 const (
+	// MaxName is the maximum length of an object name.
 	MaxName       = 253
 	maxVersion    = 64
 	maxReason     = 64
@@ -79,14 +80,14 @@ func boundedAddresses(addresses []string) (kept []string) {
 
 // boundedWarnings limits the number of warnings. The last entry says how many were omitted.
 func boundedWarnings(warnings []string) []string {
-	var told []string
+	var kept []string
 	for i, warning := range warnings {
 		if i == maxWarnings-1 && len(warnings) > maxWarnings {
-			return append(told, fmt.Sprintf("… and %d more", len(warnings)-i))
+			return append(kept, fmt.Sprintf("… and %d more", len(warnings)-i))
 		}
-		told = append(told, kube.Line(warning))
+		kept = append(kept, kube.Line(warning))
 	}
-	return told
+	return kept
 }
 
 // boundedMembers drops members whose ID or ordinal is out of range. If two members have the same ID, it keeps

@@ -43,16 +43,16 @@ const MaxElection = 30 * time.Second
 // recordConditionEvents emits an event when the ensemble becomes available, when it has been unavailable for
 // longer than an election, and when it stalls.
 func (r *Reporter) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before, after v1alpha1.ZooKeeperEnsembleStatus) {
-	was, is := kube.ConditionIn(before.Conditions, v1alpha1.ConditionAvailable), kube.ConditionIn(after.Conditions, v1alpha1.ConditionAvailable)
+	previous, current := kube.ConditionIn(before.Conditions, v1alpha1.ConditionAvailable), kube.ConditionIn(after.Conditions, v1alpha1.ConditionAvailable)
 	switch {
-	case is.Status == metav1.ConditionTrue && was.Status != metav1.ConditionTrue:
-		r.Recorder.Eventf(e, nil, corev1.EventTypeNormal, is.Reason, "AvailableTrue", "%s", is.Message)
-	case is.Status != metav1.ConditionTrue && !slices.Contains(expectedOutages, is.Reason) && r.outages.shouldReport(e, is):
-		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, is.Reason, "Available"+string(is.Status), "%s", is.Message)
+	case current.Status == metav1.ConditionTrue && previous.Status != metav1.ConditionTrue:
+		r.Recorder.Eventf(e, nil, corev1.EventTypeNormal, current.Reason, "AvailableTrue", "%s", current.Message)
+	case current.Status != metav1.ConditionTrue && !slices.Contains(expectedOutages, current.Reason) && r.outages.shouldReport(e, current):
+		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, current.Reason, "Available"+string(current.Status), "%s", current.Message)
 	}
-	was, is = kube.ConditionIn(before.Conditions, v1alpha1.ConditionStalled), kube.ConditionIn(after.Conditions, v1alpha1.ConditionStalled)
-	if is.Status == metav1.ConditionTrue && (was.Status != is.Status || was.Reason != is.Reason) {
-		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, is.Reason, "Stalled", "%s", is.Message)
+	previous, current = kube.ConditionIn(before.Conditions, v1alpha1.ConditionStalled), kube.ConditionIn(after.Conditions, v1alpha1.ConditionStalled)
+	if current.Status == metav1.ConditionTrue && (previous.Status != current.Status || previous.Reason != current.Reason) {
+		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, current.Reason, "Stalled", "%s", current.Message)
 	}
 }
 
@@ -64,12 +64,12 @@ var expectedOutages = []string{v1alpha1.ReasonForming, v1alpha1.ReasonStopped}
 type outages struct{ state.Cache[int64] } // lastTransitionTime of Available
 
 // shouldReport returns true once per outage, when the outage has lasted longer than an election.
-func (o *outages) shouldReport(e *v1alpha1.ZooKeeperEnsemble, is metav1.Condition) bool {
-	began := is.LastTransitionTime.Time
-	if is.Status == "" || time.Since(began) < MaxElection {
+func (o *outages) shouldReport(e *v1alpha1.ZooKeeperEnsemble, current metav1.Condition) bool {
+	started := current.LastTransitionTime.Time
+	if current.Status == "" || time.Since(started) < MaxElection {
 		return false
 	}
-	before, told := o.Get(e.UID)
-	o.Set(e.UID, began.Unix())
-	return !told || before != began.Unix()
+	before, reported := o.Get(e.UID)
+	o.Set(e.UID, started.Unix())
+	return !reported || before != started.Unix()
 }

@@ -22,9 +22,9 @@ func logReconcile(ctx context.Context, snap *state.Snapshot, d plan.Decision, ou
 		logger.Info("Step taken", append([]any{"step", d.Action.String(), "reason", string(d.Reason)}, stepLogValues(snap, d)...)...)
 		return
 	}
-	was, is := kube.ConditionIn(before.Conditions, v1alpha1.ConditionReady), kube.ConditionIn(after.Conditions, v1alpha1.ConditionReady)
-	if was.Reason != is.Reason || was.Status != is.Status {
-		logger.Info("Ready changed", "ready", string(is.Status), "reason", is.Reason, "message", is.Message)
+	previous, current := kube.ConditionIn(before.Conditions, v1alpha1.ConditionReady), kube.ConditionIn(after.Conditions, v1alpha1.ConditionReady)
+	if previous.Reason != current.Reason || previous.Status != current.Status {
+		logger.Info("Ready changed", "ready", string(current.Status), "reason", current.Reason, "message", current.Message)
 	}
 }
 

@@ -13,14 +13,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// dnsProblemsShown is the maximum number of problems in one status message.
-const dnsProblemsShown = 2
+// maxDNSProblems is the maximum number of problems in one status message.
+const maxDNSProblems = 2
 
 // waitingForDNS returns the status message for the WaitingForDNS reason.
 func waitingForDNS(snap *state.Snapshot, _ plan.Decision) string {
 	problems := snap.DNS.Problems
 	return "Waiting for the voters to resolve one another to their current Pod IPs: " +
-		strings.Join(problems[:min(len(problems), dnsProblemsShown)], "; ") +
+		strings.Join(problems[:min(len(problems), maxDNSProblems)], "; ") +
 		". If this lasts over a minute, check the cluster DNS: kubectl get endpointslices -l kubernetes.io/service-name=" +
 		workload.ServersServiceName(snap.Ensemble.Name) +
 		". To continue anyway, set the annotation " + v1alpha1.AnnotationSkipDNSCheck + "=true"
@@ -38,14 +38,14 @@ func foreignLeaderMessage(snap *state.Snapshot) string {
 	if !snap.Facts.ForeignLeads() {
 		return ""
 	}
-	may := slices.DeleteFunc(snap.CommittedMembership.Voters(), func(s zkconfig.Server) bool {
+	candidates := slices.DeleteFunc(snap.CommittedMembership.Voters(), func(s zkconfig.Server) bool {
 		foreign := slices.ContainsFunc(snap.ForeignServers, func(o zkconfig.Server) bool { return o.ID == s.ID })
 		return !foreign && snap.AnyMember(func(m *state.Member) bool { return m.ID == s.ID && (m.Report.Serving || m.Report.NotServing) })
 	})
-	if len(may) == 1 {
-		return fmt.Sprintf("; server %d leads", may[0].ID)
+	if len(candidates) == 1 {
+		return fmt.Sprintf("; server %d leads", candidates[0].ID)
 	}
-	return "; one of the servers " + idList(may) + " leads"
+	return "; one of the servers " + idList(candidates) + " leads"
 }
 
 // idList formats server IDs as the comma-separated list that reconfig accepts.
@@ -86,8 +86,8 @@ func replicationHint(snap *state.Snapshot) string {
 
 // blockingPDB returns the name of a foreign PDB that blocks restarts in one of the groups, voters first, or "".
 func blockingPDB(snap *state.Snapshot, groups [2]bool) string {
-	for g, is := range groups {
-		if is && snap.ForeignPDBs[g] != "" {
+	for g, blocked := range groups {
+		if blocked && snap.ForeignPDBs[g] != "" {
 			return snap.ForeignPDBs[g]
 		}
 	}

@@ -34,8 +34,8 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return "Closing the formation record: from now on no blank volume may vote"
 	}},
 	plan.Forming: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		if back := rollbackInstructions(snap); back != "" {
-			return "Waiting for the first member of the new life: " + snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.Voter(&m.Member) }) + back
+		if rollback := rollbackInstructions(snap); rollback != "" {
+			return "Waiting for the first member of the new life: " + snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.Voter(&m.Member) }) + rollback
 		}
 		return "Waiting for the first members to serve: " + quorumMessage(snap) + "; not serving: " + nonServingMembers(snap)
 	}},
@@ -103,8 +103,8 @@ var Reasons = map[plan.Reason]reasonInfo{
 			line += "; what is down and outdated gets no newer Pod before these: " + first
 		}
 		u := &snap.Facts.Update
-		if waits := snap.DescribeMembers(func(m *state.Member) bool { return m.Lasting && m.Revision == plan.Outdated }); waits != "" && u.Canary > 0 && !u.Approved && snap.VoterSet != nil {
-			line += "; these get a newer Pod once it is approved, with " + approveCommand(snap) + ": " + waits
+		if waiting := snap.DescribeMembers(func(m *state.Member) bool { return m.Lasting && m.Revision == plan.Outdated }); waiting != "" && u.Canary > 0 && !u.Approved && snap.VoterSet != nil {
+			line += "; these get a newer Pod once it is approved, with " + approveCommand(snap) + ": " + waiting
 		}
 		return line
 	}},
@@ -162,8 +162,8 @@ var Reasons = map[plan.Reason]reasonInfo{
 			snap.DescribeMembers(state.NeedsRestart)
 	}},
 	plan.CertificateInvalid: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		if unfit := snap.QuorumTLS.UserKeyErr; unfit != nil && len(snap.ClientTLS.Problems) == 0 {
-			return "Members go on with the key that they have, since they cannot use " + unfit.Error()
+		if keyErr := snap.QuorumTLS.UserKeyErr; keyErr != nil && len(snap.ClientTLS.Problems) == 0 {
+			return "Members go on with the key that they have, since they cannot use " + keyErr.Error()
 		}
 		line := "Members do not show clients what spec.tls.client asks for: " + snap.ClientTLS.String()
 		if snap.Facts.Update.Uncertified {
@@ -189,8 +189,8 @@ var Reasons = map[plan.Reason]reasonInfo{
 			snap.VoterSet.Status.UpdateRevision, approveCommand(snap), outdatedMembers(snap))
 	}},
 	plan.Settling: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		if untried := snap.DescribeMembers(state.AwaitsHandshake); untried != "" {
-			return "Waiting for a TLS handshake before the next member, with " + untried + "; outdated: " + outdatedMembers(snap)
+		if pending := snap.DescribeMembers(state.AwaitsHandshake); pending != "" {
+			return "Waiting for a TLS handshake before the next member, with " + pending + "; outdated: " + outdatedMembers(snap)
 		}
 		if unready := snap.DescribeMembers(snap.BlocksRollout); unready != "" {
 			return "Waiting for Pods to be Ready before the next member: " + unready + "; outdated: " + outdatedMembers(snap)
@@ -204,8 +204,8 @@ var Reasons = map[plan.Reason]reasonInfo{
 	plan.WaitingForDNS: {Requeue: state.RequeueWhileChanging, Message: waitingForDNS},
 	plan.BudgetExhausted: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		const waiting = "Waiting for the disruption budget to allow the next restart"
-		if cut := snap.DescribeMembers(snap.EvictionInterrupted); cut != "" {
-			return waiting + "; Kubernetes keeps its room for two minutes for an eviction that was cut off: " + cut
+		if interrupted := snap.DescribeMembers(snap.EvictionInterrupted); interrupted != "" {
+			return waiting + "; Kubernetes keeps its room for two minutes for an eviction that was cut off: " + interrupted
 		}
 		if foreign := blockingPDB(snap, snap.Facts.Update.BudgetExhausted); foreign != "" {
 			return waiting + ": PodDisruptionBudget " + foreign
@@ -245,6 +245,6 @@ type reasonInfo struct {
 }
 
 // fixedMessage returns a message function for a constant message.
-func fixedMessage(words string) func(*state.Snapshot, plan.Decision) string {
-	return func(*state.Snapshot, plan.Decision) string { return words }
+func fixedMessage(message string) func(*state.Snapshot, plan.Decision) string {
+	return func(*state.Snapshot, plan.Decision) string { return message }
 }

@@ -28,12 +28,12 @@ func incarnationWarnings(snap *state.Snapshot, d plan.Decision, failed error) (w
 	}
 	if snap.Restore != nil && d.Action != plan.BeginLife {
 		if obstacle := f.RestoreObstacle(); obstacle != plan.NoObstacle {
-			why := obstacleMessage(snap, obstacle)
+			detail := obstacleMessage(snap, obstacle)
 			// No condition reports transient errors.
 			if obstacle == plan.WritesRefused && kube.Permanent(failed, state.IsRetryable) == nil {
-				why = fmt.Sprintf("the dry run of a write that the new life needs is tried again: %v", cmp.Or(kube.Each(failed)...))
+				detail = fmt.Sprintf("the dry run of a write that the new life needs is tried again: %v", cmp.Or(kube.Each(failed)...))
 			}
-			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, snap.Restore.Name, why))
+			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, snap.Restore.Name, detail))
 		}
 	}
 	return warnings
@@ -58,15 +58,15 @@ func obstacleMessage(snap *state.Snapshot, obstacle plan.Obstacle) string {
 	case plan.VotersCannotRun:
 		return "a voter would not start again: " + cmp.Or(snap.DescribeMembers((*state.Member).CannotRun), "its volume claim is somebody else's")
 	case plan.VotersAway:
-		var away []string
+		var unavailable []string
 		for ordinal := range snap.Facts.Away().All() {
-			away = append(away, state.PodName(snap.Ensemble, plan.Voters, ordinal))
+			unavailable = append(unavailable, state.PodName(snap.Ensemble, plan.Voters, ordinal))
 		}
 		remedy := "; repair them"
 		if !snap.AnyServes() {
 			remedy = fmt.Sprintf("; it begins without them once nobody has served for %s", snap.DownAfter())
 		}
-		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(away, ", ") + remedy
+		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(unavailable, ", ") + remedy
 	case plan.NoRoom:
 		return snap.RestoreCapacity().Lack(snap.Restore.Status.Size)
 	case plan.DisksUnknown:
@@ -84,19 +84,19 @@ func obstacleMessage(snap *state.Snapshot, obstacle plan.Obstacle) string {
 
 // unknownDisks lists the members whose disk contents are unknown.
 func unknownDisks(snap *state.Snapshot) string {
-	var untold []string
+	var unknown []string
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if !snap.Facts.Untold(&m.Member) {
 			continue
 		}
-		why := m.Describe()
+		detail := m.Describe()
 		if disk := m.Disk(); disk != nil {
-			why = disk.Problem
+			detail = disk.Problem
 		}
-		untold = append(untold, fmt.Sprintf("%s (%s)", state.PodName(snap.Ensemble, m.Group, m.Ordinal), why))
+		unknown = append(unknown, fmt.Sprintf("%s (%s)", state.PodName(snap.Ensemble, m.Group, m.Ordinal), detail))
 	}
-	return strings.Join(untold, ", ")
+	return strings.Join(unknown, ", ")
 }
 
 // memberWithNewestData returns a member with the newest data, preferring voters to observers, or nil.
@@ -123,11 +123,11 @@ func newestDataMessage(snap *state.Snapshot) string {
 
 // MajorityLostMessage describes what data remains and what the user would lose by recovering from it.
 func MajorityLostMessage(snap *state.Snapshot) string {
-	l := &snap.Facts.Life
+	incarnation := &snap.Facts.Life
 	var lost []string
-	for ordinal := range (l.Empty | l.Earlier).All() {
+	for ordinal := range (incarnation.Empty | incarnation.Earlier).All() {
 		current := "blank"
-		if m := snap.Member(plan.Voters, ordinal); l.Earlier.Has(ordinal) {
+		if m := snap.Member(plan.Voters, ordinal); incarnation.Earlier.Has(ordinal) {
 			current = "of an earlier life"
 		} else if m != nil && m.Report.Agent != nil && len(m.Report.Agent.MovedAside) > 0 {
 			current = "blank, with data moved aside"
@@ -156,7 +156,7 @@ func uncomparedDisks(snap *state.Snapshot) string {
 
 // recoveryInstructions returns the instructions for starting a new incarnation from the newest disk.
 func recoveryInstructions(snap *state.Snapshot) string {
-	l, m, name := &snap.Facts.Life, memberWithNewestData(snap), snap.Ensemble.Name
+	incarnation, m, name := &snap.Facts.Life, memberWithNewestData(snap), snap.Ensemble.Name
 	switch {
 	case m == nil:
 		return fmt.Sprintf("No disk has any data: kubectl zk restore %s --in-place -f FILE", name)
@@ -164,19 +164,19 @@ func recoveryInstructions(snap *state.Snapshot) string {
 		return fmt.Sprintf("The newest data is on %s. To go on from it and give up all that came after: kubectl zk backup %[2]s --member %[3]s -o last.tar.gz && "+
 			"kubectl zk restore %[2]s --in-place -f last.tar.gz", newestDataMessage(snap), name, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
 	}
-	value, price := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.Disk().Last, snap.Incarnation), ""
-	if l.Empty != 0 {
-		value += ",lost=" + ordinalsOf(l.Empty)
+	value, risk := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.Disk().Last, snap.Incarnation), ""
+	if incarnation.Empty != 0 {
+		value += ",lost=" + ordinalsOf(incarnation.Empty)
 	}
-	if servedNobody := snap.Facts.FromBackup && snap.MembersRecord == nil; l.Empty != 0 || !servedNobody {
-		price = " Later writes are lost, also acknowledged ones, and the nodes that had the lost disks must be off, or two ensembles may serve."
+	if neverServed := snap.Facts.FromBackup && snap.MembersRecord == nil; incarnation.Empty != 0 || !neverServed {
+		risk = " Later writes are lost, also acknowledged ones, and the nodes that had the lost disks must be off, or two ensembles may serve."
 	}
 	return fmt.Sprintf("The newest data is on %s.%s To go on from it: kubectl annotate zke %s %s=%s --overwrite",
-		newestDataMessage(snap), price, name, v1alpha1.AnnotationRecoverFrom, value)
+		newestDataMessage(snap), risk, name, v1alpha1.AnnotationRecoverFrom, value)
 }
 
-// rollbackInstructions returns the instructions for returning to the previous incarnation's data while the new one has
-// none.
+// rollbackInstructions returns the instructions for returning to the previous incarnation's data while the new
+// one has none.
 func rollbackInstructions(snap *state.Snapshot) string {
 	if f := &snap.Facts; !f.FromBackup || f.Life.Earlier == 0 || !f.MajorityLost() {
 		return ""
@@ -184,29 +184,29 @@ func rollbackInstructions(snap *state.Snapshot) string {
 	return ". No disk was changed yet. " + uncomparedDisks(snap) + recoveryInstructions(snap)
 }
 
-// applyRestoreJobStatus replaces the conditions that ask the user for a backup file with the status of the restore Job,
-// and returns the new message.
+// applyRestoreJobStatus replaces the conditions that ask the user for a backup file with the status of the
+// restore Job, and returns the new message.
 func applyRestoreJobStatus(snap *state.Snapshot, restore archiver.Outcome, conditions []metav1.Condition) string {
 	e := snap.Ensemble
 	job := workload.BootstrapName(e.Name)
-	reason, words := v1alpha1.ReasonRestoringArchive, fmt.Sprintf("Job %s fetches the archive for %s", job, state.PodName(e, plan.Voters, 0))
+	reason, message := v1alpha1.ReasonRestoringArchive, fmt.Sprintf("Job %s fetches the archive for %s", job, state.PodName(e, plan.Voters, 0))
 	switch {
 	case restore.Failed && snap.Incarnation > 0:
-		reason, words = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
+		reason, message = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
 			"The archive was not restored: %s; try again with: kubectl delete job %s", restore.Why, job)+rollbackInstructions(snap)
 	case restore.Failed:
-		reason, words = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
+		reason, message = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
 			"The archive was not restored: %s; correct spec.bootstrap.archive, or try again with: kubectl delete job %s", restore.Why, job)
 	case restore.Why != "":
-		words += ", and is held up: " + restore.Why + rollbackInstructions(snap)
+		message += ", and is held up: " + restore.Why + rollbackInstructions(snap)
 	}
 	for i, c := range conditions {
 		if c.Reason == v1alpha1.ReasonBackupAwaited {
-			is := c.Type == v1alpha1.ConditionStalled && restore.Failed || c.Type == v1alpha1.ConditionReconciling && !restore.Failed
-			conditions[i] = kube.Condition(c.Type, is, reason, words)
+			isTrue := c.Type == v1alpha1.ConditionStalled && restore.Failed || c.Type == v1alpha1.ConditionReconciling && !restore.Failed
+			conditions[i] = kube.Condition(c.Type, isTrue, reason, message)
 		}
 	}
-	return words
+	return message
 }
 
 // ordinalsOf formats ordinals as a dot-separated list.

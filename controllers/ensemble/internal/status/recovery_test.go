@@ -10,15 +10,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// Blank volumes would take the way back, and are not needed.
-func TestARestoreInAnOutageSaysThatItBeginsByItself(t *testing.T) {
+// During an outage the message must not ask for a repair. Empty volumes are not needed and would prevent a
+// rollback.
+func TestObstacleMessage_RestoreStartsAutomaticallyInOutage(t *testing.T) {
 	t.Parallel()
 	snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, Members: make([]state.Member, 1)}
 	snap.Config = workload.ConfigOf(snap.Ensemble)
 	for health, want := range map[plan.Health]string{plan.Leading: "; repair them", plan.Down: "once nobody has served for 2m0s"} {
 		snap.Members[0].Health = health
 		if got := obstacleMessage(snap, plan.VotersAway); !strings.HasSuffix(got, want) {
-			t.Errorf("beside a member that is %s the status says %q, want %q at its end", health, got, want)
+			t.Errorf("with a member that is %s: got %q, want suffix %q", health, got, want)
 		}
 	}
 }

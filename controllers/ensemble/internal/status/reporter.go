@@ -28,7 +28,7 @@ type Reporter struct {
 	Recorder events.EventRecorder
 }
 
-// Caches is what the status phase caches between reconciles. Its zero value is ready to use.
+// Caches holds the state that the status phase keeps between reconciles. Its zero value is ready to use.
 // Losing it costs at most one repeated status write and its events.
 type Caches struct {
 	// replacedVersion is the resource version that the last status write replaced. Reading that version again
@@ -40,10 +40,10 @@ type Caches struct {
 }
 
 // Forget drops what is cached for a deleted ensemble.
-func (r *Caches) Forget(ensemble types.UID) {
-	r.replacedVersion.Delete(ensemble)
-	r.written.Delete(ensemble)
-	r.outages.Delete(ensemble)
+func (c *Caches) Forget(ensemble types.UID) {
+	c.replacedVersion.Delete(ensemble)
+	c.written.Delete(ensemble)
+	c.outages.Delete(ensemble)
 }
 
 // Report writes the status, then emits events and logs the result.
@@ -58,9 +58,9 @@ func (r *Reporter) Report(ctx context.Context, snap *state.Snapshot, d plan.Deci
 	return nil
 }
 
-// statusDeadline is the timeout for a status write. It is separate from the reconcile timeout, which may have
+// statusTimeout is the timeout for a status write. It is separate from the reconcile timeout, which may have
 // been used up by the write whose failure the status reports.
-const statusDeadline = 5 * time.Second
+const statusTimeout = 5 * time.Second
 
 // ReportObserveFailure reports that the ensemble could not be observed. The last known member states stay in the
 // status, but availability and fault tolerance become Unknown.
@@ -72,11 +72,11 @@ func (r *Reporter) ReportObserveFailure(ctx context.Context, e *v1alpha1.ZooKeep
 }
 
 // ReportUnknown reports that the state of an ensemble is unknown, and why.
-func (r *Reporter) ReportUnknown(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, reason, activity, why string) error {
+func (r *Reporter) ReportUnknown(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, reason, activity, message string) error {
 	after := *e.Status.DeepCopy()
 	after.ObservedGeneration = e.Generation
-	after.Activity = activity + why
-	for _, c := range UnknownConditions(&after, e.Generation, reason, why) {
+	after.Activity = activity + message
+	for _, c := range UnknownConditions(&after, e.Generation, reason, message) {
 		kube.SetCondition(&after.Conditions, e.Generation, c)
 	}
 	after, err := r.Write(ctx, e, after)
@@ -89,23 +89,23 @@ func (r *Reporter) ReportUnknown(ctx context.Context, e *v1alpha1.ZooKeeperEnsem
 
 // UnknownConditions returns the conditions of an ensemble that is not being observed. The Stalled condition
 // keeps its value unless it was set for another generation.
-func UnknownConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, reason, why string) []metav1.Condition {
+func UnknownConditions(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, reason, message string) []metav1.Condition {
 	unknown := func(kind string) metav1.Condition {
-		c := kube.Condition(kind, false, reason, why)
+		c := kube.Condition(kind, false, reason, message)
 		c.Status = metav1.ConditionUnknown
 		return c
 	}
-	was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled)
-	stays := was != nil && was.ObservedGeneration == generation
-	stalled := stays && was.Status == metav1.ConditionTrue
+	previous := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled)
+	current := previous != nil && previous.ObservedGeneration == generation
+	stalled := current && previous.Status == metav1.ConditionTrue
 	all := []metav1.Condition{
 		unknown(v1alpha1.ConditionAvailable), unknown(v1alpha1.ConditionReady), unknown(v1alpha1.ConditionFaultTolerant),
-		kube.Condition(v1alpha1.ConditionReconciling, !stalled, reason, why),
+		kube.Condition(v1alpha1.ConditionReconciling, !stalled, reason, message),
 	}
-	if !stays {
-		all = append(all, kube.Condition(v1alpha1.ConditionStalled, false, reason, why))
+	if !current {
+		all = append(all, kube.Condition(v1alpha1.ConditionStalled, false, reason, message))
 	}
-	return append(all, UnknownSecurity(s, reason, why)...)
+	return append(all, UnknownSecurity(s, reason, message)...)
 }
 
 // Write updates the status with a single patch if it has changed, and returns the resulting status.
@@ -118,55 +118,55 @@ func (r *Reporter) Write(
 	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // otherwise the operator is shutting down
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), statusDeadline)
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), statusTimeout)
 		defer cancel()
 	}
 	r.preserveBackedUp(ctx, e, &status)
-	is := e.DeepCopy()
-	is.Status = status
+	updated := e.DeepCopy()
+	updated.Status = status
 	r.written.Set(e.UID, *status.DeepCopy())
-	if err := r.Status().Patch(ctx, is, client.MergeFrom(e)); err != nil {
+	if err := r.Status().Patch(ctx, updated, client.MergeFrom(e)); err != nil {
 		return status, err
 	}
-	r.recordWrite(e, is)
-	return is.Status, nil
+	r.recordWrite(e, updated)
+	return updated.Status, nil
 }
 
 // preserveBackedUp copies in the latest BackedUp condition, which another controller owns. A patch replaces the
 // whole list of conditions, and seconds may have passed since the ensemble was read.
 func (r *Reporter) preserveBackedUp(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, status *v1alpha1.ZooKeeperEnsembleStatus) {
-	now := &v1alpha1.ZooKeeperEnsemble{}
-	unkept := kube.ConditionIn(status.Conditions, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonOtherOperator
-	if e.Spec.Backup == nil || unkept || r.Get(ctx, client.ObjectKeyFromObject(e), now) != nil {
+	latest := &v1alpha1.ZooKeeperEnsemble{}
+	unmanaged := kube.ConditionIn(status.Conditions, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonOtherOperator
+	if e.Spec.Backup == nil || unmanaged || r.Get(ctx, client.ObjectKeyFromObject(e), latest) != nil {
 		return
 	}
-	if is := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionBackedUp); is != nil {
-		meta.SetStatusCondition(&status.Conditions, *is)
+	if backedUp := meta.FindStatusCondition(latest.Status.Conditions, v1alpha1.ConditionBackedUp); backedUp != nil {
+		meta.SetStatusCondition(&status.Conditions, *backedUp)
 	}
 }
 
 // NeedsReconcile reports whether an update event is anything other than the operator's own status write. If that
 // write triggered a reconcile, a message that differs each time, as error messages can, would cause a hot
 // loop.
-func (r *Caches) NeedsReconcile(change event.UpdateEvent) bool {
-	was, before := change.ObjectOld.(*v1alpha1.ZooKeeperEnsemble)
-	is, after := change.ObjectNew.(*v1alpha1.ZooKeeperEnsemble)
-	if !before || !after || was.Generation != is.Generation || !maps.Equal(was.Annotations, is.Annotations) {
+func (c *Caches) NeedsReconcile(change event.UpdateEvent) bool {
+	previous, previousOK := change.ObjectOld.(*v1alpha1.ZooKeeperEnsemble)
+	current, currentOK := change.ObjectNew.(*v1alpha1.ZooKeeperEnsemble)
+	if !previousOK || !currentOK || previous.Generation != current.Generation || !maps.Equal(previous.Annotations, current.Annotations) {
 		return true
 	}
-	said, known := r.written.Get(is.UID)
-	return !known || !equality.Semantic.DeepEqual(said, is.Status) || equality.Semantic.DeepEqual(was.Status, is.Status)
+	written, known := c.written.Get(current.UID)
+	return !known || !equality.Semantic.DeepEqual(written, current.Status) || equality.Semantic.DeepEqual(previous.Status, current.Status)
 }
 
 // recordWrite records the resource version that a status write replaced.
-func (r *Caches) recordWrite(before, after *v1alpha1.ZooKeeperEnsemble) {
+func (c *Caches) recordWrite(before, after *v1alpha1.ZooKeeperEnsemble) {
 	if before.ResourceVersion != after.ResourceVersion {
-		r.replacedVersion.Set(before.UID, before.ResourceVersion)
+		c.replacedVersion.Set(before.UID, before.ResourceVersion)
 	}
 }
 
 // IsStale reports whether the ensemble was read from a cache that lacks the last status write.
-func (r *Caches) IsStale(e *v1alpha1.ZooKeeperEnsemble) bool {
-	over, ok := r.replacedVersion.Get(e.UID)
-	return ok && over == e.ResourceVersion
+func (c *Caches) IsStale(e *v1alpha1.ZooKeeperEnsemble) bool {
+	replaced, ok := c.replacedVersion.Get(e.UID)
+	return ok && replaced == e.ResourceVersion
 }

@@ -34,26 +34,26 @@ func setSecureCondition(snap *state.Snapshot, conditions *[]metav1.Condition) {
 // secureCondition computes the Secure condition. The message lists every weakness of any current or upcoming member,
 // and the first one is used as the reason.
 func secureCondition(snap *state.Snapshot) metav1.Condition {
-	least, e := snap.Access.Least(), &snap.QuorumTLS
+	least, quorum := snap.Access.Least(), &snap.QuorumTLS
 	plaintext := !least.TLSOnly || snap.AnyMember(state.KeepsPlaintext)
-	var reasons, open []string
-	if min(e.Least(), e.Next()) < zkconfig.QuorumOnly {
-		reasons, open = append(reasons, v1alpha1.ReasonQuorumPlaintext), append(open, "members accept other servers in plain text (spec.tls.quorum.mode)")
+	var reasons, weaknesses []string
+	if min(quorum.Least(), quorum.Next()) < zkconfig.QuorumOnly {
+		reasons, weaknesses = append(reasons, v1alpha1.ReasonQuorumPlaintext), append(weaknesses, "members accept other servers in plain text (spec.tls.quorum.mode)")
 	}
 	if plaintext {
-		reasons, open = append(reasons, v1alpha1.ReasonClientPlaintext), append(open, fmt.Sprintf("port %d takes plain text (spec.tls.client.mode)", v1alpha1.ClientPort))
+		reasons, weaknesses = append(reasons, v1alpha1.ReasonClientPlaintext), append(weaknesses, fmt.Sprintf("port %d takes plain text (spec.tls.client.mode)", v1alpha1.ClientPort))
 	}
 	if !least.Authenticated && (plaintext || !requiresClientCertificates(snap)) {
-		reasons, open = append(reasons, v1alpha1.ReasonAnonymousClients), append(open, "clients need not say who they are (spec.authentication.requireAnyOf)")
+		reasons, weaknesses = append(reasons, v1alpha1.ReasonAnonymousClients), append(weaknesses, "clients need not say who they are (spec.authentication.requireAnyOf)")
 	}
-	if open == nil {
+	if weaknesses == nil {
 		return kube.Condition(v1alpha1.ConditionSecure, true, v1alpha1.ReasonAuthenticated, "Members and clients speak nothing but TLS, and prove who they are")
 	}
 	risk := "Anyone who reaches a port may write"
 	if slices.Equal(reasons, []string{v1alpha1.ReasonClientPlaintext}) {
 		risk = "Anyone on the way may read what clients send"
 	}
-	return kube.Condition(v1alpha1.ConditionSecure, false, reasons[0], risk+": "+strings.Join(open, "; "))
+	return kube.Condition(v1alpha1.ConditionSecure, false, reasons[0], risk+": "+strings.Join(weaknesses, "; "))
 }
 
 // requiresClientCertificates reports whether every server requires a client certificate in the TLS handshake.
@@ -70,9 +70,9 @@ func requiresClientCertificates(snap *state.Snapshot) bool {
 
 // UnknownSecurity returns the Secure condition with status Unknown, for use when the ensemble is not
 // observed. It returns nil if the status has no such condition.
-func UnknownSecurity(s *v1alpha1.ZooKeeperEnsembleStatus, reason, why string) []metav1.Condition {
+func UnknownSecurity(s *v1alpha1.ZooKeeperEnsembleStatus, reason, message string) []metav1.Condition {
 	if meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSecure) == nil {
 		return nil
 	}
-	return []metav1.Condition{{Type: v1alpha1.ConditionSecure, Status: metav1.ConditionUnknown, Reason: reason, Message: why}}
+	return []metav1.Condition{{Type: v1alpha1.ConditionSecure, Status: metav1.ConditionUnknown, Reason: reason, Message: message}}
 }

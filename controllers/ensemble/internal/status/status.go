@@ -19,15 +19,15 @@ import (
 
 // Compute computes the status from the snapshot, the decision and the outcome. It has no side effects.
 func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1alpha1.ZooKeeperEnsembleStatus {
-	refused := kube.Permanent(outcome.Err(), state.IsRetryable)
+	rejection := kube.Permanent(outcome.Err(), state.IsRetryable)
 	s := observedStatus(snap)
 	s.Activity = activity(snap, d)
-	conditions := conditionsOf(snap, d, refused)
+	conditions := conditionsOf(snap, d, rejection)
 	if snap.AwaitsArchive(d) {
 		s.Activity = applyRestoreJobStatus(snap, outcome.RestoreJob, conditions)
 	}
-	if refused != nil {
-		s.Activity = withRejection(s.Activity, d, refused)
+	if rejection != nil {
+		s.Activity = withRejection(s.Activity, d, rejection)
 	}
 	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), snap.Warnings, memoryWarnings(snap), outcome.Warnings)
 	for _, c := range append(conditions, FaultTolerance(snap)) {
@@ -56,8 +56,8 @@ func observedStatus(snap *state.Snapshot) v1alpha1.ZooKeeperEnsembleStatus {
 	if leader := snap.Leader(); leader != nil {
 		s.Leader = leader.LivePod.Name
 	}
-	if e := &snap.QuorumTLS; e.Enabled {
-		s.TLS.Quorum = e.Least().String()
+	if quorum := &snap.QuorumTLS; quorum.Enabled {
+		s.TLS.Quorum = quorum.Least().String()
 	}
 	setCertificateStatus(snap, &s.TLS)
 	for i := range snap.Members {
@@ -125,34 +125,34 @@ func commonVersion(snap *state.Snapshot) string {
 }
 
 // conditionsOf computes the conditions from the snapshot, the decision and any rejected write.
-func conditionsOf(snap *state.Snapshot, d plan.Decision, refused error) []metav1.Condition {
-	words := activity(snap, d)
+func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []metav1.Condition {
+	message := activity(snap, d)
 	if AwaitsEndpoints(snap, d) {
 		d = plan.Decision{Action: plan.Wait, Reason: v1alpha1.ReasonEndpointsNotReady}
 	}
-	ready := kube.Condition(v1alpha1.ConditionReady, state.IsAsSpecified(d), string(d.Reason), words)
-	if was := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && was != nil {
-		ready.Status, ready.ObservedGeneration = was.Status, was.ObservedGeneration // keep the last known value
+	ready := kube.Condition(v1alpha1.ConditionReady, state.IsAsSpecified(d), string(d.Reason), message)
+	if previous := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && previous != nil {
+		ready.Status, ready.ObservedGeneration = previous.Status, previous.ObservedGeneration // keep the last known value
 	}
 	working := d.Action != plan.Done && !d.Stalled && d.Reason != plan.Paused && d.Reason != plan.Stopped
-	reconciling := kube.Condition(v1alpha1.ConditionReconciling, working, string(d.Reason), words)
-	stalled := kube.Condition(v1alpha1.ConditionStalled, d.Stalled, string(d.Reason), words)
-	if refused != nil {
-		reason := rejectionReason(refused)
-		ready = kube.Condition(v1alpha1.ConditionReady, false, reason, refused.Error())
+	reconciling := kube.Condition(v1alpha1.ConditionReconciling, working, string(d.Reason), message)
+	stalled := kube.Condition(v1alpha1.ConditionStalled, d.Stalled, string(d.Reason), message)
+	if rejection != nil {
+		reason := rejectionReason(rejection)
+		ready = kube.Condition(v1alpha1.ConditionReady, false, reason, rejection.Error())
 		// The kstatus conventions do not allow Reconciling and Stalled to be true together.
-		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, refused.Error())
+		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, rejection.Error())
 	}
 	return []metav1.Condition{availableCondition(snap), ready, reconciling, stalled}
 }
 
 // rejectionReason returns the condition reason for a failed step: rejected by the servers, rejected by the API
 // server, or only waiting for an object to be deleted.
-func rejectionReason(refused error) string {
+func rejectionReason(rejection error) string {
 	switch {
-	case errors.Is(refused, state.ErrReconfig):
+	case errors.Is(rejection, state.ErrReconfig):
 		return v1alpha1.ReasonReconfigRefused
-	case kube.IsWaiting(refused):
+	case kube.IsWaiting(rejection):
 		return v1alpha1.ReasonObjectsTerminating
 	}
 	return v1alpha1.ReasonWriteRefused
@@ -169,8 +169,8 @@ func setCertificateStatus(snap *state.Snapshot, s *v1alpha1.TLSStatus) {
 	case !c.Expires.IsZero():
 		s.CertificateExpires, s.CertificateRenewBy = &metav1.Time{Time: c.Expires}, &metav1.Time{Time: c.RenewBy}
 	case len(c.Problems) == 0 && !snap.Facts.Stop: // no member is reporting at the moment
-		was := &snap.Ensemble.Status.TLS
-		s.CertificateExpires, s.CertificateRenewBy = was.CertificateExpires, was.CertificateRenewBy
+		previous := &snap.Ensemble.Status.TLS
+		s.CertificateExpires, s.CertificateRenewBy = previous.CertificateExpires, previous.CertificateRenewBy
 	}
 }
 

@@ -33,19 +33,19 @@ func saveDataInstructions(snap *state.Snapshot) string {
 	f := &snap.Facts
 	servers := &f.Groups[plan.Voters]
 	joining, voting := servers.Terminating&plan.UpTo(servers.Desired)&^f.Voters(), servers.Terminating&f.Voters()
-	var way string
+	var fix string
 	switch {
 	case joining != 0:
-		way = "a new member gets another volume, and then a vote, once its Pod is deleted: kubectl delete pod " + highestPodName(snap, joining)
+		fix = "a new member gets another volume, and then a vote, once its Pod is deleted: kubectl delete pod " + highestPodName(snap, joining)
 	case f.Voters().Len() < 3:
-		way = "set spec.replicas to 3, with spec.mode Run, so that new members copy the data onto volumes that stay"
+		fix = "set spec.replicas to 3, with spec.mode Run, so that new members copy the data onto volumes that stay"
 	default:
-		way = "put the spec back, then have the members copy the data onto new volumes, one at a time, each only when every member " +
+		fix = "put the spec back, then have the members copy the data onto new volumes, one at a time, each only when every member " +
 			"serves in sync: kubectl delete pod " + highestPodName(snap, voting)
 	}
 	return "Refused, for it would lose data: claims of volumes are being deleted, and each goes as soon as its Pod does. " +
 		"To keep a volume whatever happens: kubectl patch pv VOLUME -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'. " +
-		"The way out: " + way + ". Being deleted: " + terminatingPVCs(snap)
+		"The way out: " + fix + ". Being deleted: " + terminatingPVCs(snap)
 }
 
 // highestPodName returns the Pod name of the voter with the highest of the ordinals.

@@ -19,7 +19,7 @@ func FaultTolerance(snap *state.Snapshot) metav1.Condition {
 		return unknownTolerance(v1alpha1.ReasonForeignMember, "Where a voter runs that is none of the ensemble's is not known")
 	}
 	var nodes, zones []string
-	var unread error
+	var zoneErr error
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if !snap.Facts.Voter(&m.Member) {
@@ -28,7 +28,7 @@ func FaultTolerance(snap *state.Snapshot) metav1.Condition {
 		if m.LivePod == nil || m.LivePod.Spec.NodeName == "" {
 			return unknownTolerance(v1alpha1.ReasonMembersNotScheduled, "Not every voter has a node yet")
 		}
-		nodes, zones, unread = append(nodes, m.LivePod.Spec.NodeName), append(zones, m.Zone), cmp.Or(unread, m.ZoneErr)
+		nodes, zones, zoneErr = append(nodes, m.LivePod.Spec.NodeName), append(zones, m.Zone), cmp.Or(zoneErr, m.ZoneErr)
 	}
 	if voters := snap.Facts.Voters().Len(); voters == 0 || len(nodes) < voters {
 		return unknownTolerance(v1alpha1.ReasonMembersNotScheduled, "Not every voter has a Pod yet")
@@ -36,8 +36,8 @@ func FaultTolerance(snap *state.Snapshot) metav1.Condition {
 	if c := state.FaultToleranceOf("node", nodes); c.Status != metav1.ConditionTrue || !evaluatesZones(snap) {
 		return c
 	}
-	if unread != nil {
-		return unknownTolerance(v1alpha1.ReasonNodesUnreadable, "The operator cannot read the zones of the nodes: "+unread.Error())
+	if zoneErr != nil {
+		return unknownTolerance(v1alpha1.ReasonNodesUnreadable, "The operator cannot read the zones of the nodes: "+zoneErr.Error())
 	}
 	return state.FaultToleranceOf("zone", zones)
 }

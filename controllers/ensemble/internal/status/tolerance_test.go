@@ -11,11 +11,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 )
 
-// A quorum that is not there outlives nothing: where voters have no Pod yet, or
-// nobody knows of any, it is not said that it does.
-func TestNothingIsSaidOfAQuorumThatIsNotThere(t *testing.T) {
+// Fault tolerance is Unknown if a voter has no Pod yet or no voter is known.
+func TestFaultTolerance_UnknownWithoutAllVoterPods(t *testing.T) {
 	t.Parallel()
-	on := func(ordinal int32, node string) state.Member {
+	voterOn := func(ordinal int32, node string) state.Member {
 		pod := &corev1.Pod{Spec: corev1.PodSpec{NodeName: node}}
 		return state.Member{Member: plan.Member{Ordinal: ordinal, Pod: plan.Present}, LivePod: pod}
 	}
@@ -26,9 +25,9 @@ func TestNothingIsSaidOfAQuorumThatIsNotThere(t *testing.T) {
 	}{
 		"no voter is known":                     {0, nil, metav1.ConditionUnknown},
 		"three volumes and no StatefulSet":      {3, nil, metav1.ConditionUnknown},
-		"three volumes and two Pods":            {3, []state.Member{on(0, "a"), on(1, "b")}, metav1.ConditionUnknown},
-		"three voters on three nodes":           {3, []state.Member{on(0, "a"), on(1, "b"), on(2, "c")}, metav1.ConditionTrue},
-		"three voters, two of them on one node": {3, []state.Member{on(0, "a"), on(1, "a"), on(2, "c")}, metav1.ConditionFalse},
+		"three volumes and two Pods":            {3, []state.Member{voterOn(0, "a"), voterOn(1, "b")}, metav1.ConditionUnknown},
+		"three voters on three nodes":           {3, []state.Member{voterOn(0, "a"), voterOn(1, "b"), voterOn(2, "c")}, metav1.ConditionTrue},
+		"three voters, two of them on one node": {3, []state.Member{voterOn(0, "a"), voterOn(1, "a"), voterOn(2, "c")}, metav1.ConditionFalse},
 	} {
 		snap := &state.Snapshot{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, Members: c.members, Facts: plan.Observation{VolumeSpan: c.volumes}}
 		if got := FaultTolerance(snap); got.Status != c.want {
