@@ -410,7 +410,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         helpers:
           list-mode: lax
-          files: ["**/*.go", "!$test", "!**/e2e/**", "!**/internal/testing/**", "!**/*test/*.go"]
+          files: ["**/*.go", "!$test", "!**/e2e/**", "!**/internal/releases/**", "!**/internal/testing/**", "!**/*test/*.go"]
           deny:
             - {pkg: github.com/zkensemble/zookeeper-operator/internal/testing, desc: only tests import test helpers}
         unit:

@@ -146,7 +146,7 @@ func declarations(t *testing.T, paths []string, current *types.Package, today ty
 	positions := token.NewFileSet()
 	files := make([]*ast.File, 0, len(paths))
 	for _, path := range paths {
-		source := read(t, path)
+		source := renamedImports.Replace(read(t, path))
 		if len(aliases) > 0 {
 			source = packageClause.ReplaceAllString(source, "$0; import current_ "+strconv.Quote(current.Path()))
 		}
@@ -165,6 +165,12 @@ func declarations(t *testing.T, paths []string, current *types.Package, today ty
 	pkg, _ := config.Check(current.Path(), positions, files, nil)
 	return pkg
 }
+
+// renamedImports points a release at today's path of an internal package. No other module can import
+// such a package, so its path is not part of the API, but its types appear in public signatures.
+var renamedImports = strings.NewReplacer(
+	strconv.Quote(module+"/internal/member"), "member "+strconv.Quote(module+"/internal/agentapi"),
+)
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)
 
