@@ -114,6 +114,7 @@ func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet,
 	run := []string{
 		"run", name, "--namespace=" + set.Namespace, "--rm", "--stdin", "--quiet", "--restart=Never", "--image=" + image,
 		"--override-type=strategic", "--overrides=" + string(overrides),
+		"--pod-running-timeout=5m", // the default of one minute is too short for a node that must pull the image
 	}
 	if len(command) == 0 {
 		run = append(run, "--tty")
