@@ -63,7 +63,7 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 					return errors.New("it has not failed yet")
 				}
 				return errors.Join(zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMembersNotServing),
-					zk.mentions(ctx, `zk-2 (down: the container "zookeeper" ended: exit code 1`))
+					zk.mentions(ctx, `zk-2 (down: the container "zookeeper" exited: exit code 1`))
 			})
 			Expect(r.types(ctx, "kubectl logs")).To(ContainSubstring("The current epoch, 0, is older than the last zxid"))
 
@@ -92,7 +92,7 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 			kept := got(zk.CreateZnode(ctx, 0, "/kept", "on the last disk")) // and so is each write that is acknowledged from now on
 			must(zk.Signal(ctx, 1, "STOP"))
 			must(errors.Join(zk.LoseVolumes(ctx, 1, DataVolume), zk.LoseVolumes(ctx, 2, DataVolume)))
-			offered := zk.awaitMajorityLost(ctx, "blank")
+			offered := zk.awaitMajorityLost(ctx, "empty")
 			end := regexp.MustCompile(`up to (0x\w+) of (\S+Z)`).FindStringSubmatch(got(zk.Get(ctx)).Status.Activity)
 			Expect(offered).To(ContainSubstring("=0@" + end[1] + "/life-0,lost=1.2"))
 
@@ -129,7 +129,7 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 			end := regexp.MustCompile(`the tree of (0x\w+)`).FindStringSubmatch(saved)[1]
 			survivor := got(zk.Pod(ctx, 0))
 			zk.refuses(ctx, fmt.Sprintf("kubectl annotate zke zk %s=0@%s/life-0,lost=1.2", v1alpha1.AnnotationRecoverFrom, end),
-				"does not tell what its disk holds is not lost: zk-2")
+				"so they do not count as lost: zk-2")
 			Hold(ctx, 15*time.Second, "nothing is stopped, and no majority is called lost", func(ctx context.Context) error {
 				return errors.Join(zk.compare(ctx, survivor, untouched), zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonQuorumLost))
 			})

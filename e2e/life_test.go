@@ -33,15 +33,15 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 		old[victims[1]] = got(zk.CopyDisk(ctx, victims[1]))
 		over := zk.Disturb("lose two disks and recover", zk.Ordinals()...)
 		old[victims[0]], _ = zk.loseDisks(ctx, victims, []Volume{DataVolume, LogVolumeOfData})
-		command := zk.awaitMajorityLost(ctx, "blank")
+		command := zk.awaitMajorityLost(ctx, "empty")
 		files := got(zk.files(ctx, survivor, DataVolume, LogVolumeOfData))
 		// A server that dies during a change of the members leaves such a list, and would need its majority too.
 		got(zk.Run(ctx, survivor, `cd /data/conf && list=$(ls zoo.cfg.dynamic.* | tail -1) && { cat "$list"; echo; echo version=900000001; } >zoo.cfg.dynamic.next`))
 
 		for wrong, why := range map[string]string{
-			strings.Replace(command, "@0x", "@0x1", 1):                                                          "another zxid than the disk has",
+			strings.Replace(command, "@0x", "@0x1", 1):                                                          "zxid does not match the disk",
 			strings.Replace(command, fmt.Sprintf("from=%d@", survivor), fmt.Sprintf("from=%d@", victims[0]), 1): "does not have the newest data",
-			regexp.MustCompile(`,lost=\S+`).ReplaceAllString(command, ""):                                       "gives up other disks than are lost",
+			regexp.MustCompile(`,lost=\S+`).ReplaceAllString(command, ""):                                       "does not match the lost disks",
 		} {
 			zk.refuses(ctx, wrong, why)
 		}
@@ -49,7 +49,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 		Await(ctx, time.Minute, "the status knows that a member is silent", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonQuorumLost)
 		})
-		zk.refuses(ctx, command, "does not tell what its disk holds is not lost: "+zk.Member(victims[0]))
+		zk.refuses(ctx, command, "so they do not count as lost: "+zk.Member(victims[0]))
 		must(zk.Signal(ctx, victims[0], "CONT"))
 
 		zk.awaitLife(ctx, 0)
@@ -92,7 +92,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 			defer back()
 			must(zk.Create(ctx))
 		}
-		command := zk.awaitMajorityLost(ctx, "of an earlier life")
+		command := zk.awaitMajorityLost(ctx, "from an earlier data generation")
 		Hold(ctx, 20*time.Second, "nobody serves", func(context.Context) error { return zk.noLeader() })
 		zk.types(ctx, command)
 		zk.awaitLife(ctx, life)

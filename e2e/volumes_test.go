@@ -150,8 +150,8 @@ func (e *Ensemble) explains(ordinals []int) func(context.Context) error {
 			return err
 		}
 		message := live.Status.Activity + "\n" + meta.FindStatusCondition(live.Status.Conditions, v1alpha1.ConditionAvailable).Message
-		if !strings.Contains(message, "blank") {
-			return fmt.Errorf("that disks are blank is not mentioned: %s", message)
+		if !strings.Contains(message, "empty") {
+			return fmt.Errorf("the status does not mention empty disks: %s", message)
 		}
 		for _, ordinal := range ordinals {
 			if !strings.Contains(message, e.Member(ordinal)) {

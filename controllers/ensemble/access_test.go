@@ -281,11 +281,11 @@ func TestSecureNamesWhatIsOpen(t *testing.T) {
 		change       editing
 		reason, says string
 	}{
-		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.Mode = "Optional" }, v1alpha1.ReasonClientPlaintext, "may read"},
-		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Authentication.RequireAnyOf = nil }, v1alpha1.ReasonClientPlaintext, "may write"},
-		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.Mode = "Required" }, v1alpha1.ReasonAnonymousClients, "may write"},
-		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.ClientCertificates = "Required" }, v1alpha1.ReasonAuthenticated, "nothing but TLS"},
-		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = nil }, v1alpha1.ReasonQuorumPlaintext, "may write"},
+		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.Mode = "Optional" }, v1alpha1.ReasonClientPlaintext, "can read"},
+		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Authentication.RequireAnyOf = nil }, v1alpha1.ReasonClientPlaintext, "can write"},
+		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.Mode = "Required" }, v1alpha1.ReasonAnonymousClients, "can write"},
+		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client.ClientCertificates = "Required" }, v1alpha1.ReasonAuthenticated, "require TLS and authentication"},
+		{func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Quorum = nil }, v1alpha1.ReasonQuorumPlaintext, "can write"},
 	} {
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { c.change(&e.Spec) })
 		h.awaitSettled(e)

@@ -287,7 +287,7 @@ func TestASuperuserThatThePodsDoNotKnowIsNotAdopted(t *testing.T) {
 	h.restore(stripped(wrong))
 	h.operators = []*operator{seeing}
 	h.untilStalls(e, v1alpha1.ReasonNameConflict)
-	if !says(e, "Secret zk-superuser", "put that one back") {
+	if !says(e, "Secret zk-superuser", "restore the original Secret") {
 		t.Errorf("the status must say what to do: %s", e.Status.Activity)
 	}
 	h.still(func() { h.unadopted(stripped(wrong)) })

@@ -116,7 +116,7 @@ func TestAForeignJobIsNeverTouched(t *testing.T) {
 	e := h.ensemble(1, fromArchive)
 	h.eventually("the status names it", func() bool {
 		return h.reason(e, v1alpha1.ConditionStalled, metav1.ConditionTrue) == v1alpha1.ReasonArchiveNotRestored &&
-			strings.Contains(e.Status.Activity, "Job zk-bootstrap exists and is not this ensemble's")
+			strings.Contains(e.Status.Activity, "Job zk-bootstrap exists and does not belong to this ensemble")
 	})
 	if now := (&batchv1.Job{}); !h.get("zk-bootstrap", now) || now.ResourceVersion != foreign.ResourceVersion {
 		t.Error("it was changed")

@@ -23,7 +23,7 @@ func TestAnEnsembleBeginsWithABackup(t *testing.T) {
 	h.eventually("the status says that a person has to send the backup", func() bool {
 		return h.reason(e, v1alpha1.ConditionStalled, metav1.ConditionTrue) == v1alpha1.ReasonBackupAwaited
 	})
-	if want := "zk-0 waits for the backup that the ensemble begins with: kubectl zk restore zk -f FILE"; e.Status.Activity != want {
+	if want := "zk-0 is waiting for a backup to restore: kubectl zk restore zk -f FILE"; e.Status.Activity != want {
 		t.Errorf("the status says %q, want %q", e.Status.Activity, want)
 	}
 	record := &corev1.ConfigMap{}

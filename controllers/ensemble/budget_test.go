@@ -62,7 +62,7 @@ func TestAnEvictionThatWasCutOffIsNamed(t *testing.T) {
 	book(time.Now().Add(timeout))
 	h.changeTemplate(e)
 	h.eventually("the eviction that was cut off is named", func() bool {
-		return h.reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonBudgetExhausted && says(e, "cut off", "zk-1")
+		return h.reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonBudgetExhausted && says(e, "interrupted eviction", "zk-1")
 	})
 	book(time.Now())
 	h.awaitSettled(e)

@@ -128,7 +128,7 @@ func TestARollTakesNoCertificateFromClients(t *testing.T) {
 	for range 20 {
 		h.turn()
 	}
-	if n := replaced(); n != 1 || !strings.Contains(e.Status.Activity, "not restarted before that is corrected") {
+	if n := replaced(); n != 1 || !strings.Contains(e.Status.Activity, "not restarted until you correct this") {
 		t.Errorf("%d members were replaced: %s", n, e.Status.Activity)
 	}
 	h.certify(time.Now().Add(80 * 24 * time.Hour))

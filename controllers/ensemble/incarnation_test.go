@@ -125,23 +125,23 @@ func TestARecoveryIsRefusedWithItsReason(t *testing.T) {
 		})
 	}
 	const right = "2@0x500000007/life-0,lost=0.1"
-	refused("2@0x500000007/life-0,lost=0", "a majority of the voters has its data")
-	want := "A majority of the disks is lost: zk-0 (blank), zk-1 (blank). Nothing is overwritten; bring a volume back if you can. " +
-		"The newest data is on zk-2, up to 0x500000007. Later writes are lost, also acknowledged ones, and the nodes that had the lost disks " +
-		"must be off, or two ensembles may serve. To go on from it: kubectl annotate zke zk zkensemble.dev/recover-from=" + right + " --overwrite"
+	refused("2@0x500000007/life-0,lost=0", "a majority of the voters still have their data")
+	want := "A majority of the disks is lost: zk-0 (empty), zk-1 (empty). Nothing is overwritten; reattach a lost volume if you can. " +
+		"The newest data is on zk-2, up to 0x500000007. Later writes are lost, even acknowledged ones. Power off the nodes that had the lost disks " +
+		"first, or two ensembles may serve. To recover from it: kubectl annotate zke zk zkensemble.dev/recover-from=" + right + " --overwrite"
 	if h.loseMajority(e); e.Status.Activity != want {
 		t.Errorf("the status says\n%s\nwant\n%s", e.Status.Activity, want)
 	}
-	refused("zk-2", "is not like 0@0x500000007/life-0,lost=1.2")
-	refused("2@0x500000006/life-0,lost=0.1", "another zxid than the disk has: zk-2, up to 0x500000007")
-	refused("0@0x500000007/life-0,lost=1.2", "does not have the newest data; that is on zk-2")
-	refused("2@0x500000007/life-0", `are those of the ordinals "0.1"`)
+	refused("zk-2", "does not have the form 0@0x500000007/life-0,lost=1.2")
+	refused("2@0x500000006/life-0,lost=0.1", "zxid does not match the disk: zk-2, up to 0x500000007")
+	refused("0@0x500000007/life-0,lost=1.2", "does not have the newest data, which is on zk-2")
+	refused("2@0x500000007/life-0", `which have the ordinals "0.1"`)
 	h.servers.become(2, zkclienttest.Closed)
 	h.servers.estrange(2, true)
-	refused(right, "a member that does not tell what its disk holds is not lost: zk-1 (unreachable")
+	refused(right, "have not reported their disk contents, so they do not count as lost: zk-1 (unreachable")
 	h.servers.holds(2, "0x500000005") // its disk is back
 	h.servers.estrange(2, false)
-	refused(right, "a majority of the voters has its data")
+	refused(right, "a majority of the voters still have their data")
 
 	h.recoverFrom(e, "2@0x500000007/life-7,lost=0.1")
 	h.loseMajority(e)
@@ -242,7 +242,7 @@ func TestADiskWithDataAsideIsNotCalledJustBlank(t *testing.T) {
 	state := *h.servers.Agent(2)
 	state.MovedAside = []string{"/data/version-2.unpaired-1"}
 	h.servers.SetAgent(2, &state)
-	if h.loseMajority(e); !strings.Contains(e.Status.Activity, "zk-0 (blank), zk-1 (blank, with data moved aside)") {
+	if h.loseMajority(e); !strings.Contains(e.Status.Activity, "zk-0 (empty), zk-1 (empty, with data moved aside)") {
 		t.Errorf("the status says: %s", e.Status.Activity)
 	}
 }

@@ -46,7 +46,7 @@ func TestAnIssuerIsAsked(t *testing.T) {
 		"apiVersion": "cert-manager.io/v1", "kind": "Certificate", "metadata": map[string]any{"namespace": h.namespace, "name": name},
 	}}
 	must(h.Create(t.Context(), certificate))
-	refused("Certificate " + name + " exists and is not this ensemble's")
+	refused("Certificate " + name + " exists and does not belong to this ensemble")
 	must(h.Delete(t.Context(), certificate))
 	h.keepSecret(name, nil)
 	refused("would overwrite Secret " + name)

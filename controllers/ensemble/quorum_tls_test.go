@@ -110,7 +110,7 @@ func TestAMemberThatDelaysAKeyIsNamed(t *testing.T) {
 	h.servers.deafen(2)
 	h.drop(workload.StagedTLSName("zk"), &corev1.Secret{})
 	h.eventually("the status names it alone", func() bool {
-		_, slow, _ := strings.Cut(e.Status.Activity, "staged for them: ")
+		_, slow, _ := strings.Cut(e.Status.Activity, "load the staged key: ")
 		return h.seen("zk", e) && strings.Contains(slow, "zk-1") && !strings.Contains(slow, "zk-0") && !strings.Contains(slow, "zk-2")
 	})
 	h.still(func() {

@@ -59,7 +59,7 @@ func TestALostSuperuserHoldsBackTheSizeUntilTheRoll(t *testing.T) {
 		if now := h.pods()[leader.Name]; now == nil || now.UID != leader.UID {
 			t.Error("the leader was restarted already, so that nothing is shown")
 		}
-		h.eventually("the status says that the size waits", func() bool { return h.get(e.Name, e) && says(e, "the size waits", "super user") })
+		h.eventually("the status says that the size waits", func() bool { return h.get(e.Name, e) && says(e, "scaling waits", "superuser") })
 		h.awaitSettled(e)
 		if voters := h.servers.Membership().Voters(); len(voters) != int(replicas) {
 			t.Errorf("there must be %d voters, not %v", replicas, voters)

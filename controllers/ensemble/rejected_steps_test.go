@@ -269,7 +269,7 @@ func TestNoMemberIsStoppedForARestoreUnderALastingRefusal(t *testing.T) {
 					t.Fatal("a life has begun that no voter could join")
 				}
 			})
-			if h.get("zk", e); strings.Count(e.Status.Activity, errPolicy.Error()) > 1 || !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "waits: the API server refuses a write") {
+			if h.get("zk", e); strings.Count(e.Status.Activity, errPolicy.Error()) > 1 || !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "waits: the API server rejects a required write") {
 				t.Errorf("the status does not say once why the restore waits: %+v", e.Status)
 			}
 			h.permit()

@@ -65,7 +65,7 @@ func TestNoMemberIsStoppedForARestoreThatIsNotDue(t *testing.T) {
 	}
 	h.eventually("the status says what the restore waits for", func() bool {
 		return h.get("zk", e) && slices.ContainsFunc(e.Status.Warnings, func(w string) bool {
-			return strings.HasPrefix(w, "ZooKeeperRestore "+restore.Name+" waits: these Pods may not end when they are told to: zk-1 (")
+			return strings.HasPrefix(w, "ZooKeeperRestore "+restore.Name+" waits: these Pods might not terminate when deleted: zk-1 (")
 		})
 	})
 	if h.untouched(pods); e.Status.Life != 0 {
@@ -160,7 +160,7 @@ func TestTheWayBackFromARestore(t *testing.T) {
 	value := "1@0x500000007/life-" + life.String()
 	h.eventually("the status has the way back", func() bool {
 		return h.get("zk", e) && strings.HasSuffix(e.Status.Activity, "No disk was changed yet. The newest data is on zk-1, up to 0x500000007. "+
-			"To go on from it: kubectl annotate zke zk zkensemble.dev/recover-from="+value+" --overwrite")
+			"To recover from it: kubectl annotate zke zk zkensemble.dev/recover-from="+value+" --overwrite")
 	})
 	h.recoverFrom(e, value)
 	h.untilLifeWaits(life)

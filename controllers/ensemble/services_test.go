@@ -113,7 +113,7 @@ func TestAForeignServiceOfAMembersNameIsLeftAlone(t *testing.T) {
 	}
 	e := h.ensemble(3, withMemberServices)
 	h.expectServices(e, "zk-0-client", "zk-1-client", "zk-2-client", "zk-copy")
-	if !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "Service zk-1-client exists and is not this ensemble's") {
+	if !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "Service zk-1-client exists and does not belong to this ensemble") {
 		t.Errorf("the status warns of %v", e.Status.Warnings)
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Members = nil })

@@ -70,7 +70,7 @@ func (r *Reverted) Error() string {
 	if dropped := explainDropped(r.Fields); dropped != "" {
 		return notStored(r.Kind, r.Name, r.Fields, dropped)
 	}
-	return fmt.Sprintf("%s %s: an admission policy of the cluster undoes what the operator writes: %s", r.Kind, r.Name, strings.Join(r.Fields, ", "))
+	return fmt.Sprintf("%s %s: an admission policy reverts the operator's changes to: %s", r.Kind, r.Name, strings.Join(r.Fields, ", "))
 }
 
 // IsReverted reports whether an error is that an admission policy reverted a change.
@@ -87,7 +87,7 @@ func ChangedByAdmission(kind, name string, fields []string) string {
 	if dropped := explainDropped(fields); dropped != "" {
 		return notStored(kind, name, fields, dropped)
 	}
-	return fmt.Sprintf("%s %s: an admission policy of the cluster changes what the operator writes, and is left to: %s",
+	return fmt.Sprintf("%s %s: an admission policy overrides these fields, and the operator accepts its values: %s",
 		kind, name, strings.Join(fields, ", "))
 }
 

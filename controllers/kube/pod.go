@@ -124,13 +124,13 @@ func whyNotRunning(pod *corev1.Pod, s *corev1.ContainerStatus, lasts bool) strin
 	case waiting != nil && slices.Contains(imageReasons, waiting.Reason):
 		return fmt.Sprintf("the image %s of the container %q cannot be pulled", imageOf(pod, s), s.Name)
 	case waiting != nil && waiting.Reason != "" && waiting.Reason != "PodInitializing":
-		why := fmt.Sprintf("the container %q waits: %s", s.Name, waiting.Reason)
+		why := fmt.Sprintf("the container %q is waiting: %s", s.Name, waiting.Reason)
 		if slices.Contains(configReasons, waiting.Reason) && waiting.Message != "" {
 			why += ": " + waiting.Message
 		}
 		return why
 	case ended != nil && (lasts || ended.ExitCode != 0):
-		return fmt.Sprintf("the container %q ended: %s%s", s.Name, HowEnded(ended), OnNode(pod))
+		return fmt.Sprintf("the container %q exited: %s%s", s.Name, HowEnded(ended), OnNode(pod))
 	default:
 		return ""
 	}

@@ -14,8 +14,8 @@ import (
 // deletion back, so that whatever is written goes with it. It is told until it is
 // gone, and then made anew. Nothing is made in a namespace that is being deleted.
 var (
-	ErrTerminating          = errors.New("is being deleted, and is made anew once it is gone")
-	ErrNamespaceTerminating = errors.New("the namespace is being deleted: nothing is created in it any more")
+	ErrTerminating          = errors.New("is being deleted, and will be recreated afterwards")
+	ErrNamespaceTerminating = errors.New("the namespace is being deleted: no objects can be created in it")
 )
 
 // IsTerminating reports whether an object is being deleted.
@@ -25,7 +25,7 @@ func IsTerminating(o client.Object) bool { return o.GetDeletionTimestamp() != ni
 func Terminating(o client.Object) error {
 	err := ErrTerminating
 	if held := o.GetFinalizers(); len(held) > 0 {
-		err = fmt.Errorf("%w; its finalizers hold it: %s", ErrTerminating, strings.Join(held, ", "))
+		err = fmt.Errorf("%w; waiting for its finalizers: %s", ErrTerminating, strings.Join(held, ", "))
 	}
 	return Refused(KindOf(o), o.GetName(), err)
 }

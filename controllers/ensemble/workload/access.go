@@ -161,7 +161,7 @@ func checkAgentsTLS(config *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found fi
 	if wanted := WantedAccess(e); !wanted.Authenticated && (!wanted.TLSOnly || !WantsCertificates(e)) {
 		return nil
 	}
-	const why = "where clients need credentials the operator comes by TLS 1.3; "
+	const why = "the operator connects with TLS 1.3 when authentication is required; "
 	for key, needed := range map[string]string{"ssl.enabledProtocols": "TLSv1.3", "ssl.ciphersuites": "TLS_AES_256_GCM_SHA384"} {
 		if value, set := e.Spec.Config[key]; set && !slices.Contains(strings.Split(value, ","), needed) {
 			found = append(found, field.Invalid(config.Key(key), value, why+"add "+needed))

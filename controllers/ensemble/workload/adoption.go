@@ -34,15 +34,15 @@ func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) erro
 		differs = "spec.volumeClaimTemplates"
 	case live.Spec.Ordinals != nil && live.Spec.Ordinals.Start != 0:
 		return fmt.Errorf("StatefulSet %s has no owner, and its spec.ordinals.start is %d, while the first member of an ensemble is %s-0: "+
-			"remove it, which keeps its volume claims unless its own spec says otherwise", live.Name, live.Spec.Ordinals.Start, live.Name)
+			"delete it, which keeps its PVCs unless its retention policy is Delete", live.Name, live.Spec.Ordinals.Start, live.Name)
 	case firstID != "" && firstID != fmt.Sprint(g.id(e, 0)):
 		return fmt.Errorf("StatefulSet %s has no owner, and its first server has the id %s, not %d: "+
 			"create the ensemble again with the spec.firstServerID that it had", live.Name, firstID, g.id(e, 0))
 	default:
 		return nil
 	}
-	return fmt.Errorf("StatefulSet %s has no owner, and its %s, which can never be changed, is not what the ensemble asks for: "+
-		"remove it, which keeps its volume claims unless its own spec says otherwise, or put spec.storage right", live.Name, differs)
+	return fmt.Errorf("StatefulSet %s has no owner, and its %s, which is immutable, does not match the ensemble: "+
+		"delete it, which keeps its PVCs unless its retention policy is Delete, or correct spec.storage", live.Name, differs)
 }
 
 // sameClaims reports whether a StatefulSet makes the claims that the ensemble's own

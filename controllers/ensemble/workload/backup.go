@@ -90,7 +90,7 @@ func checkSchedule(path *field.Path, text v1alpha1.Schedule) field.ErrorList {
 	case err != nil:
 		return field.ErrorList{field.Invalid(path, string(text), err.Error()+fix)}
 	case schedule.Next(time.Unix(0, 0)).IsZero():
-		return field.ErrorList{field.Invalid(path, string(text), "is a day that never comes"+fix)}
+		return field.ErrorList{field.Invalid(path, string(text), "never matches a date"+fix)}
 	}
 	return nil
 }

@@ -65,7 +65,7 @@ func (c Capacity) lackOfDisk(size v1alpha1.RestoreSize) string {
 	if len(short) == 0 {
 		return ""
 	}
-	return "the data of before stays on the volumes, and " + Some(short) +
+	return "the previous data stays on the volumes, and " + Some(short) +
 		": raise the size in spec.storage, or delete version-2.before-* of earlier restores there"
 }
 

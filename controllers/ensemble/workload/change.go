@@ -26,7 +26,7 @@ func CheckVersion(from []string, to string) error {
 			continue
 		}
 		if advice := catalogue.Upgrade(version, target); advice.Verdict == catalogue.Denied {
-			return field.Invalid(path, to, fmt.Sprintf("cannot follow %s, which runs: %s", version, advice.Reason))
+			return field.Invalid(path, to, fmt.Sprintf("cannot change from the running version %s: %s", version, advice.Reason))
 		}
 	}
 	return nil

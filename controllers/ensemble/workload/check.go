@@ -64,7 +64,7 @@ func checkObservers(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.Error
 		return nil
 	}
 	return field.ErrorList{field.Invalid(path.Child("replicas"), n, fmt.Sprintf(
-		"gives server ids up to %d, and emulate353TTLNodes allows none above %d; use %d observers at most, or take the property out",
+		"gives server ids up to %d, and emulate353TTLNodes allows none above %d; use %d observers at most, or remove the property",
 		ObserverID(e, n-1), lastTTLServerID, max(0, lastTTLServerID-ObserverID(e, 0)+1)))}
 }
 
@@ -101,7 +101,7 @@ func checkFlags(path *field.Path, flags []string) field.ErrorList {
 		text, is := strings.CutPrefix(flag, maxBufferFlag)
 		if size, err := strconv.ParseInt(text, 0, 64); is && (err != nil || size < leastBuffer) {
 			found = append(found, field.Invalid(path.Index(i), flag, fmt.Sprintf(
-				"servers could not read data that others took, nor take a change of the membership; use a number of %d or more, or remove the flag", leastBuffer)))
+				"servers could not read data that other servers accepted, or apply a reconfiguration; use a number of %d or more, or remove the flag", leastBuffer)))
 		}
 	}
 	return found
@@ -142,7 +142,7 @@ func checkAliases(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorLi
 				found = append(found, field.Invalid(item.Child("hostnames").Index(j), name, problem))
 			}
 			if isMemberName(e.Name, name) {
-				found = append(found, field.Invalid(item.Child("hostnames").Index(j), name, "is that of a member, whose address changes with its Pod; remove it"))
+				found = append(found, field.Invalid(item.Child("hostnames").Index(j), name, "is the host name of a member, whose address changes with its Pod; remove it"))
 			}
 		}
 	}
@@ -152,12 +152,12 @@ func checkAliases(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorLi
 // checkJMX checks a variable that the start script makes part of a flag, which
 // it splits at blanks.
 func checkJMX(path *field.Path, v corev1.EnvVar) field.ErrorList {
-	const reason = "becomes part of a flag, where a blank would begin another; use spec.jvm.flags for flags"
+	const reason = "becomes part of a flag, where a space would start another flag; use spec.jvm.flags for flags"
 	switch {
 	case !strings.HasPrefix(v.Name, "JMX") || v.Name == jmxDisable:
 		return nil
 	case strings.ContainsAny(v.Value, " \t\r\n\v\f$"):
-		return field.ErrorList{field.Invalid(path.Child("value"), field.OmitValueType{}, "must hold no blanks and no $: it "+reason)}
+		return field.ErrorList{field.Invalid(path.Child("value"), field.OmitValueType{}, "must not contain whitespace or $: it "+reason)}
 	case v.ValueFrom != nil && v.ValueFrom.FieldRef == nil:
 		return field.ErrorList{field.Forbidden(path.Child("valueFrom"), "must be a fieldRef: the value "+reason)}
 	}
@@ -179,7 +179,7 @@ func checkPlacement(path *field.Path, p v1alpha1.Placement) field.ErrorList {
 		}
 		if c.TopologyKey == corev1.LabelTopologyZone && p.ZoneSpread != "" && p.ZoneSpread != v1alpha1.ZoneSpreadDisabled {
 			found = append(found, field.Invalid(item.Child("topologyKey"), c.TopologyKey,
-				"is what zoneSpread is about already; remove one of them"))
+				"duplicates the constraint of zoneSpread; remove one of them"))
 		}
 	}
 	for i, t := range p.Tolerations {

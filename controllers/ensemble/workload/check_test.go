@@ -82,7 +82,7 @@ func TestWrongSpecs(t *testing.T) {
 		{"a key store of one's own", config("ssl.keyStore.location"), []string{"spec.config[ssl.keyStore.location]", "Use spec.tls.client.secretName"}},
 		{"a buffer of nothing", javaFlag("-Djute.maxbuffer=16"), []string{"spec.jvm.flags[0]", "1048575 or more"}},
 		{"a buffer with a unit", javaFlag("-Djute.maxbuffer=4m"), []string{"spec.jvm.flags[0]", "1048575 or more"}},
-		{"two flags in one JMX port", variable("JMXPORT", "9010 -Dzookeeper.enforce.auth.enabled=true"), []string{"spec.pod.env[0].value", "must hold no blanks", "use spec.jvm.flags"}},
+		{"two flags in one JMX port", variable("JMXPORT", "9010 -Dzookeeper.enforce.auth.enabled=true"), []string{"spec.pod.env[0].value", "must not contain whitespace", "use spec.jvm.flags"}},
 		{"two flags behind a tab", variable("JMXSSL", "false\t-Dzookeeper.x=1"), []string{"spec.pod.env[0].value"}},
 		{"two flags behind a line break", variable("JMXAUTH", "false\n-Dzookeeper.x=1"), []string{"spec.pod.env[0].value"}},
 		{"another variable in a JMX port", variable("JMXPORT", "$(OTHER)"), []string{"spec.pod.env[0].value", "no $"}},
@@ -116,7 +116,7 @@ func TestWrongSpecs(t *testing.T) {
 		}, []string{"spec.pod.volumes[1].mountPath", "would hide /mnt/x"}},
 		{"an alias without an address", alias("kdc", "kdc.example.com"), []string{"spec.pod.hostAliases[0].ip", "must be an IP address"}},
 		{"an alias that is none", alias("10.1.2.3", bad), []string{"spec.pod.hostAliases[0].hostnames[0]"}},
-		{"the name of a voter", alias("10.1.2.3", "zk-2.zk-servers.default.svc.cluster.local"), []string{"spec.pod.hostAliases[0].hostnames[0]", "that of a member"}},
+		{"the name of a voter", alias("10.1.2.3", "zk-2.zk-servers.default.svc.cluster.local"), []string{"spec.pod.hostAliases[0].hostnames[0]", "the host name of a member"}},
 		{"a network without a mask", clientsAt("10.20.0.0"), []string{"spec.network.clients[0].ipBlock.cidr", "10.20.0.0/16"}},
 		{"a network with an address", clientsAt("10.20.0.1/16"), []string{"spec.network.clients[0].ipBlock.cidr"}},
 		{"an exception from elsewhere", clientsAt("10.20.0.0/16", "10.21.0.0/24"), []string{"spec.network.clients[0].ipBlock.except[0]", "a part of 10.20.0.0/16"}},
@@ -154,7 +154,7 @@ func TestWrongSpecs(t *testing.T) {
 		{"clients by a label that is none", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Network.Clients = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"a": "b c"}}}}
 		}, []string{"spec.network.clients[0].podSelector"}},
-		{"the name of an observer", alias("10.1.2.3", "zk-observers-0"), []string{"spec.pod.hostAliases[0].hostnames[0]", "that of a member"}},
+		{"the name of an observer", alias("10.1.2.3", "zk-observers-0"), []string{"spec.pod.hostAliases[0].hostnames[0]", "the host name of a member"}},
 		{"a data class that is none", func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Storage.Data.StorageClassName = &bad }, []string{"spec.storage.data.storageClassName"}},
 		{"a log class that is none", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Storage.Log = &v1alpha1.Volume{StorageClassName: &bad}

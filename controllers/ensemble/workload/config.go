@@ -67,7 +67,7 @@ func (c *Config) checkSize(path *field.Path) field.ErrorList {
 	})
 	return field.ErrorList{field.Invalid(path, fmt.Sprintf("%d bytes", size), fmt.Sprintf(
 		"is more than the %d bytes that a ConfigMap holds, in which a character that is not ASCII takes 6 or 12; shorten the values, "+
-			"of which that of %s is the longest", mostConfig, longest.Key))}
+			"starting with the longest, %s", mostConfig, longest.Key))}
 }
 
 // hashOf tells one content from the next in ten hexadecimal digits.

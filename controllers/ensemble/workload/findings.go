@@ -76,23 +76,23 @@ func unprotected(s *v1alpha1.ZooKeeperEnsembleSpec, encrypted bool) []string {
 		},
 		{
 			s.Disruption.Budget == v1alpha1.BudgetNone,
-			"spec.disruption.budget: Without a budget, a drain of two nodes may take the quorum. Fix: Use Managed, or keep a budget of your own over the voters.",
+			"spec.disruption.budget: Without a PodDisruptionBudget, draining two nodes can lose the quorum. Fix: Use Managed, or create your own PodDisruptionBudget for the voters.",
 		},
 		{
 			s.Network.Policy == v1alpha1.NetworkPolicyDisabled && !encrypted,
-			"spec.network.policy: Whoever reaches the quorum port can read and change everything. Fix: Use Enabled, or keep a policy of your own over the ports 2888, 2889, 3888, 8077 and 8079.",
+			"spec.network.policy: Anyone who can reach the quorum port can read and change all data. Fix: Use Enabled, or create your own NetworkPolicy for the ports 2888, 2889, 3888, 8077 and 8079.",
 		},
 		{
 			s.Network.Policy == v1alpha1.NetworkPolicyDisabled && encrypted,
-			"spec.network.policy: Whoever reaches the ports of the members can keep them busy. Fix: Use Enabled, or keep a policy of your own over the ports 2888, 2889, 3888, 8077 and 8079.",
+			"spec.network.policy: Anyone who can reach the members' ports can overload them. Fix: Use Enabled, or create your own NetworkPolicy for the ports 2888, 2889, 3888, 8077 and 8079.",
 		},
 		{
 			slices.ContainsFunc(s.Pod.Env, enablesJMX),
-			"spec.pod.env: JMX is on, or nothing says that it is off, and by default it lets everyone in who reaches its port. Fix: Remove JMXDISABLE.",
+			"spec.pod.env: JMX is on, or may be on, and by default it has no authentication. Fix: Remove JMXDISABLE.",
 		},
 		{
 			slices.ContainsFunc(s.JVM.Flags, opensPort),
-			"spec.jvm.flags: JMX or a debugger is on, and by default it lets everyone in who reaches its port. Fix: Remove the flag.",
+			"spec.jvm.flags: JMX or a debugger is on, and by default it has no authentication. Fix: Remove the flag.",
 		},
 		{
 			context.RunAsUser != nil && *context.RunAsUser == 0,

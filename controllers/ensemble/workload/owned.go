@@ -66,8 +66,8 @@ func refuse(key string, version zkconfig.Version) (lint.Finding, bool) {
 	switch {
 	case trimmed != key:
 		finding.Rule, finding.Nearest = lint.UnknownKey, trimmed
-		finding.Message = "The server takes the blanks around a key away, and where the same key is there without them, chance decides which of the two counts."
-		finding.Fix = fmt.Sprintf("Write %s without blanks.", trimmed)
+		finding.Message = "The server trims whitespace around a key. If the trimmed key is also set, either value may be used."
+		finding.Fix = fmt.Sprintf("Write %s without whitespace.", trimmed)
 	case !known && !prefixed(key):
 		finding.Rule, finding.Nearest = lint.UnknownKey, catalogue.Nearest(key)
 		finding.Message = fmt.Sprintf("ZooKeeper %s has no such property; the server would accept it silently and nothing would read it.", version)

@@ -92,7 +92,7 @@ var narrows = []narrow{
 	{
 		key:  "maxClientCnxns",
 		bad:  func(n numbers) bool { return n["maxClientCnxns"] > 0 && n["maxClientCnxns"] < ownConnections },
-		why:  "so few connections per address leave none for the agent's probes and the operator's questions, which come from one address each",
+		why:  "so few connections per address leave none for the agent's probes and the operator's health checks, which come from one address each",
 		best: always(ownConnections),
 	},
 	{
@@ -100,8 +100,8 @@ var narrows = []narrow{
 		bad: func(n numbers) bool {
 			return n["maxCnxns"] > 0 && (n["maxClientCnxns"] <= 0 || n["maxCnxns"] < roomFor(n))
 		},
-		why: "so few connections in all can be taken by the clients of one address, and none is left for the agent's probes and the operator's questions: " +
-			"the member counts as not ready, and nobody can look after it",
+		why: "the clients of one address can use all connections, leaving none for the agent's probes and the operator's health checks: " +
+			"the member counts as not ready, and the operator cannot manage it",
 		best: roomFor,
 	},
 	{
@@ -109,13 +109,13 @@ var narrows = []narrow{
 		bad: func(n numbers) bool {
 			return n["clientPortListenBacklog"] > 0 && n["clientPortListenBacklog"] < javaBacklog
 		},
-		why:  "while clients reconnect, the agent's probes and the operator's questions find no place in so short a queue",
+		why:  "while clients reconnect, the agent's probes and the operator's health checks do not fit in so short a queue",
 		best: always(javaBacklog),
 	},
 	{
 		key:  "nio.sessionlessCnxnTimeout",
 		bad:  func(n numbers) bool { return n["nio.sessionlessCnxnTimeout"] < ownPatience },
-		why:  "probes and questions have no session, and would be cut off before they are answered",
+		why:  "probes and health checks have no session, and would be disconnected before the response",
 		best: always(ownPatience),
 	},
 	{
@@ -133,7 +133,7 @@ var narrows = []narrow{
 	{
 		key:  "flushDelay",
 		bad:  func(n numbers) bool { return n["flushDelay"] > ownPatience },
-		why:  "every write waits for it on every server, the operator's proof that the ensemble commits included",
+		why:  "every write waits for it on every server, including the operator's write check",
 		best: always(ownPatience),
 	},
 	{
@@ -157,7 +157,7 @@ var narrows = []narrow{
 		bad: func(n numbers) bool {
 			return n["connection_throttle_tokens"] != 0 && n["connection_throttle_tokens"] < sessionWeight(n)
 		},
-		why:  "a new session costs more tokens than there ever are, so that nobody gets one",
+		why:  "a new session costs more tokens than the maximum, so no client can open one",
 		best: sessionWeight,
 	},
 	{
@@ -165,7 +165,7 @@ var narrows = []narrow{
 		bad: func(n numbers) bool {
 			return n["connection_throttle_tokens"] != 0 && n["connection_throttle_fill_count"] < 1
 		},
-		why:  "tokens are never filled up, and once they are spent nobody gets a session",
+		why:  "tokens are never refilled, and once they are spent no client can open a session",
 		best: always(1),
 	},
 	{
@@ -173,7 +173,7 @@ var narrows = []narrow{
 		bad: func(n numbers) bool {
 			return n["connection_throttle_tokens"] != 0 && (n["connection_throttle_fill_time"] < 1 || n["connection_throttle_fill_time"] > ownPatience)
 		},
-		why:  "tokens are filled up never or too late, and once they are spent nobody gets a session",
+		why:  "tokens are refilled too late or never, and once they are spent no client can open a session",
 		best: always(1),
 	},
 }
@@ -207,7 +207,7 @@ func checkRoom(properties map[string]string) []lint.Finding {
 		}
 		findings = append(findings, lint.Finding{
 			Rule: lint.NoRoom, Severity: lint.Error, File: lint.StaticFile, Key: narrow.key,
-			Message: fmt.Sprintf("%d leaves no room: %s.", n[narrow.key], narrow.why),
+			Message: fmt.Sprintf("%d would block the operator: %s.", n[narrow.key], narrow.why),
 			Fix:     fmt.Sprintf("The nearest value that works is %d.", narrow.best(n)),
 		})
 	}

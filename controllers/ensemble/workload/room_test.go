@@ -87,7 +87,7 @@ func TestUnlimitedLeavesRoom(t *testing.T) {
 			}
 		}
 	}
-	if got := errorAbout(map[string]string{"maxCnxns": "1000", "maxClientCnxns": "0"}, "maxCnxns"); !strings.Contains(got, "leaves no room") {
+	if got := errorAbout(map[string]string{"maxCnxns": "1000", "maxClientCnxns": "0"}, "maxCnxns"); !strings.Contains(got, "would block the operator") {
 		t.Errorf("a total that one address may use up is answered with %q", got)
 	}
 	if findings := configFindings(map[string]string{"maxCnxns": "1000"}); !slices.ContainsFunc(findings, func(f lint.Finding) bool {

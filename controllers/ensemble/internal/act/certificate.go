@@ -20,8 +20,8 @@ import (
 
 // Errors for a cluster in which cert-manager cannot be used.
 var (
-	errNoCertManager  = errors.New("spec.tls.client.issuerRef needs cert-manager, and the cluster has no kind Certificate: install it, or name a Secret in secretName")
-	errNoCertificates = errors.New("spec.tls.client.issuerRef needs the right to Certificates of cert-manager: set certManager.enabled in the operator's chart")
+	errNoCertManager  = errors.New("spec.tls.client.issuerRef needs cert-manager, but the Certificate CRD is not installed: install cert-manager, or name a Secret in secretName")
+	errNoCertificates = errors.New("spec.tls.client.issuerRef needs RBAC permissions for cert-manager Certificates: set certManager.enabled in the operator's chart")
 )
 
 // awaitsIssuer reports whether some members do not mount the Certificate's Secret yet, in which case steps
@@ -91,7 +91,7 @@ func (ex *Executor) createCertificate(ctx context.Context, snap *state.Snapshot,
 	case err != nil:
 		return err
 	case exists && secret.Annotations["cert-manager.io/certificate-name"] != certificate.GetName():
-		return fmt.Errorf("cert-manager would overwrite Secret %s, which it did not make: remove it, or name it in spec.tls.client.secretName", secret.Name)
+		return fmt.Errorf("cert-manager would overwrite Secret %s, which it did not create: remove it, or name it in spec.tls.client.secretName", secret.Name)
 	}
 	if err := ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
 		return err

@@ -45,7 +45,7 @@ func (ex *Executor) DryRunStep(ctx context.Context, snap *state.Snapshot, d plan
 const OptionalRequestTimeout = 3 * time.Second
 
 // ErrAPITimeout indicates that a request to the API server timed out.
-var ErrAPITimeout = errors.New("the API server gives no answer")
+var ErrAPITimeout = errors.New("the API server did not respond")
 
 // withDeadline runs a request with a deadline and returns [ErrAPITimeout] if the deadline is exceeded.
 func withDeadline(ctx context.Context, deadline time.Time, request func(context.Context) error) error {
@@ -53,7 +53,7 @@ func withDeadline(ctx context.Context, deadline time.Time, request func(context.
 	defer cancel()
 	err := request(limited)
 	if err != nil && limited.Err() != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w in time, as where a webhook hangs: %w", ErrAPITimeout, err)
+		return fmt.Errorf("%w in time, possibly because an admission webhook hangs: %w", ErrAPITimeout, err)
 	}
 	return err
 }

@@ -115,7 +115,7 @@ func (ex *Executor) checkPVCsUnchanged(ctx context.Context, snap *state.Snapshot
 		live := &list.Items[i]
 		wasActive := slices.ContainsFunc(before, func(c state.PVC) bool { return c.UID == live.UID && c.DeletionTimestamp == nil })
 		if wasActive && live.DeletionTimestamp != nil {
-			return fmt.Errorf("volume claim %s: %w", live.Name, state.ErrChanged)
+			return fmt.Errorf("PVC %s: %w", live.Name, state.ErrChanged)
 		}
 	}
 	return nil

@@ -76,7 +76,7 @@ func syncOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim)
 // patchPVCs applies a change to each PVC of a member.
 func (ex *Executor) patchPVCs(ctx context.Context, snap *state.Snapshot, d plan.Decision, change func(state.PVC, *corev1.PersistentVolumeClaim)) error {
 	if !snap.PVCs.Has(d.Group, d.Ordinal) {
-		return fmt.Errorf("the volume claims of %s: %w", state.PodName(snap.Ensemble, d.Group, d.Ordinal), state.ErrChanged)
+		return fmt.Errorf("the PVCs of %s: %w", state.PodName(snap.Ensemble, d.Group, d.Ordinal), state.ErrChanged)
 	}
 	return eachPVC(snap, d, func(c state.PVC) (changes bool, err error) {
 		changed := c.DeepCopy()

@@ -23,7 +23,7 @@ func (ex *Executor) stageKeys(ctx context.Context, snap *state.Snapshot) error {
 	case quorum.Staged != nil && kube.IsTerminating(quorum.Staged):
 		return state.ErrKeyLost
 	case quorum.Staged != nil && !metav1.IsControlledBy(quorum.Staged, snap.Ensemble):
-		return fmt.Errorf("%s %s is not the ensemble's own, and whoever made it has the key: delete it, and it is made anew",
+		return fmt.Errorf("%s %s does not belong to this ensemble, so its creator may know the key: delete it, and the operator recreates it",
 			kube.KindOf(quorum.Staged), quorum.Staged.Name)
 	}
 	holders := quorum.KeyHolders

@@ -32,8 +32,8 @@ func observeCertificate(snap *state.Snapshot) {
 	}
 	snap.Facts.CertificateInvalid = len(c.Problems) > 0
 	if now := time.Now(); now.After(c.RenewBy) && now.Before(c.Expires) {
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The certificate that members show to clients ends at %s, and was not renewed. "+
-			"Fix: Renew Secret %s; members take it without a restart.", c.Expires.UTC().Format(time.RFC3339), workload.CertificateSecretName(snap.Ensemble)))
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The server certificate for client TLS expires at %s and has not been renewed. "+
+			"Fix: Renew Secret %s; members reload it without a restart.", c.Expires.UTC().Format(time.RFC3339), workload.CertificateSecretName(snap.Ensemble)))
 	}
 }
 

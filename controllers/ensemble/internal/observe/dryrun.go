@@ -85,7 +85,7 @@ func invalidFieldsError(err error) error {
 	if len(found) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the API server finds the members' StatefulSet invalid; correct the specification: %s", strings.Join(found, "; "))
+	return fmt.Errorf("the API server rejects the members' StatefulSet as invalid; correct the spec: %s", strings.Join(found, "; "))
 }
 
 // +kubebuilder:rbac:groups="",resources=podtemplates,verbs=create

@@ -141,9 +141,9 @@ func TestHealth_ContainerStatusTrustDependsOnNodeState(t *testing.T) {
 func TestMemberDescribe_LostNodeExplainsTaintRemoval(t *testing.T) {
 	t.Parallel()
 	m := &state.Member{LivePod: podWith(running), NodeState: state.NodeLost}
-	want := "its node " + m.LivePod.Spec.NodeName + " does not answer; if that is permanently off: " +
+	want := "its node " + m.LivePod.Spec.NodeName + " is not responding; if it is powered off, run: " +
 		"kubectl taint nodes node node.kubernetes.io/out-of-service=nodeshutdown:NoExecute, " +
-		"and the same with - at its end before the node is used again"
+		"and remove the taint before the node is used again"
 	if got := m.Describe(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -57,7 +57,7 @@ func (ob *Observer) findPods(ctx context.Context, snap *state.Snapshot) ([]corev
 	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
 	for i := range pods {
 		if pod := &pods[i]; !known[pod.Name] && isMemberPod(snap, pod) && !HasCacheLabel(pod) {
-			snap.Warnings = append(snap.Warnings, fmt.Sprintf("Pod %s lacks the label by which the operator learns of its changes at once: "+
+			snap.Warnings = append(snap.Warnings, fmt.Sprintf("Pod %s lacks the label that the operator watches, so its changes are noticed late: "+
 				"kubectl label pod %s %s", pod.Name, pod.Name, state.ManagedByLabel()))
 		}
 	}

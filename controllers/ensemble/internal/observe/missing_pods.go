@@ -58,7 +58,7 @@ func (ob *Observer) unboundPVCs(ctx context.Context, snap *state.Snapshot, m *st
 		}
 		if reason := ob.whyUnbound(ctx, c); reason != "" {
 			c.Unbindable = true
-			fmt.Fprintf(&message, "; the volume claim %s is not bound: %s", c.Name, reason)
+			fmt.Fprintf(&message, "; PVC %s is not bound: %s", c.Name, reason)
 		}
 	}
 	return message.String()

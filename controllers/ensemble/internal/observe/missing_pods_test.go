@@ -57,16 +57,16 @@ func TestDownReason_NamesTheCause(t *testing.T) {
 		`the image registry/zookeeper:3.9.5 of the container "zookeeper" cannot be pulled`: {
 			podWithStates(done, waitingState("ErrImagePull", "not found"), none), podWithStates(done, waitingState("ImagePullBackOff", "Back-off"), none),
 		},
-		`the container "zookeeper" ended: out of memory (OOMKilled), on node worker-1`: {
+		`the container "zookeeper" exited: out of memory (OOMKilled), on node worker-1`: {
 			podWithStates(done, terminatedState("OOMKilled", 137), none),
 			podWithStates(done, waitingState("CrashLoopBackOff", "back-off 10s restarting failed container"), terminatedState("OOMKilled", 137)),
 			podWithStates(done, waitingState("CrashLoopBackOff", "back-off 5m0s restarting failed container"), terminatedState("OOMKilled", 137)),
 		},
-		`the container "agent" ended: exit code 2, on node worker-1`: {
+		`the container "agent" exited: exit code 2, on node worker-1`: {
 			podWithStates(terminatedState("Error", 2), initializing, none),
 			podWithStates(corev1.ContainerState{}, initializing, none),
 		},
-		`the container "zookeeper" waits: CreateContainerConfigError: secret "x" not found`: {
+		`the container "zookeeper" is waiting: CreateContainerConfigError: secret "x" not found`: {
 			podWithStates(done, waitingState("CreateContainerConfigError", `secret "x" not found`), none),
 		},
 		"not scheduled: Insufficient memory, node(s) had untolerated taint {a: b}": {
@@ -77,13 +77,13 @@ func TestDownReason_NamesTheCause(t *testing.T) {
 		"not scheduled": {{}},
 		"Evicted: The node was low on resource: memory., on node worker-1": {failedPod("Evicted", "The node was low on resource: memory.")},
 		"Preempting, on node worker-1":                                     {failedPod("Preempting", "")},
-		"shut out by a serving majority":                                   {podWithStates(done, running, none)},
+		"not part of the serving majority":                                 {podWithStates(done, running, none)},
 		"starting": {
 			podWithStates(running, initializing, none), podWithStates(waitingState("PodInitializing", ""), initializing, none), podWithStates(done, initializing, none),
 		},
 	} {
 		for i, pod := range pods {
-			if strings.Contains(want, "agent\" ended") && i == 1 {
+			if strings.Contains(want, "agent\" exited") && i == 1 {
 				pod.Status.InitContainerStatuses[0] = corev1.ContainerStatus{
 					Name: workload.AgentContainer, State: waitingState("CrashLoopBackOff", "back-off 40s"), LastTerminationState: terminatedState("Error", 2),
 				}
@@ -101,7 +101,7 @@ func TestMemberDescribe_IncludesLastExitAndDisruption(t *testing.T) {
 	t.Parallel()
 	restarted := podWithStates(terminatedState("Completed", 0), running, terminatedState("OOMKilled", 137))
 	m := state.Member{LivePod: restarted}
-	if got, want := m.Describe(), "unreachable, after it ended: out of memory (OOMKilled)"; got != want {
+	if got, want := m.Describe(), "unreachable, last exit: out of memory (OOMKilled)"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	m.LivePod = podWithStates(terminatedState("Completed", 0), running, corev1.ContainerState{})

@@ -39,8 +39,8 @@ func (ob *Observer) recordOrphan(ctx context.Context, snap *state.Snapshot, o cl
 func (ob *Observer) CheckSuperuser(ctx context.Context, snap *state.Snapshot, secret *corev1.Secret) (conflict, err error) {
 	digest := string(secret.Data[agentapi.Digest])
 	if (workload.Superuser{Password: string(secret.Data[workload.SuperuserPasswordKey])}).Digest() != digest {
-		return fmt.Errorf("%s %s has no owner, and its password and digest do not belong together: "+
-			"delete it, and it is made anew", kube.KindOf(secret), secret.Name), nil
+		return fmt.Errorf("%s %s has no owner, and its password does not match its digest: "+
+			"delete it, and the operator recreates it", kube.KindOf(secret), secret.Name), nil
 	}
 	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
 	if err != nil {
@@ -51,8 +51,8 @@ func (ob *Observer) CheckSuperuser(ctx context.Context, snap *state.Snapshot, se
 		return pod.Annotations[workload.SuperuserHashAnnotation] == workload.SuperuserHash(digest)
 	})
 	if len(pods) > 0 && !known {
-		return fmt.Errorf("%s %s has no owner and is not the super user that the members run with: "+
-			"put that one back, or delete it, and it is made anew", kube.KindOf(secret), secret.Name), nil
+		return fmt.Errorf("%s %s has no owner and does not hold the superuser password that the members use: "+
+			"restore the original Secret, or delete this one, and the operator recreates it", kube.KindOf(secret), secret.Name), nil
 	}
 	return nil, nil
 }

@@ -73,7 +73,7 @@ func (ob *Observer) findPVCs(ctx context.Context, snap *state.Snapshot) error {
 		case !ok:
 		case mayBootstrap(snap) && c.HasLabelsOf(snap.Ensemble) && deletedWithPreviousOwner(snap.Ensemble, c.PersistentVolumeClaim) && !mountsPVC(snap, &c):
 			snap.NameConflict = errors.Join(snap.NameConflict, fmt.Errorf(
-				"volume claim %s goes with an earlier ensemble of this name and is waited for to be gone", c.Name))
+				"PVC %s is owned by an earlier ensemble of this name; waiting for Kubernetes to delete it", c.Name))
 			snap.PVCs = append(snap.PVCs, c)
 		case c.BelongsTo(snap.Ensemble):
 			snap.PVCs = append(snap.PVCs, c)
@@ -261,7 +261,7 @@ func warnOwnedPVCs(snap *state.Snapshot) {
 	}
 	if owned > 0 && snap.Facts.Paused && snap.Ensemble.Spec.Storage.Retention != v1alpha1.RetentionDelete {
 		snap.Warnings = append(snap.Warnings, fmt.Sprintf(
-			"%d volume claims still go with the ensemble, although storage.retention is Retain: the operator writes nothing while mode is Pause", owned))
+			"%d PVCs would still be deleted with the ensemble, although storage.retention is Retain: the operator cannot update them while mode is Pause", owned))
 	}
 }
 
@@ -283,7 +283,7 @@ func recordTerminatingPVC(snap *state.Snapshot, c *state.PVC) {
 	terminating := &snap.Facts.Groups[c.Group].Terminating
 	*terminating = terminating.With(c.Ordinal)
 	if m := snap.Member(c.Group, c.Ordinal); m != nil && m.LivePod != nil {
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("volume claim %s is being deleted, which Kubernetes takes back from nobody: "+
-			"it goes as soon as its Pod %s does, and its data with it", c.Name, m.LivePod.Name))
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf("PVC %s is being deleted, which cannot be undone: "+
+			"its data is lost as soon as Pod %s terminates", c.Name, m.LivePod.Name))
 	}
 }

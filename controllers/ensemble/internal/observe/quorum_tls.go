@@ -159,7 +159,7 @@ const lostKeyTimeout = 3 * time.Minute
 // started has not reported its keys yet and causes no warning.
 func warnSlowKeys(snap *state.Snapshot) {
 	quorum := &snap.QuorumTLS
-	timeout, impact := keyRotationTimeout, "The last one goes on to work."
+	timeout, impact := keyRotationTimeout, "The previous key still works."
 	if quorum.Ring.Shown == nil {
 		timeout, impact = lostKeyTimeout, "Until they do, no new member can start."
 	}
@@ -169,7 +169,7 @@ func warnSlowKeys(snap *state.Snapshot) {
 	if cmp.Or(quorum.Ring.Next, quorum.Ring.Shown) == nil || quorum.LaggingMembers == "" || justStarted || time.Since(kube.LastWritten(quorum.Staged)) < timeout {
 		return
 	}
-	snap.Warnings = append(snap.Warnings, fmt.Sprintf("Some members do not use the key that is staged for TLS among them: %s. "+
+	snap.Warnings = append(snap.Warnings, fmt.Sprintf("Some members have not loaded the staged quorum TLS key: %s. "+
 		"%s Fix: Restart these servers in their Pods, one at a time: kubectl exec POD -c %s -- sh -c 'kill 1'.",
 		quorum.LaggingMembers, impact, workload.ServerContainer))
 }

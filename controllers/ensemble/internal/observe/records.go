@@ -37,7 +37,7 @@ func readInitialVoters(snap *state.Snapshot) {
 	}
 	switch formation := agentapi.FormationState(data[agentapi.FormationStateKey]); {
 	case cmp.Or(data[agentapi.LifeKey], "0") != snap.Incarnation.String(), snap.Incarnation > 0 && formation == agentapi.FormationOpen:
-		markFormationUnreadable(snap, agentapi.LifeKey, fmt.Errorf("the ensemble is in life %s, in which no blank volume votes", snap.Incarnation))
+		markFormationUnreadable(snap, agentapi.LifeKey, fmt.Errorf("the ensemble is in data generation %s, in which members with empty volumes cannot vote", snap.Incarnation))
 		return
 	case formation == agentapi.FormationOpen && len(initial.Voters()) == 0:
 		markFormationUnreadable(snap, agentapi.FormationServersKey, errNoVoter)
@@ -70,9 +70,9 @@ func readMembersRecord(snap *state.Snapshot) {
 	case len(recorded.Voters()) == 0:
 		err = errNoVoter
 	case recorded.Version >= maxConfigVersion:
-		err = fmt.Errorf("no server comes to version %x", recorded.Version)
+		err = fmt.Errorf("version %x is out of range", recorded.Version)
 	case len(nonMembers) > 0:
-		err = fmt.Errorf("it names what is no member of this ensemble: %s", state.DescribeServers(nonMembers))
+		err = fmt.Errorf("it contains unmanaged servers: %s", state.DescribeServers(nonMembers))
 	}
 	if err != nil {
 		snap.Facts.Unreadable, snap.MembersRecordErr = true, unreadableRecordError(snap.MembersRecord, agentapi.MembershipKey, err)

@@ -31,7 +31,7 @@ func observeRecovery(snap *state.Snapshot) {
 	}
 	match := recoverFrom.FindStringSubmatch(value)
 	if match == nil {
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The annotation %s is not like 0@0x500000007/life-0,lost=1.2, and does nothing. "+
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The annotation %s is ignored because it does not have the form 0@0x500000007/life-0,lost=1.2. "+
 			"Fix: Copy it from status.activity, which has it when a majority of the volumes is lost.", v1alpha1.AnnotationRecoverFrom))
 		return
 	}

@@ -91,10 +91,10 @@ func (ob *Observer) findExtraService(ctx context.Context, snap *state.Snapshot, 
 	case !exists:
 	case !state.BelongsTo(e, live):
 		snap.Warnings = append(snap.Warnings, fmt.Sprintf(
-			"spec.services: Service %s exists and is not this ensemble's, so it does not lead to the members. Fix: Remove or rename it.", name))
+			"spec.services: Service %s exists and does not belong to this ensemble, so it does not route to the members. Fix: Remove or rename it.", name))
 		return nil
 	case kube.IsTerminating(live):
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("spec.services: Service %s is being deleted, and is made again once it is gone.", name))
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf("spec.services: Service %s is being deleted, and will be recreated afterwards.", name))
 		return nil
 	default:
 		service.Live = live

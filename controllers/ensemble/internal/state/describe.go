@@ -36,14 +36,14 @@ func (m *Member) Describe() string {
 	case m.Health.Serves():
 		return m.Health.String() + disruptionReason(m.LivePod)
 	case m.NodeState == NodeLost:
-		return fmt.Sprintf("its node %[1]s does not answer; if that is permanently off: kubectl taint nodes %[1]s %[2]s=nodeshutdown:NoExecute, "+
-			"and the same with - at its end before the node is used again", m.LivePod.Spec.NodeName, corev1.TaintNodeOutOfService)
+		return fmt.Sprintf("its node %[1]s is not responding; if it is powered off, run: kubectl taint nodes %[1]s %[2]s=nodeshutdown:NoExecute, "+
+			"and remove the taint before the node is used again", m.LivePod.Spec.NodeName, corev1.TaintNodeOutOfService)
 	case agent != nil && agent.Waiting != "":
 		return agent.Waiting
 	case m.Diagnosis().Message != "":
 		return m.Diagnosis().Message + lastExit(m.LivePod)
 	case agent != nil && agent.Blank && agent.Joiner && !agent.Saved:
-		return "blank disk, which does not vote until it has copied the data from a quorum"
+		return "empty disk; cannot vote until it has copied the data from a quorum"
 	case m.Health == plan.Down:
 		return "down: " + DownReason(m.LivePod) + m.PendingReason
 	default:
@@ -72,7 +72,7 @@ func DownReason(pod *corev1.Pod) string {
 	if ServerNotRunning(pod) {
 		return "starting"
 	}
-	return "shut out by a serving majority"
+	return "not part of the serving majority"
 }
 
 // disruptionReason returns the reason why a Pod is being disrupted, or "" if Kubernetes reports none.
@@ -91,5 +91,5 @@ func lastExit(pod *corev1.Pod) string {
 	if status == nil || status.State.Running == nil || status.LastTerminationState.Terminated == nil {
 		return ""
 	}
-	return ", after it ended: " + kube.HowEnded(status.LastTerminationState.Terminated)
+	return ", last exit: " + kube.HowEnded(status.LastTerminationState.Terminated)
 }

@@ -17,7 +17,7 @@ import (
 var ErrChanged = errors.New("changed since the step was decided")
 
 // ErrNoSuperuser indicates that the superuser Secret was missing and has only just been recreated.
-var ErrNoSuperuser = errors.New("the Secret of the super user was not there")
+var ErrNoSuperuser = errors.New("the superuser Secret does not exist")
 
 // ErrReconfig marks an error as coming from the ZooKeeper servers rather than the API server.
 var ErrReconfig = errors.New("change the membership")
@@ -44,11 +44,11 @@ var ErrKeyLost = errors.New("the members do not accept the next key yet")
 // ConflictError returns an error that explains a name conflict with a foreign object.
 func ConflictError(e *v1alpha1.ZooKeeperEnsemble, o client.Object) error {
 	if kube.IsTerminating(o) {
-		return fmt.Errorf("%s %s exists and is not this ensemble's; it is being deleted and waited for to be gone", kube.KindOf(o), o.GetName())
+		return fmt.Errorf("%s %s exists and does not belong to this ensemble; waiting for its deletion to finish", kube.KindOf(o), o.GetName())
 	}
 	if ref := metav1.GetControllerOf(o); ref != nil && ref.Kind == v1alpha1.Kind && ref.Name == e.Name {
-		return fmt.Errorf("%s %s is owned by an earlier ensemble of this name, with which Kubernetes deletes it: it is waited for to be gone "+
-			"and then made anew; what is restored from a backup must have no metadata.ownerReferences", kube.KindOf(o), o.GetName())
+		return fmt.Errorf("%s %s is owned by an earlier ensemble of this name: waiting for Kubernetes to delete it "+
+			"before recreating it; objects restored from a backup must have no metadata.ownerReferences", kube.KindOf(o), o.GetName())
 	}
-	return fmt.Errorf("%s %s exists and is not this ensemble's: remove or rename it, or give the ensemble another name", kube.KindOf(o), o.GetName())
+	return fmt.Errorf("%s %s exists and does not belong to this ensemble: remove or rename it, or give the ensemble another name", kube.KindOf(o), o.GetName())
 }

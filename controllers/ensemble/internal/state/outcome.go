@@ -80,7 +80,7 @@ func (outcome *Outcome) Changed() bool {
 
 // AdoptedMessage returns a message that lists the objects adopted in this reconcile.
 func (outcome *Outcome) AdoptedMessage() string {
-	return "Adopted what has the ensemble's labels and no owner, as after a restore: " + strings.Join(outcome.Adopted, ", ")
+	return "Adopted objects that have the ensemble's labels and no owner: " + strings.Join(outcome.Adopted, ", ")
 }
 
 // IsAsSpecified reports whether the planner has nothing left to do.

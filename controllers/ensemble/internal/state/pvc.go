@@ -40,7 +40,7 @@ func (pvcs PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning stri
 				name = c.Name
 			}
 		case !ptr.Equal(c.Status.CurrentVolumeAttributesClassName, &class):
-			return "", fmt.Sprintf("spec.storage.%s.volumeAttributesClassName: The volume of %s does not have the class %s yet, and other claims wait for it. "+
+			return "", fmt.Sprintf("spec.storage.%s.volumeAttributesClassName: The volume of %s does not have the class %s yet, and other PVCs wait for it. "+
 				"Fix: If this lasts, see kubectl describe pvc %[2]s.", c.Volume, c.Name, class)
 		}
 	}
@@ -54,7 +54,7 @@ func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble) error {
 	if c.HasLabelsOf(e) {
 		fix = fmt.Sprintf(`kubectl patch pvc %s --type=json -p '[{"op":"remove","path":"/metadata/ownerReferences"}]'`, c.Name)
 	}
-	return fmt.Errorf("volume claim %s exists and is not this ensemble's%s: remove it, or give the ensemble another name; "+
+	return fmt.Errorf("PVC %s exists and does not belong to this ensemble%s: remove it, or give the ensemble another name; "+
 		"if it holds the data of this ensemble: %s", c.Name, c.otherOwners(e), fix)
 }
 
@@ -69,7 +69,7 @@ func (c *PVC) otherOwners(e *v1alpha1.ZooKeeperEnsemble) string {
 	if len(owners) == 0 {
 		return ""
 	}
-	return ", but owned by " + strings.Join(owners, ", ")
+	return "; it is owned by " + strings.Join(owners, ", ")
 }
 
 // Departed reports whether the member with an ordinal was permanently removed, meaning that all of its PVCs

@@ -84,14 +84,14 @@ type quorumTLS struct {
 // String describes the progress of the TLS change.
 func (q *quorumTLS) String() string {
 	if q.AwaitingHandshake != "" {
-		return "No way in is closed to clients before a TLS handshake with each member has worked; waiting for " + q.AwaitingHandshake
+		return "Plaintext and anonymous clients are allowed until a TLS handshake with each member succeeds; waiting for " + q.AwaitingHandshake
 	}
-	line := "The members get another key with which they speak TLS to one another, and forget the last one"
+	line := "Rotating the quorum TLS key"
 	if !q.Reached() {
 		line = q.progress()
 	}
 	if q.LaggingMembers != "" {
-		line += "; waiting for servers that were not seen to use what is staged for them: " + q.LaggingMembers
+		line += "; waiting for these servers to load the staged key: " + q.LaggingMembers
 	}
 	return line
 }
@@ -99,10 +99,10 @@ func (q *quorumTLS) String() string {
 // progress describes the current and the desired quorum TLS mode.
 func (q *quorumTLS) progress() string {
 	modes := map[zkconfig.QuorumTLS]string{
-		zkconfig.QuorumPlain: "plain text", zkconfig.QuorumAccept: "plain text, and accept TLS",
-		zkconfig.QuorumSpeak: "TLS, and accept plain text", zkconfig.QuorumOnly: "nothing but TLS",
+		zkconfig.QuorumPlain: "plaintext", zkconfig.QuorumAccept: "plaintext (TLS accepted)",
+		zkconfig.QuorumSpeak: "TLS (plaintext accepted)", zkconfig.QuorumOnly: "TLS only",
 	}
-	return fmt.Sprintf("The members speak %s; they come to speak %s with one another by a rolling update for each step",
+	return fmt.Sprintf("Changing quorum traffic from %s to %s, with one rolling update for each step",
 		modes[q.Least()], modes[q.Wanted])
 }
 

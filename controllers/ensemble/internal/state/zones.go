@@ -29,7 +29,7 @@ func (snap *Snapshot) VoterZones() (zones []string) {
 // the location of one voter.
 func FaultToleranceOf(kind string, locations []string) metav1.Condition {
 	c := kube.Condition(v1alpha1.ConditionFaultTolerant, true, v1alpha1.ReasonQuorumSpread,
-		"The quorum outlives the loss of any one "+kind)
+		"The quorum survives the loss of any one "+kind)
 	for _, location := range slices.Compact(slices.Sorted(slices.Values(locations))) {
 		count := 0
 		for _, p := range locations {

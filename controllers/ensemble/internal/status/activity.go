@@ -14,7 +14,7 @@ import (
 func activity(snap *state.Snapshot, d plan.Decision) string {
 	parts := []string{activityMessage(snap, d)}
 	if f := &snap.Facts; f.MembersWait() && !f.Stop && d.Reason != plan.SuperuserUnknown && d.Action != plan.Done {
-		parts = append(parts, "the size waits for the leader to be restarted: it does not know the super user of the Secret")
+		parts = append(parts, "scaling waits for the leader to restart, because it does not have the current superuser password")
 	}
 	if !d.Apply { // otherwise they are reported with the rejected writes
 		for _, o := range snap.TerminatingObjects {

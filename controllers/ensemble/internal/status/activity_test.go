@@ -26,7 +26,7 @@ func TestStopMessages_ExcludeTerminatingPVCs(t *testing.T) {
 		"Stopped":   activity(snap, plan.Decision{Reason: plan.Stopped}),
 		"Available": availableCondition(snap).Message,
 	} {
-		if !strings.Contains(message, "but for those whose claims are being deleted: data-zk-1") || strings.Contains(message, "data-zk-0") {
+		if !strings.Contains(message, "except those whose PVCs are being deleted: data-zk-1") || strings.Contains(message, "data-zk-0") {
 			t.Errorf("%s must list only the terminating PVC: %s", name, message)
 		}
 	}

@@ -20,21 +20,21 @@ func availableCondition(snap *state.Snapshot) metav1.Condition {
 	c := kube.Condition(v1alpha1.ConditionAvailable, false, string(missing), quorumMessage(snap))
 	switch serves := missing == "" || servesWhileUnreachable(snap, missing); {
 	case serves && !snap.Bootstrapped():
-		c.Reason, c.Message = string(plan.Forming), "The formation record is not closed yet"
+		c.Reason, c.Message = string(plan.Forming), "The initial bootstrap is not complete: the formation record is still open"
 		if snap.Facts.FromBackup {
-			c.Message = "The data of the backup is not on all voters yet"
+			c.Message = "Not all voters have the restored data yet"
 		}
 	case serves:
 		return kube.Condition(v1alpha1.ConditionAvailable, true, v1alpha1.ReasonQuorumServes, servingMessage(snap, missing))
 	case missing == plan.MembersUnreachable:
-		c.Status, c.Message = metav1.ConditionUnknown, unreachableMessage(snap)+"; they may serve all the same"
+		c.Status, c.Message = metav1.ConditionUnknown, unreachableMessage(snap)+"; clients may still be served"
 	case missing == plan.NotCommitting && snap.AnyMember(snap.Unreachable):
-		c.Status, c.Message = metav1.ConditionUnknown, quorumMessage(snap)+", but through none that was asked a session was committed; "+
+		c.Status, c.Message = metav1.ConditionUnknown, quorumMessage(snap)+", but the write check failed on every voter that was tried; "+
 			unreachableVotersMessage(snap)
 	case snap.Facts.Stop:
 		c.Reason, c.Message = v1alpha1.ReasonStopped, "spec.mode is Stop; the volumes are kept"+exceptTerminating(snap)
 	case missing == plan.RecordUnreadable:
-		c.Message = "Who the voters are is not known: " + snap.MembersRecordErr.Error()
+		c.Message = "The membership is unknown: " + snap.MembersRecordErr.Error()
 		if snap.AnyMember(func(m *state.Member) bool { return m.Health.Serves() || snap.Unreachable(m) }) {
 			c.Status = metav1.ConditionUnknown
 		}
@@ -58,7 +58,7 @@ func servingMessage(snap *state.Snapshot, missing plan.Reason) string {
 	case leader != nil:
 		return syncedVotersMessage(snap) + "; " + unreachableVotersMessage(snap)
 	default:
-		return "A session was committed through a member that follows; " + unreachableVotersMessage(snap)
+		return "The write check succeeded through a follower; " + unreachableVotersMessage(snap)
 	}
 }
 
@@ -86,7 +86,7 @@ func unreachableVotersMessage(snap *state.Snapshot) string {
 		return "cannot be reached: " + unreachable
 	}
 	if len(snap.ForeignServers) > 0 {
-		return "cannot be asked: " + state.DescribeServers(snap.ForeignServers)
+		return "cannot be queried: " + state.DescribeServers(snap.ForeignServers)
 	}
 	return "the members do not agree on one leader"
 }

@@ -61,7 +61,7 @@ func idList(servers []zkconfig.Server) string {
 // members are still loading their data.
 func deadlineMessage(snap *state.Snapshot, _ plan.Decision) string {
 	late := func(m *state.Member) bool { return m.Revision == plan.Current && !m.Health.Serves() }
-	advice := "Members of the newest revision did not come up within spec.update.progressDeadlineSeconds; correct the spec, or put it back: "
+	advice := "Members of the newest revision did not come up within spec.update.progressDeadlineSeconds; correct or revert the spec: "
 	if snap.AnyMember(late) && !snap.AnyMember(func(m *state.Member) bool { return late(m) && !m.IsLoading() }) {
 		advice = "Members are still loading their data after spec.update.progressDeadlineSeconds; the operator continues when they serve. " +
 			"Raise the deadline if this load time is normal: "
@@ -80,7 +80,7 @@ func replicationHint(snap *state.Snapshot) string {
 	if !snap.Facts.FromBackup || snap.MembersRecord == nil {
 		return ""
 	}
-	return fmt.Sprintf("; clients are let in once all voters have the data of the backup, or at once with a single copy of it: "+
+	return fmt.Sprintf("; clients can connect when all voters have the restored data. To accept clients now, with only one copy of the data: "+
 		"kubectl zk scale %s --replicas=1", snap.Ensemble.Name)
 }
 

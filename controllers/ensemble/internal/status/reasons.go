@@ -12,42 +12,42 @@ import (
 
 // Reasons has an entry for every planner reason, so that each has a requeue delay and a status message.
 var Reasons = map[plan.Reason]reasonInfo{
-	plan.Paused: {Requeue: state.RequeueSteadyState, Message: fixedMessage("Paused by spec.mode: nothing but this status is written")},
+	plan.Paused: {Requeue: state.RequeueSteadyState, Message: fixedMessage("Paused by spec.mode: the operator only updates this status. Set spec.mode to Run to resume")},
 	plan.NameConflict: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return errors.Join(snap.NameConflict, snap.PVCConflict).Error()
 	}},
 	plan.InvalidSpec: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string { return snap.SpecErr.Error() }},
 	plan.Stopping: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "Stopping all members, as spec.mode asks; the record of the members stays, and so do their volumes" + exceptTerminating(snap)
+		return "Stopping all members because spec.mode is Stop; the members record and the volumes are kept" + exceptTerminating(snap)
 	}},
 	plan.Stopped: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Stopped by spec.mode; set it to Run to start the same members on the same volumes" + exceptTerminating(snap)
 	}},
 	plan.VolumesTerminating: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string { return saveDataInstructions(snap) }},
-	plan.FormationStarts:    {Requeue: state.RequeueAfterStep, Message: fixedMessage("Starting a new ensemble on blank volumes")},
-	plan.RecordRestored:     {Requeue: state.RequeueAfterStep, Message: fixedMessage("Restoring the formation record, closed: something remains of the ensemble, so no blank volume may vote")},
-	plan.ObjectsAdopted:     {Requeue: state.RequeueAfterStep, Message: fixedMessage("Closing the formation record, which was restored without its owner: no blank volume may vote")},
+	plan.FormationStarts:    {Requeue: state.RequeueAfterStep, Message: fixedMessage("Bootstrapping a new ensemble on empty volumes")},
+	plan.RecordRestored:     {Requeue: state.RequeueAfterStep, Message: fixedMessage("Recreating the formation record as closed: the ensemble existed before, so members with empty volumes must not vote")},
+	plan.ObjectsAdopted:     {Requeue: state.RequeueAfterStep, Message: fixedMessage("Closing the formation record, which was restored without an owner: members with empty volumes must not vote")},
 	plan.FormationCompleted: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if snap.Facts.FromBackup {
-			return "The data of the backup is on all voters: clients are let in"
+			return "All voters have the restored data; accepting client connections"
 		}
-		return "Closing the formation record: from now on no blank volume may vote"
+		return "Closing the formation record: members with empty volumes can no longer vote"
 	}},
 	plan.Forming: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if rollback := rollbackInstructions(snap); rollback != "" {
-			return "Waiting for the first member of the new life: " + snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.Voter(&m.Member) }) + rollback
+			return "Waiting for the first member of the new data generation: " + snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.Voter(&m.Member) }) + rollback
 		}
 		return "Waiting for the first members to serve: " + quorumMessage(snap) + "; not serving: " + nonServingMembers(snap)
 	}},
 	plan.RestoreBegins: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Ending life %s for a restore: all members are stopped, and %s is given the backup", snap.Incarnation, stepPodName(snap, d))
+		return fmt.Sprintf("Replacing data generation %s for a restore: stopping all members, then loading the backup into %s", snap.Incarnation, stepPodName(snap, d))
 	}},
 	plan.RecoveryBegins: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Ending life %s for a recovery: all members are stopped, and go on from %s, up to %s",
+		return fmt.Sprintf("Replacing data generation %s for a recovery: stopping all members, then recovering from %s, up to %s",
 			snap.Incarnation, stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Disk().Last)
 	}},
 	plan.LifeEnds: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		line := fmt.Sprintf("Life %s begins when no Pod of an earlier one is left", snap.Incarnation)
+		line := fmt.Sprintf("Waiting for old Pods to terminate before starting data generation %s", snap.Incarnation)
 		if left := snap.DescribeMembers(func(m *state.Member) bool { return m.LivePod != nil }); left != "" {
 			line += ": " + left
 		}
@@ -55,12 +55,12 @@ var Reasons = map[plan.Reason]reasonInfo{
 	}},
 	plan.MajorityLost: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string { return MajorityLostMessage(snap) }},
 	plan.PodTerminating: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "Waiting for Pods to be gone: " + snap.DescribeMembers(func(m *state.Member) bool {
+		return "Waiting for Pods to terminate: " + snap.DescribeMembers(func(m *state.Member) bool {
 			return m.Pod == plan.Terminating || m.Pod == plan.Present && !snap.Facts.Wanted(&m.Member)
 		})
 	}},
 	plan.MemberDown: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Replacing the Pod of %s, which is certainly down", stepPodName(snap, d))
+		return fmt.Sprintf("Replacing the Pod of %s, which is confirmed down", stepPodName(snap, d))
 	}},
 	plan.MembersNotServing: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Waiting for members to serve in sync: " + nonServingMembers(snap)
@@ -71,103 +71,103 @@ var Reasons = map[plan.Reason]reasonInfo{
 	}},
 	plan.MembershipUnread: {Requeue: state.RequeueWhileChanging, BackOff: true, Message: fixedMessage("Waiting to read the committed membership from the servers")},
 	plan.RecordAhead: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		line := fmt.Sprintf("The members record is newer than what the servers committed, as after volumes were put back (record %x, servers %x: %s)",
+		line := fmt.Sprintf("The members record is newer than the committed membership, for example after volumes were restored from snapshots (record %x, servers %x: %s)",
 			snap.RecordedMembership.Version, snap.CommittedMembership.Version, serverIDs(snap.CommittedMembership))
 		if d.Stalled {
-			return line + fmt.Sprintf("; too few of its voters vote to be sure that it is lost: bring the others up, or, if they are lost: "+
+			return line + fmt.Sprintf("; voters that are not serving may still have the newer membership. Start them or, if their volumes are lost, run: "+
 				"kubectl delete configmap %s", workload.MembersName(snap.Ensemble.Name))
 		}
-		return line + "; it is written anew"
+		return line + "; rewriting the record"
 	}},
 	plan.ForeignMember: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "The servers committed what is no member of this ensemble: " + state.DescribeServers(snap.ForeignServers) + foreignLeaderMessage(snap) +
-			"; no member is changed or restarted until a person takes it out as the super user: reconfig -remove " + idList(snap.ForeignServers)
+		return "The dynamic configuration contains unmanaged servers: " + state.DescribeServers(snap.ForeignServers) + foreignLeaderMessage(snap) +
+			"; scaling and rolling updates are blocked until you remove them as the superuser: reconfig -remove " + idList(snap.ForeignServers)
 	}},
 	plan.RecordUnreadable: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
 		switch d.Action {
 		case plan.CloseFormation:
-			return fmt.Sprintf("Writing the formation record anew, closed: %v", snap.FormationRecordErr)
+			return fmt.Sprintf("Rewriting the formation record as closed: %v", snap.FormationRecordErr)
 		case plan.RecordMembers:
-			return fmt.Sprintf("Recording the committed membership anew: %s; %v", serverIDs(snap.CommittedMembership), snap.MembersRecordErr)
+			return fmt.Sprintf("Rewriting the members record from the committed membership: %s; %v", serverIDs(snap.CommittedMembership), snap.MembersRecordErr)
 		default:
-			return fmt.Sprintf("%v. The servers cannot say who the members are: put the record back as it was, "+
-				"or delete it, so that each member starts with the list on its own volume", snap.MembersRecordErr)
+			return fmt.Sprintf("%v. No leader can report the membership: restore the ConfigMap from a copy, "+
+				"or delete it so that each member starts with the server list on its own volume", snap.MembersRecordErr)
 		}
 	}},
 	plan.MembersUnreachable: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return unreachableMessage(snap) + "; nothing is done meanwhile"
+		return unreachableMessage(snap) + "; the operator is waiting. Check the Pods, and any NetworkPolicy between them and the operator"
 	}},
 	plan.QuorumLost: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		line := "The quorum is lost: " + quorumMessage(snap) + "; not serving: " + nonServingMembers(snap)
 		if first := snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.HoldsRepair(&m.Member) }); first != "" {
-			line += "; what is down and outdated gets no newer Pod before these: " + first
+			line += "; other failed members are not updated until these recover: " + first
 		}
 		u := &snap.Facts.Update
 		if waiting := snap.DescribeMembers(func(m *state.Member) bool { return m.Lasting && m.Revision == plan.Outdated }); waiting != "" && u.Canary > 0 && !u.Approved && snap.VoterSet != nil {
-			line += "; these get a newer Pod once it is approved, with " + approveCommand(snap) + ": " + waiting
+			line += "; these members are updated after you approve the revision with " + approveCommand(snap) + ": " + waiting
 		}
 		return line
 	}},
 	plan.NoSingleLeader: {Requeue: state.RequeueWhileChanging, Message: fixedMessage("Waiting for the members to agree on one leader")},
 	plan.NotCommitting: {Requeue: state.RequeueWhileChanging, BackOff: true, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "There is a leader, but a new session was not committed in time through " + snap.DescribeMembers(snap.WriteCheckFailed)
+		return "The ensemble has a leader, but the write check (opening a session) timed out on " + snap.DescribeMembers(snap.WriteCheckFailed)
 	}},
 	plan.VolumesNotBound: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "No volume claim was ever bound, and one of them cannot be. To start anew with other volumes: " +
-			recreateCommand(snap.Ensemble) + "; then create it again. " + nonServingMembers(snap)
+		return "No PVC was ever bound, and at least one cannot be provisioned. To start again with other storage settings: " +
+			recreateCommand(snap.Ensemble) + "; then recreate the ensemble. " + nonServingMembers(snap)
 	}},
 	plan.BackupAwaited: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return fmt.Sprintf("%s waits for the backup that the ensemble begins with: kubectl zk restore %s -f FILE",
+		return fmt.Sprintf("%s is waiting for a backup to restore: kubectl zk restore %s -f FILE",
 			state.PodName(snap.Ensemble, plan.Voters, 0), snap.Ensemble.Name) + rollbackInstructions(snap)
 	}},
 	plan.ScalingDown: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return "Taking members out of the ensemble: " + stepPodNames(snap, d)
+		return "Removing members from the ensemble: " + stepPodNames(snap, d)
 	}},
 	plan.DepartedVolumesLabelled: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
 		return fmt.Sprintf("Labelling the volumes of %s, which has left the ensemble", stepPodName(snap, d))
 	}},
 	plan.DepartedPodsRemoved: {Requeue: state.RequeueAfterStep, Message: func(_ *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Ending the Pods of members that have left the ensemble: %d of them stay", d.Size)
+		return fmt.Sprintf("Deleting the Pods of removed members; Pods remaining: %d", d.Size)
 	}},
 	plan.DeletingDepartedVolumes: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Deleting the volumes of %s, which has left the ensemble, as spec.storage.retention asks", stepPodName(snap, d))
+		return fmt.Sprintf("Deleting the volumes of %s, which has left the ensemble, because spec.storage.retention is Delete", stepPodName(snap, d))
 	}},
 	plan.ScalingUp: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Starting new members: %d voters and %d observers are wanted", snap.Facts.Groups[plan.Voters].Desired, d.ObserverReplicas)
+		return fmt.Sprintf("Starting new members to reach %d voters and %d observers", snap.Facts.Groups[plan.Voters].Desired, d.ObserverReplicas)
 	}},
 	plan.JoinersNotReady: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "Waiting for new members to follow in sync before they become members: " + snap.DescribeMembers(func(m *state.Member) bool {
+		return "Waiting for new members to sync with the leader before they join: " + snap.DescribeMembers(func(m *state.Member) bool {
 			return !snap.Facts.Listed(m.Group).Has(m.Ordinal)
 		}) + replicationHint(snap)
 	}},
 	plan.PromotingMembers: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return "Taking new members into the ensemble: " + stepPodNames(snap, d)
+		return "Adding new members to the ensemble: " + stepPodNames(snap, d)
 	}},
 	plan.SuperuserUnknown: {Requeue: 2 * state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		line := fmt.Sprintf("The members stay as they are: the leader does not know the super user of Secret %s, "+
-			"and would refuse to change them", workload.SuperuserName(snap.Ensemble.Name))
+		line := fmt.Sprintf("Membership changes are blocked: the leader does not have the superuser password in Secret %s, "+
+			"and would reject the reconfiguration", workload.SuperuserName(snap.Ensemble.Name))
 		if leader := snap.Leader(); d.Stalled && leader != nil {
-			line += "; no roll comes that restarts it: once every member serves in sync, kubectl delete pod " + leader.LivePod.Name
+			line += "; no rolling update will restart it. When all members are in sync, run: kubectl delete pod " + leader.LivePod.Name
 		}
 		return line
 	}},
-	plan.RevisionUnknown:    {Requeue: state.RequeueWhileChanging, Message: fixedMessage("Waiting for Kubernetes to see the newest Pod template")},
+	plan.RevisionUnknown:    {Requeue: state.RequeueWhileChanging, Message: fixedMessage("Waiting for the StatefulSet controller to observe the newest Pod template")},
 	plan.EncryptionChanging: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string { return snap.QuorumTLS.String() }},
-	plan.ClosingPlaintext:   {Requeue: state.RequeueAfterStep, Message: fixedMessage("Taking the client ports out of the committed configuration, so that members can close port 2181")},
+	plan.ClosingPlaintext:   {Requeue: state.RequeueAfterStep, Message: fixedMessage("Removing the client ports from the dynamic configuration, so that members can close port 2181")},
 	plan.ChangingServerLines: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Changing the server lines in /zookeeper/config to " + string(snap.Ensemble.Spec.ServerLines)
 	}},
 	plan.RestartNeeded: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "Some members were started with port 2181 open, or with other credentials than are specified; delete their Pods, one at a time: " +
+		return "Some members were started with port 2181 open, or with outdated credentials; delete their Pods, one at a time: " +
 			snap.DescribeMembers(state.NeedsRestart)
 	}},
 	plan.CertificateInvalid: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if keyErr := snap.QuorumTLS.UserKeyErr; keyErr != nil && len(snap.ClientTLS.Problems) == 0 {
-			return "Members go on with the key that they have, since they cannot use " + keyErr.Error()
+			return "Members keep their current key because they cannot use " + keyErr.Error()
 		}
-		line := "Members do not show clients what spec.tls.client asks for: " + snap.ClientTLS.String()
+		line := "Members cannot use the certificate or CA bundle in spec.tls.client: " + snap.ClientTLS.String()
 		if snap.Facts.Update.Uncertified {
-			line += "; the others are not restarted before that is corrected, since they have a certificate"
+			line += "; members that still have a certificate are not restarted until you correct this"
 		}
 		return line
 	}},
@@ -177,35 +177,35 @@ var Reasons = map[plan.Reason]reasonInfo{
 	}},
 	plan.UpdatePaused: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if snap.Facts.Update.Withheld || snap.Facts.UnlistsPorts {
-			return "spec.update.paused keeps a newer template from the members"
+			return "spec.update.paused delays the update to a newer Pod template"
 		}
 		if snap.Facts.RewritesLines {
 			return "spec.update.paused delays the change of spec.serverLines"
 		}
-		return "spec.update.paused keeps members from a newer revision; outdated: " + outdatedMembers(snap)
+		return "spec.update.paused delays the update to a newer revision; outdated: " + outdatedMembers(snap)
 	}},
 	plan.ApprovalNeeded: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return fmt.Sprintf("The canaries run revision %s; to roll the rest: %s; outdated: %s",
+		return fmt.Sprintf("The canaries run revision %s; to update the other members: %s; outdated: %s",
 			snap.VoterSet.Status.UpdateRevision, approveCommand(snap), outdatedMembers(snap))
 	}},
 	plan.Settling: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if pending := snap.DescribeMembers(state.AwaitsHandshake); pending != "" {
-			return "Waiting for a TLS handshake before the next member, with " + pending + "; outdated: " + outdatedMembers(snap)
+			return "Waiting to restart the next member until a TLS handshake succeeds with " + pending + "; outdated: " + outdatedMembers(snap)
 		}
 		if unready := snap.DescribeMembers(snap.BlocksRollout); unready != "" {
-			return "Waiting for Pods to be Ready before the next member: " + unready + "; outdated: " + outdatedMembers(snap)
+			return "Waiting for Pods to be Ready before the next restart: " + unready + "; outdated: " + outdatedMembers(snap)
 		}
-		return "Waiting spec.update.settleSeconds before the next member; outdated: " + outdatedMembers(snap)
+		return "Waiting spec.update.settleSeconds before the next restart; outdated: " + outdatedMembers(snap)
 	}},
 	plan.SecondBudget: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return fmt.Sprintf("PodDisruptionBudget %s selects this ensemble's Pods as well, and Kubernetes evicts no Pod of two budgets: "+
-			"delete it, change its selector, or leave the Pods to it with spec.disruption.budget: None", blockingPDB(snap, snap.Facts.Update.SecondBudget))
+		return fmt.Sprintf("PodDisruptionBudget %s also selects this ensemble's Pods, and Kubernetes cannot evict a Pod that has two PDBs: "+
+			"delete it, change its selector, or make it the only PDB with spec.disruption.budget: None", blockingPDB(snap, snap.Facts.Update.SecondBudget))
 	}},
 	plan.WaitingForDNS: {Requeue: state.RequeueWhileChanging, Message: waitingForDNS},
 	plan.BudgetExhausted: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		const waiting = "Waiting for the disruption budget to allow the next restart"
 		if interrupted := snap.DescribeMembers(snap.EvictionInterrupted); interrupted != "" {
-			return waiting + "; Kubernetes keeps its room for two minutes for an eviction that was cut off: " + interrupted
+			return waiting + "; Kubernetes counts an interrupted eviction against it for two minutes: " + interrupted
 		}
 		if foreign := blockingPDB(snap, snap.Facts.Update.BudgetExhausted); foreign != "" {
 			return waiting + ": PodDisruptionBudget " + foreign
@@ -219,7 +219,7 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return fmt.Sprintf("Restarting the leader %s with the newest revision, the last of the voters", stepPodName(snap, d))
 	}},
 	plan.LeaderHandover: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("The leader %s hands over, by another quorum port, before it is restarted as a follower", stepPodName(snap, d))
+		return fmt.Sprintf("Transferring leadership from %s by changing its quorum port, before restarting it as a follower", stepPodName(snap, d))
 	}},
 	plan.VolumeTooSmall: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
 		return fmt.Sprintf("Expanding the volumes of %s", stepPodName(snap, d))

@@ -23,7 +23,7 @@ func incarnationWarnings(snap *state.Snapshot, d plan.Decision, failed error) (w
 	f := &snap.Facts
 	if recovery := f.Life.Recovery; recovery != nil && d.Action != plan.BeginLife {
 		if obstacle := f.RecoveryObstacle(*recovery); obstacle != plan.NoObstacle {
-			warnings = append(warnings, fmt.Sprintf("The annotation %s is refused: %s.", v1alpha1.AnnotationRecoverFrom, obstacleMessage(snap, obstacle)))
+			warnings = append(warnings, fmt.Sprintf("The annotation %s is rejected: %s.", v1alpha1.AnnotationRecoverFrom, obstacleMessage(snap, obstacle)))
 		}
 	}
 	if snap.Restore != nil && d.Action != plan.BeginLife {
@@ -31,7 +31,7 @@ func incarnationWarnings(snap *state.Snapshot, d plan.Decision, failed error) (w
 			detail := obstacleMessage(snap, obstacle)
 			// No condition reports transient errors.
 			if obstacle == plan.WritesRefused && kube.Permanent(failed, state.IsRetryable) == nil {
-				detail = fmt.Sprintf("the dry run of a write that the new life needs is tried again: %v", cmp.Or(kube.Each(failed)...))
+				detail = fmt.Sprintf("retrying the dry run of a required Kubernetes API write: %v", cmp.Or(kube.Each(failed)...))
 			}
 			warnings = append(warnings, fmt.Sprintf("%s %s waits: %s.", v1alpha1.RestoreKind, snap.Restore.Name, detail))
 		}
@@ -42,21 +42,21 @@ func incarnationWarnings(snap *state.Snapshot, d plan.Decision, failed error) (w
 // obstacleMessages holds the messages for obstacles that do not refer to specific members.
 var obstacleMessages = map[plan.Obstacle]string{
 	plan.RecordsNotReady:   "the formation record is not closed, or the members record cannot be read",
-	plan.TemplateWithheld:  "all members would start with a revision that spec.update keeps from them; approve it, end the pause, or put the spec back",
-	plan.TemplateUntried:   "all members would start with a revision that not all have run; let the update end, or put the spec back",
-	plan.WritesRefused:     "the API server refuses a write that the new life needs, or does not answer, as the condition Ready says",
-	plan.MajorityMayReturn: "a majority of the voters has its data",
+	plan.TemplateWithheld:  "all members would start with a revision that is paused or not approved; approve it, resume the update, or revert the spec",
+	plan.TemplateUntried:   "all members would start with a revision that some have never run; wait for the rolling update to finish, or revert the spec",
+	plan.WritesRefused:     "the API server rejects a required write or does not respond; see the Ready condition",
+	plan.MajorityMayReturn: "a majority of the voters still have their data",
 }
 
 // obstacleMessage describes what prevents a new incarnation from starting and what the user can do.
 func obstacleMessage(snap *state.Snapshot, obstacle plan.Obstacle) string {
 	switch obstacle {
 	case plan.VolumesGo:
-		return "volume claims are being deleted, and would go with the Pods: " + terminatingPVCs(snap)
+		return "PVCs are being deleted, and stopping the Pods would delete their data: " + terminatingPVCs(snap)
 	case plan.MembersUnknown:
-		return "these Pods may not end when they are told to: " + snap.DescribeMembers((*state.Member).MayNotEnd)
+		return "these Pods might not terminate when deleted: " + snap.DescribeMembers((*state.Member).MayNotEnd)
 	case plan.VotersCannotRun:
-		return "a voter would not start again: " + cmp.Or(snap.DescribeMembers((*state.Member).CannotRun), "its volume claim is somebody else's")
+		return "a voter would not start again: " + cmp.Or(snap.DescribeMembers((*state.Member).CannotRun), "its PVC does not belong to this ensemble")
 	case plan.VotersAway:
 		var unavailable []string
 		for ordinal := range snap.Facts.Away().All() {
@@ -64,19 +64,19 @@ func obstacleMessage(snap *state.Snapshot, obstacle plan.Obstacle) string {
 		}
 		remedy := "; repair them"
 		if !snap.AnyServes() {
-			remedy = fmt.Sprintf("; it begins without them once nobody has served for %s", snap.DownAfter())
+			remedy = fmt.Sprintf("; the operator proceeds without them once no member has served for %s", snap.DownAfter())
 		}
-		return "clients come back only when all voters have the data, and these do not run or answer: " + strings.Join(unavailable, ", ") + remedy
+		return "clients can reconnect only when all voters have the data, and these are not running or not responding: " + strings.Join(unavailable, ", ") + remedy
 	case plan.NoRoom:
 		return snap.RestoreCapacity().Lack(snap.Restore.Status.Size)
 	case plan.DisksUnknown:
-		return "a member that does not tell what its disk holds is not lost: " + unknownDisks(snap)
+		return "these members have not reported their disk contents, so they do not count as lost: " + unknownDisks(snap)
 	case plan.DiskNotNewest:
-		return "the named disk does not have the newest data; that is on " + newestDataMessage(snap)
+		return "the named disk does not have the newest data, which is on " + newestDataMessage(snap)
 	case plan.DiskMoved:
-		return "it names another zxid than the disk has: " + newestDataMessage(snap)
+		return "its zxid does not match the disk: " + newestDataMessage(snap)
 	case plan.OthersGivenUp:
-		return fmt.Sprintf("it gives up other disks than are lost, which are those of the ordinals %q", ordinalsOf(snap.Facts.Life.Empty))
+		return fmt.Sprintf("its lost= list does not match the lost disks, which have the ordinals %q", ordinalsOf(snap.Facts.Life.Empty))
 	default:
 		return obstacleMessages[obstacle]
 	}
@@ -126,15 +126,15 @@ func MajorityLostMessage(snap *state.Snapshot) string {
 	incarnation := &snap.Facts.Life
 	var lost []string
 	for ordinal := range (incarnation.Empty | incarnation.Earlier).All() {
-		current := "blank"
+		current := "empty"
 		if m := snap.Member(plan.Voters, ordinal); incarnation.Earlier.Has(ordinal) {
-			current = "of an earlier life"
+			current = "from an earlier data generation"
 		} else if m != nil && m.Report.Agent != nil && len(m.Report.Agent.MovedAside) > 0 {
-			current = "blank, with data moved aside"
+			current = "empty, with data moved aside"
 		}
 		lost = append(lost, fmt.Sprintf("%s (%s)", state.PodName(snap.Ensemble, plan.Voters, ordinal), current))
 	}
-	return "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; bring a volume back if you can. " +
+	return "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; reattach a lost volume if you can. " +
 		uncomparedDisks(snap) + recoveryInstructions(snap)
 }
 
@@ -161,7 +161,7 @@ func recoveryInstructions(snap *state.Snapshot) string {
 	case m == nil:
 		return fmt.Sprintf("No disk has any data: kubectl zk restore %s --in-place -f FILE", name)
 	case m.Group == plan.Observers:
-		return fmt.Sprintf("The newest data is on %s. To go on from it and give up all that came after: kubectl zk backup %[2]s --member %[3]s -o last.tar.gz && "+
+		return fmt.Sprintf("The newest data is on %s. To recover from it and lose all later writes: kubectl zk backup %[2]s --member %[3]s -o last.tar.gz && "+
 			"kubectl zk restore %[2]s --in-place -f last.tar.gz", newestDataMessage(snap), name, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
 	}
 	value, risk := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.Disk().Last, snap.Incarnation), ""
@@ -169,9 +169,9 @@ func recoveryInstructions(snap *state.Snapshot) string {
 		value += ",lost=" + ordinalsOf(incarnation.Empty)
 	}
 	if neverServed := snap.Facts.FromBackup && snap.MembersRecord == nil; incarnation.Empty != 0 || !neverServed {
-		risk = " Later writes are lost, also acknowledged ones, and the nodes that had the lost disks must be off, or two ensembles may serve."
+		risk = " Later writes are lost, even acknowledged ones. Power off the nodes that had the lost disks first, or two ensembles may serve."
 	}
-	return fmt.Sprintf("The newest data is on %s.%s To go on from it: kubectl annotate zke %s %s=%s --overwrite",
+	return fmt.Sprintf("The newest data is on %s.%s To recover from it: kubectl annotate zke %s %s=%s --overwrite",
 		newestDataMessage(snap), risk, name, v1alpha1.AnnotationRecoverFrom, value)
 }
 
@@ -189,7 +189,7 @@ func rollbackInstructions(snap *state.Snapshot) string {
 func applyRestoreJobStatus(snap *state.Snapshot, restore archiver.Outcome, conditions []metav1.Condition) string {
 	e := snap.Ensemble
 	job := workload.BootstrapName(e.Name)
-	reason, message := v1alpha1.ReasonRestoringArchive, fmt.Sprintf("Job %s fetches the archive for %s", job, state.PodName(e, plan.Voters, 0))
+	reason, message := v1alpha1.ReasonRestoringArchive, fmt.Sprintf("Job %s is downloading the archive for %s", job, state.PodName(e, plan.Voters, 0))
 	switch {
 	case restore.Failed && snap.Incarnation > 0:
 		reason, message = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
@@ -198,7 +198,7 @@ func applyRestoreJobStatus(snap *state.Snapshot, restore archiver.Outcome, condi
 		reason, message = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
 			"The archive was not restored: %s; correct spec.bootstrap.archive, or try again with: kubectl delete job %s", restore.Why, job)
 	case restore.Why != "":
-		message += ", and is held up: " + restore.Why + rollbackInstructions(snap)
+		message += ", but is blocked: " + restore.Why + rollbackInstructions(snap)
 	}
 	for i, c := range conditions {
 		if c.Reason == v1alpha1.ReasonBackupAwaited {

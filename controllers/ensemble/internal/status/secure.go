@@ -26,7 +26,7 @@ func setSecureCondition(snap *state.Snapshot, conditions *[]metav1.Condition) {
 	c := secureCondition(snap)
 	if c.Status == metav1.ConditionTrue && !snap.QuorumTLS.Settled && !meta.IsStatusConditionTrue(*conditions, c.Type) {
 		c.Status, c.Reason = metav1.ConditionUnknown, v1alpha1.ReasonNotConfirmed
-		c.Message = "No Pod is to leave anything open, but not every member has served with the newest revision yet"
+		c.Message = "The Pod template is secure, but not every member has served with the newest revision yet"
 	}
 	kube.SetCondition(conditions, snap.Ensemble.Generation, c)
 }
@@ -38,20 +38,20 @@ func secureCondition(snap *state.Snapshot) metav1.Condition {
 	plaintext := !least.TLSOnly || snap.AnyMember(state.KeepsPlaintext)
 	var reasons, weaknesses []string
 	if min(quorum.Least(), quorum.Next()) < zkconfig.QuorumOnly {
-		reasons, weaknesses = append(reasons, v1alpha1.ReasonQuorumPlaintext), append(weaknesses, "members accept other servers in plain text (spec.tls.quorum.mode)")
+		reasons, weaknesses = append(reasons, v1alpha1.ReasonQuorumPlaintext), append(weaknesses, "members accept plaintext quorum connections (spec.tls.quorum.mode)")
 	}
 	if plaintext {
-		reasons, weaknesses = append(reasons, v1alpha1.ReasonClientPlaintext), append(weaknesses, fmt.Sprintf("port %d takes plain text (spec.tls.client.mode)", v1alpha1.ClientPort))
+		reasons, weaknesses = append(reasons, v1alpha1.ReasonClientPlaintext), append(weaknesses, fmt.Sprintf("port %d accepts plaintext connections (spec.tls.client.mode)", v1alpha1.ClientPort))
 	}
 	if !least.Authenticated && (plaintext || !requiresClientCertificates(snap)) {
-		reasons, weaknesses = append(reasons, v1alpha1.ReasonAnonymousClients), append(weaknesses, "clients need not say who they are (spec.authentication.requireAnyOf)")
+		reasons, weaknesses = append(reasons, v1alpha1.ReasonAnonymousClients), append(weaknesses, "clients do not have to authenticate (spec.authentication.requireAnyOf)")
 	}
 	if weaknesses == nil {
-		return kube.Condition(v1alpha1.ConditionSecure, true, v1alpha1.ReasonAuthenticated, "Members and clients speak nothing but TLS, and prove who they are")
+		return kube.Condition(v1alpha1.ConditionSecure, true, v1alpha1.ReasonAuthenticated, "All member and client connections require TLS and authentication")
 	}
-	risk := "Anyone who reaches a port may write"
+	risk := "Anyone who can reach a port can write"
 	if slices.Equal(reasons, []string{v1alpha1.ReasonClientPlaintext}) {
-		risk = "Anyone on the way may read what clients send"
+		risk = "Anyone on the network path can read client traffic"
 	}
 	return kube.Condition(v1alpha1.ConditionSecure, false, reasons[0], risk+": "+strings.Join(weaknesses, "; "))
 }

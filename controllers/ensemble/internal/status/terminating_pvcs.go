@@ -22,7 +22,7 @@ func terminatingPVCs(snap *state.Snapshot) string {
 // exceptTerminating returns a message suffix that excludes terminating PVCs from the volumes that are kept.
 func exceptTerminating(snap *state.Snapshot) string {
 	if names := terminatingPVCs(snap); names != "" {
-		return ", but for those whose claims are being deleted: " + names
+		return ", except those whose PVCs are being deleted: " + names
 	}
 	return ""
 }
@@ -36,16 +36,16 @@ func saveDataInstructions(snap *state.Snapshot) string {
 	var fix string
 	switch {
 	case joining != 0:
-		fix = "a new member gets another volume, and then a vote, once its Pod is deleted: kubectl delete pod " + highestPodName(snap, joining)
+		fix = "delete the new member's Pod, so that it gets a new volume and can join: kubectl delete pod " + highestPodName(snap, joining)
 	case f.Voters().Len() < 3:
-		fix = "set spec.replicas to 3, with spec.mode Run, so that new members copy the data onto volumes that stay"
+		fix = "set spec.replicas to 3, with spec.mode Run, so that new members copy the data to new volumes"
 	default:
-		fix = "put the spec back, then have the members copy the data onto new volumes, one at a time, each only when every member " +
-			"serves in sync: kubectl delete pod " + highestPodName(snap, voting)
+		fix = "revert the spec, then move the members to new volumes one at a time, each only when all members " +
+			"are in sync: kubectl delete pod " + highestPodName(snap, voting)
 	}
-	return "Refused, for it would lose data: claims of volumes are being deleted, and each goes as soon as its Pod does. " +
-		"To keep a volume whatever happens: kubectl patch pv VOLUME -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'. " +
-		"The way out: " + fix + ". Being deleted: " + terminatingPVCs(snap)
+	return "Blocked to prevent data loss: PVCs are being deleted, and each is removed as soon as its Pod terminates. " +
+		"To retain a volume: kubectl patch pv VOLUME -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'. " +
+		"To continue: " + fix + ". Being deleted: " + terminatingPVCs(snap)
 }
 
 // highestPodName returns the Pod name of the voter with the highest of the ordinals.

@@ -16,7 +16,7 @@ import (
 // nodes have zones.
 func FaultTolerance(snap *state.Snapshot) metav1.Condition {
 	if snap.Facts.Electorate() > snap.Facts.Voters().Len() {
-		return unknownTolerance(v1alpha1.ReasonForeignMember, "Where a voter runs that is none of the ensemble's is not known")
+		return unknownTolerance(v1alpha1.ReasonForeignMember, "The location of an unmanaged voter is unknown")
 	}
 	var nodes, zones []string
 	var zoneErr error
