@@ -1,9 +1,8 @@
-// Package v1alpha1 is what users write and read: the ZooKeeperEnsemble
-// resource, its status, and the names of its conditions and reasons.
+// Package v1alpha1 defines the ZooKeeperEnsemble, ZooKeeperBackup and ZooKeeperRestore
+// resources, and the names of their conditions and reasons.
 //
-// The package holds types and constants only, so that other programs can
-// import it at no cost. Most defaults are applied by the operator and not by
-// the schema; each is written down in the comment of its field.
+// The package contains only types and constants, so it is cheap to import. Most defaults
+// are applied by the operator, not by the schema, and are documented on each field.
 //
 // +kubebuilder:object:generate=true
 // +groupName=zkensemble.dev

@@ -43,10 +43,10 @@ func TestOwnedPropertiesHaveOneDoor(t *testing.T) {
 		{"which scripts are found", env("PATH"), "use spec.config"},
 		{"what every script reads first", env("BASH_ENV"), "use spec.config"},
 
-		{"a file of arguments", flags("@/conf/flags"), "flags are not read from a file"},
-		{"a file of HotSpot flags", flags("-XX:Flags=/conf/flags"), "flags are not read from a file"},
-		{"a file of options", flags("-XX:VMOptionsFile=/conf/flags"), "flags are not read from a file"},
-		{"a file of OpenJ9 options", flags("-Xoptionsfile=/conf/flags"), "flags are not read from a file"},
+		{"a file of arguments", flags("@/conf/flags"), "flags cannot be read from a file"},
+		{"a file of HotSpot flags", flags("-XX:Flags=/conf/flags"), "flags cannot be read from a file"},
+		{"a file of options", flags("-XX:VMOptionsFile=/conf/flags"), "flags cannot be read from a file"},
+		{"a file of OpenJ9 options", flags("-Xoptionsfile=/conf/flags"), "flags cannot be read from a file"},
 		{"a system property of ZooKeeper", flags("-Dzookeeper.forceSync=no"), "use spec.config"},
 		{"the heap by its oldest flag", flags("-mx8g"), "use jvm.heapMiB"},
 		{"the end of a server that is out of memory", flags("-XX:-ExitOnOutOfMemoryError"), "remove the flag"},
@@ -73,7 +73,7 @@ func TestRootIsChosenTwice(t *testing.T) {
 		})
 	}
 	root, other, yes, no := int64(0), int64(2000), true, false
-	const refused = "write runAsNonRoot: false as well"
+	const refused = "also set runAsNonRoot: false"
 	for _, c := range []struct {
 		name    string
 		change  func(*v1alpha1.ZooKeeperEnsemble)

@@ -27,8 +27,8 @@ func TestNamesOfAnothersObjects(t *testing.T) {
 		"zk-observers": reservedName,
 		"zk-servers":   reservedName,
 		"a-b-servers":  reservedName,
-		"zk-0-client":  "a word or a number and -client",
-		"zk-a1-client": "a word or a number and -client",
+		"zk-0-client":  "ends with -<word>-client",
+		"zk-a1-client": "ends with -<word>-client",
 
 		"observers": "", "servers": "", "zkobservers": "", "zk-observers-0": "", "zk-servers-1": "", "zk-observer": "", "zk-server": "",
 		"zk-superuser": "", "zk-formation": "", "zk-members": "", "zk-config": "", "zk-config-0123456789": "", "zk-0": "", "data-zk": "", "log-zk-0": "",
@@ -60,7 +60,7 @@ func TestNamesOfBeforeKeepWorking(t *testing.T) {
 
 // A property that became the operator's must not keep an ensemble from being told so, paused or corrected.
 func TestPropertiesOfBeforeKeepWorking(t *testing.T) {
-	const refused = "dataDir is the operator's"
+	const refused = "dataDir is managed by the operator"
 	e := ensemble(named("stored"), config("dataDir", "/x"))
 	storeDespite(t, e, refused, "spec", "config")
 

@@ -4,10 +4,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ZooKeeperBackup is one base in the store of an ensemble: the whole tree at one
-// transaction. To create one asks for a base of that name. Those of the schedule
-// appear by themselves, and each goes when retention deletes its base. To delete
-// the object deletes nothing in the store.
+// ZooKeeperBackup represents one base backup in an ensemble's backup store: a full copy of
+// the data at one transaction. Create one to take an on-demand backup with that name. The
+// operator creates one for each scheduled backup, and deletes the object when retention
+// deletes the backup. Deleting the object does not delete the backup from the store.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -20,67 +20,70 @@ import (
 // +kubebuilder:printcolumn:name="Bytes",type=integer,JSONPath=`.status.bytes`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Path",type=string,priority=1,JSONPath=`.status.path`
-// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 63",message="metadata.name is longer than 63 characters: it becomes part of a name in the store; use a shorter name"
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 63",message="metadata.name is longer than 63 characters: it becomes part of a file name in the backup store; use a shorter name"
 type ZooKeeperBackup struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
-	// spec says whose base this is.
+	// spec specifies the ensemble to back up.
 	// +required
 	Spec ZooKeeperBackupSpec `json:"spec,omitzero"`
 
-	// status is what is known of the base.
+	// status is the observed state of the backup.
 	// +optional
 	Status ZooKeeperBackupStatus `json:"status,omitzero"`
 }
 
-// ZooKeeperBackupSpec says whose base a backup is.
+// ZooKeeperBackupSpec specifies the ensemble to back up.
 type ZooKeeperBackupSpec struct {
-	// ensemble names a ZooKeeperEnsemble of the namespace that has spec.backup. It
-	// cannot change.
+	// ensemble is the name of a ZooKeeperEnsemble in the same namespace that has spec.backup.
+	// Immutable.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=40
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="ensemble cannot change: a backup is of one ensemble; create another ZooKeeperBackup"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="ensemble cannot change: a backup belongs to one ensemble; create another ZooKeeperBackup"
 	Ensemble string `json:"ensemble,omitempty"`
 }
 
-// ZooKeeperBackupStatus is what is known of a base.
+// ZooKeeperBackupStatus is the observed state of the backup.
 type ZooKeeperBackupStatus struct {
-	// conditions are Complete, Reconciling until then, and Verified once the base was tested.
+	// conditions are Complete, Reconciling while the backup is pending, and Verified once it
+	// has been tested.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// ensembleUID tells the ensemble from others that had its name.
+	// ensembleUID is the UID of the ensemble, which distinguishes it from other ensembles that
+	// had the same name.
 	// +optional
 	// +kubebuilder:validation:MaxLength=36
 	EnsembleUID string `json:"ensembleUID,omitempty"`
 
-	// zxid is the last transaction in the base.
+	// zxid is the ID of the last transaction in the backup.
 	// +optional
 	// +kubebuilder:validation:MaxLength=18
 	Zxid string `json:"zxid,omitempty"`
 
-	// time is when that transaction was made.
+	// time is the timestamp of the last transaction in the backup.
 	// +optional
 	Time *metav1.Time `json:"time,omitempty"`
 
-	// bytes is the size of its file.
+	// bytes is the size of the backup file.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Bytes int64 `json:"bytes,omitempty"`
 
-	// path is where the file is in the store. "kubectl zk restore -f" reads it.
+	// path is the location of the backup file in the store. "kubectl zk restore -f" accepts
+	// this file.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Path string `json:"path,omitempty"`
 
-	// verificationTime is when its last test ended.
+	// verificationTime is when the last verification of the backup finished.
 	// +optional
 	VerificationTime *metav1.Time `json:"verificationTime,omitempty"`
 }
@@ -92,30 +95,32 @@ type ZooKeeperBackupList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitzero"`
 
-	// items are the backups of the list.
+	// items is the list of backups.
 	Items []ZooKeeperBackup `json:"items"`
 }
 
-// Types of the conditions of a ZooKeeperBackup, beside [ConditionReconciling].
+// Condition types of a ZooKeeperBackup, in addition to [ConditionReconciling].
 const (
-	// ConditionComplete is true when the base is in the store.
+	// ConditionComplete is true when the backup is in the store.
 	ConditionComplete = "Complete"
-	// ConditionVerified is true when a real server started from the base, and had the
-	// tree that its files describe.
+	// ConditionVerified is true when a ZooKeeper server started from the backup and its data
+	// matched the backup's files.
 	ConditionVerified = "Verified"
 )
 
-// Reasons of the conditions of a ZooKeeperBackup.
+// Condition reasons of a ZooKeeperBackup.
 const (
-	// ReasonStored says that the base is in the store.
+	// ReasonStored means that the backup is in the store.
 	ReasonStored = "Stored"
-	// ReasonRequested says that the archiver was asked for the base; the message tells what
-	// holds it up.
+	// ReasonRequested means that the backup was requested from the archiver. The message
+	// explains any delay.
 	ReasonRequested = "Requested"
-	// ReasonNoArchiver says that nobody can be asked for the base yet; the message tells why.
+	// ReasonNoArchiver means that no archiver is available to take the backup yet. The message
+	// gives the cause.
 	ReasonNoArchiver = "NoArchiver"
-	// ReasonServerStarted says that the base passed its test.
+	// ReasonServerStarted means that the backup passed verification.
 	ReasonServerStarted = "ServerStarted"
-	// ReasonVerificationFailed says that it did not; the message is that of the Job.
+	// ReasonVerificationFailed means that the backup failed verification. The message comes
+	// from the Job.
 	ReasonVerificationFailed = "VerificationFailed"
 )

@@ -1,68 +1,71 @@
 package v1alpha1
 
-// Authentication says how clients prove who they are, and whether they must.
+// Authentication configures how clients authenticate and whether they are required to.
 //
-// +kubebuilder:validation:XValidation:rule="!(has(self.requireAnyOf) && 'SASL' in self.requireAnyOf) || has(self.sasl)",message="nobody can log in by SASL yet: name the users or Kerberos in sasl"
+// +kubebuilder:validation:XValidation:rule="!(has(self.requireAnyOf) && 'SASL' in self.requireAnyOf) || has(self.sasl)",message="requireAnyOf includes SASL, but SASL is not configured; set sasl.usersSecretName or sasl.kerberos"
 type Authentication struct {
-	// requireAnyOf refuses every client that has not proved itself in one of these ways.
-	// X509 is any certificate of tls.client.clientCAs, and SASL a login by sasl. It needs
-	// tls.client. Where it is left out, clients need not say who they are.
+	// requireAnyOf rejects clients that have not authenticated with one of these schemes. X509
+	// accepts any certificate issued by tls.client.clientCAs, and SASL accepts a login
+	// configured in sasl. Requires tls.client. If unset, anonymous clients are allowed.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=2
 	RequireAnyOf []Scheme `json:"requireAnyOf,omitempty"`
 
-	// sasl lets clients log in, so that access rules of the scheme sasl know them.
+	// sasl enables SASL authentication, which identifies clients for ACLs with the sasl
+	// scheme.
 	// +optional
 	SASL *SASL `json:"sasl,omitempty"`
 }
 
-// Scheme is a way in which a client proves who it is. ZooKeeper's digest is none: it accepts
-// every user that a client makes up.
+// Scheme is a client authentication scheme. ZooKeeper's digest scheme is not supported
+// here, because it accepts any user name and password.
 // +kubebuilder:validation:Enum=X509;SASL
 type Scheme string
 
-// Schemes of authentication.
+// Authentication schemes.
 const (
 	SchemeX509 Scheme = "X509"
 	SchemeSASL Scheme = "SASL"
 )
 
-// SASL says who can log in.
+// SASL configures password or Kerberos authentication.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.usersSecretName) != has(self.kerberos)",message="a server knows passwords or Kerberos: write one of usersSecretName and kerberos"
+// +kubebuilder:validation:XValidation:rule="has(self.usersSecretName) != has(self.kerberos)",message="SASL uses either passwords or Kerberos; set exactly one of usersSecretName and kerberos"
 type SASL struct {
-	// usersSecretName names a Secret in which each key is a user, and its value the password,
-	// for DIGEST-MD5. Servers read them at their start, so a change takes a rolling update.
-	// It needs ZooKeeper 3.9.3 or later.
+	// usersSecretName is the name of a Secret with DIGEST-MD5 credentials: each key is a user
+	// name and its value is the password. Servers read it at startup, so a change requires a
+	// rolling update. Requires ZooKeeper 3.9.3 or later.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	UsersSecretName string `json:"usersSecretName,omitempty"`
 
-	// kerberos lets clients log in with tickets.
+	// kerberos enables Kerberos (GSSAPI) authentication.
 	// +optional
 	Kerberos *Kerberos `json:"kerberos,omitempty"`
 }
 
-// Kerberos is what servers check tickets with. Another keytab or krb5.conf takes a rolling update.
+// Kerberos configures how servers validate Kerberos tickets. Changing the keytab or
+// krb5.conf requires a rolling update.
 type Kerberos struct {
-	// principal is that of the servers, such as zookeeper/_HOST@EXAMPLE.ORG. _HOST stands
-	// for the whole host name of each member.
+	// principal is the service principal of the servers, such as zookeeper/_HOST@EXAMPLE.ORG.
+	// _HOST is replaced with each member's fully qualified host name.
 	// +required
 	// +kubebuilder:validation:MinLength=5
 	// +kubebuilder:validation:MaxLength=512
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[-._a-zA-Z0-9]+/[-._a-zA-Z0-9]+@[-._a-zA-Z0-9]+$')",message="principal must be service/host@REALM, such as zookeeper/_HOST@EXAMPLE.ORG"
 	Principal string `json:"principal,omitempty"`
 
-	// keytabSecretName names a Secret whose key keytab holds the keys of all members.
+	// keytabSecretName is the name of a Secret whose "keytab" key contains the Kerberos keys
+	// of all members.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	KeytabSecretName string `json:"keytabSecretName,omitempty"`
 
-	// krb5ConfigMapName names a ConfigMap with the key krb5.conf.
+	// krb5ConfigMapName is the name of a ConfigMap with a "krb5.conf" key.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

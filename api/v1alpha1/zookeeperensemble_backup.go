@@ -4,205 +4,213 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Backup has an archiver copy the data of the ensemble to a store: whole trees,
-// called bases, and the transactions between them.
+// Backup configures the archiver, which copies full backups (base backups) and the
+// transactions between them to a store.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.encryption) || has(self.encryption.identitySecret) || has(self.verify) && has(self.verify.schedule) && self.verify.schedule == 'Never'",message="an encrypted backup cannot be tested without a private key; name its Secret in encryption.identitySecret, or write verify.schedule: Never"
-// +kubebuilder:validation:XValidation:rule="!has(self.encryption) || !has(self.encryption.identitySecret) || !has(self.store.s3) || !has(self.store.s3.credentialsSecret) || self.encryption.identitySecret != self.store.s3.credentialsSecret",message="the archiver mounts all of store.s3.credentialsSecret, and is to have no private key; name another Secret in encryption.identitySecret"
+// +kubebuilder:validation:XValidation:rule="!has(self.encryption) || has(self.encryption.identitySecret) || has(self.verify) && has(self.verify.schedule) && self.verify.schedule == 'Never'",message="an encrypted backup cannot be verified without a private key; set encryption.identitySecret, or set verify.schedule: Never"
+// +kubebuilder:validation:XValidation:rule="!has(self.encryption) || !has(self.encryption.identitySecret) || !has(self.store.s3) || !has(self.store.s3.credentialsSecret) || self.encryption.identitySecret != self.store.s3.credentialsSecret",message="the archiver mounts all keys of store.s3.credentialsSecret and must not have access to the private key; use a separate Secret for encryption.identitySecret"
 type Backup struct {
-	// store is where the copies go.
+	// store is the S3 bucket or PVC that backups are written to.
 	// +required
 	Store Store `json:"store,omitzero"`
 
-	// encryption has all that is copied from now on encrypted with age. Defaults to none.
+	// encryption encrypts new backups with age. Defaults to no encryption.
 	// +optional
 	Encryption *BackupEncryption `json:"encryption,omitempty"`
 
-	// archive is Continuous to copy every transaction within seconds, so that any
-	// moment can be restored, or None for bases alone. Defaults to Continuous.
+	// archive is Continuous or None. Continuous copies every transaction within seconds, which
+	// enables point-in-time recovery (PITR). None stores only base backups. Defaults to
+	// Continuous.
 	// +optional
 	Archive ArchiveMode `json:"archive,omitempty"`
 
-	// maxLagSeconds is how long a transaction may wait to be copied before the
-	// condition BackedUp is false. Defaults to 60.
+	// maxLagSeconds is how long a transaction can wait to be archived before the BackedUp
+	// condition becomes false. Defaults to 60.
 	// +optional
 	// +kubebuilder:validation:Minimum=15
 	// +kubebuilder:validation:Maximum=86400
 	MaxLagSeconds int32 `json:"maxLagSeconds,omitempty"`
 
-	// schedule says when a base is taken. Defaults to "0 */6 * * *", every six hours.
+	// schedule is the cron schedule of base backups, in UTC, or Never. Defaults to "0 */6 * *
+	// *" (every six hours).
 	// +optional
 	Schedule Schedule `json:"schedule,omitempty"`
 
-	// retention says what is deleted from the store.
+	// retention controls when backups are deleted from the store.
 	// +optional
 	Retention BackupRetention `json:"retention,omitzero"`
 
-	// verify says when a real server is started from the newest base, as a test.
+	// verify configures periodic restore tests, which start a ZooKeeper server from the latest
+	// base backup.
 	// +optional
 	Verify Verification `json:"verify,omitzero"`
 
-	// serviceAccountName names the ServiceAccount of the Pods that use the store, for
-	// an identity of the cloud. Its token for Kubernetes is not mounted. Defaults to
-	// the namespace's default account.
+	// serviceAccountName is the name of the ServiceAccount of the Pods that access the store.
+	// Use it for workload identity, such as IRSA on EKS. Its Kubernetes API token is not
+	// mounted. Defaults to the namespace's default ServiceAccount.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
 
-	// resources of the archiver's container, and of those that restore. They replace
-	// the default as a whole: requests of cpu 10m and memory 128Mi, and no limit.
+	// resources are the compute resources of the archiver and of the containers that restore
+	// from the store. They replace the default and are not merged with it. Defaults to
+	// requests of 10m CPU and 128Mi memory, with no limits.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="claims name devices that the Pod would have to declare, and no field does; remove claims"
+	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="resource claims are not supported, because the Pod cannot declare resourceClaims; remove claims"
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 }
 
-// BackupEncryption says who can read the copies.
+// BackupEncryption configures the age keys that encrypt and decrypt backups.
 type BackupEncryption struct {
-	// recipients are public keys of age. The private key of any one of them reads a copy, and
-	// without one it is lost. After a change a new base is taken at once; what was stored
-	// before stays as it is.
+	// recipients lists age public keys. The private key of any recipient can decrypt a backup;
+	// without one, the backup cannot be recovered. Changing the list triggers a new base
+	// backup immediately. Existing backups are not re-encrypted.
 	// +required
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	Recipients []Recipient `json:"recipients,omitempty"`
 
-	// identitySecret names the Secret with which backups are tested and restored. Leave it out
-	// to keep the private keys out of the cluster; verify.schedule must be Never then.
+	// identitySecret is the name of the Secret whose "identity" key contains the private keys
+	// for verification and restores. Omit it to keep private keys out of the cluster;
+	// verify.schedule must then be Never.
 	// +optional
 	IdentitySecret IdentitySecret `json:"identitySecret,omitempty"`
 }
 
-// Recipient is a public key of age, as "age-keygen -y" prints it.
+// Recipient is an age public key, as printed by "age-keygen -y".
 // +kubebuilder:validation:MaxLength=2048
-// +kubebuilder:validation:XValidation:rule="self.matches('^age1(pq1)?[02-9ac-hj-np-z]{58,}$')",message="a recipient must be a public key of age, which begins with age1; age-keygen -y prints it"
+// +kubebuilder:validation:XValidation:rule="self.matches('^age1(pq1)?[02-9ac-hj-np-z]{58,}$')",message="a recipient must be an age public key, which starts with age1; print it with age-keygen -y"
 type Recipient string
 
-// IdentitySecret names a Secret whose key identity has private keys of age, one in a line, as
-// age-keygen writes them. Only the Jobs that read a store mount it, and the operator never reads it.
+// IdentitySecret is the name of a Secret whose "identity" key contains age private keys,
+// one per line, as written by age-keygen. Only the Jobs that read from a store mount it.
+// The operator never reads it.
 // +kubebuilder:validation:MaxLength=253
-// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="identitySecret must be the name of a Secret; the private key belongs into its key identity"
+// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="identitySecret must be the name of a Secret; store the private key in that Secret under the key 'identity'"
 type IdentitySecret string
 
-// ArchiveMode says whether the transactions between two bases are copied.
+// ArchiveMode specifies whether the transactions between base backups are archived.
 // +kubebuilder:validation:Enum=Continuous;None
 type ArchiveMode string
 
-// Modes of an archive.
+// Archive modes.
 const (
-	// ArchiveContinuous copies every transaction.
+	// ArchiveContinuous archives every transaction.
 	ArchiveContinuous ArchiveMode = "Continuous"
-	// ArchiveNone copies bases alone.
+	// ArchiveNone stores only base backups.
 	ArchiveNone ArchiveMode = "None"
 )
 
-// Schedule is the five fields of cron, in UTC, or Never.
+// Schedule is a five-field cron expression in UTC, or Never.
 // +kubebuilder:validation:MaxLength=128
-// +kubebuilder:validation:XValidation:rule="self.matches('^(Never|[-*,/0-9A-Za-z]+( [-*,/0-9A-Za-z]+){4})$')",message="schedule must be minute, hour, day, month and weekday, such as '0 */6 * * *', or Never"
+// +kubebuilder:validation:XValidation:rule="self.matches('^(Never|[-*,/0-9A-Za-z]+( [-*,/0-9A-Za-z]+){4})$')",message="schedule must be a cron expression (minute, hour, day, month, weekday) such as '0 */6 * * *', or Never"
 type Schedule string
 
-// ScheduleNever is the schedule without any time.
+// ScheduleNever disables a schedule.
 const ScheduleNever Schedule = "Never"
 
-// BackupRetention says what is deleted from a store. A base goes when it is not needed
-// to go back so many days, and is not among the newest bases. Transactions go with the last base
-// before them.
+// BackupRetention controls when backups are deleted from a store. A base backup is deleted
+// when it is neither needed for the recovery window (days) nor one of the most recent
+// (bases). Transactions are deleted with the base backup that precedes them.
 //
-// +kubebuilder:validation:XValidation:rule="!(has(self.policy) && self.policy == 'Retain') || !(has(self.days) || has(self.bases))",message="retention.policy Retain deletes nothing; remove days and bases, or the policy"
+// +kubebuilder:validation:XValidation:rule="!(has(self.policy) && self.policy == 'Retain') || !(has(self.days) || has(self.bases))",message="retention.policy Retain never deletes backups; remove days and bases, or remove policy"
 type BackupRetention struct {
-	// policy is Delete, or Retain to delete nothing and leave that to the rules of the
-	// bucket. Defaults to Delete.
+	// policy is Delete or Retain. Retain never deletes backups, for example to leave that to
+	// the bucket's lifecycle rules. Defaults to Delete.
 	// +optional
 	// +kubebuilder:validation:Enum=Delete;Retain
 	Policy string `json:"policy,omitempty"`
 
-	// days is how far back every moment can be restored. Defaults to 14.
+	// days is the length of the point-in-time recovery window. Defaults to 14.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=36500
 	Days int32 `json:"days,omitempty"`
 
-	// bases is how many of the newest bases are kept, however old. Defaults to 3.
+	// bases is the number of most recent base backups to keep regardless of age. Defaults to
+	// 3.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	Bases int32 `json:"bases,omitempty"`
 }
 
-// RetainBackups is the policy of a [BackupRetention] that deletes nothing.
+// RetainBackups is the [BackupRetention] policy that never deletes backups.
 const RetainBackups = "Retain"
 
-// Verification says when a backup is put to the test.
+// Verification configures periodic restore tests.
 type Verification struct {
-	// schedule says when. The first base is tested at once. Defaults to "0 4 * * 0",
-	// every Sunday.
+	// schedule is the cron schedule of the tests, in UTC, or Never. The first base backup is
+	// verified immediately. Defaults to "0 4 * * 0" (every Sunday).
 	// +optional
 	Schedule Schedule `json:"schedule,omitempty"`
 }
 
-// Store is where backups are kept. Many ensembles can share one.
+// Store is the location of backups. Several ensembles can share a store.
 //
 // +kubebuilder:validation:MinProperties=1
-// +kubebuilder:validation:XValidation:rule="has(self.s3) != has(self.claim)",message="a store is either s3 or claim; write one of the two"
+// +kubebuilder:validation:XValidation:rule="has(self.s3) != has(self.claim)",message="a store is either an S3 bucket or a PVC; set exactly one of s3 and claim"
 type Store struct {
-	// s3 is a bucket of Amazon S3, or of any server that speaks its protocol.
+	// s3 stores backups in Amazon S3 or S3-compatible object storage.
 	// +optional
 	S3 *S3Store `json:"s3,omitempty"`
 
-	// claim is a volume, such as one of NFS.
+	// claim stores backups on a PVC, such as an NFS volume.
 	// +optional
 	Claim *ClaimStore `json:"claim,omitempty"`
 }
 
-// S3Store is a bucket.
+// S3Store identifies an S3 bucket and its credentials.
 type S3Store struct {
-	// bucket is its name. It must exist.
+	// bucket is the name of an existing bucket.
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=255
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[-._0-9A-Za-z]+$')",message="bucket is a name alone, without s3:// or a path; write a path as prefix"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[-._0-9A-Za-z]+$')",message="bucket must be a bucket name, without s3:// or a path; put the path in prefix"
 	Bucket string `json:"bucket,omitempty"`
 
-	// prefix is a path before all names, such as prod/eu. Defaults to none.
+	// prefix is a path prepended to all object keys, such as prod/eu. Defaults to no prefix.
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')",message="prefix must be a path such as prod/eu; use letters, digits, '-', '_' and '.', and begin no part with '/' or '.'"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')",message="prefix must be a path such as prod/eu; use letters, digits, '-', '_' and '.', and do not start a segment with '/' or '.'"
 	Prefix string `json:"prefix,omitempty"`
 
-	// endpoint is the address of the server, such as https://s3.example.com. Defaults
-	// to that of Amazon in the region.
+	// endpoint is the URL of the S3 server, such as https://s3.example.com. Defaults to the
+	// Amazon S3 endpoint of the region.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/@?#[:space:]]+/?$')",message="endpoint must be https:// or http:// and a host, such as https://s3.example.com:9000; credentials belong into credentialsSecret"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/@?#[:space:]]+/?$')",message="endpoint must be https:// or http:// followed by a host, such as https://s3.example.com:9000; put credentials in credentialsSecret"
 	Endpoint string `json:"endpoint,omitempty"`
 
-	// region is that of the bucket. Defaults to us-east-1.
+	// region is the region of the bucket. Defaults to us-east-1.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Region string `json:"region,omitempty"`
 
-	// pathStyle has the bucket named in the path and not in the host name, as most
-	// servers but Amazon's need it. Defaults to false.
+	// pathStyle puts the bucket name in the URL path instead of the host name. Most
+	// S3-compatible servers require it. Defaults to false.
 	// +optional
 	PathStyle bool `json:"pathStyle,omitempty"`
 
-	// credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
-	// sessionToken where there is one. The operator never reads it. Defaults to the
-	// identity of the Pod or of its node.
+	// credentialsSecret is the name of a Secret with the keys accessKeyId, secretAccessKey
+	// and, optionally, sessionToken. The operator never reads it. Defaults to the Pod's
+	// workload identity or the node's role.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	CredentialsSecret string `json:"credentialsSecret,omitempty"`
 
-	// caSecret names a Secret whose key ca.crt has the authorities of the server's
-	// certificate. Defaults to the public ones.
+	// caSecret is the name of a Secret whose "ca.crt" key contains the CA bundle for verifying
+	// the server's certificate. Defaults to the public CAs.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	CASecret string `json:"caSecret,omitempty"`
 }
 
-// ClaimStore is a volume.
+// ClaimStore identifies a PVC that stores backups.
 type ClaimStore struct {
-	// name is that of a PersistentVolumeClaim of the namespace, which you make and keep.
+	// name is the name of a PersistentVolumeClaim in the same namespace. The operator does not
+	// create or delete it.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

@@ -18,15 +18,15 @@ const (
 // +kubebuilder:validation:Enum=conf;cons;crst;dirs;dump;envi;gtmk;hash;isro;mntr;ruok;srst;srvr;stat;stmk;wchc;wchp;wchs
 type FourLetterWord string
 
-// ServerLines is the form of the server lines in /zookeeper/config.
+// ServerLines is the format of the server lines in /zookeeper/config.
 // +kubebuilder:validation:Enum=WithClientPorts;WithoutClientPorts
 type ServerLines string
 
-// Forms of the server lines.
+// Server line formats.
 const (
-	// ServerLinesWithClientPorts lets clients discover the members. Curator replaces its connect
-	// string with these lines.
+	// ServerLinesWithClientPorts lets clients discover the members. Curator replaces its
+	// connection string with these addresses.
 	ServerLinesWithClientPorts ServerLines = "WithClientPorts"
-	// ServerLinesWithoutClientPorts makes clients keep the connect string that they were given.
+	// ServerLinesWithoutClientPorts makes clients keep their configured connection string.
 	ServerLinesWithoutClientPorts ServerLines = "WithoutClientPorts"
 )

@@ -4,98 +4,101 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Placement says on which nodes the members may run.
+// Placement controls how members are scheduled onto nodes and zones.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.minZones) || has(self.zoneSpread) && self.zoneSpread == 'Required'",message="minZones needs zoneSpread: Required; set that, or remove minZones"
+// +kubebuilder:validation:XValidation:rule="!has(self.minZones) || has(self.zoneSpread) && self.zoneSpread == 'Required'",message="minZones requires zoneSpread: Required; set it, or remove minZones"
 type Placement struct {
-	// antiAffinity is Preferred to run voters on different nodes if possible, or
-	// Required to do so always: a voter without a free node stays Pending. The
-	// same holds for observers among themselves. Defaults to Preferred.
+	// antiAffinity is Preferred or Required. Preferred schedules voters on different nodes if
+	// possible. Required always does, and a voter stays Pending if no node is free. The same
+	// rule applies separately to observers. Defaults to Preferred.
 	// +optional
 	AntiAffinity AntiAffinity `json:"antiAffinity,omitempty"`
 
-	// zoneSpread is Preferred when members should, and Required when they must,
-	// be spread evenly over the zones, by the node label
-	// topology.kubernetes.io/zone. Defaults to Preferred for new ensembles.
+	// zoneSpread is Disabled, Preferred or Required. It spreads members evenly across zones,
+	// using the node label topology.kubernetes.io/zone. With Required, a member stays Pending
+	// if scheduling it would make the spread uneven. Defaults to Preferred for new ensembles.
 	// +optional
 	ZoneSpread ZoneSpread `json:"zoneSpread,omitempty"`
 
-	// minZones is how many zones Required needs before two members may share one.
-	// Defaults to 3 for the voters of new ensembles, otherwise to 1.
+	// minZones is the number of zones that must exist before two members can share a zone.
+	// Requires zoneSpread: Required. Defaults to 3 for the voters of new ensembles, and to 1
+	// otherwise.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	MinZones int32 `json:"minZones,omitempty"`
 
-	// nodeSelector holds labels that a node must carry.
+	// nodeSelector restricts members to nodes with these labels.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 
-	// nodeAffinity says more of the nodes than nodeSelector can, such as a choice
-	// of instance types, or a preference.
+	// nodeAffinity sets required or preferred node affinity rules, such as a choice of
+	// instance types.
 	// +optional
 	NodeAffinity *corev1.NodeAffinity `json:"nodeAffinity,omitempty"`
 
-	// podAffinity draws members to the nodes, or zones, of other Pods.
+	// podAffinity schedules members on the same nodes or zones as other Pods.
 	// +optional
 	PodAffinity *corev1.PodAffinity `json:"podAffinity,omitempty"`
 
-	// podAntiAffinity keeps members away from other Pods, such as brokers that use
-	// the same disks. Its terms are added to the one of antiAffinity.
+	// podAntiAffinity keeps members away from other Pods, such as brokers that use the same
+	// disks. Its terms are added to the term from antiAffinity. Required terms with namespaces
+	// or namespaceSelector are rejected, because they would also block the scheduling of Pods
+	// in other namespaces.
 	// +optional
 	PodAntiAffinity *corev1.PodAntiAffinity `json:"podAntiAffinity,omitempty"`
 
-	// topologySpreadConstraints spread voters, and observers among themselves,
-	// over groups of nodes such as racks. For zones there is zoneSpread.
+	// topologySpreadConstraints spreads members across topology domains such as racks,
+	// separately for voters and observers. The operator sets the label selector. For zones,
+	// use zoneSpread.
 	// +optional
 	// +listType=map
 	// +listMapKey=topologyKey
 	// +listMapKey=whenUnsatisfiable
 	// +kubebuilder:validation:MaxItems=8
-	// +kubebuilder:validation:XValidation:rule="!self.exists(c, has(c.labelSelector) || has(c.matchLabelKeys))",message="labelSelector and matchLabelKeys are the operator's: it selects the voters, or the observers; remove them"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(c, has(c.labelSelector) || has(c.matchLabelKeys))",message="labelSelector and matchLabelKeys are managed by the operator, which selects the voters or the observers; remove them"
 	TopologySpreadConstraints []corev1.TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
 
-	// tolerations of the members.
+	// tolerations are the tolerations of the member Pods.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
 
-	// priorityClassName names the PriorityClass of the members.
+	// priorityClassName is the name of the PriorityClass of the member Pods.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	PriorityClassName string `json:"priorityClassName,omitempty"`
 
-	// schedulerName names the scheduler that finds nodes for the members.
-	// Defaults to the cluster's own.
+	// schedulerName is the name of the scheduler for the member Pods. Defaults to the default
+	// scheduler.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	SchedulerName string `json:"schedulerName,omitempty"`
 }
 
-// AntiAffinity says how strictly members avoid each other's nodes.
+// AntiAffinity specifies how strictly members are kept on separate nodes.
 // +kubebuilder:validation:Enum=Preferred;Required
 type AntiAffinity string
 
-// Degrees of anti-affinity.
+// Anti-affinity modes.
 const (
-	// AntiAffinityPreferred puts members together rather than leave one out.
+	// AntiAffinityPreferred lets members share a node if no other node is available.
 	AntiAffinityPreferred AntiAffinity = "Preferred"
-	// AntiAffinityRequired leaves a member pending rather than put two together.
+	// AntiAffinityRequired leaves a member Pending if it would have to share a node.
 	AntiAffinityRequired AntiAffinity = "Required"
 )
 
-// ZoneSpread says how strictly members are spread over zones.
+// ZoneSpread specifies how strictly members are spread across zones.
 // +kubebuilder:validation:Enum=Disabled;Preferred;Required
 type ZoneSpread string
 
-// Degrees of zone spread.
+// Zone spread modes.
 const (
 	// ZoneSpreadDisabled ignores zones.
 	ZoneSpreadDisabled ZoneSpread = "Disabled"
-	// ZoneSpreadPreferred fills the zones unevenly rather than leave a member out.
+	// ZoneSpreadPreferred allows an uneven spread if a member cannot be scheduled otherwise.
 	ZoneSpreadPreferred ZoneSpread = "Preferred"
-	// ZoneSpreadRequired leaves a member pending rather than fill the zones
-	// unevenly.
+	// ZoneSpreadRequired leaves a member Pending if the spread would be uneven.
 	ZoneSpreadRequired ZoneSpread = "Required"
 )

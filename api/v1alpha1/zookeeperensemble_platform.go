@@ -1,6 +1,6 @@
 package v1alpha1
 
-// UserIDs says who chooses the user, group and fsGroup of the Pods.
+// UserIDs specifies how the user, group and fsGroup of the Pods are assigned.
 // +kubebuilder:validation:Enum=Fixed;Platform
 type UserIDs string
 
@@ -12,7 +12,7 @@ const (
 	UserIDsPlatform UserIDs = "Platform"
 )
 
-// ServiceMesh says whether and how the Pods join a service mesh.
+// ServiceMesh specifies whether and how the Pods join a service mesh.
 // +kubebuilder:validation:Enum=Disabled;Sidecar;Ambient
 type ServiceMesh string
 
@@ -26,7 +26,8 @@ const (
 	ServiceMeshAmbient ServiceMesh = "Ambient"
 )
 
-// DNSNamesPolicy says whether dnsNames add to the in-cluster names of a certificate.
+// DNSNamesPolicy specifies whether dnsNames extends or replaces the in-cluster names of a
+// certificate.
 // +kubebuilder:validation:Enum=Append;Replace
 type DNSNamesPolicy string
 

@@ -1,287 +1,282 @@
 package v1alpha1
 
-// Types of conditions.
+// Condition types.
 const (
-	// ConditionAvailable is true while a majority of the voters serves and
-	// provably commits, false while none does by their own words, and unknown while
-	// those that cannot be reached may.
+	// ConditionAvailable is true while a majority of the voters is serving and verifiably
+	// commits writes. It is false when the servers or Kubernetes show that no majority is
+	// serving, and unknown while unreachable members could form one.
 	ConditionAvailable = "Available"
-	// ConditionReady is true when everything is as the spec says and, unless the ensemble
-	// is stopped, clients can connect through the client Service.
+	// ConditionReady is true when the ensemble matches its spec and, unless it is stopped,
+	// clients can connect through the client Service.
 	ConditionReady = "Ready"
-	// ConditionReconciling is true while the operator works or waits.
+	// ConditionReconciling is true while a change or repair is in progress.
 	ConditionReconciling = "Reconciling"
-	// ConditionStalled is true when only a person can help.
+	// ConditionStalled is true when the operator cannot continue without manual action.
 	ConditionStalled = "Stalled"
-	// ConditionFaultTolerant is true when no single node carries so many voters
-	// that losing it loses the quorum. It is never part of Ready.
+	// ConditionFaultTolerant is true when the quorum survives the loss of any one node. It
+	// does not affect Ready.
 	ConditionFaultTolerant = "FaultTolerant"
-	// ConditionSecure is true when no server takes plain text from the network, and none a
-	// client without credentials. It is there while the spec has tls or authentication, and is
-	// never part of Ready.
+	// ConditionSecure is true when no server accepts plaintext connections from the network or
+	// unauthenticated clients. It is present only if the spec has tls or authentication, and
+	// does not affect Ready.
 	ConditionSecure = "Secure"
-	// ConditionBackedUp is true when the store holds all that spec.backup asks for. It is
-	// there while the spec has backup, and is never part of Ready.
+	// ConditionBackedUp is true when the store contains everything that spec.backup requires.
+	// It is present only if the spec has backup, and does not affect Ready.
 	ConditionBackedUp = "BackedUp"
 )
 
-// Conditions are all types of conditions that the operator sets.
+// Conditions lists all condition types that the operator sets on an ensemble.
 var Conditions = []string{
 	ConditionAvailable, ConditionReady, ConditionReconciling, ConditionStalled, ConditionFaultTolerant, ConditionSecure, ConditionBackedUp,
 }
 
-// Reasons of what the operator does or waits for. They are reasons of Ready,
-// Reconciling and Stalled, and those that speak of the quorum also of Available.
+// Reasons that describe what the operator is doing or waiting for. They appear in Ready,
+// Reconciling and Stalled, and those about the quorum also in Available.
 const (
-	// ReasonPaused says that spec.mode is Pause.
+	// ReasonPaused means that spec.mode is Pause.
 	ReasonPaused = "Paused"
-	// ReasonNameConflict says that an object of a name that the ensemble needs exists
-	// and is not the ensemble's: it is never touched.
+	// ReasonNameConflict means that an object with a name that the ensemble needs exists and
+	// belongs to something else. The operator does not modify it.
 	ReasonNameConflict = "NameConflict"
-	// ReasonInvalidSpec says that the spec cannot be carried out; the message
-	// names the key, the reason and the fix, and nothing was changed.
+	// ReasonInvalidSpec means that the spec cannot be applied and nothing was changed. The
+	// message gives the field, the cause and the fix.
 	ReasonInvalidSpec = "InvalidSpec"
-	// ReasonStopping says that spec.mode is Stop and that the servers are being
-	// ended.
+	// ReasonStopping means that spec.mode is Stop and the servers are shutting down.
 	ReasonStopping = "Stopping"
-	// ReasonStopped says that spec.mode is Stop and that nothing runs. Everything
-	// that the servers wrote is kept.
+	// ReasonStopped means that spec.mode is Stop and no server is running. All data is kept.
 	ReasonStopped = "Stopped"
-	// ReasonVolumesTerminating says that volume claims are being deleted and that
-	// what is asked for would lose their data; the message names them, and the way
-	// out.
+	// ReasonVolumesTerminating means that PVCs are being deleted and the requested change
+	// would lose their data. The message lists the PVCs and the fix.
 	ReasonVolumesTerminating = "VolumesTerminating"
-	// ReasonFormationStarts says that nothing remains of an earlier ensemble of
-	// this name, so a new one is formed on blank volumes.
+	// ReasonFormationStarts means that no earlier ensemble with this name left any state, so a
+	// new one is bootstrapped on empty volumes.
 	ReasonFormationStarts = "FormationStarts"
-	// ReasonRecordRestored says that the formation record was missing while
-	// something remains of the ensemble, so it is restored closed.
+	// ReasonRecordRestored means that the formation record of an existing ensemble was missing
+	// and is recreated as closed.
 	ReasonRecordRestored = "RecordRestored"
-	// ReasonObjectsAdopted says that objects with the ensemble's labels had no owner, as
-	// after a restore from a backup, and are the ensemble's own now; a formation record
-	// among them is closed.
+	// ReasonObjectsAdopted means that the ensemble adopted objects that had its labels but no
+	// owner, for example after a cluster restore. An adopted formation record is closed.
 	ReasonObjectsAdopted = "ObjectsAdopted"
-	// ReasonFormationCompleted says that the formation record is closed: from then
-	// on no blank volume is given a vote.
+	// ReasonFormationCompleted means that the initial bootstrap is complete and the formation
+	// record is closed. Members with empty volumes can no longer vote.
 	ReasonFormationCompleted = "FormationCompleted"
-	// ReasonForming says that the first members are starting.
+	// ReasonForming means that the initial members are starting.
 	ReasonForming = "Forming"
-	// ReasonVolumesNotBound says that no volume claim was ever bound and that one of
-	// them cannot be; the message has the claim's own reason and the commands that
-	// start anew.
+	// ReasonVolumesNotBound means that no PVC has ever been bound and one of them cannot be.
+	// The message gives the PVC's error and the commands to start over.
 	ReasonVolumesNotBound = "VolumesNotBound"
-	// ReasonBackupAwaited says that the ensemble begins with a backup, and that the first
-	// member waits for a person to send it; the message has the command.
+	// ReasonBackupAwaited means that the first member is waiting for a backup file to be
+	// uploaded. The message gives the command.
 	ReasonBackupAwaited = "BackupAwaited"
-	// ReasonRestoringArchive says that a Job fetches the tree of spec.bootstrap.archive, and
-	// gives it to the first member.
+	// ReasonRestoringArchive means that a Job is downloading the backup in
+	// spec.bootstrap.archive and sending it to the first member.
 	ReasonRestoringArchive = "RestoringArchive"
-	// ReasonArchiveNotRestored says that this Job failed; the message is its own.
+	// ReasonArchiveNotRestored means that the restore Job failed. The message comes from the
+	// Job.
 	ReasonArchiveNotRestored = "ArchiveNotRestored"
-	// ReasonRestoreBegins says that the members are stopped for a restore in place.
+	// ReasonRestoreBegins means that the members are being stopped for an in-place restore.
 	ReasonRestoreBegins = "RestoreBegins"
-	// ReasonRecoveryBegins says that the members are stopped to go on from one disk.
+	// ReasonRecoveryBegins means that the members are being stopped to recover from one
+	// member's volume.
 	ReasonRecoveryBegins = "RecoveryBegins"
-	// ReasonLifeEnds says that a restore or a recovery waits for all Pods of before to be gone.
+	// ReasonLifeEnds means that a restore or recovery is waiting for the Pods of the previous
+	// data generation to terminate.
 	ReasonLifeEnds = "LifeEnds"
-	// ReasonPodTerminating says that a Pod is still going away.
+	// ReasonPodTerminating means that a Pod is still terminating.
 	ReasonPodTerminating = "PodTerminating"
-	// ReasonMemberDown says that the Pod of a member that is certainly down is
+	// ReasonMemberDown means that the Pod of a member that is confirmed down is being
 	// replaced.
 	ReasonMemberDown = "MemberDown"
-	// ReasonMembersNotServing says that a majority serves, but not every member.
+	// ReasonMembersNotServing means that a majority is serving, but some members are not.
 	ReasonMembersNotServing = "MembersNotServing"
-	// ReasonEndpointsNotReady says that every member serves, but that the client Service
-	// does not send clients to all of them yet.
+	// ReasonEndpointsNotReady means that all members are serving, but the client Service does
+	// not route to all of them yet.
 	ReasonEndpointsNotReady = "EndpointsNotReady"
-	// ReasonProgressDeadlineExceeded says that a member of the newest revision, or
-	// a new member, did not serve within spec.update.progressDeadlineSeconds.
+	// ReasonProgressDeadlineExceeded means that an updated or new member did not start serving
+	// within spec.update.progressDeadlineSeconds.
 	ReasonProgressDeadlineExceeded = "ProgressDeadlineExceeded"
-	// ReasonMembershipChanged says that the servers committed another membership
-	// than is on record, and that it is recorded.
+	// ReasonMembershipChanged means that the servers committed a new membership, which is
+	// being saved in the members record.
 	ReasonMembershipChanged = "MembershipChanged"
-	// ReasonMembershipUnread says that the committed membership could not be read
-	// from the servers.
+	// ReasonMembershipUnread means that the committed membership could not be read from the
+	// servers.
 	ReasonMembershipUnread = "MembershipUnread"
-	// ReasonRecordAhead says that the members record is newer than what the servers
-	// committed, as after volumes were put back to an older state.
+	// ReasonRecordAhead means that the members record is newer than the committed membership,
+	// for example after volumes were restored to an older state.
 	ReasonRecordAhead = "RecordAhead"
-	// ReasonForeignMember says that the servers committed a server that is none of
-	// the ensemble's. No member is changed or taken until a person removes it.
+	// ReasonForeignMember means that the dynamic configuration contains a server that the
+	// operator does not manage. Rolling updates and scaling wait until a user removes it.
 	ReasonForeignMember = "ForeignMember"
-	// ReasonRecordUnreadable says that the formation record or the members record
-	// cannot be read. Where that is safe it is written anew; the message names the
-	// ConfigMap, the key and what to do.
+	// ReasonRecordUnreadable means that the formation record or the members record cannot be
+	// parsed. It is rewritten if that is safe. The message gives the ConfigMap, the key and
+	// the fix.
 	ReasonRecordUnreadable = "RecordUnreadable"
-	// ReasonMembersUnreachable says that no member answers, or so few that the others
-	// may be a quorum or have the leader among them. That proves neither that they
-	// serve nor that they do not.
+	// ReasonMembersUnreachable means that no member responds, or that the unreachable members
+	// could form a quorum or include the leader. They may still be serving.
 	ReasonMembersUnreachable = "MembersUnreachable"
-	// ReasonQuorumLost says that certainly fewer than a majority of the voters serve.
+	// ReasonQuorumLost means that fewer than a majority of the voters are serving, and that
+	// this is confirmed.
 	ReasonQuorumLost = "QuorumLost"
-	// ReasonMajorityLost says that too few voters have data for a quorum, and that a person
-	// has to bring a volume back, recover or restore.
+	// ReasonMajorityLost means that too few voters have data to form a quorum. A user must
+	// bring back a volume, recover from a remaining one or restore a backup.
 	ReasonMajorityLost = "MajorityLost"
-	// ReasonNoSingleLeader says that the members do not agree on one leader.
+	// ReasonNoSingleLeader means that the members do not agree on one leader.
 	ReasonNoSingleLeader = "NoSingleLeader"
-	// ReasonNotCommitting says that there is a leader, but that a new session was
-	// not committed.
+	// ReasonNotCommitting means that there is a leader, but a test session was not committed.
 	ReasonNotCommitting = "NotCommitting"
-	// ReasonScalingDown says that the servers are asked to commit a membership
-	// without the members that the spec no longer wants.
+	// ReasonScalingDown means that a reconfiguration is removing members.
 	ReasonScalingDown = "ScalingDown"
-	// ReasonDepartedVolumesLabelled says that the volume claims of members that left are
-	// marked, so that what they hold is known to be old.
+	// ReasonDepartedVolumesLabelled means that the PVCs of removed members are being labeled
+	// as having stale data.
 	ReasonDepartedVolumesLabelled = "DepartedVolumesLabelled"
-	// ReasonDepartedPodsRemoved says that the Pods of members that left are removed, after
-	// the servers themselves said that they left.
+	// ReasonDepartedPodsRemoved means that the Pods of removed members are being deleted,
+	// after the servers confirmed the removal.
 	ReasonDepartedPodsRemoved = "DepartedPodsRemoved"
-	// ReasonDeletingDepartedVolumes says that the volume claims of a member that left are
-	// deleted, as spec.storage.retention asks.
+	// ReasonDeletingDepartedVolumes means that the PVCs of a removed member are being deleted,
+	// as spec.storage.retention specifies.
 	ReasonDeletingDepartedVolumes = "DeletingDepartedVolumes"
-	// ReasonScalingUp says that Pods of new members are created. They have no
-	// vote yet.
+	// ReasonScalingUp means that the Pods of new members are being created. They do not vote
+	// yet.
 	ReasonScalingUp = "ScalingUp"
-	// ReasonJoinersNotReady says that new members do not follow in sync yet, so
-	// they are given no vote.
+	// ReasonJoinersNotReady means that new members are not in sync yet and cannot become
+	// voters.
 	ReasonJoinersNotReady = "JoinersNotReady"
-	// ReasonPromotingMembers says that the servers are asked to commit a membership
-	// with the new members.
+	// ReasonPromotingMembers means that a reconfiguration is adding the new members.
 	ReasonPromotingMembers = "PromotingMembers"
-	// ReasonSuperuserUnknown says that the server of the leader was started with
-	// another super user than that of the Secret, so that it would refuse to change
-	// the membership.
+	// ReasonSuperuserUnknown means that the leader was started with superuser credentials that
+	// differ from the Secret, so it would reject a reconfiguration.
 	ReasonSuperuserUnknown = "SuperuserUnknown"
-	// ReasonRevisionUnknown says that Kubernetes has not seen the newest Pod
-	// template yet, or has not noted yet that all members run it.
+	// ReasonRevisionUnknown means that the StatefulSet controller has not yet observed the
+	// latest Pod template, or not yet recorded that all members run it.
 	ReasonRevisionUnknown = "RevisionUnknown"
-	// ReasonEncryptionChanging says that the members do not speak with one another yet as
-	// spec.tls.quorum asks for, or that their key is being made.
+	// ReasonEncryptionChanging means that the members are transitioning to the mode in
+	// spec.tls.quorum, or that their key is being generated.
 	ReasonEncryptionChanging = "EncryptionChanging"
-	// ReasonClosingPlaintext says that the client ports are taken out of the committed
+	// ReasonClosingPlaintext means that the client ports are being removed from the dynamic
 	// configuration, so that the next rolling update can close port 2181.
 	ReasonClosingPlaintext = "ClosingPlaintext"
-	// ReasonChangingServerLines says that the server lines get the form of spec.serverLines.
+	// ReasonChangingServerLines means that the server lines are being converted to the format
+	// in spec.serverLines.
 	ReasonChangingServerLines = "ChangingServerLines"
-	// ReasonRestartNeeded says that a member lets in other clients than is specified, until
-	// it is restarted.
+	// ReasonRestartNeeded means that a member must restart to apply the specified client
+	// access settings.
 	ReasonRestartNeeded = "RestartNeeded"
-	// ReasonCertificateInvalid says that members cannot show clients the certificate of
-	// spec.tls.client.secretName, or do not know whose certificates clients may have, or cannot
-	// use the key of spec.tls.quorum.secretName. The message says why, and they go on to use
-	// what they had.
+	// ReasonCertificateInvalid means that members cannot use the certificate in
+	// spec.tls.client.secretName, the client CA bundle, or the key in
+	// spec.tls.quorum.secretName. They keep using the previous ones. The message gives the
+	// cause.
 	ReasonCertificateInvalid = "CertificateInvalid"
-	// ReasonVersionDiffers says that a member of the newest revision reports
-	// another ZooKeeper version than spec.version: the image holds another one.
+	// ReasonVersionDiffers means that an updated member reports a version other than
+	// spec.version, because the image contains a different one.
 	ReasonVersionDiffers = "VersionDiffers"
-	// ReasonUpdatePaused says that spec.update.paused holds back a change of the
-	// Pods.
+	// ReasonUpdatePaused means that spec.update.paused is holding back a rolling update.
 	ReasonUpdatePaused = "UpdatePaused"
-	// ReasonApprovalNeeded says that as many members as spec.update.canary asks
-	// for run the newest revision, and that a person must approve it.
+	// ReasonApprovalNeeded means that the canary members (spec.update.canary) run the latest
+	// revision, which now needs manual approval.
 	ReasonApprovalNeeded = "ApprovalNeeded"
-	// ReasonSettling says that full health has not yet lasted for
+	// ReasonSettling means that the ensemble has not yet been fully healthy for
 	// spec.update.settleSeconds.
 	ReasonSettling = "Settling"
-	// ReasonWaitingForDNS says that the voters do not resolve one another to their
-	// current Pod IPs yet, so none of them is restarted, removed or added.
+	// ReasonWaitingForDNS means that the voters do not yet resolve one another to their
+	// current Pod IPs, so no voter is restarted, removed or added.
 	ReasonWaitingForDNS = "WaitingForDNS"
-	// ReasonSecondBudget says that a PodDisruptionBudget that is not the
-	// operator's selects members' Pods. Kubernetes then refuses every eviction.
+	// ReasonSecondBudget means that another PodDisruptionBudget selects member Pods, which
+	// makes Kubernetes reject every eviction.
 	ReasonSecondBudget = "SecondBudget"
-	// ReasonBudgetExhausted says that the budget allows no disruption now.
+	// ReasonBudgetExhausted means that the PodDisruptionBudget currently allows no disruption.
 	ReasonBudgetExhausted = "BudgetExhausted"
-	// ReasonRestartingMember says that a follower or an observer is replaced, so
-	// that it gets the newest Pod template.
+	// ReasonRestartingMember means that a follower or observer is restarting to apply the
+	// latest Pod template.
 	ReasonRestartingMember = "RestartingMember"
-	// ReasonRestartingLeader says that the leader is replaced, last of all, so that
-	// it gets the newest Pod template.
+	// ReasonRestartingLeader means that the leader is restarting, as the last voter, to apply
+	// the latest Pod template.
 	ReasonRestartingLeader = "RestartingLeader"
-	// ReasonLeaderHandover says that the leader hands over leadership before it is
-	// replaced.
+	// ReasonLeaderHandover means that the leader is transferring leadership before it
+	// restarts.
 	ReasonLeaderHandover = "LeaderHandover"
-	// ReasonVolumeTooSmall says that a volume claim is smaller than the spec asks
-	// for, and is expanded.
+	// ReasonVolumeTooSmall means that a PVC is smaller than specified and is being resized.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
-	// ReasonVolumeExpanding says that a volume claim was expanded, and that the
-	// volume has not grown yet.
+	// ReasonVolumeExpanding means that a PVC was resized, but its volume has not been expanded
+	// yet.
 	ReasonVolumeExpanding = "VolumeExpanding"
-	// ReasonVolumeNotExpandable says that a volume is smaller than the spec asks
-	// for, and that its StorageClass does not allow expansion.
+	// ReasonVolumeNotExpandable means that a volume is smaller than specified and its
+	// StorageClass does not allow expansion.
 	ReasonVolumeNotExpandable = "VolumeNotExpandable"
-	// ReasonAsSpecified says that everything is as specified.
+	// ReasonAsSpecified means that the ensemble matches its spec.
 	ReasonAsSpecified = "AsSpecified"
 )
 
-// Further reasons of conditions and events.
+// Other reasons of conditions and events.
 const (
-	// ReasonQuorumServes says that a majority of the voters serves and commits.
+	// ReasonQuorumServes means that a majority of the voters is serving and commits writes.
 	ReasonQuorumServes = "QuorumServes"
-	// ReasonObserveFailed says that the operator could not look at the ensemble;
-	// the message is that of whoever refused.
+	// ReasonObserveFailed means that the operator could not read the ensemble's state. The
+	// message contains the error.
 	ReasonObserveFailed = "ObserveFailed"
-	// ReasonOtherOperator says that another operator keeps the ensemble, and that this
-	// one stands back; the message has the command that hands it over.
+	// ReasonOtherOperator means that another operator manages the ensemble, so this one does
+	// not reconcile it. The message gives the command to transfer it.
 	ReasonOtherOperator = "OtherOperator"
-	// ReasonWriteRefused says that the API server refuses what the operator
-	// writes; the message is the API server's.
+	// ReasonWriteRefused means that the API server rejected a write by the operator. The
+	// message contains the error.
 	ReasonWriteRefused = "WriteRefused"
-	// ReasonObjectsTerminating says that objects which the ensemble needs, or the whole
-	// namespace, are being deleted. They are not written any more, and made anew once
-	// they are gone.
+	// ReasonObjectsTerminating means that objects of the ensemble, or its namespace, are being
+	// deleted. The operator stops updating them and recreates them once they are gone.
 	ReasonObjectsTerminating = "ObjectsTerminating"
-	// ReasonReconfigRefused says that the servers refuse to change the
-	// membership; the message is theirs.
+	// ReasonReconfigRefused means that the servers rejected a reconfiguration. The message
+	// contains their error.
 	ReasonReconfigRefused = "ReconfigRefused"
-	// ReasonSpecWarning says that something in the spec is accepted, but unwise, that
-	// an admission policy changes what the operator writes for it, or that a volume
-	// claim is being deleted.
+	// ReasonSpecWarning means that the spec is valid but risky, that an admission policy
+	// modifies the operator's objects, or that a PVC is being deleted.
 	ReasonSpecWarning = "SpecWarning"
-	// ReasonQuorumSpread says that the quorum outlives the loss of any one node,
-	// and of any one zone where the voters are spread over zones.
+	// ReasonQuorumSpread means that the quorum survives the loss of any one node and, if
+	// voters are spread across zones, of any one zone.
 	ReasonQuorumSpread = "QuorumSpread"
-	// ReasonQuorumInOnePlace says that losing one node or zone loses the quorum.
+	// ReasonQuorumInOnePlace means that the loss of one node or zone would cause a loss of
+	// quorum.
 	ReasonQuorumInOnePlace = "QuorumInOnePlace"
-	// ReasonMembersNotScheduled says that not every voter has a node yet.
+	// ReasonMembersNotScheduled means that some voters are not scheduled yet.
 	ReasonMembersNotScheduled = "MembersNotScheduled"
-	// ReasonNodesUnreadable says that the operator cannot read the zones of the
-	// nodes.
+	// ReasonNodesUnreadable means that the operator cannot read the zones of the nodes.
 	ReasonNodesUnreadable = "NodesUnreadable"
 )
 
-// Reasons of Secure.
+// Reasons of the Secure condition.
 const (
-	// ReasonAuthenticated says that members and clients speak nothing but TLS, and prove who they are.
+	// ReasonAuthenticated means that members and clients use only TLS and must authenticate.
 	ReasonAuthenticated = "Authenticated"
-	// ReasonNotConfirmed says that not every member was seen to serve with all closed.
+	// ReasonNotConfirmed means that some members have not yet been observed serving with
+	// plaintext and anonymous access disabled.
 	ReasonNotConfirmed = "NotConfirmed"
-	// ReasonQuorumPlaintext says that a member accepts other servers in plain text.
+	// ReasonQuorumPlaintext means that a member accepts plaintext connections from other
+	// servers.
 	ReasonQuorumPlaintext = "QuorumPlaintext"
-	// ReasonClientPlaintext says that a member accepts clients in plain text.
+	// ReasonClientPlaintext means that a member accepts plaintext connections from clients.
 	ReasonClientPlaintext = "ClientPlaintext"
-	// ReasonAnonymousClients says that a member serves clients that do not say who they are.
+	// ReasonAnonymousClients means that a member serves unauthenticated clients.
 	ReasonAnonymousClients = "AnonymousClients"
 )
 
-// Reasons of BackedUp.
+// Reasons of the BackedUp condition.
 const (
-	// ReasonArchiving says that the store has a recent base, and the transactions since where
-	// they are asked for.
+	// ReasonArchiving means that the store has a recent base backup and, with continuous
+	// archiving, the transactions since then.
 	ReasonArchiving = "Archiving"
-	// ReasonArchiverStarting says that the archiver waits for the ensemble to be formed, or
-	// for its first base.
+	// ReasonArchiverStarting means that the archiver is waiting for the initial bootstrap or
+	// for its first base backup.
 	ReasonArchiverStarting = "ArchiverStarting"
-	// ReasonArchiverDown says that the archiver does not run or does not answer; the message
-	// tells why.
+	// ReasonArchiverDown means that the archiver is not running or not responding. The message
+	// gives the cause.
 	ReasonArchiverDown = "ArchiverDown"
-	// ReasonStoreFailing says that the store cannot be reached, refuses, or cannot be trusted.
+	// ReasonStoreFailing means that the store is unreachable, rejects requests or cannot be
+	// trusted.
 	ReasonStoreFailing = "StoreFailing"
-	// ReasonArchiveLagging says that transactions wait for longer than
-	// spec.backup.maxLagSeconds, or that the archiver gets none from a leader.
+	// ReasonArchiveLagging means that transactions have waited longer than
+	// spec.backup.maxLagSeconds, or that the archiver receives none from a leader.
 	ReasonArchiveLagging = "ArchiveLagging"
-	// ReasonNoRecentBase says that the schedule came twice since the newest base, or that the
-	// first one cannot be taken.
+	// ReasonNoRecentBase means that two scheduled base backups were missed, or that the first
+	// one cannot be taken.
 	ReasonNoRecentBase = "NoRecentBase"
-	// ReasonUnverified says that the last test of a base failed, or that none can be started.
+	// ReasonUnverified means that the last backup verification failed, or that none can be
+	// started.
 	ReasonUnverified = "Unverified"
 )

@@ -5,170 +5,182 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 )
 
-// ZooKeeperEnsembleSpec is what a user asks of an ensemble.
+// ZooKeeperEnsembleSpec is the desired state of an ensemble.
 //
-// What cannot change in place is refused on update, compared by what the
-// fields mean: leaving out a default is no change.
+// Immutable fields are compared by their effective values, so adding or omitting a default
+// value is not a change.
 //
-// +kubebuilder:validation:XValidation:rule="quantity(string(has(self.storage) && has(self.storage.data) && has(self.storage.data.size) ? self.storage.data.size : '10Gi')).compareTo(quantity(string(has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.size) ? oldSelf.storage.data.size : '10Gi'))) >= 0",message="storage.data.size cannot shrink: no volume can give space back; put the old size back, or a larger one"
-// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.storageClassName) ? self.storage.data.storageClassName : '(default)') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.storageClassName) ? oldSelf.storage.data.storageClassName : '(default)')",message="storage.data.storageClassName cannot change: the data stays on the volumes that hold it; put the old class back"
-// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log)) == (has(oldSelf.storage) && has(oldSelf.storage.log))",message="storage.log can neither be added nor removed: the transaction log stays on the volume that holds it; put storage.log back as it was"
-// +kubebuilder:validation:XValidation:rule="quantity(string(has(self.storage) && has(self.storage.log) && has(self.storage.log.size) ? self.storage.log.size : '10Gi')).compareTo(quantity(string(has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.size) ? oldSelf.storage.log.size : '10Gi'))) >= 0",message="storage.log.size cannot shrink: no volume can give space back; put the old size back, or a larger one"
-// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.storageClassName) ? self.storage.log.storageClassName : '(default)') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.storageClassName) ? oldSelf.storage.log.storageClassName : '(default)')",message="storage.log.storageClassName cannot change: the log stays on the volumes that hold it; put the old class back"
-// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode) ? self.storage.data.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.accessMode) ? oldSelf.storage.data.accessMode : 'ReadWriteOnce')",message="storage.data.accessMode cannot change: a volume keeps the access mode that it was made with; put the old one back"
-// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.accessMode) ? self.storage.log.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.accessMode) ? oldSelf.storage.log.accessMode : 'ReadWriteOnce')",message="storage.log.accessMode cannot change: a volume keeps the access mode that it was made with; put the old one back"
-// +kubebuilder:validation:XValidation:rule="!(self.?services.?client.?type.orValue('ClusterIP') == 'NodePort' || self.?services.?members.?type.orValue('ClusterIP') == 'NodePort' || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s, has(s.type) && s.type == 'NodePort'))) || self.?network.?clients.hasValue() || self.?network.?policy.orValue('Enabled') == 'Disabled'",message="a Service of the type NodePort opens the ensemble to all who reach a node; name who may connect in network.clients, with the ipBlock 0.0.0.0/0 for everybody"
-// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from != 'Nothing') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from) && oldSelf.bootstrap.from != 'Nothing')",message="bootstrap.from cannot become Backup or Archive: this ensemble began with a tree of its own; create another one for the backup"
-// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.archive)) || has(self.bootstrap.archive.store) || has(self.backup)",message="bootstrap.archive names no store, and there is no backup.store to take; write bootstrap.archive.store"
-// +kubebuilder:validation:XValidation:rule="(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID) ? oldSelf.firstServerID : 1)",message="firstServerID cannot change: each volume and the committed configuration hold the ids; put the old one back, or, if kept volumes have other ids, set storage.retention to Retain before you delete the ensemble and create it again"
-// +kubebuilder:validation:XValidation:rule="(has(self.network) && has(self.network.ipFamily) ? self.network.ipFamily : '(default)') == (has(oldSelf.network) && has(oldSelf.network.ipFamily) ? oldSelf.network.ipFamily : '(default)')",message="network.ipFamily can neither change nor be added or removed: a Service keeps its first family, and members of two families do not find one another; put it back as it was"
-// +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || (has(self.tls) && has(self.tls.client) && self.tls.client.mode != 'Disabled')",message="authentication.requireAnyOf needs TLS, by which the operator comes in: set tls.client.mode to Optional or Required"
-// +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || ('X509' in self.authentication.requireAnyOf) == (has(self.tls) && has(self.tls.client) && has(self.tls.client.clientCAs))",message="any certificate of tls.client.clientCAs lets a client in, and no other: write clientCAs and X509 in authentication.requireAnyOf together, or neither"
+// +kubebuilder:validation:XValidation:rule="quantity(string(has(self.storage) && has(self.storage.data) && has(self.storage.data.size) ? self.storage.data.size : '10Gi')).compareTo(quantity(string(has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.size) ? oldSelf.storage.data.size : '10Gi'))) >= 0",message="storage.data.size cannot shrink: volumes can only be expanded; set the previous size or a larger one"
+// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.storageClassName) ? self.storage.data.storageClassName : '(default)') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.storageClassName) ? oldSelf.storage.data.storageClassName : '(default)')",message="storage.data.storageClassName cannot change: existing volumes cannot move to another StorageClass; restore the previous value"
+// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log)) == (has(oldSelf.storage) && has(oldSelf.storage.log))",message="storage.log can neither be added nor removed: the transaction log cannot move to another volume; restore the previous value"
+// +kubebuilder:validation:XValidation:rule="quantity(string(has(self.storage) && has(self.storage.log) && has(self.storage.log.size) ? self.storage.log.size : '10Gi')).compareTo(quantity(string(has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.size) ? oldSelf.storage.log.size : '10Gi'))) >= 0",message="storage.log.size cannot shrink: volumes can only be expanded; set the previous size or a larger one"
+// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.storageClassName) ? self.storage.log.storageClassName : '(default)') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.storageClassName) ? oldSelf.storage.log.storageClassName : '(default)')",message="storage.log.storageClassName cannot change: existing volumes cannot move to another StorageClass; restore the previous value"
+// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode) ? self.storage.data.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.accessMode) ? oldSelf.storage.data.accessMode : 'ReadWriteOnce')",message="storage.data.accessMode cannot change: the access mode of a PVC is immutable; restore the previous value"
+// +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.accessMode) ? self.storage.log.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.accessMode) ? oldSelf.storage.log.accessMode : 'ReadWriteOnce')",message="storage.log.accessMode cannot change: the access mode of a PVC is immutable; restore the previous value"
+// +kubebuilder:validation:XValidation:rule="!(self.?services.?client.?type.orValue('ClusterIP') == 'NodePort' || self.?services.?members.?type.orValue('ClusterIP') == 'NodePort' || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s, has(s.type) && s.type == 'NodePort'))) || self.?network.?clients.hasValue() || self.?network.?policy.orValue('Enabled') == 'Disabled'",message="a NodePort Service exposes the ensemble to anyone who can reach a node; list the allowed clients in network.clients, or use the ipBlock 0.0.0.0/0 to allow all"
+// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from != 'Nothing') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from) && oldSelf.bootstrap.from != 'Nothing')",message="bootstrap.from cannot become Backup or Archive: it applies only to a new ensemble; create another ensemble, or restore in place with a ZooKeeperRestore"
+// +kubebuilder:validation:XValidation:rule="!(has(self.bootstrap) && has(self.bootstrap.archive)) || has(self.bootstrap.archive.store) || has(self.backup)",message="bootstrap.archive has no store, and there is no backup.store to default to; set bootstrap.archive.store"
+// +kubebuilder:validation:XValidation:rule="(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID) ? oldSelf.firstServerID : 1)",message="firstServerID cannot change: the server IDs are stored on each volume and in the dynamic configuration; restore the previous value or, if retained volumes have other IDs, set storage.retention to Retain, then delete and recreate the ensemble"
+// +kubebuilder:validation:XValidation:rule="(has(self.network) && has(self.network.ipFamily) ? self.network.ipFamily : '(default)') == (has(oldSelf.network) && has(oldSelf.network.ipFamily) ? oldSelf.network.ipFamily : '(default)')",message="network.ipFamily cannot be changed, added or removed: the primary IP family of a Service is immutable, and members of different families cannot connect to each other; restore the previous value"
+// +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || (has(self.tls) && has(self.tls.client) && self.tls.client.mode != 'Disabled')",message="authentication.requireAnyOf requires client TLS, which the operator uses to authenticate; set tls.client.mode to Optional or Required"
+// +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || ('X509' in self.authentication.requireAnyOf) == (has(self.tls) && has(self.tls.client) && has(self.tls.client.clientCAs))",message="ZooKeeper authenticates any client with a certificate from tls.client.clientCAs; set clientCAs and X509 in authentication.requireAnyOf together, or neither"
 // +kubebuilder:validation:XValidation:rule="!has(self.serverLines) || self.serverLines != 'WithClientPorts' || !has(self.tls) || !has(self.tls.client) || self.tls.client.mode != 'Required'",message="serverLines: WithClientPorts opens the plaintext port, which tls.client.mode: Required closes; remove serverLines"
 type ZooKeeperEnsembleSpec struct {
-	// version is the ZooKeeper version that the servers run, such as 3.9.5.
-	// Versions 3.7, 3.8 and 3.9 are supported. Use 3.9.4 or later: older
-	// versions have more known bugs that lose data.
+	// version is the ZooKeeper version to run, such as 3.9.5. Versions 3.7, 3.8 and 3.9 are
+	// supported. Use 3.9.4 or later: older versions have more known data-loss bugs. Upgrade or
+	// downgrade by one minor version at a time.
 	// +required
 	// +kubebuilder:validation:MinLength=5
 	// +kubebuilder:validation:MaxLength=16
-	// +kubebuilder:validation:XValidation:rule="self.matches('^(0|[1-9][0-9]*)[.](0|[1-9][0-9]*)[.](0|[1-9][0-9]*)$')",message="version must be three numbers such as 3.9.5; use spec.image to choose a build of that version"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(0|[1-9][0-9]*)[.](0|[1-9][0-9]*)[.](0|[1-9][0-9]*)$')",message="version must have the form major.minor.patch, such as 3.9.5; use spec.image to choose a build of that version"
 	// +kubebuilder:validation:XValidation:rule="self.matches('^3[.][789]([.].*)?$')",message="only ZooKeeper 3.7, 3.8 and 3.9 are supported; use the newest 3.9"
 	Version string `json:"version,omitempty"`
 
-	// image is the container image of the servers. It must have the layout of
-	// the official image and hold the version named by spec.version. Defaults
-	// to docker.io/library/zookeeper, with that version as its tag.
+	// image is the ZooKeeper container image. It must have the layout of the official image,
+	// be able to run as the Pod's user (1000 by default) and contain the version in
+	// spec.version. Defaults to docker.io/library/zookeeper, with that version as the tag.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^\\S+$')`,message="image must not hold blanks; use a reference such as registry.example/zookeeper:3.9.5"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^\\S+$')`,message="image must not contain whitespace; use a reference such as registry.example/zookeeper:3.9.5"
 	Image string `json:"image,omitempty"`
 
-	// replicas is the number of voting members. An odd number is best: an
-	// even one tolerates no more failures than the odd one below it.
+	// replicas is the number of voting members. Use an odd number: three tolerate one failure
+	// and five tolerate two, while an even number tolerates no more than the odd number below
+	// it. Defaults to 3.
 	// +optional
 	// +kubebuilder:default=3
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=15
 	Replicas int32 `json:"replicas,omitempty"`
 
-	// firstServerID is the server id of the first voter. The other voters count
-	// up from it, and the observers from 100 more. It cannot change. Defaults
-	// to 1.
+	// firstServerID is the server ID (myid) of the first voter. Other voters are numbered
+	// consecutively, and observers start at firstServerID + 100. An ensemble that is recreated
+	// on retained volumes needs the same value; a backup can be restored with any value.
+	// Immutable. Defaults to 1.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100
 	FirstServerID int32 `json:"firstServerID,omitempty"`
 
-	// observers are members that serve clients and never vote: they add reads,
-	// and neither cost nor save a majority.
+	// observers configures members that serve clients but do not vote. They add read capacity
+	// and do not count toward the quorum.
 	// +optional
 	Observers Observers `json:"observers,omitzero"`
 
-	// mode is Run, or Pause to make the operator write nothing but the status,
-	// or Stop to end all servers and keep everything that they wrote. Defaults
-	// to Run.
+	// mode is Run, Pause or Stop. With Pause, the servers keep running and the operator
+	// updates only the status. Stop shuts down all servers and keeps their data; it is
+	// rejected if so many voters' PVCs are being deleted that the rest are not a majority.
+	// Defaults to Run.
 	// +optional
 	Mode Mode `json:"mode,omitempty"`
 
-	// bootstrap says what a new ensemble begins with.
+	// bootstrap specifies the initial data of a new ensemble.
 	// +optional
 	Bootstrap Bootstrap `json:"bootstrap,omitzero"`
 
-	// backup has the data copied to a store, all the time. To add or remove it restarts
-	// the members, one at a time. To remove it deletes nothing in the store.
+	// backup configures continuous backups to an S3 bucket or a PVC. Adding or removing it
+	// triggers a rolling update; other changes restart only the archiver. Removing it does not
+	// delete existing backups. It cannot be combined with snapshot.compression.method: snappy
+	// or digest.enabled: "false" in spec.config.
 	// +optional
 	Backup *Backup `json:"backup,omitempty"`
 
-	// profile tunes the servers for one application. spec.config overrides it, and
-	// kubectl zk plan shows what it sets. A change restarts the members.
+	// profile applies the recommended settings for an application. spec.config overrides them,
+	// and "kubectl zk plan" shows them. Changing it triggers a rolling update.
 	// +optional
 	Profile Profile `json:"profile,omitempty"`
 
-	// fourLetterWords are allowed in addition to srvr, mntr, ruok and isro, and to conf,
-	// which new ensembles allow. They need no authentication. A change restarts the members.
+	// fourLetterWords lists commands to allow in addition to srvr, mntr, ruok, isro and, for
+	// new ensembles, conf. These commands require no authentication. Changing it triggers a
+	// rolling update.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=18
 	FourLetterWords []FourLetterWord `json:"fourLetterWords,omitempty"`
 
-	// serverLines says whether /zookeeper/config lists the client ports. With them, Curator
-	// replaces its connect string. A change restarts no member. If unset, a new ensemble
-	// has WithoutClientPorts, and an existing one keeps its form.
+	// serverLines controls whether /zookeeper/config lists the client ports. If it does,
+	// Curator replaces its connection string with those addresses. Changing it does not
+	// restart members. If unset, a new ensemble uses WithoutClientPorts and an existing one
+	// keeps its current format.
 	// +optional
 	ServerLines ServerLines `json:"serverLines,omitempty"`
 
-	// config holds properties of zoo.cfg, such as maxClientCnxns. Values are
-	// strings: write "200", not 200. They are checked before anything changes.
-	// Properties that the operator owns, such
-	// as dataDir, are refused and the message names the field to use.
+	// config sets zoo.cfg properties, such as maxClientCnxns. Values are strings: use "200",
+	// not 200. They are validated before any change is applied. Properties that the operator
+	// manages, such as dataDir, are rejected, and the error names the field to use, if there
+	// is one. Changing it triggers a rolling update.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=128
-	// +kubebuilder:validation:XValidation:rule="self.all(k, size(k) > 0 && size(k) <= 256 && (type(self[k]) in [int] || size(self[k]) <= 4096))",message="config keys have 1 to 256 characters and values at most 4096; shorten the property"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, size(k) > 0 && size(k) <= 256 && (type(self[k]) in [int] || size(self[k]) <= 4096))",message="config keys must have 1 to 256 characters and values at most 4096; shorten the property"
 	Config Properties `json:"config,omitempty"`
 
-	// jvm tunes the Java virtual machine of the servers.
+	// jvm configures the heap size and flags of the servers' Java virtual machine.
 	// +optional
 	JVM JVM `json:"jvm,omitzero"`
 
-	// logging says what the servers log. Defaults to what their image says.
+	// logging configures the log level and format of the servers. Changing it triggers a
+	// rolling update. Defaults to the configuration in the image.
 	// +optional
 	Logging Logging `json:"logging,omitzero"`
 
-	// storage describes the volumes of the members.
+	// storage configures the persistent volumes of the members.
 	// +optional
 	Storage Storage `json:"storage,omitzero"`
 
-	// placement says on which nodes the members may run.
+	// placement controls how members are scheduled onto nodes and zones.
 	// +optional
 	Placement Placement `json:"placement,omitzero"`
 
-	// disruption says how the members are protected from drains.
+	// disruption configures the PodDisruptionBudgets that protect members during node drains.
 	// +optional
 	Disruption Disruption `json:"disruption,omitzero"`
 
-	// network says who may connect to the members.
+	// network configures the NetworkPolicy and IP family of the ensemble.
 	// +optional
 	Network Network `json:"network,omitzero"`
 
-	// tls says who speaks TLS.
+	// tls configures encryption between members and for client connections.
 	// +optional
 	TLS TLS `json:"tls,omitzero"`
 
-	// authentication says how clients prove who they are, and whether they must.
+	// authentication configures how clients authenticate and whether they are required to.
 	// +optional
 	Authentication Authentication `json:"authentication,omitzero"`
 
-	// services says how clients find the ensemble.
+	// services configures the Services that expose the ensemble. Changing it does not restart
+	// members.
 	// +optional
 	Services Services `json:"services,omitzero"`
 
-	// update says how a change of the members' Pods reaches them.
+	// update configures rolling updates.
 	// +optional
 	Update Update `json:"update,omitzero"`
 
-	// pod adds to the members' Pods.
+	// pod customizes the member Pods. A change to the Pod template, including its labels and
+	// annotations, triggers a rolling update.
 	// +optional
 	Pod PodTemplate `json:"pod,omitzero"`
 }
 
-// Mode says how much the operator may do.
+// Mode specifies whether an ensemble is running, paused or stopped.
 // +kubebuilder:validation:Enum=Run;Pause;Stop
 type Mode string
 
 // Modes of an ensemble.
 const (
-	// ModeRun lets the operator look after the ensemble.
+	// ModeRun runs the servers and reconciles the ensemble.
 	ModeRun Mode = "Run"
-	// ModePause keeps the operator from writing anything but the status.
+	// ModePause suspends reconciliation. The operator updates only the status.
 	ModePause Mode = "Pause"
-	// ModeStop ends all servers. Volumes, records and the Secret stay, and mode
-	// Run starts the same members on the same data.
+	// ModeStop shuts down all servers and keeps the PVCs, ConfigMaps, Services and Secrets.
+	// Returning to Run starts the same members with the same data.
 	ModeStop Mode = "Stop"
 )
 
-// Observers are the members that serve clients and never vote.
+// Observers configures members that serve clients but do not vote. Changing their
+// resources, heapMiB or placement restarts only the observers and needs no canary
+// approval.
 type Observers struct {
 	// replicas is the number of observers. Defaults to 0.
 	// +optional
@@ -176,218 +188,224 @@ type Observers struct {
 	// +kubebuilder:validation:Maximum=32
 	Replicas int32 `json:"replicas,omitempty"`
 
-	// resources replace spec.pod.resources for the observers, as a whole. An
-	// observer holds the same tree in memory as a voter.
+	// resources replaces spec.pod.resources for the observers; the two are not merged. An
+	// observer holds the same data in memory as a voter.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="claims name devices that the Pod would have to declare, and no field does; remove claims"
+	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="resource claims are not supported, because the Pod cannot declare resourceClaims; remove claims"
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
-	// heapMiB replaces spec.jvm.heapMiB for the observers.
+	// heapMiB overrides spec.jvm.heapMiB for the observers.
 	// +optional
 	// +kubebuilder:validation:Minimum=64
 	// +kubebuilder:validation:Maximum=1048576
 	HeapMiB int32 `json:"heapMiB,omitempty"`
 
-	// placement replaces spec.placement for the observers, as a whole: an empty
-	// one gives them the defaults.
+	// placement replaces spec.placement for the observers; the two are not merged. An empty
+	// object selects the defaults, without the voters' nodeSelector and tolerations.
 	// +optional
 	Placement *Placement `json:"placement,omitempty"`
 }
 
-// JVM tunes the Java virtual machine of the servers.
+// JVM configures the heap size and flags of the servers' Java virtual machine.
 type JVM struct {
-	// heapMiB is the maximum heap in MiB. Defaults to 60 percent of the
-	// container's memory limit, or of its memory request when it has no limit.
+	// heapMiB is the maximum heap size in MiB. Defaults to 60 percent of the container's
+	// memory limit, or of its memory request if it has no limit.
 	// +optional
 	// +kubebuilder:validation:Minimum=64
 	// +kubebuilder:validation:Maximum=1048576
 	HeapMiB int32 `json:"heapMiB,omitempty"`
 
-	// flags are passed to the java command after the operator's own.
+	// flags are additional JVM arguments, one per item, passed after those of the operator.
+	// Use heapMiB for the heap size and spec.config for ZooKeeper properties. Flags that read
+	// options from a file are rejected.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=1024
-	// +kubebuilder:validation:XValidation:rule=`self.all(f, f.matches('^\\S+$'))`,message="a flag holds a blank: the start script splits flags at blanks; write each flag as an item of its own"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('@') || f.startsWith('-XX:Flags=') || f.startsWith('-XX:VMOptionsFile=') || f.startsWith('-Xoptionsfile='))",message="flags are not read from a file, where nobody can check them: @file, -XX:Flags, -XX:VMOptionsFile and -Xoptionsfile are refused; write each flag as an item of its own"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('-Xmx') || f.startsWith('-mx') || f.startsWith('-XX:MaxHeapSize') || f.startsWith('-XX:MaxRAMPercentage'))",message="the size of the heap is not set by a flag; use jvm.heapMiB"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('-Dzookeeper.'))",message="ZooKeeper's own properties are not set by a flag; use spec.config without the prefix 'zookeeper.', where they are checked"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('-Djava.security.properties'))",message="-Djava.security.properties is the operator's: the servers' DNS caches depend on it; remove the flag"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f == '-XX:-ExitOnOutOfMemoryError')",message="-XX:+ExitOnOutOfMemoryError is the operator's: a server that is out of memory must end, or it stays and serves nobody; remove the flag"
+	// +kubebuilder:validation:XValidation:rule=`self.all(f, f.matches('^\\S+$'))`,message="a flag must not contain whitespace, because the start script splits on it; put each flag in a separate item"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('@') || f.startsWith('-XX:Flags=') || f.startsWith('-XX:VMOptionsFile=') || f.startsWith('-Xoptionsfile='))",message="flags cannot be read from a file, which the operator cannot validate: @file, -XX:Flags, -XX:VMOptionsFile and -Xoptionsfile are not allowed; put each flag in a separate item"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('-Xmx') || f.startsWith('-mx') || f.startsWith('-XX:MaxHeapSize') || f.startsWith('-XX:MaxRAMPercentage'))",message="the heap size cannot be set with a flag; use jvm.heapMiB"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('-Dzookeeper.'))",message="ZooKeeper properties cannot be set with a flag; use spec.config, without the prefix 'zookeeper.'"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f.startsWith('-Djava.security.properties'))",message="-Djava.security.properties is managed by the operator, which uses it to configure the JVM's DNS cache; remove the flag"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(f, f == '-XX:-ExitOnOutOfMemoryError')",message="-XX:+ExitOnOutOfMemoryError cannot be disabled: a server that runs out of memory must exit so that it is restarted; remove the flag"
 	Flags []string `json:"flags,omitempty"`
 }
 
-// Disruption says how the members are protected from drains.
+// Disruption configures the PodDisruptionBudgets that protect members during node drains.
 type Disruption struct {
-	// budget is Managed when the operator keeps a PodDisruptionBudget that lets
-	// one voter go at a time, and another that lets one observer go, or None.
-	// Defaults to Managed.
+	// budget is Managed or None. With Managed, the operator maintains one PodDisruptionBudget
+	// for voters and one for observers, each allowing one eviction at a time. A drain then
+	// preserves the quorum if there are at least three voters. Do not add another
+	// PodDisruptionBudget for the same Pods: Kubernetes would reject every eviction. Defaults
+	// to Managed.
 	// +optional
 	Budget Budget `json:"budget,omitempty"`
 }
 
-// Budget says who keeps the PodDisruptionBudget.
+// Budget specifies whether the operator manages PodDisruptionBudgets.
 // +kubebuilder:validation:Enum=Managed;None
 type Budget string
 
-// Kinds of budget.
+// PodDisruptionBudget modes.
 const (
-	// BudgetManaged has the operator keep one budget over the voters, and one
-	// over the observers.
+	// BudgetManaged creates one PodDisruptionBudget for voters and one for observers.
 	BudgetManaged Budget = "Managed"
-	// BudgetNone has nobody keep one: a drain may take the quorum away.
+	// BudgetNone creates no PodDisruptionBudget, so a drain can cause a loss of quorum.
 	BudgetNone Budget = "None"
 )
 
-// Network says who may connect to the members.
+// Network configures the NetworkPolicy and IP family of the ensemble.
 //
-// +kubebuilder:validation:XValidation:rule="!(has(self.clients) && has(self.policy) && self.policy == 'Disabled')",message="clients are let in by the operator's network policy, which policy: Disabled takes away; remove one of the two"
-// +kubebuilder:validation:XValidation:rule="!(has(self.metrics) && has(self.policy) && self.policy == 'Disabled')",message="metrics are closed by the operator's network policy, which policy: Disabled takes away; remove one of the two"
+// +kubebuilder:validation:XValidation:rule="!(has(self.clients) && has(self.policy) && self.policy == 'Disabled')",message="clients has no effect with policy: Disabled, which removes the operator's NetworkPolicy; remove one of the two"
+// +kubebuilder:validation:XValidation:rule="!(has(self.metrics) && has(self.policy) && self.policy == 'Disabled')",message="metrics has no effect with policy: Disabled, which removes the operator's NetworkPolicy; remove one of the two"
 type Network struct {
-	// ipFamily is IPv4 or IPv6, on a cluster that has both: the family in which the
-	// members talk, and the first one of all Services. It cannot change. Defaults
-	// to the first family of the cluster.
+	// ipFamily is IPv4 or IPv6. On a dual-stack cluster, it selects the family for traffic
+	// between members and the primary family of all Services. Immutable. Defaults to the
+	// cluster's primary family.
 	// +optional
 	// +kubebuilder:validation:Enum=IPv4;IPv6
 	IPFamily corev1.IPFamily `json:"ipFamily,omitempty"`
 
-	// policy is Enabled when the operator keeps a NetworkPolicy: the quorum and
-	// election ports are for the members alone, the agent's port is for them and the
-	// operator, and the client port is open to clients. Defaults to Enabled.
+	// policy is Enabled or Disabled. With Enabled, the operator maintains a NetworkPolicy that
+	// restricts the quorum and election ports to members, restricts the agent port to members
+	// and the operator, and opens the client port to clients. The network plugin must enforce
+	// NetworkPolicies. Defaults to Enabled.
 	// +optional
 	Policy NetworkPolicy `json:"policy,omitempty"`
 
-	// clients are the Pods and addresses that may connect to the client port,
-	// beside the members and the operator. A change restarts nobody. Defaults to
-	// everybody.
+	// clients lists the Pods and IP ranges that can connect to the client port, in addition to
+	// the members and the operator. Changing it does not restart members. Defaults to all
+	// sources.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:XValidation:rule="self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))",message="an item has either ipBlock, or podSelector and namespaceSelector, or one of these two; write the others as items of their own"
+	// +kubebuilder:validation:XValidation:rule="self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))",message="ipBlock cannot be combined with podSelector or namespaceSelector, and each item needs one of them; use separate items"
 	Clients []networkingv1.NetworkPolicyPeer `json:"clients,omitempty"`
 
-	// metrics are the Pods and addresses that may read the members' metrics. A
-	// change restarts nobody. Defaults to everybody.
+	// metrics lists the Pods and IP ranges that can scrape the members' metrics on port 7000.
+	// Changing it does not restart members. Defaults to all sources.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:XValidation:rule="self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))",message="an item has either ipBlock, or podSelector and namespaceSelector, or one of these two; write the others as items of their own"
+	// +kubebuilder:validation:XValidation:rule="self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))",message="ipBlock cannot be combined with podSelector or namespaceSelector, and each item needs one of them; use separate items"
 	Metrics []networkingv1.NetworkPolicyPeer `json:"metrics,omitempty"`
 }
 
-// NetworkPolicy says whether the operator keeps a NetworkPolicy.
+// NetworkPolicy specifies whether the operator manages a NetworkPolicy.
 // +kubebuilder:validation:Enum=Enabled;Disabled
 type NetworkPolicy string
 
-// States of the network policy.
+// NetworkPolicy modes.
 const (
-	// NetworkPolicyEnabled closes the ports that are not for clients.
+	// NetworkPolicyEnabled restricts access to the internal ports.
 	NetworkPolicyEnabled NetworkPolicy = "Enabled"
-	// NetworkPolicyDisabled leaves all ports to the policies of others.
+	// NetworkPolicyDisabled creates no NetworkPolicy, so only your own policies apply.
 	NetworkPolicyDisabled NetworkPolicy = "Disabled"
 )
 
-// PodTemplate adds to the members' Pods.
+// PodTemplate customizes the member Pods. A change to the Pod template, including its
+// labels and annotations, triggers a rolling update.
 type PodTemplate struct {
-	// resources of the server's container, and of the init container that copies
-	// the agent. Memory and cpu each keep their default if neither a request nor
-	// a limit of it is given: memory 1Gi as request and limit, cpu 100m as
-	// request. A memory request without a limit therefore leaves none, and the
-	// heap is taken from the request.
+	// resources are the compute resources of the ZooKeeper container and of the init container
+	// that copies the agent. Memory and CPU each use their default if neither a request nor a
+	// limit is set for them: a memory request and limit of 1Gi, and a CPU request of 100m. If
+	// only a memory request is set, there is no limit and the heap size is derived from the
+	// request.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="claims name devices that the Pod would have to declare, and no field does; remove claims"
+	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="resource claims are not supported, because the Pod cannot declare resourceClaims; remove claims"
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
-	// env adds environment variables to the server's container. Those that the
-	// agent, the start script or the Java virtual machine take settings from are
-	// refused.
+	// env adds environment variables to the ZooKeeper container. Variables that configure the
+	// agent, the start script or the JVM are rejected.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:XValidation:rule="!self.exists(e, e.name.startsWith('ZOO') || e.name.startsWith('ZK_') || e.name in ['POD_NAME', 'POD_UID', 'POD_IP', 'SERVER_JVMFLAGS', 'JVMFLAGS', 'PATH', 'BASH_ENV'])",message="ZOO*, ZK_*, POD_NAME, POD_UID, POD_IP, SERVER_JVMFLAGS, JVMFLAGS, PATH and BASH_ENV are the operator's; use spec.config for properties and spec.jvm for flags and heap"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(e, e.name == 'JAVA_TOOL_OPTIONS' || e.name.endsWith('JAVA_OPTIONS'))",message="JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS give the Java virtual machine flags that nobody checks; use spec.jvm.flags, and spec.config for ZooKeeper's properties"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(e, e.name.startsWith('ZOO') || e.name.startsWith('ZK_') || e.name in ['POD_NAME', 'POD_UID', 'POD_IP', 'SERVER_JVMFLAGS', 'JVMFLAGS', 'PATH', 'BASH_ENV'])",message="ZOO*, ZK_*, POD_NAME, POD_UID, POD_IP, SERVER_JVMFLAGS, JVMFLAGS, PATH and BASH_ENV are reserved for the operator; use spec.config for properties and spec.jvm for flags and heap size"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(e, e.name == 'JAVA_TOOL_OPTIONS' || e.name.endsWith('JAVA_OPTIONS'))",message="JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS are not allowed, because they bypass the validation of JVM flags; use spec.jvm.flags, and spec.config for ZooKeeper properties"
 	Env []corev1.EnvVar `json:"env,omitempty"`
 
 	// labels are added to the Pods.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
-	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'])",message="zkensemble.dev/* and app.kubernetes.io/name, instance and managed-by are the operator's; use another label"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'])",message="zkensemble.dev/* and app.kubernetes.io/name, instance and managed-by are reserved for the operator; use another label"
 	Labels map[string]string `json:"labels,omitempty"`
 
 	// annotations are added to the Pods.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
-	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/'))",message="zkensemble.dev/* is the operator's; use another annotation"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('zkensemble.dev/'))",message="zkensemble.dev/* is reserved for the operator; use another annotation"
 	Annotations map[string]string `json:"annotations,omitempty"`
 
-	// imagePullSecrets name Secrets of the namespace that let the kubelet pull the
-	// images of the servers and of the agent. Where there is one, those of the
-	// service account do not count.
+	// imagePullSecrets lists Secrets in the same namespace for pulling the ZooKeeper and agent
+	// images. If any is set, the pull secrets of the ServiceAccount are not used.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=16
 	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 
-	// imagePullPolicy is when the kubelet pulls the images: Always, IfNotPresent or
-	// Never. Defaults to IfNotPresent, and to Always for images with the tag latest.
+	// imagePullPolicy applies to the ZooKeeper and agent images. One of Always, IfNotPresent
+	// or Never. Defaults to Always for images with the tag latest, and to IfNotPresent
+	// otherwise.
 	// +optional
 	// +kubebuilder:validation:Enum=Always;IfNotPresent;Never
 	ImagePullPolicy corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
 
-	// serviceAccountName names the ServiceAccount of the Pods. Its token is not
-	// mounted. Defaults to the namespace's default account.
+	// serviceAccountName is the name of the ServiceAccount of the Pods. Its token is not
+	// mounted. Defaults to the namespace's default ServiceAccount.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
 
-	// runtimeClassName names the RuntimeClass that the containers run with.
-	// Defaults to the node's own runtime.
+	// runtimeClassName is the name of the RuntimeClass of the Pods. Defaults to the node's
+	// default runtime.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	RuntimeClassName string `json:"runtimeClassName,omitempty"`
 
-	// hostAliases are lines for the containers' /etc/hosts. Names of the members
-	// themselves are refused.
+	// hostAliases adds entries to /etc/hosts in the Pods. The host names of members are
+	// rejected.
 	// +optional
 	// +listType=map
 	// +listMapKey=ip
 	// +kubebuilder:validation:MaxItems=32
 	HostAliases []corev1.HostAlias `json:"hostAliases,omitempty"`
 
-	// dnsConfig adds name servers, search domains and options to those of the
-	// cluster.
+	// dnsConfig adds name servers, search domains and resolver options to the cluster's DNS
+	// configuration.
 	// +optional
 	DNSConfig *corev1.PodDNSConfig `json:"dnsConfig,omitempty"`
 
-	// volumes are mounted into the server's container beside its own: certificates,
-	// a truststore, an agent of the Java virtual machine.
+	// volumes lists additional volumes to mount in the ZooKeeper container, for example for
+	// certificates, a truststore or a Java agent.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=16
 	Volumes []PodVolume `json:"volumes,omitempty"`
 
-	// securityContext of the Pods. Each field that is not given keeps its
-	// default: user, group and file system group 1000, not root, and the
-	// runtime's seccomp profile. To run as root, write both runAsUser 0 and
-	// runAsNonRoot false. The containers' own context is fixed: no capabilities,
-	// no escalation of privileges, a read-only root file system.
+	// securityContext is the Pod-level security context. Unset fields keep their defaults,
+	// which meet the restricted Pod Security Standard: runAsUser, runAsGroup and fsGroup 1000,
+	// runAsNonRoot, and the RuntimeDefault seccomp profile. To run as root, set both
+	// runAsUser: 0 and runAsNonRoot: false. The container-level security context is fixed: no
+	// capabilities, no privilege escalation and a read-only root file system.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="!(has(self.runAsUser) && self.runAsUser == 0) || (has(self.runAsNonRoot) && !self.runAsNonRoot)",message="runAsUser 0 is root, which runAsNonRoot forbids by default; choose another user, or write runAsNonRoot: false as well"
+	// +kubebuilder:validation:XValidation:rule="!(has(self.runAsUser) && self.runAsUser == 0) || (has(self.runAsNonRoot) && !self.runAsNonRoot)",message="runAsUser 0 is root, but runAsNonRoot defaults to true; choose another user, or also set runAsNonRoot: false"
 	SecurityContext *corev1.PodSecurityContext `json:"securityContext,omitempty"`
 
-	// userIDs is Platform to omit the default user, group and fsGroup from all Pods.
-	// Defaults to Platform for new ensembles on OpenShift, otherwise to Fixed.
+	// userIDs is Fixed or Platform. Platform omits the default runAsUser, runAsGroup and
+	// fsGroup from all Pods, so that the platform can assign them. Defaults to Platform for
+	// new ensembles on OpenShift, and to Fixed otherwise.
 	// +optional
 	UserIDs UserIDs `json:"userIDs,omitempty"`
 
-	// serviceMesh is Disabled to opt all Pods out of Istio and Linkerd, the default
-	// for new ensembles; or Sidecar or Ambient. labels and annotations override it.
+	// serviceMesh is Disabled, Sidecar or Ambient. Disabled opts all Pods out of Istio and
+	// Linkerd. The labels and annotations fields override it. Defaults to Disabled for new
+	// ensembles.
 	// +optional
 	ServiceMesh ServiceMesh `json:"serviceMesh,omitempty"`
 }

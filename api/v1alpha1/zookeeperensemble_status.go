@@ -4,111 +4,111 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ZooKeeperEnsembleStatus is what the operator last saw. It changes when
-// something changed and lags the servers by at most 15 seconds; by up to a minute
-// while a leader commits nothing, or another operator keeps the ensemble.
+// ZooKeeperEnsembleStatus is the most recently observed state of an ensemble. It is
+// updated only when something changes and lags the servers by at most 15 seconds, or by up
+// to a minute while the leader is not committing or another operator manages the ensemble.
 type ZooKeeperEnsembleStatus struct {
-	// conditions summarise the ensemble: Available, Ready, Reconciling, Stalled
-	// and FaultTolerant, Secure where the spec has tls or authentication, and BackedUp
-	// where it has backup.
+	// conditions summarize the state of the ensemble: Available, Ready, Reconciling, Stalled
+	// and FaultTolerant. Secure is present if the spec has tls or authentication, and BackedUp
+	// if it has backup.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=16
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// observedGeneration is the generation of the spec that this status is
-	// about.
+	// observedGeneration is the metadata.generation that this status describes.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// activity says in one line what the operator does or waits for.
+	// activity is a one-line description of what the operator is doing or waiting for.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Activity string `json:"activity,omitempty"`
 
-	// warnings say what in the spec is accepted, but unwise, and which volume claims
-	// are being deleted, one line each.
+	// warnings lists problems that do not block the ensemble, one per item, such as risky
+	// settings, changes made by admission policies, PVCs that are being deleted, resized Pods,
+	// or a cluster domain that differs from the operator's.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:items:MaxLength=1024
 	Warnings []string `json:"warnings,omitempty"`
 
-	// life is 0 at first, and a higher number after each restore in place and each
-	// recovery. No server is started on a disk of an earlier life.
+	// life is the data generation. It starts at 0 and increases with each in-place restore or
+	// recovery. A server never starts on data from an earlier generation.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Life int32 `json:"life,omitempty"`
 
-	// restoreUID is metadata.uid of the ZooKeeperRestore with which this life began.
+	// restoreUID is the metadata.uid of the ZooKeeperRestore that started the current data
+	// generation.
 	// +optional
 	// +kubebuilder:validation:MaxLength=36
 	RestoreUID string `json:"restoreUID,omitempty"`
 
-	// replicas is the number of voters' Pods that exist.
+	// replicas is the number of voter Pods that exist.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Replicas int32 `json:"replicas"`
 
-	// readyReplicas is the number of voters that serve and are in sync.
+	// readyReplicas is the number of voters that are serving and in sync.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	ReadyReplicas int32 `json:"readyReplicas"`
 
-	// readyVoters is readyReplicas beside the number of voters that are asked
-	// for, such as 3/3.
+	// readyVoters shows ready and desired voters, such as 3/3.
 	// +optional
 	// +kubebuilder:validation:MaxLength=32
 	ReadyVoters string `json:"readyVoters,omitempty"`
 
-	// updatedReplicas is the number of voters that run the update revision.
+	// updatedReplicas is the number of voters that run updateRevision.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	UpdatedReplicas int32 `json:"updatedReplicas"`
 
-	// selector selects the voters' Pods, for the scale subresource.
+	// selector is the label selector of the voter Pods, used by the scale subresource.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Selector string `json:"selector,omitempty"`
 
-	// updateRevision is the revision of the Pod template that every voter should
-	// run.
+	// updateRevision is the Pod template revision that all voters should run. Use it to
+	// approve a canary update.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	UpdateRevision string `json:"updateRevision,omitempty"`
 
-	// version is the ZooKeeper version that the servers report. It is empty
-	// while they report different ones or none.
+	// version is the ZooKeeper version reported by the servers. It is empty if they report
+	// different versions or none.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Version string `json:"version,omitempty"`
 
-	// leader is the name of the leader's Pod, empty while not exactly one member
-	// leads.
+	// leader is the name of the leader's Pod. It is empty unless there is exactly one leader.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	Leader string `json:"leader,omitempty"`
 
-	// connectString is what clients in the cluster are given to find the voters.
+	// connectString is the connection string for clients in the cluster. It lists all voters.
+	// Append a path to give an application its own chroot.
 	// +optional
 	// +kubebuilder:validation:MaxLength=4096
 	ConnectString string `json:"connectString,omitempty"`
 
-	// services are the addresses of the members' Services, of the additional ones,
-	// and of the client Service where it is a NodePort or a LoadBalancer.
+	// services lists the addresses of the per-member Services, the additional Services, and
+	// the client Service if its type is NodePort or LoadBalancer.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=64
 	Services []ServiceStatus `json:"services,omitempty"`
 
-	// tls says how far TLS has come. It is empty where nobody speaks it, or is to.
+	// tls is the observed TLS state. It is empty if TLS is neither in use nor requested.
 	// +optional
 	TLS TLSStatus `json:"tls,omitzero"`
 
-	// members are the voters and observers, by id.
+	// members lists the voters and observers by server ID.
 	// +optional
 	// +listType=map
 	// +listMapKey=id
@@ -116,7 +116,7 @@ type ZooKeeperEnsembleStatus struct {
 	Members []MemberStatus `json:"members,omitempty"`
 }
 
-// ServiceStatus says where one Service for clients is reached.
+// ServiceStatus lists the addresses of a client Service.
 type ServiceStatus struct {
 	// name is the name of the Service.
 	// +required
@@ -124,116 +124,121 @@ type ServiceStatus struct {
 	// +kubebuilder:validation:MaxLength=63
 	Name string `json:"name,omitempty"`
 
-	// cluster are its addresses inside of the cluster, one for each IP family, such
-	// as 10.96.4.7:2181. The port is that of status.connectString.
+	// cluster lists the in-cluster addresses, one per IP family, such as 10.96.4.7:2181. The
+	// port is the same as in status.connectString.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:MaxLength=259
 	Cluster []string `json:"cluster,omitempty"`
 
-	// loadBalancer are the first addresses or names that its load balancer has
-	// announced, with the same port. It is empty until there is one.
+	// loadBalancer lists up to eight IP addresses or host names of the load balancer, with the
+	// same port. It is empty until the load balancer is provisioned.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:MaxLength=259
 	LoadBalancer []string `json:"loadBalancer,omitempty"`
 
-	// nodePort is the port of every node that leads to the port for plain text.
+	// nodePort is the node port for plaintext connections.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	NodePort int32 `json:"nodePort,omitempty"`
 
-	// tlsNodePort is the port of every node that leads to the port for TLS.
+	// tlsNodePort is the node port for TLS connections.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	TLSNodePort int32 `json:"tlsNodePort,omitempty"`
 }
 
-// MemberStatus is what the operator last saw of one member.
+// MemberStatus is the most recently observed state of one member.
 type MemberStatus struct {
-	// id is the server id, the content of the file myid: the ordinal plus
-	// spec.firstServerID for a voter, and 100 more for an observer.
+	// id is the server ID (myid): spec.firstServerID plus the ordinal for a voter, and 100
+	// more for an observer.
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=255
 	ID int64 `json:"id,omitempty"`
 
-	// ordinal is the number at the end of the Pod's name. A voter and an observer
-	// may have the same.
+	// ordinal is the numeric suffix of the Pod name. A voter and an observer can have the same
+	// ordinal.
 	// +required
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=254
 	Ordinal int32 `json:"ordinal"`
 
-	// pod is the name of the member's Pod, also while it has none.
+	// pod is the name of the member's Pod. It is set even if the Pod does not exist.
 	// +optional
 	// +kubebuilder:validation:MaxLength=63
 	Pod string `json:"pod,omitempty"`
 
-	// role is the member's part in the quorum.
+	// role is Voter, Observer, or NonVoter for a member that is joining or leaving. It is
+	// empty if the role is unknown.
 	// +optional
 	Role MemberRole `json:"role,omitempty"`
 
-	// health is how much the member contributes now.
+	// health is Serving, Syncing (behind the leader), NotServing (starting, waiting or without
+	// a quorum), Down (confirmed by Kubernetes or a serving majority) or Unknown (not
+	// responding, but possibly serving).
 	// +required
 	Health MemberHealth `json:"health,omitempty"`
 
-	// reason is why the member does not serve, if known, such as Loading.
+	// reason is why the member is not serving, if known: Loading, LoadTimeout, Reloading or
+	// Synchronizing. Later releases may add values.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Reason string `json:"reason,omitempty"`
 
-	// message explains the reason.
+	// message is a human-readable explanation of reason.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`
 
-	// revision is the revision of the Pod template that the member runs. It is
-	// empty while the member has no Pod.
+	// revision is the Pod template revision that the member runs. It is empty if the Pod does
+	// not exist.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	Revision string `json:"revision,omitempty"`
 }
 
-// MemberRole is a member's part in the quorum.
+// MemberRole is a member's role in the ensemble.
 // +kubebuilder:validation:Enum=Voter;Observer;NonVoter
 type MemberRole string
 
-// Roles of a member. A member of unknown role has none.
+// Member roles. The role is empty if it is unknown.
 const (
-	// MemberRoleVoter counts for the quorum in the committed configuration.
+	// MemberRoleVoter counts toward the quorum in the committed configuration.
 	MemberRoleVoter MemberRole = "Voter"
-	// MemberRoleObserver serves clients and never votes.
+	// MemberRoleObserver serves clients but does not vote.
 	MemberRoleObserver MemberRole = "Observer"
-	// MemberRoleNonVoter is not in the committed configuration: it joins or
-	// leaves.
+	// MemberRoleNonVoter is joining or leaving, and is not in the committed configuration.
 	MemberRoleNonVoter MemberRole = "NonVoter"
 )
 
-// MemberHealth is how much a member contributes now.
+// MemberHealth is the observed health of a member.
 // +kubebuilder:validation:Enum=Unknown;Down;NotServing;Syncing;Serving
 type MemberHealth string
 
-// Healths of a member, from the least that is known to the best.
+// Member health states, from unknown to fully healthy.
 const (
-	// MemberHealthUnknown is a member that does not answer: it may be serving.
+	// MemberHealthUnknown means that the member does not respond. It may still be serving.
 	MemberHealthUnknown MemberHealth = "Unknown"
-	// MemberHealthDown does not serve, as Kubernetes or a serving majority shows.
+	// MemberHealthDown means that the member is not serving, as confirmed by Kubernetes or by
+	// a serving majority.
 	MemberHealthDown MemberHealth = "Down"
-	// MemberHealthNotServing answers that it does not serve: it starts, waits,
-	// or has no quorum.
+	// MemberHealthNotServing means that the member reports that it is not serving: it is
+	// starting, waiting or has no quorum.
 	MemberHealthNotServing MemberHealth = "NotServing"
-	// MemberHealthSyncing follows, but is behind the leader.
+	// MemberHealthSyncing means that the member is a follower that is behind the leader.
 	MemberHealthSyncing MemberHealth = "Syncing"
-	// MemberHealthServing leads, follows in sync, or observes.
+	// MemberHealthServing means that the member is the leader, an in-sync follower or an
+	// observer.
 	MemberHealthServing MemberHealth = "Serving"
 )
 
-// MemberHealths are all healths of a member.
+// MemberHealths lists all member health states.
 var MemberHealths = []MemberHealth{
 	MemberHealthUnknown, MemberHealthDown, MemberHealthNotServing, MemberHealthSyncing, MemberHealthServing,
 }

@@ -2,30 +2,29 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// TLS says who speaks TLS.
+// TLS configures encryption between members and for client connections.
 type TLS struct {
-	// quorum is about the members among themselves.
+	// quorum configures mutual TLS between members, on the quorum and election ports.
 	// +optional
 	Quorum *QuorumTLS `json:"quorum,omitempty"`
 
-	// client is about members and their clients.
+	// client configures TLS for client connections.
 	// +optional
 	Client *ClientTLS `json:"client,omitempty"`
 }
 
-// QuorumTLS is about the members among themselves.
+// QuorumTLS configures mutual TLS between members, on the quorum and election ports.
 type QuorumTLS struct {
-	// mode is Required when members speak nothing but TLS with one another, or
-	// Disabled when they speak plain text. A change takes three rolling updates,
-	// so that all members understand each other on the way.
+	// mode is Required for TLS only, or Disabled for plaintext. Changing it takes three
+	// rolling updates, so that members can communicate throughout the transition.
 	// +required
 	Mode QuorumTLSMode `json:"mode,omitempty"`
 
-	// secretName names a Secret with the key of all members, as cert-manager writes it:
-	// tls.crt with a certificate for server auth and client auth, and tls.key, RSA or
-	// ECDSA. Members accept that one certificate, and no other of its authority. They take
-	// another content without a restart. By default the operator makes a key, which nobody
-	// else has, and renews it.
+	// secretName is the name of a Secret with the certificate and key shared by all members,
+	// in cert-manager's format: tls.crt, valid for server auth and client auth, and tls.key
+	// (RSA or ECDSA). Members trust only this certificate, not others from the same CA.
+	// Updates to the Secret are loaded without a restart. By default, the operator generates a
+	// dedicated key and rotates it.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
@@ -33,47 +32,49 @@ type QuorumTLS struct {
 	SecretName string `json:"secretName,omitempty"`
 }
 
-// QuorumTLSMode says whether members speak TLS with one another.
+// QuorumTLSMode specifies whether members use TLS with each other.
 // +kubebuilder:validation:Enum=Disabled;Required
 type QuorumTLSMode string
 
-// Modes of TLS among the members.
+// Quorum TLS modes.
 const (
-	// QuorumTLSDisabled lets members speak plain text: whoever reaches their ports can
-	// read everything, and become a member.
+	// QuorumTLSDisabled uses plaintext. Anyone who can reach the quorum and election ports can
+	// read all data and join the ensemble.
 	QuorumTLSDisabled QuorumTLSMode = "Disabled"
-	// QuorumTLSRequired lets members accept nobody who has not their key.
+	// QuorumTLSRequired accepts only peers that have the ensemble's key.
 	QuorumTLSRequired QuorumTLSMode = "Required"
 )
 
-// ClientTLS is about members and their clients.
+// ClientTLS configures TLS for client connections.
 //
-// +kubebuilder:validation:XValidation:rule="self.mode == 'Disabled' || has(self.secretName) != has(self.issuerRef)",message="members need a certificate to speak TLS with clients: name its Secret in secretName, or an issuer in issuerRef, and not both"
-// +kubebuilder:validation:XValidation:rule="!has(self.dnsNames) || has(self.issuerRef)",message="dnsNames go into a certificate that the operator asks for: use issuerRef, or add the names to your own certificate"
-// +kubebuilder:validation:XValidation:rule="!has(self.dnsNamesPolicy) || has(self.dnsNames)",message="dnsNamesPolicy needs dnsNames; add them, or remove dnsNamesPolicy"
-// +kubebuilder:validation:XValidation:rule="has(self.clientCAs) == (has(self.clientCertificates) && self.clientCertificates != 'Ignored')",message="clientCAs say whose certificates clients may have, and clientCertificates: Optional or Required that they are asked for one: write both, or none"
+// +kubebuilder:validation:XValidation:rule="self.mode == 'Disabled' || has(self.secretName) != has(self.issuerRef)",message="client TLS requires a server certificate; set exactly one of secretName and issuerRef"
+// +kubebuilder:validation:XValidation:rule="!has(self.dnsNames) || has(self.issuerRef)",message="dnsNames applies only to a certificate that the operator requests; use issuerRef, or add the names to your own certificate"
+// +kubebuilder:validation:XValidation:rule="!has(self.dnsNamesPolicy) || has(self.dnsNames)",message="dnsNamesPolicy requires dnsNames; add them, or remove dnsNamesPolicy"
+// +kubebuilder:validation:XValidation:rule="has(self.clientCAs) == (has(self.clientCertificates) && self.clientCertificates != 'Ignored')",message="clientCAs and clientCertificates: Optional or Required require each other; set both, or neither"
 type ClientTLS struct {
-	// mode is Optional when members speak TLS at port 2281, beside plain text at port
-	// 2181; Required when port 2181 is closed to the network; or Disabled when they speak plain
-	// text alone. A change takes one rolling update, and two from Disabled to Required. Probes
-	// and metrics stay plain text.
+	// mode is Disabled, Optional or Required. Optional serves TLS on port 2281 and plaintext
+	// on port 2181. Required also closes port 2181 to the network. Disabled serves only
+	// plaintext. Changing it takes one rolling update, or two from Disabled to Required.
+	// Probes and metrics always use plaintext.
 	// +required
 	Mode ClientTLSMode `json:"mode,omitempty"`
 
-	// secretName names the Secret with the certificate that members show, as cert-manager
-	// writes it: tls.crt with the certificate and those between it and the authority, and
-	// tls.key with its key, RSA or ECDSA. Members take another content without a restart.
+	// secretName is the name of the Secret with the server certificate, in cert-manager's
+	// format: tls.crt with the certificate and any intermediate CAs, and tls.key (RSA or
+	// ECDSA). A rotated certificate is loaded without a restart.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	SecretName string `json:"secretName,omitempty"`
 
-	// issuerRef names an issuer of cert-manager, which the operator asks for that certificate.
-	// A public CA also needs dnsNamesPolicy: Replace.
+	// issuerRef is the cert-manager issuer from which the operator requests the server
+	// certificate, as an alternative to secretName. A public CA also requires dnsNamesPolicy:
+	// Replace.
 	// +optional
 	IssuerRef *IssuerReference `json:"issuerRef,omitempty"`
 
-	// dnsNames are further names of the certificate that issuerRef is asked for.
+	// dnsNames lists additional subject alternative names (SANs) for the certificate requested
+	// from issuerRef.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
@@ -82,123 +83,124 @@ type ClientTLS struct {
 	// +kubebuilder:validation:items:Pattern=`^([*][.])?[a-z0-9][-.a-z0-9]*$`
 	DNSNames []string `json:"dnsNames,omitempty"`
 
-	// dnsNamesPolicy is Replace to request only dnsNames, without the in-cluster names.
-	// Defaults to Append.
+	// dnsNamesPolicy is Append or Replace. Replace requests only dnsNames, without the
+	// in-cluster names. Defaults to Append.
 	// +optional
 	DNSNamesPolicy DNSNamesPolicy `json:"dnsNamesPolicy,omitempty"`
 
-	// clientCertificates is Optional when clients may show a certificate of their own, by
-	// which access rules of the scheme x509 know them, or Required when they must. Who has
-	// none can still come in plain text while mode is Optional. Defaults to Ignored.
+	// clientCertificates controls mutual TLS (mTLS) and is Ignored, Optional or Required. A
+	// client certificate identifies the client for ACLs with the x509 scheme. While mode is
+	// Optional, clients without a certificate can still connect in plaintext. Defaults to
+	// Ignored.
 	// +optional
 	ClientCertificates ClientCertificates `json:"clientCertificates,omitempty"`
 
-	// clientCAs holds the authorities whose certificates clients may have, in PEM.
+	// clientCAs selects the PEM bundle of CAs that are trusted to issue client certificates.
 	// +optional
 	ClientCAs *CertificateBundle `json:"clientCAs,omitempty"`
 }
 
-// IssuerReference names an issuer of cert-manager.
+// IssuerReference refers to a cert-manager issuer.
 type IssuerReference struct {
-	// name of the issuer.
+	// name is the name of the issuer.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name,omitempty"`
 
-	// kind of the issuer, such as ClusterIssuer. Defaults to Issuer.
+	// kind is the kind of the issuer, such as ClusterIssuer. Defaults to Issuer.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Kind string `json:"kind,omitempty"`
 
-	// group of that kind. Defaults to cert-manager.io.
+	// group is the API group of the issuer. Defaults to cert-manager.io.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Group string `json:"group,omitempty"`
 }
 
-// ClientTLSMode says whether members speak TLS with clients.
+// ClientTLSMode specifies whether clients connect with TLS.
 // +kubebuilder:validation:Enum=Disabled;Optional;Required
 type ClientTLSMode string
 
-// Modes of TLS for clients.
+// Client TLS modes.
 const (
-	// ClientTLSDisabled lets members speak plain text with clients.
+	// ClientTLSDisabled serves only plaintext.
 	ClientTLSDisabled ClientTLSMode = "Disabled"
-	// ClientTLSOptional lets clients choose, by the port that they connect to.
+	// ClientTLSOptional serves TLS and plaintext on separate ports.
 	ClientTLSOptional ClientTLSMode = "Optional"
-	// ClientTLSRequired leaves plain text to the loopback of each Pod.
+	// ClientTLSRequired restricts plaintext to each Pod's loopback interface.
 	ClientTLSRequired ClientTLSMode = "Required"
 )
 
-// ClientCertificates says whether clients show a certificate of their own.
+// ClientCertificates specifies whether clients must present a certificate.
 // +kubebuilder:validation:Enum=Ignored;Optional;Required
 type ClientCertificates string
 
-// What becomes of the certificates of clients.
+// Client certificate modes.
 const (
-	// ClientCertificatesIgnored asks for none.
+	// ClientCertificatesIgnored does not request a client certificate.
 	ClientCertificatesIgnored ClientCertificates = "Ignored"
-	// ClientCertificatesOptional takes who has none as well, and refuses who has one of
-	// another authority.
+	// ClientCertificatesOptional accepts clients without a certificate, but rejects
+	// certificates from an untrusted CA.
 	ClientCertificatesOptional ClientCertificates = "Optional"
-	// ClientCertificatesRequired refuses who has none.
+	// ClientCertificatesRequired rejects clients without a certificate.
 	ClientCertificatesRequired ClientCertificates = "Required"
 )
 
-// CertificateBundle says where certificates are.
+// CertificateBundle selects a CA bundle in a ConfigMap or Secret.
 type CertificateBundle struct {
-	// kind is that of the object, ConfigMap or Secret.
+	// kind is ConfigMap or Secret.
 	// +required
 	Kind BundleKind `json:"kind,omitempty"`
 
-	// name of the object, in the namespace of the ensemble.
+	// name is the name of the object in the ensemble's namespace.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name,omitempty"`
 
-	// key under which the object holds the certificates. Defaults to ca.crt.
+	// key is the key that contains the certificates. Defaults to ca.crt.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Key string `json:"key,omitempty"`
 }
 
-// BundleKind is a kind of object that holds certificates.
+// BundleKind is the kind of object that contains a CA bundle.
 // +kubebuilder:validation:Enum=ConfigMap;Secret
 type BundleKind string
 
-// Kinds of objects that hold certificates.
+// Kinds of objects that can contain a CA bundle.
 const (
 	BundleConfigMap BundleKind = "ConfigMap"
 	BundleSecret    BundleKind = "Secret"
 )
 
-// TLSStatus says how far TLS has come.
+// TLSStatus is the observed TLS state of an ensemble.
 type TLSStatus struct {
-	// quorum is how every member speaks with the others at least: Plain; Accept, which is
-	// plain text, and TLS is accepted as well; Speak, which is TLS, and plain text is
-	// accepted as well; or Only, which is TLS alone.
+	// quorum is the quorum TLS stage that all members have reached: Plain (plaintext only),
+	// Accept (connects in plaintext and also accepts TLS), Speak (connects with TLS and also
+	// accepts plaintext) or Only (TLS only).
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Quorum string `json:"quorum,omitempty"`
 
-	// connectString is what clients in the cluster are given to find the voters and speak
-	// TLS with them. It is empty while not every member does.
+	// connectString is the connection string for TLS clients in the cluster. It is empty until
+	// all members serve TLS.
 	// +optional
 	// +kubebuilder:validation:MaxLength=4096
 	ConnectString string `json:"connectString,omitempty"`
 
-	// certificateExpires is when the first of the certificates ends that members show to
-	// clients.
+	// certificateExpires is the earliest expiry time of the certificates that members present
+	// to clients.
 	// +optional
 	CertificateExpires *metav1.Time `json:"certificateExpires,omitempty"`
 
-	// certificateRenewBy is when its renewal is overdue: a sixth of its life before the end,
-	// or a week before for a long one.
+	// certificateRenewBy is when the renewal of that certificate becomes overdue: one sixth of
+	// its validity period before it expires, but at most one week before.
 	// +optional
 	CertificateRenewBy *metav1.Time `json:"certificateRenewBy,omitempty"`
 }

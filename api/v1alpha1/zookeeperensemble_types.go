@@ -4,11 +4,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ZooKeeperEnsemble is one ensemble of Apache ZooKeeper servers that keep one
-// tree of znodes together.
+// ZooKeeperEnsemble is a cluster of Apache ZooKeeper servers that replicate one tree of
+// znodes.
 //
-// The name is part of every server's address, which ZooKeeper keeps in its
-// committed configuration permanently.
+// Its name is part of every server's host name, which ZooKeeper stores permanently in its
+// dynamic configuration.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -23,21 +23,21 @@ import (
 // +kubebuilder:printcolumn:name="Leader",type=string,priority=1,JSONPath=`.status.leader`
 // +kubebuilder:printcolumn:name="Activity",type=string,priority=1,JSONPath=`.status.activity`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="metadata.name is longer than 40 characters: it becomes part of the servers' host names; use a shorter name"
-// +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name is not usable as a Service name: use lower-case letters, digits and '-', begin with a letter, end with a letter or digit"
-// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers') || self.metadata.name.endsWith('-servers'))",optionalOldSelf=true,message="metadata.name ends with -observers or -servers: the objects of an ensemble whose name lacks that ending have such names; use another name"
-// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.matches('-[a-z0-9]+-client$')",optionalOldSelf=true,message="metadata.name ends with a word or a number and -client: the further Services of another ensemble have such names; use another name"
-// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')",optionalOldSelf=true,message="metadata.name ends with -archiver: the archiver of an ensemble whose name lacks that ending has such a name; use another name"
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name is not usable as a Service name; use lowercase letters, digits and '-', start with a letter and end with a letter or digit"
+// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers') || self.metadata.name.endsWith('-servers'))",optionalOldSelf=true,message="metadata.name ends with -observers or -servers: these suffixes are reserved for the objects of other ensembles; use another name"
+// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.matches('-[a-z0-9]+-client$')",optionalOldSelf=true,message="metadata.name ends with -<word>-client: this suffix is reserved for the per-member and additional Services of other ensembles; use another name"
+// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')",optionalOldSelf=true,message="metadata.name ends with -archiver: this suffix is reserved for the archivers of other ensembles; use another name"
 type ZooKeeperEnsemble struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
-	// spec is what the ensemble should be.
+	// spec is the desired state of the ensemble.
 	// +required
 	Spec ZooKeeperEnsembleSpec `json:"spec,omitzero"`
 
-	// status is what the operator last saw of the ensemble.
+	// status is the most recently observed state of the ensemble.
 	// +optional
 	Status ZooKeeperEnsembleStatus `json:"status,omitzero"`
 }
@@ -49,6 +49,6 @@ type ZooKeeperEnsembleList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitzero"`
 
-	// items are the ensembles of the list.
+	// items is the list of ensembles.
 	Items []ZooKeeperEnsemble `json:"items"`
 }

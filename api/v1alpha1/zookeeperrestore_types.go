@@ -6,10 +6,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ZooKeeperRestore replaces all data of a running ensemble with a backup, once. All
-// members are stopped for it, all sessions end, and the data of before stays on the
-// volumes, moved aside. To delete the object takes it back only until the members are
-// stopped.
+// ZooKeeperRestore is a one-time, in-place restore that replaces all data of an existing
+// ensemble with a backup. All members are stopped and all client sessions are lost. The
+// previous data is moved aside and stays on the volumes. Deleting the object cancels the
+// restore only if the members have not been stopped yet.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -25,47 +25,47 @@ type ZooKeeperRestore struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
-	// spec says which ensemble gets which data. It cannot change.
+	// spec specifies the ensemble and the backup to restore. Immutable.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="spec cannot change: a restore is one act; delete this ZooKeeperRestore and create another"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="spec cannot change: a restore runs only once; delete this ZooKeeperRestore and create another"
 	Spec ZooKeeperRestoreSpec `json:"spec,omitzero"`
 
-	// status is how far the restore has come.
+	// status is the observed progress of the restore.
 	// +optional
 	Status ZooKeeperRestoreStatus `json:"status,omitzero"`
 }
 
-// ZooKeeperRestoreSpec says which ensemble gets which data.
+// ZooKeeperRestoreSpec specifies the ensemble and the backup to restore.
 //
-// +kubebuilder:validation:XValidation:rule="(self.from == 'Archive') == has(self.archive)",message="archive says what from: Archive restores; write both, or from: Backup alone"
-// +kubebuilder:validation:XValidation:rule="self.from != 'Nothing'",message="from: Nothing restores nothing; write Archive or Backup"
+// +kubebuilder:validation:XValidation:rule="(self.from == 'Archive') == has(self.archive)",message="archive and from: Archive require each other; set both, or set from: Backup without archive"
+// +kubebuilder:validation:XValidation:rule="self.from != 'Nothing'",message="from: Nothing is not valid for a restore; use Archive or Backup"
 type ZooKeeperRestoreSpec struct {
-	// ensemble names a ZooKeeperEnsemble of the namespace.
+	// ensemble is the name of a ZooKeeperEnsemble in the same namespace.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=40
 	Ensemble string `json:"ensemble,omitempty"`
 
-	// confirm names the data that is given up: metadata.uid of the ensemble, a slash, and its
-	// status.life, which is 0 where that is absent. So a manifest that is applied again, or in
-	// another cluster, does nothing.
+	// confirm identifies the data to replace: the ensemble's metadata.uid, a slash, and its
+	// status.life (0 if absent). It ensures that the manifest has no effect if it is applied
+	// again or in another cluster.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	Confirm string `json:"confirm,omitempty"`
 
-	// from is Archive for a tree that an archiver has stored, or Backup for that of a file:
-	// the first member then waits until "kubectl zk restore" sends it.
+	// from is Archive to restore from a backup store, or Backup to restore from a backup file.
+	// With Backup, the first member waits until "kubectl zk restore" uploads the file.
 	// +required
 	From BootstrapSource `json:"from,omitempty"`
 
-	// archive says which tree from: Archive restores. All of it is fetched and checked before
-	// a member is stopped. The ensemble needs spec.backup.
+	// archive selects the backup to restore when from is Archive. It is downloaded and
+	// verified in full before any member is stopped. The ensemble must have spec.backup.
 	// +optional
 	Archive *ArchiveSource `json:"archive,omitempty"`
 }
 
-// ZooKeeperRestoreStatus is how far a restore has come.
+// ZooKeeperRestoreStatus is the observed progress of the restore.
 type ZooKeeperRestoreStatus struct {
 	// conditions are Complete, Reconciling and Stalled.
 	// +optional
@@ -74,44 +74,45 @@ type ZooKeeperRestoreStatus struct {
 	// +kubebuilder:validation:MaxItems=8
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// source is the exact state that spec.archive stood for when it was checked.
+	// source is the exact recovery point that spec.archive resolved to when it was verified.
 	// +optional
 	Source *ArchiveSource `json:"source,omitempty"`
 
-	// size is how large that state is. No member is stopped while it cannot fit their
-	// volumes or their heap.
+	// size is the size of the data to restore. No member is stopped if it does not fit the
+	// members' volumes or heap.
 	// +optional
 	Size RestoreSize `json:"size,omitzero"`
 
-	// life is status.life of the ensemble after this restore, absent until that has begun.
+	// life is the ensemble's data generation (status.life) after this restore. It is absent
+	// until that generation starts.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	Life int32 `json:"life,omitempty"`
 }
 
-// RestoreSize is how large a state is.
+// RestoreSize is the size of the data to restore.
 type RestoreSize struct {
-	// snapshotBytes is the size of the snapshot that the first member is sent.
+	// snapshotBytes is the size of the snapshot sent to the first member.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	SnapshotBytes int64 `json:"snapshotBytes,omitempty"`
 
-	// logBytes is the size of the transaction logs that it is sent.
+	// logBytes is the size of the transaction logs sent to the first member.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	LogBytes int64 `json:"logBytes,omitempty"`
 
-	// nodes is the number of znodes that are restored.
+	// nodes is the number of znodes to restore.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	Nodes int64 `json:"nodes,omitempty"`
 
-	// treeBytes is the size of their paths and their data.
+	// treeBytes is the total size of the znodes' paths and data.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	TreeBytes int64 `json:"treeBytes,omitempty"`
 
-	// ttlNodes is the number of znodes with a TTL, which need extendedTypesEnabled.
+	// ttlNodes is the number of TTL znodes, which require extendedTypesEnabled.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	TTLNodes int64 `json:"ttlNodes,omitempty"`
@@ -129,27 +130,33 @@ type ZooKeeperRestoreList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitzero"`
 
-	// items are the restores of the list.
+	// items is the list of restores.
 	Items []ZooKeeperRestore `json:"items"`
 }
 
-// Confirmation is spec.confirm of a restore that ends a life of an ensemble.
+// Confirmation returns the spec.confirm value of a restore that replaces the given data
+// generation of an ensemble.
 func Confirmation(e *ZooKeeperEnsemble, life int32) string { return fmt.Sprintf("%s/%d", e.UID, life) }
 
-// Reasons of the conditions of a ZooKeeperRestore.
+// Condition reasons of a ZooKeeperRestore.
 const (
-	// ReasonConfirmMismatch says that spec.confirm names no ensemble and life that there are. Nothing is done.
+	// ReasonConfirmMismatch means that spec.confirm does not match the ensemble's UID and data
+	// generation. Nothing is changed.
 	ReasonConfirmMismatch = "ConfirmMismatch"
-	// ReasonChecking says that a Job fetches and checks the archive, while the ensemble serves.
+	// ReasonChecking means that a Job is downloading and verifying the backup while the
+	// ensemble keeps serving.
 	ReasonChecking = "Checking"
-	// ReasonCheckFailed says that the archive cannot be restored. Nothing was changed.
+	// ReasonCheckFailed means that the backup cannot be restored. Nothing was changed.
 	ReasonCheckFailed = "CheckFailed"
-	// ReasonAwaitingEnsemble says that the members are not stopped yet; the message tells why.
+	// ReasonAwaitingEnsemble means that the members have not been stopped yet. The message
+	// gives the cause.
 	ReasonAwaitingEnsemble = "AwaitingEnsemble"
-	// ReasonRestoring says that the new life has begun; the message is what the ensemble does.
+	// ReasonRestoring means that the new data generation has started. The message shows the
+	// ensemble's activity.
 	ReasonRestoring = "Restoring"
-	// ReasonSuperseded says that another life began before this one had served.
+	// ReasonSuperseded means that another restore or recovery started before this one began
+	// serving.
 	ReasonSuperseded = "Superseded"
-	// ReasonRestored says that all voters have the data, and that clients are served.
+	// ReasonRestored means that all voters have the data and the ensemble is serving clients.
 	ReasonRestored = "Restored"
 )

@@ -46,10 +46,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          ZooKeeperBackup is one base in the store of an ensemble: the whole tree at one
-          transaction. To create one asks for a base of that name. Those of the schedule
-          appear by themselves, and each goes when retention deletes its base. To delete
-          the object deletes nothing in the store.
+          ZooKeeperBackup represents one base backup in an ensemble's backup store: a full copy of
+          the data at one transaction. Create one to take an on-demand backup with that name. The
+          operator creates one for each scheduled backup, and deletes the object when retention
+          deletes the backup. Deleting the object does not delete the backup from the store.
         properties:
           apiVersion:
             description: |-
@@ -69,33 +69,34 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says whose base this is.
+            description: spec specifies the ensemble to back up.
             properties:
               ensemble:
                 description: |-
-                  ensemble names a ZooKeeperEnsemble of the namespace that has spec.backup. It
-                  cannot change.
+                  ensemble is the name of a ZooKeeperEnsemble in the same namespace that has spec.backup.
+                  Immutable.
                 maxLength: 40
                 minLength: 1
                 type: string
                 x-kubernetes-validations:
-                - message: 'ensemble cannot change: a backup is of one ensemble; create
-                    another ZooKeeperBackup'
+                - message: 'ensemble cannot change: a backup belongs to one ensemble;
+                    create another ZooKeeperBackup'
                   rule: self == oldSelf
             required:
             - ensemble
             type: object
           status:
-            description: status is what is known of the base.
+            description: status is the observed state of the backup.
             properties:
               bytes:
-                description: bytes is the size of its file.
+                description: bytes is the size of the backup file.
                 format: int64
                 minimum: 0
                 type: integer
               conditions:
-                description: conditions are Complete, Reconciling until then, and
-                  Verified once the base was tested.
+                description: |-
+                  conditions are Complete, Reconciling while the backup is pending, and Verified once it
+                  has been tested.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -156,25 +157,29 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               ensembleUID:
-                description: ensembleUID tells the ensemble from others that had its
-                  name.
+                description: |-
+                  ensembleUID is the UID of the ensemble, which distinguishes it from other ensembles that
+                  had the same name.
                 maxLength: 36
                 type: string
               path:
-                description: path is where the file is in the store. "kubectl zk restore
-                  -f" reads it.
+                description: |-
+                  path is the location of the backup file in the store. "kubectl zk restore -f" accepts
+                  this file.
                 maxLength: 1024
                 type: string
               time:
-                description: time is when that transaction was made.
+                description: time is the timestamp of the last transaction in the
+                  backup.
                 format: date-time
                 type: string
               verificationTime:
-                description: verificationTime is when its last test ended.
+                description: verificationTime is when the last verification of the
+                  backup finished.
                 format: date-time
                 type: string
               zxid:
-                description: zxid is the last transaction in the base.
+                description: zxid is the ID of the last transaction in the backup.
                 maxLength: 18
                 type: string
             type: object
@@ -183,7 +188,7 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name is longer than 63 characters: it becomes part of
-            a name in the store; use a shorter name'
+            a file name in the backup store; use a shorter name'
           rule: size(self.metadata.name) <= 63
     served: true
     storage: true

@@ -48,11 +48,11 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          ZooKeeperEnsemble is one ensemble of Apache ZooKeeper servers that keep one
-          tree of znodes together.
+          ZooKeeperEnsemble is a cluster of Apache ZooKeeper servers that replicate one tree of
+          znodes.
 
-          The name is part of every server's address, which ZooKeeper keeps in its
-          committed configuration permanently.
+          Its name is part of every server's host name, which ZooKeeper stores permanently in its
+          dynamic configuration.
         properties:
           apiVersion:
             description: |-
@@ -72,21 +72,21 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec is what the ensemble should be.
+            description: spec is the desired state of the ensemble.
             properties:
               authentication:
-                description: authentication says how clients prove who they are, and
-                  whether they must.
+                description: authentication configures how clients authenticate and
+                  whether they are required to.
                 properties:
                   requireAnyOf:
                     description: |-
-                      requireAnyOf refuses every client that has not proved itself in one of these ways.
-                      X509 is any certificate of tls.client.clientCAs, and SASL a login by sasl. It needs
-                      tls.client. Where it is left out, clients need not say who they are.
+                      requireAnyOf rejects clients that have not authenticated with one of these schemes. X509
+                      accepts any certificate issued by tls.client.clientCAs, and SASL accepts a login
+                      configured in sasl. Requires tls.client. If unset, anonymous clients are allowed.
                     items:
                       description: |-
-                        Scheme is a way in which a client proves who it is. ZooKeeper's digest is none: it accepts
-                        every user that a client makes up.
+                        Scheme is a client authentication scheme. ZooKeeper's digest scheme is not supported
+                        here, because it accepts any user name and password.
                       enum:
                       - X509
                       - SASL
@@ -96,28 +96,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   sasl:
-                    description: sasl lets clients log in, so that access rules of
-                      the scheme sasl know them.
+                    description: |-
+                      sasl enables SASL authentication, which identifies clients for ACLs with the sasl
+                      scheme.
                     properties:
                       kerberos:
-                        description: kerberos lets clients log in with tickets.
+                        description: kerberos enables Kerberos (GSSAPI) authentication.
                         properties:
                           keytabSecretName:
-                            description: keytabSecretName names a Secret whose key
-                              keytab holds the keys of all members.
+                            description: |-
+                              keytabSecretName is the name of a Secret whose "keytab" key contains the Kerberos keys
+                              of all members.
                             maxLength: 253
                             minLength: 1
                             type: string
                           krb5ConfigMapName:
-                            description: krb5ConfigMapName names a ConfigMap with
-                              the key krb5.conf.
+                            description: krb5ConfigMapName is the name of a ConfigMap
+                              with a "krb5.conf" key.
                             maxLength: 253
                             minLength: 1
                             type: string
                           principal:
                             description: |-
-                              principal is that of the servers, such as zookeeper/_HOST@EXAMPLE.ORG. _HOST stands
-                              for the whole host name of each member.
+                              principal is the service principal of the servers, such as zookeeper/_HOST@EXAMPLE.ORG.
+                              _HOST is replaced with each member's fully qualified host name.
                             maxLength: 512
                             minLength: 5
                             type: string
@@ -132,63 +134,67 @@ spec:
                         type: object
                       usersSecretName:
                         description: |-
-                          usersSecretName names a Secret in which each key is a user, and its value the password,
-                          for DIGEST-MD5. Servers read them at their start, so a change takes a rolling update.
-                          It needs ZooKeeper 3.9.3 or later.
+                          usersSecretName is the name of a Secret with DIGEST-MD5 credentials: each key is a user
+                          name and its value is the password. Servers read it at startup, so a change requires a
+                          rolling update. Requires ZooKeeper 3.9.3 or later.
                         maxLength: 253
                         minLength: 1
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: 'a server knows passwords or Kerberos: write one of
-                        usersSecretName and kerberos'
+                    - message: SASL uses either passwords or Kerberos; set exactly
+                        one of usersSecretName and kerberos
                       rule: has(self.usersSecretName) != has(self.kerberos)
                 type: object
                 x-kubernetes-validations:
-                - message: 'nobody can log in by SASL yet: name the users or Kerberos
-                    in sasl'
+                - message: requireAnyOf includes SASL, but SASL is not configured;
+                    set sasl.usersSecretName or sasl.kerberos
                   rule: '!(has(self.requireAnyOf) && ''SASL'' in self.requireAnyOf)
                     || has(self.sasl)'
               backup:
                 description: |-
-                  backup has the data copied to a store, all the time. To add or remove it restarts
-                  the members, one at a time. To remove it deletes nothing in the store.
+                  backup configures continuous backups to an S3 bucket or a PVC. Adding or removing it
+                  triggers a rolling update; other changes restart only the archiver. Removing it does not
+                  delete existing backups. It cannot be combined with snapshot.compression.method: snappy
+                  or digest.enabled: "false" in spec.config.
                 properties:
                   archive:
                     description: |-
-                      archive is Continuous to copy every transaction within seconds, so that any
-                      moment can be restored, or None for bases alone. Defaults to Continuous.
+                      archive is Continuous or None. Continuous copies every transaction within seconds, which
+                      enables point-in-time recovery (PITR). None stores only base backups. Defaults to
+                      Continuous.
                     enum:
                     - Continuous
                     - None
                     type: string
                   encryption:
-                    description: encryption has all that is copied from now on encrypted
-                      with age. Defaults to none.
+                    description: encryption encrypts new backups with age. Defaults
+                      to no encryption.
                     properties:
                       identitySecret:
                         description: |-
-                          identitySecret names the Secret with which backups are tested and restored. Leave it out
-                          to keep the private keys out of the cluster; verify.schedule must be Never then.
+                          identitySecret is the name of the Secret whose "identity" key contains the private keys
+                          for verification and restores. Omit it to keep private keys out of the cluster;
+                          verify.schedule must then be Never.
                         maxLength: 253
                         type: string
                         x-kubernetes-validations:
-                        - message: identitySecret must be the name of a Secret; the
-                            private key belongs into its key identity
+                        - message: identitySecret must be the name of a Secret; store
+                            the private key in that Secret under the key 'identity'
                           rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       recipients:
                         description: |-
-                          recipients are public keys of age. The private key of any one of them reads a copy, and
-                          without one it is lost. After a change a new base is taken at once; what was stored
-                          before stays as it is.
+                          recipients lists age public keys. The private key of any recipient can decrypt a backup;
+                          without one, the backup cannot be recovered. Changing the list triggers a new base
+                          backup immediately. Existing backups are not re-encrypted.
                         items:
-                          description: Recipient is a public key of age, as "age-keygen
-                            -y" prints it.
+                          description: Recipient is an age public key, as printed
+                            by "age-keygen -y".
                           maxLength: 2048
                           type: string
                           x-kubernetes-validations:
-                          - message: a recipient must be a public key of age, which
-                              begins with age1; age-keygen -y prints it
+                          - message: a recipient must be an age public key, which
+                              starts with age1; print it with age-keygen -y
                             rule: self.matches('^age1(pq1)?[02-9ac-hj-np-z]{58,}$')
                         maxItems: 16
                         minItems: 1
@@ -199,16 +205,17 @@ spec:
                     type: object
                   maxLagSeconds:
                     description: |-
-                      maxLagSeconds is how long a transaction may wait to be copied before the
-                      condition BackedUp is false. Defaults to 60.
+                      maxLagSeconds is how long a transaction can wait to be archived before the BackedUp
+                      condition becomes false. Defaults to 60.
                     format: int32
                     maximum: 86400
                     minimum: 15
                     type: integer
                   resources:
                     description: |-
-                      resources of the archiver's container, and of those that restore. They replace
-                      the default as a whole: requests of cpu 10m and memory 128Mi, and no limit.
+                      resources are the compute resources of the archiver and of the containers that restore
+                      from the store. They replace the default and are not merged with it. Defaults to
+                      requests of 10m CPU and 128Mi memory, with no limits.
                     properties:
                       claims:
                         description: |-
@@ -267,66 +274,72 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: claims name devices that the Pod would have to declare,
-                        and no field does; remove claims
+                    - message: resource claims are not supported, because the Pod
+                        cannot declare resourceClaims; remove claims
                       rule: '!has(self.claims) || size(self.claims) == 0'
                   retention:
-                    description: retention says what is deleted from the store.
+                    description: retention controls when backups are deleted from
+                      the store.
                     properties:
                       bases:
-                        description: bases is how many of the newest bases are kept,
-                          however old. Defaults to 3.
+                        description: |-
+                          bases is the number of most recent base backups to keep regardless of age. Defaults to
+                          3.
                         format: int32
                         maximum: 10000
                         minimum: 1
                         type: integer
                       days:
-                        description: days is how far back every moment can be restored.
-                          Defaults to 14.
+                        description: days is the length of the point-in-time recovery
+                          window. Defaults to 14.
                         format: int32
                         maximum: 36500
                         minimum: 1
                         type: integer
                       policy:
                         description: |-
-                          policy is Delete, or Retain to delete nothing and leave that to the rules of the
-                          bucket. Defaults to Delete.
+                          policy is Delete or Retain. Retain never deletes backups, for example to leave that to
+                          the bucket's lifecycle rules. Defaults to Delete.
                         enum:
                         - Delete
                         - Retain
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: retention.policy Retain deletes nothing; remove days
-                        and bases, or the policy
+                    - message: retention.policy Retain never deletes backups; remove
+                        days and bases, or remove policy
                       rule: '!(has(self.policy) && self.policy == ''Retain'') || !(has(self.days)
                         || has(self.bases))'
                   schedule:
-                    description: schedule says when a base is taken. Defaults to "0
-                      */6 * * *", every six hours.
+                    description: |-
+                      schedule is the cron schedule of base backups, in UTC, or Never. Defaults to "0 */6 * *
+                      *" (every six hours).
                     maxLength: 128
                     type: string
                     x-kubernetes-validations:
-                    - message: schedule must be minute, hour, day, month and weekday,
-                        such as '0 */6 * * *', or Never
+                    - message: schedule must be a cron expression (minute, hour, day,
+                        month, weekday) such as '0 */6 * * *', or Never
                       rule: self.matches('^(Never|[-*,/0-9A-Za-z]+( [-*,/0-9A-Za-z]+){4})$')
                   serviceAccountName:
                     description: |-
-                      serviceAccountName names the ServiceAccount of the Pods that use the store, for
-                      an identity of the cloud. Its token for Kubernetes is not mounted. Defaults to
-                      the namespace's default account.
+                      serviceAccountName is the name of the ServiceAccount of the Pods that access the store.
+                      Use it for workload identity, such as IRSA on EKS. Its Kubernetes API token is not
+                      mounted. Defaults to the namespace's default ServiceAccount.
                     maxLength: 253
                     type: string
                   store:
-                    description: store is where the copies go.
+                    description: store is the S3 bucket or PVC that backups are written
+                      to.
                     minProperties: 1
                     properties:
                       claim:
-                        description: claim is a volume, such as one of NFS.
+                        description: claim stores backups on a PVC, such as an NFS
+                          volume.
                         properties:
                           name:
-                            description: name is that of a PersistentVolumeClaim of
-                              the namespace, which you make and keep.
+                            description: |-
+                              name is the name of a PersistentVolumeClaim in the same namespace. The operator does not
+                              create or delete it.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -334,60 +347,60 @@ spec:
                         - name
                         type: object
                       s3:
-                        description: s3 is a bucket of Amazon S3, or of any server
-                          that speaks its protocol.
+                        description: s3 stores backups in Amazon S3 or S3-compatible
+                          object storage.
                         properties:
                           bucket:
-                            description: bucket is its name. It must exist.
+                            description: bucket is the name of an existing bucket.
                             maxLength: 255
                             minLength: 3
                             type: string
                             x-kubernetes-validations:
-                            - message: bucket is a name alone, without s3:// or a
-                                path; write a path as prefix
+                            - message: bucket must be a bucket name, without s3://
+                                or a path; put the path in prefix
                               rule: self.matches('^[-._0-9A-Za-z]+$')
                           caSecret:
                             description: |-
-                              caSecret names a Secret whose key ca.crt has the authorities of the server's
-                              certificate. Defaults to the public ones.
+                              caSecret is the name of a Secret whose "ca.crt" key contains the CA bundle for verifying
+                              the server's certificate. Defaults to the public CAs.
                             maxLength: 253
                             type: string
                           credentialsSecret:
                             description: |-
-                              credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
-                              sessionToken where there is one. The operator never reads it. Defaults to the
-                              identity of the Pod or of its node.
+                              credentialsSecret is the name of a Secret with the keys accessKeyId, secretAccessKey
+                              and, optionally, sessionToken. The operator never reads it. Defaults to the Pod's
+                              workload identity or the node's role.
                             maxLength: 253
                             type: string
                           endpoint:
                             description: |-
-                              endpoint is the address of the server, such as https://s3.example.com. Defaults
-                              to that of Amazon in the region.
+                              endpoint is the URL of the S3 server, such as https://s3.example.com. Defaults to the
+                              Amazon S3 endpoint of the region.
                             maxLength: 512
                             type: string
                             x-kubernetes-validations:
-                            - message: endpoint must be https:// or http:// and a
-                                host, such as https://s3.example.com:9000; credentials
-                                belong into credentialsSecret
+                            - message: endpoint must be https:// or http:// followed
+                                by a host, such as https://s3.example.com:9000; put
+                                credentials in credentialsSecret
                               rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
                           pathStyle:
                             description: |-
-                              pathStyle has the bucket named in the path and not in the host name, as most
-                              servers but Amazon's need it. Defaults to false.
+                              pathStyle puts the bucket name in the URL path instead of the host name. Most
+                              S3-compatible servers require it. Defaults to false.
                             type: boolean
                           prefix:
-                            description: prefix is a path before all names, such as
-                              prod/eu. Defaults to none.
+                            description: prefix is a path prepended to all object
+                              keys, such as prod/eu. Defaults to no prefix.
                             maxLength: 256
                             type: string
                             x-kubernetes-validations:
                             - message: prefix must be a path such as prod/eu; use
-                                letters, digits, '-', '_' and '.', and begin no part
-                                with '/' or '.'
+                                letters, digits, '-', '_' and '.', and do not start
+                                a segment with '/' or '.'
                               rule: self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')
                           region:
-                            description: region is that of the bucket. Defaults to
-                              us-east-1.
+                            description: region is the region of the bucket. Defaults
+                              to us-east-1.
                             maxLength: 64
                             type: string
                         required:
@@ -395,87 +408,91 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: a store is either s3 or claim; write one of the two
+                    - message: a store is either an S3 bucket or a PVC; set exactly
+                        one of s3 and claim
                       rule: has(self.s3) != has(self.claim)
                   verify:
-                    description: verify says when a real server is started from the
-                      newest base, as a test.
+                    description: |-
+                      verify configures periodic restore tests, which start a ZooKeeper server from the latest
+                      base backup.
                     properties:
                       schedule:
                         description: |-
-                          schedule says when. The first base is tested at once. Defaults to "0 4 * * 0",
-                          every Sunday.
+                          schedule is the cron schedule of the tests, in UTC, or Never. The first base backup is
+                          verified immediately. Defaults to "0 4 * * 0" (every Sunday).
                         maxLength: 128
                         type: string
                         x-kubernetes-validations:
-                        - message: schedule must be minute, hour, day, month and weekday,
-                            such as '0 */6 * * *', or Never
+                        - message: schedule must be a cron expression (minute, hour,
+                            day, month, weekday) such as '0 */6 * * *', or Never
                           rule: self.matches('^(Never|[-*,/0-9A-Za-z]+( [-*,/0-9A-Za-z]+){4})$')
                     type: object
                 required:
                 - store
                 type: object
                 x-kubernetes-validations:
-                - message: 'an encrypted backup cannot be tested without a private
-                    key; name its Secret in encryption.identitySecret, or write verify.schedule:
-                    Never'
+                - message: 'an encrypted backup cannot be verified without a private
+                    key; set encryption.identitySecret, or set verify.schedule: Never'
                   rule: '!has(self.encryption) || has(self.encryption.identitySecret)
                     || has(self.verify) && has(self.verify.schedule) && self.verify.schedule
                     == ''Never'''
-                - message: the archiver mounts all of store.s3.credentialsSecret,
-                    and is to have no private key; name another Secret in encryption.identitySecret
+                - message: the archiver mounts all keys of store.s3.credentialsSecret
+                    and must not have access to the private key; use a separate Secret
+                    for encryption.identitySecret
                   rule: '!has(self.encryption) || !has(self.encryption.identitySecret)
                     || !has(self.store.s3) || !has(self.store.s3.credentialsSecret)
                     || self.encryption.identitySecret != self.store.s3.credentialsSecret'
               bootstrap:
-                description: bootstrap says what a new ensemble begins with.
+                description: bootstrap specifies the initial data of a new ensemble.
                 properties:
                   archive:
                     description: |-
-                      archive says which tree from: Archive restores. A change begins anew, until the first
-                      member has the data.
+                      archive selects the backup to restore when from is Archive. Changing it restarts the
+                      restore, until the first member has received the data.
                     properties:
                       base:
                         description: |-
-                          base names the base to begin with, as its ZooKeeperBackup does. Defaults to the
-                          newest one before the target.
+                          base is the base backup to start from, given as the name of its ZooKeeperBackup.
+                          Defaults to the latest base backup before the target.
                         maxLength: 253
                         type: string
                         x-kubernetes-validations:
-                        - message: base must be the name of a ZooKeeperBackup; see
-                            kubectl get zkb
+                        - message: base must be the name of a ZooKeeperBackup; list
+                            them with kubectl get zkb
                           rule: self.matches('^[a-z0-9][-.a-z0-9]*$')
                       ensemble:
-                        description: ensemble is whose backups these are. It need
-                          not exist any more.
+                        description: ensemble identifies the ensemble that was backed
+                          up. It does not need to exist anymore.
                         properties:
                           name:
-                            description: name is what it was called.
+                            description: name is the name of the ensemble that was
+                              backed up.
                             maxLength: 40
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
-                            - message: name must be the name of an ensemble; write
-                                its namespace and uid in their own fields
+                            - message: name must be the name of an ensemble; set namespace
+                                and uid in their own fields
                               rule: self.matches('^[a-z][-a-z0-9]*$')
                           namespace:
-                            description: namespace is where it ran. Defaults to the
-                              namespace of this object.
+                            description: |-
+                              namespace is the namespace of the ensemble that was backed up. Defaults to the namespace
+                              of this object.
                             maxLength: 63
                             type: string
                             x-kubernetes-validations:
-                            - message: namespace must be the name of a namespace;
-                                use lower-case letters, digits and '-'
+                            - message: namespace must be a valid namespace name; use
+                                lowercase letters, digits and '-'
                               rule: self.matches('^[a-z0-9][-a-z0-9]*$')
                           uid:
                             description: |-
-                              uid is its metadata.uid, or the first eight characters of that. It is needed where
-                              several ensembles had the name.
+                              uid is the metadata.uid of the ensemble, or its first eight characters. Required if the
+                              store contains several ensembles with the same name.
                             maxLength: 36
                             type: string
                             x-kubernetes-validations:
                             - message: uid must be the metadata.uid of the ensemble;
-                                write all of it, or its first eight characters in
+                                use the full UID, or its first eight characters in
                                 quotes
                               rule: self.matches('^[0-9a-f]{8}(-[-0-9a-f]{27})?$')
                         required:
@@ -483,24 +500,27 @@ spec:
                         type: object
                       identitySecret:
                         description: |-
-                          identitySecret names the Secret that decrypts it. Defaults to
-                          spec.backup.encryption.identitySecret.
+                          identitySecret is the name of the Secret whose "identity" key decrypts the backup.
+                          Defaults to spec.backup.encryption.identitySecret.
                         maxLength: 253
                         type: string
                         x-kubernetes-validations:
-                        - message: identitySecret must be the name of a Secret; the
-                            private key belongs into its key identity
+                        - message: identitySecret must be the name of a Secret; store
+                            the private key in that Secret under the key 'identity'
                           rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       store:
-                        description: store is where it is. Defaults to spec.backup.store.
+                        description: store is the S3 bucket or PVC to restore from.
+                          Defaults to spec.backup.store.
                         minProperties: 1
                         properties:
                           claim:
-                            description: claim is a volume, such as one of NFS.
+                            description: claim stores backups on a PVC, such as an
+                              NFS volume.
                             properties:
                               name:
-                                description: name is that of a PersistentVolumeClaim
-                                  of the namespace, which you make and keep.
+                                description: |-
+                                  name is the name of a PersistentVolumeClaim in the same namespace. The operator does not
+                                  create or delete it.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
@@ -508,59 +528,59 @@ spec:
                             - name
                             type: object
                           s3:
-                            description: s3 is a bucket of Amazon S3, or of any server
-                              that speaks its protocol.
+                            description: s3 stores backups in Amazon S3 or S3-compatible
+                              object storage.
                             properties:
                               bucket:
-                                description: bucket is its name. It must exist.
+                                description: bucket is the name of an existing bucket.
                                 maxLength: 255
                                 minLength: 3
                                 type: string
                                 x-kubernetes-validations:
-                                - message: bucket is a name alone, without s3:// or
-                                    a path; write a path as prefix
+                                - message: bucket must be a bucket name, without s3://
+                                    or a path; put the path in prefix
                                   rule: self.matches('^[-._0-9A-Za-z]+$')
                               caSecret:
                                 description: |-
-                                  caSecret names a Secret whose key ca.crt has the authorities of the server's
-                                  certificate. Defaults to the public ones.
+                                  caSecret is the name of a Secret whose "ca.crt" key contains the CA bundle for verifying
+                                  the server's certificate. Defaults to the public CAs.
                                 maxLength: 253
                                 type: string
                               credentialsSecret:
                                 description: |-
-                                  credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
-                                  sessionToken where there is one. The operator never reads it. Defaults to the
-                                  identity of the Pod or of its node.
+                                  credentialsSecret is the name of a Secret with the keys accessKeyId, secretAccessKey
+                                  and, optionally, sessionToken. The operator never reads it. Defaults to the Pod's
+                                  workload identity or the node's role.
                                 maxLength: 253
                                 type: string
                               endpoint:
                                 description: |-
-                                  endpoint is the address of the server, such as https://s3.example.com. Defaults
-                                  to that of Amazon in the region.
+                                  endpoint is the URL of the S3 server, such as https://s3.example.com. Defaults to the
+                                  Amazon S3 endpoint of the region.
                                 maxLength: 512
                                 type: string
                                 x-kubernetes-validations:
-                                - message: endpoint must be https:// or http:// and
-                                    a host, such as https://s3.example.com:9000; credentials
-                                    belong into credentialsSecret
+                                - message: endpoint must be https:// or http:// followed
+                                    by a host, such as https://s3.example.com:9000;
+                                    put credentials in credentialsSecret
                                   rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
                               pathStyle:
                                 description: |-
-                                  pathStyle has the bucket named in the path and not in the host name, as most
-                                  servers but Amazon's need it. Defaults to false.
+                                  pathStyle puts the bucket name in the URL path instead of the host name. Most
+                                  S3-compatible servers require it. Defaults to false.
                                 type: boolean
                               prefix:
-                                description: prefix is a path before all names, such
-                                  as prod/eu. Defaults to none.
+                                description: prefix is a path prepended to all object
+                                  keys, such as prod/eu. Defaults to no prefix.
                                 maxLength: 256
                                 type: string
                                 x-kubernetes-validations:
                                 - message: prefix must be a path such as prod/eu;
-                                    use letters, digits, '-', '_' and '.', and begin
-                                    no part with '/' or '.'
+                                    use letters, digits, '-', '_' and '.', and do
+                                    not start a segment with '/' or '.'
                                   rule: self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')
                               region:
-                                description: region is that of the bucket. Defaults
+                                description: region is the region of the bucket. Defaults
                                   to us-east-1.
                                 maxLength: 64
                                 type: string
@@ -569,33 +589,34 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: a store is either s3 or claim; write one of the
-                            two
+                        - message: a store is either an S3 bucket or a PVC; set exactly
+                            one of s3 and claim
                           rule: has(self.s3) != has(self.claim)
                       target:
                         description: |-
-                          target is the last transaction to keep. Defaults to that of base where one is
-                          named, and else to the last one in the store.
+                          target is the last transaction to restore, for point-in-time recovery. Defaults to the
+                          last transaction of base if base is set, and to the last transaction in the store
+                          otherwise.
                         properties:
                           time:
                             description: |-
-                              time chooses the last transaction that was not later, by the leader's clock. It is
-                              a whole second, such as "2026-11-26T14:02:11Z".
+                              time selects the last transaction at or before this time, according to the leader's
+                              clock. Use RFC 3339 format with whole seconds, such as "2026-11-26T14:02:11Z".
                             format: date-time
                             pattern: ^2\d{3}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$
                             type: string
                           zxid:
-                            description: zxid is a transaction, such as "0x500000007",
-                              in quotes.
+                            description: zxid is a transaction ID as a quoted string,
+                              such as "0x500000007".
                             maxLength: 18
                             type: string
                             x-kubernetes-validations:
-                            - message: zxid must be 0x and hexadecimal digits in lower
-                                case; write it in quotes, such as '0x500000007'
+                            - message: zxid must be 0x followed by lowercase hexadecimal
+                                digits, in quotes, such as '0x500000007'
                               rule: self.matches('^0x[0-9a-f]+$')
                         type: object
                         x-kubernetes-validations:
-                        - message: a target is either a zxid or a time; remove one
+                        - message: zxid and time are mutually exclusive; remove one
                             of the two
                           rule: '!(has(self.zxid) && has(self.time))'
                     required:
@@ -603,9 +624,11 @@ spec:
                     type: object
                   from:
                     description: |-
-                      from is Nothing for an empty tree, Archive for a tree that an archiver has stored, or
-                      Backup for that of a file: the first member then waits until "kubectl zk restore" sends
-                      it. It means nothing once the ensemble was formed. Defaults to Nothing.
+                      from is the source of the initial data. Nothing starts an empty ensemble. Archive
+                      restores from a backup store. Backup restores from a backup file: the first member waits
+                      until "kubectl zk restore" uploads it. An existing ensemble cannot switch from Nothing
+                      to a restore, and the field has no effect after the initial bootstrap. Defaults to
+                      Nothing.
                     enum:
                     - Nothing
                     - Backup
@@ -613,8 +636,8 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'bootstrap.archive says what from: Archive restores; write
-                    both, or neither'
+                - message: 'bootstrap.archive and from: Archive require each other;
+                    set both, or neither'
                   rule: (has(self.from) && self.from == 'Archive') == has(self.archive)
               config:
                 additionalProperties:
@@ -623,343 +646,381 @@ spec:
                   - message: write it as a string, with the number in quotes
                     rule: type(self) in [string]
                 description: |-
-                  config holds properties of zoo.cfg, such as maxClientCnxns. Values are
-                  strings: write "200", not 200. They are checked before anything changes.
-                  Properties that the operator owns, such
-                  as dataDir, are refused and the message names the field to use.
+                  config sets zoo.cfg properties, such as maxClientCnxns. Values are strings: use "200",
+                  not 200. They are validated before any change is applied. Properties that the operator
+                  manages, such as dataDir, are rejected, and the error names the field to use, if there
+                  is one. Changing it triggers a rolling update.
                 maxProperties: 128
                 type: object
                 x-kubernetes-validations:
-                - message: config keys have 1 to 256 characters and values at most
-                    4096; shorten the property
+                - message: config keys must have 1 to 256 characters and values at
+                    most 4096; shorten the property
                   rule: self.all(k, size(k) > 0 && size(k) <= 256 && (type(self[k])
                     in [int] || size(self[k]) <= 4096))
-                - message: 4lw.commands.whitelist is the operator's; use spec.fourLetterWords
+                - message: 4lw.commands.whitelist is managed by the operator; use
+                    spec.fourLetterWords
                   reason: FieldValueForbidden
                   rule: '!(''4lw.commands.whitelist'' in self)'
-                - message: admin.commandURL is the operator's; remove it
+                - message: admin.commandURL is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''admin.commandURL'' in self)'
-                - message: admin.enableServer is the operator's; remove it
+                - message: admin.enableServer is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''admin.enableServer'' in self)'
-                - message: admin.forceHttps is the operator's; remove it
+                - message: admin.forceHttps is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''admin.forceHttps'' in self)'
-                - message: admin.needClientAuth is the operator's; remove it
+                - message: admin.needClientAuth is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''admin.needClientAuth'' in self)'
-                - message: admin.portUnification is the operator's; remove it
+                - message: admin.portUnification is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''admin.portUnification'' in self)'
-                - message: admin.restore.enabled is the operator's; remove it
+                - message: admin.restore.enabled is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''admin.restore.enabled'' in self)'
-                - message: admin.serverAddress is the operator's; remove it
+                - message: admin.serverAddress is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''admin.serverAddress'' in self)'
-                - message: admin.serverPort is the operator's; remove it
+                - message: admin.serverPort is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''admin.serverPort'' in self)'
-                - message: admin.snapshot.enabled is the operator's; remove it
+                - message: admin.snapshot.enabled is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''admin.snapshot.enabled'' in self)'
-                - message: client.certReload is the operator's; remove it
+                - message: client.certReload is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''client.certReload'' in self)'
-                - message: client.portUnification is the operator's; remove it
+                - message: client.portUnification is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''client.portUnification'' in self)'
-                - message: clientPort is the operator's; remove it
+                - message: clientPort is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''clientPort'' in self)'
-                - message: clientPortAddress is the operator's; remove it
+                - message: clientPortAddress is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''clientPortAddress'' in self)'
-                - message: dataDir is the operator's; use spec.storage.data
+                - message: dataDir is managed by the operator; use spec.storage.data
                   reason: FieldValueForbidden
                   rule: '!(''dataDir'' in self)'
-                - message: datadir.autocreate is the operator's; remove it
+                - message: datadir.autocreate is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''datadir.autocreate'' in self)'
-                - message: dataLogDir is the operator's; use spec.storage.log
+                - message: dataLogDir is managed by the operator; use spec.storage.log
                   reason: FieldValueForbidden
                   rule: '!(''dataLogDir'' in self)'
-                - message: db.autocreate is the operator's; remove it
+                - message: db.autocreate is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''db.autocreate'' in self)'
-                - message: DigestAuthenticationProvider.digestAlg is the operator's;
-                    remove it
+                - message: DigestAuthenticationProvider.digestAlg is managed by the
+                    operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''DigestAuthenticationProvider.digestAlg'' in self)'
-                - message: DigestAuthenticationProvider.enabled is the operator's;
-                    remove it
+                - message: DigestAuthenticationProvider.enabled is managed by the
+                    operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''DigestAuthenticationProvider.enabled'' in self)'
-                - message: DigestAuthenticationProvider.superDigest is the operator's;
-                    remove it
+                - message: DigestAuthenticationProvider.superDigest is managed by
+                    the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''DigestAuthenticationProvider.superDigest'' in self)'
-                - message: dynamicConfigFile is the operator's; remove it
+                - message: dynamicConfigFile is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''dynamicConfigFile'' in self)'
-                - message: electionAlg is the operator's; remove it
+                - message: electionAlg is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''electionAlg'' in self)'
-                - message: electionPortBindRetry is the operator's; remove it
+                - message: electionPortBindRetry is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''electionPortBindRetry'' in self)'
-                - message: enforce.auth.enabled is the operator's; remove it
+                - message: enforce.auth.enabled is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''enforce.auth.enabled'' in self)'
-                - message: enforce.auth.schemes is the operator's; remove it
+                - message: enforce.auth.schemes is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''enforce.auth.schemes'' in self)'
-                - message: fips-mode is the operator's; remove it
+                - message: fips-mode is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''fips-mode'' in self)'
-                - message: forceSync is the operator's; remove it
+                - message: forceSync is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''forceSync'' in self)'
-                - message: group.G is the operator's; remove it
+                - message: group.G is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!self.exists(k, k.startsWith(''group''))'
-                - message: leader.closeSocketAsync is the operator's; remove it
+                - message: leader.closeSocketAsync is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''leader.closeSocketAsync'' in self)'
-                - message: leaderServes is the operator's; remove it
+                - message: leaderServes is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''leaderServes'' in self)'
-                - message: learner.closeSocketAsync is the operator's; remove it
+                - message: learner.closeSocketAsync is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''learner.closeSocketAsync'' in self)'
-                - message: localSessionsEnabled is the operator's; remove it
+                - message: localSessionsEnabled is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''localSessionsEnabled'' in self)'
-                - message: localSessionsUpgradingEnabled is the operator's; remove
-                    it
+                - message: localSessionsUpgradingEnabled is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''localSessionsUpgradingEnabled'' in self)'
-                - message: metricsProvider.className is the operator's; remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''metricsProvider.className'' in self)'
-                - message: metricsProvider.httpPort is the operator's; remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''metricsProvider.httpPort'' in self)'
-                - message: multiAddress.enabled is the operator's; remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''multiAddress.enabled'' in self)'
-                - message: observerMasterPort is the operator's; remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''observerMasterPort'' in self)'
-                - message: oraclePath is the operator's; remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''oraclePath'' in self)'
-                - message: peerType is the operator's; use spec.replicas
-                  reason: FieldValueForbidden
-                  rule: '!(''peerType'' in self)'
-                - message: portUnification is the operator's; use spec.tls.quorum.mode
-                  reason: FieldValueForbidden
-                  rule: '!(''portUnification'' in self)'
-                - message: quorum.auth.enableSasl is the operator's; remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''quorum.auth.enableSasl'' in self)'
-                - message: quorum.auth.kerberos.servicePrincipal is the operator's;
-                    remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''quorum.auth.kerberos.servicePrincipal'' in self)'
-                - message: quorum.auth.learner.saslLoginContext is the operator's;
-                    remove it
-                  reason: FieldValueForbidden
-                  rule: '!(''quorum.auth.learner.saslLoginContext'' in self)'
-                - message: quorum.auth.learnerRequireSasl is the operator's; remove
+                - message: metricsProvider.className is managed by the operator; remove
                     it
                   reason: FieldValueForbidden
+                  rule: '!(''metricsProvider.className'' in self)'
+                - message: metricsProvider.httpPort is managed by the operator; remove
+                    it
+                  reason: FieldValueForbidden
+                  rule: '!(''metricsProvider.httpPort'' in self)'
+                - message: multiAddress.enabled is managed by the operator; remove
+                    it
+                  reason: FieldValueForbidden
+                  rule: '!(''multiAddress.enabled'' in self)'
+                - message: observerMasterPort is managed by the operator; remove it
+                  reason: FieldValueForbidden
+                  rule: '!(''observerMasterPort'' in self)'
+                - message: oraclePath is managed by the operator; remove it
+                  reason: FieldValueForbidden
+                  rule: '!(''oraclePath'' in self)'
+                - message: peerType is managed by the operator; use spec.replicas
+                  reason: FieldValueForbidden
+                  rule: '!(''peerType'' in self)'
+                - message: portUnification is managed by the operator; use spec.tls.quorum.mode
+                  reason: FieldValueForbidden
+                  rule: '!(''portUnification'' in self)'
+                - message: quorum.auth.enableSasl is managed by the operator; remove
+                    it
+                  reason: FieldValueForbidden
+                  rule: '!(''quorum.auth.enableSasl'' in self)'
+                - message: quorum.auth.kerberos.servicePrincipal is managed by the
+                    operator; remove it
+                  reason: FieldValueForbidden
+                  rule: '!(''quorum.auth.kerberos.servicePrincipal'' in self)'
+                - message: quorum.auth.learner.saslLoginContext is managed by the
+                    operator; remove it
+                  reason: FieldValueForbidden
+                  rule: '!(''quorum.auth.learner.saslLoginContext'' in self)'
+                - message: quorum.auth.learnerRequireSasl is managed by the operator;
+                    remove it
+                  reason: FieldValueForbidden
                   rule: '!(''quorum.auth.learnerRequireSasl'' in self)'
-                - message: quorum.auth.server.saslLoginContext is the operator's;
+                - message: quorum.auth.server.saslLoginContext is managed by the operator;
                     remove it
                   reason: FieldValueForbidden
                   rule: '!(''quorum.auth.server.saslLoginContext'' in self)'
-                - message: quorum.auth.serverRequireSasl is the operator's; remove
-                    it
+                - message: quorum.auth.serverRequireSasl is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''quorum.auth.serverRequireSasl'' in self)'
-                - message: quorumListenOnAllIPs is the operator's; remove it
+                - message: quorumListenOnAllIPs is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''quorumListenOnAllIPs'' in self)'
-                - message: reconfigEnabled is the operator's; remove it
+                - message: reconfigEnabled is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''reconfigEnabled'' in self)'
-                - message: sasl.serverconfig is the operator's; remove it
+                - message: sasl.serverconfig is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''sasl.serverconfig'' in self)'
-                - message: SASLAuthenticationProvider.superPassword is the operator's;
-                    remove it
+                - message: SASLAuthenticationProvider.superPassword is managed by
+                    the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''SASLAuthenticationProvider.superPassword'' in self)'
-                - message: secureClientPort is the operator's; remove it
+                - message: secureClientPort is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''secureClientPort'' in self)'
-                - message: secureClientPortAddress is the operator's; remove it
+                - message: secureClientPortAddress is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''secureClientPortAddress'' in self)'
-                - message: server.N is the operator's; use spec.replicas
+                - message: server.N is managed by the operator; use spec.replicas
                   reason: FieldValueForbidden
                   rule: '!self.exists(k, k.startsWith(''server.''))'
-                - message: serverCnxnFactory is the operator's; remove it
+                - message: serverCnxnFactory is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''serverCnxnFactory'' in self)'
-                - message: sessionRequireClientSASLAuth is the operator's; remove
-                    it
+                - message: sessionRequireClientSASLAuth is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''sessionRequireClientSASLAuth'' in self)'
-                - message: skipACL is the operator's; remove it
+                - message: skipACL is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''skipACL'' in self)'
-                - message: snapshot.trust.empty is the operator's; remove it
+                - message: snapshot.trust.empty is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''snapshot.trust.empty'' in self)'
-                - message: ssl.allowReverseDnsLookup is the operator's; remove it
+                - message: ssl.allowReverseDnsLookup is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.allowReverseDnsLookup'' in self)'
-                - message: ssl.authProvider is the operator's; remove it
+                - message: ssl.authProvider is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.authProvider'' in self)'
-                - message: ssl.clientAuth is the operator's; use spec.tls.client.clientCertificates
+                - message: ssl.clientAuth is managed by the operator; use spec.tls.client.clientCertificates
                   reason: FieldValueForbidden
                   rule: '!(''ssl.clientAuth'' in self)'
-                - message: ssl.clientHostnameVerification is the operator's; remove
-                    it
+                - message: ssl.clientHostnameVerification is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.clientHostnameVerification'' in self)'
-                - message: ssl.hostnameVerification is the operator's; remove it
+                - message: ssl.hostnameVerification is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.hostnameVerification'' in self)'
-                - message: ssl.keyStore.location is the operator's; use spec.tls.client.secretName
+                - message: ssl.keyStore.location is managed by the operator; use spec.tls.client.secretName
                   reason: FieldValueForbidden
                   rule: '!(''ssl.keyStore.location'' in self)'
-                - message: ssl.keyStore.password is the operator's; remove it
+                - message: ssl.keyStore.password is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.keyStore.password'' in self)'
-                - message: ssl.keyStore.passwordPath is the operator's; remove it
+                - message: ssl.keyStore.passwordPath is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.keyStore.passwordPath'' in self)'
-                - message: ssl.keyStore.type is the operator's; remove it
+                - message: ssl.keyStore.type is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.keyStore.type'' in self)'
-                - message: ssl.quorum.allowReverseDnsLookup is the operator's; remove
-                    it
+                - message: ssl.quorum.allowReverseDnsLookup is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.allowReverseDnsLookup'' in self)'
-                - message: ssl.quorum.ciphersuites is the operator's; remove it
+                - message: ssl.quorum.ciphersuites is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.ciphersuites'' in self)'
-                - message: ssl.quorum.clientAuth is the operator's; remove it
+                - message: ssl.quorum.clientAuth is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.clientAuth'' in self)'
-                - message: ssl.quorum.clientHostnameVerification is the operator's;
-                    remove it
+                - message: ssl.quorum.clientHostnameVerification is managed by the
+                    operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.clientHostnameVerification'' in self)'
-                - message: ssl.quorum.context.supplier.class is the operator's; remove
-                    it
+                - message: ssl.quorum.context.supplier.class is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.context.supplier.class'' in self)'
-                - message: ssl.quorum.crl is the operator's; remove it
+                - message: ssl.quorum.crl is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.crl'' in self)'
-                - message: ssl.quorum.enabledProtocols is the operator's; remove it
+                - message: ssl.quorum.enabledProtocols is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.enabledProtocols'' in self)'
-                - message: ssl.quorum.handshakeDetectionTimeoutMillis is the operator's;
-                    remove it
+                - message: ssl.quorum.handshakeDetectionTimeoutMillis is managed by
+                    the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.handshakeDetectionTimeoutMillis'' in self)'
-                - message: ssl.quorum.hostnameVerification is the operator's; remove
-                    it
+                - message: ssl.quorum.hostnameVerification is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.hostnameVerification'' in self)'
-                - message: ssl.quorum.keyStore.location is the operator's; remove
-                    it
+                - message: ssl.quorum.keyStore.location is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.keyStore.location'' in self)'
-                - message: ssl.quorum.keyStore.password is the operator's; remove
-                    it
+                - message: ssl.quorum.keyStore.password is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.keyStore.password'' in self)'
-                - message: ssl.quorum.keyStore.passwordPath is the operator's; remove
-                    it
+                - message: ssl.quorum.keyStore.passwordPath is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.keyStore.passwordPath'' in self)'
-                - message: ssl.quorum.keyStore.type is the operator's; remove it
+                - message: ssl.quorum.keyStore.type is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.keyStore.type'' in self)'
-                - message: ssl.quorum.ocsp is the operator's; remove it
+                - message: ssl.quorum.ocsp is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.ocsp'' in self)'
-                - message: ssl.quorum.protocol is the operator's; remove it
+                - message: ssl.quorum.protocol is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.protocol'' in self)'
-                - message: ssl.quorum.trustStore.location is the operator's; remove
-                    it
+                - message: ssl.quorum.trustStore.location is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.trustStore.location'' in self)'
-                - message: ssl.quorum.trustStore.password is the operator's; remove
-                    it
+                - message: ssl.quorum.trustStore.password is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.trustStore.password'' in self)'
-                - message: ssl.quorum.trustStore.passwordPath is the operator's; remove
-                    it
+                - message: ssl.quorum.trustStore.passwordPath is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.trustStore.passwordPath'' in self)'
-                - message: ssl.quorum.trustStore.type is the operator's; remove it
+                - message: ssl.quorum.trustStore.type is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.quorum.trustStore.type'' in self)'
-                - message: ssl.trustStore.location is the operator's; use spec.tls.client.clientCAs
+                - message: ssl.trustStore.location is managed by the operator; use
+                    spec.tls.client.clientCAs
                   reason: FieldValueForbidden
                   rule: '!(''ssl.trustStore.location'' in self)'
-                - message: ssl.trustStore.password is the operator's; remove it
+                - message: ssl.trustStore.password is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.trustStore.password'' in self)'
-                - message: ssl.trustStore.passwordPath is the operator's; remove it
+                - message: ssl.trustStore.passwordPath is managed by the operator;
+                    remove it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.trustStore.passwordPath'' in self)'
-                - message: ssl.trustStore.type is the operator's; remove it
+                - message: ssl.trustStore.type is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''ssl.trustStore.type'' in self)'
-                - message: sslQuorum is the operator's; use spec.tls.quorum.mode
+                - message: sslQuorum is managed by the operator; use spec.tls.quorum.mode
                   reason: FieldValueForbidden
                   rule: '!(''sslQuorum'' in self)'
-                - message: sslQuorumReloadCertFiles is the operator's; remove it
+                - message: sslQuorumReloadCertFiles is managed by the operator; remove
+                    it
                   reason: FieldValueForbidden
                   rule: '!(''sslQuorumReloadCertFiles'' in self)'
-                - message: standaloneEnabled is the operator's; remove it
+                - message: standaloneEnabled is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''standaloneEnabled'' in self)'
-                - message: superUser is the operator's; remove it
+                - message: superUser is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''superUser'' in self)'
-                - message: superUser.<suffix> is the operator's; remove it
+                - message: superUser.<suffix> is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!self.exists(k, k.startsWith(''superUser.''))'
-                - message: version is the operator's; remove it
+                - message: version is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''version'' in self)'
-                - message: weight.N is the operator's; remove it
+                - message: weight.N is managed by the operator; remove it
                   reason: FieldValueForbidden
                   rule: '!self.exists(k, k.startsWith(''weight''))'
-                - message: X509AuthenticationProvider.superUser is the operator's;
-                    remove it
+                - message: X509AuthenticationProvider.superUser is managed by the
+                    operator; remove it
                   reason: FieldValueForbidden
                   rule: '!(''X509AuthenticationProvider.superUser'' in self)'
               disruption:
-                description: disruption says how the members are protected from drains.
+                description: disruption configures the PodDisruptionBudgets that protect
+                  members during node drains.
                 properties:
                   budget:
                     description: |-
-                      budget is Managed when the operator keeps a PodDisruptionBudget that lets
-                      one voter go at a time, and another that lets one observer go, or None.
-                      Defaults to Managed.
+                      budget is Managed or None. With Managed, the operator maintains one PodDisruptionBudget
+                      for voters and one for observers, each allowing one eviction at a time. A drain then
+                      preserves the quorum if there are at least three voters. Do not add another
+                      PodDisruptionBudget for the same Pods: Kubernetes would reject every eviction. Defaults
+                      to Managed.
                     enum:
                     - Managed
                     - None
@@ -967,17 +1028,19 @@ spec:
                 type: object
               firstServerID:
                 description: |-
-                  firstServerID is the server id of the first voter. The other voters count
-                  up from it, and the observers from 100 more. It cannot change. Defaults
-                  to 1.
+                  firstServerID is the server ID (myid) of the first voter. Other voters are numbered
+                  consecutively, and observers start at firstServerID + 100. An ensemble that is recreated
+                  on retained volumes needs the same value; a backup can be restored with any value.
+                  Immutable. Defaults to 1.
                 format: int32
                 maximum: 100
                 minimum: 1
                 type: integer
               fourLetterWords:
                 description: |-
-                  fourLetterWords are allowed in addition to srvr, mntr, ruok and isro, and to conf,
-                  which new ensembles allow. They need no authentication. A change restarts the members.
+                  fourLetterWords lists commands to allow in addition to srvr, mntr, ruok, isro and, for
+                  new ensembles, conf. These commands require no authentication. Changing it triggers a
+                  rolling update.
                 items:
                   description: FourLetterWord is a diagnostic command that a server
                     answers on its client port.
@@ -1006,21 +1069,25 @@ spec:
                 x-kubernetes-list-type: set
               image:
                 description: |-
-                  image is the container image of the servers. It must have the layout of
-                  the official image and hold the version named by spec.version. Defaults
-                  to docker.io/library/zookeeper, with that version as its tag.
+                  image is the ZooKeeper container image. It must have the layout of the official image,
+                  be able to run as the Pod's user (1000 by default) and contain the version in
+                  spec.version. Defaults to docker.io/library/zookeeper, with that version as the tag.
                 maxLength: 512
                 minLength: 1
                 type: string
                 x-kubernetes-validations:
-                - message: image must not hold blanks; use a reference such as registry.example/zookeeper:3.9.5
+                - message: image must not contain whitespace; use a reference such
+                    as registry.example/zookeeper:3.9.5
                   rule: self.matches('^\\S+$')
               jvm:
-                description: jvm tunes the Java virtual machine of the servers.
+                description: jvm configures the heap size and flags of the servers'
+                  Java virtual machine.
                 properties:
                   flags:
-                    description: flags are passed to the java command after the operator's
-                      own.
+                    description: |-
+                      flags are additional JVM arguments, one per item, passed after those of the operator.
+                      Use heapMiB for the heap size and spec.config for ZooKeeper properties. Flags that read
+                      options from a file are rejected.
                     items:
                       maxLength: 1024
                       minLength: 1
@@ -1029,54 +1096,55 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'a flag holds a blank: the start script splits flags
-                        at blanks; write each flag as an item of its own'
+                    - message: a flag must not contain whitespace, because the start
+                        script splits on it; put each flag in a separate item
                       rule: self.all(f, f.matches('^\\S+$'))
-                    - message: 'flags are not read from a file, where nobody can check
-                        them: @file, -XX:Flags, -XX:VMOptionsFile and -Xoptionsfile
-                        are refused; write each flag as an item of its own'
+                    - message: 'flags cannot be read from a file, which the operator
+                        cannot validate: @file, -XX:Flags, -XX:VMOptionsFile and -Xoptionsfile
+                        are not allowed; put each flag in a separate item'
                       rule: '!self.exists(f, f.startsWith(''@'') || f.startsWith(''-XX:Flags='')
                         || f.startsWith(''-XX:VMOptionsFile='') || f.startsWith(''-Xoptionsfile=''))'
-                    - message: the size of the heap is not set by a flag; use jvm.heapMiB
+                    - message: the heap size cannot be set with a flag; use jvm.heapMiB
                       rule: '!self.exists(f, f.startsWith(''-Xmx'') || f.startsWith(''-mx'')
                         || f.startsWith(''-XX:MaxHeapSize'') || f.startsWith(''-XX:MaxRAMPercentage''))'
-                    - message: ZooKeeper's own properties are not set by a flag; use
-                        spec.config without the prefix 'zookeeper.', where they are
-                        checked
+                    - message: ZooKeeper properties cannot be set with a flag; use
+                        spec.config, without the prefix 'zookeeper.'
                       rule: '!self.exists(f, f.startsWith(''-Dzookeeper.''))'
-                    - message: '-Djava.security.properties is the operator''s: the
-                        servers'' DNS caches depend on it; remove the flag'
+                    - message: -Djava.security.properties is managed by the operator,
+                        which uses it to configure the JVM's DNS cache; remove the
+                        flag
                       rule: '!self.exists(f, f.startsWith(''-Djava.security.properties''))'
-                    - message: '-XX:+ExitOnOutOfMemoryError is the operator''s: a
-                        server that is out of memory must end, or it stays and serves
-                        nobody; remove the flag'
+                    - message: '-XX:+ExitOnOutOfMemoryError cannot be disabled: a
+                        server that runs out of memory must exit so that it is restarted;
+                        remove the flag'
                       rule: '!self.exists(f, f == ''-XX:-ExitOnOutOfMemoryError'')'
                   heapMiB:
                     description: |-
-                      heapMiB is the maximum heap in MiB. Defaults to 60 percent of the
-                      container's memory limit, or of its memory request when it has no limit.
+                      heapMiB is the maximum heap size in MiB. Defaults to 60 percent of the container's
+                      memory limit, or of its memory request if it has no limit.
                     format: int32
                     maximum: 1048576
                     minimum: 64
                     type: integer
                 type: object
               logging:
-                description: logging says what the servers log. Defaults to what their
-                  image says.
+                description: |-
+                  logging configures the log level and format of the servers. Changing it triggers a
+                  rolling update. Defaults to the configuration in the image.
                 properties:
                   configMapKeyRef:
                     description: |-
-                      configMapKeyRef names a configuration of your own, instead of the other
-                      fields: a logback.xml, or for ZooKeeper 3.7 a log4j.properties. A change of
-                      its content restarts nobody.
+                      configMapKeyRef selects a custom logging configuration: a logback.xml, or a
+                      log4j.properties for ZooKeeper 3.7. It cannot be combined with the other fields.
+                      Changing the file's content does not restart members.
                     properties:
                       key:
-                        description: key of the file in it.
+                        description: key is the ConfigMap key that contains the file.
                         maxLength: 253
                         minLength: 1
                         type: string
                       name:
-                        description: name of the ConfigMap.
+                        description: name is the name of the ConfigMap.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -1086,15 +1154,18 @@ spec:
                     type: object
                   format:
                     description: |-
-                      format is Text, or JSON for one object a line. JSON needs ZooKeeper 3.8.5,
-                      3.9.4 or a later release of these lines. Defaults to Text.
+                      format is Text, or JSON for one object per line. JSON requires ZooKeeper 3.8.5, 3.9.4 or
+                      a later patch release. In JSON, the message field keeps its {} placeholders and their
+                      values are in the arguments field. The agent and the start script always log text.
+                      Defaults to Text.
                     enum:
                     - Text
                     - JSON
                     type: string
                   level:
-                    description: level is the least severe level that is logged. Defaults
-                      to INFO.
+                    description: |-
+                      level is the minimum level to log. At DEBUG and TRACE, a server logs every request, so
+                      prefer setting these levels in loggers. Defaults to INFO.
                     enum:
                     - TRACE
                     - DEBUG
@@ -1103,14 +1174,15 @@ spec:
                     - ERROR
                     type: string
                   loggers:
-                    description: loggers have levels of their own.
+                    description: loggers overrides the level for individual Java packages
+                      or classes.
                     items:
-                      description: Logger is a Java package or class with a level
-                        of its own.
+                      description: Logger sets the log level of a Java package or
+                        class.
                       properties:
                         level:
-                          description: level is the least severe level that the logger
-                            writes.
+                          description: level is the minimum level to log for this
+                            logger.
                           enum:
                           - TRACE
                           - DEBUG
@@ -1119,13 +1191,13 @@ spec:
                           - ERROR
                           type: string
                         name:
-                          description: name of the package or class, such as org.apache.zookeeper.server.quorum.
+                          description: name is the package or class, such as org.apache.zookeeper.server.quorum.
                           maxLength: 256
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: a logger is named by a Java package or class;
-                              write a name such as org.apache.zookeeper.server.quorum
+                          - message: name must be a Java package or class, such as
+                              org.apache.zookeeper.server.quorum
                             rule: self.matches('^[A-Za-z0-9_$]+([.][A-Za-z0-9_$]+)*$')
                       required:
                       - level
@@ -1138,28 +1210,30 @@ spec:
                     x-kubernetes-list-type: map
                 type: object
                 x-kubernetes-validations:
-                - message: the file in configMapKeyRef is the whole configuration;
-                    remove level, format and loggers, or configMapKeyRef
+                - message: configMapKeyRef replaces the entire logging configuration;
+                    remove level, format and loggers, or remove configMapKeyRef
                   rule: '!has(self.configMapKeyRef) || !(has(self.level) || has(self.format)
                     || has(self.loggers))'
               mode:
                 description: |-
-                  mode is Run, or Pause to make the operator write nothing but the status,
-                  or Stop to end all servers and keep everything that they wrote. Defaults
-                  to Run.
+                  mode is Run, Pause or Stop. With Pause, the servers keep running and the operator
+                  updates only the status. Stop shuts down all servers and keeps their data; it is
+                  rejected if so many voters' PVCs are being deleted that the rest are not a majority.
+                  Defaults to Run.
                 enum:
                 - Run
                 - Pause
                 - Stop
                 type: string
               network:
-                description: network says who may connect to the members.
+                description: network configures the NetworkPolicy and IP family of
+                  the ensemble.
                 properties:
                   clients:
                     description: |-
-                      clients are the Pods and addresses that may connect to the client port,
-                      beside the members and the operator. A change restarts nobody. Defaults to
-                      everybody.
+                      clients lists the Pods and IP ranges that can connect to the client port, in addition to
+                      the members and the operator. Changing it does not restart members. Defaults to all
+                      sources.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -1297,22 +1371,22 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: an item has either ipBlock, or podSelector and namespaceSelector,
-                        or one of these two; write the others as items of their own
+                    - message: ipBlock cannot be combined with podSelector or namespaceSelector,
+                        and each item needs one of them; use separate items
                       rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
                   ipFamily:
                     description: |-
-                      ipFamily is IPv4 or IPv6, on a cluster that has both: the family in which the
-                      members talk, and the first one of all Services. It cannot change. Defaults
-                      to the first family of the cluster.
+                      ipFamily is IPv4 or IPv6. On a dual-stack cluster, it selects the family for traffic
+                      between members and the primary family of all Services. Immutable. Defaults to the
+                      cluster's primary family.
                     enum:
                     - IPv4
                     - IPv6
                     type: string
                   metrics:
                     description: |-
-                      metrics are the Pods and addresses that may read the members' metrics. A
-                      change restarts nobody. Defaults to everybody.
+                      metrics lists the Pods and IP ranges that can scrape the members' metrics on port 7000.
+                      Changing it does not restart members. Defaults to all sources.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -1450,64 +1524,66 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: an item has either ipBlock, or podSelector and namespaceSelector,
-                        or one of these two; write the others as items of their own
+                    - message: ipBlock cannot be combined with podSelector or namespaceSelector,
+                        and each item needs one of them; use separate items
                       rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
                   policy:
                     description: |-
-                      policy is Enabled when the operator keeps a NetworkPolicy: the quorum and
-                      election ports are for the members alone, the agent's port is for them and the
-                      operator, and the client port is open to clients. Defaults to Enabled.
+                      policy is Enabled or Disabled. With Enabled, the operator maintains a NetworkPolicy that
+                      restricts the quorum and election ports to members, restricts the agent port to members
+                      and the operator, and opens the client port to clients. The network plugin must enforce
+                      NetworkPolicies. Defaults to Enabled.
                     enum:
                     - Enabled
                     - Disabled
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'clients are let in by the operator''s network policy,
-                    which policy: Disabled takes away; remove one of the two'
+                - message: 'clients has no effect with policy: Disabled, which removes
+                    the operator''s NetworkPolicy; remove one of the two'
                   rule: '!(has(self.clients) && has(self.policy) && self.policy ==
                     ''Disabled'')'
-                - message: 'metrics are closed by the operator''s network policy,
-                    which policy: Disabled takes away; remove one of the two'
+                - message: 'metrics has no effect with policy: Disabled, which removes
+                    the operator''s NetworkPolicy; remove one of the two'
                   rule: '!(has(self.metrics) && has(self.policy) && self.policy ==
                     ''Disabled'')'
               observers:
                 description: |-
-                  observers are members that serve clients and never vote: they add reads,
-                  and neither cost nor save a majority.
+                  observers configures members that serve clients but do not vote. They add read capacity
+                  and do not count toward the quorum.
                 properties:
                   heapMiB:
-                    description: heapMiB replaces spec.jvm.heapMiB for the observers.
+                    description: heapMiB overrides spec.jvm.heapMiB for the observers.
                     format: int32
                     maximum: 1048576
                     minimum: 64
                     type: integer
                   placement:
                     description: |-
-                      placement replaces spec.placement for the observers, as a whole: an empty
-                      one gives them the defaults.
+                      placement replaces spec.placement for the observers; the two are not merged. An empty
+                      object selects the defaults, without the voters' nodeSelector and tolerations.
                     properties:
                       antiAffinity:
                         description: |-
-                          antiAffinity is Preferred to run voters on different nodes if possible, or
-                          Required to do so always: a voter without a free node stays Pending. The
-                          same holds for observers among themselves. Defaults to Preferred.
+                          antiAffinity is Preferred or Required. Preferred schedules voters on different nodes if
+                          possible. Required always does, and a voter stays Pending if no node is free. The same
+                          rule applies separately to observers. Defaults to Preferred.
                         enum:
                         - Preferred
                         - Required
                         type: string
                       minZones:
                         description: |-
-                          minZones is how many zones Required needs before two members may share one.
-                          Defaults to 3 for the voters of new ensembles, otherwise to 1.
+                          minZones is the number of zones that must exist before two members can share a zone.
+                          Requires zoneSpread: Required. Defaults to 3 for the voters of new ensembles, and to 1
+                          otherwise.
                         format: int32
                         minimum: 1
                         type: integer
                       nodeAffinity:
                         description: |-
-                          nodeAffinity says more of the nodes than nodeSelector can, such as a choice
-                          of instance types, or a preference.
+                          nodeAffinity sets required or preferred node affinity rules, such as a choice of
+                          instance types.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
                             items:
@@ -1614,12 +1690,13 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: nodeSelector holds labels that a node must carry.
+                        description: nodeSelector restricts members to nodes with
+                          these labels.
                         maxProperties: 32
                         type: object
                       podAffinity:
-                        description: podAffinity draws members to the nodes, or zones,
-                          of other Pods.
+                        description: podAffinity schedules members on the same nodes
+                          or zones as other Pods.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
                             items:
@@ -1787,8 +1864,10 @@ spec:
                         type: object
                       podAntiAffinity:
                         description: |-
-                          podAntiAffinity keeps members away from other Pods, such as brokers that use
-                          the same disks. Its terms are added to the one of antiAffinity.
+                          podAntiAffinity keeps members away from other Pods, such as brokers that use the same
+                          disks. Its terms are added to the term from antiAffinity. Required terms with namespaces
+                          or namespaceSelector are rejected, because they would also block the scheduling of Pods
+                          in other namespaces.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
                             items:
@@ -1955,18 +2034,19 @@ spec:
                             x-kubernetes-list-type: atomic
                         type: object
                       priorityClassName:
-                        description: priorityClassName names the PriorityClass of
-                          the members.
+                        description: priorityClassName is the name of the PriorityClass
+                          of the member Pods.
                         maxLength: 253
                         type: string
                       schedulerName:
                         description: |-
-                          schedulerName names the scheduler that finds nodes for the members.
-                          Defaults to the cluster's own.
+                          schedulerName is the name of the scheduler for the member Pods. Defaults to the default
+                          scheduler.
                         maxLength: 253
                         type: string
                       tolerations:
-                        description: tolerations of the members.
+                        description: tolerations are the tolerations of the member
+                          Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -2009,8 +2089,9 @@ spec:
                         x-kubernetes-list-type: atomic
                       topologySpreadConstraints:
                         description: |-
-                          topologySpreadConstraints spread voters, and observers among themselves,
-                          over groups of nodes such as racks. For zones there is zoneSpread.
+                          topologySpreadConstraints spreads members across topology domains such as racks,
+                          separately for voters and observers. The operator sets the label selector. For zones,
+                          use zoneSpread.
                         items:
                           properties:
                             labelSelector:
@@ -2070,14 +2151,15 @@ spec:
                         - whenUnsatisfiable
                         x-kubernetes-list-type: map
                         x-kubernetes-validations:
-                        - message: 'labelSelector and matchLabelKeys are the operator''s:
-                            it selects the voters, or the observers; remove them'
+                        - message: labelSelector and matchLabelKeys are managed by
+                            the operator, which selects the voters or the observers;
+                            remove them
                           rule: '!self.exists(c, has(c.labelSelector) || has(c.matchLabelKeys))'
                       zoneSpread:
                         description: |-
-                          zoneSpread is Preferred when members should, and Required when they must,
-                          be spread evenly over the zones, by the node label
-                          topology.kubernetes.io/zone. Defaults to Preferred for new ensembles.
+                          zoneSpread is Disabled, Preferred or Required. It spreads members evenly across zones,
+                          using the node label topology.kubernetes.io/zone. With Required, a member stays Pending
+                          if scheduling it would make the spread uneven. Defaults to Preferred for new ensembles.
                         enum:
                         - Disabled
                         - Preferred
@@ -2085,7 +2167,7 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: 'minZones needs zoneSpread: Required; set that, or
+                    - message: 'minZones requires zoneSpread: Required; set it, or
                         remove minZones'
                       rule: '!has(self.minZones) || has(self.zoneSpread) && self.zoneSpread
                         == ''Required'''
@@ -2098,8 +2180,8 @@ spec:
                     type: integer
                   resources:
                     description: |-
-                      resources replace spec.pod.resources for the observers, as a whole. An
-                      observer holds the same tree in memory as a voter.
+                      resources replaces spec.pod.resources for the observers; the two are not merged. An
+                      observer holds the same data in memory as a voter.
                     properties:
                       claims:
                         description: |-
@@ -2158,33 +2240,35 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: claims name devices that the Pod would have to declare,
-                        and no field does; remove claims
+                    - message: resource claims are not supported, because the Pod
+                        cannot declare resourceClaims; remove claims
                       rule: '!has(self.claims) || size(self.claims) == 0'
                 type: object
               placement:
-                description: placement says on which nodes the members may run.
+                description: placement controls how members are scheduled onto nodes
+                  and zones.
                 properties:
                   antiAffinity:
                     description: |-
-                      antiAffinity is Preferred to run voters on different nodes if possible, or
-                      Required to do so always: a voter without a free node stays Pending. The
-                      same holds for observers among themselves. Defaults to Preferred.
+                      antiAffinity is Preferred or Required. Preferred schedules voters on different nodes if
+                      possible. Required always does, and a voter stays Pending if no node is free. The same
+                      rule applies separately to observers. Defaults to Preferred.
                     enum:
                     - Preferred
                     - Required
                     type: string
                   minZones:
                     description: |-
-                      minZones is how many zones Required needs before two members may share one.
-                      Defaults to 3 for the voters of new ensembles, otherwise to 1.
+                      minZones is the number of zones that must exist before two members can share a zone.
+                      Requires zoneSpread: Required. Defaults to 3 for the voters of new ensembles, and to 1
+                      otherwise.
                     format: int32
                     minimum: 1
                     type: integer
                   nodeAffinity:
                     description: |-
-                      nodeAffinity says more of the nodes than nodeSelector can, such as a choice
-                      of instance types, or a preference.
+                      nodeAffinity sets required or preferred node affinity rules, such as a choice of
+                      instance types.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -2291,12 +2375,13 @@ spec:
                   nodeSelector:
                     additionalProperties:
                       type: string
-                    description: nodeSelector holds labels that a node must carry.
+                    description: nodeSelector restricts members to nodes with these
+                      labels.
                     maxProperties: 32
                     type: object
                   podAffinity:
-                    description: podAffinity draws members to the nodes, or zones,
-                      of other Pods.
+                    description: podAffinity schedules members on the same nodes or
+                      zones as other Pods.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -2464,8 +2549,10 @@ spec:
                     type: object
                   podAntiAffinity:
                     description: |-
-                      podAntiAffinity keeps members away from other Pods, such as brokers that use
-                      the same disks. Its terms are added to the one of antiAffinity.
+                      podAntiAffinity keeps members away from other Pods, such as brokers that use the same
+                      disks. Its terms are added to the term from antiAffinity. Required terms with namespaces
+                      or namespaceSelector are rejected, because they would also block the scheduling of Pods
+                      in other namespaces.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -2632,18 +2719,18 @@ spec:
                         x-kubernetes-list-type: atomic
                     type: object
                   priorityClassName:
-                    description: priorityClassName names the PriorityClass of the
-                      members.
+                    description: priorityClassName is the name of the PriorityClass
+                      of the member Pods.
                     maxLength: 253
                     type: string
                   schedulerName:
                     description: |-
-                      schedulerName names the scheduler that finds nodes for the members.
-                      Defaults to the cluster's own.
+                      schedulerName is the name of the scheduler for the member Pods. Defaults to the default
+                      scheduler.
                     maxLength: 253
                     type: string
                   tolerations:
-                    description: tolerations of the members.
+                    description: tolerations are the tolerations of the member Pods.
                     items:
                       description: |-
                         The pod this Toleration is attached to tolerates any taint that matches
@@ -2686,8 +2773,9 @@ spec:
                     x-kubernetes-list-type: atomic
                   topologySpreadConstraints:
                     description: |-
-                      topologySpreadConstraints spread voters, and observers among themselves,
-                      over groups of nodes such as racks. For zones there is zoneSpread.
+                      topologySpreadConstraints spreads members across topology domains such as racks,
+                      separately for voters and observers. The operator sets the label selector. For zones,
+                      use zoneSpread.
                     items:
                       properties:
                         labelSelector:
@@ -2747,14 +2835,15 @@ spec:
                     - whenUnsatisfiable
                     x-kubernetes-list-type: map
                     x-kubernetes-validations:
-                    - message: 'labelSelector and matchLabelKeys are the operator''s:
-                        it selects the voters, or the observers; remove them'
+                    - message: labelSelector and matchLabelKeys are managed by the
+                        operator, which selects the voters or the observers; remove
+                        them
                       rule: '!self.exists(c, has(c.labelSelector) || has(c.matchLabelKeys))'
                   zoneSpread:
                     description: |-
-                      zoneSpread is Preferred when members should, and Required when they must,
-                      be spread evenly over the zones, by the node label
-                      topology.kubernetes.io/zone. Defaults to Preferred for new ensembles.
+                      zoneSpread is Disabled, Preferred or Required. It spreads members evenly across zones,
+                      using the node label topology.kubernetes.io/zone. With Required, a member stays Pending
+                      if scheduling it would make the spread uneven. Defaults to Preferred for new ensembles.
                     enum:
                     - Disabled
                     - Preferred
@@ -2762,12 +2851,14 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'minZones needs zoneSpread: Required; set that, or remove
+                - message: 'minZones requires zoneSpread: Required; set it, or remove
                     minZones'
                   rule: '!has(self.minZones) || has(self.zoneSpread) && self.zoneSpread
                     == ''Required'''
               pod:
-                description: pod adds to the members' Pods.
+                description: |-
+                  pod customizes the member Pods. A change to the Pod template, including its labels and
+                  annotations, triggers a rolling update.
                 properties:
                   annotations:
                     additionalProperties:
@@ -2776,12 +2867,13 @@ spec:
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
-                    - message: zkensemble.dev/* is the operator's; use another annotation
+                    - message: zkensemble.dev/* is reserved for the operator; use
+                        another annotation
                       rule: '!self.exists(k, k.startsWith(''zkensemble.dev/''))'
                   dnsConfig:
                     description: |-
-                      dnsConfig adds name servers, search domains and options to those of the
-                      cluster.
+                      dnsConfig adds name servers, search domains and resolver options to the cluster's DNS
+                      configuration.
                     properties:
                       nameservers:
                         description: |-
@@ -2825,9 +2917,8 @@ spec:
                     type: object
                   env:
                     description: |-
-                      env adds environment variables to the server's container. Those that the
-                      agent, the start script or the Java virtual machine take settings from are
-                      refused.
+                      env adds environment variables to the ZooKeeper container. Variables that configure the
+                      agent, the start script or the JVM are rejected.
                     items:
                       description: EnvVar represents an environment variable present
                         in a Container.
@@ -2992,19 +3083,20 @@ spec:
                     x-kubernetes-list-type: map
                     x-kubernetes-validations:
                     - message: ZOO*, ZK_*, POD_NAME, POD_UID, POD_IP, SERVER_JVMFLAGS,
-                        JVMFLAGS, PATH and BASH_ENV are the operator's; use spec.config
-                        for properties and spec.jvm for flags and heap
+                        JVMFLAGS, PATH and BASH_ENV are reserved for the operator;
+                        use spec.config for properties and spec.jvm for flags and
+                        heap size
                       rule: '!self.exists(e, e.name.startsWith(''ZOO'') || e.name.startsWith(''ZK_'')
                         || e.name in [''POD_NAME'', ''POD_UID'', ''POD_IP'', ''SERVER_JVMFLAGS'',
                         ''JVMFLAGS'', ''PATH'', ''BASH_ENV''])'
                     - message: JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS
-                        give the Java virtual machine flags that nobody checks; use
-                        spec.jvm.flags, and spec.config for ZooKeeper's properties
+                        are not allowed, because they bypass the validation of JVM
+                        flags; use spec.jvm.flags, and spec.config for ZooKeeper properties
                       rule: '!self.exists(e, e.name == ''JAVA_TOOL_OPTIONS'' || e.name.endsWith(''JAVA_OPTIONS''))'
                   hostAliases:
                     description: |-
-                      hostAliases are lines for the containers' /etc/hosts. Names of the members
-                      themselves are refused.
+                      hostAliases adds entries to /etc/hosts in the Pods. The host names of members are
+                      rejected.
                     items:
                       description: |-
                         HostAlias holds the mapping between IP and hostnames that will be injected as an entry in the
@@ -3029,8 +3121,9 @@ spec:
                     x-kubernetes-list-type: map
                   imagePullPolicy:
                     description: |-
-                      imagePullPolicy is when the kubelet pulls the images: Always, IfNotPresent or
-                      Never. Defaults to IfNotPresent, and to Always for images with the tag latest.
+                      imagePullPolicy applies to the ZooKeeper and agent images. One of Always, IfNotPresent
+                      or Never. Defaults to Always for images with the tag latest, and to IfNotPresent
+                      otherwise.
                     enum:
                     - Always
                     - IfNotPresent
@@ -3038,9 +3131,8 @@ spec:
                     type: string
                   imagePullSecrets:
                     description: |-
-                      imagePullSecrets name Secrets of the namespace that let the kubelet pull the
-                      images of the servers and of the agent. Where there is one, those of the
-                      service account do not count.
+                      imagePullSecrets lists Secrets in the same namespace for pulling the ZooKeeper and agent
+                      images. If any is set, the pull secrets of the ServiceAccount are not used.
                     items:
                       description: |-
                         LocalObjectReference contains enough information to let you locate the
@@ -3070,17 +3162,18 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - message: zkensemble.dev/* and app.kubernetes.io/name, instance
-                        and managed-by are the operator's; use another label
+                        and managed-by are reserved for the operator; use another
+                        label
                       rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'') ||
                         k in [''app.kubernetes.io/name'', ''app.kubernetes.io/instance'',
                         ''app.kubernetes.io/managed-by''])'
                   resources:
                     description: |-
-                      resources of the server's container, and of the init container that copies
-                      the agent. Memory and cpu each keep their default if neither a request nor
-                      a limit of it is given: memory 1Gi as request and limit, cpu 100m as
-                      request. A memory request without a limit therefore leaves none, and the
-                      heap is taken from the request.
+                      resources are the compute resources of the ZooKeeper container and of the init container
+                      that copies the agent. Memory and CPU each use their default if neither a request nor a
+                      limit is set for them: a memory request and limit of 1Gi, and a CPU request of 100m. If
+                      only a memory request is set, there is no limit and the heap size is derived from the
+                      request.
                     properties:
                       claims:
                         description: |-
@@ -3139,22 +3232,22 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: claims name devices that the Pod would have to declare,
-                        and no field does; remove claims
+                    - message: resource claims are not supported, because the Pod
+                        cannot declare resourceClaims; remove claims
                       rule: '!has(self.claims) || size(self.claims) == 0'
                   runtimeClassName:
                     description: |-
-                      runtimeClassName names the RuntimeClass that the containers run with.
-                      Defaults to the node's own runtime.
+                      runtimeClassName is the name of the RuntimeClass of the Pods. Defaults to the node's
+                      default runtime.
                     maxLength: 253
                     type: string
                   securityContext:
                     description: |-
-                      securityContext of the Pods. Each field that is not given keeps its
-                      default: user, group and file system group 1000, not root, and the
-                      runtime's seccomp profile. To run as root, write both runAsUser 0 and
-                      runAsNonRoot false. The containers' own context is fixed: no capabilities,
-                      no escalation of privileges, a read-only root file system.
+                      securityContext is the Pod-level security context. Unset fields keep their defaults,
+                      which meet the restricted Pod Security Standard: runAsUser, runAsGroup and fsGroup 1000,
+                      runAsNonRoot, and the RuntimeDefault seccomp profile. To run as root, set both
+                      runAsUser: 0 and runAsNonRoot: false. The container-level security context is fixed: no
+                      capabilities, no privilege escalation and a read-only root file system.
                     properties:
                       appArmorProfile:
                         properties:
@@ -3234,21 +3327,21 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: 'runAsUser 0 is root, which runAsNonRoot forbids by
-                        default; choose another user, or write runAsNonRoot: false
-                        as well'
+                    - message: 'runAsUser 0 is root, but runAsNonRoot defaults to
+                        true; choose another user, or also set runAsNonRoot: false'
                       rule: '!(has(self.runAsUser) && self.runAsUser == 0) || (has(self.runAsNonRoot)
                         && !self.runAsNonRoot)'
                   serviceAccountName:
                     description: |-
-                      serviceAccountName names the ServiceAccount of the Pods. Its token is not
-                      mounted. Defaults to the namespace's default account.
+                      serviceAccountName is the name of the ServiceAccount of the Pods. Its token is not
+                      mounted. Defaults to the namespace's default ServiceAccount.
                     maxLength: 253
                     type: string
                   serviceMesh:
                     description: |-
-                      serviceMesh is Disabled to opt all Pods out of Istio and Linkerd, the default
-                      for new ensembles; or Sidecar or Ambient. labels and annotations override it.
+                      serviceMesh is Disabled, Sidecar or Ambient. Disabled opts all Pods out of Istio and
+                      Linkerd. The labels and annotations fields override it. Defaults to Disabled for new
+                      ensembles.
                     enum:
                     - Disabled
                     - Sidecar
@@ -3256,22 +3349,23 @@ spec:
                     type: string
                   userIDs:
                     description: |-
-                      userIDs is Platform to omit the default user, group and fsGroup from all Pods.
-                      Defaults to Platform for new ensembles on OpenShift, otherwise to Fixed.
+                      userIDs is Fixed or Platform. Platform omits the default runAsUser, runAsGroup and
+                      fsGroup from all Pods, so that the platform can assign them. Defaults to Platform for
+                      new ensembles on OpenShift, and to Fixed otherwise.
                     enum:
                     - Fixed
                     - Platform
                     type: string
                   volumes:
                     description: |-
-                      volumes are mounted into the server's container beside its own: certificates,
-                      a truststore, an agent of the Java virtual machine.
+                      volumes lists additional volumes to mount in the ZooKeeper container, for example for
+                      certificates, a truststore or a Java agent.
                     items:
-                      description: PodVolume is a volume of the members' Pods that
-                        holds none of their data.
+                      description: PodVolume is an additional volume of the member
+                        Pods. It does not store ZooKeeper data.
                       properties:
                         configMap:
-                          description: configMap has the files of a ConfigMap.
+                          description: configMap mounts a ConfigMap.
                           properties:
                             defaultMode:
                               description: |-
@@ -3353,8 +3447,8 @@ spec:
                           type: object
                           x-kubernetes-map-type: atomic
                         csi:
-                          description: csi has what a CSI driver makes for each Pod,
-                            such as secrets of another store.
+                          description: csi mounts an ephemeral CSI volume, such as
+                            secrets from an external store.
                           properties:
                             driver:
                               description: |-
@@ -3403,8 +3497,8 @@ spec:
                           type: object
                         emptyDir:
                           description: |-
-                            emptyDir is empty when the Pod starts. Of these kinds it is the only one that the
-                            server can write to.
+                            emptyDir mounts a temporary directory that is empty when the Pod starts. It is the only
+                            writable volume type.
                           properties:
                             medium:
                               description: |-
@@ -3441,20 +3535,21 @@ spec:
                           type: object
                         mountPath:
                           description: |-
-                            mountPath is where the server finds the volume. Folders of the operator, of the
-                            image and of the system are refused.
+                            mountPath is the path in the ZooKeeper container at which the volume is mounted.
+                            Directories used by the operator, the image or the system are rejected.
                           maxLength: 512
                           minLength: 2
                           type: string
                         name:
-                          description: name of the volume, which is none of the operator's.
+                          description: name is the name of the volume. It must differ
+                            from the names of the operator's volumes.
                           maxLength: 63
                           minLength: 1
                           type: string
                         projected:
                           description: |-
-                            projected has the files of several ConfigMaps, Secrets and fields of the Pod in
-                            one folder. Credentials of the service account are refused.
+                            projected mounts several ConfigMaps, Secrets and downward API fields in one directory.
+                            ServiceAccount tokens and certificates are rejected.
                           properties:
                             defaultMode:
                               format: int32
@@ -3654,7 +3749,7 @@ spec:
                               x-kubernetes-list-type: atomic
                           type: object
                         secret:
-                          description: secret has the files of a Secret.
+                          description: secret mounts a Secret.
                           properties:
                             defaultMode:
                               description: |-
@@ -3735,8 +3830,9 @@ spec:
                       - name
                       type: object
                       x-kubernetes-validations:
-                      - message: a volume is exactly one of configMap, secret, projected,
-                          csi and emptyDir; write the others as items of their own
+                      - message: a volume must have exactly one of configMap, secret,
+                          projected, csi and emptyDir; use a separate item for each
+                          source
                         rule: '(has(self.configMap) ? 1 : 0) + (has(self.secret) ?
                           1 : 0) + (has(self.projected) ? 1 : 0) + (has(self.csi)
                           ? 1 : 0) + (has(self.emptyDir) ? 1 : 0) == 1'
@@ -3748,8 +3844,8 @@ spec:
                 type: object
               profile:
                 description: |-
-                  profile tunes the servers for one application. spec.config overrides it, and
-                  kubectl zk plan shows what it sets. A change restarts the members.
+                  profile applies the recommended settings for an application. spec.config overrides them,
+                  and "kubectl zk plan" shows them. Changing it triggers a rolling update.
                 enum:
                 - Kafka
                 - Solr
@@ -3761,62 +3857,64 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of voting members. An odd number is best: an
-                  even one tolerates no more failures than the odd one below it.
+                  replicas is the number of voting members. Use an odd number: three tolerate one failure
+                  and five tolerate two, while an even number tolerates no more than the odd number below
+                  it. Defaults to 3.
                 format: int32
                 maximum: 15
                 minimum: 1
                 type: integer
               serverLines:
                 description: |-
-                  serverLines says whether /zookeeper/config lists the client ports. With them, Curator
-                  replaces its connect string. A change restarts no member. If unset, a new ensemble
-                  has WithoutClientPorts, and an existing one keeps its form.
+                  serverLines controls whether /zookeeper/config lists the client ports. If it does,
+                  Curator replaces its connection string with those addresses. Changing it does not
+                  restart members. If unset, a new ensemble uses WithoutClientPorts and an existing one
+                  keeps its current format.
                 enum:
                 - WithClientPorts
                 - WithoutClientPorts
                 type: string
               services:
-                description: services says how clients find the ensemble.
+                description: |-
+                  services configures the Services that expose the ensemble. Changing it does not restart
+                  members.
                 properties:
                   additional:
                     description: |-
-                      additional are more Services over all members that serve, such as a load
-                      balancer beside the Service for clients in the cluster.
+                      additional lists extra Services that route to all serving members, such as a load
+                      balancer in addition to the in-cluster Service. Removing an item deletes its Service.
                     items:
-                      description: AdditionalService is one more Service for clients.
+                      description: AdditionalService is an extra client Service.
                       properties:
                         annotations:
                           additionalProperties:
                             type: string
                           description: |-
-                            annotations are added to the Service. Load balancers and DNS controllers
-                            take their settings from them.
+                            annotations are added to the Service, for example to configure a load balancer or a DNS
+                            controller.
                           maxProperties: 64
                           type: object
                           x-kubernetes-validations:
-                          - message: zkensemble.dev/* is the operator's; use another
-                              annotation
+                          - message: zkensemble.dev/* is reserved for the operator;
+                              use another annotation
                             rule: '!self.exists(k, k.startsWith(''zkensemble.dev/''))'
-                          - message: who may connect stands in loadBalancerSourceRanges;
-                              use that field
+                          - message: source ranges must be set in loadBalancerSourceRanges;
+                              use that field instead of the annotation
                             rule: '!(''service.beta.kubernetes.io/load-balancer-source-ranges''
                               in self)'
                         externalTrafficPolicy:
                           description: |-
-                            externalTrafficPolicy is Cluster, or Local to keep the clients' addresses and
-                            to use only members on the node that a connection reaches. Defaults to
-                            Cluster.
+                            externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
+                            only to members on the node that received the connection. Defaults to Cluster.
                           enum:
                           - Cluster
                           - Local
                           type: string
                         ipFamilyPolicy:
                           description: |-
-                            ipFamilyPolicy is PreferDualStack for an IPv4 and an IPv6 address where the
-                            cluster has both, or SingleStack. When it is left out a new Service is
-                            SingleStack, and an existing one keeps its addresses unless
-                            spec.network.ipFamily is set.
+                            ipFamilyPolicy is SingleStack or PreferDualStack, which assigns both an IPv4 and an IPv6
+                            address on a dual-stack cluster. If unset, a new Service is SingleStack, and an existing
+                            one keeps its addresses unless spec.network.ipFamily is set.
                           enum:
                           - SingleStack
                           - PreferDualStack
@@ -3829,22 +3927,22 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - message: zkensemble.dev/* and app.kubernetes.io/name,
-                              instance and managed-by are the operator's; use another
-                              label
+                              instance and managed-by are reserved for the operator;
+                              use another label
                             rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                               || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/instance'',
                               ''app.kubernetes.io/managed-by''])'
                         loadBalancerClass:
                           description: |-
-                            loadBalancerClass names the load balancer that is to serve, where a cluster
-                            has several. It cannot change while the type is LoadBalancer.
+                            loadBalancerClass selects the load balancer implementation if the cluster has several.
+                            It cannot change while the type is LoadBalancer.
                           maxLength: 316
                           type: string
                         loadBalancerSourceRanges:
                           description: |-
-                            loadBalancerSourceRanges are the networks that may connect through the load
-                            balancer, such as 10.20.0.0/16. They say nothing about the port that nodes
-                            have for it, and not every load balancer looks at them.
+                            loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
+                            such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
+                            balancers ignore them.
                           items:
                             maxLength: 64
                             type: string
@@ -3854,26 +3952,27 @@ spec:
                           x-kubernetes-list-type: atomic
                         name:
                           description: |-
-                            name tells the Service from the others: with the name external, the ensemble
-                            zk gets the Service zk-external-client.
+                            name identifies the Service. For example, the name "external" in the ensemble zk creates
+                            the Service zk-external-client.
                           maxLength: 15
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: name becomes one word in the name of a Service;
-                              use lower-case letters and digits, a letter first
+                          - message: name becomes part of a Service name; use lowercase
+                              letters and digits, starting with a letter
                             rule: self.matches('^[a-z][a-z0-9]*$')
                         trafficDistribution:
                           description: |-
-                            trafficDistribution is PreferSameZone to lead a client to a member of its own
-                            zone while one serves there. Defaults to any member.
+                            trafficDistribution can be set to PreferSameZone to route a client to a serving member
+                            in its own zone, if there is one. By default, clients are routed to any member.
                           enum:
                           - PreferSameZone
                           type: string
                         type:
                           description: |-
-                            type is ClusterIP, or NodePort or LoadBalancer to be reached from outside of
-                            the cluster as well. Defaults to ClusterIP.
+                            type is ClusterIP, NodePort or LoadBalancer. LoadBalancer requires
+                            loadBalancerSourceRanges. NodePort requires spec.network.clients, unless
+                            spec.network.policy is Disabled. Defaults to ClusterIP.
                           enum:
                           - ClusterIP
                           - NodePort
@@ -3883,20 +3982,19 @@ spec:
                       - name
                       type: object
                       x-kubernetes-validations:
-                      - message: 'a LoadBalancer opens the ensemble to others than
-                          the cluster, and nothing else takes loadBalancerSourceRanges:
-                          name who may connect, 0.0.0.0/0 for everybody, or remove
-                          the field'
+                      - message: loadBalancerSourceRanges is required for type LoadBalancer
+                          and not allowed for other types; list the allowed clients
+                          (0.0.0.0/0 allows all), or remove the field
                         rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
-                      - message: loadBalancerClass is for the type LoadBalancer; remove
-                          it, or write that type
+                      - message: loadBalancerClass requires type LoadBalancer; remove
+                          it, or set that type
                         rule: (has(self.type) && self.type == 'LoadBalancer') || !has(self.loadBalancerClass)
-                      - message: externalTrafficPolicy is for the types NodePort and
-                          LoadBalancer; remove it, or write such a type
+                      - message: externalTrafficPolicy requires type NodePort or LoadBalancer;
+                          remove it, or set one of these types
                         rule: (has(self.type) && self.type != 'ClusterIP') || !has(self.externalTrafficPolicy)
                       - message: loadBalancerClass cannot change while the type is
-                          LoadBalancer; write the type ClusterIP first, and wait until
-                          the Service has it
+                          LoadBalancer; set the type to ClusterIP first, and wait
+                          until the Service is updated
                         rule: '!(has(self.type) && self.type == ''LoadBalancer'' &&
                           has(oldSelf.type) && oldSelf.type == ''LoadBalancer'') ||
                           (has(self.loadBalancerClass) ? self.loadBalancerClass :
@@ -3909,40 +4007,38 @@ spec:
                     x-kubernetes-list-type: map
                   client:
                     description: |-
-                      client is the Service that leads clients to the members that serve. It has
-                      the ensemble's name.
+                      client configures the main client Service, which has the same name as the ensemble and
+                      routes to all serving members.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
                         description: |-
-                          annotations are added to the Service. Load balancers and DNS controllers
-                          take their settings from them.
+                          annotations are added to the Service, for example to configure a load balancer or a DNS
+                          controller.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: zkensemble.dev/* is the operator's; use another
-                            annotation
+                        - message: zkensemble.dev/* is reserved for the operator;
+                            use another annotation
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/''))'
-                        - message: who may connect stands in loadBalancerSourceRanges;
-                            use that field
+                        - message: source ranges must be set in loadBalancerSourceRanges;
+                            use that field instead of the annotation
                           rule: '!(''service.beta.kubernetes.io/load-balancer-source-ranges''
                             in self)'
                       externalTrafficPolicy:
                         description: |-
-                          externalTrafficPolicy is Cluster, or Local to keep the clients' addresses and
-                          to use only members on the node that a connection reaches. Defaults to
-                          Cluster.
+                          externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
+                          only to members on the node that received the connection. Defaults to Cluster.
                         enum:
                         - Cluster
                         - Local
                         type: string
                       ipFamilyPolicy:
                         description: |-
-                          ipFamilyPolicy is PreferDualStack for an IPv4 and an IPv6 address where the
-                          cluster has both, or SingleStack. When it is left out a new Service is
-                          SingleStack, and an existing one keeps its addresses unless
-                          spec.network.ipFamily is set.
+                          ipFamilyPolicy is SingleStack or PreferDualStack, which assigns both an IPv4 and an IPv6
+                          address on a dual-stack cluster. If unset, a new Service is SingleStack, and an existing
+                          one keeps its addresses unless spec.network.ipFamily is set.
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -3955,21 +4051,22 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: zkensemble.dev/* and app.kubernetes.io/name, instance
-                            and managed-by are the operator's; use another label
+                            and managed-by are reserved for the operator; use another
+                            label
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                             || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/instance'',
                             ''app.kubernetes.io/managed-by''])'
                       loadBalancerClass:
                         description: |-
-                          loadBalancerClass names the load balancer that is to serve, where a cluster
-                          has several. It cannot change while the type is LoadBalancer.
+                          loadBalancerClass selects the load balancer implementation if the cluster has several.
+                          It cannot change while the type is LoadBalancer.
                         maxLength: 316
                         type: string
                       loadBalancerSourceRanges:
                         description: |-
-                          loadBalancerSourceRanges are the networks that may connect through the load
-                          balancer, such as 10.20.0.0/16. They say nothing about the port that nodes
-                          have for it, and not every load balancer looks at them.
+                          loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
+                          such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
+                          balancers ignore them.
                         items:
                           maxLength: 64
                           type: string
@@ -3979,15 +4076,16 @@ spec:
                         x-kubernetes-list-type: atomic
                       trafficDistribution:
                         description: |-
-                          trafficDistribution is PreferSameZone to lead a client to a member of its own
-                          zone while one serves there. Defaults to any member.
+                          trafficDistribution can be set to PreferSameZone to route a client to a serving member
+                          in its own zone, if there is one. By default, clients are routed to any member.
                         enum:
                         - PreferSameZone
                         type: string
                       type:
                         description: |-
-                          type is ClusterIP, or NodePort or LoadBalancer to be reached from outside of
-                          the cluster as well. Defaults to ClusterIP.
+                          type is ClusterIP, NodePort or LoadBalancer. LoadBalancer requires
+                          loadBalancerSourceRanges. NodePort requires spec.network.clients, unless
+                          spec.network.policy is Disabled. Defaults to ClusterIP.
                         enum:
                         - ClusterIP
                         - NodePort
@@ -3995,79 +4093,76 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: 'a LoadBalancer opens the ensemble to others than the
-                        cluster, and nothing else takes loadBalancerSourceRanges:
-                        name who may connect, 0.0.0.0/0 for everybody, or remove the
-                        field'
+                    - message: loadBalancerSourceRanges is required for type LoadBalancer
+                        and not allowed for other types; list the allowed clients
+                        (0.0.0.0/0 allows all), or remove the field
                       rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
-                    - message: loadBalancerClass is for the type LoadBalancer; remove
-                        it, or write that type
+                    - message: loadBalancerClass requires type LoadBalancer; remove
+                        it, or set that type
                       rule: (has(self.type) && self.type == 'LoadBalancer') || !has(self.loadBalancerClass)
-                    - message: externalTrafficPolicy is for the types NodePort and
-                        LoadBalancer; remove it, or write such a type
+                    - message: externalTrafficPolicy requires type NodePort or LoadBalancer;
+                        remove it, or set one of these types
                       rule: (has(self.type) && self.type != 'ClusterIP') || !has(self.externalTrafficPolicy)
                     - message: loadBalancerClass cannot change while the type is LoadBalancer;
-                        write the type ClusterIP first, and wait until the Service
-                        has it
+                        set the type to ClusterIP first, and wait until the Service
+                        is updated
                       rule: '!(has(self.type) && self.type == ''LoadBalancer'' &&
                         has(oldSelf.type) && oldSelf.type == ''LoadBalancer'') ||
                         (has(self.loadBalancerClass) ? self.loadBalancerClass : ''(default)'')
                         == (has(oldSelf.loadBalancerClass) ? oldSelf.loadBalancerClass
                         : ''(default)'')'
                   headless:
-                    description: headless is the Service that gives the members their
-                      host names.
+                    description: headless configures the headless Service that provides
+                      the members' host names.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
                         description: |-
-                          annotations are added to the Service, such as those by which external-dns
-                          publishes the names of the members.
+                          annotations are added to the Service, for example to publish the members' names with
+                          external-dns.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: zkensemble.dev/* is the operator's; use another
-                            annotation
+                        - message: zkensemble.dev/* is reserved for the operator;
+                            use another annotation
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/''))'
                     type: object
                   members:
                     description: |-
-                      members gives each member a Service of its own, named like zk-0-client, with
-                      an address that outlives the Pod. It is made when the member has joined, and
-                      deleted when the member has left. Defaults to none.
+                      members creates one Service per member, such as zk-0-client, whose address is stable
+                      across Pod restarts. An empty object enables it. Each Service is created when its member
+                      joins and deleted when it leaves. Defaults to no per-member Services.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
                         description: |-
-                          annotations are added to the Service. Load balancers and DNS controllers
-                          take their settings from them.
+                          annotations are added to the Service, for example to configure a load balancer or a DNS
+                          controller.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: zkensemble.dev/* is the operator's; use another
-                            annotation
+                        - message: zkensemble.dev/* is reserved for the operator;
+                            use another annotation
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/''))'
-                        - message: who may connect stands in loadBalancerSourceRanges;
-                            use that field
+                        - message: source ranges must be set in loadBalancerSourceRanges;
+                            use that field instead of the annotation
                           rule: '!(''service.beta.kubernetes.io/load-balancer-source-ranges''
                             in self)'
                       externalTrafficPolicy:
                         description: |-
-                          externalTrafficPolicy is Cluster, or Local to keep the clients' addresses and
-                          to use only members on the node that a connection reaches. Defaults to
-                          Cluster.
+                          externalTrafficPolicy is Cluster or Local. Local preserves client source IPs and routes
+                          only to members on the node that received the connection. Defaults to Cluster.
                         enum:
                         - Cluster
                         - Local
                         type: string
                       ipFamilyPolicy:
                         description: |-
-                          ipFamilyPolicy is PreferDualStack for an IPv4 and an IPv6 address where the
-                          cluster has both, or SingleStack. When it is left out a new Service is
-                          SingleStack, and an existing one keeps its addresses unless
-                          spec.network.ipFamily is set.
+                          ipFamilyPolicy is SingleStack or PreferDualStack, which assigns both an IPv4 and an IPv6
+                          address on a dual-stack cluster. If unset, a new Service is SingleStack, and an existing
+                          one keeps its addresses unless spec.network.ipFamily is set.
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -4080,21 +4175,22 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: zkensemble.dev/* and app.kubernetes.io/name, instance
-                            and managed-by are the operator's; use another label
+                            and managed-by are reserved for the operator; use another
+                            label
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                             || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/instance'',
                             ''app.kubernetes.io/managed-by''])'
                       loadBalancerClass:
                         description: |-
-                          loadBalancerClass names the load balancer that is to serve, where a cluster
-                          has several. It cannot change while the type is LoadBalancer.
+                          loadBalancerClass selects the load balancer implementation if the cluster has several.
+                          It cannot change while the type is LoadBalancer.
                         maxLength: 316
                         type: string
                       loadBalancerSourceRanges:
                         description: |-
-                          loadBalancerSourceRanges are the networks that may connect through the load
-                          balancer, such as 10.20.0.0/16. They say nothing about the port that nodes
-                          have for it, and not every load balancer looks at them.
+                          loadBalancerSourceRanges lists the CIDRs that can connect through the load balancer,
+                          such as 10.20.0.0/16. They do not restrict the Service's node port, and some load
+                          balancers ignore them.
                         items:
                           maxLength: 64
                           type: string
@@ -4104,15 +4200,16 @@ spec:
                         x-kubernetes-list-type: atomic
                       trafficDistribution:
                         description: |-
-                          trafficDistribution is PreferSameZone to lead a client to a member of its own
-                          zone while one serves there. Defaults to any member.
+                          trafficDistribution can be set to PreferSameZone to route a client to a serving member
+                          in its own zone, if there is one. By default, clients are routed to any member.
                         enum:
                         - PreferSameZone
                         type: string
                       type:
                         description: |-
-                          type is ClusterIP, or NodePort or LoadBalancer to be reached from outside of
-                          the cluster as well. Defaults to ClusterIP.
+                          type is ClusterIP, NodePort or LoadBalancer. LoadBalancer requires
+                          loadBalancerSourceRanges. NodePort requires spec.network.clients, unless
+                          spec.network.policy is Disabled. Defaults to ClusterIP.
                         enum:
                         - ClusterIP
                         - NodePort
@@ -4120,20 +4217,19 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: 'a LoadBalancer opens the ensemble to others than the
-                        cluster, and nothing else takes loadBalancerSourceRanges:
-                        name who may connect, 0.0.0.0/0 for everybody, or remove the
-                        field'
+                    - message: loadBalancerSourceRanges is required for type LoadBalancer
+                        and not allowed for other types; list the allowed clients
+                        (0.0.0.0/0 allows all), or remove the field
                       rule: (has(self.type) && self.type == 'LoadBalancer') == has(self.loadBalancerSourceRanges)
-                    - message: loadBalancerClass is for the type LoadBalancer; remove
-                        it, or write that type
+                    - message: loadBalancerClass requires type LoadBalancer; remove
+                        it, or set that type
                       rule: (has(self.type) && self.type == 'LoadBalancer') || !has(self.loadBalancerClass)
-                    - message: externalTrafficPolicy is for the types NodePort and
-                        LoadBalancer; remove it, or write such a type
+                    - message: externalTrafficPolicy requires type NodePort or LoadBalancer;
+                        remove it, or set one of these types
                       rule: (has(self.type) && self.type != 'ClusterIP') || !has(self.externalTrafficPolicy)
                     - message: loadBalancerClass cannot change while the type is LoadBalancer;
-                        write the type ClusterIP first, and wait until the Service
-                        has it
+                        set the type to ClusterIP first, and wait until the Service
+                        is updated
                       rule: '!(has(self.type) && self.type == ''LoadBalancer'' &&
                         has(oldSelf.type) && oldSelf.type == ''LoadBalancer'') ||
                         (has(self.loadBalancerClass) ? self.loadBalancerClass : ''(default)'')
@@ -4141,18 +4237,17 @@ spec:
                         : ''(default)'')'
                 type: object
               storage:
-                description: storage describes the volumes of the members.
+                description: storage configures the persistent volumes of the members.
                 properties:
                   data:
-                    description: |-
-                      data is the volume for snapshots, and for the transaction log unless log
-                      is given.
+                    description: data is the volume for snapshots. It also stores
+                      the transaction log unless log is set.
                     properties:
                       accessMode:
                         description: |-
-                          accessMode is ReadWriteOnce, or ReadWriteOncePod to let one Pod at a time
-                          mount the volume, whatever node it is on. The volume's CSI driver must
-                          support that. It cannot change. Defaults to ReadWriteOnce.
+                          accessMode is ReadWriteOnce or ReadWriteOncePod. ReadWriteOncePod lets only one Pod in
+                          the cluster mount the volume at a time, and requires support from the CSI driver.
+                          Immutable. Defaults to ReadWriteOnce.
                         enum:
                         - ReadWriteOnce
                         - ReadWriteOncePod
@@ -4161,14 +4256,14 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          annotations are added to the volume claims once these exist. A change
-                          restarts nobody.
+                          annotations are added to the PVCs after they are created. Changing them does not restart
+                          members.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: zkensemble.dev/* is the operator's, and Kubernetes
-                            binds claims by pv.kubernetes.io/*, volume.kubernetes.io/*
-                            and volume.beta.kubernetes.io/*; use another annotation
+                        - message: zkensemble.dev/* is reserved for the operator,
+                            and pv.kubernetes.io/*, volume.kubernetes.io/* and volume.beta.kubernetes.io/*
+                            for Kubernetes volume binding; use another annotation
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                             || k.startsWith(''pv.kubernetes.io/'') || k.startsWith(''volume.kubernetes.io/'')
                             || k.startsWith(''volume.beta.kubernetes.io/''))'
@@ -4176,14 +4271,14 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          labels are added to the volume claims once these exist. A change restarts
-                          nobody.
+                          labels are added to the PVCs after they are created. Changing them does not restart
+                          members.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
                         - message: zkensemble.dev/* and app.kubernetes.io/managed-by
-                            are the operator's, and Argo CD deletes claims by app.kubernetes.io/instance;
-                            use another label
+                            are reserved for the operator, and app.kubernetes.io/instance
+                            would let Argo CD prune the PVCs; use another label
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                             || k in [''app.kubernetes.io/instance'', ''app.kubernetes.io/managed-by''])'
                       size:
@@ -4191,39 +4286,39 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          size of the volume. Defaults to 10Gi. It can grow where the StorageClass
-                          allows it, and never shrink.
+                          size is the capacity of the volume, at least 256Mi. It can be increased if the
+                          StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
                         description: |-
-                          storageClassName names the StorageClass that provides the volume. It
-                          cannot change. Defaults to the cluster's default class.
+                          storageClassName is the name of the StorageClass. Immutable. Defaults to the cluster's
+                          default StorageClass.
                         maxLength: 253
                         type: string
                       volumeAttributesClassName:
                         description: |-
-                          volumeAttributesClassName names the VolumeAttributesClass, with settings such
-                          as IOPS. The claims get it once they are bound, one at a time and without a
-                          restart. When it is left out they keep the class that they have.
+                          volumeAttributesClassName is the name of a VolumeAttributesClass with settings such as
+                          IOPS. It is applied to bound PVCs one at a time, without restarting members. If unset,
+                          the PVCs keep their current class.
                         maxLength: 253
                         type: string
                     type: object
                     x-kubernetes-validations:
                     - message: 'size is smaller than 256Mi: each transaction log file
-                        alone takes 64Mi; use 256Mi or more'
+                        takes 64Mi; use 256Mi or more'
                       rule: '!has(self.size) || quantity(string(self.size)).compareTo(quantity(''256Mi''))
                         >= 0'
                   log:
                     description: |-
-                      log gives the transaction log a volume of its own. It can neither be
-                      added nor removed later. Defaults to none: the log is on the data volume.
+                      log is a dedicated volume for the transaction log. It cannot be added or removed later.
+                      By default, the transaction log is on the data volume.
                     properties:
                       accessMode:
                         description: |-
-                          accessMode is ReadWriteOnce, or ReadWriteOncePod to let one Pod at a time
-                          mount the volume, whatever node it is on. The volume's CSI driver must
-                          support that. It cannot change. Defaults to ReadWriteOnce.
+                          accessMode is ReadWriteOnce or ReadWriteOncePod. ReadWriteOncePod lets only one Pod in
+                          the cluster mount the volume at a time, and requires support from the CSI driver.
+                          Immutable. Defaults to ReadWriteOnce.
                         enum:
                         - ReadWriteOnce
                         - ReadWriteOncePod
@@ -4232,14 +4327,14 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          annotations are added to the volume claims once these exist. A change
-                          restarts nobody.
+                          annotations are added to the PVCs after they are created. Changing them does not restart
+                          members.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: zkensemble.dev/* is the operator's, and Kubernetes
-                            binds claims by pv.kubernetes.io/*, volume.kubernetes.io/*
-                            and volume.beta.kubernetes.io/*; use another annotation
+                        - message: zkensemble.dev/* is reserved for the operator,
+                            and pv.kubernetes.io/*, volume.kubernetes.io/* and volume.beta.kubernetes.io/*
+                            for Kubernetes volume binding; use another annotation
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                             || k.startsWith(''pv.kubernetes.io/'') || k.startsWith(''volume.kubernetes.io/'')
                             || k.startsWith(''volume.beta.kubernetes.io/''))'
@@ -4247,14 +4342,14 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          labels are added to the volume claims once these exist. A change restarts
-                          nobody.
+                          labels are added to the PVCs after they are created. Changing them does not restart
+                          members.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
                         - message: zkensemble.dev/* and app.kubernetes.io/managed-by
-                            are the operator's, and Argo CD deletes claims by app.kubernetes.io/instance;
-                            use another label
+                            are reserved for the operator, and app.kubernetes.io/instance
+                            would let Argo CD prune the PVCs; use another label
                           rule: '!self.exists(k, k.startsWith(''zkensemble.dev/'')
                             || k in [''app.kubernetes.io/instance'', ''app.kubernetes.io/managed-by''])'
                       size:
@@ -4262,65 +4357,65 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          size of the volume. Defaults to 10Gi. It can grow where the StorageClass
-                          allows it, and never shrink.
+                          size is the capacity of the volume, at least 256Mi. It can be increased if the
+                          StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
                         description: |-
-                          storageClassName names the StorageClass that provides the volume. It
-                          cannot change. Defaults to the cluster's default class.
+                          storageClassName is the name of the StorageClass. Immutable. Defaults to the cluster's
+                          default StorageClass.
                         maxLength: 253
                         type: string
                       volumeAttributesClassName:
                         description: |-
-                          volumeAttributesClassName names the VolumeAttributesClass, with settings such
-                          as IOPS. The claims get it once they are bound, one at a time and without a
-                          restart. When it is left out they keep the class that they have.
+                          volumeAttributesClassName is the name of a VolumeAttributesClass with settings such as
+                          IOPS. It is applied to bound PVCs one at a time, without restarting members. If unset,
+                          the PVCs keep their current class.
                         maxLength: 253
                         type: string
                     type: object
                     x-kubernetes-validations:
                     - message: 'size is smaller than 256Mi: each transaction log file
-                        alone takes 64Mi; use 256Mi or more'
+                        takes 64Mi; use 256Mi or more'
                       rule: '!has(self.size) || quantity(string(self.size)).compareTo(quantity(''256Mi''))
                         >= 0'
                   retention:
                     description: |-
-                      retention is Retain to keep every volume permanently, or Delete to delete
-                      the volumes of a member once the servers have committed that it left, and
-                      all volumes with the ensemble. Defaults to Retain.
+                      retention is Retain or Delete. Retain never deletes PVCs. Delete deletes a member's PVCs
+                      once its removal from the ensemble is committed, and all PVCs when the ensemble is
+                      deleted. Defaults to Retain.
                     enum:
                     - Retain
                     - Delete
                     type: string
                 type: object
               tls:
-                description: tls says who speaks TLS.
+                description: tls configures encryption between members and for client
+                  connections.
                 properties:
                   client:
-                    description: client is about members and their clients.
+                    description: client configures TLS for client connections.
                     properties:
                       clientCAs:
-                        description: clientCAs holds the authorities whose certificates
-                          clients may have, in PEM.
+                        description: clientCAs selects the PEM bundle of CAs that
+                          are trusted to issue client certificates.
                         properties:
                           key:
-                            description: key under which the object holds the certificates.
+                            description: key is the key that contains the certificates.
                               Defaults to ca.crt.
                             maxLength: 253
                             minLength: 1
                             type: string
                           kind:
-                            description: kind is that of the object, ConfigMap or
-                              Secret.
+                            description: kind is ConfigMap or Secret.
                             enum:
                             - ConfigMap
                             - Secret
                             type: string
                           name:
-                            description: name of the object, in the namespace of the
-                              ensemble.
+                            description: name is the name of the object in the ensemble's
+                              namespace.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -4330,17 +4425,19 @@ spec:
                         type: object
                       clientCertificates:
                         description: |-
-                          clientCertificates is Optional when clients may show a certificate of their own, by
-                          which access rules of the scheme x509 know them, or Required when they must. Who has
-                          none can still come in plain text while mode is Optional. Defaults to Ignored.
+                          clientCertificates controls mutual TLS (mTLS) and is Ignored, Optional or Required. A
+                          client certificate identifies the client for ACLs with the x509 scheme. While mode is
+                          Optional, clients without a certificate can still connect in plaintext. Defaults to
+                          Ignored.
                         enum:
                         - Ignored
                         - Optional
                         - Required
                         type: string
                       dnsNames:
-                        description: dnsNames are further names of the certificate
-                          that issuerRef is asked for.
+                        description: |-
+                          dnsNames lists additional subject alternative names (SANs) for the certificate requested
+                          from issuerRef.
                         items:
                           maxLength: 253
                           pattern: ^([*][.])?[a-z0-9][-.a-z0-9]*$
@@ -4351,30 +4448,32 @@ spec:
                         x-kubernetes-list-type: set
                       dnsNamesPolicy:
                         description: |-
-                          dnsNamesPolicy is Replace to request only dnsNames, without the in-cluster names.
-                          Defaults to Append.
+                          dnsNamesPolicy is Append or Replace. Replace requests only dnsNames, without the
+                          in-cluster names. Defaults to Append.
                         enum:
                         - Append
                         - Replace
                         type: string
                       issuerRef:
                         description: |-
-                          issuerRef names an issuer of cert-manager, which the operator asks for that certificate.
-                          A public CA also needs dnsNamesPolicy: Replace.
+                          issuerRef is the cert-manager issuer from which the operator requests the server
+                          certificate, as an alternative to secretName. A public CA also requires dnsNamesPolicy:
+                          Replace.
                         properties:
                           group:
-                            description: group of that kind. Defaults to cert-manager.io.
+                            description: group is the API group of the issuer. Defaults
+                              to cert-manager.io.
                             maxLength: 253
                             minLength: 1
                             type: string
                           kind:
-                            description: kind of the issuer, such as ClusterIssuer.
+                            description: kind is the kind of the issuer, such as ClusterIssuer.
                               Defaults to Issuer.
                             maxLength: 253
                             minLength: 1
                             type: string
                           name:
-                            description: name of the issuer.
+                            description: name is the name of the issuer.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -4383,10 +4482,10 @@ spec:
                         type: object
                       mode:
                         description: |-
-                          mode is Optional when members speak TLS at port 2281, beside plain text at port
-                          2181; Required when port 2181 is closed to the network; or Disabled when they speak plain
-                          text alone. A change takes one rolling update, and two from Disabled to Required. Probes
-                          and metrics stay plain text.
+                          mode is Disabled, Optional or Required. Optional serves TLS on port 2281 and plaintext
+                          on port 2181. Required also closes port 2181 to the network. Disabled serves only
+                          plaintext. Changing it takes one rolling update, or two from Disabled to Required.
+                          Probes and metrics always use plaintext.
                         enum:
                         - Disabled
                         - Optional
@@ -4394,9 +4493,9 @@ spec:
                         type: string
                       secretName:
                         description: |-
-                          secretName names the Secret with the certificate that members show, as cert-manager
-                          writes it: tls.crt with the certificate and those between it and the authority, and
-                          tls.key with its key, RSA or ECDSA. Members take another content without a restart.
+                          secretName is the name of the Secret with the server certificate, in cert-manager's
+                          format: tls.crt with the certificate and any intermediate CAs, and tls.key (RSA or
+                          ECDSA). A rotated certificate is loaded without a restart.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -4404,40 +4503,38 @@ spec:
                     - mode
                     type: object
                     x-kubernetes-validations:
-                    - message: 'members need a certificate to speak TLS with clients:
-                        name its Secret in secretName, or an issuer in issuerRef,
-                        and not both'
+                    - message: client TLS requires a server certificate; set exactly
+                        one of secretName and issuerRef
                       rule: self.mode == 'Disabled' || has(self.secretName) != has(self.issuerRef)
-                    - message: 'dnsNames go into a certificate that the operator asks
-                        for: use issuerRef, or add the names to your own certificate'
+                    - message: dnsNames applies only to a certificate that the operator
+                        requests; use issuerRef, or add the names to your own certificate
                       rule: '!has(self.dnsNames) || has(self.issuerRef)'
-                    - message: dnsNamesPolicy needs dnsNames; add them, or remove
+                    - message: dnsNamesPolicy requires dnsNames; add them, or remove
                         dnsNamesPolicy
                       rule: '!has(self.dnsNamesPolicy) || has(self.dnsNames)'
-                    - message: 'clientCAs say whose certificates clients may have,
-                        and clientCertificates: Optional or Required that they are
-                        asked for one: write both, or none'
+                    - message: 'clientCAs and clientCertificates: Optional or Required
+                        require each other; set both, or neither'
                       rule: has(self.clientCAs) == (has(self.clientCertificates) &&
                         self.clientCertificates != 'Ignored')
                   quorum:
-                    description: quorum is about the members among themselves.
+                    description: quorum configures mutual TLS between members, on
+                      the quorum and election ports.
                     properties:
                       mode:
                         description: |-
-                          mode is Required when members speak nothing but TLS with one another, or
-                          Disabled when they speak plain text. A change takes three rolling updates,
-                          so that all members understand each other on the way.
+                          mode is Required for TLS only, or Disabled for plaintext. Changing it takes three
+                          rolling updates, so that members can communicate throughout the transition.
                         enum:
                         - Disabled
                         - Required
                         type: string
                       secretName:
                         description: |-
-                          secretName names a Secret with the key of all members, as cert-manager writes it:
-                          tls.crt with a certificate for server auth and client auth, and tls.key, RSA or
-                          ECDSA. Members accept that one certificate, and no other of its authority. They take
-                          another content without a restart. By default the operator makes a key, which nobody
-                          else has, and renews it.
+                          secretName is the name of a Secret with the certificate and key shared by all members,
+                          in cert-manager's format: tls.crt, valid for server auth and client auth, and tls.key
+                          (RSA or ECDSA). Members trust only this certificate, not others from the same CA.
+                          Updates to the Secret are loaded without a restart. By default, the operator generates a
+                          dedicated key and rotates it.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9][-.a-z0-9]*$
@@ -4447,47 +4544,44 @@ spec:
                     type: object
                 type: object
               update:
-                description: update says how a change of the members' Pods reaches
-                  them.
+                description: update configures rolling updates.
                 properties:
                   canary:
                     description: |-
-                      canary is the number of voters that get a new revision at first. All other
-                      members wait until the annotation zkensemble.dev/approve of the ensemble
-                      names the revision in status.updateRevision. The leader is never among the
-                      first. Defaults to 0, which asks for no approval.
+                      canary is the number of voters that receive a new revision first. The other members wait
+                      until the ensemble's zkensemble.dev/approve annotation is set to status.updateRevision.
+                      The leader is never a canary. Defaults to 0, which requires no approval.
                     format: int32
                     maximum: 15
                     minimum: 0
                     type: integer
                   leaderHandover:
                     description: |-
-                      leaderHandover says how the leader gives up leadership before it is
-                      replaced. Defaults to None.
+                      leaderHandover is None or QuorumPort. With None, the leader is stopped and the other
+                      voters elect a new one. QuorumPort first transfers leadership by switching the leader's
+                      quorum port between 2888 and 2889. Defaults to None.
                     enum:
                     - None
                     - QuorumPort
                     type: string
                   paused:
                     description: |-
-                      paused holds back every change of the members' Pods, also in the middle
-                      of one: none is replaced to be brought up to date. Members that are down
-                      are still repaired, and the ensemble still scales.
+                      paused suspends rolling updates, including one in progress. Members that are down are
+                      still repaired, and scaling continues.
                     type: boolean
                   progressDeadlineSeconds:
                     description: |-
-                      progressDeadlineSeconds is how long a replaced or new member may take to
-                      serve before the ensemble is reported as stalled. It changes nothing but
-                      the report: an update never goes past a member that does not serve.
-                      Defaults to 600.
+                      progressDeadlineSeconds is how long a restarted or new member can take to start serving
+                      before the ensemble is reported as Stalled. It affects only the status: an update never
+                      proceeds past a member that is not serving. Defaults to 600.
                     format: int32
                     maximum: 86400
                     minimum: 30
                     type: integer
                   settleSeconds:
                     description: |-
-                      settleSeconds is how long the ensemble must have been in full health
-                      before the next member is replaced. Defaults to 0.
+                      settleSeconds is how long the ensemble must be fully healthy before the next member
+                      restarts. Defaults to 0.
                     format: int32
                     maximum: 3600
                     minimum: 0
@@ -4495,15 +4589,15 @@ spec:
                 type: object
               version:
                 description: |-
-                  version is the ZooKeeper version that the servers run, such as 3.9.5.
-                  Versions 3.7, 3.8 and 3.9 are supported. Use 3.9.4 or later: older
-                  versions have more known bugs that lose data.
+                  version is the ZooKeeper version to run, such as 3.9.5. Versions 3.7, 3.8 and 3.9 are
+                  supported. Use 3.9.4 or later: older versions have more known data-loss bugs. Upgrade or
+                  downgrade by one minor version at a time.
                 maxLength: 16
                 minLength: 5
                 type: string
                 x-kubernetes-validations:
-                - message: version must be three numbers such as 3.9.5; use spec.image
-                    to choose a build of that version
+                - message: version must have the form major.minor.patch, such as 3.9.5;
+                    use spec.image to choose a build of that version
                   rule: self.matches('^(0|[1-9][0-9]*)[.](0|[1-9][0-9]*)[.](0|[1-9][0-9]*)$')
                 - message: only ZooKeeper 3.7, 3.8 and 3.9 are supported; use the
                     newest 3.9
@@ -4512,84 +4606,85 @@ spec:
             - version
             type: object
             x-kubernetes-validations:
-            - message: 'storage.data.size cannot shrink: no volume can give space
-                back; put the old size back, or a larger one'
+            - message: 'storage.data.size cannot shrink: volumes can only be expanded;
+                set the previous size or a larger one'
               rule: 'quantity(string(has(self.storage) && has(self.storage.data) &&
                 has(self.storage.data.size) ? self.storage.data.size : ''10Gi'')).compareTo(quantity(string(has(oldSelf.storage)
                 && has(oldSelf.storage.data) && has(oldSelf.storage.data.size) ? oldSelf.storage.data.size
                 : ''10Gi''))) >= 0'
-            - message: 'storage.data.storageClassName cannot change: the data stays
-                on the volumes that hold it; put the old class back'
+            - message: 'storage.data.storageClassName cannot change: existing volumes
+                cannot move to another StorageClass; restore the previous value'
               rule: '(has(self.storage) && has(self.storage.data) && has(self.storage.data.storageClassName)
                 ? self.storage.data.storageClassName : ''(default)'') == (has(oldSelf.storage)
                 && has(oldSelf.storage.data) && has(oldSelf.storage.data.storageClassName)
                 ? oldSelf.storage.data.storageClassName : ''(default)'')'
             - message: 'storage.log can neither be added nor removed: the transaction
-                log stays on the volume that holds it; put storage.log back as it
-                was'
+                log cannot move to another volume; restore the previous value'
               rule: (has(self.storage) && has(self.storage.log)) == (has(oldSelf.storage)
                 && has(oldSelf.storage.log))
-            - message: 'storage.log.size cannot shrink: no volume can give space back;
-                put the old size back, or a larger one'
+            - message: 'storage.log.size cannot shrink: volumes can only be expanded;
+                set the previous size or a larger one'
               rule: 'quantity(string(has(self.storage) && has(self.storage.log) &&
                 has(self.storage.log.size) ? self.storage.log.size : ''10Gi'')).compareTo(quantity(string(has(oldSelf.storage)
                 && has(oldSelf.storage.log) && has(oldSelf.storage.log.size) ? oldSelf.storage.log.size
                 : ''10Gi''))) >= 0'
-            - message: 'storage.log.storageClassName cannot change: the log stays
-                on the volumes that hold it; put the old class back'
+            - message: 'storage.log.storageClassName cannot change: existing volumes
+                cannot move to another StorageClass; restore the previous value'
               rule: '(has(self.storage) && has(self.storage.log) && has(self.storage.log.storageClassName)
                 ? self.storage.log.storageClassName : ''(default)'') == (has(oldSelf.storage)
                 && has(oldSelf.storage.log) && has(oldSelf.storage.log.storageClassName)
                 ? oldSelf.storage.log.storageClassName : ''(default)'')'
-            - message: 'storage.data.accessMode cannot change: a volume keeps the
-                access mode that it was made with; put the old one back'
+            - message: 'storage.data.accessMode cannot change: the access mode of
+                a PVC is immutable; restore the previous value'
               rule: '(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode)
                 ? self.storage.data.accessMode : ''ReadWriteOnce'') == (has(oldSelf.storage)
                 && has(oldSelf.storage.data) && has(oldSelf.storage.data.accessMode)
                 ? oldSelf.storage.data.accessMode : ''ReadWriteOnce'')'
-            - message: 'storage.log.accessMode cannot change: a volume keeps the access
-                mode that it was made with; put the old one back'
+            - message: 'storage.log.accessMode cannot change: the access mode of a
+                PVC is immutable; restore the previous value'
               rule: '(has(self.storage) && has(self.storage.log) && has(self.storage.log.accessMode)
                 ? self.storage.log.accessMode : ''ReadWriteOnce'') == (has(oldSelf.storage)
                 && has(oldSelf.storage.log) && has(oldSelf.storage.log.accessMode)
                 ? oldSelf.storage.log.accessMode : ''ReadWriteOnce'')'
-            - message: a Service of the type NodePort opens the ensemble to all who
-                reach a node; name who may connect in network.clients, with the ipBlock
-                0.0.0.0/0 for everybody
+            - message: a NodePort Service exposes the ensemble to anyone who can reach
+                a node; list the allowed clients in network.clients, or use the ipBlock
+                0.0.0.0/0 to allow all
               rule: '!(self.?services.?client.?type.orValue(''ClusterIP'') == ''NodePort''
                 || self.?services.?members.?type.orValue(''ClusterIP'') == ''NodePort''
                 || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s,
                 has(s.type) && s.type == ''NodePort''))) || self.?network.?clients.hasValue()
                 || self.?network.?policy.orValue(''Enabled'') == ''Disabled'''
-            - message: 'bootstrap.from cannot become Backup or Archive: this ensemble
-                began with a tree of its own; create another one for the backup'
+            - message: 'bootstrap.from cannot become Backup or Archive: it applies
+                only to a new ensemble; create another ensemble, or restore in place
+                with a ZooKeeperRestore'
               rule: '!(has(self.bootstrap) && has(self.bootstrap.from) && self.bootstrap.from
                 != ''Nothing'') || (has(oldSelf.bootstrap) && has(oldSelf.bootstrap.from)
                 && oldSelf.bootstrap.from != ''Nothing'')'
-            - message: bootstrap.archive names no store, and there is no backup.store
-                to take; write bootstrap.archive.store
+            - message: bootstrap.archive has no store, and there is no backup.store
+                to default to; set bootstrap.archive.store
               rule: '!(has(self.bootstrap) && has(self.bootstrap.archive)) || has(self.bootstrap.archive.store)
                 || has(self.backup)'
-            - message: 'firstServerID cannot change: each volume and the committed
-                configuration hold the ids; put the old one back, or, if kept volumes
-                have other ids, set storage.retention to Retain before you delete
-                the ensemble and create it again'
+            - message: 'firstServerID cannot change: the server IDs are stored on
+                each volume and in the dynamic configuration; restore the previous
+                value or, if retained volumes have other IDs, set storage.retention
+                to Retain, then delete and recreate the ensemble'
               rule: '(has(self.firstServerID) ? self.firstServerID : 1) == (has(oldSelf.firstServerID)
                 ? oldSelf.firstServerID : 1)'
-            - message: 'network.ipFamily can neither change nor be added or removed:
-                a Service keeps its first family, and members of two families do not
-                find one another; put it back as it was'
+            - message: 'network.ipFamily cannot be changed, added or removed: the
+                primary IP family of a Service is immutable, and members of different
+                families cannot connect to each other; restore the previous value'
               rule: '(has(self.network) && has(self.network.ipFamily) ? self.network.ipFamily
                 : ''(default)'') == (has(oldSelf.network) && has(oldSelf.network.ipFamily)
                 ? oldSelf.network.ipFamily : ''(default)'')'
-            - message: 'authentication.requireAnyOf needs TLS, by which the operator
-                comes in: set tls.client.mode to Optional or Required'
+            - message: authentication.requireAnyOf requires client TLS, which the
+                operator uses to authenticate; set tls.client.mode to Optional or
+                Required
               rule: '!has(self.authentication) || !has(self.authentication.requireAnyOf)
                 || (has(self.tls) && has(self.tls.client) && self.tls.client.mode
                 != ''Disabled'')'
-            - message: 'any certificate of tls.client.clientCAs lets a client in,
-                and no other: write clientCAs and X509 in authentication.requireAnyOf
-                together, or neither'
+            - message: ZooKeeper authenticates any client with a certificate from
+                tls.client.clientCAs; set clientCAs and X509 in authentication.requireAnyOf
+                together, or neither
               rule: '!has(self.authentication) || !has(self.authentication.requireAnyOf)
                 || (''X509'' in self.authentication.requireAnyOf) == (has(self.tls)
                 && has(self.tls.client) && has(self.tls.client.clientCAs))'
@@ -4599,18 +4694,18 @@ spec:
                 || !has(self.tls) || !has(self.tls.client) || self.tls.client.mode
                 != ''Required'''
           status:
-            description: status is what the operator last saw of the ensemble.
+            description: status is the most recently observed state of the ensemble.
             properties:
               activity:
-                description: activity says in one line what the operator does or waits
-                  for.
+                description: activity is a one-line description of what the operator
+                  is doing or waiting for.
                 maxLength: 1024
                 type: string
               conditions:
                 description: |-
-                  conditions summarise the ensemble: Available, Ready, Reconciling, Stalled
-                  and FaultTolerant, Secure where the spec has tls or authentication, and BackedUp
-                  where it has backup.
+                  conditions summarize the state of the ensemble: Available, Ready, Reconciling, Stalled
+                  and FaultTolerant. Secure is present if the spec has tls or authentication, and BackedUp
+                  if it has backup.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -4671,30 +4766,34 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               connectString:
-                description: connectString is what clients in the cluster are given
-                  to find the voters.
+                description: |-
+                  connectString is the connection string for clients in the cluster. It lists all voters.
+                  Append a path to give an application its own chroot.
                 maxLength: 4096
                 type: string
               leader:
-                description: |-
-                  leader is the name of the leader's Pod, empty while not exactly one member
-                  leads.
+                description: leader is the name of the leader's Pod. It is empty unless
+                  there is exactly one leader.
                 maxLength: 253
                 type: string
               life:
                 description: |-
-                  life is 0 at first, and a higher number after each restore in place and each
-                  recovery. No server is started on a disk of an earlier life.
+                  life is the data generation. It starts at 0 and increases with each in-place restore or
+                  recovery. A server never starts on data from an earlier generation.
                 format: int32
                 minimum: 0
                 type: integer
               members:
-                description: members are the voters and observers, by id.
+                description: members lists the voters and observers by server ID.
                 items:
-                  description: MemberStatus is what the operator last saw of one member.
+                  description: MemberStatus is the most recently observed state of
+                    one member.
                   properties:
                     health:
-                      description: health is how much the member contributes now.
+                      description: |-
+                        health is Serving, Syncing (behind the leader), NotServing (starting, waiting or without
+                        a quorum), Down (confirmed by Kubernetes or a serving majority) or Unknown (not
+                        responding, but possibly serving).
                       enum:
                       - Unknown
                       - Down
@@ -4704,42 +4803,45 @@ spec:
                       type: string
                     id:
                       description: |-
-                        id is the server id, the content of the file myid: the ordinal plus
-                        spec.firstServerID for a voter, and 100 more for an observer.
+                        id is the server ID (myid): spec.firstServerID plus the ordinal for a voter, and 100
+                        more for an observer.
                       format: int64
                       maximum: 255
                       minimum: 1
                       type: integer
                     message:
-                      description: message explains the reason.
+                      description: message is a human-readable explanation of reason.
                       maxLength: 1024
                       type: string
                     ordinal:
                       description: |-
-                        ordinal is the number at the end of the Pod's name. A voter and an observer
-                        may have the same.
+                        ordinal is the numeric suffix of the Pod name. A voter and an observer can have the same
+                        ordinal.
                       format: int32
                       maximum: 254
                       minimum: 0
                       type: integer
                     pod:
-                      description: pod is the name of the member's Pod, also while
-                        it has none.
+                      description: pod is the name of the member's Pod. It is set
+                        even if the Pod does not exist.
                       maxLength: 63
                       type: string
                     reason:
-                      description: reason is why the member does not serve, if known,
-                        such as Loading.
+                      description: |-
+                        reason is why the member is not serving, if known: Loading, LoadTimeout, Reloading or
+                        Synchronizing. Later releases may add values.
                       maxLength: 64
                       type: string
                     revision:
                       description: |-
-                        revision is the revision of the Pod template that the member runs. It is
-                        empty while the member has no Pod.
+                        revision is the Pod template revision that the member runs. It is empty if the Pod does
+                        not exist.
                       maxLength: 253
                       type: string
                     role:
-                      description: role is the member's part in the quorum.
+                      description: |-
+                        role is Voter, Observer, or NonVoter for a member that is joining or leaving. It is
+                        empty if the role is unknown.
                       enum:
                       - Voter
                       - Observer
@@ -4756,50 +4858,48 @@ spec:
                 - id
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: |-
-                  observedGeneration is the generation of the spec that this status is
-                  about.
+                description: observedGeneration is the metadata.generation that this
+                  status describes.
                 format: int64
                 minimum: 0
                 type: integer
               readyReplicas:
-                description: readyReplicas is the number of voters that serve and
-                  are in sync.
+                description: readyReplicas is the number of voters that are serving
+                  and in sync.
                 format: int32
                 minimum: 0
                 type: integer
               readyVoters:
-                description: |-
-                  readyVoters is readyReplicas beside the number of voters that are asked
-                  for, such as 3/3.
+                description: readyVoters shows ready and desired voters, such as 3/3.
                 maxLength: 32
                 type: string
               replicas:
-                description: replicas is the number of voters' Pods that exist.
+                description: replicas is the number of voter Pods that exist.
                 format: int32
                 minimum: 0
                 type: integer
               restoreUID:
-                description: restoreUID is metadata.uid of the ZooKeeperRestore with
-                  which this life began.
+                description: |-
+                  restoreUID is the metadata.uid of the ZooKeeperRestore that started the current data
+                  generation.
                 maxLength: 36
                 type: string
               selector:
-                description: selector selects the voters' Pods, for the scale subresource.
+                description: selector is the label selector of the voter Pods, used
+                  by the scale subresource.
                 maxLength: 1024
                 type: string
               services:
                 description: |-
-                  services are the addresses of the members' Services, of the additional ones,
-                  and of the client Service where it is a NodePort or a LoadBalancer.
+                  services lists the addresses of the per-member Services, the additional Services, and
+                  the client Service if its type is NodePort or LoadBalancer.
                 items:
-                  description: ServiceStatus says where one Service for clients is
-                    reached.
+                  description: ServiceStatus lists the addresses of a client Service.
                   properties:
                     cluster:
                       description: |-
-                        cluster are its addresses inside of the cluster, one for each IP family, such
-                        as 10.96.4.7:2181. The port is that of status.connectString.
+                        cluster lists the in-cluster addresses, one per IP family, such as 10.96.4.7:2181. The
+                        port is the same as in status.connectString.
                       items:
                         maxLength: 259
                         type: string
@@ -4808,8 +4908,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     loadBalancer:
                       description: |-
-                        loadBalancer are the first addresses or names that its load balancer has
-                        announced, with the same port. It is empty until there is one.
+                        loadBalancer lists up to eight IP addresses or host names of the load balancer, with the
+                        same port. It is empty until the load balancer is provisioned.
                       items:
                         maxLength: 259
                         type: string
@@ -4822,15 +4922,13 @@ spec:
                       minLength: 1
                       type: string
                     nodePort:
-                      description: nodePort is the port of every node that leads to
-                        the port for plain text.
+                      description: nodePort is the node port for plaintext connections.
                       format: int32
                       maximum: 65535
                       minimum: 1
                       type: integer
                     tlsNodePort:
-                      description: tlsNodePort is the port of every node that leads
-                        to the port for TLS.
+                      description: tlsNodePort is the node port for TLS connections.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -4844,57 +4942,57 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               tls:
-                description: tls says how far TLS has come. It is empty where nobody
-                  speaks it, or is to.
+                description: tls is the observed TLS state. It is empty if TLS is
+                  neither in use nor requested.
                 properties:
                   certificateExpires:
                     description: |-
-                      certificateExpires is when the first of the certificates ends that members show to
-                      clients.
+                      certificateExpires is the earliest expiry time of the certificates that members present
+                      to clients.
                     format: date-time
                     type: string
                   certificateRenewBy:
                     description: |-
-                      certificateRenewBy is when its renewal is overdue: a sixth of its life before the end,
-                      or a week before for a long one.
+                      certificateRenewBy is when the renewal of that certificate becomes overdue: one sixth of
+                      its validity period before it expires, but at most one week before.
                     format: date-time
                     type: string
                   connectString:
                     description: |-
-                      connectString is what clients in the cluster are given to find the voters and speak
-                      TLS with them. It is empty while not every member does.
+                      connectString is the connection string for TLS clients in the cluster. It is empty until
+                      all members serve TLS.
                     maxLength: 4096
                     type: string
                   quorum:
                     description: |-
-                      quorum is how every member speaks with the others at least: Plain; Accept, which is
-                      plain text, and TLS is accepted as well; Speak, which is TLS, and plain text is
-                      accepted as well; or Only, which is TLS alone.
+                      quorum is the quorum TLS stage that all members have reached: Plain (plaintext only),
+                      Accept (connects in plaintext and also accepts TLS), Speak (connects with TLS and also
+                      accepts plaintext) or Only (TLS only).
                     maxLength: 64
                     type: string
                 type: object
               updateRevision:
                 description: |-
-                  updateRevision is the revision of the Pod template that every voter should
-                  run.
+                  updateRevision is the Pod template revision that all voters should run. Use it to
+                  approve a canary update.
                 maxLength: 253
                 type: string
               updatedReplicas:
-                description: updatedReplicas is the number of voters that run the
-                  update revision.
+                description: updatedReplicas is the number of voters that run updateRevision.
                 format: int32
                 minimum: 0
                 type: integer
               version:
                 description: |-
-                  version is the ZooKeeper version that the servers report. It is empty
-                  while they report different ones or none.
+                  version is the ZooKeeper version reported by the servers. It is empty if they report
+                  different versions or none.
                 maxLength: 64
                 type: string
               warnings:
                 description: |-
-                  warnings say what in the spec is accepted, but unwise, and which volume claims
-                  are being deleted, one line each.
+                  warnings lists problems that do not block the ensemble, one per item, such as risky
+                  settings, changes made by admission policies, PVCs that are being deleted, resized Pods,
+                  or a cluster domain that differs from the operator's.
                 items:
                   maxLength: 1024
                   type: string
@@ -4909,21 +5007,21 @@ spec:
         - message: 'metadata.name is longer than 40 characters: it becomes part of
             the servers'' host names; use a shorter name'
           rule: size(self.metadata.name) <= 40
-        - message: 'metadata.name is not usable as a Service name: use lower-case
-            letters, digits and ''-'', begin with a letter, end with a letter or digit'
+        - message: metadata.name is not usable as a Service name; use lowercase letters,
+            digits and '-', start with a letter and end with a letter or digit
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-        - message: 'metadata.name ends with -observers or -servers: the objects of
-            an ensemble whose name lacks that ending have such names; use another
-            name'
+        - message: 'metadata.name ends with -observers or -servers: these suffixes
+            are reserved for the objects of other ensembles; use another name'
           optionalOldSelf: true
           rule: oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers')
             || self.metadata.name.endsWith('-servers'))
-        - message: 'metadata.name ends with a word or a number and -client: the further
-            Services of another ensemble have such names; use another name'
+        - message: 'metadata.name ends with -<word>-client: this suffix is reserved
+            for the per-member and additional Services of other ensembles; use another
+            name'
           optionalOldSelf: true
           rule: oldSelf.hasValue() || !self.metadata.name.matches('-[a-z0-9]+-client$')
-        - message: 'metadata.name ends with -archiver: the archiver of an ensemble
-            whose name lacks that ending has such a name; use another name'
+        - message: 'metadata.name ends with -archiver: this suffix is reserved for
+            the archivers of other ensembles; use another name'
           optionalOldSelf: true
           rule: oldSelf.hasValue() || !self.metadata.name.endsWith('-archiver')
     served: true

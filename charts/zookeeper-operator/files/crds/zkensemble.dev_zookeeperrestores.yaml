@@ -37,10 +37,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          ZooKeeperRestore replaces all data of a running ensemble with a backup, once. All
-          members are stopped for it, all sessions end, and the data of before stays on the
-          volumes, moved aside. To delete the object takes it back only until the members are
-          stopped.
+          ZooKeeperRestore is a one-time, in-place restore that replaces all data of an existing
+          ensemble with a backup. All members are stopped and all client sessions are lost. The
+          previous data is moved aside and stays on the volumes. Deleting the object cancels the
+          restore only if the members have not been stopped yet.
         properties:
           apiVersion:
             description: |-
@@ -60,78 +60,83 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says which ensemble gets which data. It cannot change.
+            description: spec specifies the ensemble and the backup to restore. Immutable.
             properties:
               archive:
                 description: |-
-                  archive says which tree from: Archive restores. All of it is fetched and checked before
-                  a member is stopped. The ensemble needs spec.backup.
+                  archive selects the backup to restore when from is Archive. It is downloaded and
+                  verified in full before any member is stopped. The ensemble must have spec.backup.
                 properties:
                   base:
                     description: |-
-                      base names the base to begin with, as its ZooKeeperBackup does. Defaults to the
-                      newest one before the target.
+                      base is the base backup to start from, given as the name of its ZooKeeperBackup.
+                      Defaults to the latest base backup before the target.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
-                    - message: base must be the name of a ZooKeeperBackup; see kubectl
-                        get zkb
+                    - message: base must be the name of a ZooKeeperBackup; list them
+                        with kubectl get zkb
                       rule: self.matches('^[a-z0-9][-.a-z0-9]*$')
                   ensemble:
-                    description: ensemble is whose backups these are. It need not
-                      exist any more.
+                    description: ensemble identifies the ensemble that was backed
+                      up. It does not need to exist anymore.
                     properties:
                       name:
-                        description: name is what it was called.
+                        description: name is the name of the ensemble that was backed
+                          up.
                         maxLength: 40
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: name must be the name of an ensemble; write its
-                            namespace and uid in their own fields
+                        - message: name must be the name of an ensemble; set namespace
+                            and uid in their own fields
                           rule: self.matches('^[a-z][-a-z0-9]*$')
                       namespace:
-                        description: namespace is where it ran. Defaults to the namespace
+                        description: |-
+                          namespace is the namespace of the ensemble that was backed up. Defaults to the namespace
                           of this object.
                         maxLength: 63
                         type: string
                         x-kubernetes-validations:
-                        - message: namespace must be the name of a namespace; use
-                            lower-case letters, digits and '-'
+                        - message: namespace must be a valid namespace name; use lowercase
+                            letters, digits and '-'
                           rule: self.matches('^[a-z0-9][-a-z0-9]*$')
                       uid:
                         description: |-
-                          uid is its metadata.uid, or the first eight characters of that. It is needed where
-                          several ensembles had the name.
+                          uid is the metadata.uid of the ensemble, or its first eight characters. Required if the
+                          store contains several ensembles with the same name.
                         maxLength: 36
                         type: string
                         x-kubernetes-validations:
-                        - message: uid must be the metadata.uid of the ensemble; write
-                            all of it, or its first eight characters in quotes
+                        - message: uid must be the metadata.uid of the ensemble; use
+                            the full UID, or its first eight characters in quotes
                           rule: self.matches('^[0-9a-f]{8}(-[-0-9a-f]{27})?$')
                     required:
                     - name
                     type: object
                   identitySecret:
                     description: |-
-                      identitySecret names the Secret that decrypts it. Defaults to
-                      spec.backup.encryption.identitySecret.
+                      identitySecret is the name of the Secret whose "identity" key decrypts the backup.
+                      Defaults to spec.backup.encryption.identitySecret.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
-                    - message: identitySecret must be the name of a Secret; the private
-                        key belongs into its key identity
+                    - message: identitySecret must be the name of a Secret; store
+                        the private key in that Secret under the key 'identity'
                       rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                   store:
-                    description: store is where it is. Defaults to spec.backup.store.
+                    description: store is the S3 bucket or PVC to restore from. Defaults
+                      to spec.backup.store.
                     minProperties: 1
                     properties:
                       claim:
-                        description: claim is a volume, such as one of NFS.
+                        description: claim stores backups on a PVC, such as an NFS
+                          volume.
                         properties:
                           name:
-                            description: name is that of a PersistentVolumeClaim of
-                              the namespace, which you make and keep.
+                            description: |-
+                              name is the name of a PersistentVolumeClaim in the same namespace. The operator does not
+                              create or delete it.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -139,60 +144,60 @@ spec:
                         - name
                         type: object
                       s3:
-                        description: s3 is a bucket of Amazon S3, or of any server
-                          that speaks its protocol.
+                        description: s3 stores backups in Amazon S3 or S3-compatible
+                          object storage.
                         properties:
                           bucket:
-                            description: bucket is its name. It must exist.
+                            description: bucket is the name of an existing bucket.
                             maxLength: 255
                             minLength: 3
                             type: string
                             x-kubernetes-validations:
-                            - message: bucket is a name alone, without s3:// or a
-                                path; write a path as prefix
+                            - message: bucket must be a bucket name, without s3://
+                                or a path; put the path in prefix
                               rule: self.matches('^[-._0-9A-Za-z]+$')
                           caSecret:
                             description: |-
-                              caSecret names a Secret whose key ca.crt has the authorities of the server's
-                              certificate. Defaults to the public ones.
+                              caSecret is the name of a Secret whose "ca.crt" key contains the CA bundle for verifying
+                              the server's certificate. Defaults to the public CAs.
                             maxLength: 253
                             type: string
                           credentialsSecret:
                             description: |-
-                              credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
-                              sessionToken where there is one. The operator never reads it. Defaults to the
-                              identity of the Pod or of its node.
+                              credentialsSecret is the name of a Secret with the keys accessKeyId, secretAccessKey
+                              and, optionally, sessionToken. The operator never reads it. Defaults to the Pod's
+                              workload identity or the node's role.
                             maxLength: 253
                             type: string
                           endpoint:
                             description: |-
-                              endpoint is the address of the server, such as https://s3.example.com. Defaults
-                              to that of Amazon in the region.
+                              endpoint is the URL of the S3 server, such as https://s3.example.com. Defaults to the
+                              Amazon S3 endpoint of the region.
                             maxLength: 512
                             type: string
                             x-kubernetes-validations:
-                            - message: endpoint must be https:// or http:// and a
-                                host, such as https://s3.example.com:9000; credentials
-                                belong into credentialsSecret
+                            - message: endpoint must be https:// or http:// followed
+                                by a host, such as https://s3.example.com:9000; put
+                                credentials in credentialsSecret
                               rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
                           pathStyle:
                             description: |-
-                              pathStyle has the bucket named in the path and not in the host name, as most
-                              servers but Amazon's need it. Defaults to false.
+                              pathStyle puts the bucket name in the URL path instead of the host name. Most
+                              S3-compatible servers require it. Defaults to false.
                             type: boolean
                           prefix:
-                            description: prefix is a path before all names, such as
-                              prod/eu. Defaults to none.
+                            description: prefix is a path prepended to all object
+                              keys, such as prod/eu. Defaults to no prefix.
                             maxLength: 256
                             type: string
                             x-kubernetes-validations:
                             - message: prefix must be a path such as prod/eu; use
-                                letters, digits, '-', '_' and '.', and begin no part
-                                with '/' or '.'
+                                letters, digits, '-', '_' and '.', and do not start
+                                a segment with '/' or '.'
                               rule: self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')
                           region:
-                            description: region is that of the bucket. Defaults to
-                              us-east-1.
+                            description: region is the region of the bucket. Defaults
+                              to us-east-1.
                             maxLength: 64
                             type: string
                         required:
@@ -200,32 +205,34 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: a store is either s3 or claim; write one of the two
+                    - message: a store is either an S3 bucket or a PVC; set exactly
+                        one of s3 and claim
                       rule: has(self.s3) != has(self.claim)
                   target:
                     description: |-
-                      target is the last transaction to keep. Defaults to that of base where one is
-                      named, and else to the last one in the store.
+                      target is the last transaction to restore, for point-in-time recovery. Defaults to the
+                      last transaction of base if base is set, and to the last transaction in the store
+                      otherwise.
                     properties:
                       time:
                         description: |-
-                          time chooses the last transaction that was not later, by the leader's clock. It is
-                          a whole second, such as "2026-11-26T14:02:11Z".
+                          time selects the last transaction at or before this time, according to the leader's
+                          clock. Use RFC 3339 format with whole seconds, such as "2026-11-26T14:02:11Z".
                         format: date-time
                         pattern: ^2\d{3}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$
                         type: string
                       zxid:
-                        description: zxid is a transaction, such as "0x500000007",
-                          in quotes.
+                        description: zxid is a transaction ID as a quoted string,
+                          such as "0x500000007".
                         maxLength: 18
                         type: string
                         x-kubernetes-validations:
-                        - message: zxid must be 0x and hexadecimal digits in lower
-                            case; write it in quotes, such as '0x500000007'
+                        - message: zxid must be 0x followed by lowercase hexadecimal
+                            digits, in quotes, such as '0x500000007'
                           rule: self.matches('^0x[0-9a-f]+$')
                     type: object
                     x-kubernetes-validations:
-                    - message: a target is either a zxid or a time; remove one of
+                    - message: zxid and time are mutually exclusive; remove one of
                         the two
                       rule: '!(has(self.zxid) && has(self.time))'
                 required:
@@ -233,21 +240,22 @@ spec:
                 type: object
               confirm:
                 description: |-
-                  confirm names the data that is given up: metadata.uid of the ensemble, a slash, and its
-                  status.life, which is 0 where that is absent. So a manifest that is applied again, or in
-                  another cluster, does nothing.
+                  confirm identifies the data to replace: the ensemble's metadata.uid, a slash, and its
+                  status.life (0 if absent). It ensures that the manifest has no effect if it is applied
+                  again or in another cluster.
                 maxLength: 64
                 minLength: 1
                 type: string
               ensemble:
-                description: ensemble names a ZooKeeperEnsemble of the namespace.
+                description: ensemble is the name of a ZooKeeperEnsemble in the same
+                  namespace.
                 maxLength: 40
                 minLength: 1
                 type: string
               from:
                 description: |-
-                  from is Archive for a tree that an archiver has stored, or Backup for that of a file:
-                  the first member then waits until "kubectl zk restore" sends it.
+                  from is Archive to restore from a backup store, or Backup to restore from a backup file.
+                  With Backup, the first member waits until "kubectl zk restore" uploads the file.
                 enum:
                 - Nothing
                 - Backup
@@ -259,16 +267,16 @@ spec:
             - from
             type: object
             x-kubernetes-validations:
-            - message: 'spec cannot change: a restore is one act; delete this ZooKeeperRestore
-                and create another'
+            - message: 'spec cannot change: a restore runs only once; delete this
+                ZooKeeperRestore and create another'
               rule: self == oldSelf
-            - message: 'archive says what from: Archive restores; write both, or from:
-                Backup alone'
+            - message: 'archive and from: Archive require each other; set both, or
+                set from: Backup without archive'
               rule: (self.from == 'Archive') == has(self.archive)
-            - message: 'from: Nothing restores nothing; write Archive or Backup'
+            - message: 'from: Nothing is not valid for a restore; use Archive or Backup'
               rule: self.from != 'Nothing'
           status:
-            description: status is how far the restore has come.
+            description: status is the observed progress of the restore.
             properties:
               conditions:
                 description: conditions are Complete, Reconciling and Stalled.
@@ -332,15 +340,16 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               life:
-                description: life is status.life of the ensemble after this restore,
-                  absent until that has begun.
+                description: |-
+                  life is the ensemble's data generation (status.life) after this restore. It is absent
+                  until that generation starts.
                 format: int32
                 minimum: 1
                 type: integer
               size:
                 description: |-
-                  size is how large that state is. No member is stopped while it cannot fit their
-                  volumes or their heap.
+                  size is the size of the data to restore. No member is stopped if it does not fit the
+                  members' volumes or heap.
                 properties:
                   largestRecordBytes:
                     description: largestRecordBytes is the size of the largest transaction
@@ -349,103 +358,109 @@ spec:
                     minimum: 1
                     type: integer
                   logBytes:
-                    description: logBytes is the size of the transaction logs that
-                      it is sent.
+                    description: logBytes is the size of the transaction logs sent
+                      to the first member.
                     format: int64
                     minimum: 1
                     type: integer
                   nodes:
-                    description: nodes is the number of znodes that are restored.
+                    description: nodes is the number of znodes to restore.
                     format: int64
                     minimum: 1
                     type: integer
                   snapshotBytes:
-                    description: snapshotBytes is the size of the snapshot that the
-                      first member is sent.
+                    description: snapshotBytes is the size of the snapshot sent to
+                      the first member.
                     format: int64
                     minimum: 1
                     type: integer
                   treeBytes:
-                    description: treeBytes is the size of their paths and their data.
+                    description: treeBytes is the total size of the znodes' paths
+                      and data.
                     format: int64
                     minimum: 1
                     type: integer
                   ttlNodes:
-                    description: ttlNodes is the number of znodes with a TTL, which
-                      need extendedTypesEnabled.
+                    description: ttlNodes is the number of TTL znodes, which require
+                      extendedTypesEnabled.
                     format: int64
                     minimum: 1
                     type: integer
                 type: object
               source:
-                description: source is the exact state that spec.archive stood for
-                  when it was checked.
+                description: source is the exact recovery point that spec.archive
+                  resolved to when it was verified.
                 properties:
                   base:
                     description: |-
-                      base names the base to begin with, as its ZooKeeperBackup does. Defaults to the
-                      newest one before the target.
+                      base is the base backup to start from, given as the name of its ZooKeeperBackup.
+                      Defaults to the latest base backup before the target.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
-                    - message: base must be the name of a ZooKeeperBackup; see kubectl
-                        get zkb
+                    - message: base must be the name of a ZooKeeperBackup; list them
+                        with kubectl get zkb
                       rule: self.matches('^[a-z0-9][-.a-z0-9]*$')
                   ensemble:
-                    description: ensemble is whose backups these are. It need not
-                      exist any more.
+                    description: ensemble identifies the ensemble that was backed
+                      up. It does not need to exist anymore.
                     properties:
                       name:
-                        description: name is what it was called.
+                        description: name is the name of the ensemble that was backed
+                          up.
                         maxLength: 40
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: name must be the name of an ensemble; write its
-                            namespace and uid in their own fields
+                        - message: name must be the name of an ensemble; set namespace
+                            and uid in their own fields
                           rule: self.matches('^[a-z][-a-z0-9]*$')
                       namespace:
-                        description: namespace is where it ran. Defaults to the namespace
+                        description: |-
+                          namespace is the namespace of the ensemble that was backed up. Defaults to the namespace
                           of this object.
                         maxLength: 63
                         type: string
                         x-kubernetes-validations:
-                        - message: namespace must be the name of a namespace; use
-                            lower-case letters, digits and '-'
+                        - message: namespace must be a valid namespace name; use lowercase
+                            letters, digits and '-'
                           rule: self.matches('^[a-z0-9][-a-z0-9]*$')
                       uid:
                         description: |-
-                          uid is its metadata.uid, or the first eight characters of that. It is needed where
-                          several ensembles had the name.
+                          uid is the metadata.uid of the ensemble, or its first eight characters. Required if the
+                          store contains several ensembles with the same name.
                         maxLength: 36
                         type: string
                         x-kubernetes-validations:
-                        - message: uid must be the metadata.uid of the ensemble; write
-                            all of it, or its first eight characters in quotes
+                        - message: uid must be the metadata.uid of the ensemble; use
+                            the full UID, or its first eight characters in quotes
                           rule: self.matches('^[0-9a-f]{8}(-[-0-9a-f]{27})?$')
                     required:
                     - name
                     type: object
                   identitySecret:
                     description: |-
-                      identitySecret names the Secret that decrypts it. Defaults to
-                      spec.backup.encryption.identitySecret.
+                      identitySecret is the name of the Secret whose "identity" key decrypts the backup.
+                      Defaults to spec.backup.encryption.identitySecret.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
-                    - message: identitySecret must be the name of a Secret; the private
-                        key belongs into its key identity
+                    - message: identitySecret must be the name of a Secret; store
+                        the private key in that Secret under the key 'identity'
                       rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                   store:
-                    description: store is where it is. Defaults to spec.backup.store.
+                    description: store is the S3 bucket or PVC to restore from. Defaults
+                      to spec.backup.store.
                     minProperties: 1
                     properties:
                       claim:
-                        description: claim is a volume, such as one of NFS.
+                        description: claim stores backups on a PVC, such as an NFS
+                          volume.
                         properties:
                           name:
-                            description: name is that of a PersistentVolumeClaim of
-                              the namespace, which you make and keep.
+                            description: |-
+                              name is the name of a PersistentVolumeClaim in the same namespace. The operator does not
+                              create or delete it.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -453,60 +468,60 @@ spec:
                         - name
                         type: object
                       s3:
-                        description: s3 is a bucket of Amazon S3, or of any server
-                          that speaks its protocol.
+                        description: s3 stores backups in Amazon S3 or S3-compatible
+                          object storage.
                         properties:
                           bucket:
-                            description: bucket is its name. It must exist.
+                            description: bucket is the name of an existing bucket.
                             maxLength: 255
                             minLength: 3
                             type: string
                             x-kubernetes-validations:
-                            - message: bucket is a name alone, without s3:// or a
-                                path; write a path as prefix
+                            - message: bucket must be a bucket name, without s3://
+                                or a path; put the path in prefix
                               rule: self.matches('^[-._0-9A-Za-z]+$')
                           caSecret:
                             description: |-
-                              caSecret names a Secret whose key ca.crt has the authorities of the server's
-                              certificate. Defaults to the public ones.
+                              caSecret is the name of a Secret whose "ca.crt" key contains the CA bundle for verifying
+                              the server's certificate. Defaults to the public CAs.
                             maxLength: 253
                             type: string
                           credentialsSecret:
                             description: |-
-                              credentialsSecret names a Secret with the keys accessKeyId and secretAccessKey, and
-                              sessionToken where there is one. The operator never reads it. Defaults to the
-                              identity of the Pod or of its node.
+                              credentialsSecret is the name of a Secret with the keys accessKeyId, secretAccessKey
+                              and, optionally, sessionToken. The operator never reads it. Defaults to the Pod's
+                              workload identity or the node's role.
                             maxLength: 253
                             type: string
                           endpoint:
                             description: |-
-                              endpoint is the address of the server, such as https://s3.example.com. Defaults
-                              to that of Amazon in the region.
+                              endpoint is the URL of the S3 server, such as https://s3.example.com. Defaults to the
+                              Amazon S3 endpoint of the region.
                             maxLength: 512
                             type: string
                             x-kubernetes-validations:
-                            - message: endpoint must be https:// or http:// and a
-                                host, such as https://s3.example.com:9000; credentials
-                                belong into credentialsSecret
+                            - message: endpoint must be https:// or http:// followed
+                                by a host, such as https://s3.example.com:9000; put
+                                credentials in credentialsSecret
                               rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
                           pathStyle:
                             description: |-
-                              pathStyle has the bucket named in the path and not in the host name, as most
-                              servers but Amazon's need it. Defaults to false.
+                              pathStyle puts the bucket name in the URL path instead of the host name. Most
+                              S3-compatible servers require it. Defaults to false.
                             type: boolean
                           prefix:
-                            description: prefix is a path before all names, such as
-                              prod/eu. Defaults to none.
+                            description: prefix is a path prepended to all object
+                              keys, such as prod/eu. Defaults to no prefix.
                             maxLength: 256
                             type: string
                             x-kubernetes-validations:
                             - message: prefix must be a path such as prod/eu; use
-                                letters, digits, '-', '_' and '.', and begin no part
-                                with '/' or '.'
+                                letters, digits, '-', '_' and '.', and do not start
+                                a segment with '/' or '.'
                               rule: self.matches('^([-_0-9A-Za-z][-._0-9A-Za-z]*(/|$))*$')
                           region:
-                            description: region is that of the bucket. Defaults to
-                              us-east-1.
+                            description: region is the region of the bucket. Defaults
+                              to us-east-1.
                             maxLength: 64
                             type: string
                         required:
@@ -514,32 +529,34 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: a store is either s3 or claim; write one of the two
+                    - message: a store is either an S3 bucket or a PVC; set exactly
+                        one of s3 and claim
                       rule: has(self.s3) != has(self.claim)
                   target:
                     description: |-
-                      target is the last transaction to keep. Defaults to that of base where one is
-                      named, and else to the last one in the store.
+                      target is the last transaction to restore, for point-in-time recovery. Defaults to the
+                      last transaction of base if base is set, and to the last transaction in the store
+                      otherwise.
                     properties:
                       time:
                         description: |-
-                          time chooses the last transaction that was not later, by the leader's clock. It is
-                          a whole second, such as "2026-11-26T14:02:11Z".
+                          time selects the last transaction at or before this time, according to the leader's
+                          clock. Use RFC 3339 format with whole seconds, such as "2026-11-26T14:02:11Z".
                         format: date-time
                         pattern: ^2\d{3}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$
                         type: string
                       zxid:
-                        description: zxid is a transaction, such as "0x500000007",
-                          in quotes.
+                        description: zxid is a transaction ID as a quoted string,
+                          such as "0x500000007".
                         maxLength: 18
                         type: string
                         x-kubernetes-validations:
-                        - message: zxid must be 0x and hexadecimal digits in lower
-                            case; write it in quotes, such as '0x500000007'
+                        - message: zxid must be 0x followed by lowercase hexadecimal
+                            digits, in quotes, such as '0x500000007'
                           rule: self.matches('^0x[0-9a-f]+$')
                     type: object
                     x-kubernetes-validations:
-                    - message: a target is either a zxid or a time; remove one of
+                    - message: zxid and time are mutually exclusive; remove one of
                         the two
                       rule: '!(has(self.zxid) && has(self.time))'
                 required:
