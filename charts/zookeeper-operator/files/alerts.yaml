@@ -1,11 +1,11 @@
-# Rules for Prometheus, as they are. What each alert means, and what to do about it:
-# docs/operations/alerts.md. Those about ensembles need the operator's metrics, those
-# about servers the members'; every series has the labels namespace and ensemble.
+# Prometheus alerting rules. The runbooks are in docs/operations/alerts.md.
+# Ensemble alerts use the operator's metrics, and server alerts use the members'.
+# Both have the labels namespace and ensemble.
 groups:
   - name: zookeeper-ensembles
     rules:
       - alert: ZooKeeperQuorumLost
-        # Available is false as well while nothing serves yet, and where nothing is to serve.
+        # Available is also false during the initial bootstrap and while the ensemble is stopped.
         expr: |
           max by (namespace, ensemble) (zookeeper_ensemble_condition{condition="Available", status="false"}) == 1
             unless on (namespace, ensemble) zookeeper_ensemble_condition_timestamp_seconds{condition="Available", reason=~"Forming|Stopped"}
@@ -13,11 +13,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The ensemble commits no writes.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} has no quorum."
+          summary: The ensemble has lost its quorum.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} cannot commit writes. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperquorumlost
       - alert: ZooKeeperNoMemberServes
-        # The members' own word, for where no operator tells.
+        # Uses the members' metrics, so it works without the operator.
         expr: |
           sum by (namespace, ensemble) (zookeeper_member_state{state=~"leading|following|observing"}) == 0
             unless on (namespace, ensemble) zookeeper_ensemble_info
@@ -25,8 +25,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No member serves, and no operator looks after the ensemble.
-          description: "No member of {{ $labels.namespace }}/{{ $labels.ensemble }} serves."
+          summary: No member is serving, and no operator reports on the ensemble.
+          description: "No member of {{ $labels.namespace }}/{{ $labels.ensemble }} is serving. Check the operator, then the members' logs."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepernomemberserves
       - alert: ZooKeeperAvailabilityUnknown
         expr: max by (namespace, ensemble) (zookeeper_ensemble_condition{condition="Available", status="unknown"}) == 1
@@ -34,8 +34,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Nobody can tell whether the ensemble serves.
-          description: "The operator cannot tell whether {{ $labels.namespace }}/{{ $labels.ensemble }} serves; clients may be served all the same."
+          summary: The availability of the ensemble is unknown.
+          description: "The operator cannot determine whether {{ $labels.namespace }}/{{ $labels.ensemble }} is serving. Clients may be unaffected. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperavailabilityunknown
       - alert: ZooKeeperMemberNotServing
         expr: |
@@ -45,8 +45,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Members do not serve; one more may be one too many.
-          description: "{{ $value }} members of {{ $labels.namespace }}/{{ $labels.ensemble }} do not serve."
+          summary: Members are not serving, which reduces fault tolerance.
+          description: "{{ $value }} member(s) of {{ $labels.namespace }}/{{ $labels.ensemble }} are not serving. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepermembernotserving
       - alert: ZooKeeperVolumesTerminating
         expr: max by (namespace, ensemble) (zookeeper_ensemble_terminating_claims) > 0
@@ -54,8 +54,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Volume claims are being deleted, and go with the data at the next restart.
-          description: "{{ $value }} volume claims of {{ $labels.namespace }}/{{ $labels.ensemble }} are being deleted."
+          summary: PVCs are being deleted, and their data will be lost at the next restart.
+          description: "{{ $value }} PVC(s) of {{ $labels.namespace }}/{{ $labels.ensemble }} are terminating. Do not delete any Pod. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepervolumesterminating
       - alert: ZooKeeperEnsembleStalled
         expr: max by (namespace, ensemble) (zookeeper_ensemble_condition{condition="Stalled", status="true"}) == 1
@@ -63,12 +63,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Only a person can help.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} goes on only once a person helps; its status says how."
+          summary: The ensemble needs manual action.
+          description: "The operator cannot make progress on {{ $labels.namespace }}/{{ $labels.ensemble }}. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperensemblestalled
       - alert: ZooKeeperEnsembleNotReady
-        # Without what a person has decided, what waits for a person, and what another alert tells. Ready
-        # stays false when a person lets an update go on, so the half hour begins anew then.
+        # Excludes paused, stopped and stalled ensembles, and pending approvals. Ready stays false
+        # when an update resumes, so last_over_time restarts the 30 minutes.
         expr: |
           time() - max by (namespace, ensemble, reason) (
             zookeeper_ensemble_condition_timestamp_seconds{condition="Ready", reason!~"AsSpecified|Paused|Stopped|UpdatePaused|ApprovalNeeded"}
@@ -80,8 +80,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The ensemble has not been as specified for half an hour.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} is not as specified: {{ $labels.reason }}."
+          summary: The ensemble has not been ready for 30 minutes.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} is not ready, with the reason {{ $labels.reason }}. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperensemblenotready
       - alert: ZooKeeperWaitsForAPerson
         expr: |
@@ -91,8 +91,8 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: A pause or an approval is a day old.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} has waited for a person for a day: {{ $labels.reason }}."
+          summary: The ensemble has been paused or awaiting approval for a day.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} has had the reason {{ $labels.reason }} for over a day. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperwaitsforaperson
       - alert: ZooKeeperNotFaultTolerant
         expr: max by (namespace, ensemble) (zookeeper_ensemble_condition{condition="FaultTolerant", status="false"}) == 1
@@ -100,8 +100,8 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: The loss of one node, or of one zone, takes the quorum.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} does not survive the loss of a single node or zone."
+          summary: Losing one node or zone would lose the quorum.
+          description: "Too many voters of {{ $labels.namespace }}/{{ $labels.ensemble }} share a node or zone. See its FaultTolerant condition."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepernotfaulttolerant
       - alert: ZooKeeperCertificateNotRenewed
         expr: max by (namespace, ensemble) (zookeeper_ensemble_certificate_renew_by_timestamp_seconds) < time()
@@ -109,8 +109,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificate that members show to clients ends soon, or has ended.
-          description: "The certificate of {{ $labels.namespace }}/{{ $labels.ensemble }} should have been renewed."
+          summary: The certificate for client TLS expires soon or has expired.
+          description: "The certificate of {{ $labels.namespace }}/{{ $labels.ensemble }} is overdue for renewal. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepercertificatenotrenewed
       - alert: ZooKeeperOperatorAbsent
         expr: absent(controller_runtime_active_workers{controller="zookeeperensemble"})
@@ -118,8 +118,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: No ZooKeeper operator is being scraped; the ensembles run on, unattended.
-          description: Nobody repairs, scales or updates ensembles, and nobody tells how they are.
+          summary: Prometheus cannot scrape any ZooKeeper operator.
+          description: "Ensembles keep serving, but may not be repaired, scaled or updated. Check the operator's Pod and its metrics endpoint."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperoperatorabsent
   - name: zookeeper-backups
     rules:
@@ -129,8 +129,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The archiver does not run, or not as specified.
-          description: "Nothing of {{ $labels.namespace }}/{{ $labels.ensemble }} is known to reach its store."
+          summary: The archiver is down or does not match the spec.
+          description: "Writes to {{ $labels.namespace }}/{{ $labels.ensemble }} may not be backed up. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperarchiverdown
       - alert: ZooKeeperBackupStoreErrors
         expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="StoreFailing"}) == 1
@@ -138,8 +138,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The store of the backups fails.
-          description: "The archiver of {{ $labels.namespace }}/{{ $labels.ensemble }} cannot use its store."
+          summary: Requests to the backup store are failing.
+          description: "The archiver of {{ $labels.namespace }}/{{ $labels.ensemble }} cannot use its S3 bucket or PVC. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperbackupstoreerrors
       - alert: ZooKeeperArchiveLagging
         expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="ArchiveLagging"}) == 1
@@ -147,8 +147,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Recent writes are in no backup.
-          description: "The archive of {{ $labels.namespace }}/{{ $labels.ensemble }} is further behind than spec.backup.maxLagSeconds allows."
+          summary: Recent writes are not backed up.
+          description: "The archive of {{ $labels.namespace }}/{{ $labels.ensemble }} lags by more than spec.backup.maxLagSeconds, or the archiver finds no leader. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperarchivelagging
       - alert: ZooKeeperBackupTooOld
         expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="NoRecentBase"}) == 1
@@ -156,8 +156,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The schedule of the backups is not kept.
-          description: "The store has no recent base of {{ $labels.namespace }}/{{ $labels.ensemble }}."
+          summary: Scheduled base backups are missing.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} has no recent base backup. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperbackuptooold
       - alert: ZooKeeperBackupNotVerified
         expr: max by (namespace, ensemble) (zookeeper_backup_problem{reason="Unverified"}) == 1
@@ -165,8 +165,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A backup failed its test, or cannot be tested.
-          description: "Nothing shows that {{ $labels.namespace }}/{{ $labels.ensemble }} can be restored."
+          summary: Backup verification failed or cannot run.
+          description: "The backups of {{ $labels.namespace }}/{{ $labels.ensemble }} may not be restorable. Run kubectl zk status {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperbackupnotverified
   - name: zookeeper-servers
     rules:
@@ -175,13 +175,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The tree of a member differs from the leader's.
-          description: "What {{ $labels.namespace }}/{{ $labels.pod }} holds differs from what its leader holds."
+          summary: A member's data differs from the leader's.
+          description: "{{ $labels.namespace }}/{{ $labels.pod }} reported a digest mismatch. Its clients may read inconsistent data. Check its log."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperdigestmismatch
       - alert: ZooKeeperUnrecoverableError
-        # A follower that loses its leader in the middle of a request counts such an error too. Then
-        # others look for a leader as well; after an error of its own a follower does so alone. That
-        # of a leader cannot be told from a restart: another one leads by then.
+        # A follower also counts this error when it loses the leader during a request. Several members
+        # then start an election, whereas a follower with its own error starts one alone. An error on
+        # the leader is indistinguishable from a restart.
         expr: |
           increase(zookeeper_server_unrecoverable_errors_total[15m]) > 0
             unless on (namespace, ensemble) count by (namespace, ensemble) (
@@ -191,8 +191,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A thread of a server died of an error.
-          description: "A thread of the server in {{ $labels.namespace }}/{{ $labels.pod }} died."
+          summary: A server thread exited with an unrecoverable error.
+          description: "The server in {{ $labels.namespace }}/{{ $labels.pod }} may no longer process requests. Search its log for 'Severe unrecoverable error'."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperunrecoverableerror
       - alert: ZooKeeperVolumeFull
         expr: zookeeper_member_volume_available_bytes / zookeeper_member_volume_capacity_bytes < 0.03
@@ -200,8 +200,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A volume is full; the server ends at a write that finds no room.
-          description: "{{ $value | humanizePercentage }} of the volume {{ $labels.volume }} of {{ $labels.namespace }}/{{ $labels.pod }} is free."
+          summary: A volume has less than 3% free space.
+          description: "The {{ $labels.volume }} volume of {{ $labels.namespace }}/{{ $labels.pod }} has {{ $value | humanizePercentage }} free space. Expand it in spec.storage."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepervolumefull
       - alert: ZooKeeperVolumeFilling
         expr: |
@@ -215,7 +215,7 @@ groups:
           severity: warning
         annotations:
           summary: A volume is almost full, or will be within a day.
-          description: "{{ $value | humanizePercentage }} of the volume {{ $labels.volume }} of {{ $labels.namespace }}/{{ $labels.pod }} is free."
+          description: "The {{ $labels.volume }} volume of {{ $labels.namespace }}/{{ $labels.pod }} has {{ $value | humanizePercentage }} free space. Expand it in spec.storage."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepervolumefilling
       - alert: ZooKeeperFsyncSlow
         expr: |
@@ -224,8 +224,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk of a transaction log takes more than 100 ms for each flush.
-          description: "A flush takes {{ $value | humanizeDuration }} in {{ $labels.namespace }}/{{ $labels.pod }}."
+          summary: Transaction log fsync latency is above 100 ms.
+          description: "An fsync in {{ $labels.namespace }}/{{ $labels.pod }} takes {{ $value | humanizeDuration }} on average. Check the volume's IOPS and other users of the disk."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperfsyncslow
       - alert: ZooKeeperWritesSlow
         expr: |
@@ -234,8 +234,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Writes take more than a second.
-          description: "A write through {{ $labels.namespace }}/{{ $labels.pod }} takes {{ $value | humanizeDuration }}."
+          summary: Write latency is above one second.
+          description: "A write through {{ $labels.namespace }}/{{ $labels.pod }} takes {{ $value | humanizeDuration }} on average. Run kubectl zk top {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperwritesslow
       - alert: ZooKeeperConnectionsRejected
         expr: increase(zookeeper_server_connections_rejected_total[10m]) > 0
@@ -243,19 +243,19 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Clients are turned away, since there are as many connections as are allowed.
-          description: "{{ $labels.namespace }}/{{ $labels.pod }} turns clients away."
+          summary: A server is rejecting connections at its connection limit.
+          description: "{{ $labels.namespace }}/{{ $labels.pod }} is rejecting client connections. Look for a client that leaks connections, or raise maxClientCnxns."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperconnectionsrejected
       - alert: ZooKeeperElectionsOften
         expr: max by (namespace, ensemble) (increase(zookeeper_server_elections_total[1h])) > 5
         labels:
           severity: warning
         annotations:
-          summary: The ensemble looked for a leader more than five times in an hour.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} looked for a leader {{ $value | humanize }} times in an hour."
+          summary: The ensemble had more than five leader elections in an hour.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} had {{ $value | humanize }} leader elections in the last hour. Check its events, GC pauses, disks and network."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperelectionsoften
       - alert: ZooKeeperMemberNotScraped
-        # A member that is down has an alert of its own.
+        # ZooKeeperMemberNotServing covers members that are down.
         expr: |
           max by (namespace, ensemble, pod) (up{ensemble!=""}) == 0
             unless on (namespace, ensemble) zookeeper_ensemble_members{health!="Serving"} > 0
@@ -263,8 +263,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Prometheus does not reach a member.
-          description: "No alert about the server in {{ $labels.namespace }}/{{ $labels.pod }} can be raised."
+          summary: Prometheus cannot scrape a member.
+          description: "Server alerts for {{ $labels.namespace }}/{{ $labels.pod }} cannot fire. Check that Prometheus can reach port 7000."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepermembernotscraped
       - alert: ZooKeeperRequestsWaiting
         expr: zookeeper_server_outstanding_requests > 100
@@ -272,8 +272,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Requests come faster than a server answers them.
-          description: "{{ $value }} requests wait in {{ $labels.namespace }}/{{ $labels.pod }}."
+          summary: Requests are queuing on a server.
+          description: "{{ $labels.namespace }}/{{ $labels.pod }} has {{ $value }} outstanding requests. Run kubectl zk top {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperrequestswaiting
       - alert: ZooKeeperFileDescriptorsLow
         expr: zookeeper_server_open_fds / zookeeper_server_max_fds > 0.85
@@ -281,8 +281,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A server has few file descriptors left.
-          description: "{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors."
+          summary: A server is running out of file descriptors.
+          description: "{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors. Look for a client that leaks connections."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperfiledescriptorslow
       - alert: ZooKeeperVersionLosesWrites
         expr: max by (namespace, ensemble, version) (zookeeper_member_info{version=~"3[.][78][.].+|3[.]9[.][0-3]"})
@@ -290,8 +290,8 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: The servers run a version with known bugs that lose data.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} runs ZooKeeper {{ $labels.version }}."
+          summary: The ZooKeeper version has known data loss bugs.
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} runs ZooKeeper {{ $labels.version }}. Upgrade to 3.9.4 or later."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperversionloseswrites
   - name: zookeeper-operator
     rules:
@@ -301,6 +301,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Passes of the operator keep failing.
-          description: "{{ $value | humanize }} passes fail per second."
+          summary: The operator's reconciles keep failing.
+          description: "{{ $value | humanize }} reconciles fail per second. Check the operator's log."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperoperatorerrors
