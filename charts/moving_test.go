@@ -204,7 +204,7 @@ func TestInstallationsStandSideBySide(t *testing.T) {
 	t.Parallel()
 	i := newInstallation(t)
 	notes := i.mustHelm("install", "zookeeper-operator", chart, "--namespace", "zookeeper-operator-system", "--create-namespace")
-	for _, words := range []string{"looks after all namespaces", "crds.enabled=false", "--take-ownership", "docs/operations/moving.md"} {
+	for _, words := range []string{"watches all namespaces", "crds.enabled=false", "--take-ownership", "docs/operations/moving.md"} {
 		if !strings.Contains(notes, words) {
 			t.Errorf("the notes do not say %q:\n%s", words, notes)
 		}
@@ -219,7 +219,7 @@ func TestInstallationsStandSideBySide(t *testing.T) {
 		t.Fatalf("the page has the commands %v", commands)
 	}
 	notes = i.mustHelm(commands[0]...)
-	for _, words := range []string{"looks after the namespaces team-a", "upgrade the release that has it first"} {
+	for _, words := range []string{"watches the namespaces team-a", "upgrade the release that owns them first"} {
 		if !strings.Contains(notes, words) {
 			t.Errorf("the notes of the second release do not say %q:\n%s", words, notes)
 		}

@@ -27,12 +27,12 @@ annotations:
       version: v1alpha1
       name: zookeeperensembles.zkensemble.dev
       displayName: ZooKeeper ensemble
-      description: A group of ZooKeeper servers that keep one tree of znodes together.
+      description: A replicated cluster of ZooKeeper servers.
     - kind: ZooKeeperBackup
       version: v1alpha1
       name: zookeeperbackups.zkensemble.dev
       displayName: ZooKeeper backup
-      description: One whole tree of an ensemble in its store, or the wish for one.
+      description: A base backup of an ensemble, or a request for one.
     - kind: ZooKeeperRestore
       version: v1alpha1
       name: zookeeperrestores.zkensemble.dev
