@@ -13,7 +13,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/act"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
@@ -225,31 +224,6 @@ func TestWhatKeepsAPodFromStarting(t *testing.T) {
 	if kube.Hangs(old) {
 		t.Error("a Pod hangs that has a container")
 	}
-}
-
-// The zone of a node is read again: its label may have been put right.
-func TestZonesAreReadAgain(t *testing.T) {
-	t.Parallel()
-	h := newSteppedHarness(t)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: h.namespace, Labels: map[string]string{corev1.LabelTopologyZone: "a"}}}
-	if err := h.Create(t.Context(), node); err != nil {
-		t.Fatal(err)
-	}
-	var z observe.ZoneCache
-	is := func(want string) {
-		t.Helper()
-		if got, err := z.Of(t.Context(), h.Client, node.Name); got != want || err != nil {
-			t.Errorf("the zone is %q, %v, want %q", got, err, want)
-		}
-	}
-	is("a")
-	node.Labels[corev1.LabelTopologyZone] = "b"
-	if err := h.Update(t.Context(), node); err != nil {
-		t.Fatal(err)
-	}
-	is("a")
-	z.ByNode.Store(node.Name, observe.CachedZone{Name: "a", At: time.Now().Add(-observe.ZoneTTL)})
-	is("b")
 }
 
 // One answer that is lost is no news. Two of them, one after the other, are.

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -14,7 +13,9 @@ import (
 //
 // Each Pod has its own entry for as long as it is ignored, so that two such Pods that alternate as leader do
 // not evict each other's entries.
-type ignoredReports struct{ until sync.Map } // Pod → time until which it is ignored
+type ignoredReports struct {
+	sources ttlCache[reportSource, struct{}]
+}
 
 // reportSource identifies a Pod that reported a committed configuration.
 type reportSource struct{ ensemble, pod types.UID }
@@ -31,21 +32,13 @@ const (
 // allFollowers is a placeholder UID for all Pods of an ensemble in which no member is the leader.
 const allFollowers types.UID = "followers"
 
-// ignore ignores a Pod's reports for the given duration and removes expired entries.
+// ignore ignores a Pod's reports for the given duration.
 func (ir *ignoredReports) ignore(ensemble, pod types.UID, duration time.Duration) {
-	now := time.Now()
-	ir.until.Range(func(source, until any) bool {
-		if until, ok := until.(time.Time); ok && !now.Before(until) {
-			ir.until.Delete(source)
-		}
-		return true
-	})
-	ir.until.Store(reportSource{ensemble, pod}, now.Add(duration))
+	ir.sources.set(reportSource{ensemble, pod}, struct{}{}, duration)
 }
 
 // ignores reports whether a Pod's reports are currently ignored.
 func (ir *ignoredReports) ignores(ensemble, pod types.UID) bool {
-	cached, _ := ir.until.Load(reportSource{ensemble, pod})
-	until, ok := cached.(time.Time)
-	return ok && time.Now().Before(until)
+	_, ignored := ir.sources.get(reportSource{ensemble, pod})
+	return ignored
 }

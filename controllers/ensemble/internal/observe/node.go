@@ -2,14 +2,10 @@ package observe
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
@@ -33,67 +29,17 @@ func (ob *Observer) ObserveNodes(ctx context.Context, snap *state.Snapshot) erro
 			continue
 		}
 		if !state.SpreadOverZones(snap.Ensemble) {
-			m.Zone = ob.zones.ifKnown(ctx, ob.Live, m.LivePod.Spec.NodeName)
+			m.Zone = ob.zones.lookupOptional(ctx, ob.Live, m.LivePod.Spec.NodeName)
 			continue
 		}
 		if m.ZoneErr = forbidden; forbidden == nil {
-			m.Zone, m.ZoneErr = ob.zones.Of(ctx, ob.Live, m.LivePod.Spec.NodeName)
+			m.Zone, m.ZoneErr = ob.zones.lookup(ctx, ob.Live, m.LivePod.Spec.NodeName)
 		}
 		if apierrors.IsForbidden(m.ZoneErr) {
 			forbidden = m.ZoneErr
 		}
 	}
 	return nil
-}
-
-// ZoneCache caches the zone of each node. Entries expire because a label can be corrected and a node can be
-// recreated with the same name.
-type ZoneCache struct {
-	ByNode  sync.Map
-	unknown sync.Map // node name → when its zone was last found missing or unreadable
-}
-
-// CachedZone is the cached zone of a node and the time at which it was read.
-type CachedZone struct {
-	Name string
-	At   time.Time
-}
-
-// ZoneTTL is how long a node's zone or a StorageClass's binding mode is cached.
-const ZoneTTL = time.Minute
-
-// Of returns the zone of a node. Nodes are read individually because the operator may lack permission to list
-// them.
-func (z *ZoneCache) Of(ctx context.Context, reader client.Reader, node string) (string, error) {
-	if known, ok := z.ByNode.Load(node); ok {
-		if zone, ok := known.(CachedZone); ok && time.Since(zone.At) < ZoneTTL {
-			return zone.Name, nil
-		}
-	}
-	meta := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}}
-	if err := reader.Get(ctx, client.ObjectKey{Name: node}, meta); err != nil {
-		return "", err
-	}
-	name := meta.Labels[corev1.LabelTopologyZone]
-	if name == "" {
-		return "", fmt.Errorf("node %s has no label %s", node, corev1.LabelTopologyZone)
-	}
-	z.ByNode.Store(node, CachedZone{name, time.Now()})
-	return name, nil
-}
-
-// ifKnown returns the zone of a node, or "". It also caches a negative result, so that a cluster without
-// zones is not queried on every reconcile.
-func (z *ZoneCache) ifKnown(ctx context.Context, reader client.Reader, node string) string {
-	cached, _ := z.unknown.Load(node)
-	if at, ok := cached.(time.Time); ok && time.Since(at) < ZoneTTL {
-		return ""
-	}
-	name, err := z.Of(ctx, reader, node)
-	if err != nil {
-		z.unknown.Store(node, time.Now())
-	}
-	return name
 }
 
 // readNode reads one node directly from the API server, because the operator may lack permission to list

@@ -43,7 +43,7 @@ type Caches struct {
 	Comparisons    comparisons
 
 	// The entries of these caches expire.
-	zones          ZoneCache
+	zones          zoneCache
 	bindingModes   bindingModes
 	ignoredReports ignoredReports
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -56,25 +55,59 @@ func awaitsNodeOfVolume(pod *corev1.Pod) bool {
 	})
 }
 
-// bindingModes caches the volumeBindingMode of StorageClasses, which the operator may not watch.
-type bindingModes struct{ byClass sync.Map }
+// topologyTTL is how long a node's zone or a StorageClass's binding mode is cached. A label can be corrected, and
+// either object can be recreated with the same name.
+const topologyTTL = time.Minute
 
-// bindingMode is the cached binding mode of a StorageClass and the time at which it was read.
-type bindingMode struct {
-	immediate bool
-	at        time.Time
+// zoneCache caches the zone of each node.
+type zoneCache struct {
+	byNode  ttlCache[string, string]
+	unknown ttlCache[string, struct{}] // nodes whose zone is missing or unreadable
 }
+
+// lookup returns the zone of a node. Nodes are read individually because the operator may lack permission to list
+// them.
+func (z *zoneCache) lookup(ctx context.Context, reader client.Reader, node string) (string, error) {
+	if zone, ok := z.byNode.get(node); ok {
+		return zone, nil
+	}
+	meta := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}}
+	if err := reader.Get(ctx, client.ObjectKey{Name: node}, meta); err != nil {
+		return "", err
+	}
+	zone := meta.Labels[corev1.LabelTopologyZone]
+	if zone == "" {
+		return "", fmt.Errorf("node %s has no label %s", node, corev1.LabelTopologyZone)
+	}
+	z.byNode.set(node, zone, topologyTTL)
+	return zone, nil
+}
+
+// lookupOptional returns the zone of a node, or "". It also caches a negative result, so that a cluster without
+// zones is not queried on every reconcile.
+func (z *zoneCache) lookupOptional(ctx context.Context, reader client.Reader, node string) string {
+	if _, unknown := z.unknown.get(node); unknown {
+		return ""
+	}
+	zone, err := z.lookup(ctx, reader, node)
+	if err != nil {
+		z.unknown.set(node, struct{}{}, topologyTTL)
+	}
+	return zone
+}
+
+// bindingModes caches whether each StorageClass binds immediately. The operator may not watch StorageClasses.
+type bindingModes struct{ immediate ttlCache[string, bool] }
 
 // isImmediate reports whether a StorageClass has volumeBindingMode Immediate. It returns false if the class
 // cannot be read, because the result only affects a warning.
 func (b *bindingModes) isImmediate(ctx context.Context, reader client.Reader, name string) bool {
-	cached, _ := b.byClass.Load(name)
-	if known, ok := cached.(bindingMode); ok && time.Since(known.at) < ZoneTTL {
-		return known.immediate
+	if immediate, ok := b.immediate.get(name); ok {
+		return immediate
 	}
 	class := &storagev1.StorageClass{}
 	err := reader.Get(ctx, client.ObjectKey{Name: name}, class)
 	immediate := err == nil && class.VolumeBindingMode != nil && *class.VolumeBindingMode == storagev1.VolumeBindingImmediate
-	b.byClass.Store(name, bindingMode{immediate, time.Now()})
+	b.immediate.set(name, immediate, topologyTTL)
 	return immediate
 }
