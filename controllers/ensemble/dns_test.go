@@ -139,13 +139,13 @@ func TestOlderAgentsDelayARollByTheCacheLifetime(t *testing.T) {
 	for id := range int64(3) {
 		h.servers.SetResolver(id+1, nil)
 	}
-	h.kubelet.ages(2 * observe.DNSCacheLifetime)
+	h.kubelet.ages(2 * observe.DNSCacheTTL)
 	h.turn()
 	h.kubelet.ages(0)
 	h.changeTemplate(e)
 	h.eventually("the first member is updated", func() bool { return h.seen(e.Name, e) && e.Status.UpdatedReplicas == 1 })
 	h.staysWaitingForDNS(e, "does not report DNS lookups")
-	h.kubelet.ages(2 * observe.DNSCacheLifetime)
+	h.kubelet.ages(2 * observe.DNSCacheTTL)
 	h.awaitSettled(e)
 }
 

@@ -18,7 +18,7 @@ const requeueTick = 250 * time.Millisecond
 func requeueAfter(d plan.Decision, now time.Time) time.Duration {
 	after := status.Reasons[d.Reason].Requeue
 	if after == state.RequeueSteadyState {
-		after -= rand.N(state.RequeueSteadyState/10/requeueTick) * requeueTick //nolint:gosec // It spreads work, it keeps no secret.
+		after -= rand.N(state.RequeueSteadyState/10/requeueTick) * requeueTick //nolint:gosec // Jitter needs no secure random source.
 		after -= now.Sub(now.Truncate(requeueTick))
 	}
 	return after

@@ -14,8 +14,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// deliveryTime is how long a member may still appear to be waiting after it has received its data.
-const deliveryTime = time.Minute
+// +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
+
+// restoreGracePeriod is how long a member may still appear to be waiting after it has received its data.
+const restoreGracePeriod = time.Minute
 
 // restoreArchive manages the restore Job and records its progress. The Job is replaced if it was created for
 // a different spec, or if the member has lost the restored data.
@@ -42,7 +44,7 @@ func (ex *Executor) restoreArchive(ctx context.Context, snap *state.Snapshot, ou
 	if outcome.RestoreJob, err = archiver.OutcomeOf(ctx, ex.Client, job); err != nil {
 		return err
 	}
-	if lost := outcome.RestoreJob.Succeeded && time.Since(outcome.RestoreJob.Ended) > deliveryTime; archiver.SameWork(job, desired) && !lost {
+	if lost := outcome.RestoreJob.Succeeded && time.Since(outcome.RestoreJob.Ended) > restoreGracePeriod; archiver.SameWork(job, desired) && !lost {
 		return nil
 	}
 	outcome.RestoreJob = archiver.Outcome{}

@@ -68,12 +68,12 @@ func (ex *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapsh
 		})
 	}
 	writes = append(writes, func(ctx context.Context, outcome *state.Outcome) { ex.syncPVCMetadata(ctx, &next, outcome) })
-	return DryRunWrites(ctx, writes, snap.Facts.MayServe())
+	return dryRunWrites(ctx, writes, snap.Facts.MayServe())
 }
 
-// DryRunWrites runs dry-run writes within a fraction of the reconcile timeout. A transient error or a timeout is
+// dryRunWrites runs dry-run writes within a fraction of the reconcile timeout. A transient error or a timeout is
 // inconclusive, so it blocks the new incarnation only if the ensemble may still be serving.
-func DryRunWrites(ctx context.Context, writes []func(context.Context, *state.Outcome), mayServe bool) error {
+func dryRunWrites(ctx context.Context, writes []func(context.Context, *state.Outcome), mayServe bool) error {
 	timeout, isBlocking := OptionalRequestTimeout, isRejected
 	if mayServe {
 		timeout, isBlocking = state.ReconcileTimeout/3, func(err error) bool { return !lacksDryRun(err) }

@@ -43,7 +43,7 @@ var (
 		"committed or failed. A settled ensemble needs none.", "result")
 )
 
-// Descriptions returns the descriptions of the ensemble metrics.
+// Descriptions returns the descriptors of the ensemble metrics.
 func Descriptions() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		infoDesc, conditionDesc, sinceDesc, replicasDesc, membersDesc, outdatedDesc, terminatingDesc, generationDesc, observedDesc, expiresDesc,

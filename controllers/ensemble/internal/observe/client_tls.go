@@ -11,9 +11,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// observeCertificate collects the members' serving certificates. Each member manages its own certificate,
+// observeClientTLS collects the members' serving certificates. Each member manages its own certificate,
 // even when the operator is not running.
-func observeCertificate(snap *state.Snapshot) {
+func observeClientTLS(snap *state.Snapshot) {
 	snap.ClientTLS = state.ClientTLS{Problems: map[string][]string{}}
 	c := &snap.ClientTLS
 	for _, set := range []*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet} {

@@ -17,10 +17,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// DNSCacheLifetime is how long a member must have run before an agent without DNS reports is
+// DNSCacheTTL is how long a member must have run before an agent without DNS reports is
 // assumed to resolve it. CoreDNS and NodeLocal DNSCache cache for 30 s by default; the rest
 // is for the EndpointSlice to be published.
-const DNSCacheLifetime = 40 * time.Second
+const DNSCacheTTL = 40 * time.Second
 
 // observeDNS checks how the voters that the next step depends on resolve one another.
 func (ob *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
@@ -58,10 +58,10 @@ func (ob *Observer) observeDNS(ctx context.Context, snap *state.Snapshot) {
 func dnsProblem(m, peer *state.Member, report *agentapi.DNSReport, err error) string {
 	switch {
 	case errors.Is(err, zkclient.ErrNoDNSReport):
-		if containerUptime(peer) >= DNSCacheLifetime {
+		if containerUptime(peer) >= DNSCacheTTL {
 			return ""
 		}
-		return fmt.Sprintf("runs an older agent that does not report DNS lookups, so %s must first run for %v", peer.LivePod.Name, DNSCacheLifetime)
+		return fmt.Sprintf("runs an older agent that does not report DNS lookups, so %s must first run for %v", peer.LivePod.Name, DNSCacheTTL)
 	case err == nil && report.PodUID != string(m.LivePod.UID):
 		err = errAnotherPod
 	case err == nil:

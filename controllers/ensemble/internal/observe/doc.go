@@ -1,4 +1,4 @@
 // Package observe builds the snapshot of an ensemble from the Kubernetes objects and from its members, and
-// runs the planner on it. It stores no Kubernetes object. Its only ZooKeeper writes are the sessions
+// runs the planner on it. It changes no Kubernetes object. Its only ZooKeeper writes are the sessions
 // that check whether the quorum commits.
 package observe

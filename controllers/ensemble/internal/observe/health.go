@@ -16,8 +16,8 @@ import (
 // without it for longer than the timeout, and this process has observed it failing to rejoin for that long.
 //
 // majorityUptime is how long the current leader has led a serving majority, or 0 if there is none.
-// hiddenFollower is true if the leader counts a voter that did not respond.
-func health(m *state.Member, majorityUptime, timeout time.Duration, hiddenFollower bool) plan.Health {
+// unreachableFollower is true if the leader counts a voter that did not respond.
+func health(m *state.Member, majorityUptime, timeout time.Duration, unreachableFollower bool) plan.Health {
 	report := &m.Report
 	switch {
 	case report.Serving:
@@ -28,7 +28,7 @@ func health(m *state.Member, majorityUptime, timeout time.Duration, hiddenFollow
 		return plan.Down
 	case report.NotServing || state.IsStarting(m):
 		return plan.Electing
-	case m.LivePod != nil && state.ServerNotRunning(m.LivePod) && podStatusTrusted(m, hiddenFollower):
+	case m.LivePod != nil && state.ServerNotRunning(m.LivePod) && podStatusTrusted(m, unreachableFollower):
 		return plan.Down
 	default:
 		return plan.Unknown

@@ -114,7 +114,7 @@ func TestHealth_ContainerStatusTrustDependsOnNodeState(t *testing.T) {
 		name           string
 		pod            *corev1.Pod
 		node           state.NodeState
-		hiddenFollower bool
+		unreachableFollower bool
 		want           plan.Health
 	}{
 		{"ready", podWith(crashing), state.NodeReady, true, plan.Down},
@@ -130,7 +130,7 @@ func TestHealth_ContainerStatusTrustDependsOnNodeState(t *testing.T) {
 		{"no node, because the Pod is unscheduled", unscheduled, state.NodeUnknown, true, plan.Down},
 	} {
 		m := &state.Member{LivePod: c.pod, NodeState: c.node}
-		if got := health(m, 0, time.Hour, c.hiddenFollower); got != c.want {
+		if got := health(m, 0, time.Hour, c.unreachableFollower); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}

@@ -26,13 +26,13 @@ func (ob *Observer) observePods(ctx context.Context, snap *state.Snapshot) error
 		return err
 	}
 	f := &snap.Facts
-	servers, observers := f.Groups[plan.Voters].Live, f.Groups[plan.Observers].Live
+	voters, observers := f.Groups[plan.Voters].Live, f.Groups[plan.Observers].Live
 	if f.Record != nil {
-		servers, observers = max(servers, f.Record.Voters.Span()), max(observers, f.Record.Observers.Span())
+		voters, observers = max(voters, f.Record.Voters.Span()), max(observers, f.Record.Observers.Span())
 	} else {
-		servers = max(servers, f.Life.Founder+f.Founders) // once there is a record, initial voters may have left
+		voters = max(voters, f.Life.Founder+f.Founders) // once there is a record, initial voters may have left
 	}
-	addMembers(snap, plan.Voters, snap.VoterSet, servers, pods)
+	addMembers(snap, plan.Voters, snap.VoterSet, voters, pods)
 	addMembers(snap, plan.Observers, snap.ObserverSet, observers, pods)
 	return nil
 }
@@ -179,10 +179,10 @@ func (ob *Observer) retryQueries(ctx context.Context, snap *state.Snapshot, quer
 func (ob *Observer) evaluateMembers(_ context.Context, snap *state.Snapshot) error {
 	timeout := snap.DownAfter()
 	ob.history.update(snap.Ensemble.UID, snap.Members, time.Now())
-	majorityUptime, hiddenFollower := servingMajority(snap), hasUnreachableFollower(snap)
+	majorityUptime, unreachableFollower := servingMajority(snap), hasUnreachableFollower(snap)
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		m.Health = health(m, majorityUptime, timeout, hiddenFollower)
+		m.Health = health(m, majorityUptime, timeout, unreachableFollower)
 		m.NeverServed = neverServed(m.LivePod)
 		if m.Health == plan.Electing && (!snap.HasServed() && agentWaits(m) || loadsAbandonedRevision(m)) {
 			m.Health = plan.Down

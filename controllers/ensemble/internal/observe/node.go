@@ -73,12 +73,12 @@ func readNode(ctx context.Context, reader client.Reader, name string) state.Node
 //
 // If nodes may not be read, the status is trusted unless the Pod shows that its node was lost, or the leader
 // counts more voters than responded, which means that an unresponsive voter is still following it.
-func podStatusTrusted(m *state.Member, hiddenFollower bool) bool {
+func podStatusTrusted(m *state.Member, unreachableFollower bool) bool {
 	switch {
 	case m.LivePod.Spec.NodeName == "", m.NodeState == state.NodeReady, m.NodeState == state.NodeGone:
 		return true
 	case m.NodeState == state.NodeForbidden:
-		return !hiddenFollower && m.LivePod.Status.Reason != reasonNodeLost && conditionStatus(m.LivePod, corev1.DisruptionTarget) != corev1.ConditionTrue
+		return !unreachableFollower && m.LivePod.Status.Reason != reasonNodeLost && conditionStatus(m.LivePod, corev1.DisruptionTarget) != corev1.ConditionTrue
 	default:
 		return false
 	}

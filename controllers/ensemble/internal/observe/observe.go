@@ -22,7 +22,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 	snap := &state.Snapshot{Ensemble: e, Config: ob.zooCfgs.configOf(e)}
 	for _, step := range []func(context.Context, *state.Snapshot) error{
 		ob.observeObjects, ob.observeRecords, ob.observePods, ob.ObserveConfigs, ob.queryMembers, ob.ObserveNodes, ob.evaluateMembers,
-		ob.observeIncarnation, ob.observeEncryption, ob.observeAccess, ob.observeCredentials,
+		ob.observeIncarnation, ob.observeTLS, ob.observeAccess, ob.observeCredentials,
 		ob.observeOpenShift, ob.observeDesired, ob.observeServices, ob.observeVolumes, ob.ObserveZones, ob.observeUpdate, ob.explainMissingPods,
 		ob.observeEndpoints,
 	} {

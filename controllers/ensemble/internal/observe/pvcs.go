@@ -270,8 +270,8 @@ func (ob *Observer) pvcsMayHoldData(ctx context.Context, snap *state.Snapshot) (
 	if len(snap.PVCs) == 0 {
 		return false, nil
 	}
-	controllers, err := ob.ControllerManagerOf(ctx, snap.Ensemble.Namespace)
-	return slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool { return !c.NeverBound() || !c.RequestsEmptyVolume(controllers) }), err
+	controllerManager, err := ob.ControllerManagerOf(ctx, snap.Ensemble.Namespace)
+	return slices.ContainsFunc(snap.PVCs, func(c state.PVC) bool { return !c.NeverBound() || !c.RequestsEmptyVolume(controllerManager) }), err
 }
 
 // recordTerminatingPVC records a terminating PVC and warns about it immediately. A deletion cannot be undone, and

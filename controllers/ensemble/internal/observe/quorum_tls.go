@@ -21,9 +21,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// observeEncryption derives the quorum TLS mode from the Pods and StatefulSets, and reads the staged keys.
-func (ob *Observer) observeEncryption(ctx context.Context, snap *state.Snapshot) error {
-	observeCertificate(snap)
+// observeTLS collects the client TLS state, derives the quorum TLS mode from the Pods and StatefulSets, and reads
+// the staged keys.
+func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error {
+	observeClientTLS(snap)
 	quorum := &snap.QuorumTLS
 	quorum.Wanted, quorum.Settled = workload.WantedQuorumTLS(snap.Ensemble), snap.AllUpdatedAndServing()
 	quorum.Enabled = quorum.Wanted != zkconfig.QuorumPlain
@@ -39,7 +40,7 @@ func (ob *Observer) observeEncryption(ctx context.Context, snap *state.Snapshot)
 			quorum.Add(m.LivePod, m.Health.Serves())
 		}
 	}
-	if err := ob.countOrphans(ctx, snap); err != nil {
+	if err := ob.countOrphanedPods(ctx, snap); err != nil {
 		return err
 	}
 	bootstrapping := snap.Facts.Formation == plan.Open || snap.Facts.Formation == plan.Closed && snap.Facts.FromBackup && snap.MembersRecord == nil
@@ -72,9 +73,9 @@ func (ob *Observer) observeUserKey(ctx context.Context, snap *state.Snapshot) er
 	return nil
 }
 
-// countOrphans counts member Pods that are still running after their StatefulSet was deleted, and that the
+// countOrphanedPods counts member Pods that are still running after their StatefulSet was deleted, and that the
 // recreated StatefulSet will adopt. Pods that merely have matching labels are ignored.
-func (ob *Observer) countOrphans(ctx context.Context, snap *state.Snapshot) error {
+func (ob *Observer) countOrphanedPods(ctx context.Context, snap *state.Snapshot) error {
 	var missing []string
 	if snap.VoterSet == nil {
 		missing = append(missing, snap.Ensemble.Name)

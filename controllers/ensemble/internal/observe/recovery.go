@@ -53,6 +53,8 @@ func observeRecovery(snap *state.Snapshot) {
 	snap.Facts.Life.Recovery = recovery
 }
 
+// +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperrestores,verbs=get;list;watch
+
 // observeRestore finds the oldest ZooKeeperRestore that confirms the current incarnation and has passed its
 // checks. A restore that is too large does not block one that fits.
 func (ob *Observer) observeRestore(ctx context.Context, snap *state.Snapshot) error {

@@ -146,8 +146,8 @@ func (c *PVC) NeverBound() bool {
 // RequestsEmptyVolume reports whether a PVC was created by the StatefulSet controller and requests no
 // particular volume. A PVC created by a user or a backup tool may be about to bind to a retained volume,
 // which only that volume's claimRef would show, or may be populated from a VolumeSnapshot.
-func (c *PVC) RequestsEmptyVolume(controllers string) bool {
-	return !c.HasDataSource() && controllers != "" && kube.ManagerOf(c, "f:accessModes") == controllers
+func (c *PVC) RequestsEmptyVolume(controllerManager string) bool {
+	return !c.HasDataSource() && controllerManager != "" && kube.ManagerOf(c, "f:accessModes") == controllerManager
 }
 
 // HasDataSource reports whether a PVC has a data source or a volume selector.

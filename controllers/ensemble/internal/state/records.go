@@ -35,8 +35,6 @@ func (snap *Snapshot) StillRestoring() bool {
 	return snap.Ensemble.Spec.Bootstrap.Restores() && !snap.ClientServiceExists && singleCopy
 }
 
-// +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
-
 // AwaitsArchive reports whether the first member is waiting for a backup that comes from an archive. The
 // planner does not distinguish the restore Job from a user who uploads a file. An incarnation that has
 // already served is never restored again, because the archive is older than the members' data.
@@ -55,8 +53,6 @@ func IncarnationOf(record *corev1.ConfigMap) agentapi.Life {
 	incarnation, _ := agentapi.ParseLife(record.Data[agentapi.LifeKey])
 	return incarnation
 }
-
-// +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperrestores,verbs=get;list;watch
 
 // Keys of the formation record that only the operator reads.
 const (
