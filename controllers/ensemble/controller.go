@@ -127,13 +127,21 @@ func (r *Reconciler) observeAndDecide(
 	}
 	if err != nil {
 		r.observations.ForgetComparison(e.UID) // objects may drift for as long as observation fails
-		return nil, d, 0, errors.Join(err, r.reporter().ReportObserveFailure(ctx, e, err))
+		return nil, d, 0, r.reportObserveFailure(ctx, e, err)
 	}
 	if outdated {
 		return r.observeAndDecide(ctx, e) // this time without the cached comparison
 	}
 	snap.OwnershipErr = ownershipErr
 	return snap, d, 0, nil
+}
+
+// updateStatus is the operation that is named in errors of the status phase.
+const updateStatus = "update the status"
+
+// reportObserveFailure writes the cause of a failed observation to the status, and returns the error for the log.
+func (r *Reconciler) reportObserveFailure(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, err error) error {
+	return errors.Join(err, state.Wrap(updateStatus, r.reporter().ReportObserveFailure(ctx, e, state.Cause(err))))
 }
 
 // executeAndReport executes a decision and reports the result. Both use the same snapshot, which is not modified.
@@ -148,7 +156,7 @@ func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot,
 		decision = plan.Decision{Reason: plan.RevisionUnknown} // a write made the snapshot stale
 	}
 	if err := r.reporter().Report(ctx, snap, decision, outcome); err != nil {
-		return ctrl.Result{}, err
+		return ctrl.Result{}, state.Wrap(updateStatus, err)
 	}
 	delay := r.backoffs.after(snap.Ensemble.UID, decision, time.Now())
 	if status.AwaitsEndpoints(snap, decision) && snap.Endpoints.Wait > 0 {
@@ -158,7 +166,7 @@ func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot,
 	case rejection != nil && kube.IsWaiting(rejection):
 		delay = max(delay, state.RequeueSteadyState)
 	case rejection != nil && delay <= state.RequeueSteadyState:
-		return ctrl.Result{}, rejection
+		return ctrl.Result{}, state.Wrap("apply changes", rejection)
 	}
 	return ctrl.Result{RequeueAfter: delay}, nil
 }

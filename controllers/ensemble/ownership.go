@@ -2,7 +2,6 @@ package ensemble
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -51,13 +50,13 @@ func (r *Reconciler) reportDeleted(ctx context.Context, e *v1alpha1.ZooKeeperEns
 	ownership, err := r.guard().Lookup(ctx, e)
 	switch {
 	case err != nil:
-		return 0, errors.Join(err, r.reporter().ReportObserveFailure(ctx, e, err))
+		return 0, r.reportObserveFailure(ctx, e, err)
 	case ownership.Other != "":
 		r.yieldToOwner(ctx, e, ownership)
 		return state.RequeueSteadyState, nil
 	}
 	message := fmt.Sprintf("The ensemble is being deleted, held by the finalizers %q", e.Finalizers)
-	return 0, client.IgnoreNotFound(r.reporter().ReportUnknown(ctx, e, v1alpha1.ReasonObjectsTerminating, "", message))
+	return 0, state.Wrap(updateStatus, client.IgnoreNotFound(r.reporter().ReportUnknown(ctx, e, v1alpha1.ReasonObjectsTerminating, "", message)))
 }
 
 // ownerTimeout is the longest time that a working operator may leave an incorrect status uncorrected. Any

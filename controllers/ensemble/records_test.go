@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
@@ -237,6 +238,9 @@ func TestAnObservationThatFailsIsReported(t *testing.T) {
 			if c.Status != metav1.ConditionUnknown || c.Reason != v1alpha1.ReasonObserveFailed || !strings.Contains(c.Message, errRead.Error()) {
 				t.Errorf("without reading any %s the condition %s must be unknown and say why: %+v", what, kind, c)
 			}
+		}
+		if cause := state.Cause(o.last); cause == nil || !strings.HasSuffix(o.last.Error(), ": "+cause.Error()) || says(e, o.last.Error()) {
+			t.Errorf("reading a %s failed with %v; the error must name the operation, and the status only the cause: %+v", what, o.last, e.Status)
 		}
 		if !errors.Is(o.last, errRead) {
 			t.Errorf("the error must be returned, to be tried again after ten seconds at the latest: %v", o.last)

@@ -3,6 +3,7 @@ package metrics
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -120,11 +121,11 @@ func oneIf(condition bool) float64 {
 func (c *Counters) Collect(ctx context.Context, reader client.Reader, ch chan<- prometheus.Metric) {
 	ensembles, pvcs := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
 	if err := reader.List(ctx, ensembles); err != nil {
-		ch <- prometheus.NewInvalidMetric(conditionDesc, err)
+		ch <- prometheus.NewInvalidMetric(conditionDesc, fmt.Errorf("list the ensembles: %w", err))
 		return
 	}
 	if err := reader.List(ctx, pvcs, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
-		ch <- prometheus.NewInvalidMetric(terminatingDesc, err)
+		ch <- prometheus.NewInvalidMetric(terminatingDesc, fmt.Errorf("list the PVCs: %w", err))
 		return
 	}
 	terminating := countTerminating(pvcs.Items)

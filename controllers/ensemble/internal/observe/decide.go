@@ -49,7 +49,7 @@ func (ob *Observer) DecideOnObjects(ctx context.Context, snap *state.Snapshot) (
 	}
 	snap.CachedComparison = nil
 	if err := ob.buildDesired(ctx, snap); err != nil {
-		return d, err
+		return d, state.Wrap("compute the desired objects", err)
 	}
 	return ob.Decide(ctx, snap), nil
 }

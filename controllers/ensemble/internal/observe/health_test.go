@@ -111,11 +111,11 @@ func TestHealth_ContainerStatusTrustDependsOnNodeState(t *testing.T) {
 	failed := podWith(exited)
 	failed.Status.Phase = corev1.PodFailed
 	for _, c := range []struct {
-		name           string
-		pod            *corev1.Pod
-		node           state.NodeState
+		name                string
+		pod                 *corev1.Pod
+		node                state.NodeState
 		unreachableFollower bool
-		want           plan.Health
+		want                plan.Health
 	}{
 		{"ready", podWith(crashing), state.NodeReady, true, plan.Down},
 		{"gone", podWith(exited), state.NodeGone, true, plan.Down},

@@ -20,19 +20,37 @@ import (
 // Observe builds a snapshot by reading the Kubernetes objects and querying the members.
 func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, error) {
 	snap := &state.Snapshot{Ensemble: e, Config: ob.zooCfgs.configOf(e)}
-	for _, step := range []func(context.Context, *state.Snapshot) error{
-		ob.observeObjects, ob.observeRecords, ob.observePods, ob.ObserveConfigs, ob.queryMembers, ob.ObserveNodes, ob.evaluateMembers,
-		ob.observeIncarnation, ob.observeTLS, ob.observeAccess, ob.observeCredentials,
-		ob.observeOpenShift, ob.observeDesired, ob.observeServices, ob.observeVolumes, ob.ObserveZones, ob.observeUpdate, ob.explainMissingPods,
-		ob.observeEndpoints,
+	for _, step := range []struct {
+		operation string
+		run       func(context.Context, *state.Snapshot) error
+	}{
+		{"read the StatefulSets, records and superuser Secret", ob.observeObjects},
+		{"read the PVCs and the bootstrap state", ob.observeRecords},
+		{"list the Pods", ob.observePods},
+		{"read the ConfigMaps in use", ob.ObserveConfigs},
+		{"query the members", ob.queryMembers},
+		{"read the nodes", ob.ObserveNodes},
+		{"evaluate the members' health", ob.evaluateMembers},
+		{"find Pods of an earlier incarnation", ob.observeIncarnation},
+		{"read the TLS state", ob.observeTLS},
+		{"determine the client access settings", ob.observeAccess},
+		{"read the SASL credentials", ob.observeCredentials},
+		{"detect OpenShift", ob.observeOpenShift},
+		{"compute the desired objects", ob.observeDesired},
+		{"read the Services", ob.observeServices},
+		{"check the volume sizes", ob.observeVolumes},
+		{"check the zones", ob.ObserveZones},
+		{"read the rolling update state", ob.observeUpdate},
+		{"explain missing Pods", ob.explainMissingPods},
+		{"check the client Service", ob.observeEndpoints},
 	} {
-		if err := step(ctx, snap); err != nil {
-			return nil, err
+		if err := step.run(ctx, snap); err != nil {
+			return nil, state.Wrap(step.operation, err)
 		}
 	}
 	ob.queryQuorum(ctx, snap)
 	if err := ob.observeRestore(ctx, snap); err != nil { // depends on which members are serving
-		return nil, err
+		return nil, state.Wrap("list the ZooKeeperRestores", err)
 	}
 	return snap, nil
 }

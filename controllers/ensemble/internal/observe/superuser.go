@@ -38,5 +38,5 @@ func (ob *Observer) SuperuserOutdated(ctx context.Context, snap *state.Snapshot)
 	ob.Comparisons.Delete(snap.Ensemble.UID)
 	now := &corev1.Secret{}
 	_, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: snap.Superuser.Name}, now)
-	return err == nil && now.ResourceVersion != snap.Superuser.ResourceVersion, err
+	return err == nil && now.ResourceVersion != snap.Superuser.ResourceVersion, state.Wrap("read the superuser Secret", err)
 }

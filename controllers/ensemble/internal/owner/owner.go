@@ -63,7 +63,7 @@ func (guard *Guard) Lookup(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (
 	candidates, err := objectsWithOwnerAnnotation(ctx, e, guard.Find)
 	ownership := Ownership{candidates: candidates, Annotated: firstAnnotated(candidates)}
 	if err != nil || ownership.Annotated == nil {
-		return ownership, err
+		return ownership, state.Wrap("find the owning operator", err)
 	}
 	if name := operatorOf(ownership.Annotated); name == guard.Name {
 		guard.Owned.Set(e.UID, true)
