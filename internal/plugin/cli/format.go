@@ -36,7 +36,7 @@ func Encode(w io.Writer, value any, output string) error {
 		text, err = yaml.JSONToYAML(text)
 	}
 	if err != nil {
-		return err
+		return fmt.Errorf("encode the output: %w", err)
 	}
 	_, err = fmt.Fprintln(w, strings.TrimRight(string(text), "\n"))
 	return err

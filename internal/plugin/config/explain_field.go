@@ -51,7 +51,7 @@ func explainField(s cli.Streams, path, output string) error {
 		}
 	}
 	if err := yaml.Unmarshal([]byte(charts.CRD), &crd); err != nil {
-		return err
+		return fmt.Errorf("parse the embedded CRD: %w", err)
 	}
 	field := &crd.Spec.Versions[0].Schema.OpenAPIV3Schema
 	for name := range strings.SplitSeq(path, ".") {

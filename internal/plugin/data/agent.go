@@ -22,8 +22,10 @@ var errAgentUnreachable = errors.New("no answer from its agent")
 
 func superuserPassword(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (string, error) {
 	secret := &corev1.Secret{}
-	err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: workload.SuperuserName(e.Name)}, secret)
-	return string(secret.Data[workload.SuperuserPasswordKey]), err
+	if err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: workload.SuperuserName(e.Name)}, secret); err != nil {
+		return "", fmt.Errorf("read the superuser password: %w", err)
+	}
+	return string(secret.Data[workload.SuperuserPasswordKey]), nil
 }
 
 // backupRequest sends a request to a member's backup port as the superuser. Any status but 200 is an error.

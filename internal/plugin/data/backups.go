@@ -50,7 +50,7 @@ func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEn
 	var pods corev1.PodList
 	archiver := client.MatchingLabels{v1alpha1.LabelArchiveOf: e.Name, v1alpha1.LabelComponent: v1alpha1.ComponentArchiver}
 	if err := c.List(ctx, &pods, client.InNamespace(e.Namespace), archiver); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("list the archiver's Pods: %w", err)
 	}
 	i := slices.IndexFunc(pods.Items, func(p corev1.Pod) bool { return p.Status.Phase == corev1.PodRunning })
 	if i < 0 {
@@ -60,7 +60,7 @@ func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEn
 	defer cancel()
 	addr, err := c.Pods.PortForward(ctx, client.ObjectKeyFromObject(&pods.Items[i]), contract.Port)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("connect to %s: %w", pods.Items[i].Name, err)
 	}
 	body, err := kube.HTTPGet(ctx, "http://"+addr+contract.StatePath)
 	if err != nil {

@@ -156,7 +156,7 @@ func (o restoreOptions) createRestore(
 		restore.Spec.From, restore.Spec.Archive = v1alpha1.BootstrapArchive, source
 	}
 	if err := c.Create(ctx, restore); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("create the ZooKeeperRestore: %w", err)
 	}
 	fmt.Fprintf(s.Err, "zookeeperrestore/%s created\n", restore.Name)
 	return restore, nil
@@ -182,7 +182,7 @@ func (o restoreOptions) waitForRestore(ctx context.Context, s cli.Streams, c *ku
 	defer cancel()
 	for lastMessage := ""; ; {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
-			return err
+			return fmt.Errorf("wait for zookeeperrestore/%s: %w", restore.Name, err)
 		}
 		switch stalled := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionStalled); {
 		case done(restore):

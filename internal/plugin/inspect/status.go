@@ -137,7 +137,7 @@ func statusOfAll(ctx context.Context, s cli.Streams, c *kube.Cluster, o statusOp
 	}
 	var list v1alpha1.ZooKeeperEnsembleList
 	if err := c.List(ctx, &list, client.InNamespace(namespace)); err != nil {
-		return err
+		return fmt.Errorf("list the ensembles: %w", err)
 	}
 	if o.output == "json" || o.output == "yaml" {
 		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind + "List"))

@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -64,7 +65,7 @@ func NewScheme() (*runtime.Scheme, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(scheme); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("register the API types: %w", err)
 		}
 	}
 	return scheme, nil
@@ -114,5 +115,8 @@ func ensembleNames(ctx context.Context, connect Connector, flags *genericcliopti
 // GetIfExists reads an object that may not exist.
 func (c *Cluster) GetIfExists(ctx context.Context, namespace, name string, into client.Object) (exists bool, err error) {
 	err = c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
-	return err == nil, client.IgnoreNotFound(err)
+	if client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("read %s %s: %w", reflect.TypeOf(into).Elem().Name(), name, err)
+	}
+	return err == nil, nil
 }

@@ -24,7 +24,10 @@ func (c *Cluster) GetEnsemble(ctx context.Context, argument string) (*v1alpha1.Z
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	err := c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, e)
 	e.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind)) // the client clears it
-	return e, err
+	if err != nil {
+		return e, fmt.Errorf("read the ensemble %s/%s: %w", c.Namespace, name, err)
+	}
+	return e, nil
 }
 
 // GetEnsembleWithMembers reads an ensemble, and fails if its status lists no members.
@@ -57,7 +60,7 @@ func ConditionOf(e *v1alpha1.ZooKeeperEnsemble, kind string) metav1.Condition {
 func (c *Cluster) ListPods(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (map[string]*corev1.Pod, error) {
 	var list corev1.PodList
 	if err := c.List(ctx, &list, client.InNamespace(e.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: e.Name}); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("list the Pods of %s/%s: %w", e.Namespace, e.Name, err)
 	}
 	pods := map[string]*corev1.Pod{}
 	for i := range list.Items {

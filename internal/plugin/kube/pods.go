@@ -38,11 +38,24 @@ func newAPIServer(config *rest.Config) (apiServer, error) {
 
 // Logs implements [PodAccess].
 func (s apiServer) Logs(ctx context.Context, pod client.ObjectKey, options *corev1.PodLogOptions) (io.ReadCloser, error) {
-	return s.core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
+	log, err := s.core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("open the log: %w", err)
+	}
+	return log, nil
 }
 
 // PortForward implements [PodAccess].
 func (s apiServer) PortForward(ctx context.Context, pod client.ObjectKey, port int32) (string, error) {
+	addr, err := s.forward(ctx, pod, port)
+	if err != nil {
+		return "", fmt.Errorf("forward port %d: %w", port, err)
+	}
+	return addr, nil
+}
+
+// forward starts to forward a local port, and returns its address once it is ready.
+func (s apiServer) forward(ctx context.Context, pod client.ObjectKey, port int32) (string, error) {
 	dialer, err := s.dialer(pod)
 	if err != nil {
 		return "", err

@@ -59,7 +59,7 @@ var HTTPClient = http.Client{CheckRedirect: func(*http.Request, []*http.Request)
 func HTTPGet(ctx context.Context, url string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("create the request: %w", err)
 	}
 	response, err := HTTPClient.Do(request)
 	if err != nil {
@@ -70,5 +70,8 @@ func HTTPGet(ctx context.Context, url string) (string, error) {
 		return "", fmt.Errorf("it answers %s", cli.Printable(response.Status))
 	}
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
-	return string(text), err
+	if err != nil {
+		return "", fmt.Errorf("read the response: %w", err)
+	}
+	return string(text), nil
 }

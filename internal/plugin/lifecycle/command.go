@@ -134,13 +134,16 @@ func patchEnsemble(ctx context.Context, c *kube.Cluster, original *v1alpha1.ZooK
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		e := &v1alpha1.ZooKeeperEnsemble{}
 		if err := c.Get(ctx, client.ObjectKeyFromObject(original), e); err != nil {
-			return err
+			return fmt.Errorf("read the ensemble %s/%s: %w", original.Namespace, original.Name, err)
 		}
 		if e.UID != original.UID || e.Generation != original.Generation {
 			return fmt.Errorf("%s/%s was changed by somebody else meanwhile, and nothing was done; look at it and try again", e.Namespace, e.Name)
 		}
 		before := e.DeepCopy()
 		mutate(e)
-		return c.Patch(ctx, e, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), options...)
+		if err := c.Patch(ctx, e, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), options...); err != nil {
+			return fmt.Errorf("update the ensemble %s/%s: %w", e.Namespace, e.Name, err)
+		}
+		return nil
 	})
 }

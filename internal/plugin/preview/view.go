@@ -94,7 +94,7 @@ func podName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group, ordinal int32) string 
 func readPVCs(ctx context.Context, c *kube.Cluster, s *clusterView) error {
 	var list corev1.PersistentVolumeClaimList
 	if err := c.List(ctx, &list, client.InNamespace(s.next.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: s.next.Name}); err != nil {
-		return err
+		return fmt.Errorf("list the PVCs: %w", err)
 	}
 	notExpandable := map[string]bool{} // by class
 	for i := range list.Items {

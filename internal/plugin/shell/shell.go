@@ -48,7 +48,7 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 		set := &appsv1.StatefulSet{}
 		if err := c.Get(ctx, client.ObjectKeyFromObject(e), set); err != nil {
-			return err
+			return fmt.Errorf("read the StatefulSet of %s: %w", e.Name, err)
 		}
 		run, err := kubectlRunArguments(e, set, fmt.Sprintf("%s-shell-%x", e.Name, s.Now().UnixMilli()), id, arguments[1:])
 		if err != nil {
