@@ -26,7 +26,7 @@ image: # @schema additionalProperties: false
 # -- Pull secrets in the operator's namespace, as a list of objects with a name.
 imagePullSecrets: []
 
-# -- Image from which each member Pod copies the agent. Defaults to the operator's image.
+# -- Image from which each member Pod copies the agent. The archiver and its Jobs run it too. Defaults to the operator's image.
 agentImage: ""
 
 # -- Number of operator Pods. With leader election, one is active and the others stand by.

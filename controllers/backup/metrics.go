@@ -13,11 +13,11 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	problemDesc  = desc("problem", "1 for each reason for which BackedUp is false, and 0 for the others. The condition tells the gravest alone.", "reason")
+	problemDesc  = desc("problem", "1 for each reason for which BackedUp is false, and 0 for the others. The condition reports only the most severe.", "reason")
 	archivedDesc = desc("archived_timestamp_seconds", "Unix time of the last transaction in the store.")
-	lagDesc      = desc("archive_lag_seconds", "For how long the archive has been behind the leader; 0 while it has everything, absent while no leader answers.")
-	baseDesc     = desc("last_base_timestamp_seconds", "Unix time when the newest base in the store was taken.")
-	verifiedDesc = desc("last_verified_timestamp_seconds", "Unix time when a base that is still in the store last passed its test.")
+	lagDesc      = desc("archive_lag_seconds", "Time for which the archive has lagged the leader: 0 if it is current, absent if no leader responds.")
+	baseDesc     = desc("last_base_timestamp_seconds", "Unix time when the newest base backup in the store was taken.")
+	verifiedDesc = desc("last_verified_timestamp_seconds", "Unix time of the last successful verification of a base backup that is still in the store.")
 	errorsDesc   = desc("store_errors_total", "Requests to the store that failed since the archiver started.")
 	bytesDesc    = desc("archived_bytes_total", "Bytes that the archiver has stored since it started.")
 )

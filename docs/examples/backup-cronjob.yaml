@@ -44,7 +44,7 @@ spec:
   accessModes: [ReadWriteOnce]
   resources:
     requests:
-      storage: 10Gi                        # room for fifteen of them
+      storage: 10Gi                        # space for fifteen backups
 ---
 apiVersion: batch/v1
 kind: CronJob

@@ -20,18 +20,18 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	infoDesc  = desc("info", "1, with the version that the server reports. It is there while the server is part of a quorum.", "version")
-	stateDesc = desc("state", "1 for what the member does, 0 for everything else. "+
+	infoDesc  = desc("info", "Always 1, with the server's version. Present while the server is part of a quorum.", "version")
+	stateDesc = desc("state", "1 for the member's current state, and 0 for the others. "+
 		"It serves clients while it is leading, following or observing.", "state")
-	votingDesc = desc("voting", "1 if the member votes by the newest configuration that was committed on its volume, else 0. "+
-		"It is not there before one was.")
+	votingDesc = desc("voting", "1 if the member is a voter in the last committed configuration on its volume, else 0. "+
+		"Absent until there is one.")
 	blankDesc = desc("blank", "1 if the member's volumes held no data when it started, else 0.")
 	startDesc = desc("start_time_seconds", "Unix time at which the member's container started.")
-	savedDesc = desc("last_snapshot_timestamp_seconds", "Unix time at which the newest snapshot was written. It is not there before one was.")
+	savedDesc = desc("last_snapshot_timestamp_seconds", "Unix time at which the newest snapshot was written. Absent until there is one.")
 
 	capacityDesc  = desc("volume_capacity_bytes", "Size of a volume.", "volume")
-	availableDesc = desc("volume_available_bytes", "Space that the server can still write to on a volume.", "volume")
-	inodesDesc    = desc("volume_inodes_free", "Files that can still be made on a volume. It is not there where a file system sets no limit.", "volume")
+	availableDesc = desc("volume_available_bytes", "Free space that is available to the server.", "volume")
+	inodesDesc    = desc("volume_inodes_free", "Free inodes of a volume. Absent if the file system has no limit.", "volume")
 )
 
 // Descriptions are all metrics of a member.

@@ -19,10 +19,10 @@ func jvmDesc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	heapUsedDesc = jvmDesc("heap_used_bytes", "Heap in use, garbage included, in the young and the old generation. The tree ends up in the old one.", "generation")
-	heapMaxDesc  = jvmDesc("heap_max_bytes", "Size to which a generation can grow. With the collector G1 each can have the whole heap.", "generation")
-	garbageDesc  = jvmDesc("gc_duration_seconds", "Time for collecting garbage.")
-	pauseDesc    = jvmDesc("pause_duration_seconds", "Time in which all threads stood still, for collecting garbage or another reason.")
+	heapUsedDesc = jvmDesc("heap_used_bytes", "Used heap, including garbage. Long-lived znodes are in the old generation.", "generation")
+	heapMaxDesc  = jvmDesc("heap_max_bytes", "Maximum size of a generation. With G1, each can use the whole heap.", "generation")
+	garbageDesc  = jvmDesc("gc_duration_seconds", "Time spent in garbage collection.")
+	pauseDesc    = jvmDesc("pause_duration_seconds", "Time in stop-the-world pauses, for garbage collection or other reasons.")
 	threadsDesc  = jvmDesc("threads", "Threads of the server.")
 
 	jvmDescs = []*prometheus.Desc{heapUsedDesc, heapMaxDesc, garbageDesc, pauseDesc, threadsDesc}

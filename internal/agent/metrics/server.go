@@ -30,29 +30,29 @@ const milli = 1e-3
 // numbers are what the server tells of itself, of its clients, and as a leader of its
 // quorum. Every release that the operator supports has them.
 var numbers = []number{
-	gauge("zk_outstanding_requests", "outstanding_requests", "Requests of clients that wait for an answer."),
-	gauge("zk_num_alive_connections", "connections", "Open connections of clients."),
+	gauge("zk_outstanding_requests", "outstanding_requests", "Client requests that are waiting for a response."),
+	gauge("zk_num_alive_connections", "connections", "Open client connections."),
 	gauge("zk_global_sessions", "sessions", "Sessions of the whole ensemble."),
-	gauge("zk_znode_count", "znodes", "Znodes of the tree."),
-	gauge("zk_approximate_data_size", "data_bytes", "Approximate size of the tree."),
+	gauge("zk_znode_count", "znodes", "Number of znodes."),
+	gauge("zk_approximate_data_size", "data_bytes", "Approximate size of all znodes."),
 	gauge("zk_watch_count", "watches", "Watches that clients have set at this server."),
-	gauge("zk_ephemerals_count", "ephemerals", "Ephemeral znodes of the tree."),
+	gauge("zk_ephemerals_count", "ephemerals", "Number of ephemeral znodes."),
 	gauge("zk_open_file_descriptor_count", "open_fds", "Open file descriptors of the server."),
-	gauge("zk_max_file_descriptor_count", "max_fds", "Most file descriptors that the server can open."),
+	gauge("zk_max_file_descriptor_count", "max_fds", "File descriptor limit of the server."),
 	gauge("zk_quorum_size", "voters", "Voters of the committed configuration."),
 
-	counter("zk_packets_received", "packets_received", "Packets that clients sent."),
-	counter("zk_packets_sent", "packets_sent", "Packets that clients were sent."),
-	counter("zk_connection_rejected", "connections_rejected", "Connections that were refused, since there were as many as are allowed."),
-	counter("zk_stale_sessions_expired", "sessions_expired", "Sessions that ended since their client was silent. The leader counts them."),
-	counter("zk_looking_count", "elections", "How often the server looked for a leader."),
-	counter("zk_digest_mismatches_count", "digest_mismatches", "How often the server's tree differed from the leader's."),
-	counter("zk_unrecoverable_error_count", "unrecoverable_errors", "Threads of the server that died of an error."),
+	counter("zk_packets_received", "packets_received", "Packets received from clients."),
+	counter("zk_packets_sent", "packets_sent", "Packets sent to clients."),
+	counter("zk_connection_rejected", "connections_rejected", "Connections rejected because of a connection limit."),
+	counter("zk_stale_sessions_expired", "sessions_expired", "Expired sessions, counted by the leader."),
+	counter("zk_looking_count", "elections", "Leader elections that the server entered."),
+	counter("zk_digest_mismatches_count", "digest_mismatches", "Digest mismatches between the server's data and the leader's."),
+	counter("zk_unrecoverable_error_count", "unrecoverable_errors", "Server threads that exited with an unrecoverable error."),
 
-	gauge("zk_synced_followers", "synced_followers", "Followers that are in sync, with those that do not vote. Only a leader has it."),
-	gauge("zk_synced_non_voting_followers", "synced_non_voting_followers", "Followers that are in sync and do not vote. Only a leader has it."),
-	gauge("zk_synced_observers", "synced_observers", "Observers that are in sync. Only a leader has it."),
-	{"zk_leader_uptime", prometheus.GaugeValue, milli, serverDesc("leader_uptime_seconds", "For how long the server has led. Only a leader has it.")},
+	gauge("zk_synced_followers", "synced_followers", "Followers that are in sync, including non-voting ones. Leader only."),
+	gauge("zk_synced_non_voting_followers", "synced_non_voting_followers", "Followers that are in sync and do not vote. Leader only."),
+	gauge("zk_synced_observers", "synced_observers", "Observers that are in sync. Leader only."),
+	{"zk_leader_uptime", prometheus.GaugeValue, milli, serverDesc("leader_uptime_seconds", "Time since the server became the leader. Leader only.")},
 }
 
 // elapsed is how often something was done, and how long it took in all.
@@ -63,10 +63,10 @@ type elapsed struct {
 
 // times have no quantiles: those of the server are over its whole life.
 var times = []elapsed{
-	{"readlatency", serverDesc("read_duration_seconds", "Time from a read to its answer.")},
-	{"updatelatency", serverDesc("write_duration_seconds", "Time from a write to its answer.")},
-	{"fsynctime", serverDesc("fsync_duration_seconds", "Time for flushing the transaction log to its disk.")},
-	{"snapshottime", serverDesc("snapshot_duration_seconds", "Time for writing a snapshot.")},
+	{"readlatency", serverDesc("read_duration_seconds", "Read latency.")},
+	{"updatelatency", serverDesc("write_duration_seconds", "Write latency.")},
+	{"fsynctime", serverDesc("fsync_duration_seconds", "Transaction log fsync latency.")},
+	{"snapshottime", serverDesc("snapshot_duration_seconds", "Time to write a snapshot.")},
 	{"leader_unavailable_time", serverDesc("leaderless_duration_seconds", "Time without a leader.")},
 }
 

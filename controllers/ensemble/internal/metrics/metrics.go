@@ -24,24 +24,24 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 
 // Descriptors of the per-ensemble metrics.
 var (
-	infoDesc      = desc("info", "1, with the version that the servers report, empty while they report different ones or none, and the mode.", "version", "mode")
-	conditionDesc = desc("condition", "1 for the status that a condition has, 0 for the two others: true, false and unknown. "+
-		"A condition that is not there yet is unknown.", "condition", "status")
-	sinceDesc = desc("condition_timestamp_seconds", "Unix time since when a condition has had its status; the reason is the present one.",
+	infoDesc      = desc("info", "Always 1. The version is empty while the servers report different versions or none.", "version", "mode")
+	conditionDesc = desc("condition", "1 for the condition's current status (true, false or unknown), and 0 for the others. "+
+		"A missing condition is unknown.", "condition", "status")
+	sinceDesc = desc("condition_timestamp_seconds", "Unix time of the condition's last status change, with its current reason.",
 		"condition", "reason")
-	replicasDesc    = desc("replicas", "Members that the specification asks for, as voter or as observer.", "role")
-	membersDesc     = desc("members", "Members by what the operator last saw of them.", "health")
+	replicasDesc    = desc("replicas", "Desired number of voters or observers.", "role")
+	membersDesc     = desc("members", "Number of members by last observed health.", "health")
 	outdatedDesc    = desc("outdated_members", "Voters whose Pod does not run the newest template.")
-	terminatingDesc = desc("terminating_claims", "Volume claims that are being deleted, those of members that left excepted. "+
-		"Each goes, with its data, as soon as its Pod does.")
-	generationDesc    = desc("generation", "Generation of the specification.")
-	observedDesc      = desc("observed_generation", "Generation of the specification that the status is about.")
-	expiresDesc       = desc("certificate_expiration_timestamp_seconds", "Unix time when the first certificate ends that members show to clients.")
+	terminatingDesc = desc("terminating_claims", "PVCs that are being deleted, excluding those of removed members. "+
+		"Each is deleted with its data when its Pod terminates.")
+	generationDesc    = desc("generation", "Generation of the spec.")
+	observedDesc      = desc("observed_generation", "Generation of the spec that the status describes.")
+	expiresDesc       = desc("certificate_expiration_timestamp_seconds", "Earliest expiry of the members' certificates for client TLS, in Unix time.")
 	renewByDesc       = desc("certificate_renew_by_timestamp_seconds", "Unix time when the renewal of that certificate is overdue.")
-	stepsDesc         = desc("steps_total", "Steps that the operator took since it started, by their kind.", "step")
-	queryDurationDesc = desc("asking_duration_seconds", "How long the operator takes to ask all members how they are, those without an answer included.")
-	writeChecksDesc   = desc("proofs_total", "Sessions that the operator opened through a member to see a write committed, by their result: "+
-		"committed or failed. A settled ensemble needs none.", "result")
+	stepsDesc         = desc("steps_total", "Steps that the operator took since it started, by type.", "step")
+	queryDurationDesc = desc("asking_duration_seconds", "Time to query all members, including those that do not respond.")
+	writeChecksDesc   = desc("proofs_total", "Test sessions that the operator opened to check that writes commit, by result: "+
+		"committed or failed. An idle ensemble needs none.", "result")
 )
 
 // Descriptions returns the descriptors of the ensemble metrics.

@@ -38,7 +38,7 @@ func ensembles() *dashboard.DashboardBuilder {
 	return dashboard.NewDashboardBuilder("ZooKeeper ensembles").
 		// Links and bookmarks rest on it.
 		Uid("zookeeper-ensembles").
-		Description("How an ensemble is, what the operator does with it, and what its clients notice.").
+		Description("Ensemble health, client traffic and operator activity.").
 		Tags([]string{"zookeeper"}).
 		Time("now-3h", "now").
 		Refresh("30s").
@@ -52,10 +52,10 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithPanel(tile(4, "Serves clients", "Whether a majority of the voters serves and commits.",
 			query("{{condition}}", truth("Available"))).
 			Mappings(truths("green", "red")).ColorMode(common.BigValueColorModeBackground).TextMode(common.BigValueTextModeValue)).
-		WithPanel(tile(7, "Ready", "The reason that the status gives, and since when. The page about steps explains each.",
+		WithPanel(tile(7, "Ready", "The reason of the Ready condition, and when its status last changed.",
 			query("{{reason}}", `zookeeper_ensemble_condition_timestamp_seconds{OURS, condition="Ready"} * 1000`)).
 			Unit("dateTimeFromNow")).
-		WithPanel(tile(5, "Voters in sync", "Clients are served as long as it is a majority.",
+		WithPanel(tile(5, "Voters in sync", "Clients are served while a majority is in sync.",
 			query("in sync", `max(zookeeper_server_synced_followers{OURS} - zookeeper_server_synced_non_voting_followers{OURS}) + 1`),
 			query("voters", `max(zookeeper_server_voters{OURS})`))).
 		WithPanel(tile(4, "Leader", "Who leads, and for how long.",
@@ -64,7 +64,7 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithPanel(tile(4, "Version", "What all servers report; none while they differ.",
 			query("{{version}}", `zookeeper_ensemble_info{OURS}`)).
 			TextMode(common.BigValueTextModeName)).
-		WithPanel(timeline("What each member does", "A roll goes through the members one by one; the leader comes last.",
+		WithPanel(timeline("What each member does", "A rolling update restarts one member at a time, the leader last.",
 			query("{{pod}}", doing())).
 			Mappings(does())).
 		WithPanel(timeline("Conditions", "As in the status of the ensemble.",
@@ -75,11 +75,11 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithRow(dashboard.NewRowBuilder("Clients")).
 		WithPanel(graph("reqps", "Requests", "Packets that clients sent, pings included.",
 			rate("zookeeper_server_packets_received_total"))).
-		WithPanel(graph("short", "Requests that wait", "They pile up where the disk or the network is too slow.",
+		WithPanel(graph("short", "Requests that wait", "Requests queue when the disk or the network is too slow.",
 			ours("zookeeper_server_outstanding_requests"))).
 		WithPanel(graph("short", "Connections", "Open connections of clients.",
 			ours("zookeeper_server_connections"))).
-		WithPanel(graph("short", "Sessions", "Those of the whole ensemble, and what clients lost in the last 10 minutes.",
+		WithPanel(graph("short", "Sessions", "Sessions of the ensemble, and those that expired in the last 10 minutes.",
 			query("open", `max(zookeeper_server_sessions{OURS})`),
 			query("expired", `sum(increase(zookeeper_server_sessions_expired_total{OURS}[10m]))`),
 			query("connections refused", `sum(increase(zookeeper_server_connections_rejected_total{OURS}[10m]))`))).
@@ -93,7 +93,7 @@ func ensembles() *dashboard.DashboardBuilder {
 		WithPanel(graph("s", "Without a leader", "Time without a leader in the last 10 minutes, in which nothing could be written.",
 			query("{{pod}}", `increase(zookeeper_server_leaderless_duration_seconds_sum{OURS}[10m])`))).
 		WithRow(dashboard.NewRowBuilder("Data")).
-		WithPanel(graph("percentunit", "Free space", "Part of each volume that the server can still write to. A server with a full volume ends.",
+		WithPanel(graph("percentunit", "Free space", "Free share of each volume. A server exits when its disk is full.",
 			query("{{pod}} {{volume}}", `zookeeper_member_volume_available_bytes{OURS} / zookeeper_member_volume_capacity_bytes{OURS}`)).
 			Max(1)).
 		WithPanel(graph("bytes", "Size of the tree", "Each server holds all of it in its heap.",
@@ -102,29 +102,29 @@ func ensembles() *dashboard.DashboardBuilder {
 			query("znodes", `max(zookeeper_server_znodes{OURS})`),
 			query("ephemeral", `max(zookeeper_server_ephemerals{OURS})`),
 			query("watches", `sum(zookeeper_server_watches{OURS})`))).
-		WithPanel(graph("s", "Age of the newest snapshot", "A server that starts reads all that it logged since.",
+		WithPanel(graph("s", "Age of the newest snapshot", "At startup, a server replays all transactions since this snapshot.",
 			query("{{pod}}", `time() - zookeeper_member_last_snapshot_timestamp_seconds{OURS}`))).
 		WithRow(dashboard.NewRowBuilder("Trouble")).
-		WithPanel(graph("short", "Elections", "How often each server looked for a leader in the last 10 minutes, after a restart too.",
+		WithPanel(graph("short", "Elections", "Leader elections per server in the last 10 minutes, including restarts.",
 			query("{{pod}}", `increase(zookeeper_server_elections_total{OURS}[10m])`))).
-		WithPanel(graph("percentunit", "File descriptors", "Part of those that the server may open. A server without a free one refuses clients.",
+		WithPanel(graph("percentunit", "File descriptors", "Used share of the limit. At the limit, a server rejects clients.",
 			query("{{pod}}", `zookeeper_server_open_fds{OURS} / zookeeper_server_max_fds{OURS}`)).
 			Max(1)).
-		WithPanel(graph("short", "Wrong data, dead threads", "Anything but 0 needs a person; the alerts say what to do.",
+		WithPanel(graph("short", "Wrong data, dead threads", "Digest mismatches and unrecoverable errors. Above 0, see the alert runbooks.",
 			query("{{pod}} differs from the leader", `zookeeper_server_digest_mismatches_total{OURS}`),
 			query("{{pod}} lost a thread", `zookeeper_server_unrecoverable_errors_total{OURS}`))).
-		WithPanel(graph("short", "Members in sync", "Those that the leader counts, beside itself.",
+		WithPanel(graph("short", "Members in sync", "Synchronized members according to the leader, excluding itself.",
 			query("followers", `max(zookeeper_server_synced_followers{OURS})`),
 			query("observers", `max(zookeeper_server_synced_observers{OURS})`))).
 		WithRow(dashboard.NewRowBuilder("Operator")).
-		WithPanel(graph("short", "Steps", "Those that the operator took for this ensemble in the last 10 minutes.",
+		WithPanel(graph("short", "Steps", "Steps that the operator took for this ensemble in the last 10 minutes.",
 			query("{{step}}", `increase(zookeeper_ensemble_steps_total{OURS}[10m]) > 0`)).NoValue("none")).
-		WithPanel(graph("s", "Asking the members", "Mean time until all members of this ensemble have answered, or are given up.",
+		WithPanel(graph("s", "Asking the members", "Mean time until all members of this ensemble have responded or timed out.",
 			query("mean", `sum(rate(zookeeper_ensemble_asking_duration_seconds_sum{OURS}[5m])) / sum(rate(zookeeper_ensemble_asking_duration_seconds_count{OURS}[5m]))`))).
-		WithPanel(graph("s", "Passes", "Mean time of a pass, over all ensembles.",
+		WithPanel(graph("s", "Passes", "Mean reconcile duration, over all ensembles.",
 			query("mean", `sum(rate(controller_runtime_reconcile_time_seconds_sum{controller="zookeeperensemble"}[5m])) / `+
 				`sum(rate(controller_runtime_reconcile_time_seconds_count{controller="zookeeperensemble"}[5m]))`))).
-		WithPanel(graph("short", "Queue and errors", "Ensembles that wait for a worker, and passes that failed in the last 10 minutes.",
+		WithPanel(graph("short", "Queue and errors", "Ensembles that wait for a worker, and reconciles that failed in the last 10 minutes.",
 			query("waiting", `sum(workqueue_depth{name="zookeeperensemble"})`),
 			query("failed", `sum(increase(controller_runtime_reconcile_errors_total{controller="zookeeperensemble"}[10m]))`)))
 }
