@@ -171,10 +171,10 @@ func TestTheDefinitionCanBeApplied(t *testing.T) {
 	}
 }
 
-// TestEveryFieldIsDescribed looks for each field of a specification on the page about the
-// resource.
+// TestEveryFieldIsDescribed checks that the API reference describes each field of the spec, in the
+// section of its type.
 func TestEveryFieldIsDescribed(t *testing.T) {
-	text, err := os.ReadFile("../../docs/reference/zookeeperensemble.md")
+	text, err := os.ReadFile("../../docs/reference/api.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,9 +187,12 @@ func TestEveryFieldIsDescribed(t *testing.T) {
 		if of.Kind() != reflect.Struct || of.PkgPath() != ours.PkgPath() {
 			return
 		}
+		_, section, _ := strings.Cut(string(text), "\n#### "+of.Name()+"\n")
+		section, _, _ = strings.Cut(section, "\n#### ")
 		for field := range of.Fields() {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if !regexp.MustCompile(`\b` + name + `\b`).Match(text) {
+			row := regexp.MustCompile("(?m)^\\| `" + name + "` [^|]+\\| " + name + " ")
+			if !field.Anonymous && !row.MatchString(section) {
 				t.Errorf("%s.%s is not described", path, name)
 			}
 			look(path+"."+name, field.Type)

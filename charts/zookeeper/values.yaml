@@ -26,7 +26,7 @@ commonAnnotations: {}
 # -- Fail if the cluster has no ZooKeeperEnsemble CRD. Set to false if a GitOps tool installs the operator in the same sync.
 checkCRD: true
 
-# -- The [spec of the ZooKeeperEnsemble](../../docs/reference/zookeeperensemble.md), with all its fields.
+# -- The [spec of the ZooKeeperEnsemble](../../docs/reference/api.md#zookeeperensemblespec), with all its fields.
 spec:
   version: 3.9.5
   replicas: 3
