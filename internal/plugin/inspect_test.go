@@ -35,7 +35,7 @@ func TestCommands_GoldenOutput(t *testing.T) {
 	}
 	d.createEnsemble("zk")
 	old := d.createEnsemble("old")
-	d.setNotReady(old, v1alpha1.ReasonMembersNotServing, "Waiting for members to serve in sync: old-1 (its node worker-2 does not answer; if that is permanently off: kubectl taint nodes worker-2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute)", 1)
+	d.setNotReady(old, v1alpha1.ReasonMembersNotServing, "Waiting for members to serve in sync: old-1 (its node worker-2 is not responding; if it is powered off, run: kubectl taint nodes worker-2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute)", 1)
 	for name, c := range map[string]struct {
 		line string
 		code int
