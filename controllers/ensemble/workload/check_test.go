@@ -85,7 +85,7 @@ func TestWrongSpecs(t *testing.T) {
 		{"two flags in one JMX port", variable("JMXPORT", "9010 -Dzookeeper.enforce.auth.enabled=true"), []string{"spec.pod.env[0].value", "must not contain whitespace", "use spec.jvm.flags"}},
 		{"two flags behind a tab", variable("JMXSSL", "false\t-Dzookeeper.x=1"), []string{"spec.pod.env[0].value"}},
 		{"two flags behind a line break", variable("JMXAUTH", "false\n-Dzookeeper.x=1"), []string{"spec.pod.env[0].value"}},
-		{"another variable in a JMX port", variable("JMXPORT", "$(OTHER)"), []string{"spec.pod.env[0].value", "no $"}},
+		{"another variable in a JMX port", variable("JMXPORT", "$(OTHER)"), []string{"spec.pod.env[0].value", "whitespace or $"}},
 		{"a JMX port from a Secret", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Pod.Env = []corev1.EnvVar{{Name: "JMXPORT", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{}}}}
 		}, []string{"spec.pod.env[0].valueFrom", "must be a fieldRef"}},
