@@ -298,8 +298,8 @@ func TestWhatIsNoRestoreIsRefused(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	for want, change := range map[string]func(*v1alpha1.ZooKeeperRestoreSpec){
-		"spec.confirm: Required":   func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = "" },
-		"set both, or set from":      func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From = v1alpha1.BootstrapBackup },
+		"spec.confirm: Required":             func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = "" },
+		"set both, or set from":              func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From = v1alpha1.BootstrapBackup },
 		"Nothing is not valid for a restore": func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From, s.Archive = v1alpha1.BootstrapNothing, nil },
 	} {
 		if _, err := h.ask(change); err == nil || !strings.Contains(err.Error(), want) {
