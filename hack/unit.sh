@@ -39,7 +39,8 @@ export KUBEBUILDER_ASSETS ZK_TEST_STRICT=1
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m
 
 log "running the tests in random order${ZK_TEST_EXHAUSTIVE:+, with ZK_TEST_EXHAUSTIVE=$ZK_TEST_EXHAUSTIVE}"
-go test -timeout 60m -shuffle=on "$@" ./...
+# Many tests wait for a server, so one more package than there are cores keeps them busy.
+go test -timeout 60m -shuffle=on -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" ./...
 
 log "running a sample of the tests with real servers"
 ZK_REAL_STARTS=1 run_selected "$REAL_TESTS" -count 1 "${REAL_PACKAGES[@]}"
