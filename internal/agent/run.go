@@ -66,12 +66,11 @@ func (a *Agent) run(ctx context.Context) (int, error) {
 	if err := a.serveArchive(ctx, probed.State); err != nil {
 		logf("no archive: %v", err)
 	}
-	// Until the server runs, the signals only end the context below; from then
-	// on they kill the server. Nothing is lost in between: the channel keeps one.
-	stop := make(chan os.Signal, 1)
-	signal.Notify(stop, syscall.SIGTERM, syscall.SIGINT)
 	ctx, cancel := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer cancel()
+	// The server is killed only after the context has ended, so its exit is never mistaken for a crash.
+	stop := make(chan os.Signal, 1)
+	context.AfterFunc(ctx, func() { stop <- syscall.SIGTERM })
 
 	a.syncClientCertificate(ctx, probed)
 	configFile, err := a.awaitStartConditions(ctx, probed)
