@@ -54,7 +54,7 @@ echo
 kubectl get zookeeperensembles,pods
 printf '\n%s\n' "$(status '.status.conditions[?(@.type=="Ready")].message')"
 printf 'member 0 wrote and member 1 read: %s\n\n' "$read_back"
-helm=$("$LIB/tool.sh" helm)
+helm=$("$LIB/helm.sh")
 printf 'To look around, with kubectl and helm:\n\n  export KUBECONFIG=%q\n' "$KUBECONFIG"
 # shellcheck disable=SC2016 # for the reader's shell
 printf '  export PATH=%q:%q:$PATH\n' "${KUBECTL%/*}" "${helm%/*}"

@@ -13,13 +13,13 @@ source "$LIB/engine.sh"
 
 namespace=zookeeper-operator-system
 if [[ ${1:-} == prepare ]]; then
-  "$LIB/tool.sh" helm >/dev/null
+  "$LIB/helm.sh" >/dev/null
   exec "$HACK/image.sh" compile
 fi
 tree=$ROOT
 [[ -z ${IMAGE_REF:-} ]] || tree=$("$LIB/tree.sh" "$IMAGE_REF")
 reference=$("$HACK/image.sh")
-helm=$("$LIB/tool.sh" helm)
+helm=$("$LIB/helm.sh")
 use_engine || die "there is no cluster: make cluster"
 log "installing the operator ($reference)"
 # A run of the specs that was cut short may have left its own image or flags.

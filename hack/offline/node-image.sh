@@ -1,16 +1,29 @@
 #!/usr/bin/env bash
 # Prints the name of the node image for kind, built and stored in podman when
 # it is missing: for hosts where no registry answers. A Debian with systemd,
-# the files of kind's own node image, Kubernetes and containerd from their Go
-# modules, and the images that a cluster and the tests need.
+# the files of kind's own node image, Kubernetes from conda-forge or from source,
+# containerd from source, and the images that a cluster and the tests need.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/../lib/lib.sh"
 # shellcheck source=hack/lib/archive.sh
 source "$LIB/archive.sh"
 
-kubernetes=$(module_version kubernetes k8s.io/kubernetes)
+published=$("$LIB/published.sh" kubernetes)
+if [[ -n $published ]]; then
+  kubernetes=$("$published/kubeadm" version --output short)
+else
+  kubernetes=$(module_version kubernetes k8s.io/kubernetes)
+fi
 
-binary() { "$LIB/binaries.sh" "$1"; }
+is_published() { [[ -n $published && $1 == kube* ]]; }
+
+binary() {
+  if is_published "$1"; then
+    echo "$published/$1"
+  else
+    "$LIB/binaries.sh" "$1"
+  fi
+}
 
 install_binaries() {
   local root=$1 name file
@@ -92,13 +105,21 @@ proxy_root() {
   done
 }
 
-# An image that holds one static program, found in the PATH.
+# add_loader ROOT NAME: the conda-forge servers need the dynamic loader, although they link no library.
+add_loader() {
+  install -D -m 0755 "$debian/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" "$1/lib64/ld-linux-x86-64.so.2"
+  chroot "$1" "/usr/local/bin/$2" --version >/dev/null ||
+    die "$2 $kubernetes from conda-forge does not run in its image: set FROM_SOURCE=1 to compile it"
+}
+
+# An image that holds one program, found in the PATH.
 program_image() {
   local reference=$1 name=$2 folder=$3 file
   file=$(binary "$name")
   mkdir -p "$folder/program/usr/local/bin"
-  [[ $name != kube-proxy ]] || proxy_root "$debian" "$folder/program"
   install -m 0755 "$file" "$folder/program/usr/local/bin/"
+  ! is_published "$name" || add_loader "$folder/program" "$name"
+  [[ $name != kube-proxy ]] || proxy_root "$debian" "$folder/program"
   layer "$folder/program" "$folder/program.tar" --owner=0 --group=0
   archive_image "$reference" \
     "{\"Env\":[\"PATH=/usr/local/bin:/usr/sbin\"],\"Entrypoint\":[\"/usr/local/bin/$name\"]}" "$folder/program.tar"
@@ -183,13 +204,16 @@ prune() {
 }
 
 # Compiling takes the processors for minutes, and the rest the network.
-mapfile -t programs < <("$LIB/binaries.sh")
+programs=()
+for name in $("$LIB/binaries.sh"); do
+  is_published "$name" || programs+=("$name")
+done
 beside "$LIB/binaries.sh" "${programs[@]}" >/dev/null
 debian=$("$OFFLINE/debian.sh" node)
 zookeeper=$("$OFFLINE/zookeeper-images.sh")
 await_beside
 mapfile -t inputs < <(find "$OFFLINE"/node/{pod-network,pod-network.service,storage.yaml} "$LIB/modules" "$LIB"/{archive,binaries}.sh "$OFFLINE"/{node-image,debian}.sh -type f | sort)
-id=$(key "${inputs[@]}" <(echo "$zookeeper"))
+id=$(key "${inputs[@]}" <(echo "$zookeeper $kubernetes $published"))
 keep "$CACHE/images/node-$id" make_node "$zookeeper"
 image=localhost/zookeeper-operator/node:$id
 podman image exists "$image" || store "$CACHE/images/node-$id/node.tar" "$image"
