@@ -113,21 +113,20 @@ func (p *Prometheus) between(ctx context.Context, query string, from, to time.Ti
 }
 
 // ExpectDashboard fails unless each query of the chart's dashboard had data since the server began.
-// The results go to dashboard.json among the artifacts.
 func (p *Prometheus) ExpectDashboard(ctx context.Context) {
 	ginkgo.GinkgoHelper()
-	results, now := map[string]model.Matrix{}, time.Now()
-	for _, match := range regexp.MustCompile(`"expr": (".+")`).FindAllSubmatch(got(os.ReadFile(chartFile("dashboard.json"))), -1) {
+	now := time.Now()
+	matches := regexp.MustCompile(`"expr": (".+")`).FindAllSubmatch(got(os.ReadFile(chartFile("dashboard.json"))), -1)
+	for _, match := range matches {
 		var query string
 		must(json.Unmarshal(match[1], &query))
-		if results[query] = p.between(ctx, "("+query+") < Inf" /* which NaN is not */, p.began, now); len(results[query]) == 0 {
+		if series := p.between(ctx, "("+query+") < Inf" /* which NaN is not */, p.began, now); len(series) == 0 {
 			ginkgo.Fail("Prometheus has no number for " + query)
 		}
 	}
-	if len(results) == 0 {
+	if len(matches) == 0 {
 		ginkgo.Fail("the dashboard has no query")
 	}
-	must(os.WriteFile(filepath.Join(artifacts, "dashboard.json"), got(json.Marshal(results)), 0o600))
 }
 
 // metrics are what a Pod answers, by series.
