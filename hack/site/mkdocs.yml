@@ -1,15 +1,14 @@
 # Zensical's configuration. stage.py copies the pages and appends the navigation.
 site_name: ZooKeeper Operator
-repo_url: https://github.com/zkensemble/zookeeper-operator
-edit_uri: ""
 docs_dir: pages
 use_directory_urls: false
+extra_css:
+  - assets/style.css
 theme:
   font: false
   features:
     - content.code.copy
     - navigation.footer
-    - navigation.indexes
     - search.highlight
 validation:
   invalid_links: true

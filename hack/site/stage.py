@@ -17,9 +17,12 @@ from pathlib import Path
 import mdformat
 
 CONFIG = Path(__file__).with_name("mkdocs.yml").read_text(encoding="utf-8")
-REPOSITORY = re.search(r"^repo_url: (.+)$", CONFIG, re.M)[1]
+# Not the theme's repo_url, which makes every reader's browser query GitHub's API.
+REPOSITORY = "https://github.com/zkensemble/zookeeper-operator"
 HOME = Path("README.md")
 INDEX = Path("docs/README.md")
+API = Path("docs/reference/api.md")
+STYLE = Path("assets/style.css")
 MERMAID = Path("assets/mermaid.min.js")
 IMAGES = {".png", ".svg", ".jpg"}
 
@@ -69,6 +72,9 @@ def stage_page(page: Path, pages: list[Path], output: Path) -> None:
         return match[0]
 
     text = to_python_markdown(CODE_OR_LINK.sub(rewrite, page.read_text(encoding="utf-8")))
+    if page == API:
+        # Its generator keeps the line breaks of Go comments. Those between validation rules follow a space.
+        text = re.sub(r"(?<! )<br />(?![-*] )", " ", text)
     if "```mermaid" in text:
         text += f'\n<script src="{os.path.relpath(MERMAID, page.parent)}"></script>\n'
     (output / page).parent.mkdir(parents=True, exist_ok=True)
@@ -82,7 +88,8 @@ def linked_pages(page: Path, text: str, pages: list[Path]) -> list[Path]:
 
 def title(page: Path) -> str:
     heading = re.search(r"^# (.+)$", page.read_text(encoding="utf-8"), re.M)
-    return heading[1].replace("`", "") if heading else page.stem
+    name = heading[1].replace("`", "") if heading else page.stem
+    return f"Helm chart: {name}" if page.parts[0] == "charts" else name
 
 
 def navigation(pages: list[Path]) -> list[dict]:
@@ -99,7 +106,7 @@ def navigation(pages: list[Path]) -> list[dict]:
             if page.name == "README.md":  # the index of a directory
                 links = linked_pages(page, page.read_text(encoding="utf-8"), pages)
                 children = take([link for link in links if link.parent == page.parent])
-            entries.append({title(page): [str(page), *children] if children else str(page)})
+            entries.append({title(page): [{"Overview": str(page)}, *children] if children else str(page)})
         return entries
 
     sections = [{"Home": str(HOME)}, {title(INDEX): str(INDEX)}]
@@ -109,7 +116,7 @@ def navigation(pages: list[Path]) -> list[dict]:
             sections.append({heading: entries})
     if entries := take(list(remaining)):
         sections.append({"More": entries})
-    return sections
+    return [*sections, {"Source code": REPOSITORY}]
 
 
 def main(project: Path, mermaid: Path) -> None:
@@ -117,6 +124,7 @@ def main(project: Path, mermaid: Path) -> None:
     for page in pages:
         stage_page(page, pages, project / "pages")
     copy(mermaid, project / "pages" / MERMAID)
+    copy(Path(__file__).with_name(STYLE.name), project / "pages" / STYLE)
     (project / "mkdocs.yml").write_text(f"{CONFIG}nav: {json.dumps(navigation(pages))}\n", encoding="utf-8")
 
 
