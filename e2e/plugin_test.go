@@ -58,7 +58,7 @@ var _ = Describe("The kubectl plugin", Ordered, func() {
 
 	It("finds that an operator works, as helm test does", Label("plugin"), func(ctx SpecContext) {
 		found := zk.plugin(ctx, folder, "", "check", "install")
-		Expect(found).To(And(MatchRegexp(`(?m)^operator +ok .* works$`), MatchRegexp(`(?m)^nodes +ok +3 nodes`)))
+		Expect(found).To(And(MatchRegexp(`(?m)^operator +ok .* is running$`), MatchRegexp(`(?m)^nodes +ok +3 schedulable nodes`)))
 		operator := got(zk.cluster.Operator(ctx))
 		helm := tool(ctx, "helm")
 		said, err := exec.CommandContext(ctx, helm, "test", operator.Labels["app.kubernetes.io/instance"], "--namespace", operator.Namespace, "--timeout", "2m").CombinedOutput()
@@ -93,7 +93,7 @@ var _ = Describe("The kubectl plugin", Ordered, func() {
 
 		file := filepath.Join(folder, "bundle.zip")
 		said := zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file, as)
-		Expect(said).To(And(ContainSubstring("left out: nodes: "), ContainSubstring("left out: operators: ")), "what a viewer may not read")
+		Expect(said).To(And(ContainSubstring("omitted: nodes: "), ContainSubstring("omitted: operators: ")), "what a viewer may not read")
 		bundle := got(zip.OpenReader(file))
 		defer bundle.Close()
 		var names []string

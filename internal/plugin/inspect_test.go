@@ -72,8 +72,8 @@ func TestCommands_GoldenOutput(t *testing.T) {
 		"status nobody":                      `"nobody" not found`,
 		"status pod/zk":                      "pod is not a ZooKeeperEnsemble",
 		"status zk -A":                       "not both",
-		"status zk -o tall":                  "write json, yaml, name or wide",
-		"status -v":                          "name it",
+		"status zk -o tall":                  "use json, yaml, name or wide",
+		"status -v":                          "specify its name",
 		"plan -f testdata/plan-typo.yaml":    `unknown field "spec.replica"`,
 		"plan -f testdata/plan-invalid.yaml": "spec.version",
 		"plan":                               `required flag(s) "filename" not set`,
@@ -118,7 +118,7 @@ func TestMemberQueries(t *testing.T) {
 		})
 	}
 	for line, want := range map[string]string{
-		"mntr nobody": `"nobody" not found`, "mntr zk -o wide": "write json or yaml", "top zk --interval=0s": "write a time above zero",
+		"mntr nobody": `"nobody" not found`, "mntr zk -o wide": "use json or yaml", "top zk --interval=0s": "use a positive duration",
 	} {
 		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d, and it says %q, not %q", line, got.code, got.err, want)
@@ -186,7 +186,7 @@ func testBundle(t *testing.T, d *fixture) {
 
 	file := filepath.Join(t.TempDir(), "zk.zip")
 	got := d.run("", "bundle zk -o "+file)
-	if got.code != exitOK || got.err != "" || !strings.Contains(got.out, "left out: metrics of zk-1: the Pod is not running") {
+	if got.code != exitOK || got.err != "" || !strings.Contains(got.out, "omitted: metrics of zk-1: the Pod is not running") {
 		t.Errorf("exit status %d: %s\n%s", got.code, got.err, got.out)
 	}
 	golden.Compare(t, "testdata/bundle.txt", strings.ReplaceAll(got.out, file, "zk.zip"))
@@ -241,8 +241,8 @@ func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
 // A missing requirement is a finding, and an unmet recommendation is a warning.
 func TestCheckInstall(t *testing.T) {
 	d := newFixture(t)
-	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "FAILED   there is none: install the chart") ||
-		!strings.Contains(got.out, "no default StorageClass") || !strings.Contains(got.out, "0 nodes take Pods") {
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "FAILED   no operator found: install the operator chart") ||
+		!strings.Contains(got.out, "no default StorageClass") || !strings.Contains(got.out, "0 schedulable nodes") {
 		t.Errorf("an empty cluster: %+v", got)
 	}
 	d.createEnsemble("zk")
@@ -266,7 +266,7 @@ func TestCheckInstall(t *testing.T) {
 	d.expectGolden(t, "check", "check install", exitOK)
 
 	d.now = d.now.Add(5 * time.Minute)
-	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has not said for 5m that it works") {
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has not renewed its Lease for 5m") {
 		t.Errorf("an operator that hangs: %+v", got)
 	}
 	operator.Status.AvailableReplicas, operator.Status.ReadyReplicas = 0, 0
@@ -275,12 +275,12 @@ func TestCheckInstall(t *testing.T) {
 	alone.Spec.Version = "3.9.5"
 	d.must(d.Create(t.Context(), alone))
 	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "has no available Pod") ||
-		!strings.Contains(got.out, "no operator looks after default/alone") {
+		!strings.Contains(got.out, "no operator is reconciling default/alone") {
 		t.Errorf("an operator without Pods: %+v", got)
 	}
 	operator.Spec.Template.Spec.Containers[0].Name = "zookeeper-operator" // as in the chart of another project
 	d.must(d.Update(t.Context(), operator))
-	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "there is none: install the chart") {
+	if got := d.run("", "check install"); got.code != exitFindings || !strings.Contains(got.out, "no operator found: install the operator chart") {
 		t.Errorf("the operator of others: %+v", got)
 	}
 }

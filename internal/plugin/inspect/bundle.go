@@ -60,11 +60,11 @@ func NewBundleCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if err := errors.Join(b.collect(ctx), b.zip.Close(), out.Close()); err != nil {
 			return errors.Join(err, os.Remove(file))
 		}
-		fmt.Fprintf(s.Out, "%s: %s, %s removed\n", file, cli.Plural(b.files, "file"), cli.Plural(b.removed, "value"))
+		fmt.Fprintf(s.Out, "%s: %s, %s redacted\n", file, cli.Plural(b.files, "file"), cli.Plural(b.removed, "value"))
 		for _, omitted := range b.omitted {
-			fmt.Fprintln(s.Out, s.Wrap("left out: "+omitted, "  "))
+			fmt.Fprintln(s.Out, s.Wrap("omitted: "+omitted, "  "))
 		}
-		fmt.Fprintf(s.Out, "Look through it before you send it: unzip -l %s\n", file)
+		fmt.Fprintf(s.Out, "Review the bundle before you share it: unzip -l %s\n", file)
 		return nil
 	})
 }
@@ -106,16 +106,16 @@ func (b *bundle) collect(ctx context.Context) error {
 	b.members(ctx)
 	b.archive(ctx, namespace, selector)
 	b.operator(ctx)
-	b.write("README.txt", "What kubectl zk collected of the ensemble "+b.ensemble.Namespace+"/"+b.ensemble.Name+" at "+b.Now().UTC().Format(time.RFC3339)+".\n"+
+	b.write("README.txt", "Support bundle for the ensemble "+b.ensemble.Namespace+"/"+b.ensemble.Name+", collected by kubectl zk at "+b.Now().UTC().Format(time.RFC3339)+".\n"+
 		"Secrets and znodes were not read. Values that may be secret were replaced by "+redacted+".\n\n"+omissionsText(b.omitted))
 	return b.err
 }
 
 func omissionsText(omitted []string) string {
 	if len(omitted) == 0 {
-		return "Nothing is missing.\n"
+		return "Nothing was omitted.\n"
 	}
-	return "What could not be read:\n- " + strings.Join(omitted, "\n- ") + "\n"
+	return "Omitted:\n- " + strings.Join(omitted, "\n- ") + "\n"
 }
 
 // overview adds the output of "kubectl zk status" and "kubectl zk why".
@@ -272,7 +272,7 @@ func (b *bundle) containerLogs(ctx context.Context, folder string, pod client.Ob
 		if err = errors.Join(err, log.Close()); err != nil {
 			b.omit("a part of the log of "+name, err)
 		} else if len(text) == maxLogBytes {
-			b.omit("the end of the log of "+name, fmt.Errorf("it has more than %d MiB; a shorter --since shows the newest part", maxLogBytes>>20))
+			b.omit("the end of the log of "+name, fmt.Errorf("the log exceeds %d MiB; use a shorter --since to collect the newest lines", maxLogBytes>>20))
 		}
 		b.write(folder+"/"+name+".log", b.text(string(text)))
 	}

@@ -43,7 +43,7 @@ func NewCheckCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 			name string
 			run  func(context.Context, *kube.Cluster) (checkResult, string, error)
 		}{
-			{"definition", checks.checkCRD},
+			{"crd", checks.checkCRD},
 			{"operator", checks.checkOperators},
 			{"ensembles", checks.checkEnsembles},
 			{"storage", checks.checkStorage},
@@ -52,7 +52,7 @@ func NewCheckCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 			result, message, err := item.run(ctx, c)
 			switch {
 			case apierrors.IsForbidden(err):
-				result, message = checkUnknown, "you are not allowed to read it"
+				result, message = checkUnknown, "you do not have the RBAC permissions for this check"
 			case err != nil:
 				return fmt.Errorf("%s: %w", item.name, err)
 			}
@@ -87,9 +87,9 @@ func (s checker) checkCRD(ctx context.Context, c *kube.Cluster) (checkResult, st
 	const name = "zookeeperensembles.zkensemble.dev"
 	_, err := listAll(ctx, c, &v1alpha1.ZooKeeperEnsembleList{}, client.Limit(1))
 	if isUnknownKind(err) {
-		return checkFailed, name + " is not there: install the chart with crds.enabled", nil
+		return checkFailed, name + " is not installed: install the operator chart with crds.enabled=true", nil
 	}
-	return checkOK, name + " is served", err
+	return checkOK, name + " is installed", err
 }
 
 func isUnknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }
@@ -101,9 +101,9 @@ func (s checker) checkOperators(ctx context.Context, c *kube.Cluster) (checkResu
 	case err != nil:
 		return "", "", err
 	case len(operators) == 0 && all:
-		return checkFailed, "there is none: install the chart", nil
+		return checkFailed, "no operator found: install the operator chart", nil
 	case len(operators) == 0:
-		return checkUnknown, fmt.Sprintf("there is none in the namespace %s, and you are not allowed to look into others", c.Namespace), nil
+		return checkUnknown, fmt.Sprintf("no operator found in namespace %s, and you do not have permission to list Deployments in other namespaces", c.Namespace), nil
 	}
 	result, messages := checkOK, make([]string, 0, len(operators))
 	for i := range operators {
@@ -113,7 +113,7 @@ func (s checker) checkOperators(ctx context.Context, c *kube.Cluster) (checkResu
 			return "", "", err
 		}
 		if message == "" {
-			message = "works"
+			message = "is running"
 		} else {
 			result = checkFailed
 		}
@@ -142,9 +142,9 @@ func (s checker) operatorProblem(ctx context.Context, c *kube.Cluster, o *appsv1
 	case err != nil:
 		return "", err
 	case !exists || lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "" || lease.Spec.RenewTime == nil:
-		return "has no elected Pod: kubectl logs -n " + o.Namespace + " deployment/" + o.Name, nil
+		return "has no Pod that holds the leader election Lease: kubectl logs -n " + o.Namespace + " deployment/" + o.Name, nil
 	case s.Now().Sub(lease.Spec.RenewTime.Time) > staleAfter:
-		return fmt.Sprintf("has not said for %s that it works: kubectl logs -n %s deployment/%s", s.Age(metav1.Time(*lease.Spec.RenewTime)), o.Namespace, o.Name), nil
+		return fmt.Sprintf("has not renewed its Lease for %s: kubectl logs -n %s deployment/%s", s.Age(metav1.Time(*lease.Spec.RenewTime)), o.Namespace, o.Name), nil
 	}
 	return "", nil
 }
@@ -154,7 +154,7 @@ func (s checker) checkEnsembles(ctx context.Context, c *kube.Cluster) (checkResu
 	var list v1alpha1.ZooKeeperEnsembleList
 	if _, err := listAll(ctx, c, &list); err != nil {
 		if isUnknownKind(err) {
-			return checkUnknown, "there is no definition", nil
+			return checkUnknown, "the CRD is not installed", nil
 		}
 		return "", "", err
 	}
@@ -165,9 +165,9 @@ func (s checker) checkEnsembles(ctx context.Context, c *kube.Cluster) (checkResu
 		}
 	}
 	if unreconciled != nil {
-		return checkFailed, "no operator looks after " + strings.Join(unreconciled, ", ") + ": see kubectl zk status", nil
+		return checkFailed, "no operator is reconciling " + strings.Join(unreconciled, ", ") + ": see kubectl zk status", nil
 	}
-	return checkOK, cli.Plural(len(list.Items), "ensemble") + ", none waits for an operator", nil
+	return checkOK, cli.Plural(len(list.Items), "ensemble") + ", none waiting for an operator", nil
 }
 
 // isUnreconciled reports whether a spec has gone unobserved for too long, or belongs to an operator that no
@@ -202,7 +202,7 @@ func (s checker) checkStorage(ctx context.Context, c *kube.Cluster) (checkResult
 			return checkOK, classes.Items[i].Name + " is the default StorageClass", nil
 		}
 	}
-	return checkWarning, "there is no default StorageClass: name one in spec.storage.data.storageClassName", nil
+	return checkWarning, "there is no default StorageClass: set spec.storage.data.storageClassName", nil
 }
 
 // recommendedNodes is how many nodes three members need to survive the loss of one node.
@@ -219,17 +219,11 @@ func (s checker) checkNodes(ctx context.Context, c *kube.Cluster) (checkResult, 
 			n++
 		}
 	}
+	count := cli.Plural(n, "schedulable node")
 	if n < recommendedNodes {
-		return checkWarning, fmt.Sprintf("%s Pods: three members share them, and the loss of one may take the quorum", formatNodeCount(n)), nil
+		return checkWarning, count + ": three members need three nodes to keep their quorum when a node fails; add nodes", nil
 	}
-	return checkOK, formatNodeCount(n) + " Pods", nil
-}
-
-func formatNodeCount(nodes int) string {
-	if nodes == 1 {
-		return "1 node takes"
-	}
-	return fmt.Sprintf("%d nodes take", nodes)
+	return checkOK, count, nil
 }
 
 // isSchedulable reports whether a node accepts Pods without tolerations.

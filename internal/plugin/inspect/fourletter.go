@@ -43,7 +43,7 @@ func NewFourLetterCommands(s cli.Streams, connect kube.Connector) []*cobra.Comma
 		command.Flags().StringVarP(&output, "output", "o", "", "output format: json or yaml (default: text)")
 		commands = append(commands, kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 			if output != "" && output != "json" && output != "yaml" {
-				return fmt.Errorf("-o %s: write json or yaml", output)
+				return fmt.Errorf("unknown output format %q: use json or yaml", output)
 			}
 			e, err := c.GetEnsembleWithMembers(ctx, arguments[0])
 			if err != nil {
@@ -146,7 +146,7 @@ func reportFailedMembers[T any](s cli.Streams, replies []kube.Reply[T]) error {
 		failed++
 		message := r.Err.Error()
 		if errors.Is(r.Err, fourletter.ErrNotServing) {
-			message = "it runs, and is part of no quorum"
+			message = "the server is running but is not part of a quorum"
 		}
 		fmt.Fprintln(s.Err, s.Stderr().Wrap(r.Pod+": "+message, "  "))
 	}

@@ -57,10 +57,10 @@ func NewStatusCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command.Flags().BoolVarP(&watch, "watch", "w", false, "print the status whenever it changes, until you press Ctrl-C")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		if len(arguments) == 1 && o.allNamespaces {
-			return fmt.Errorf("name an ensemble, or ask for all with -A, not both")
+			return fmt.Errorf("specify an ensemble name or -A, not both")
 		}
 		if o.verbose && (len(arguments) == 0 || !o.isTable()) {
-			return fmt.Errorf("-v asks the members of one ensemble: name it, and leave out -o")
+			return fmt.Errorf("-v queries the members of one ensemble: specify its name, and omit -o")
 		}
 		if watch {
 			return s.Watch(ctx, watchInterval, func(s cli.Streams) error { return status(ctx, s, c, arguments, o) })
@@ -102,7 +102,7 @@ func status(ctx context.Context, s cli.Streams, c *kube.Cluster, arguments []str
 // writeStates prints the state that each member reports.
 func writeStates(s cli.Streams, replies []kube.Reply[memberMetrics]) error {
 	table := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(table, "\nMEMBER\tSAYS NOW\tDISK")
+	fmt.Fprintln(table, "\nMEMBER\tLIVE STATE\tDISK")
 	for _, r := range replies {
 		if m := r.Value; r.Err == nil {
 			fmt.Fprintf(table, "%s\t%s\t%.0f%%\n", r.Pod, m.state(), 100*m.diskUsage())
@@ -126,7 +126,7 @@ func printObject(s cli.Streams, o client.Object, output string) error {
 		o.SetManagedFields(nil)
 		return cli.Encode(s.Out, o, output)
 	default:
-		return fmt.Errorf("-o %s: write json, yaml, name or wide", output)
+		return fmt.Errorf("unknown output format %q: use json, yaml, name or wide", output)
 	}
 }
 
@@ -180,7 +180,7 @@ func statusOfAll(ctx context.Context, s cli.Streams, c *kube.Cluster, o statusOp
 	if err := table.Flush(); err != nil || !o.isTable() {
 		return err
 	}
-	_, err := fmt.Fprintf(s.Out, "%s, %d as specified\n", cli.Plural(len(list.Items), "ensemble"), ready)
+	_, err := fmt.Fprintf(s.Out, "%s, %d ready\n", cli.Plural(len(list.Items), "ensemble"), ready)
 	return err
 }
 
@@ -223,12 +223,12 @@ func writeStatus(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, pods map[string]*
 		fmt.Fprintf(&b, "\n%s\n", s.Wrap("! "+warning, "  "))
 	}
 	if apierrors.IsForbidden(podsErr) {
-		fmt.Fprintf(&b, "\n%s\n", s.Wrap("Nodes and restarts are left out: you are not allowed to list Pods in the namespace "+e.Namespace+".", ""))
+		fmt.Fprintf(&b, "\n%s\n", s.Wrap("Nodes and restarts are not shown: you are not allowed to list Pods in the namespace "+e.Namespace+".", ""))
 	} else if podsErr != nil {
-		fmt.Fprintf(&b, "\n%s\n", s.Wrap("Nodes and restarts are left out: "+podsErr.Error(), ""))
+		fmt.Fprintf(&b, "\n%s\n", s.Wrap("Nodes and restarts are not shown: "+podsErr.Error(), ""))
 	}
 	if ready.Status != metav1.ConditionTrue && ready.Reason != kube.NotObserved {
-		fmt.Fprintf(&b, "\nWhat that means: kubectl zk why %s\n", e.Name)
+		fmt.Fprintf(&b, "\nFor details: kubectl zk why %s\n", e.Name)
 	}
 	_, err := io.WriteString(s.Out, b.String())
 	return err

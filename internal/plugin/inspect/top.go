@@ -30,7 +30,7 @@ func NewTopCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command.Flags().DurationVar(&interval, "interval", interval, "time between samples")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		if interval <= 0 {
-			return fmt.Errorf("--interval=%s: write a time above zero, such as 2s", interval)
+			return fmt.Errorf("--interval=%s: use a positive duration, such as 2s", interval)
 		}
 		before, err := sampleLoad(ctx, s, c, arguments[0])
 		if err != nil {
@@ -74,7 +74,7 @@ func writeLoad(s cli.Streams, before, now *loadSample) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s   %s\n\n", cli.Painter(s.Colour).Paint(cli.Bold, now.ensemble.Namespace+"/"+now.ensemble.Name), now.summary())
 	table := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tSTATE\tREAD/S\tTAKES\tWRITE/S\tTAKES\tFSYNC\tQUEUE\tCONNS\tDISK")
+	fmt.Fprintln(table, "MEMBER\tSTATE\tREAD/S\tLATENCY\tWRITE/S\tLATENCY\tFSYNC\tQUEUE\tCONNS\tDISK")
 	earlier := map[string]memberMetrics{}
 	for _, r := range before.members {
 		earlier[r.Pod] = r.Value
@@ -113,11 +113,11 @@ func writeLoad(s cli.Streams, before, now *loadSample) error {
 func (l *loadSample) summary() string {
 	for _, r := range l.members {
 		if m := r.Value; m["zookeeper_server_synced_followers"] != nil {
-			return fmt.Sprintf("%.0f znodes of %s, %.0f sessions, %.0f followers in sync", m.number("zookeeper_server_znodes"),
+			return fmt.Sprintf("%.0f znodes (%s), %.0f sessions, %.0f followers in sync", m.number("zookeeper_server_znodes"),
 				cli.ByteSize(int64(m.number("zookeeper_server_data_bytes"))), m.number("zookeeper_server_sessions"), m.number("zookeeper_server_synced_followers"))
 		}
 	}
-	return "no member leads"
+	return "no leader"
 }
 
 // formatMean formats the mean duration, or "-" if count is zero.

@@ -27,14 +27,14 @@ func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	listVersions := func(ctx context.Context, c *kube.Cluster, _ []string) error {
 		operators, _, err := listOperators(ctx, c)
 		if err != nil {
-			return fmt.Errorf("look for operators: %w", err)
+			return fmt.Errorf("list the operators: %w", err)
 		}
 		for i := range operators {
 			o := &operators[i]
 			fmt.Fprintf(table, "operator\t%s\t%s/%s\n", cli.OrDash(o.Labels["app.kubernetes.io/version"]), o.Namespace, o.Name)
 		}
 		if len(operators) == 0 {
-			fmt.Fprintln(table, "operator\t-\tnone was found")
+			fmt.Fprintln(table, "operator\t-\tnot found")
 		}
 		return table.Flush()
 	}
