@@ -447,7 +447,7 @@ func TestWrongValues(t *testing.T) {
 		{"a misspelled nested value", "image.tagg=a", "tagg"},
 		{"a wrong type", "replicas=many", "replicas"},
 		{"a wrong digest", "image.digest=sha256:1", "digest"},
-		{"metrics on the port of the probes", "metrics.port=8081", "the port of the probes"},
+		{"metrics on the port of the probes", "metrics.port=8081", "the health probe port"},
 		{"a budget that blocks every drain", "podDisruptionBudget.maxUnavailable=0", "maxUnavailable"},
 		{"a log level that is none", "log.level=verbose", "log"},
 		{"a log level of nothing", "log.level=0", "log"},

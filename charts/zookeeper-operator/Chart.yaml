@@ -1,6 +1,6 @@
 apiVersion: v2
 name: zookeeper-operator
-description: Runs Apache ZooKeeper ensembles and never loses their quorum to a planned change
+description: A Kubernetes operator for Apache ZooKeeper, with rolling updates, scaling, TLS and backups
 type: application
 version: 0.1.0
 appVersion: 0.1.0

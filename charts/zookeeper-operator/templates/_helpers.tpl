@@ -57,7 +57,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- /* Without a name, every Pod of the namespace that names none would get the operator's rights. */ -}}
 {{- define "zookeeper-operator.serviceAccount" -}}
 {{- if not (or .Values.serviceAccount.create .Values.serviceAccount.name) -}}
-{{- fail "serviceAccount.create is false and there is no name: the rights would go to the account of every Pod that names none; set serviceAccount.name" -}}
+{{- fail "serviceAccount.create is false and there is no name: the operator's RBAC permissions would be granted to the default ServiceAccount; set serviceAccount.name" -}}
 {{- end -}}
 {{- .Values.serviceAccount.name | default (include "zookeeper-operator.name" .) -}}
 {{- end -}}

@@ -1,11 +1,11 @@
 {{- if and (gt (int .Values.replicas) 1) (not .Values.leaderElection.enabled) }}
-{{- fail "replicas is more than 1 without leader election: several operators would work at once; set leaderElection.enabled" }}
+{{- fail "replicas is more than 1 without leader election: several operators would be active at the same time; set leaderElection.enabled" }}
 {{- end }}
 {{- if and .Values.strategy (ne (dig "type" "" (.Values.strategy | default dict)) "Recreate") (not .Values.leaderElection.enabled) }}
-{{- fail "strategy is not Recreate without leader election: two operators would work at once; remove strategy, or set leaderElection.enabled" }}
+{{- fail "strategy is not Recreate without leader election: two operators would be active at the same time; remove strategy, or set leaderElection.enabled" }}
 {{- end }}
 {{- if eq (int .Values.metrics.port) 8081 }}
-{{- fail "metrics.port is 8081, which is the port of the probes; choose another one" }}
+{{- fail "metrics.port is 8081, which is the health probe port; use another port" }}
 {{- end }}
 {{- $tls := .Values.metrics.tls }}
 {{- if and $tls.requireClientCertificate (not $tls.secretName) }}

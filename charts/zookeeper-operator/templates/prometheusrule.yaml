@@ -11,7 +11,7 @@
 {{- end }}
 {{- end }}
 {{- if not $found }}
-{{- fail (printf "metrics.prometheusRule.disabled has %s, and there is no such alert; use a name of files/alerts.yaml" $name) }}
+{{- fail (printf "metrics.prometheusRule.disabled has %s, and there is no such alert; use an alert name from files/alerts.yaml" $name) }}
 {{- end }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1
