@@ -20,7 +20,7 @@ type RepairPolicy string
 const (
 	// RepairAutomatic lets the operator repair one member at a time.
 	RepairAutomatic RepairPolicy = "Automatic"
-	// RepairManual leaves repairs to a person.
+	// RepairManual reports faults but does not repair them.
 	RepairManual RepairPolicy = "Manual"
 )
 

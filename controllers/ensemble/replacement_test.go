@@ -174,7 +174,7 @@ func TestReplacementRequestsThatDeleteNothing(t *testing.T) {
 	h.setRequest(e, "")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Log.StorageClassName = new("missing") })
 	h.requestReplacement(e, "zk-2")
-	h.untilWarns(e, "is refused", "StorageClass missing does not exist")
+	h.untilWarns(e, "is rejected", "StorageClass missing does not exist")
 	h.setRequest(e, "")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Log.StorageClassName = nil })
 

@@ -85,7 +85,7 @@ var answers = lru.New(1 << 15)
 func compare(live metav1.Object, desired []byte, owner string) (Difference, error) {
 	want := &unstructured.Unstructured{}
 	if err := want.UnmarshalJSON(desired); err != nil {
-		return Difference{}, fmt.Errorf("decode what is desired of %s: %w", live.GetName(), err)
+		return Difference{}, fmt.Errorf("decode the desired %s: %w", live.GetName(), err)
 	}
 	have, err := liveObject(live, want)
 	if err != nil {
@@ -149,7 +149,7 @@ func ownedBy(live metav1.Object, owner string) (*fieldpath.Set, error) {
 // kind out, so it is taken from the desired object.
 func liveObject(live metav1.Object, want *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if _, ok := live.(runtime.Object); !ok {
-		return nil, errors.New("the live object is no API object")
+		return nil, errors.New("the live object is not an API object")
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(live)
 	if err != nil {

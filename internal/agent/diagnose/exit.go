@@ -49,7 +49,7 @@ func (s Server) Exited(ctx context.Context, exit Exit) agentapi.Diagnosis {
 	}
 	how := fmt.Sprintf("exited with code %d", exit.Code)
 	if exit.Code > signaled {
-		how = fmt.Sprintf("was ended by signal %d (%v)", exit.Code-signaled, syscall.Signal(exit.Code-signaled))
+		how = fmt.Sprintf("was terminated by signal %d (%v)", exit.Code-signaled, syscall.Signal(exit.Code-signaled))
 	}
 	said := "logged no error"
 	if text := cmp.Or(s.Log.text(lastError), s.Log.text(lastPlain)); text != "" {

@@ -49,7 +49,7 @@ func Users(passwords map[string][]byte) (config string, leftOut error) {
 func Login(user string, passwords map[string][]byte) ([]byte, error) {
 	password, known := passwords[user]
 	if !known {
-		return nil, fmt.Errorf("the Secret of users has no user %s", user)
+		return nil, fmt.Errorf("the SASL users Secret has no user %s", user)
 	}
 	if err := agentapi.CheckUser(user, string(password)); err != nil {
 		return nil, fmt.Errorf("user %s: %w", user, err)

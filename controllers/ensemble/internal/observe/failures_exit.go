@@ -112,7 +112,7 @@ func podExit(pod *corev1.Pod) exit {
 		at = ready.LastTransitionTime.Time
 	}
 	return exit{started: at, ended: at, Diagnosis: agentapi.Diagnosis{Reason: state.Evicted, Message: fmt.Sprintf(
-		"the kubelet ended the Pod (%s). Check the node's conditions: kubectl describe node %s",
+		"the kubelet terminated the Pod (%s). Check the node's conditions: kubectl describe node %s",
 		quote(kube.WhyDown(pod, workload.ServerContainer)), pod.Spec.NodeName)}}
 }
 
@@ -201,7 +201,7 @@ func diagnoseExitCode(snap *state.Snapshot, m *state.Member, t *corev1.Container
 	case t.ExitCode == exitSIGKILL:
 		reason, cause = state.Killed, "the server was killed, which also happens after an OutOfMemoryError or when its node runs out of memory"
 	case t.ExitCode > exitSignal:
-		reason, cause = state.Killed, fmt.Sprintf("the server was ended by signal %d", t.ExitCode-exitSignal)
+		reason, cause = state.Killed, fmt.Sprintf("the server was terminated by signal %d", t.ExitCode-exitSignal)
 	case t.ExitCode == 0:
 		reason, cause = state.Killed, "the container was stopped, although its Pod was not deleted"
 	}

@@ -61,7 +61,7 @@ func (ob *Observer) requestProblem(ctx context.Context, snap *state.Snapshot, re
 	case time.Now().After(request.Until):
 		return "has expired, and nothing was deleted", nil
 	case snap.Facts.Replacement.Phase == plan.ReplacementBegun:
-		return "waits for that of another member", nil
+		return "waits until another member has been replaced", nil
 	}
 	for _, volume := range []string{workload.DataVolume, workload.LogVolume} {
 		missing, err := ob.missingClass(ctx, snap, volume)
@@ -69,7 +69,7 @@ func (ob *Observer) requestProblem(ctx context.Context, snap *state.Snapshot, re
 			return "", err
 		}
 		if missing != "" {
-			return fmt.Sprintf("is refused, because StorageClass %s does not exist; correct spec.storage.%s.storageClassName", missing, volume), nil
+			return fmt.Sprintf("is rejected, because StorageClass %s does not exist; correct spec.storage.%s.storageClassName", missing, volume), nil
 		}
 	}
 	return "", nil

@@ -215,12 +215,12 @@ var Reasons = map[plan.Reason]reasonInfo{
 	}},
 	plan.WaitingForDNS: {Requeue: state.RequeueWhileChanging, Message: waitingForDNS},
 	plan.BudgetExhausted: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		const waiting = "Waiting for the disruption budget to allow the next restart"
+		const waiting = "Waiting for the PodDisruptionBudget to allow the next restart"
 		if interrupted := snap.DescribeMembers(snap.EvictionInterrupted); interrupted != "" {
 			return waiting + "; Kubernetes counts an interrupted eviction against it for two minutes: " + interrupted
 		}
 		if foreign := blockingPDB(snap, snap.Facts.Update.BudgetExhausted); foreign != "" {
-			return waiting + ": PodDisruptionBudget " + foreign
+			return "Waiting for PodDisruptionBudget " + foreign + " to allow the next restart"
 		}
 		return waiting
 	}},
