@@ -69,6 +69,7 @@ var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 			times.RecordDuration("in place, the outage", got(time.ParseDuration(<-outage)), gmeasure.Precision(time.Second/10))
 			must(zk.allHold(ctx, megabytes, zk.hosts()))
 			zk.recordJob(ctx, times, "check")
+			zk.dump(ctx, filepath.Join(artifacts, fmt.Sprintf("restore-%d-MB-%d", megabytes, left))) // the logs show where the time went
 			zk.kubectl(ctx, "kubectl delete zkr --all --cascade=foreground")
 			if left > 1 {
 				awaitBackedUp(fmt.Sprint("/round-", left))
