@@ -39,6 +39,8 @@ type CopyState struct {
 	LargestZnodeBytes int64
 	// TTLZnodes counts the znodes with a TTL, which need extendedTypesEnabled.
 	TTLZnodes int64
+	// ConfigHidden means that the ACL of /zookeeper/config does not let anyone read it without a login.
+	ConfigHidden bool
 }
 
 // ErrNoData means that a copy has no transaction logs. Either the server never logged a write, or its logs
@@ -56,12 +58,13 @@ func ExamineCopy(server ServerCopy) (CopyState, error) {
 	epoch, errEpoch := epochs.Read(filepath.Join(verified.server.Data.Dir, epochs.Current), 0)
 	count, errCount := verified.cut.Count()
 	needs, largest, errNeeds := verified.cut.NeedsAndLargest()
-	if err := errors.Join(errEpoch, errCount, errNeeds); err != nil {
+	hidden, errACL := verified.hidesConfig()
+	if err := errors.Join(errEpoch, errCount, errNeeds, errACL); err != nil {
 		return CopyState{}, err
 	}
 	return CopyState{
 		CurrentEpoch: max(epoch, int64(verified.cut.At.Epoch())), LastZxid: verified.cut.At, Znodes: count.Nodes,
-		LargestZnode: largest, LargestZnodeBytes: needs.RecordBytes, TTLZnodes: needs.TTLNodes,
+		LargestZnode: largest, LargestZnodeBytes: needs.RecordBytes, TTLZnodes: needs.TTLNodes, ConfigHidden: hidden,
 	}, nil
 }
 

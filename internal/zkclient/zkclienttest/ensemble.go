@@ -63,6 +63,7 @@ type Ensemble struct {
 	onRequest   func()
 	refusal     Refusal
 	loseReply   bool
+	restricted  bool
 	reconfigs   int
 	onReconfig  func(before, after zkconfig.Membership)
 	nextSession int64

@@ -12,6 +12,7 @@ import (
 const (
 	opExists   = 3
 	opGetData  = 4
+	opGetACL   = 6
 	opSync     = 9
 	opPing     = 11
 	opReconfig = 16
@@ -150,6 +151,11 @@ func (c *client) reply(op int32, in *decoder) (body []byte, code int32, answered
 			return nil, codeNoNode, true
 		}
 		return e.configNode(op == opGetData), statusOK, true
+	case opGetACL:
+		if in.text() != configPath {
+			return nil, codeNoNode, true
+		}
+		return append(e.configACL(), e.configNode(false)...), statusOK, true
 	case opAuth:
 		return nil, c.authenticate(in), true
 	case opReconfig:
@@ -175,6 +181,26 @@ func (c *client) authenticate(in *decoder) int32 {
 	password := c.member.ensemble.password
 	c.super = password != "" && credentials == superUser+password
 	return statusOK
+}
+
+// RestrictConfig limits the ACL of /zookeeper/config to one user. As with skipACL=yes, anyone can still read it.
+func (e *Ensemble) RestrictConfig() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.restricted = true
+}
+
+func (e *Ensemble) configACL() []byte {
+	scheme, id := "world", "anyone"
+	if e.restricted {
+		scheme, id = "sasl", "admin"
+	}
+	var out encoder
+	out.int32(1) // entries
+	out.int32(1) // the permission to read
+	out.buffer([]byte(scheme))
+	out.buffer([]byte(id))
+	return out.bytes
 }
 
 // configNode encodes the configuration's stat, after its content if that is
