@@ -101,6 +101,8 @@ func (m *liveMigration) rollBack(ctx context.Context) time.Duration {
 	Eventually(ctx, m.pods).WithTimeout(time.Minute).WithPolling(time.Second).Should(BeEmpty(), "the members")
 	m.awaitSource(ctx)
 	m.expectNoLoss(ctx, oldService)
+	service := got(cluster.Kube.CoreV1().Services(m.Namespace).Get(ctx, "old-client", metav1.GetOptions{}))
+	Expect(service.Spec.PublishNotReadyAddresses).To(BeFalse(), "the old Service is restored")
 	return pause
 }
 
@@ -177,7 +179,8 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		second := m.cutOver(ctx)
 		retirement := m.pause(ctx, func() { m.proceed(ctx, "is complete") })
 		m.complete(ctx)
-		AddReportEntry("longest pause between writes", fmt.Sprintf("leader restarts %v; cutovers %v and %v; rollback %v; deletion of the source %v; worst cutover / median restart = %.2f",
-			restarts, first, second, rollback, retirement, max(first, second).Seconds()/restarts[1].Seconds()), ReportEntryVisibilityAlways)
+		AddReportEntry("longest pause between writes", fmt.Sprintf("leader restarts %v; cutovers %v and %v; rollback %v; deletion of the source %v; "+
+			"worst cutover / median restart = %.2f; rollback / median restart = %.2f",
+			restarts, first, second, rollback, retirement, max(first, second).Seconds()/restarts[1].Seconds(), rollback.Seconds()/restarts[1].Seconds()), ReportEntryVisibilityAlways)
 	}, NodeTimeout(20*time.Minute))
 })

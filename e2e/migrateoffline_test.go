@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -31,7 +32,14 @@ var _ = DescribeTable("An offline migration gives the members an identical tree"
 		Expect(m.rejected(ctx, "--copy")).To(ContainSubstring("--replicas=0"))
 
 		By("following the printed steps")
+		_, rollback, _ := strings.Cut(got(m.migrate(ctx, "")), "To roll back instead:")
 		m.proceed(ctx, "is complete")
+
+		By("running the rollback that was printed before the copy")
+		_, command, _ := strings.Cut(rollback, "\n  ")
+		Expect(command).To(ContainSubstring("delete pvc"))
+		_, err := m.shell(ctx, command)
+		Expect(err).To(MatchError(ContainSubstring("has received the data")))
 		m.AwaitReady(ctx)
 		m.spec = got(m.Get(ctx)).Spec // a standalone server becomes one member
 		for _, server := range append(m.memberAddresses(), oldService) {

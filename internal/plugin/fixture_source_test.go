@@ -156,6 +156,10 @@ func (s *fakeSource) execute(printed result, containing string) {
 	if len(lines) != 1 {
 		s.Fatalf("%d commands contain %s:\n%s", len(lines), containing, printed.err)
 	}
+	if guard, rest, chained := strings.Cut(lines[0], " && "); chained && strings.Contains(guard, "--check-discard") {
+		s.migrate("--check-discard", exitOK, "no writes that the source lacks") // the plugin is not on kubectl's PATH
+		lines[0] = rest
+	}
 	bash := exec.CommandContext(s.Context(), "bash", "-c", strings.Replace(lines[0], "--timeout=15m", "--timeout=1m", 1))
 	bash.Dir = s.root
 	bash.Env = []string{"HOME=" + s.root, "KUBECONFIG=" + filepath.Join(s.root, "kubeconfig"), "PATH=" + os.Getenv("KUBEBUILDER_ASSETS")}

@@ -2,10 +2,13 @@ package plugin
 
 import (
 	"bytes"
+	"encoding/binary"
+	"hash/adler32"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
@@ -86,11 +89,18 @@ func TestMigrate_LiveWithRollback(t *testing.T) {
 	s.execute(s.migrate("--check", exitOK, "Move the votes"), `"Cutover"`)
 	s.migrate("--check", exitFindings, "latest spec")
 	migrated(v1alpha1.ReasonSourceRunning)
-	s.execute(s.migrate("--check", exitOK, "kubectl delete pod old-0 old-1 old-2"), `"Rollback"`)
+	<-time.After(time.Second) // the members record must be newer than the Pods, in whole seconds
+	s.must(s.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: inDefault(workload.MembersName("zk"))}))
+	got = s.migrate("--check", exitOK, "kubectl delete pod old-0 old-1 old-2")
+	s.execute(got, "patch service")
+	if ahead := s.clientService(); !ahead.PublishNotReadyAddresses || !cmp.Equal(ahead.Selector, original.Selector) {
+		t.Errorf("before the rollback: %+v", ahead)
+	}
+	s.execute(got, `"Rollback"`)
 	migrated(v1alpha1.ReasonRolledBack)
 
 	got = s.migrate("--check", exitOK, "RolledBack")
-	for _, command := range []string{"create -f", "wait pod/", "patch service", "delete zookeeperensemble", "delete pvc", "delete networkpolicy zk-migration-ingress"} {
+	for _, command := range []string{"create -f", "wait pod/", "patch service", "delete networkpolicy zk-migration-ingress"} {
 		s.execute(got, command)
 	}
 	if diff := cmp.Diff(original, s.clientService()); diff != "" {
@@ -160,6 +170,50 @@ func TestMigrate_Offline(t *testing.T) {
 	}
 	s.execute(s.migrate("--copy", exitOK, "Nothing was copied"), v1alpha1.LabelEnsemble+`":"zk"`)
 	s.migrate("--check", exitOK, "is complete")
+	s.migrate("--check-discard", exitFindings, "has received the data")
+}
+
+func TestMigrate_HiddenConfig(t *testing.T) {
+	s := newFixture(t).startSource()
+	configure := func(lines string) {
+		for _, claim := range []string{"data-old-0", "data-old-1", "data-old-2"} {
+			s.write(claim+"/conf/zoo.cfg", "dataDir=.\ninitLimit=10\nsyncLimit=2\n"+
+				"server.1=old-0:2888:3888\nserver.2=old-1:2888:3888\nserver.3=old-2:2888:3888\n"+lines)
+		}
+	}
+	settings := []string{
+		"clientPort=2181\nskipACL=yes", "clientPort=2181\ngroup.1=1:2:3\nweight.1=2",
+		"clientPort=2181\nsessionRequireClientSASLAuth=true", "secureClientPort=2281",
+	}
+	for _, lines := range settings {
+		configure(lines)
+		s.migrate("--enforce-acls", exitOK, "is offline")
+	}
+	s.pods.RestrictConfig()
+	for _, claim := range []string{"data-old-0", "data-old-1", "data-old-2"} {
+		s.restrictConfigIn(claim + "/version-2/snapshot.100000011")
+	}
+	for _, lines := range settings {
+		configure(lines)
+		if got := s.migrate("--enforce-acls", exitFindings, "setAcl /zookeeper/config"); got.out != "" {
+			t.Errorf("%s: a manifest was printed", lines)
+		}
+	}
+}
+
+// restrictConfigIn changes world:anyone:r to world:anyone:w in a snapshot, and corrects its checksums.
+func (s *fakeSource) restrictConfigIn(snapshot string) {
+	s.Helper()
+	const anyone, endOfSeal = "\x00\x00\x00\x05world\x00\x00\x00\x06anyone", "\x00\x00\x00\x01/"
+	original, err := os.ReadFile(filepath.Join(s.root, snapshot))
+	s.must(err)
+	changed := bytes.ReplaceAll(original, []byte("\x01"+anyone), []byte("\x02"+anyone))
+	for at := range len(original) - 8 {
+		if bytes.HasPrefix(original[at+8:], []byte(endOfSeal)) && binary.BigEndian.Uint64(original[at:]) == uint64(adler32.Checksum(original[:at])) {
+			binary.BigEndian.PutUint64(changed[at:], uint64(adler32.Checksum(changed[:at])))
+		}
+	}
+	s.write(snapshot, string(changed))
 }
 
 func TestMigrate_BadInput(t *testing.T) {

@@ -100,6 +100,8 @@ type check struct {
 	sentence string
 }
 
+const hidesConfig = "does not let everyone read /zookeeper/config, which the operator needs. As the source's superuser, run: setAcl /zookeeper/config world:anyone:r"
+
 // dataProblems returns why the ensemble could not serve the source's data, whatever the path.
 func (f *facts) dataProblems(target string) []string {
 	to, _ := zkconfig.ParseVersion(target) // validated by the API server
@@ -114,7 +116,7 @@ func (f *facts) dataProblems(target string) []string {
 				fmt.Sprintf("hashes digest passwords with %s. The ensemble uses SHA1, so digest ACLs would lock their owners out. "+
 					"Change the source and its ACLs to SHA1 first.", algorithm),
 			},
-			{s.configHidden, "does not let everyone read /zookeeper/config, which the operator needs. As the source's superuser, run: setAcl /zookeeper/config world:anyone:r"},
+			{s.configHidden, hidesConfig},
 			{
 				s.property("skipACL") == "yes" && !f.enforceACLs && f.ensemble == nil,
 				"runs with skipACL=yes, but the ensemble enforces ACLs, so clients may lose access to znodes. " +

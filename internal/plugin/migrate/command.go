@@ -22,8 +22,8 @@ type request struct {
 	// clusterFlags select the same cluster and identity in the printed commands.
 	clusterFlags []string
 
-	check, offline, enforceACLs, copy, dryRun bool
-	timeout                                   time.Duration
+	check, checkDiscard, offline, enforceACLs, copy, dryRun bool
+	timeout                                                 time.Duration
 }
 
 // NewCommand returns the migrate command.
@@ -49,6 +49,7 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&from, "from", "", "source to migrate, as statefulset/NAME")
 	flags.BoolVar(&r.check, "check", false, "print no manifest, and exit with status 0 only if the next step is safe now")
+	flags.BoolVar(&r.checkDiscard, "check-discard", false, "exit with status 0 only if deleting the ensemble and its PVCs would lose no data")
 	flags.BoolVar(&r.offline, "offline", false, "migrate offline even if a live migration is possible")
 	flags.BoolVar(&r.enforceACLs, "enforce-acls", false, "accept that the new ensemble enforces the ACLs that a source with skipACL=yes ignores")
 	flags.BoolVar(&r.copy, "copy", false, "copy the data of the stopped source into the ensemble")
@@ -92,6 +93,8 @@ func (r *request) validate() error {
 		return fmt.Errorf("the ensemble needs a StatefulSet of its own, so it cannot be named %s like the source: use another name", r.name)
 	case r.dryRun && !r.copy:
 		return errors.New("--dry-run is for --copy; without --copy, the command changes nothing")
+	case r.checkDiscard && (r.check || r.copy):
+		return errors.New("--check-discard cannot be combined with --check or --copy: run them separately")
 	case r.check && r.copy:
 		return errors.New("--check cannot be combined with --copy: use --copy --dry-run")
 	default:
@@ -103,6 +106,9 @@ func (r *request) run(ctx context.Context, s cli.Streams, c *kube.Cluster) error
 	f, err := gather(ctx, c, *r)
 	if err != nil {
 		return err
+	}
+	if r.checkDiscard {
+		return f.discardReport().print(s.Stderr(), true)
 	}
 	if f.needsInspection() {
 		fmt.Fprintf(s.Err, "Inspecting %s of statefulset/%s.\n", cli.Plural(len(f.pods), "Pod"), r.source)
@@ -116,6 +122,9 @@ func (r *request) run(ctx context.Context, s cli.Streams, c *kube.Cluster) error
 	}
 	p := f.plan()
 	if err := p.validate(ctx, c); err != nil {
+		return err
+	}
+	if err := (copier{facts: f, streams: s.Stderr(), cluster: c}).checkFiles(ctx, p); err != nil {
 		return err
 	}
 	if len(p.problems) == 0 && !r.check {

@@ -47,20 +47,10 @@ func runCopy(ctx context.Context, s cli.Streams, c *kube.Cluster, f *facts) erro
 	if target == nil {
 		return r.print(s, true)
 	}
-	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	ctx, stop := interruptible(ctx)
 	defer stop()
-	dir, err := os.MkdirTemp("", "kubectl-zk-migrate-")
-	if err != nil {
-		return fmt.Errorf("create a directory for the copy; set TMPDIR to choose another: %w", err)
-	}
-	defer os.RemoveAll(dir)
-	job := copier{facts: f, streams: s, cluster: c, dir: dir}
-	if f.stopped() {
-		err = job.copyStopped(ctx)
-	} else {
-		err = job.rehearse(ctx, target)
-	}
-	switch {
+	job := copier{facts: f, streams: s, cluster: c}
+	switch err := job.run(ctx, target); {
 	case err != nil:
 		failed := report{
 			status: "The copy failed. The source's files were not changed.", rollback: r.rollback,
@@ -72,6 +62,42 @@ func runCopy(ctx context.Context, s cli.Streams, c *kube.Cluster, f *facts) erro
 		return r.print(s, false)
 	}
 	return job.reportRestore(ctx)
+}
+
+// interruptible lets a copy remove its temporary files and Pods when the command is interrupted.
+func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+}
+
+// run copies a stopped source, or rehearses with a running one.
+func (c copier) run(ctx context.Context, target *v1alpha1.ZooKeeperEnsemble) (err error) {
+	if c.dir, err = os.MkdirTemp("", "kubectl-zk-migrate-"); err != nil {
+		return fmt.Errorf("create a directory for the copy; set TMPDIR to choose another: %w", err)
+	}
+	defer os.RemoveAll(c.dir)
+	if c.stopped() {
+		return c.copyStopped(ctx)
+	}
+	return c.rehearse(ctx, target)
+}
+
+var errConfigHidden = errors.New("the source " + hidesConfig)
+
+// checkFiles reads the ACL of /zookeeper/config from the files of a source that admits no anonymous client.
+func (c copier) checkFiles(ctx context.Context, p *plan) error {
+	if len(p.problems) > 0 || c.servers[0].mode != "" && !c.servers[0].requiresLogin() {
+		return nil
+	}
+	ctx, stop := interruptible(ctx)
+	defer stop()
+	switch err := c.run(ctx, p.ensemble); {
+	case errors.Is(err, errConfigHidden):
+		p.problems = []string{"The source " + hidesConfig}
+	case err != nil: // the real copy needs neither the source's programs nor files that change
+		p.notes = append(p.notes, fmt.Sprintf("The source's files could not be verified: %v. Before you stop the source, "+
+			"check with getAcl that everyone can read /zookeeper/config.", err))
+	}
+	return ctx.Err()
 }
 
 func (f *facts) copyFlags() []string {
@@ -116,7 +142,7 @@ func (c copier) copyStopped(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	newest, err := chooseCopy(copies)
+	newest, err := chooseCopy(copies, c.record.Weighted)
 	if err != nil {
 		return err
 	}
@@ -172,10 +198,11 @@ func (c copier) examine(server *serverCopy) error {
 }
 
 // chooseCopy returns the copy with the highest epoch and then the highest zxid. Every acknowledged write is on
-// a majority of the voters, so that copy has all of them if a majority still has its data.
-func chooseCopy(copies []serverCopy) (serverCopy, error) {
+// a majority of the voters, so that copy has all of them if a majority still has its data. With weights,
+// a single voter may be a quorum.
+func chooseCopy(copies []serverCopy, weighted bool) (serverCopy, error) {
 	candidates := slices.DeleteFunc(slices.Clone(copies), func(c serverCopy) bool { return c.empty })
-	if len(candidates) < zkconfig.Majority(len(copies)) {
+	if len(candidates) < zkconfig.Majority(len(copies)) || weighted && len(candidates) < len(copies) {
 		return serverCopy{}, fmt.Errorf("only %d of %s have data, so acknowledged writes may be missing. If you accept that, %s",
 			len(candidates), cli.Plural(len(copies), "voter"), manualCopy)
 	}
@@ -186,6 +213,9 @@ func chooseCopy(copies []serverCopy) (serverCopy, error) {
 
 // checkLimits fails if the members could not serve the data with their settings.
 func checkLimits(state data.CopyState, e *v1alpha1.ZooKeeperEnsemble) error {
+	if state.ConfigHidden {
+		return errConfigHidden
+	}
 	if state.LargestZnodeBytes > workload.ConfigOf(e).BufferLimits().Record {
 		return fmt.Errorf("%s needs %d bytes, which is more than the members can read: raise jute.maxbuffer in spec.config", cli.Printable(state.LargestZnode), state.LargestZnodeBytes)
 	}

@@ -51,9 +51,13 @@ func TestChooseCopy(t *testing.T) {
 		"half empty":            {[]serverCopy{empty, of("b", 1, 2)}, ""},
 		"standalone":            {[]serverCopy{of("a", 0, 5)}, "a"},
 	} {
-		if got, err := chooseCopy(tt.copies); got.pod != tt.want || (err != nil) != (tt.want == "") {
+		if got, err := chooseCopy(tt.copies, false); got.pod != tt.want || (err != nil) != (tt.want == "") {
 			t.Errorf("%s: %q, %v", name, got.pod, err)
 		}
+	}
+	weighted := apply(bitnami(3), configure("group.1=1:2:3\nweight.1=5"), applied).record.Weighted
+	if got, err := chooseCopy([]serverCopy{empty, of("b", 1, 1), of("c", 1, 2)}, weighted); err == nil {
+		t.Errorf("%s was chosen, although the empty voter was a quorum", got.pod)
 	}
 }
 

@@ -28,6 +28,7 @@ type facts struct {
 	ensemble *v1alpha1.ZooKeeperEnsemble // nil until the manifest is applied
 	record   record                      // from the ensemble's annotation
 	formed   bool                        // the ensemble has a members record, so it has data
+	formedAt metav1.Time                 // when that record was created
 
 	set     *appsv1.StatefulSet // the source's; nil if it was deleted
 	pods    []corev1.Pod        // the source's, by ordinal
@@ -71,15 +72,18 @@ func gather(ctx context.Context, c *kube.Cluster, r request) (*facts, error) {
 	}
 	f.sortPods(pods.Items)
 	for _, name := range []string{workload.FormationName(r.name), workload.MembersName(r.name), workload.DiscoveryName(r.name)} {
-		exists, err := c.GetIfExists(ctx, r.namespace, name, &corev1.ConfigMap{})
+		configMap := &corev1.ConfigMap{}
+		exists, err := c.GetIfExists(ctx, r.namespace, name, configMap)
 		if err != nil {
 			return nil, err
 		}
 		if exists {
 			f.configMaps = append(f.configMaps, name)
 		}
+		if name == workload.MembersName(r.name) {
+			f.formed, f.formedAt = exists, configMap.CreationTimestamp
+		}
 	}
-	f.formed = slices.Contains(f.configMaps, workload.MembersName(r.name))
 	return f, f.readRecord()
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -121,6 +122,16 @@ type process struct {
 	configFile string
 }
 
+var serverJar = regexp.MustCompile(`\bzookeeper-(\d+\.\d+\.\d+)[^/: ]*\.jar`)
+
+// jarVersion returns the version of the server's jar, or zero if the class path does not show it.
+func (p *process) jarVersion() (version zkconfig.Version) {
+	if match := serverJar.FindStringSubmatch(strings.Join(p.flags, " ")); match != nil {
+		version, _ = zkconfig.ParseVersion(match[1]) // zero if it is not valid
+	}
+	return version
+}
+
 // findServer finds the JVM of a server in the output of [listProcesses].
 func findServer(list string) (process, bool) {
 	for line := range strings.SplitSeq(list, "\n") {
@@ -195,6 +206,7 @@ func (s *server) readFiles(ctx context.Context, c *kube.Cluster) error {
 // query asks the server for its status and its committed configuration, as far as it admits an anonymous client.
 func (s *server) query(ctx context.Context, c *kube.Cluster) error {
 	if s.settings.ClientPort <= 0 {
+		s.version = s.jarVersion()
 		return nil
 	}
 	addr, err := c.Pods.PortForward(ctx, client.ObjectKeyFromObject(s.pod), int32(s.settings.ClientPort))
@@ -209,10 +221,13 @@ func (s *server) query(ctx context.Context, c *kube.Cluster) error {
 	if s.version, err = zkconfig.ParseVersion(status.Version); err != nil {
 		return err
 	}
-	if s.version.Before(firstWithConfigNode) || s.requiresLogin() || s.weighted() {
+	if s.version.Before(firstWithConfigNode) || s.requiresLogin() {
 		return nil
 	}
-	s.committed, err = (&zkclient.Client{SessionTimeout: kube.QueryTimeout}).Membership(ctx, addr)
+	anonymous := &zkclient.Client{SessionTimeout: kube.QueryTimeout}
+	if err = anonymous.CheckConfigACL(ctx, addr); err == nil && !s.weighted() {
+		s.committed, err = anonymous.Membership(ctx, addr)
+	}
 	s.configHidden = errors.Is(err, zkclient.ErrNoAuth)
 	if err != nil && !s.configHidden && !errors.Is(err, zkclient.ErrNoNode) {
 		return fmt.Errorf("read /zookeeper/config: %w", err)

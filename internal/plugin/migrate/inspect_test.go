@@ -12,10 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-zookeeper/zk"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/data" //nolint:depguard // As in copy.go.
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
@@ -34,6 +36,15 @@ func TestFindServer(t *testing.T) {
 			t.Errorf("%q: %+v", list, p)
 		}
 	}
+}
+
+func TestQuery_VersionWithoutPlaintextPort(t *testing.T) {
+	t.Parallel()
+	f := apply(bitnami(1), flags("-cp", "/zookeeper-3.6.0/lib/zookeeper-jute-3.9.0.jar:/lib/zookeeper-3.10.0.jar"))
+	s := &f.servers[0]
+	s.mode, s.settings.ClientPort = "", 0
+	s.err = s.query(t.Context(), nil)
+	expectOne(t, "problems", f.plan().problems, "3.10.0, which is newer")
 }
 
 func TestParseLogin(t *testing.T) {
@@ -109,6 +120,41 @@ func TestInspect_RealServers(t *testing.T) {
 				t.Errorf("the copy: %+v, %v", state, err)
 			}
 		})
+	}
+}
+
+func TestInspect_RealHiddenConfig(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("set ZK_REAL_STARTS=1 to start real servers")
+	}
+	t.Setenv("JAVA_TOOL_OPTIONS", "-Dzookeeper.skipACL=yes")
+	local := localPods{root: t.TempDir()}
+	c, f := &kube.Cluster{Pods: local, Commands: local}, bitnami(1)
+	f.enforceACLs = true
+	started := launch(t, local.root, "3.9.5", false, f.pods)
+	inspect := func() bool {
+		f.servers = inspectServers(t.Context(), c, f.pods)
+		return f.servers[0].err == nil
+	}
+	zkserver.Await(t, 3*time.Minute, "the server can be inspected", inspect, started...)
+	conn, _, err := zk.Connect([]string{fmt.Sprint("127.0.0.1:", f.servers[0].settings.ClientPort)}, time.Minute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	for _, tt := range []struct {
+		acl     []zk.ACL
+		problem string
+	}{{zk.DigestACL(zk.PermAll, "admin", "secret"), hidesConfig}, {zk.WorldACL(zk.PermWrite), hidesConfig}, {zk.WorldACL(zk.PermRead), ""}} {
+		must(conn.SetACL("/zookeeper/config", tt.acl, -1))
+		inspect()
+		expectOne(t, "through a session", f.plan().problems, tt.problem)
+		f.servers[0].mode, f.servers[0].configHidden = "", false // as without a plaintext port
+		p, job := f.plan(), copier{facts: f, streams: cli.Streams{Out: io.Discard, Now: time.Now}, cluster: c}
+		if err := job.checkFiles(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+		expectOne(t, "from the files", p.problems, tt.problem)
 	}
 }
 

@@ -73,6 +73,7 @@ func (p *plan) migrateLive(f *facts) {
 func (p *plan) migrateOffline(f *facts) {
 	s := &f.servers[0]
 	p.record.Path, p.record.Voters, p.record.User = offlinePath, f.voters(), s.user
+	p.record.Weighted = s.weighted()
 	if pod := s.pod.Spec.SecurityContext; pod != nil {
 		p.record.User.SELinux = pod.SELinuxOptions
 	}
@@ -157,14 +158,10 @@ func obstacleNotes(obstacles []string) []string {
 
 // clientNotes returns what the owners of the clients have to check.
 func (f *facts) clientNotes() []string {
-	notes := []string{
+	return []string{
 		fmt.Sprintf("Clients that use the host names of the source's Pods or its headless Service need the new address, %s.%s.svc:%d.", f.name, f.namespace, v1alpha1.ClientPort),
 		"Apache Curator before 5.6.0 drops the chroot from its connect string when the server list changes. Upgrade such clients, or disable their ensemble tracker.",
 	}
-	if s := &f.servers[0]; s.mode == "" || s.requiresLogin() || s.weighted() || s.property("skipACL") == "yes" {
-		notes = append(notes, "The ACL of /zookeeper/config could not be checked. getAcl must show that everyone can read it, as the operator needs to.")
-	}
-	return notes
 }
 
 // enableReconfig returns the steps that make a live migration possible, if one variable is all that it lacks.

@@ -40,6 +40,8 @@ type record struct {
 	// Only for the offline path.
 	User   user    `json:"user,omitzero"`
 	Voters []voter `json:"voters,omitempty"`
+	// Weighted says that the source has groups or weights, so its quorums need not be majorities.
+	Weighted bool `json:"weighted,omitempty"`
 }
 
 // user is the identity under which a server reads its files.

@@ -90,3 +90,6 @@ func (r *request) kubectl(words ...string) string {
 	}
 	return strings.Join(words, " ")
 }
+
+// chain returns one command line that stops at the first command that fails.
+func chain(commands ...string) string { return strings.Join(commands, " && ") }

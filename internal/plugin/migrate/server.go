@@ -33,7 +33,7 @@ type server struct {
 	dataDir, logDir string // the version-2 directories, without symbolic links
 	login           login
 
-	// These are unknown if the server has no plaintext port.
+	// These may be unknown if the server has no plaintext port.
 	mode         string // as in srvr
 	version      zkconfig.Version
 	committed    zkconfig.Membership // empty if the server has none, or does not show it

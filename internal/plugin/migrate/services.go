@@ -20,6 +20,8 @@ type clientService struct {
 	Ports    []corev1.ServicePort `json:"ports"`
 	// Targets maps each client port of the Service to the name of the members' port.
 	Targets map[int32]string `json:"targets"`
+	// PublishesNotReady is spec.publishNotReadyAddresses.
+	PublishesNotReady bool `json:"publishesNotReady,omitempty"`
 }
 
 // findClientServices returns the Services that lead to the client port of the inspected servers. Headless
@@ -46,7 +48,10 @@ func (f *facts) findClientServices() []clientService {
 			}
 		}
 		if len(targets) > 0 {
-			found = append(found, clientService{Name: service.Name, Selector: service.Spec.Selector, Ports: service.Spec.Ports, Targets: targets})
+			found = append(found, clientService{
+				Name: service.Name, Selector: service.Spec.Selector, Ports: service.Spec.Ports, Targets: targets,
+				PublishesNotReady: service.Spec.PublishNotReadyAddresses,
+			})
 		}
 	}
 	return found
@@ -74,11 +79,19 @@ func (f *facts) clientServices() (pending, moved []clientService) {
 
 // patchService returns the command that replaces the selector and the ports of a Service. A merge patch would
 // keep the old selector's labels, and a new Service would get another ClusterIP.
-func (f *facts) patchService(name string, selector map[string]string, ports []corev1.ServicePort) string {
-	selectorJSON, _ := json.Marshal(selector) // cannot fail for these types
-	portsJSON, _ := json.Marshal(ports)
-	return f.kubectl("patch", "service", name, "--type=json", "-p",
-		fmt.Sprintf(`[{"op":"replace","path":"/spec/selector","value":%s},{"op":"replace","path":"/spec/ports","value":%s}]`, selectorJSON, portsJSON))
+func (f *facts) patchService(s clientService) string {
+	selectorJSON, _ := json.Marshal(s.Selector) // cannot fail for these types
+	portsJSON, _ := json.Marshal(s.Ports)
+	publish := ""
+	if f.publishingDiffers(s) {
+		publish = fmt.Sprintf(`,{"op":"add","path":"/spec/publishNotReadyAddresses","value":%t}`, s.PublishesNotReady)
+	}
+	return f.kubectl("patch", "service", s.Name, "--type=json", "-p",
+		fmt.Sprintf(`[{"op":"replace","path":"/spec/selector","value":%s},{"op":"replace","path":"/spec/ports","value":%s}%s]`, selectorJSON, portsJSON, publish))
+}
+
+func (f *facts) publishingDiffers(s clientService) bool {
+	return named(f.services, s.Name).Spec.PublishNotReadyAddresses != s.PublishesNotReady
 }
 
 // moveClients returns the step that points Services at the members.
@@ -92,7 +105,8 @@ func (f *facts) moveClients(services []clientService) []step {
 				ports = append(ports, port)
 			}
 		}
-		commands = append(commands, f.patchService(s.Name, workload.EnsembleSelector(f.name), ports))
+		s.Selector, s.Ports = workload.EnsembleSelector(f.name), ports
+		commands = append(commands, f.patchService(s))
 	}
 	return stepIf("Point the old Service at the members. It keeps its name and ClusterIP. If no client needs it, you can delete it instead:", commands)
 }
@@ -101,9 +115,35 @@ func (f *facts) moveClients(services []clientService) []step {
 func (f *facts) moveClientsBack(services []clientService) []step {
 	commands := make([]string, 0, len(services))
 	for _, s := range services {
-		commands = append(commands, f.patchService(s.Name, s.Selector, s.Ports))
+		commands = append(commands, f.patchService(s))
 	}
-	return stepIf("Point the old Service at the source again:", commands)
+	return stepIf("Restore the old Service, so that it leads to the source:", commands)
+}
+
+// moveClientsAhead returns the step that points Services at the source before it gets the votes back. A leader that
+// a reconfig removes accepts clients for up to one tickTime, but commits nothing. Its followers reject clients at
+// first, so a Service that selected the members would send every reconnecting client to that leader.
+func (f *facts) moveClientsAhead(services []clientService) []step {
+	// A Pod that was created after the cutover may belong to a second ensemble.
+	unusable := func(pod corev1.Pod) bool {
+		return pod.DeletionTimestamp != nil || !pod.CreationTimestamp.Before(&f.formedAt)
+	}
+	if f.set != nil || len(f.pods) < int(f.record.Replicas) || slices.ContainsFunc(f.pods, unusable) {
+		return nil
+	}
+	stillRuns := f.kubectl("wait", f.object(), forReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonSourceRunning), "--timeout=1m")
+	commands := make([]string, 0, len(services))
+	for _, s := range services {
+		s.PublishesNotReady = true // servers may fail their readiness probe while they have no vote
+		commands = append(commands, chain(stillRuns, f.patchService(s)))
+	}
+	return stepIf("Point the old Service at the source first, which shortens the pause in writes:", commands)
+}
+
+// changedServices returns the client Services that a rollback has yet to restore.
+func (f *facts) changedServices() []clientService {
+	pending, moved := f.clientServices()
+	return append(moved, slices.DeleteFunc(pending, func(s clientService) bool { return !f.publishingDiffers(s) })...)
 }
 
 // publishAddresses returns the step that keeps the source's host names in DNS. Servers may fail their

@@ -56,7 +56,11 @@ func (f *facts) retry() []step {
 }
 
 func (f *facts) waitForReason(condition, reason string) string {
-	return f.kubectl("wait", f.object(), fmt.Sprintf(`--for=jsonpath={.status.conditions[?(@.type=="%s")].reason}=%s`, condition, reason), waitTimeout)
+	return f.kubectl("wait", f.object(), forReason(condition, reason), waitTimeout)
+}
+
+func forReason(condition, reason string) string {
+	return fmt.Sprintf(`--for=jsonpath={.status.conditions[?(@.type=="%s")].reason}=%s`, condition, reason)
 }
 
 func (f *facts) waitForCondition(condition string) string {
@@ -86,19 +90,6 @@ func (f *facts) suspend() step {
 
 func (f *facts) deleteSourcePods() string {
 	return f.kubectl(slices.Concat([]string{"delete", "pod"}, f.podNames(), []string{"--ignore-not-found"})...)
-}
-
-// discard returns the steps that remove an ensemble that has neither votes nor the only copy of any write.
-func (f *facts) discard() []step {
-	_, moved := f.clientServices()
-	return append(f.moveClientsBack(moved), f.deleteEnsemble())
-}
-
-func (f *facts) deleteEnsemble() step {
-	return step{"When no client uses the members any more, delete the ensemble and its PVCs:", append([]string{
-		f.kubectl("delete", f.object()),
-		f.kubectl("delete", "pvc", "-l", v1alpha1.LabelEnsemble+"="+f.name),
-	}, f.deletePolicies(sourceIngressSuffix, sourceEgressSuffix, memberEgressSuffix)...)}
 }
 
 // completed reports on an ensemble that has taken over from a source that no longer runs.

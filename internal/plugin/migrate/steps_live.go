@@ -68,11 +68,17 @@ func (f *facts) onlySourceVotes(reason string) bool {
 	}, reason)
 }
 
+// neverJoined reports whether the members have not followed the source. Their client Service is then missing, which
+// a cutover requires.
+func (f *facts) neverJoined(reason string) bool {
+	return f.onlySourceVotes(reason) && named(f.services, f.name) == nil
+}
+
 // rollingBack reports on a rollback that the operator has not confirmed. It cannot confirm one through members
-// that never joined the source. Their client Service is missing, which a cutover requires.
+// that never joined the source.
 func (f *facts) rollingBack(status string, c metav1.Condition) report {
-	switch neverJoined := f.onlySourceVotes(c.Reason) && named(f.services, f.name) == nil; {
-	case !neverJoined:
+	switch {
+	case !f.neverJoined(c.Reason):
 		return f.wait(status, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonRolledBack))
 	case c.Status != metav1.ConditionFalse:
 		return f.wait(status, f.kubectl("wait", f.object(), fmt.Sprintf("--for=jsonpath={.status.observedGeneration}=%d", f.ensemble.Generation), waitTimeout))
@@ -158,8 +164,8 @@ func (f *facts) waitForSource() []step {
 
 // afterCutover reports on members that vote while the source's Pods still run.
 func (f *facts) afterCutover(status string) report {
-	r := report{status: status}
-	pending, _ := f.clientServices()
+	pending, moved := f.clientServices()
+	r := report{status: status, rollback: f.moveClientsAhead(moved)}
 	switch {
 	case f.set != nil:
 		return f.reinstalled(status)

@@ -42,7 +42,7 @@ func (f *facts) offlineProgress() report {
 	if len(r.problems) > 0 && !r.waiting {
 		r.next = f.retry()
 	}
-	r.rollback = append(f.startSource(), f.discard()...)
+	r.rollback = append(f.ifDiscardable(f.startSource()), f.discard()...)
 	return r
 }
 
@@ -145,15 +145,6 @@ func (f *facts) afterCopy() report {
 func (f *facts) keepMembers(pending []clientService) []step {
 	stop := f.stopSource()
 	return slices.Concat([]step{f.suspend()}, stepIf(stop.text, stop.commands), f.moveClients(pending), []step{f.again()})
-}
-
-// discardCopy returns the steps that remove an ensemble that may have the only copy of some writes.
-func (f *facts) discardCopy(services []clientService) []step {
-	return append(f.moveClientsBack(services), step{
-		"Warning: the source lacks every write that clients have sent to the members, and the next step deletes those writes. " +
-			"Back up the ensemble, and continue only if that succeeds:",
-		[]string{f.kubectl("zk", "backup", f.name)},
-	}, f.deleteEnsemble())
 }
 
 // addedClaims reports the source's PVCs that were created after the ensemble, and so belong to servers that the

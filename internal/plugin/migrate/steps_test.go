@@ -17,10 +17,15 @@ import (
 func verbs(steps []step) string {
 	var names []string
 	for _, s := range steps {
-		for _, command := range s.commands {
+		for command := range strings.SplitSeq(chain(s.commands...), " && ") {
+			if command == "" {
+				continue
+			}
 			name := command
 			for _, known := range [][2]string{
 				{`patch service .*zkensemble.dev/ensemble`, "move"},
+				{`--check-discard`, "guard"},
+				{`publishNotReadyAddresses","value":(\w+)`, "move-back-publish-$1"},
 				{`patch service .*/spec/selector`, "move-back"},
 				{`publishNotReady`, "publish"},
 				{`ownerReferences`, "release"},
@@ -64,9 +69,21 @@ func (tt progressCase) run(t *testing.T, f *facts) {
 	if next, rollback := verbs(r.next), verbs(r.rollback); next != tt.next || rollback != tt.rollback || safe != tt.safe {
 		t.Errorf("next %q, rollback %q, safe %t\nwant %q, rollback %q, safe %t\n%s", next, rollback, safe, tt.next, tt.rollback, tt.safe, text)
 	}
+	for line := range strings.Lines(text) {
+		if before, _, deletes := strings.Cut(line, "delete pvc"); deletes && !strings.Contains(before, "--check-discard") && !strings.Contains(before, "zk backup") {
+			t.Errorf("deletes data unconditionally: %s", line)
+		}
+	}
+	// Saved commands must work in exactly the states in which they are printed.
+	if verdict, passes := printed(f.discardReport(), true); passes != strings.Contains(text, "--check-discard") {
+		t.Errorf("--check-discard: %s\nin the state: %s", verdict, text)
+	}
 }
 
-const discarded = "delete-zookeeperensemble delete-pvc"
+const (
+	deleted   = "delete-zookeeperensemble delete-pvc"
+	discarded = "guard " + deleted
+)
 
 func TestLiveProgress(t *testing.T) {
 	t.Parallel()
@@ -86,6 +103,9 @@ func TestLiveProgress(t *testing.T) {
 		f.services = append(f.services, corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "zk"}})
 	}
 	formed := func(f *facts) { f.formed = true }
+	cutOverNow := func(f *facts) { f.formedAt = metav1.Now() }
+	podRecreated := func(f *facts) { f.pods[1].CreationTimestamp = metav1.NewTime(f.formedAt.Add(time.Minute)) }
+	movedAhead := func(f *facts) { f.services[0].Spec.PublishNotReadyAddresses = true }
 	owned := func(f *facts) { f.services[0].OwnerReferences = []metav1.OwnerReference{{Name: "old"}} }
 	for name, tt := range map[string]progressCase{
 		"not observed":        {nil, "wait-Following migrate", "Rollback migrate", false},
@@ -120,10 +140,18 @@ func TestLiveProgress(t *testing.T) {
 		"source running":     {[]change{running, setDeleted, clientsMoved}, "delete-pod wait-Migrated migrate", rollBack, true},
 		"set is back":        {[]change{running, clientsMoved}, "orphan migrate", rollBack, false},
 		"completing":         {[]change{running, setDeleted, clientsMoved, podsDeleted}, "wait-Migrated migrate", "", false},
+		"clients return first": {
+			[]change{running, setDeleted, clientsMoved, cutOverNow}, "delete-pod wait-Migrated migrate", "wait-SourceRunning move-back-publish-true " + rollBack, true,
+		},
+		"source Pod is new": {[]change{running, setDeleted, clientsMoved, cutOverNow, podRecreated}, "delete-pod wait-Migrated migrate", rollBack, true},
+		"source Pods lost":  {[]change{running, setDeleted, clientsMoved, cutOverNow, drained}, "delete-pod wait-Migrated migrate", rollBack, true},
+		"clients returned first": {
+			[]change{at(rollback, v1alpha1.ReasonRolledBack), setDeleted, movedAhead}, "create wait-Ready guard move-back-publish-false " + discarded, "", true,
+		},
 		"rollback unobserved": {
 			[]change{at(rollback, v1alpha1.ReasonSourceRunning), setDeleted, clientsMoved, respecified, formed}, "wait-RolledBack migrate", "", false,
 		},
-		"rolled back":          {[]change{at(rollback, v1alpha1.ReasonRolledBack), setDeleted, clientsMoved}, "create wait-Ready move-back " + discarded, "", true},
+		"rolled back":          {[]change{at(rollback, v1alpha1.ReasonRolledBack), setDeleted, clientsMoved}, "create wait-Ready guard move-back " + discarded, "", true},
 		"cutover requested":    {[]change{at(cutover, v1alpha1.ReasonRolledBack), respecified}, "wait-SourceRunning migrate", rollBack, false},
 		"complete":             {[]change{done, setDeleted, podsDeleted, clientsMoved}, "wait-Ready status", "", true},
 		"complete with owner":  {[]change{done, setDeleted, podsDeleted, clientsMoved, owned}, "release wait-Ready status", "", true},
@@ -149,7 +177,7 @@ func copied(f *facts) {
 
 func TestOfflineProgress(t *testing.T) {
 	t.Parallel()
-	const restart, backedUp = "scale-3 wait ", "backup " + discarded
+	const restart, backedUp = "scale-3 wait ", "backup " + deleted
 	available := condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorumServes)
 	scaledUp := func(f *facts) { f.set.Spec.Replicas, f.set.Generation = new(int32(3)), 2 }
 	addClaim := func(age time.Duration) change {
@@ -163,16 +191,16 @@ func TestOfflineProgress(t *testing.T) {
 		"awaiting":         {[]change{awaiting}, "dry-run scale-0 delete-pod copy", discarded, true},
 		"source unhealthy": {[]change{awaiting, func(f *facts) { f.servers[0].err = errors.New("down") }}, "migrate", discarded, false},
 		"voters changed":   {[]change{awaiting, listServers(fullHost+":2888:3888", 1, 2)}, "migrate", discarded, false},
-		"stopping":         {[]change{awaiting, scaledDown}, "delete-pod copy", restart + discarded, true},
-		"stopped":          {[]change{awaiting, scaledDown, podsDeleted}, "copy", restart + discarded, true},
+		"stopping":         {[]change{awaiting, scaledDown}, "delete-pod copy", "guard " + restart + discarded, true},
+		"stopped":          {[]change{awaiting, scaledDown, podsDeleted}, "copy", "guard " + restart + discarded, true},
 		"set deleted":      {[]change{awaiting, setDeleted, podsDeleted}, "copy", discarded, true},
-		"claim lost":       {[]change{awaiting, scaledDown, podsDeleted, func(f *facts) { f.claims = f.claims[1:] }}, "migrate", restart + discarded, false},
-		"old claim":        {[]change{awaiting, scaledDown, podsDeleted, addClaim(time.Hour)}, "copy", restart + discarded, true},
-		"new claim":        {[]change{awaiting, scaledDown, podsDeleted, addClaim(-time.Hour)}, "migrate", restart + discarded, false},
+		"claim lost":       {[]change{awaiting, scaledDown, podsDeleted, func(f *facts) { f.claims = f.claims[1:] }}, "migrate", "guard " + restart + discarded, false},
+		"old claim":        {[]change{awaiting, scaledDown, podsDeleted, addClaim(time.Hour)}, "copy", "guard " + restart + discarded, true},
+		"new claim":        {[]change{awaiting, scaledDown, podsDeleted, addClaim(-time.Hour)}, "migrate", "guard " + restart + discarded, false},
 		"interrupted": {
-			[]change{awaiting, copied, func(f *facts) { f.formed, f.copyPods = false, make([]corev1.Pod, 1) }}, "copy", "delete-pod " + restart + discarded, true,
+			[]change{awaiting, copied, func(f *facts) { f.formed, f.copyPods = false, make([]corev1.Pod, 1) }}, "copy", "guard delete-pod " + restart + discarded, true,
 		},
-		"loading":               {[]change{copied, func(f *facts) { f.formed = false }}, "wait-Available migrate", restart + discarded, false},
+		"loading":               {[]change{copied, func(f *facts) { f.formed = false }}, "wait-Available migrate", "guard " + restart + discarded, false},
 		"spreading":             {[]change{copied}, "wait-Available migrate", restart + "move-back " + backedUp, false},
 		"available":             {[]change{copied, available}, "move migrate", restart + "move-back " + backedUp, true},
 		"source started":        {[]change{copied, available, scaledUp}, "top scale-0 move migrate", backedUp, false},
@@ -186,4 +214,14 @@ func TestOfflineProgress(t *testing.T) {
 			tt.run(t, apply(bitnami(3), offline, applied))
 		})
 	}
+}
+
+func TestCheckDiscard_KeepsPVCsOfAnEarlierEnsemble(t *testing.T) {
+	t.Parallel()
+	f := apply(bitnami(3), offline, applied)
+	f.ensemble.CreationTimestamp = metav1.Now()
+	f.claims = append(f.claims, corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{v1alpha1.LabelEnsemble: "zk"}}})
+	expectOne(t, "applied again", f.discardReport().problems, "earlier ensemble")
+	f.ensemble = nil
+	expectOne(t, "deleted", f.discardReport().problems, "does not exist")
 }
