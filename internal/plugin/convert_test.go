@@ -149,6 +149,20 @@ var convertCases = map[string]struct {
 		text: threeServers, flags: []string{"--jvm-flags", "-Xmx512m -Dzookeeper.extendedTypesEnabled=true"},
 		fields: map[string]string{"config.extendedTypesEnabled": `"true"`, "jvm": `{"heapMiB":512}`},
 	},
+	"JVM flags of several words": {
+		text:     threeServers,
+		flags:    []string{"--jvm-flags", `-XX:MaxHeapSize=512m --add-opens java.base/java.lang=ALL-UNNAMED -XX:OnError="kill -9 %p" -cp a.jar -Djute.maxbuffer='5000000'`},
+		fields:   map[string]string{"jvm": `{"flags":["--add-opens=java.base/java.lang=ALL-UNNAMED"],"heapMiB":512}`},
+		warnings: []string{"(-XX:OnError)", "cannot contain spaces"},
+	},
+	"JVM flags in one pair of quotes": {
+		text: threeServers, flags: []string{"--jvm-flags", `"-Da=b -Xmx512m"`}, fields: map[string]string{"jvm": `{"flags":["-Da=b"],"heapMiB":512}`},
+	},
+	"a closed plaintext port": {text: threeServers + "clientPort=0\nsecureClientPort=2281\n", fields: map[string]string{"tls.client.mode": `"Required"`}},
+	"the output of conf": {
+		text: threeServers + "secureClientPort=-1\ndataDir=/data/version-2\nserverId=1\n", fields: map[string]string{"tls": "null"}, warnings: []string{"omits SASL"},
+	},
+	"a size in GB": {text: "persistence: {size: 20GB}\n", warnings: []string{"like 20Gi"}},
 	"TLS and required SASL": {
 		text: threeServers + "secureClientPort=2281\nsslQuorum=true\nenforce.auth.enabled=true\nenforce.auth.schemes=sasl\n",
 		fields: map[string]string{

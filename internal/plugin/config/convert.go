@@ -63,7 +63,7 @@ func (o convertOptions) run(s cli.Streams) error {
 	if err := o.translate(t, file); err != nil {
 		return err
 	}
-	t.addFlags("--jvm-flags", strings.Fields(o.jvmFlags))
+	t.addFlags("--jvm-flags", splitFlags(o.jvmFlags))
 	if t.properties[maxBufferKey].origin == maxBufferKey {
 		t.note(maxBufferKey, "The source ignores this line of zoo.cfg, but spec.config applies it.")
 	}

@@ -98,7 +98,7 @@ func (b bitnami) translate() {
 	b.pod()
 	b.network()
 	b.heap()
-	b.t.addFlags(b.name("jvmFlags"), strings.Fields(b.text("jvmFlags")))
+	b.t.addFlags(b.name("jvmFlags"), splitFlags(b.text("jvmFlags")))
 	for _, variable := range variables {
 		if key, isProperty := strings.CutPrefix(variable.Name, "ZOO_CFG_"); isProperty && variable.ValueFrom == nil {
 			b.t.addProperty(strings.ReplaceAll(key, "_", "."), setting{variable.Value, variable.Name})
@@ -167,8 +167,8 @@ func (b bitnami) zooCfg() {
 		b.t.fail(b.name(custom), err.Error())
 	}
 	for _, p := range properties {
-		if server, err := zkconfig.ParseServer(p.Key, p.Value); err == nil && server.ClientPort != 0 {
-			b.t.plaintext = b.t.plaintext || !isLoopback(server.ClientHost)
+		if server, err := zkconfig.ParseServer(p.Key, p.Value); err == nil {
+			b.t.readPlaintext(server)
 		}
 		if p.Key != "dataDir" && p.Key != "dataLogDir" { // the chart's volumes decide
 			b.t.addProperty(p.Key, setting{strings.TrimSpace(p.Value), b.name(custom) + ": " + p.Key})

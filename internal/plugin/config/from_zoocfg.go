@@ -53,6 +53,10 @@ func (t *translation) readFiles(static, dynamic input.File) (listed bool, err er
 	case named == "/data/zoo.cfg.dynamic":
 		t.note("dynamicConfigFile", "Under Pravega's operator, this file can be stale. Check spec.replicas, or convert /data/conf/zoo.cfg with the file that it names.")
 	}
+	if t.properties["serverId"].isSet() && strings.HasSuffix(t.properties["dataDir"].value, "version-2") {
+		t.note(t.take("serverId").origin, "This looks like the output of the four-letter word conf, which omits SASL, quorum TLS and most other settings. "+
+			"To keep them, "+copyZooCfg+".")
+	}
 	t.take("version") // of the membership
 	t.take("peerType")
 	if data, log := t.take("dataDir"), t.take("dataLogDir"); log.value != "" && strings.TrimRight(log.value, "/") != strings.TrimRight(data.value, "/") {
@@ -158,9 +162,14 @@ func (t *translation) readIDs(voters, observers []zkconfig.Server) {
 	}
 }
 
+// readPlaintext records whether a server line opens a plaintext port to other hosts.
+func (t *translation) readPlaintext(server zkconfig.Server) {
+	t.plaintext = t.plaintext || server.ClientPort != 0 && !isLoopback(server.ClientHost)
+}
+
 func (t *translation) readAddresses(server zkconfig.Server) {
+	t.readPlaintext(server)
 	if server.ClientPort != 0 {
-		t.plaintext = t.plaintext || !isLoopback(server.ClientHost)
 		t.checkPort(server.Key(), strconv.Itoa(server.ClientPort), v1alpha1.ClientPort, "Clients")
 	}
 	if a := server.Addresses[0]; a.QuorumPort != int(v1alpha1.QuorumPort) || a.ElectionPort != int(v1alpha1.ElectionPort) {

@@ -15,15 +15,31 @@ import (
 const maxBufferKey = "jute.maxbuffer"
 
 var (
-	heapFlag = regexp.MustCompile(`^-Xmx(\d{1,12})([kKmMgG]?)$`)
+	heapFlag = regexp.MustCompile(`^-(?:Xmx|XX:MaxHeapSize=)(\d{1,12})([kKmMgG]?)$`)
 	// removedFlag matches common options with which Java 17 refuses to start, or that it ignores.
 	removedFlag = regexp.MustCompile(`^-XX:.*(CMS|ConcMarkSweep|ParNew|PermSize|GCLogFile|PrintGC\w+(Stamps|Time)|PrintTenuring|PrintHeapAtGC|CGroupMemory)`)
+	// flagWords matches one flag: an option with a separate argument, one with a quoted value, or any other word.
+	flagWords = regexp.MustCompile(`["']?(?:--add-(?:opens|exports|reads|modules)|--(?:class|module)-path|-cp|-classpath) \S+|["']?-[^ "']+=(?:"[^"]*"|'[^']*')\S*|\S+`)
+	// moduleFlag matches the options whose argument has a slash but is no path.
+	moduleFlag = regexp.MustCompile(`^(--add-\w+)[ =]([\w./=,-]+)$`)
+	flagName   = regexp.MustCompile(`^--?[A-Za-z]`)
 )
+
+// splitFlags returns the flags of a command line. A JVM does not start with only a part of a flag.
+func splitFlags(line string) []string {
+	return flagWords.FindAllString(strings.Join(strings.Fields(line), " "), -1)
+}
+
+// unquoteFlag returns a flag as one argument of the JVM.
+func unquoteFlag(flag string) string {
+	flag = strings.NewReplacer(`="`, "=", `='`, "=").Replace(strings.Trim(flag, `"'`))
+	return moduleFlag.ReplaceAllString(flag, "$1=$2")
+}
 
 // addFlags translates JVM flags. Notes leave out their values, which can be passwords.
 func (t *translation) addFlags(origin string, flags []string) {
 	for _, flag := range flags {
-		flag = strings.Trim(flag, `"'`)
+		flag = unquoteFlag(flag)
 		name, value, _ := strings.Cut(flag, "=")
 		key := origin + " (" + name + ")"
 		property, isProperty := strings.CutPrefix(name, "-D"+catalogue.PropertyPrefix)
@@ -40,10 +56,12 @@ func (t *translation) addFlags(origin string, flags []string) {
 			t.jaas = key
 		case strings.HasPrefix(flag, "-Xms"):
 			t.omit(key, "spec.jvm.heapMiB sets only the maximum heap size.")
-		case strings.ContainsAny(flag, "/$") || !strings.HasPrefix(flag, "-"):
+		case strings.ContainsAny(flag, "/$") && !moduleFlag.MatchString(flag) || !flagName.MatchString(flag):
 			t.omit(key, "It depends on a file or a variable of the source. Mount files with spec.pod.volumes, then add it to spec.jvm.flags.")
 		case catalogue.NamesSecret(name):
 			t.omit(key, "It may contain a secret. Add it to spec.jvm.flags if you need it.")
+		case strings.Contains(flag, " "):
+			t.omit(key, "An entry of spec.jvm.flags cannot contain spaces.")
 		case removedFlag.MatchString(flag):
 			t.omit(key, "Current versions of Java no longer have this option.")
 		default:
@@ -72,7 +90,7 @@ func (t *translation) addVariable(origin string, variable corev1.EnvVar) {
 	case isFlags && variable.ValueFrom != nil:
 		t.omit(key, "Its value is in another object. Pass it with --jvm-flags.")
 	case isFlags:
-		t.addFlags(variable.Name, strings.Fields(variable.Value))
+		t.addFlags(variable.Name, splitFlags(variable.Value))
 	case variable.Name == "ZK_SERVER_HEAP" && heapFlag.MatchString("-Xmx"+variable.Value+"m"):
 		t.addFlags(variable.Name, []string{"-Xmx" + variable.Value + "m"})
 	case variable.Value != "" && catalogue.NamesSecret(variable.Name):

@@ -41,6 +41,11 @@ type requirement struct {
 // translateClientSecurity sets spec.tls.client and spec.authentication. Certificates and passwords are not in
 // the source's configuration, so the ensemble names Secrets for the user to create.
 func (t *translation) translateClientSecurity() {
+	for _, key := range []string{"clientPort", "secureClientPort"} {
+		if port := t.properties[key].value; port == "0" || port == "-1" { // a closed port, in zoo.cfg and in the output of conf
+			t.take(key)
+		}
+	}
 	required := t.takeRequirement()
 	t.translateClientTLS(required)
 	origin := cmp.Or(t.takeProvider(saslProvider), t.jaas)

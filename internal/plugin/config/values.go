@@ -3,12 +3,14 @@ package config
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	kjson "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 )
@@ -192,6 +194,10 @@ func decode[T any](t *translation, name string, raw any) (value T, ok bool) {
 	var unknown []error
 	if err == nil {
 		unknown, err = kjson.UnmarshalStrict(text, &value)
+	}
+	if errors.Is(err, resource.ErrFormatWrong) || errors.Is(err, resource.ErrSuffix) {
+		t.omit(name, "A quantity is malformed. Write it like 20Gi, 512Mi or 250m.")
+		return value, false
 	}
 	if err != nil {
 		t.omit(name, "The value is malformed: "+strings.TrimPrefix(err.Error(), "json: ")+".")
