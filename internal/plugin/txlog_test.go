@@ -175,7 +175,7 @@ func TestTxlogExitStatus(t *testing.T) {
 		{"a snapshot without transactions", nil, []string{"FOLDER/snapshot.0"}, 2, "error: snapshot.0 is a snapshot and has no transactions: use --check\n"},
 		{"no such folder", nil, []string{"FOLDER/none"}, 2, "error: stat FOLDER/none: no such file or directory\n"},
 		{"no logs", nil, []string{"EMPTY"}, 2, "error: no transaction logs found"},
-		{"another name", nil, []string{"FOLDER/listing.txt"}, 2, "FOLDER/listing.txt is not named like log.500000007 or snapshot.500000007: restore its original name\n"},
+		{"another name", nil, []string{"FOLDER/listing.txt"}, 2, "FOLDER/listing.txt is not named like log.500000007 or snapshot.500000007: restore its original name, or extract it if it is an archive\n"},
 		{"no zxid", nil, []string{"FOLDER", "--after", "5"}, 2, `error: the zxid "5" does not have the form 0x500000007: write it in hexadecimal with 0x, as srvr does`},
 		{"no zxid to cut at", nil, []string{"FOLDER", "--cut", "5", "--to", "TO"}, 2, `error: the zxid "5" does not have the form 0x500000007`},
 		{"a zxid that is not there", nil, []string{"FOLDER", "--cut", "0x900000000", "--to", "TO"}, 2, "error: no snapshot and logs can restore 0x900000000: "},

@@ -37,7 +37,7 @@ func NewSource(argument string) (Source, error) {
 	folder, base := filepath.Split(argument)
 	name, valid := zkfiles.ParseName(base)
 	if !valid {
-		return Source{}, fmt.Errorf("%s is not named like log.500000007 or snapshot.500000007: restore its original name", argument)
+		return Source{}, fmt.Errorf("%s is not named like log.500000007 or snapshot.500000007: restore its original name, or extract it if it is an archive", argument)
 	}
 	folder = filepath.Clean(folder)
 	return Source{Dir: folder, FS: openDir(folder), File: &zkfiles.File{Name: name, Size: info.Size()}}, nil
