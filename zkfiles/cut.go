@@ -142,7 +142,7 @@ func PlanSnapshot(data fs.FS, snapshot File) (*Cut, error) {
 	}
 	end, _ := info.End(snapshot.Zxid)
 	cut := &Cut{At: end, Base: snapshot, data: data, logs: data}
-	return cut, cut.decompressBase()
+	return cut, cut.measureBase()
 }
 
 // planCut tries the snapshots in an order.
@@ -151,11 +151,10 @@ func planCut(planner planner, ordered func([]File) iter.Seq2[int, File]) (*Cut, 
 	if err != nil {
 		return nil, err
 	}
-	all, err := ReadFolder(planner.logs)
-	if err != nil {
+	if _, err := ReadFolder(planner.logs); err != nil { // no snapshot is to blame for this
 		return nil, err
 	}
-	planner.snapshots, planner.all = snapshots.Snapshots, all.Logs
+	planner.snapshots = snapshots.Snapshots
 	at := planner.at
 	var refused []string
 	for _, base := range ordered(snapshots.Snapshots) {
@@ -164,7 +163,7 @@ func planCut(planner planner, ordered func([]File) iter.Seq2[int, File]) (*Cut, 
 		}
 		cut, err := planner.try(base)
 		if err == nil {
-			return cut, cut.decompressBase()
+			return cut, cut.measureBase()
 		}
 		refused = append(refused, fmt.Sprintf("%s: %v", base.Name, err))
 	}
@@ -192,6 +191,11 @@ func (p *planner) try(base File) (*Cut, error) {
 	if end > p.at {
 		return nil, fmt.Errorf("it contains transactions up to %s", end)
 	}
+	folder, err := ReadFolder(p.logs) // a running server may have begun a log while the snapshot was read
+	if err != nil {
+		return nil, err
+	}
+	p.all = folder.Logs
 	logs, followed, err := p.replay(base)
 	switch {
 	case err != nil:
@@ -205,6 +209,17 @@ func (p *planner) try(base File) (*Cut, error) {
 		return nil, fmt.Errorf("it ends at %s and may contain part of the next transaction", end)
 	}
 	return &Cut{At: p.at, Base: base, Logs: logs, data: p.data, logs: p.logs}, nil
+}
+
+// measureBase sets the size of a snapshot that was just read. A running server may have completed it
+// since the folder was listed.
+func (c *Cut) measureBase() error {
+	info, err := fs.Stat(c.data, c.Base.String())
+	if err != nil {
+		return err
+	}
+	c.Base.Size = info.Size()
+	return c.decompressBase()
 }
 
 // replay follows the logs from a snapshot to the end of the cut. It returns the logs
@@ -299,7 +314,8 @@ func (c *Cut) Write(create func(name string) (io.WriteCloser, error)) error {
 		}
 		open = append(open, file)
 	}
-	if err := copyFile(open[0], c.Base, create, copySnapshot); err != nil {
+	// A running server may since have appended the snapshot's optional last sections.
+	if err := copyFile(io.LimitReader(open[0], c.Base.Size), c.Base, create, copySnapshot); err != nil {
 		return err
 	}
 	for i, log := range c.Logs {

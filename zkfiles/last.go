@@ -81,7 +81,7 @@ func PlanLast(data, logs fs.FS, plan func(data, logs fs.FS, at Zxid) (*Cut, erro
 			alone.Time = file.ModTime()
 		}
 		cut := &Cut{At: base.Zxid, Base: base, data: data, logs: logs}
-		return cut, alone, cut.decompressBase()
+		return cut, alone, cut.measureBase()
 	}
 	if cut, err = plan(data, logs, before.Zxid); err != nil {
 		return nil, last, errors.Join(refused, err)
