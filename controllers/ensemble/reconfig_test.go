@@ -140,7 +140,7 @@ func TestVotersThatAreDownMayLeave(t *testing.T) {
 	h.awaitSettled(e)
 }
 
-// Rule 7: the super user is created once and never overwritten.
+// The super user is created once and never overwritten.
 func TestTheSuperuserIsNeverOverwritten(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)

@@ -82,7 +82,7 @@ func (w *writes) counting(c client.Client) client.Client {
 	})
 }
 
-// Rule 11: a pass over a settled ensemble sends no write request, and opens no
+// A pass over a settled ensemble sends no write request, and opens no
 // session.
 func TestASettledEnsembleIsSilent(t *testing.T) {
 	t.Parallel()

@@ -71,7 +71,7 @@ func TestAnObjectThatIsNotOursIsNeverTouched(t *testing.T) {
 	}
 }
 
-// Rule 10: a wrong specification is explained and changes nothing.
+// A wrong specification is explained and changes nothing.
 func TestAWrongSpecificationChangesNothing(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)

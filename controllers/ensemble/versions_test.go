@@ -97,7 +97,7 @@ func TestAConfigurationChangeRollsOrIsRefused(t *testing.T) {
 	h.awaitSettled(e)
 }
 
-// Rule 12: another operator image alone changes no template.
+// Another operator image alone changes no template.
 func TestANewOperatorRestartsNobody(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)

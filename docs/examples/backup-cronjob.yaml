@@ -14,7 +14,7 @@ rules:
     resources: [zookeeperensembles]
     resourceNames: [zk]
     verbs: [get]
-  # Only the super user may save every znode. The password lets the account change them as well.
+  # A backup needs the superuser's password, which also allows changing every znode.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [zk-superuser]

@@ -15,5 +15,5 @@ spec:
         external-dns.alpha.kubernetes.io/hostname: zk.example.com
   network:
     clients:
-      - podSelector: {}          # all of this namespace
+      - podSelector: {}          # all Pods in this namespace
       - ipBlock: {cidr: 10.0.0.0/8}

@@ -1,4 +1,4 @@
-# Three voters, and six observers that serve clients and never vote: more reads, and writes no slower.
+# Three voters, and six observers that serve clients and never vote: more read capacity without a larger quorum.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:
@@ -8,7 +8,7 @@ spec:
   replicas: 3
   observers:
     replicas: 6
-    # They take most of the connections, so they get more than the voters.
+    # They take most of the connections, so they get more resources than the voters.
     resources:
       requests: {cpu: 500m, memory: 2Gi}
       limits: {memory: 2Gi}

@@ -1,4 +1,4 @@
-# Servers from a registry of your own, which asks for a password:
+# Pull the ZooKeeper image from a private registry:
 #   kubectl create secret docker-registry registry --docker-server=registry.example --docker-username=… --docker-password=…
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble

@@ -1,6 +1,6 @@
 # Five voters over three zones: the ensemble survives the loss of any two voters, or of one zone. The transaction log has a
-# fast volume of its own, so that a snapshot slows down no write.
-# It needs five nodes in three zones. Write your own StorageClasses before you apply it.
+# fast volume of its own, so that snapshots do not slow down writes.
+# It needs five nodes in three zones. Set your own StorageClasses before you apply it.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:
@@ -10,12 +10,12 @@ spec:
   replicas: 5
   storage:
     data: {size: 20Gi, storageClassName: standard}
-    log: {size: 20Gi, storageClassName: fast}    # look first whether the classes can expand volumes
+    log: {size: 20Gi, storageClassName: fast}    # prefer classes that allow volume expansion
   placement:
     antiAffinity: Required       # never two servers on one node
-    zoneSpread: Required         # nor more than two in one zone
+    zoneSpread: Required         # at most two in one zone
   update:
-    settleSeconds: 30            # full health for so long before the next member is replaced
+    settleSeconds: 30            # healthy time before the next member restarts
   pod:
     resources:                   # limit equal to the request, so that no other Pod takes the server's memory
       requests: {cpu: "1", memory: 4Gi}

@@ -1,6 +1,5 @@
-# Three ZooKeeper servers, on three nodes if there are so many. Everything that is not said here has a
-# default that is safe for production, except that small resources are asked for
-# so that it also fits on a laptop.
+# Three ZooKeeper servers, on separate nodes if possible, with resource requests that fit on a laptop.
+# TLS, authentication and backups are off.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:

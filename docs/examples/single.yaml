@@ -1,4 +1,4 @@
-# One server, for development. It is away at every restart, and its data is on one disk.
+# One server, for development. It is unavailable during every restart, and its data is on one disk.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:

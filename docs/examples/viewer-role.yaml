@@ -1,4 +1,4 @@
-# What "kubectl zk" needs to look at the ensembles of a namespace, and changes nothing.
+# Permissions for the read-only commands of "kubectl zk" in one namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

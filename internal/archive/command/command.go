@@ -32,13 +32,13 @@ const usage = `usage, with the configuration in the variable ` + contract.EnvCon
   zookeeper-archiver run                        archive the ensemble
   zookeeper-archiver list [--from]              list the contents of the store
   zookeeper-archiver vacant                     fail if it contains an earlier ensemble of this name
-  zookeeper-archiver check STATE                fetch and check a state
+  zookeeper-archiver check STATE                download and verify a recovery point
   zookeeper-archiver restore --member STATE     send it to a member that is waiting for a backup
   zookeeper-archiver download STATE             keep it in the scratch directory
-  zookeeper-archiver deliver --restore          send what was kept, once that restore has stopped the members
+  zookeeper-archiver deliver --restore          send the download once that restore has stopped the members
   zookeeper-archiver unpack DIR STATE           write it to DIR/version-2
   zookeeper-archiver verify --server DIR        compare a server started from DIR with its files
-STATE is [--from] [--base] [--to], by default the latest state.
+STATE is [--from] [--base] [--to], by default the latest recovery point.
 `
 
 // Process is what the program has of its surroundings.

@@ -17,7 +17,7 @@ func (v *invocation) list(ctx context.Context) error {
 		return err
 	}
 	if len(archives) == 0 {
-		return &archive.Refusal{Reason: "the store has nothing under " + v.store.Path(v.from)}
+		return &archive.Refusal{Reason: "no backups found under " + v.store.Path(v.from)}
 	}
 	out := tabwriter.NewWriter(v.Out, 0, 0, 2, ' ', 0)
 	line := func(format string, args ...any) { _, _ = fmt.Fprintf(out, format+"\n", args...) } // Flush has the error

@@ -103,7 +103,7 @@ func (v *invocation) restore(ctx context.Context) (contract.Result, error) {
 	var data agentapi.Data
 	err = v.await(ctx, "the member is waiting for a backup", func() (err error) {
 		if data, err = client.Data(ctx, address); err == nil && data != agentapi.DataAwaited && data != agentapi.DataPresent {
-			err = errors.New("it is not waiting, and has no data either")
+			err = errors.New("the member has no data and is not waiting for a backup; check its log")
 		}
 		return err
 	})

@@ -83,7 +83,7 @@ func (v *invocation) verify(ctx context.Context) (contract.Result, error) {
 	}
 	var got served
 	v.wait += contract.Allowance(want.Result.Bytes)
-	err = v.await(ctx, "the server serves", func() (err error) {
+	err = v.await(ctx, "the server is ready", func() (err error) {
 		got, err = v.ask(ctx)
 		return err
 	})
