@@ -86,7 +86,7 @@ func dumpLogs(ctx context.Context, kube kubernetes.Interface, dir string, pod *c
 	statuses := append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...)
 	for _, status := range statuses {
 		file := filepath.Join(dir, pod.Name+"."+status.Name)
-		tellError(dumpLog(ctx, kube, file+".log", pod, corev1.PodLogOptions{Container: status.Name}))
+		tellError(dumpLog(ctx, kube, file+".log", pod, corev1.PodLogOptions{Container: status.Name, Timestamps: true}))
 		if status.RestartCount > 0 {
 			tellError(dumpLog(ctx, kube, file+".previous.log", pod, corev1.PodLogOptions{Container: status.Name, Previous: true}))
 		}
