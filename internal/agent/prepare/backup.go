@@ -1,6 +1,7 @@
 package prepare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
@@ -93,17 +95,14 @@ func (r *Received) cut(m backupfile.Manifest, to backupfile.Point, now time.Time
 	if err != nil {
 		return err
 	}
-	if err := r.options.checkLimits(cut); err != nil {
-		return err
-	}
-	sessions, err := cut.Sessions()
+	sessions, repair, err := r.inspect(cut)
 	if err != nil {
 		return err
 	}
 	if err := r.keep(m, cut); err != nil {
 		return err
 	}
-	if err := r.repair(cut); err != nil {
+	if err := r.repair(cut, repair); err != nil {
 		return err
 	}
 	first, err := zkfiles.NewLife(max(m.Zxid, zkfiles.Zxid(r.options.Life)<<32), now)
@@ -117,11 +116,21 @@ func (r *Received) cut(m backupfile.Manifest, to backupfile.Point, now time.Time
 	return errors.Join(zkfiles.WriteLife(life, first, sessions, now), life.Close())
 }
 
+// inspect runs the checks that each read all files. They run in parallel, because the ensemble is down meanwhile.
+func (r *Received) inspect(cut *zkfiles.Cut) (sessions []zkfiles.Session, repair *zkfiles.Repair, _ error) {
+	var checks sync.WaitGroup
+	var errs [3]error
+	checks.Go(func() { errs[0] = r.options.checkLimits(cut) })
+	checks.Go(func() { sessions, errs[1] = cut.Sessions() })
+	checks.Go(func() { repair, errs[2] = cut.Repair() })
+	checks.Wait()
+	return sessions, repair, cmp.Or(errs[:]...)
+}
+
 // repair replaces a snapshot from which the server may come to another tree.
-func (r *Received) repair(cut *zkfiles.Cut) error {
-	repair, err := cut.Repair()
-	if err != nil || repair.Nodes == 0 {
-		return err
+func (r *Received) repair(cut *zkfiles.Cut, repair *zkfiles.Repair) error {
+	if repair.Nodes == 0 {
+		return nil
 	}
 	r.ClosedNodes = repair.Closed
 	repaired := filepath.Join(r.options.DataDir, receivedDir, "repaired")
