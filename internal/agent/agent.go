@@ -30,6 +30,7 @@ type Agent struct {
 	diskSpace       diskSpace
 	health          health
 	digests         consistency.Watcher
+	exitsAtOnce     atomic.Bool // see skipShutdownDelay
 
 	// checkWrite commits a transaction through the server at addr. Tests replace it.
 	checkWrite func(ctx context.Context, addr string) error

@@ -50,11 +50,18 @@ func (a *Agent) dataState(state agentapi.State) agentapi.Data {
 // modeTimeout is how long the server may take to say whether it leads.
 const modeTimeout = 5 * time.Second
 
+// errRestoring postpones archiving, which would prolong the outage of a restore. No client can write yet, and
+// the restored data is already in a store.
+var errRestoring = errors.New("archiving resumes when all voters have the restored data")
+
 // requireLeader returns the leader's zxid and version. On any other member it writes an error response.
 func (a *Agent) requireLeader(w http.ResponseWriter, r *http.Request) (upTo zkfiles.Zxid, version string, leads bool) {
 	ctx, cancel := context.WithTimeout(r.Context(), modeTimeout)
 	defer cancel()
 	upTo, version, err := a.leaderStatus(ctx)
+	if err == nil && a.AwaitsRestoredVoters() {
+		err = errRestoring
+	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusMisdirectedRequest)
 	}

@@ -1,11 +1,16 @@
 package agent
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/link"
 )
 
 func TestOnlyTheRecordedBackupIsDelivered(t *testing.T) {
@@ -27,6 +32,30 @@ func TestOnlyTheRecordedBackupIsDelivered(t *testing.T) {
 		request.SetPathValue("id", "ours")
 		if k.confirmDelivery(response, request); response.Code != c.want || c.want == http.StatusOK && response.Body.String() != "7" {
 			t.Errorf("%s: %d %s", name, response.Code, response.Body)
+		}
+	}
+}
+
+func TestArchivingWaitsForTheVotersOfARestore(t *testing.T) {
+	t.Parallel()
+	const one = "server.1=a:2888:3888:participant\n"
+	for name, c := range map[string]struct {
+		voters, life, list string
+		want               error
+	}{
+		"the others are copying":            {"3", "7", one, link.ErrNoLeader},
+		"they joined, with a stale record":  {"3", "7", one + "server.2=b:2888:3888:participant\nserver.3=c:2888:3888:participant\n", nil},
+		"a single voter":                    {"1", "7", one, nil},
+		"a record from an older operator":   {"", "7", one, nil},
+		"a record of an earlier generation": {"3", "6", one, nil},
+	} {
+		k := newKeeper(t, realFiles, map[string]string{agentapi.FormationDeliveryKey: "id", agentapi.FormationVotersKey: c.voters, agentapi.LifeKey: c.life})
+		k.Life = 7
+		k.must(os.Mkdir(filepath.Join(k.DataDir, "conf"), 0o700))
+		k.must(os.WriteFile(filepath.Join(k.DataDir, "conf", "zoo.cfg.dynamic.700000000"), []byte(c.list), 0o600))
+		k.says("leader", 0x200000003)
+		if _, _, err := clientOf(password).Transactions(t.Context(), k.openArchive(nil), 0x200000001, time.Time{}); !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 	}
 }

@@ -17,11 +17,12 @@ import (
 // committedTimeout bounds the query for the server's last zxid.
 const committedTimeout = 2 * time.Second
 
-// withRepair adds [agentapi.RepairPath] to a handler.
-func (a *Agent) withRepair(others http.Handler) http.Handler {
+// withCommands adds the operator's signed commands to a handler.
+func (a *Agent) withCommands(others http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", others)
 	mux.Handle("POST "+agentapi.RepairPath, &a.repairs)
+	mux.HandleFunc("POST "+agentapi.SkipShutdownDelayPath+"{signature}", a.skipShutdownDelay)
 	return mux
 }
 

@@ -22,6 +22,8 @@ const (
 	// mountInterval is how often mounts are read again while the member waits
 	// for something in them.
 	mountInterval = time.Second
+	// restoreInterval replaces mountInterval while the ensemble is down for a restore.
+	restoreInterval = 200 * time.Millisecond
 	// roomInterval is how often work that reads or copies all the data is tried again.
 	roomInterval = 15 * time.Second
 	// reminderInterval is how often the log repeats what is waited for.
@@ -56,7 +58,7 @@ func (a *Agent) run(ctx context.Context) (int, error) {
 		return 0, err
 	}
 	probed := a.newProbeMember() //nolint:contextcheck // Answers are shared by all who ask, so no context of one of them ends them.
-	if err := serve(ctx, a.probeAddr, a.withDNSReport(ctx, a.withRepair(probed.Handler()))); err != nil {
+	if err := serve(ctx, a.probeAddr, a.withDNSReport(ctx, a.withCommands(probed.Handler()))); err != nil {
 		return 0, err
 	}
 	if err := serve(ctx, a.metricsAddr, a.metricsHandler(probed)); err != nil {
@@ -171,6 +173,8 @@ func (a *Agent) prepare(ctx context.Context, probed *probe.Member) (prepare.Resu
 		pause := mountInterval
 		if errors.Is(err, prepare.ErrNoRoom) || errors.Is(err, prepare.ErrLimits) {
 			pause = roomInterval
+		} else if a.ExpectedDelivery() != "" {
+			pause = restoreInterval
 		}
 		select {
 		case <-ctx.Done():

@@ -42,7 +42,7 @@ func (a *Agent) runServer(ctx context.Context, probed *probe.Member, configFile 
 		a.serverFailed(*fault)
 	}
 	a.awaitUncommittedBackup(ctx)
-	if ctx.Err() != nil { // after a crash, the container restarts at the same address
+	if ctx.Err() != nil && !a.exitsAtOnce.Load() { // after a crash, the container restarts at the same address
 		delayShutdown(probed)
 	}
 	return code, nil

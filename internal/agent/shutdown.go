@@ -1,9 +1,12 @@
 package agent
 
 import (
+	"crypto/hmac"
+	"net/http"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // shutdownDelay is the time for all nodes to remove a terminating Pod from their Service rules.
@@ -17,4 +20,15 @@ func delayShutdown(probed *probe.Member) {
 		logf("refusing connections for %v, until the Services stop routing to this Pod", shutdownDelay)
 		<-time.After(shutdownDelay)
 	}
+}
+
+// skipShutdownDelay handles [agentapi.SkipShutdownDelayPath].
+func (a *Agent) skipShutdownDelay(w http.ResponseWriter, r *http.Request) {
+	digest := a.superuserDigest()
+	if digest == "" || !hmac.Equal([]byte(r.PathValue("signature")), []byte(agentapi.ShutdownSignature(digest, a.PodUID))) {
+		http.Error(w, "the signature does not match this Pod and its superuser digest", http.StatusForbidden)
+		return
+	}
+	a.exitsAtOnce.Store(true)
+	w.WriteHeader(http.StatusNoContent)
 }

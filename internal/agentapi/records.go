@@ -7,6 +7,8 @@ const (
 	FormationDataKey    = "data"    // [FormationBackup], or nothing
 	// FormationDeliveryKey is the ID of the backup that a Job downloaded before the members were stopped.
 	FormationDeliveryKey = "delivery"
+	// FormationVotersKey is the number of voters that must have that backup before clients are admitted.
+	FormationVotersKey = "voters"
 	// FormationSourceKey holds the server lines of the source while a live migration is in progress.
 	FormationSourceKey = "source"
 	// FormationMigrationKey identifies that migration.

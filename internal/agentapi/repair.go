@@ -1,10 +1,6 @@
 package agentapi
 
-import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
-)
+import "crypto/hmac"
 
 // RepairPath accepts a [RepairCommand] as JSON with POST, at [AgentPort]. The agent responds
 // with 204 if it accepted the command, 403 for a wrong signature and 409 if it no longer applies.
@@ -59,9 +55,7 @@ type RepairCommand struct {
 // SignRepair returns a command for one Pod. The key is the [SuperuserDigest], which both
 // sides know, so that no secret crosses the network.
 func SignRepair(digest, podUID string, action RepairAction, nonce string) RepairCommand {
-	mac := hmac.New(sha256.New, []byte(digest))
-	mac.Write([]byte(podUID + "\n" + string(action) + "\n" + nonce))
-	return RepairCommand{Action: action, Nonce: nonce, Signature: hex.EncodeToString(mac.Sum(nil))}
+	return RepairCommand{Action: action, Nonce: nonce, Signature: sign(digest, podUID+"\n"+string(action)+"\n"+nonce)}
 }
 
 // Verify reports whether the command was signed with this digest for this Pod.

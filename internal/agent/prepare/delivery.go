@@ -1,6 +1,8 @@
 package prepare
 
 import (
+	"strconv"
+
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
@@ -14,4 +16,15 @@ func (o Options) ExpectedDelivery() string {
 	}
 	id, _, _ := readMounted(dir, agentapi.FormationDeliveryKey) // the Job asks again
 	return id
+}
+
+// AwaitsRestoredVoters reports whether the other voters are still copying a downloaded backup from the first one.
+// The mounted record can be outdated, so the server list on the volume decides when they have joined.
+func (o Options) AwaitsRestoredVoters() bool {
+	text, _, _ := readMounted(mount.Dir(o.FormationDir), agentapi.FormationVotersKey)
+	if wanted, _ := strconv.Atoi(text); wanted <= 1 || o.ExpectedDelivery() == "" {
+		return false
+	}
+	list, _ := Committed(o.DataDir)
+	return len(list.Voters()) <= 1
 }

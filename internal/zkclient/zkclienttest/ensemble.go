@@ -68,6 +68,8 @@ type Ensemble struct {
 	onReconfig  func(before, after zkconfig.Membership)
 	nextSession int64
 	zxid        uint64
+
+	shutdownSignatures []string
 }
 
 // New starts voters with the ids 1 to n, all [Up] and led by n. They end with

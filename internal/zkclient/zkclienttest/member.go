@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -125,6 +126,10 @@ func (m *fakeMember) serveAgent(w http.ResponseWriter, r *http.Request) {
 	}
 	if r.URL.Path == agentapi.RepairPath {
 		m.serveRepair(w, r)
+		return
+	}
+	if signature, found := strings.CutPrefix(r.URL.Path, agentapi.SkipShutdownDelayPath); found {
+		m.ensemble.skipShutdownDelay(w, signature)
 		return
 	}
 	state := m.agentState()

@@ -6,9 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strconv"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
@@ -35,11 +35,15 @@ func (ex *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, 
 	record := snap.FormationRecord.DeepCopy()
 	record.Data = workload.LifeRecord(in, d.Ordinal, survivor).Data
 	if d.Reason == plan.RestoreBegins {
-		if err := cmp.Or(recordRestore(record.Data, snap.Restore), ex.checkRestoreUnchanged(ctx, snap.Restore)); err != nil {
+		if err := cmp.Or(recordRestore(record.Data, snap), ex.checkRestoreUnchanged(ctx, snap.Restore)); err != nil {
 			return err
 		}
 	}
-	return ex.Change(ctx, snap.FormationRecord, record)
+	if err := ex.Change(ctx, snap.FormationRecord, record); err != nil {
+		return err
+	}
+	skipShutdownDelays(ctx, snap)
+	return nil
 }
 
 // dryRunNewIncarnation dry-runs the writes that follow the start of a new incarnation and returns those that are
@@ -93,7 +97,8 @@ func dryRunWrites(ctx context.Context, writes []func(context.Context, *state.Out
 }
 
 // recordRestore stores everything that is needed to complete a restore in the formation record's data.
-func recordRestore(data map[string]string, restore *v1alpha1.ZooKeeperRestore) error {
+func recordRestore(data map[string]string, snap *state.Snapshot) error {
+	restore := snap.Restore
 	data[state.RestoreKey] = string(restore.UID)
 	if restore.Spec.Archive == nil {
 		return nil
@@ -101,5 +106,6 @@ func recordRestore(data map[string]string, restore *v1alpha1.ZooKeeperRestore) e
 	source, err := json.Marshal(restore.Status.Source)
 	data[state.ArchiveKey] = string(source)
 	data[agentapi.FormationDeliveryKey] = archiver.DeliveryID(string(restore.UID), restore.Status.Source)
+	data[agentapi.FormationVotersKey] = strconv.Itoa(int(snap.Facts.Groups[plan.Voters].Desired))
 	return err
 }

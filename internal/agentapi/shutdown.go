@@ -1,0 +1,22 @@
+package agentapi
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+)
+
+// SkipShutdownDelayPath, followed by a [ShutdownSignature], accepts a POST at [AgentPort]. It stops nothing, but
+// the agent then exits as soon as its server does. The response is 204, or 403 for a wrong signature.
+const SkipShutdownDelayPath = "/skip-shutdown-delay/"
+
+// ShutdownSignature is valid for one Pod. It needs no nonce, because a repeated request changes nothing.
+func ShutdownSignature(digest, podUID string) string {
+	return sign(digest, podUID+"\n"+SkipShutdownDelayPath)
+}
+
+func sign(digest, text string) string {
+	mac := hmac.New(sha256.New, []byte(digest))
+	mac.Write([]byte(text))
+	return hex.EncodeToString(mac.Sum(nil))
+}
