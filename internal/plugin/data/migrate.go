@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -14,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -58,13 +60,15 @@ func ExamineCopy(server ServerCopy) (CopyState, error) {
 	epoch, errEpoch := epochs.Read(filepath.Join(verified.server.Data.Dir, epochs.Current), 0)
 	count, errCount := verified.cut.Count()
 	needs, largest, errNeeds := verified.cut.NeedsAndLargest()
-	hidden, errACL := verified.hidesConfig()
+	readable, errACL := verified.cut.ACLAllows(zkfiles.Reserved+"/config", func(acl []zkfiles.ACL) bool {
+		return slices.ContainsFunc(acl, func(entry zkfiles.ACL) bool { return zkclient.ACL(entry).LetsAnyoneRead() })
+	})
 	if err := errors.Join(errEpoch, errCount, errNeeds, errACL); err != nil {
 		return CopyState{}, err
 	}
 	return CopyState{
 		CurrentEpoch: max(epoch, int64(verified.cut.At.Epoch())), LastZxid: verified.cut.At, Znodes: count.Nodes,
-		LargestZnode: largest, LargestZnodeBytes: needs.RecordBytes, TTLZnodes: needs.TTLNodes, ConfigHidden: hidden,
+		LargestZnode: largest, LargestZnodeBytes: needs.RecordBytes, TTLZnodes: needs.TTLNodes, ConfigHidden: !readable,
 	}, nil
 }
 
