@@ -83,6 +83,8 @@ func (c copier) run(ctx context.Context, target *v1alpha1.ZooKeeperEnsemble) (er
 
 var errConfigHidden = errors.New("the source " + hidesConfig)
 
+var errLimits = errors.New("the members could not load the data")
+
 // checkFiles reads the ACL of /zookeeper/config from the files of a source that admits no anonymous client.
 func (c copier) checkFiles(ctx context.Context, p *plan) error {
 	if len(p.problems) > 0 || c.servers[0].mode != "" && !c.servers[0].requiresLogin() {
@@ -93,6 +95,8 @@ func (c copier) checkFiles(ctx context.Context, p *plan) error {
 	switch err := c.run(ctx, p.ensemble); {
 	case errors.Is(err, errConfigHidden):
 		p.problems = []string{"The source " + hidesConfig}
+	case errors.Is(err, errLimits): // a problem would withhold the manifest that needs the change
+		p.notes = append(p.notes, fmt.Sprintf("Edit the manifest before you apply it, because %v.", err))
 	case err != nil: // the real copy needs neither the source's programs nor files that change
 		p.notes = append(p.notes, fmt.Sprintf("The source's files could not be verified: %v. Before you stop the source, "+
 			"check with getAcl that everyone can read /zookeeper/config.", err))
@@ -217,10 +221,10 @@ func checkLimits(state data.CopyState, e *v1alpha1.ZooKeeperEnsemble) error {
 		return errConfigHidden
 	}
 	if state.LargestZnodeBytes > workload.ConfigOf(e).BufferLimits().Record {
-		return fmt.Errorf("%s needs %d bytes, which is more than the members can read: raise jute.maxbuffer in spec.config", cli.Printable(state.LargestZnode), state.LargestZnodeBytes)
+		return fmt.Errorf("%w: %s needs %d bytes: raise jute.maxbuffer in spec.config", errLimits, cli.Printable(state.LargestZnode), state.LargestZnodeBytes)
 	}
 	if value, _ := workload.ConfigOf(e).Properties.Get("extendedTypesEnabled"); state.TTLZnodes > 0 && !strings.EqualFold(strings.TrimSpace(value), "true") {
-		return fmt.Errorf(`the data has %s with a TTL: set extendedTypesEnabled: "true" in spec.config`, cli.Plural(int(state.TTLZnodes), "znode"))
+		return fmt.Errorf(`%w: it has %s with a TTL: set extendedTypesEnabled: "true" in spec.config`, errLimits, cli.Plural(int(state.TTLZnodes), "znode"))
 	}
 	return nil
 }

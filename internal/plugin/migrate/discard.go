@@ -20,9 +20,14 @@ func (f *facts) discard() []step {
 // ifDiscardable makes the commands of each step depend on --check-discard. Users save rollback commands, and may
 // run them when the ensemble has the only current data.
 func (f *facts) ifDiscardable(steps []step) []step {
+	return guarded(f.migrate("--check-discard"), steps)
+}
+
+// guarded makes the commands of each step depend on the success of another command.
+func guarded(guard string, steps []step) []step {
 	for i, s := range steps {
 		if len(s.commands) > 0 {
-			steps[i].commands = []string{chain(f.migrate("--check-discard"), chain(s.commands...))}
+			steps[i].commands = []string{chain(guard, chain(s.commands...))}
 		}
 	}
 	return steps
@@ -32,6 +37,7 @@ func (f *facts) ifDiscardable(steps []step) []step {
 func (f *facts) discardCopy(services []clientService) []step {
 	return append(f.moveClientsBack(services), step{
 		"When no client uses the members any more, back up the ensemble, and delete it and its PVCs. " +
+			"Without a quorum, add --member POD to the backup command. " +
 			"Warning: only that backup will have the writes that clients have sent to the members:",
 		[]string{chain(f.kubectl("zk", "backup", f.name), f.deleteEnsemble())},
 	})

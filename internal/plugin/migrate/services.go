@@ -105,7 +105,7 @@ func (f *facts) moveClients(services []clientService) []step {
 				ports = append(ports, port)
 			}
 		}
-		s.Selector, s.Ports = workload.EnsembleSelector(f.name), ports
+		s.Selector, s.Ports, s.PublishesNotReady = workload.EnsembleSelector(f.name), ports, false
 		commands = append(commands, f.patchService(s))
 	}
 	return stepIf("Point the old Service at the members. It keeps its name and ClusterIP. If no client needs it, you can delete it instead:", commands)

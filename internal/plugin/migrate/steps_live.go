@@ -117,7 +117,9 @@ func (f *facts) cutoverProblems() []string {
 // beforeCutover reports on members that follow the source.
 func (f *facts) beforeCutover(status string) report {
 	pending, moved := f.clientServices()
-	r := report{status: status, problems: f.cutoverProblems(), rollback: f.moveClientsBack(slices.Concat(pending, moved))}
+	// After the migration, the old selector matches no Pods, or a reinstalled source with outdated data.
+	unfinished := f.kubectl("wait", f.object(), "--for=condition="+v1alpha1.ConditionMigrated+"=false", "--timeout=10s")
+	r := report{status: status, problems: f.cutoverProblems(), rollback: guarded(unfinished, f.moveClientsBack(slices.Concat(pending, moved)))}
 	switch {
 	case len(r.problems) > 0:
 		r.next = append(f.recreateSource(), f.retry()...)

@@ -42,7 +42,11 @@ func (f *facts) offlineProgress() report {
 	if len(r.problems) > 0 && !r.waiting {
 		r.next = f.retry()
 	}
-	r.rollback = append(f.ifDiscardable(f.startSource()), f.discard()...)
+	start := f.startSource()
+	if f.whyKeep() == "" { // PVCs that must be kept are no reason to leave the source stopped
+		start = f.ifDiscardable(start)
+	}
+	r.rollback = slices.Concat(start, f.discard())
 	return r
 }
 

@@ -25,6 +25,7 @@ func verbs(steps []step) string {
 			for _, known := range [][2]string{
 				{`patch service .*zkensemble.dev/ensemble`, "move"},
 				{`--check-discard`, "guard"},
+				{`Migrated=false`, "unfinished"},
 				{`publishNotReadyAddresses","value":(\w+)`, "move-back-publish-$1"},
 				{`patch service .*/spec/selector`, "move-back"},
 				{`publishNotReady`, "publish"},
@@ -121,19 +122,19 @@ func TestLiveProgress(t *testing.T) {
 		"drained, blocked":    {[]change{at(cutover, v1alpha1.ReasonCutoverBlocked), setDeleted, drained}, "create migrate", "", false},
 		"drained in cutover":  {[]change{at(cutover, v1alpha1.ReasonCuttingOver), setDeleted, drained}, "wait-SourceRunning migrate", rollBack, false},
 		"applied much later":  {[]change{setDeleted, podsDeleted}, "wait-Following migrate", "", false},
-		"following":           {[]change{following}, "move migrate", "move-back " + rollBack, true},
-		"clients moved":       {[]change{following, clientsMoved}, "get orphan " + cutOver, "move-back " + rollBack, true},
+		"following":           {[]change{following}, "move migrate", "unfinished move-back " + rollBack, true},
+		"clients moved":       {[]change{following, clientsMoved}, "get orphan " + cutOver, "unfinished move-back " + rollBack, true},
 		"Service deleted":     {[]change{following, func(f *facts) { f.services = f.services[1:] }}, "get orphan " + cutOver, rollBack, true},
-		"addresses hidden":    {[]change{following, clientsMoved, unpublished}, "publish get orphan " + cutOver, "move-back " + rollBack, true},
-		"source unhealthy":    {[]change{following, clientsMoved, serverDown}, "migrate", "move-back " + rollBack, false},
-		"source changed":      {[]change{following, clientsMoved, configure("localSessionsEnabled=true")}, "migrate", "move-back " + rollBack, false},
-		"source lines differ": {[]change{following, clientsMoved, listServers(fullHost+":2887:3888", 1, 3)}, "migrate", "move-back " + rollBack, false},
-		"ACLs were accepted":  {[]change{following, configure("skipACL=yes")}, "move migrate", "move-back " + rollBack, true},
-		"set deleted":         {[]change{following, clientsMoved, setDeleted}, cutOver, "move-back " + rollBack, true},
+		"addresses hidden":    {[]change{following, clientsMoved, unpublished}, "publish get orphan " + cutOver, "unfinished move-back " + rollBack, true},
+		"source unhealthy":    {[]change{following, clientsMoved, serverDown}, "migrate", "unfinished move-back " + rollBack, false},
+		"source changed":      {[]change{following, clientsMoved, configure("localSessionsEnabled=true")}, "migrate", "unfinished move-back " + rollBack, false},
+		"source lines differ": {[]change{following, clientsMoved, listServers(fullHost+":2887:3888", 1, 3)}, "migrate", "unfinished move-back " + rollBack, false},
+		"ACLs were accepted":  {[]change{following, configure("skipACL=yes")}, "move migrate", "unfinished move-back " + rollBack, true},
+		"set deleted":         {[]change{following, clientsMoved, setDeleted}, cutOver, "unfinished move-back " + rollBack, true},
 		"orphan lost": {
-			[]change{following, clientsMoved, setDeleted, func(f *facts) { f.servers = f.servers[1:] }}, "create migrate", "move-back " + rollBack, false,
+			[]change{following, clientsMoved, setDeleted, func(f *facts) { f.servers = f.servers[1:] }}, "create migrate", "unfinished move-back " + rollBack, false,
 		},
-		"cutover too early":  {[]change{at(cutover, v1alpha1.ReasonSourceCanRestart), clientsMoved}, "get orphan " + cutOver, "move-back " + rollBack, true},
+		"cutover too early":  {[]change{at(cutover, v1alpha1.ReasonSourceCanRestart), clientsMoved}, "get orphan " + cutOver, "unfinished move-back " + rollBack, true},
 		"cutover unobserved": {[]change{at(cutover, v1alpha1.ReasonFollowing), respecified}, "wait-SourceRunning migrate", rollBack, false},
 		"cutting over":       {[]change{at(cutover, v1alpha1.ReasonCuttingOver), setDeleted}, "wait-SourceRunning migrate", rollBack, false},
 		"clients not moved":  {[]change{running, setDeleted}, "move migrate", rollBack, true},
@@ -224,4 +225,14 @@ func TestCheckDiscard_KeepsPVCsOfAnEarlierEnsemble(t *testing.T) {
 	expectOne(t, "applied again", f.discardReport().problems, "earlier ensemble")
 	f.ensemble = nil
 	expectOne(t, "deleted", f.discardReport().problems, "does not exist")
+}
+
+func TestOfflineRollback_StartsTheSourceBesidePVCsOfAnEarlierEnsemble(t *testing.T) {
+	t.Parallel()
+	f := apply(bitnami(3), offline, applied, awaiting, scaledDown, podsDeleted)
+	f.ensemble.CreationTimestamp = metav1.Now()
+	f.claims = append(f.claims, corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{v1alpha1.LabelEnsemble: "zk"}}})
+	if got := verbs(f.progress().rollback); got != "scale-3 wait "+discarded {
+		t.Errorf("the rollback is %q", got)
+	}
 }
