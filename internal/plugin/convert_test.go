@@ -158,6 +158,10 @@ var convertCases = map[string]struct {
 	"JVM flags in one pair of quotes": {
 		text: threeServers, flags: []string{"--jvm-flags", `"-Da=b -Xmx512m"`}, fields: map[string]string{"jvm": `{"flags":["-Da=b"],"heapMiB":512}`},
 	},
+	"a quoted JVM flag with spaces": {
+		text: threeServers, flags: []string{"--jvm-flags", `"-XX:OnError=kill -9 %p" -Xmx512m`},
+		fields: map[string]string{"jvm": `{"heapMiB":512}`}, warnings: []string{"(-XX:OnError)", "cannot contain spaces"},
+	},
 	"a closed plaintext port": {text: threeServers + "clientPort=0\nsecureClientPort=2281\n", fields: map[string]string{"tls.client.mode": `"Required"`}},
 	"the output of conf": {
 		text: threeServers + "secureClientPort=-1\ndataDir=/data/version-2\nserverId=1\n", fields: map[string]string{"tls": "null"}, warnings: []string{"omits SASL"},

@@ -18,7 +18,7 @@ import (
 var (
 	shellComment = regexp.MustCompile(`(?m)^\s*#.*$`)
 	// dataFlag matches the JVM flags in a script on which it depends whether a server can load its data.
-	dataFlag = regexp.MustCompile(`-(Xmx\d+[mMgG]|Djute\.maxbuffer=\w+|Dzookeeper\.(extendedTypesEnabled|emulate353TTLNodes|jute\.maxbuffer\.extrasize)=\w+)`)
+	dataFlag = regexp.MustCompile(`-((Xmx|XX:MaxHeapSize=)\d+[mMgG]|Djute\.maxbuffer=\w+|Dzookeeper\.(extendedTypesEnabled|emulate353TTLNodes|jute\.maxbuffer\.extrasize)=\w+)`)
 )
 
 // readConfigMap reads a zoo.cfg in a ConfigMap. If it lists no servers, a StatefulSet among objects may tell

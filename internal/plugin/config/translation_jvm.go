@@ -18,8 +18,9 @@ var (
 	heapFlag = regexp.MustCompile(`^-(?:Xmx|XX:MaxHeapSize=)(\d{1,12})([kKmMgG]?)$`)
 	// removedFlag matches common options with which Java 17 refuses to start, or that it ignores.
 	removedFlag = regexp.MustCompile(`^-XX:.*(CMS|ConcMarkSweep|ParNew|PermSize|GCLogFile|PrintGC\w+(Stamps|Time)|PrintTenuring|PrintHeapAtGC|CGroupMemory)`)
-	// flagWords matches one flag: an option with a separate argument, one with a quoted value, or any other word.
-	flagWords = regexp.MustCompile(`["']?(?:--add-(?:opens|exports|reads|modules)|--(?:class|module)-path|-cp|-classpath) \S+|["']?-[^ "']+=(?:"[^"]*"|'[^']*')\S*|\S+`)
+	// flagWords matches one flag: a quoted one with spaces, an option with a separate argument, one with a quoted value, or any other word.
+	flagWords = regexp.MustCompile(`["']-[^ "']+=[^ "']*(?: -?[^-A-Za-z "'][^ "']*| [A-Za-z][^ "']*)+["']|` +
+		`["']?(?:--add-(?:opens|exports|reads|modules)|--(?:class|module)-path|-cp|-classpath) \S+|["']?-[^ "']+=(?:"[^"]*"|'[^']*')\S*|\S+`)
 	// moduleFlag matches the options whose argument has a slash but is no path.
 	moduleFlag = regexp.MustCompile(`^(--add-\w+)[ =]([\w./=,-]+)$`)
 	flagName   = regexp.MustCompile(`^--?[A-Za-z]`)
