@@ -352,6 +352,22 @@ func (e *Ensemble) awaitStored(ctx context.Context, zxid int64) {
 	Await(ctx, 2*time.Minute, fmt.Sprintf("the store has %#x", zxid), e.storeHas(fmt.Sprintf("%#x", zxid)))
 }
 
+// awaitRestoredBase waits for the first base backup after a restore. An earlier write is no recovery point.
+func (e *Ensemble) awaitRestoredBase(ctx context.Context) {
+	GinkgoHelper()
+	Await(ctx, 10*time.Minute, "the restored data has a base backup", func(ctx context.Context) error {
+		var backups v1alpha1.ZooKeeperBackupList
+		must(e.cluster.Client.List(ctx, &backups, client.InNamespace(e.Namespace)))
+		life := got(e.Get(ctx)).Status.Life
+		for i := range backups.Items {
+			if zxid, _ := strconv.ParseInt(backups.Items[i].Status.Zxid, 0, 64); zxid>>32 >= int64(life) {
+				return nil
+			}
+		}
+		return errors.New("all base backups are older")
+	})
+}
+
 // storeHas returns nil if the archiver can assemble the tree of a transaction from the store.
 func (e *Ensemble) storeHas(zxid string) func(context.Context) error {
 	return func(ctx context.Context) error {

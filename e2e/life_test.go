@@ -165,6 +165,7 @@ var _ = Describe("An ensemble with an archive", Label("restore-in-place"), func(
 		zk.AwaitReady(ctx)
 		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
 
+		zk.awaitRestoredBase(ctx)
 		zk.awaitStored(ctx, got(zk.CreateZnode(ctx, 0, "/later", "in the new life")).Czxid)
 		zk.plugin(ctx, folder, "", "restore", zk.Name, "--from-archive", "--in-place", "--yes")
 		zk.AwaitReady(ctx)

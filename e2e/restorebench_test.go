@@ -72,6 +72,7 @@ var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 			zk.dump(ctx, filepath.Join(artifacts, fmt.Sprintf("restore-%d-MB-%d", megabytes, left))) // the logs show where the time went
 			zk.kubectl(ctx, "kubectl delete zkr --all --cascade=foreground")
 			if left > 1 {
+				zk.awaitRestoredBase(ctx)
 				awaitBackedUp(fmt.Sprint("/round-", left))
 			} else { // two large ensembles may not fit in memory
 				zk.kubectl(ctx, "kubectl delete zke zk --cascade=foreground")

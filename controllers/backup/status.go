@@ -21,6 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // problemReasons are the reasons for which BackedUp is false, the gravest first.
@@ -223,11 +224,19 @@ func (seen *observed) missingBase() string {
 	switch bases := seen.state.Bases; {
 	case len(bases) == 0, why != "" && bases[0].Recipients != seen.recipients(): // the key of before may be lost
 		return why
+	case seen.predatesRestore():
+		return cmp.Or(why, "the first one after the restore or recovery is not stored yet")
 	case hasCome(archiver.Schedule(seen.spec), 2, seen.lastBase(), seen.now):
 		return cmp.Or(why, "two scheduled backups were missed since "+bases[0].Name)
 	default:
 		return ""
 	}
+}
+
+// predatesRestore reports whether the store ends with the data that a restore or a recovery has replaced.
+func (seen *observed) predatesRestore() bool {
+	newest, err := zkfiles.ParseZxid(seen.state.Zxid)
+	return err == nil && int64(newest.Epoch()) < int64(seen.ensemble.Status.Life)
 }
 
 // recipients is the fingerprint of the keys that are specified.

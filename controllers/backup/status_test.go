@@ -199,3 +199,16 @@ func TestProbeErrorsAreTheSameForEachAttempt(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestBackedUpNeedsABaseBackupAfterARestore(t *testing.T) {
+	t.Parallel()
+	for zxid, missing := range map[string]bool{"0x100000010": true, "0x700000001": false} {
+		seen := &observed{
+			ensemble: &v1alpha1.ZooKeeperEnsemble{Status: v1alpha1.ZooKeeperEnsembleStatus{Life: 7}}, spec: &v1alpha1.Backup{}, now: time.Now(),
+			state: &contract.State{Listed: true, Zxid: zxid, LagSeconds: new(int64), Bases: []contract.Base{{Name: "zk-1", Time: time.Now()}}},
+		}
+		if got := conditionOf(seen, problemsOf(seen, nil, nil)); (got.Reason == v1alpha1.ReasonNoRecentBase) != missing {
+			t.Errorf("a store that ends at %s: %+v", zxid, got)
+		}
+	}
+}
