@@ -45,6 +45,7 @@ func OutcomeOf(ctx context.Context, c *kube.Client, job *batchv1.Job) (Outcome, 
 		o.Why = ""
 	case o.Result != nil && o.Result.Error != "":
 		o.Why = o.Result.Error
+	case exitedCleanly(pod): // the Job is about to complete
 	case pod != nil:
 		if why := c.WhyNotRunning(ctx, pod); !strings.HasSuffix(why, "ContainerCreating") { // which every Pod waits for
 			o.Why = cmp.Or(why, o.Why)
@@ -55,6 +56,14 @@ func OutcomeOf(ctx context.Context, c *kube.Client, job *batchv1.Job) (Outcome, 
 		}
 	}
 	return o, nil
+}
+
+// exitedCleanly reports whether all containers of a Pod have exited with code 0.
+func exitedCleanly(pod *corev1.Pod) bool {
+	return pod != nil && pod.Status.Phase != corev1.PodFailed && len(pod.Status.ContainerStatuses) > 0 &&
+		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+			return s.State.Terminated == nil || s.State.Terminated.ExitCode != 0
+		})
 }
 
 // lastPod is the newest Pod of a Job, nil where it has none. A Job can be seen to have ended

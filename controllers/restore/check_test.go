@@ -111,3 +111,22 @@ func TestLostDownloadIsRepeatedForTheSameZxid(t *testing.T) {
 	}
 	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonAwaitingConfirmation, "")
 }
+
+// The kubelet reports the container, then the Pod's phase, and the Job controller follows a second later.
+func TestDownloadIsKeptWhileItsJobCompletes(t *testing.T) {
+	t.Parallel()
+	h, restore := checking(t, nil)
+	h.finish(downloaded)
+	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, "")
+	h.reports(7, restore, false)
+	pods := &corev1.PodList{}
+	h.must(h.admin.List(t.Context(), pods, client.InNamespace(h.e.Namespace)))
+	pod := &pods.Items[0]
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: contract.Deliver, State: pod.Status.InitContainerStatuses[0].State}}
+	for _, pod.Status.Phase = range []corev1.PodPhase{corev1.PodRunning, corev1.PodSucceeded} {
+		h.must(h.admin.Status().Update(t.Context(), pod))
+		if h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, ""); len(h.jobs()) != 1 {
+			t.Fatalf("the Job was deleted with its Pod in phase %s", pod.Status.Phase)
+		}
+	}
+}
