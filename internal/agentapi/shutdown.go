@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 )
 
-// SkipShutdownDelayPath, followed by a [ShutdownSignature], accepts a POST at [AgentPort]. It stops nothing, but
+// SkipShutdownDelayPath accepts a POST at [AgentPort], with a [ShutdownSignature] appended. It stops nothing, but
 // the agent then exits as soon as its server does. The response is 204, or 403 for a wrong signature.
 const SkipShutdownDelayPath = "/skip-shutdown-delay/"
 
