@@ -53,6 +53,16 @@ func TestTheFirstMemberLeads(t *testing.T) {
 	}
 }
 
+func TestSrvrIsAnsweredInEveryMode(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []string{"words", "sessions", "silence", "members"} {
+		answer, err := io.ReadAll(ask(t, start(t, mode, "liars-0"), "srvr"))
+		if err != nil || !bytes.HasSuffix(answer, []byte("Mode: follower\n")) {
+			t.Errorf("%s: got %.100q, %v", mode, answer, err)
+		}
+	}
+}
+
 // TestInventionsAreWellFormed holds that only what is invented is wrong: the frames
 // around it are those of a server.
 func TestInventionsAreWellFormed(t *testing.T) {
@@ -98,7 +108,7 @@ func TestWhatIsKnownIsToldAtTheStart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := strings.Count(out.String(), "hostile: knows: "), len(s.words)+len(s.sessions); got != want {
+		if got, want := strings.Count(out.String(), "hostile: knows: "), len(s.words)+len(s.sessions)+len(s.statuses); got != want {
 			t.Errorf("%s: %d of %d", mode, got, want)
 		}
 	}

@@ -61,6 +61,7 @@ func run(ctx context.Context) error {
 type server struct {
 	ordinal         int // of the member
 	words, sessions []trick
+	statuses        []trick // the answers to srvr
 	began           time.Time
 
 	mu   sync.Mutex
@@ -79,11 +80,11 @@ func newServer(mode, pod string, out io.Writer) (*server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("POD_NAME=%q ends in no ordinal", pod)
 	}
-	s := &server{ordinal: ordinal, began: time.Now(), out: out, turn: map[string]int{}}
+	s := &server{ordinal: ordinal, statuses: []trick{follows}, began: time.Now(), out: out, turn: map[string]int{}}
 	honest := trick{"an honest word", s.honestWord}
 	switch mode {
 	case "words":
-		s.words, s.sessions = garbage, garbage
+		s.words, s.sessions, s.statuses = garbage, garbage, garbledStatuses()
 	case "sessions":
 		// A leader that comes and goes is asked for sessions more often.
 		s.words, s.sessions = []trick{honest, {"a word of no quorum", says(notServing)}}, frames
@@ -94,7 +95,7 @@ func newServer(mode, pod string, out io.Writer) (*server, error) {
 	default:
 		return nil, fmt.Errorf("HOSTILE=%q is none of words, sessions, silence, members", mode)
 	}
-	for _, t := range slices.Concat(s.words, s.sessions) {
+	for _, t := range slices.Concat(s.words, s.sessions, s.statuses) {
 		s.tell("knows", t.name)
 	}
 	return s, nil
@@ -141,7 +142,9 @@ func (s *server) answer(conn net.Conn) {
 		return
 	}
 	kind, tricks := "session", s.sessions
-	if c.asksWord() {
+	if string(c.first[:]) == "srvr" {
+		kind, tricks = "status", s.statuses
+	} else if c.asksWord() {
 		kind, tricks = "word", s.words
 	}
 	host, _, _ := net.SplitHostPort(conn.RemoteAddr().String())

@@ -50,6 +50,19 @@ func (s *server) honestWord(c *caller) {
 	}
 }
 
+// follows is every member's answer to srvr. The operator polls with srvr, and sends mntr to all
+// serving members if none of them leads.
+var follows = trick{"the status of a follower", says("Zookeeper version: 3.9.5-hostile, built on never\nZxid: 0x100000000\nMode: follower\n")}
+
+// garbledStatuses alternates garbage with valid answers to srvr, so that the operator also sends mntr.
+func garbledStatuses() []trick {
+	tricks := make([]trick, 0, 2*len(garbage))
+	for _, t := range garbage {
+		tricks = append(tricks, follows, trick{t.name + ", for srvr", t.play})
+	}
+	return tricks
+}
+
 // escape moves a cursor, clears a screen and rings a bell.
 const escape = "\x1b[2J\x1b[31m\a\x00\u202e"
 
