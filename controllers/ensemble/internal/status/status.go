@@ -21,7 +21,7 @@ import (
 // Compute computes the status from the snapshot, the decision and the outcome. It has no side effects.
 func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1alpha1.ZooKeeperEnsembleStatus {
 	rejection := kube.Permanent(outcome.Err(), state.IsRetryable)
-	s := observedStatus(snap)
+	s := observedStatus(snap, outcome)
 	s.Activity = activity(snap, d)
 	conditions := conditionsOf(snap, d, rejection)
 	if snap.AwaitsArchive(d) {
@@ -41,20 +41,18 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 
 // observedStatus computes the part of the status that does not depend on the decision. Conditions are copied
 // unchanged.
-func observedStatus(snap *state.Snapshot) v1alpha1.ZooKeeperEnsembleStatus {
+func observedStatus(snap *state.Snapshot, outcome *state.Outcome) v1alpha1.ZooKeeperEnsembleStatus {
 	s := v1alpha1.ZooKeeperEnsembleStatus{
 		Conditions:         slices.Clone(snap.Ensemble.Status.Conditions),
 		ObservedGeneration: snap.Ensemble.Generation,
 		Selector:           labels.FormatLabels(workload.Selector(snap.Ensemble.Name)),
+		UpdateRevision:     updateRevision(snap, outcome),
 		Version:            commonVersion(snap),
 		ConnectString:      workload.ConnectString(snap.Ensemble, snap.Input.ClientPort()),
 		Services:           snap.ServiceStatuses,
 		Life:               int32(snap.Incarnation),
 		RestoreUID:         snap.RestoreUID(),
 		Backup:             *snap.Ensemble.Status.Backup.DeepCopy(), // the backup controller writes it
-	}
-	if snap.VoterSet != nil && !state.StatusIsStale(snap.VoterSet) {
-		s.UpdateRevision = snap.VoterSet.Status.UpdateRevision
 	}
 	if leader := snap.Leader(); leader != nil {
 		s.Leader = leader.LivePod.Name
@@ -76,12 +74,27 @@ func observedStatus(snap *state.Snapshot) v1alpha1.ZooKeeperEnsembleStatus {
 		} else if snap.Facts.JoinsSource() && snap.Facts.Migration.Voting == plan.SourceVotes && m.Health == plan.Following {
 			followers++
 		}
-		if m.Revision == plan.Current {
+		if s.UpdateRevision != "" && s.Members[i].Revision == s.UpdateRevision {
 			s.UpdatedReplicas++
 		}
 	}
 	s.ReadyVoters = fmt.Sprintf("%d/%d", s.ReadyReplicas+followers, snap.Ensemble.Spec.Replicas)
 	return s
+}
+
+// updateRevision returns the revision of the newest Pod template, or "" until the StatefulSet controller has
+// named it. That controller also lags behind writes of the replicas or the strategy, which keep the revision.
+func updateRevision(snap *state.Snapshot, outcome *state.Outcome) string {
+	switch previous := &snap.Ensemble.Status; {
+	case snap.VoterSet == nil, outcome.StatefulSetWritten && snap.Facts.Groups[plan.Voters].Hold.Changes:
+		return ""
+	case !state.StatusIsStale(snap.VoterSet):
+		return snap.VoterSet.Status.UpdateRevision
+	case previous.ObservedGeneration == snap.Ensemble.Generation:
+		return previous.UpdateRevision
+	default:
+		return ""
+	}
 }
 
 // memberStatus returns the status entry of one member.
