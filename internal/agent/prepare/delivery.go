@@ -21,6 +21,9 @@ func (o Options) ExpectedDelivery() string {
 // AwaitsRestoredVoters reports whether the other voters are still copying a downloaded backup from the first one.
 // The mounted record can be outdated, so the server list on the volume decides when they have joined.
 func (o Options) AwaitsRestoredVoters() bool {
+	if o.Life == 0 {
+		return false
+	}
 	text, _, _ := readMounted(mount.Dir(o.FormationDir), agentapi.FormationVotersKey)
 	if wanted, _ := strconv.Atoi(text); wanted <= 1 || o.ExpectedDelivery() == "" {
 		return false
