@@ -30,7 +30,8 @@ func (a *Agent) serveArchive(ctx context.Context, state func() agentapi.State) e
 		_, _ = io.WriteString(w, string(a.dataState(state()))) // whoever asked is gone if this fails
 	})
 	return listen(ctx, a.archiveAddr, &http.Server{
-		Handler: mux, ReadHeaderTimeout: headTimeout, TLSConfig: link.AgentTLS(a.superuserDigest),
+		Handler: link.RequireCurrentKey(a.superuserDigest, mux), TLSConfig: link.AgentTLS(a.superuserDigest),
+		ReadHeaderTimeout: headTimeout, IdleTimeout: link.KeepAlive,
 		ErrorLog: log.New(io.Discard, "", 0), // a stranger's handshakes must not fill the log
 	})
 }

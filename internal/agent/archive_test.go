@@ -71,6 +71,28 @@ func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
 	}
 }
 
+func TestPollsShareAConnectionUntilTheDigestIsRotated(t *testing.T) {
+	t.Parallel()
+	k := newKeeper(t, realFiles, nil)
+	k.says("leader", 0x200000003)
+	var dials atomic.Int32
+	address, client := k.openArchive(nil), link.Client{Digest: func() string {
+		dials.Add(1)
+		return agentapi.SuperuserDigest(password)
+	}}.Persistent()
+	poll := func() error {
+		_, _, err := client.Transactions(t.Context(), address, 0x200000001, time.Time{})
+		return err
+	}
+	if k.must(errors.Join(poll(), poll(), poll())); dials.Load() != 1 {
+		t.Errorf("three polls made %d connections", dials.Load())
+	}
+	k.must(os.WriteFile(filepath.Join(k.SuperuserDir, agentapi.Digest), []byte(agentapi.SuperuserDigest("new")), 0o600))
+	if poll() == nil {
+		t.Error("the old key still reads transactions")
+	}
+}
+
 func TestWhatTheArchiverIsToldOfTransactions(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

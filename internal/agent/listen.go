@@ -23,7 +23,7 @@ func listen(ctx context.Context, address string, server *http.Server) error {
 		return err
 	}
 	server.MaxHeaderBytes = 4 << 10
-	server.SetKeepAlivesEnabled(false)
+	server.SetKeepAlivesEnabled(server.IdleTimeout > 0)
 	limited := net.Listener(&limitListener{Listener: listener, limit: maxConnections})
 	if server.TLSConfig != nil {
 		limited = tls.NewListener(&limitListener{Listener: listener, limit: maxTLSConnections}, server.TLSConfig)

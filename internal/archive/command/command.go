@@ -201,7 +201,7 @@ func (v *invocation) client() link.Client {
 
 func (v *invocation) run(ctx context.Context) error {
 	a, err := archiver.New(archiver.Options{
-		Config: v.config, Store: v.store, Client: v.client(), Scratch: v.scratch, PodUID: v.Getenv(contract.EnvPodUID),
+		Config: v.config, Store: v.store, Client: v.client().Persistent(), Scratch: v.scratch, PodUID: v.Getenv(contract.EnvPodUID),
 		Interval: v.interval, Log: v.log,
 	})
 	if err != nil {

@@ -32,6 +32,18 @@ var (
 type Client struct {
 	// Digest returns that of the super user. It is called for each connection.
 	Digest func() string
+
+	polls *http.Transport // nil unless the client is persistent
+}
+
+// KeepAlive is how long an unused connection stays open.
+const KeepAlive = time.Minute
+
+// Persistent returns a client that keeps its connection between calls of [Client.Transactions]. A TLS
+// handshake at each poll would use the leader's CPU, and delay writes.
+func (c Client) Persistent() Client {
+	c.polls = &http.Transport{DialTLSContext: c.dial, DisableCompression: true, IdleConnTimeout: KeepAlive, ResponseHeaderTimeout: dialTimeout}
+	return c
 }
 
 const (
@@ -79,13 +91,29 @@ func (c Client) dial(ctx context.Context, network, address string) (net.Conn, er
 
 // ask returns an answer of the status 200. kinds are the errors that other ones stand for.
 func (c Client) ask(ctx context.Context, method, address, target string, body io.Reader, kinds map[int]error) (*http.Response, error) {
+	once := &http.Transport{DialTLSContext: c.dial, DisableKeepAlives: true, DisableCompression: true}
+	return roundTrip(ctx, once, method, address, target, body, kinds)
+}
+
+// poll is [Client.ask] on the persistent connection. There, a failed node looks like a slow agent, so an
+// unanswered request is soon repeated on a new connection.
+func (c Client) poll(ctx context.Context, address, target string, kinds map[int]error) (*http.Response, error) {
+	if c.polls != nil {
+		if response, err := roundTrip(ctx, c.polls, http.MethodGet, address, target, nil, kinds); !errors.Is(err, ErrNoAnswer) {
+			return response, err
+		}
+	}
+	return c.ask(ctx, http.MethodGet, address, target, nil, kinds)
+}
+
+func roundTrip(ctx context.Context, transport *http.Transport, method, address, target string, body io.Reader, kinds map[int]error) (*http.Response, error) {
 	silence := ErrNoLeader
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { silence = ErrNoAnswer }})
 	request, err := http.NewRequestWithContext(ctx, method, "https://"+address+target, body)
 	if err != nil {
 		return nil, err
 	}
-	response, err := (&http.Transport{DialTLSContext: c.dial, DisableKeepAlives: true, DisableCompression: true}).RoundTrip(request)
+	response, err := transport.RoundTrip(request)
 	if err != nil {
 		return nil, &refusal{fmt.Sprintf("%s: %v", address, err), silence}
 	}
@@ -106,7 +134,7 @@ func (c Client) Transactions(ctx context.Context, address string, after zkfiles.
 	if !at.IsZero() {
 		query.Set(agentapi.TransactionsTime, at.Format(time.RFC3339Nano))
 	}
-	response, err := c.ask(ctx, http.MethodGet, address, agentapi.TransactionsPath+"?"+query.Encode(), nil, map[int]error{
+	response, err := c.poll(ctx, address, agentapi.TransactionsPath+"?"+query.Encode(), map[int]error{
 		http.StatusMisdirectedRequest: ErrNoLeader, http.StatusRequestedRangeNotSatisfiable: ErrBehind,
 		http.StatusGone: zkfiles.ErrGap, http.StatusConflict: zkfiles.ErrOtherHistory,
 	})

@@ -13,6 +13,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"net/http"
 )
 
 // side is who shows a key. Each has its own, so neither can be answered with its own words.
@@ -34,6 +35,12 @@ func (s side) key(digest string) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(seed.Sum(nil))
 }
 
+// isPeer reports whether the other end of a connection has this side's key.
+func (s side) isPeer(digest string, state *tls.ConnectionState) bool {
+	known, _ := s.key(digest).Public().(ed25519.PublicKey)
+	return len(state.PeerCertificates) > 0 && known.Equal(state.PeerCertificates[0].PublicKey)
+}
+
 // config is that of one side for one connection.
 func config(digest string, own, other side) (*tls.Config, error) {
 	if digest == "" {
@@ -44,14 +51,13 @@ func config(digest string, own, other side) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	known, _ := other.key(digest).Public().(ed25519.PublicKey)
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
 		Certificates:       []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}},
 		ClientAuth:         tls.RequireAnyClientCert,
 		InsecureSkipVerify: true, //nolint:gosec // The key is compared below; no authority signed it.
 		VerifyConnection: func(state tls.ConnectionState) error {
-			if len(state.PeerCertificates) == 0 || !known.Equal(state.PeerCertificates[0].PublicKey) {
+			if !other.isPeer(digest, &state) {
 				return errStranger
 			}
 			return nil
@@ -66,4 +72,14 @@ func AgentTLS(digest func() string) *tls.Config {
 		MinVersion:         tls.VersionTLS13,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return config(digest(), agentSide, archiverSide) },
 	}
+}
+
+// RequireCurrentKey closes a connection of [AgentTLS] at its first request after the digest was rotated.
+func RequireCurrentKey(digest func() string, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !archiverSide.isPeer(digest(), r.TLS) {
+			panic(http.ErrAbortHandler)
+		}
+		next.ServeHTTP(w, r)
+	})
 }
