@@ -19,6 +19,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -78,7 +79,7 @@ func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
 		}
 		how.Log.Info("Fetching", "from", a.Folder, "base", p.base.Name, "bytes", stored, "segments", len(p.segments))
 		state, err := a.fetch(ctx, p, how)
-		if !avoided.note(err) {
+		if !avoided.note(err) && !a.avoidMarked(ctx, p, err, avoided) {
 			return state, err
 		}
 		how.Log.Warn("Trying to restore without an unusable object", "why", err)
@@ -86,6 +87,21 @@ func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
 			first = err
 		}
 	}
+}
+
+// avoidMarked handles a failed read. It avoids the objects of a plan that the archiver could not read either,
+// and reports whether there are any.
+func (a Archive) avoidMarked(ctx context.Context, p *plan, failure error, avoided unreadable) (found bool) {
+	if !errors.Is(failure, store.ErrFailed) {
+		return false
+	}
+	marked, _ := a.MarkedCorrupt(ctx) // without markers, the caller reports the failed read
+	for key := range marked {
+		if key == p.base.key() || slices.ContainsFunc(p.segments, func(s Segment) bool { return s.key() == key }) {
+			avoided[key], found = true, true
+		}
+	}
+	return found
 }
 
 func (a Archive) fetch(ctx context.Context, p *plan, how Assembly) (*State, error) {

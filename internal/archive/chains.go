@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -62,13 +63,15 @@ func (c Chains) Reach(from Point) Point {
 	return from
 }
 
-// Chains lists the segments that end after a zxid, except for those marked as corrupt.
-func (a Archive) Chains(ctx context.Context, after zkfiles.Zxid) (Chains, error) {
+// Restorable returns the ranges that one or more bases lead to, without the objects marked as corrupt.
+func (a Archive) Restorable(ctx context.Context, bases []Base) ([]Range, error) {
 	corrupt, err := a.MarkedCorrupt(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return a.ChainsExcept(ctx, after, corrupt)
+	chains, err := a.ChainsExcept(ctx, bases[0].Zxid, corrupt)
+	intact := slices.DeleteFunc(slices.Clone(bases), func(b Base) bool { return corrupt[b.key()].IsBase })
+	return chains.Ranges(intact), err
 }
 
 // ChainsExcept lists the segments that end after a zxid, except for those with the given keys.
@@ -121,5 +124,5 @@ func tell(ranges []Range, near int) string {
 	if more := len(ranges) - len(shown); more > 0 {
 		texts = append(texts, fmt.Sprintf("and %d more ranges", more))
 	}
-	return strings.Join(texts, ", ")
+	return cmp.Or(strings.Join(texts, ", "), "no intact base backup")
 }

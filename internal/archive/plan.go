@@ -162,7 +162,7 @@ func clocksDiffer(later, earlier Point) error {
 
 // outside tells that the archive lacks a state, and which it has.
 func (a Archive) outside(ctx context.Context, target Target, p *plan, bases []Base) error {
-	chains, err := a.Chains(ctx, bases[0].Zxid)
+	ranges, err := a.Restorable(ctx, bases)
 	if err != nil {
 		return err
 	}
@@ -170,7 +170,6 @@ func (a Archive) outside(ctx context.Context, target Target, p *plan, bases []Ba
 	if target == (Target{}) {
 		what = fmt.Sprintf("its latest state, %s, because an object before it is missing", p.to.Zxid)
 	}
-	ranges := chains.Ranges(bases)
 	near := slices.IndexFunc(ranges, func(r Range) bool { return isAfter(r.From, p.to) })
 	if near < 0 {
 		near = len(ranges)

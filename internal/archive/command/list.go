@@ -30,7 +30,7 @@ func (v *invocation) list(ctx context.Context) error {
 			line("%s has no base backup", a.Folder)
 			continue
 		}
-		chains, err := a.Chains(ctx, bases[0].Zxid)
+		ranges, err := a.Restorable(ctx, bases)
 		if err != nil {
 			return err
 		}
@@ -38,7 +38,7 @@ func (v *invocation) list(ctx context.Context) error {
 		for _, b := range bases {
 			line("  %s\t%s\t%s\t%d\t%s", b.Name, b.Zxid, b.Time.Format(time.RFC3339), b.Bytes, cmp.Or(b.Recipients, "none"))
 		}
-		for _, r := range chains.Ranges(bases) {
+		for _, r := range ranges {
 			line("  restorable: %s", r)
 		}
 	}
