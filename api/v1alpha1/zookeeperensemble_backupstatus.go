@@ -25,7 +25,7 @@ type BackupStatus struct {
 	EarlierArchives []EarlierArchive `json:"earlierArchives,omitempty"`
 
 	// restoredFromEarlier is true if the ensemble was bootstrapped or restored from the backups
-	// of an earlier ensemble with this namespace and name.
+	// of an earlier ensemble with this namespace and name. For a bootstrap, only the newest counts.
 	// +optional
 	RestoredFromEarlier bool `json:"restoredFromEarlier,omitempty"`
 }

@@ -17,12 +17,15 @@ const maxUID = 36
 
 // restoredFromEarlier reports whether an ensemble got its data from an earlier one of its namespace
 // and name. The status remembers it, because users remove spec.bootstrap and ZooKeeperRestores.
-func (r *Reconciler) restoredFromEarlier(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (bool, error) {
+func (r *Reconciler) restoredFromEarlier(ctx context.Context, seen *observed) (bool, error) {
+	e := seen.ensemble
 	isEarlier := func(source *v1alpha1.ArchiveSource) bool {
 		of := cmp.Or(source, &v1alpha1.ArchiveSource{}).Ensemble
 		return of.Name == e.Name && cmp.Or(of.Namespace, e.Namespace) == e.Namespace && (of.UID == "" || !strings.HasPrefix(string(e.UID), of.UID))
 	}
-	if known := e.Status.Backup.RestoredFromEarlier || isEarlier(e.Spec.Bootstrap.Archive); known || e.Status.RestoreUID == "" {
+	// A manifest that is applied again can name an ensemble that was not the last one.
+	bootstrapped := isEarlier(e.Spec.Bootstrap.Archive) && seen.isNewestEarlier(e.Spec.Bootstrap.Archive.Ensemble.UID)
+	if known := e.Status.Backup.RestoredFromEarlier || bootstrapped; known || e.Status.RestoreUID == "" {
 		return known, nil
 	}
 	restores := &v1alpha1.ZooKeeperRestoreList{}
@@ -30,6 +33,12 @@ func (r *Reconciler) restoredFromEarlier(ctx context.Context, e *v1alpha1.ZooKee
 	return slices.ContainsFunc(restores.Items, func(restore v1alpha1.ZooKeeperRestore) bool {
 		return string(restore.UID) == e.Status.RestoreUID && isEarlier(restore.Status.Source)
 	}), err
+}
+
+// isNewestEarlier reports whether a source's UID selects the newest earlier archive. A source without
+// a UID is restored only if there is no other.
+func (seen *observed) isNewestEarlier(uid string) bool {
+	return uid == "" || seen.state != nil && len(seen.state.Earlier) > 0 && strings.HasPrefix(uid, seen.state.Earlier[0].UID)
 }
 
 func (seen *observed) earlierArchives() (archives []v1alpha1.EarlierArchive) {

@@ -76,3 +76,17 @@ func TestABootstrapFromEarlierBackupsCausesNoWarning(t *testing.T) {
 		t.Errorf("got %+v and the events %q", h.ensemble().Status.Backup, got)
 	}
 }
+
+func TestABootstrapDoesNotHideNewerBackups(t *testing.T) {
+	t.Parallel()
+	for uid, warns := range map[string]bool{"1c2d3e4f": true, "5a6b7c8d": false} {
+		h := newHarness(t, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+			s.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapArchive, Archive: &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk", UID: uid}}}
+		})
+		h.start("zk-1")
+		h.state.Earlier = []contract.EarlierArchive{{UID: "5a6b7c8d", Time: h.now}, earlierArchives[0]}
+		if got := h.events(); strings.Contains(got, "--source-uid 5a6b7c8d") != warns {
+			t.Errorf("bootstrapped from %s: got the events %q", uid, got)
+		}
+	}
+}

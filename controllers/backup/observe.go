@@ -64,7 +64,7 @@ func (r *Reconciler) observe(ctx context.Context, key client.ObjectKey) (*observ
 		return nil, err
 	}
 	var err error
-	if seen.restored, err = r.restoredFromEarlier(ctx, seen.ensemble); err != nil {
+	if seen.restored, err = r.restoredFromEarlier(ctx, seen); err != nil {
 		return nil, err
 	}
 	return seen, r.observeTest(ctx, seen)
