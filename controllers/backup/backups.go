@@ -77,17 +77,31 @@ func (seen *observed) baseOf(b *v1alpha1.ZooKeeperBackup) *contract.Base {
 	}
 }
 
-// expired reports whether a backup is older than all bases in the store.
+// expired reports whether a backup is older than all bases in the store, and than the retention period.
+// If the archiver deletes nothing, the store's own rules set that period.
 func (seen *observed) expired(b *v1alpha1.ZooKeeperBackup) bool {
 	own, err := zkfiles.ParseZxid(b.Status.Zxid)
 	oldest, _ := zkfiles.ParseZxid(seen.state.OldestZxid) // 0 if unknown
-	return err == nil && own < oldest
+	retained := seen.spec.Retention.Policy != v1alpha1.RetainBackups && b.Status.Time != nil && seen.now.Sub(b.Status.Time.Time) < seen.retention()
+	return err == nil && own < oldest && !retained
+}
+
+// listsAllOnDemand reports whether the archiver has named every on-demand base. It reserves half of its list
+// for them. An archiver that predates this reports no oldest base.
+func (seen *observed) listsAllOnDemand() bool {
+	onDemand := 0
+	for _, base := range seen.state.Bases {
+		if base.OnDemand {
+			onDemand++
+		}
+	}
+	return !seen.state.MoreBases || seen.state.OldestZxid != "" && onDemand < contract.BaseLimit/2
 }
 
 // isLost reports whether an on-demand backup has no base although retention would have kept it. Its object
 // stays, because GitOps would recreate it, and it would then complete with other data.
 func (seen *observed) isLost(b *v1alpha1.ZooKeeperBackup) bool {
-	missing := b.Status.EnsembleUID == string(seen.ensemble.UID) && !seen.state.MoreBases && !seen.expired(b)
+	missing := b.Status.EnsembleUID == string(seen.ensemble.UID) && seen.listsAllOnDemand() && !seen.expired(b)
 	return !isMirror(b) && (missing || seen.base(b.Name, isCurrent) != nil)
 }
 

@@ -107,7 +107,7 @@ func TestObjectsFollowTheStore(t *testing.T) {
 	h.state.Bases, h.state.Problem, h.state.MoreBases = kept, nil, true
 	h.has("while the store has more than is told", "earlier", "mine", "others", "restored", "zk-2")
 	h.state.MoreBases = false
-	h.state.OldestZxid = "0x100000008"
+	h.state.OldestZxid, h.now = "0x100000008", h.now.AddDate(0, 0, 15)
 	h.has("after retention", "earlier", "others", "restored", "zk-2")
 	if len(h.state.Wishes) > 0 {
 		t.Errorf("bases that are gone are wished again: %v", h.state.Wishes)
@@ -208,6 +208,31 @@ func TestAReusedNameNeverCompletesWithOldData(t *testing.T) {
 	complete(metav1.ConditionFalse, v1alpha1.ReasonBackupLost)
 }
 
+func TestALostBackupIsNotRestoredAfterItsEnsembleIsDeleted(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.wishFor("lost", "zk")
+	h.start("zk-2", "lost")
+	h.state.Bases = h.state.Bases[:1]
+	h.wishFor("pending", "zk")
+	h.settle()
+	uid := string(h.ensemble().UID)[:8]
+	h.must(h.Delete(t.Context(), h.ensemble()))
+	h.settle()
+	for _, c := range []struct {
+		base, uid string
+		rejected  bool
+	}{{"lost", "", true}, {"lost", uid, true}, {"lost", "1c2d3e4f", false}, {"pending", "", false}} {
+		source := &v1alpha1.ArchiveSource{Base: c.base, Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk", UID: c.uid}}
+		incomplete, err := archiver.IncompleteBase(t.Context(), h, h.namespace, source)
+		h.must(err)
+		lost, err := archiver.LostBase(t.Context(), h, h.namespace, source)
+		if h.must(err); incomplete != lost || (lost != "") != c.rejected {
+			t.Errorf("%+v: got %q and %q", c, incomplete, lost)
+		}
+	}
+}
+
 func TestABackupOfAnEarlierOperatorStaysUntilItExpires(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
@@ -218,19 +243,31 @@ func TestABackupOfAnEarlierOperatorStaysUntilItExpires(t *testing.T) {
 		t.Errorf("got the writes %v and the requests %v", writes, h.state.Wishes)
 	}
 	h.state.Bases, h.state.MoreBases, h.state.OldestZxid = h.state.Bases[:1], true, "0x100000007"
-	h.has("while it may be in the store", "old", "zk-2")
-	h.state.OldestZxid = "0x100000008"
+	h.has("before it expires", "old", "zk-2")
+	h.state.OldestZxid, h.now = "0x100000008", h.now.AddDate(0, 0, 15)
 	h.has("after retention", "zk-2")
 }
 
 func TestLostOnDemandBackupKeepsItsObject(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t)
-	h.wishFor("before-upgrade", "zk")
-	h.start("zk-2", "before-upgrade")
-	h.state.Bases, h.state.OldestZxid = h.state.Bases[:1], "0x100000001"
-	h.has("after the loss", "before-upgrade", "zk-2")
-	h.is(h.backup("before-upgrade").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonBackupLost, "")
+	for name, c := range map[string]struct {
+		oldest string
+		more   bool
+	}{
+		"alone":                {"0x100000001", false},
+		"with all older bases": {"0x100000008", false},
+		"among unlisted bases": {"0x100000001", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newHarness(t)
+			h.wishFor("before-upgrade", "zk")
+			h.start("zk-2", "before-upgrade")
+			h.state.Bases, h.state.OldestZxid, h.state.MoreBases = h.state.Bases[:1], c.oldest, c.more
+			h.has("after the loss", "before-upgrade", "zk-2")
+			h.is(h.backup("before-upgrade").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonBackupLost, "")
+		})
+	}
 }
 
 func TestMirrorOfAnOnDemandBackupFreesItsName(t *testing.T) {

@@ -29,8 +29,12 @@ func (seen *observed) windowTarget() time.Duration {
 	case seen.spec.Retention.Policy == v1alpha1.RetainBackups:
 		return seen.state.Window.To.Sub(seen.state.OldestTime)
 	default:
-		return time.Duration(cmp.Or(seen.spec.Retention.Days, archiver.DefaultRetentionDays)) * 24 * time.Hour
+		return seen.retention()
 	}
+}
+
+func (seen *observed) retention() time.Duration {
+	return time.Duration(cmp.Or(seen.spec.Retention.Days, archiver.DefaultRetentionDays)) * 24 * time.Hour
 }
 
 // announceWindow emits an event if something other than retention has shortened the recovery window.

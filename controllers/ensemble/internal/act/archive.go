@@ -69,8 +69,12 @@ func (ex *Executor) restoreArchive(ctx context.Context, snap *state.Snapshot, ou
 func (ex *Executor) createRestoreJob(ctx context.Context, snap *state.Snapshot, desired *batchv1.Job, outcome *state.Outcome) error {
 	e := snap.Ensemble
 	// A restore in place has an exact zxid, and a new ensemble's own name means its predecessor.
-	if source := snap.ArchiveSource(); snap.Incarnation == 0 && source.Ensemble.Name != e.Name {
-		incomplete, err := archiver.IncompleteBase(ctx, ex.Live, e.Namespace, source)
+	if source := snap.ArchiveSource(); snap.Incarnation == 0 {
+		check := archiver.IncompleteBase
+		if source.Ensemble.Name == e.Name {
+			check = archiver.LostBase
+		}
+		incomplete, err := check(ctx, ex.Live, e.Namespace, source)
 		if outcome.RestoreJob.Why = incomplete; incomplete != "" || err != nil {
 			return err
 		}
