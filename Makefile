@@ -72,7 +72,7 @@ bench: ## Run the benchmarks, and roll and restore ensembles on the cluster (80 
 	@hack/lib/sizing.sh
 	@hack/lib/test-tools.sh zookeeper versitygw
 	@ZK_ARCHIVE_MB=200 go test -timeout 30m -run '^$$' -bench '^BenchmarkArchive$$' -benchtime 1x -v ./internal/agent
-	@ZK_ARCHIVE_DURATION=5m go test -timeout 30m -run '^$$' -bench '^BenchmarkArchiveLatency$$' -benchtime 1x -v ./internal/agent
+	@ZK_ARCHIVE_DURATION=8m go test -timeout 30m -run '^$$' -bench '^BenchmarkArchiveLatency$$' -benchtime 1x -v ./internal/agent
 	@ZK_ARCHIVE_MB=200 hack/e2e.sh bench
 	@hack/lib/rollbench.sh
 	@QUORUM_TLS=Required E2E_ARTIFACTS=$${E2E_ARTIFACTS:-$$PWD/artifacts}/tls hack/lib/rollbench.sh -only ours -rolls 3 -tree 10

@@ -46,8 +46,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 	a := newArchived(b, zkserver.Releases[len(zkserver.Releases)-1], "snapCount=100000000\n")
 	defer a.pin(0, runtime.NumCPU()-1)
 	a.pin(0, 0)
-	a.store.Stop()
-	a.store.Start()
+	a.moveStoreToMemory()
 	r := a.archive(latencyRound.String())
 	a.pin(1, runtime.NumCPU()-1)
 	a.start(0, 1, 2)
@@ -76,6 +75,17 @@ func BenchmarkArchiveLatency(b *testing.B) {
 		b.Error("the archiver missed too many polls for a valid result; use an idle machine")
 	}
 	reportLatency(b, pairs)
+}
+
+// moveStoreToMemory restarts the empty store on tmpfs. A real store does not compete with the servers' fsyncs.
+func (a *archived) moveStoreToMemory() {
+	a.store.Stop()
+	memory, err := os.MkdirTemp("/dev/shm", "store") //nolint:usetesting // TempDir is on the servers' disk.
+	a.must(err)
+	a.Cleanup(func() { a.must(os.RemoveAll(memory)) })
+	a.must(os.CopyFS(memory, os.DirFS(filepath.Join(a.store.Folder, "../.."))))
+	a.store.Folder = filepath.Join(memory, "buckets", a.store.Bucket)
+	a.store.Start()
 }
 
 // pin restricts this process, and those that it starts later, to a range of CPUs.
@@ -147,6 +157,16 @@ func pairedRatio(pairs []latencyPair) float64 {
 	return math.Exp(sum / float64(len(pairs)))
 }
 
+// medianRatio is the median of the pairs' p99 ratios. A few stalls of the machine barely move it.
+func medianRatio(pairs []latencyPair) float64 {
+	ratios := make([]float64, len(pairs))
+	for i := range pairs {
+		ratios[i] = pairedRatio(pairs[i : i+1])
+	}
+	slices.Sort(ratios)
+	return quantile(ratios, 0.5)
+}
+
 // pooledRatio compares the p99 of all writes. A single stall of the machine can dominate it.
 func pooledRatio(pairs []latencyPair) float64 {
 	return quantile(pooled(pairs, 1), 0.99) / quantile(pooled(pairs, 0), 0.99)
@@ -173,7 +193,7 @@ func reportLatency(b *testing.B, pairs []latencyPair) {
 		b.Logf("%s the archiver: p50 %.2f ms, p99 %.2f ms", name, quantile(all, 0.5), quantile(all, 0.99))
 	}
 	b.ReportMetric(0, "ns/op")
-	for name, statistic := range map[string]func([]latencyPair) float64{"paired": pairedRatio, "pooled": pooledRatio} {
+	for name, statistic := range map[string]func([]latencyPair) float64{"median": medianRatio, "paired": pairedRatio, "pooled": pooledRatio} {
 		low, high := bootstrapInterval(pairs, statistic)
 		b.Logf("%s p99 ratio: %.3f, 95 %% confidence interval %.3f to %.3f", name, statistic(pairs), low, high)
 		b.ReportMetric(statistic(pairs), name+"-p99-ratio")
