@@ -30,6 +30,9 @@ func approve(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 		return change{}, fmt.Errorf("%s/%s is not waiting for approval: %s", e.Namespace, e.Name, ready.Reason)
 	}
 	revision := e.Status.UpdateRevision
+	if revision == "" {
+		return change{}, fmt.Errorf("the Pod template of %s/%s has changed, and has no revision yet: run the command again", e.Namespace, e.Name)
+	}
 	return change{
 		summary: "approved revision " + revision,
 		mutate: func(e *v1alpha1.ZooKeeperEnsemble) {

@@ -30,6 +30,7 @@ func TestUpdateProgressIsResetOnlyByANewTemplate(t *testing.T) {
 		{name: "one member is updated", observed: "b", revision: "b", updated: 1},
 		{name: "the strategy is written", observed: "b", writes: true, revision: "b", updated: 1},
 		{name: "the controller lags behind the strategy", revision: "b", updated: 1},
+		{name: "a template is rejected", observed: "b", editsSpec: true, newTemplate: true, revision: "b", updated: 1},
 		{name: "the template is reverted", observed: "b", editsSpec: true, writes: true, newTemplate: true},
 		{name: "the controller lags behind the template"},
 		{name: "the controller catches up", observed: "a", revision: "a", updated: 2},
@@ -43,7 +44,7 @@ func TestUpdateProgressIsResetOnlyByANewTemplate(t *testing.T) {
 			snap.Ensemble.Generation++
 		}
 		snap.Facts.Groups[plan.Voters].Hold.Changes = step.newTemplate
-		s := observedStatus(snap, &state.Outcome{StatefulSetWritten: step.writes})
+		s := observedStatus(snap, step.writes)
 		if s.UpdateRevision != step.revision || s.UpdatedReplicas != step.updated {
 			t.Errorf("%s: %d members run %q, want %d and %q", step.name, s.UpdatedReplicas, s.UpdateRevision, step.updated, step.revision)
 		}

@@ -21,7 +21,7 @@ import (
 // Compute computes the status from the snapshot, the decision and the outcome. It has no side effects.
 func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1alpha1.ZooKeeperEnsembleStatus {
 	rejection := kube.Permanent(outcome.Err(), state.IsRetryable)
-	s := observedStatus(snap, outcome)
+	s := observedStatus(snap, outcome.StatefulSetWritten && rejection == nil)
 	s.Activity = activity(snap, d)
 	conditions := conditionsOf(snap, d, rejection)
 	if snap.AwaitsArchive(d) {
@@ -41,12 +41,12 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 
 // observedStatus computes the part of the status that does not depend on the decision. Conditions are copied
 // unchanged.
-func observedStatus(snap *state.Snapshot, outcome *state.Outcome) v1alpha1.ZooKeeperEnsembleStatus {
+func observedStatus(snap *state.Snapshot, statefulSetWritten bool) v1alpha1.ZooKeeperEnsembleStatus {
 	s := v1alpha1.ZooKeeperEnsembleStatus{
 		Conditions:         slices.Clone(snap.Ensemble.Status.Conditions),
 		ObservedGeneration: snap.Ensemble.Generation,
 		Selector:           labels.FormatLabels(workload.Selector(snap.Ensemble.Name)),
-		UpdateRevision:     updateRevision(snap, outcome),
+		UpdateRevision:     updateRevision(snap, statefulSetWritten),
 		Version:            commonVersion(snap),
 		ConnectString:      workload.ConnectString(snap.Ensemble, snap.Input.ClientPort()),
 		Services:           snap.ServiceStatuses,
@@ -84,9 +84,9 @@ func observedStatus(snap *state.Snapshot, outcome *state.Outcome) v1alpha1.ZooKe
 
 // updateRevision returns the revision of the newest Pod template, or "" until the StatefulSet controller has
 // named it. That controller also lags behind writes of the replicas or the strategy, which keep the revision.
-func updateRevision(snap *state.Snapshot, outcome *state.Outcome) string {
+func updateRevision(snap *state.Snapshot, statefulSetWritten bool) string {
 	switch previous := &snap.Ensemble.Status; {
-	case snap.VoterSet == nil, outcome.StatefulSetWritten && snap.Facts.Groups[plan.Voters].Hold.Changes:
+	case snap.VoterSet == nil, statefulSetWritten && snap.Facts.Groups[plan.Voters].Hold.Changes:
 		return ""
 	case !state.StatusIsStale(snap.VoterSet):
 		return snap.VoterSet.Status.UpdateRevision
