@@ -78,6 +78,7 @@ func (h *harness) staysWaitingForDNS(e *v1alpha1.ZooKeeperEnsemble, message stri
 	h.untilWaits(e, v1alpha1.ReasonWaitingForDNS)
 	pods, reconfigs := h.pods(), h.servers.Reconfigs()
 	for range 5 {
+		h.caughtUp()
 		h.turn()
 	}
 	h.untouched(pods)

@@ -173,10 +173,10 @@ func (h *harness) unchanged(was *corev1.PersistentVolumeClaim) {
 	}
 }
 
-// still holds for some turns.
+// still runs a check after some turns. Each waits for the cache, without which a pass does nothing.
 func (h *harness) still(check func()) {
 	h.Helper()
 	turns := 0
-	h.eventually("some turns have passed", func() bool { turns++; return turns > 20 })
+	h.eventually("some turns have passed", func() bool { h.caughtUp(); turns++; return turns > 20 })
 	check()
 }

@@ -252,7 +252,7 @@ func scaledInARoll(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	for _, replicas := range []int32{1, 3} {
 		h.changeTemplate(e)
 		h.eventually("the roll has begun", func() bool {
-			return h.seen("zk", e) && e.Status.ObservedGeneration == e.Generation && e.Status.UpdatedReplicas > 0
+			return h.get("zk", e) && e.Status.ObservedGeneration == e.Generation && e.Status.UpdatedReplicas > 0
 		})
 		h.resize(e, replicas)
 		h.awaitSettled(e)

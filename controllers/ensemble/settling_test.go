@@ -16,6 +16,7 @@ func TestTheNextMemberWaitsUntilTheLastHasSettled(t *testing.T) {
 	h.changeTemplate(e)
 	h.untilWaits(e, v1alpha1.ReasonSettling)
 	for range 10 {
+		h.caughtUp()
 		h.turn()
 	}
 	h.get("zk", e)
