@@ -17,7 +17,7 @@ type BackupStatus struct {
 	RecoveryWindowEnd *metav1.Time `json:"recoveryWindowEnd,omitempty"`
 
 	// earlierArchives lists the backups of earlier ensembles with this namespace and name,
-	// newest first. It is empty once one was restored, or if the annotation
+	// newest first. It is empty once restoredFromEarlier is true, or if the annotation
 	// zkensemble.dev/ignore-earlier-backups is "true".
 	// +optional
 	// +listType=atomic

@@ -5186,7 +5186,7 @@ spec:
                   earlierArchives:
                     description: |-
                       earlierArchives lists the backups of earlier ensembles with this namespace and name,
-                      newest first. It is empty once one was restored, or if the annotation
+                      newest first. It is empty once restoredFromEarlier is true, or if the annotation
                       zkensemble.dev/ignore-earlier-backups is "true".
                     items:
                       description: EarlierArchive identifies the backups of an earlier
@@ -5229,7 +5229,7 @@ spec:
                   restoredFromEarlier:
                     description: |-
                       restoredFromEarlier is true if the ensemble was bootstrapped or restored from the backups
-                      of an earlier ensemble with this namespace and name.
+                      of an earlier ensemble with this namespace and name. For a bootstrap, only the newest counts.
                     type: boolean
                 type: object
               conditions:
