@@ -80,7 +80,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 // moveStoreToMemory restarts the empty store on tmpfs. A real store does not compete with the servers' fsyncs.
 func (a *archived) moveStoreToMemory() {
 	a.store.Stop()
-	memory, err := os.MkdirTemp("/dev/shm", "store") //nolint:usetesting // TempDir is on the servers' disk.
+	memory, err := os.MkdirTemp("/dev/shm", "store") // TempDir is on the servers' disk.
 	a.must(err)
 	a.Cleanup(func() { a.must(os.RemoveAll(memory)) })
 	a.must(os.CopyFS(memory, os.DirFS(filepath.Join(a.store.Folder, "../.."))))
