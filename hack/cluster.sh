@@ -110,6 +110,15 @@ label_for_nodes() {
   chcon --recursive --type=container_file_t "$@" || log "could not label $*; expect nodes that cannot read it"
 }
 
+# The admission specs need MutatingAdmissionPolicy. A built node can run Kubernetes 1.34, where it is off by default.
+beta_apis() {
+  [[ $WAY == built && -z ${NODE_IMAGE:-} ]] || return 0
+  cat <<CONFIG
+        feature-gates: MutatingAdmissionPolicy=true
+        runtime-config: admissionregistration.k8s.io/v1beta1=true
+CONFIG
+}
+
 # extraArgs are maps: kubeadm's v1beta3, which kind uses below Kubernetes 1.36, needs them, and kind converts them for v1beta4.
 configuration() {
   local node pods=${IPV4_RANGES[0]} services=${IPV4_RANGES[1]}
@@ -133,6 +142,7 @@ kubeadmConfigPatches:
         audit-log-maxbackup: "2"
         # NodeRestriction is kubeadm's default. OpenShift enables the other one.
         enable-admission-plugins: NodeRestriction,OwnerReferencesPermissionEnforcement
+$(beta_apis)
       extraVolumes:
         - {name: audit-policy, hostPath: /etc/kubernetes/audit-policy.yaml, mountPath: /etc/kubernetes/audit-policy.yaml, readOnly: true, pathType: File}
         - {name: audit-log, hostPath: /var/log/kubernetes, mountPath: /var/log/kubernetes, pathType: DirectoryOrCreate}
