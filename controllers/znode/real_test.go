@@ -212,9 +212,9 @@ func TestRealServersMatchKerberosPrincipals(t *testing.T) {
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			s := newRealServer(t, release)
-			kdcAddr := fmt.Sprint("127.0.0.1:", s.ports.Admin)
+			kdcAddr := fmt.Sprint("127.0.0.1:", s.ports.Admin) // TCP only: the reservation holds the UDP port
 			config := s.file("krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_realm = EXAMPLE.ORG\nudp_preference_limit = 1\n[realms]\nEXAMPLE.ORG = {\n"+
-				"kdc = %[1]s\nkdc_listen = %[1]s\nkdc_tcp_listen = %[1]s\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", kdcAddr, s.folder))
+				"kdc = %[1]s\nkdc_listen = \"\"\nkdc_tcp_listen = %[1]s\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", kdcAddr, s.folder))
 			t.Setenv("PATH", os.Getenv("PATH")+":/usr/sbin")
 			t.Setenv("KRB5_CONFIG", config)
 			t.Setenv("KRB5_KDC_PROFILE", config)

@@ -83,9 +83,10 @@ func TestRealServersTakeTickets(t *testing.T) {
 			m := newRealMember(t, release)
 			m.start(kerberized) // without keytab and realm: the member's vote is needed
 
+			// The KDC listens on TCP only, because the reservation holds the UDP port.
 			port, config := zkserver.FreePorts(t).Admin, agentapi.SASLDir+"/"+agentapi.Krb5Conf
 			m.write(config, fmt.Sprintf("[libdefaults]\ndefault_realm = EXAMPLE.ORG\nudp_preference_limit = 1\n[realms]\nEXAMPLE.ORG = {\n"+
-				"kdc = 127.0.0.1:%[1]d\nkdc_listen = %[1]d\nkdc_tcp_listen = %[1]d\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", port, m.root))
+				"kdc = 127.0.0.1:%[1]d\nkdc_listen = \"\"\nkdc_tcp_listen = 127.0.0.1:%[1]d\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", port, m.root))
 			t.Setenv("KRB5_CONFIG", m.root+config)
 			t.Setenv("KRB5_KDC_PROFILE", m.root+config)
 			m.run("/usr/sbin/kdb5_util", "create", "-s", "-P", "master")
