@@ -14,7 +14,9 @@ if [[ -n ${ZK_JAVA_HOME:-} ]]; then
   export JAVA_HOME=$ZK_JAVA_HOME PATH=$ZK_JAVA_HOME/bin:$PATH
 fi
 PATH=$PATH:/usr/sbin need_packages "${JAVA_PACKAGES[@]}" krb5kdc=krb5-kdc kadmin.local=krb5-admin-server
-"$LIB/test-tools.sh" zookeeper old-zookeeper versitygw weed fake-gcs-server azurite-blob
+"$LIB/test-tools.sh" helm zookeeper old-zookeeper versitygw weed fake-gcs-server azurite-blob
+KUBEBUILDER_ASSETS=$("$LIB/envtest-assets.sh")
+export KUBEBUILDER_ASSETS
 # Whole packages, found by the variable, so that no test that asks for it is left out.
 mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u)
 log "starting real servers on $(java -version 2>&1 | sed -n 1p), for ${packages[*]}"
