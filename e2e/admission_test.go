@@ -15,6 +15,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -124,6 +127,14 @@ var _ = Describe("A namespace whose admission changes what is written", Ordered,
 // every Pod of a StatefulSet.
 const mutatedGrace = 45
 
+// mutatingPolicyVersion returns the served version of MutatingAdmissionPolicy: v1 from Kubernetes 1.36, and
+// v1beta1 before. Both have the same fields.
+func (c *Cluster) mutatingPolicyVersion() schema.GroupVersion {
+	GinkgoHelper()
+	kind := schema.GroupKind{Group: admissionv1.GroupName, Kind: "MutatingAdmissionPolicy"}
+	return got(c.Client.RESTMapper().RESTMapping(kind)).GroupVersionKind.GroupVersion()
+}
+
 // Mutate lets a mutating admission policy change a field of every StatefulSet of a
 // namespace, for the time of the spec.
 func (c *Cluster) Mutate(ctx context.Context, namespace string) {
@@ -147,12 +158,12 @@ func (c *Cluster) Mutate(ctx context.Context, namespace string) {
 		ObjectMeta: metav1.ObjectMeta{Name: namespace},
 		Spec:       admissionv1.MutatingAdmissionPolicyBindingSpec{PolicyName: namespace, MatchResources: only(namespace)},
 	}
-	DeferCleanup(func(ctx SpecContext) {
-		must(client.IgnoreNotFound(c.Client.Delete(ctx, binding)))
-		must(client.IgnoreNotFound(c.Client.Delete(ctx, policy)))
-	})
-	must(c.Client.Create(ctx, policy))
-	must(c.Client.Create(ctx, binding))
+	for _, typed := range []client.Object{policy, binding} {
+		object := &unstructured.Unstructured{Object: got(runtime.DefaultUnstructuredConverter.ToUnstructured(typed))}
+		object.SetGroupVersionKind(c.mutatingPolicyVersion().WithKind(got(c.Client.GroupVersionKindFor(typed)).Kind))
+		must(c.Client.Create(ctx, object))
+		DeferCleanup(func(ctx SpecContext) { must(client.IgnoreNotFound(c.Client.Delete(ctx, object))) })
+	}
 	Await(ctx, policyTimeout, "the API server heeds the policy", func(ctx context.Context) error {
 		labels, spec := map[string]string{"suite": "asks"}, harmlessPod(namespace, "asked", "true").Spec
 		spec.RestartPolicy = corev1.RestartPolicyAlways

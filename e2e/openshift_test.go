@@ -22,6 +22,7 @@ const assignedID = 1000680000
 
 // restrictedV2 imitates what OpenShift's restricted-v2 does about IDs in the namespace %[1]s, whose range
 // begins at %[2]d, and serves OpenShift's API group. The namespace's Pod security standard does the rest.
+// %[3]s is the API version of the mutating policy.
 const restrictedV2 = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -32,7 +33,7 @@ spec:
   names: {kind: SecurityContextConstraints, plural: securitycontextconstraints}
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 ---
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: %[3]s
 kind: MutatingAdmissionPolicy
 metadata: {name: %[1]s}
 spec:
@@ -48,7 +49,7 @@ spec:
             runAsUser: object.spec.?securityContext.?runAsUser.orValue(%[2]d),
             fsGroup: object.spec.?securityContext.?fsGroup.orValue(%[2]d)}}}
 ---
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: %[3]s
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: %[1]s}
 spec: {policyName: %[1]s}
@@ -78,7 +79,7 @@ var _ = Describe("A cluster that assigns user IDs as OpenShift does", Serial, La
 	It("admits the operator, members, the archiver, a Job and the shell", func(ctx SpecContext) {
 		folder, store := buildPlugin(ctx), v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}
 		zk := Unwatched(NewNamespace(ctx, "openshift"), "assigned", Replicas(1), Observing(1), ArchivedTo(store))
-		manifest := fmt.Sprintf(restrictedV2, zk.Namespace, assignedID)
+		manifest := fmt.Sprintf(restrictedV2, zk.Namespace, assignedID, cluster.mutatingPolicyVersion())
 		DeferCleanup(func(ctx SpecContext) {
 			zk.kubectlWith(ctx, "", manifest, "delete", "--ignore-not-found", "-f", "-")
 			old := got(cluster.Operator(ctx)) // it has cached the API group
