@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/onsi/ginkgo/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -30,7 +31,14 @@ func (c *Cluster) createNamespaceOf(ctx context.Context, name string) error {
 			"pod-security.kubernetes.io/warn":    "restricted",
 		},
 	}}, metav1.CreateOptions{})
-	return err
+	if err != nil {
+		return err
+	}
+	// The API server rejects Pods until a controller has created their ServiceAccount.
+	return poll(ctx, time.Minute, "the default ServiceAccount exists", func(ctx context.Context) error {
+		_, err := c.Kube.CoreV1().ServiceAccounts(name).Get(ctx, "default", metav1.GetOptions{})
+		return err
+	})
 }
 
 // NewNamespace makes a namespace that goes with the spec.
