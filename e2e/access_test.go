@@ -16,6 +16,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
@@ -43,6 +44,10 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 	}
 
 	It("come in three rolls, and shut out all others", Label("required-tls"), func(ctx SpecContext) {
+		// requireAll removes serverLines. Like kubectl apply, the plan removes only fields of the last applied manifest.
+		applied := zk.object()
+		applied.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
+		zk.kubectlWith(ctx, "", string(got(yaml.Marshal(applied))), "apply", "set-last-applied", "--create-annotation", "-f", "-")
 		planned, from := zk.plan(ctx, plugin, requireAll).members("RestartMember"), time.Now()
 		require(ctx)
 		zk.expectRolls(from, 3)
