@@ -16,6 +16,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -95,7 +96,10 @@ var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
 			var unsaid error
 			for _, liar := range liars {
 				must(errors.Join(liar.isNot(ctx, never[liar.Name]...), liar.isPlain(ctx)))
-				unsaid = errors.Join(unsaid, liar.saidAll(ctx))
+				if err := liar.saidAll(ctx); err != nil {
+					// The operator backs off to one session a minute, which is too few to get every answer.
+					unsaid = errors.Join(unsaid, err, liar.triggerReconcile(ctx))
+				}
 			}
 			used, limit := zk.cluster.operatorMemory(ctx)
 			most = max(most, used)
@@ -109,6 +113,17 @@ var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
 	}, NodeTimeout(10*time.Minute))
 })
+
+// triggerReconcile changes an annotation of a Pod, at most once in five seconds.
+func (e *Ensemble) triggerReconcile(ctx context.Context) error {
+	pod, err := e.Pod(ctx, 0)
+	if err != nil {
+		return err
+	}
+	patch := client.MergeFrom(pod.DeepCopy())
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "e2e/reconcile", time.Now().Truncate(5*time.Second).Format(time.RFC3339))
+	return e.cluster.Client.Patch(ctx, pod, patch)
+}
 
 // never are the conditions that are never true of an ensemble of hostile members,
 // by the kind of these. Those that only invent members commit as a leader does, and
