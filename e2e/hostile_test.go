@@ -16,7 +16,6 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -92,14 +91,18 @@ var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
 			liars = append(liars, liar)
 		}
 		var most int64
+		triggered := map[string]time.Time{}
 		Await(ctx, 5*time.Minute, "everything that is hostile was said to the operator", func(ctx context.Context) error {
 			var unsaid error
 			for _, liar := range liars {
 				must(errors.Join(liar.isNot(ctx, never[liar.Name]...), liar.isPlain(ctx)))
-				if err := liar.saidAll(ctx); err != nil {
-					// The operator backs off to one session a minute, which is too few to get every answer.
-					unsaid = errors.Join(unsaid, err, liar.triggerReconcile(ctx))
+				err := liar.saidAll(ctx)
+				// The operator backs off to one session a minute, which is too few to get every answer.
+				if err != nil && time.Since(triggered[liar.Name]) > 5*time.Second {
+					triggered[liar.Name] = time.Now()
+					err = errors.Join(err, liar.nudge(ctx, 0))
 				}
+				unsaid = errors.Join(unsaid, err)
 			}
 			used, limit := zk.cluster.operatorMemory(ctx)
 			most = max(most, used)
@@ -113,17 +116,6 @@ var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
 	}, NodeTimeout(10*time.Minute))
 })
-
-// triggerReconcile changes an annotation of a Pod, at most once in five seconds.
-func (e *Ensemble) triggerReconcile(ctx context.Context) error {
-	pod, err := e.Pod(ctx, 0)
-	if err != nil {
-		return err
-	}
-	patch := client.MergeFrom(pod.DeepCopy())
-	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "e2e/reconcile", time.Now().Truncate(5*time.Second).Format(time.RFC3339))
-	return e.cluster.Client.Patch(ctx, pod, patch)
-}
 
 // never are the conditions that are never true of an ensemble of hostile members,
 // by the kind of these. Those that only invent members commit as a leader does, and
