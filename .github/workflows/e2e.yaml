@@ -47,9 +47,9 @@ jobs:
           cache-dependency-path: "**/*.sum"
       - name: Make room on the disk
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      - if: matrix.shard == 'real-servers'
+      - if: startsWith(matrix.shard, 'real-servers')
         run: sudo apt-get update && sudo DEBIAN_FRONTEND=noninteractive apt-get install -y krb5-kdc krb5-admin-server
-      - if: matrix.shard == 'real-servers'
+      - if: startsWith(matrix.shard, 'real-servers')
         run: echo "$CONDA/condabin" >>"$GITHUB_PATH" # for SeaweedFS
       - run: make e2e
         env:

@@ -2,12 +2,22 @@
 # Runs the tests that start real servers on loopback. They need no cluster.
 # The object stores need npm, and micromamba, mamba or conda.
 #
-#   [ZK_JAVA_HOME=FOLDER] hack/lib/real-servers.sh [GO-TEST-FLAG...]
+#   [ZK_JAVA_HOME=FOLDER] [PART=agent|controllers|other] hack/lib/real-servers.sh [GO-TEST-FLAG...]
 #
 # ZK_JAVA_HOME is the JDK that runs the servers. The default is the java in PATH.
+# PART selects the packages of one shard. The default is all packages.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 cd "$ROOT"
+
+agent=^./internal/agent controllers=^./controllers
+case ${PART:-} in
+  "") filter=(-e .) ;;
+  agent) filter=(-e "$agent") ;;
+  controllers) filter=(-e "$controllers") ;;
+  other) filter=(-v -e "$agent" -e "$controllers") ;;
+  *) die "PART is $PART: set it to agent, controllers or other, or unset it to run all packages" ;;
+esac
 
 if [[ -n ${ZK_JAVA_HOME:-} ]]; then
   [[ -x $ZK_JAVA_HOME/bin/java ]] || die "ZK_JAVA_HOME is $ZK_JAVA_HOME, which has no bin/java: set it to the folder of a JDK"
@@ -18,6 +28,6 @@ PATH=$PATH:/usr/sbin need_packages "${JAVA_PACKAGES[@]}" krb5kdc=krb5-kdc kadmin
 KUBEBUILDER_ASSETS=$("$LIB/envtest-assets.sh")
 export KUBEBUILDER_ASSETS
 # Whole packages, found by the variable, so that no test that asks for it is left out.
-mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u)
+mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u | grep "${filter[@]}")
 log "starting real servers on $(java -version 2>&1 | sed -n 1p), for ${packages[*]}"
 ZK_REAL_STARTS=1 ZK_TEST_STRICT=1 go test -count 1 -p 1 -timeout 30m "$@" "${packages[@]}"
