@@ -132,7 +132,9 @@ const mutatedGrace = 45
 func (c *Cluster) mutatingPolicyVersion() schema.GroupVersion {
 	GinkgoHelper()
 	kind := schema.GroupKind{Group: admissionv1.GroupName, Kind: "MutatingAdmissionPolicy"}
-	return got(c.Client.RESTMapper().RESTMapping(kind)).GroupVersionKind.GroupVersion()
+	mapping, err := c.Client.RESTMapper().RESTMapping(kind)
+	Expect(err).NotTo(HaveOccurred(), "this spec needs MutatingAdmissionPolicy: use Kubernetes 1.36 or later, or run make down cluster without NODE_IMAGE")
+	return mapping.GroupVersionKind.GroupVersion()
 }
 
 // Mutate lets a mutating admission policy change a field of every StatefulSet of a
