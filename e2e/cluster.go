@@ -24,7 +24,7 @@ var (
 	// operatorNamespace is where the operator was installed.
 	operatorNamespace = cmp.Or(os.Getenv("E2E_OPERATOR_NAMESPACE"), "zookeeper-operator-system")
 	// zookeeperVersion is the version of the servers under test.
-	zookeeperVersion = cmp.Or(os.Getenv("E2E_ZOOKEEPER_VERSION"), "3.9.5")
+	zookeeperVersion = cmp.Or(os.Getenv("E2E_ZOOKEEPER_VERSION"), "3.9.7")
 	// clusterDomain is the DNS domain of the cluster.
 	clusterDomain = cmp.Or(os.Getenv("E2E_CLUSTER_DOMAIN"), "cluster.local")
 	// auditLog is the API server's audit log, as a path below /var/log of the

@@ -12,7 +12,7 @@ import (
 func TestACountIsThatOfTheTree(t *testing.T) {
 	t.Parallel()
 	compared := 0
-	for _, release := range []string{"3.7.2", "3.8.6", "3.9.5"} {
+	for _, release := range recordedReleases {
 		files := os.DirFS(filepath.Join("testdata", release))
 		folder, err := ReadFolder(files)
 		if err != nil {

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // TestNewLife holds that a life is above everything that clients can know: the files that
@@ -78,7 +76,7 @@ func TestWriteLife(t *testing.T) {
 // never closed, at the end.
 func TestSessions(t *testing.T) {
 	t.Parallel()
-	for _, release := range zkserver.Releases {
+	for _, release := range recordedReleases {
 		folder := os.DirFS(filepath.Join("testdata", release))
 		files, err := ReadFolder(folder)
 		if err != nil {

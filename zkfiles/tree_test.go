@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
-	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // model is a tree of a few nodes below the root, kept as a server keeps it: each new ACL gets
@@ -186,7 +185,7 @@ func TestANodeWhoseACLNoFileTellsIsClosed(t *testing.T) {
 // A repair of nothing is the snapshot of a real server, byte for byte.
 func TestARepairChangesNothingElse(t *testing.T) {
 	t.Parallel()
-	for _, release := range zkserver.Releases {
+	for _, release := range recordedReleases {
 		folder := filepath.Join("testdata", release)
 		cut, err := PlanCut(os.DirFS(folder), os.DirFS(folder), 0x200000004)
 		if err != nil {

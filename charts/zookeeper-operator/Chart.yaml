@@ -49,4 +49,4 @@ annotations:
       metadata:
         name: zk
       spec:
-        version: 3.9.5
+        version: 3.9.7

@@ -249,7 +249,7 @@ test: # @schema additionalProperties: false
     enabled: false
     # -- Spec of the test ensemble. The test client uses the same image and connects without TLS.
     spec: # @schema skipProperties: true
-      version: 3.9.5
+      version: 3.9.7
       replicas: 1
       storage:
         retention: Delete

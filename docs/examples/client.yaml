@@ -17,7 +17,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: client
-          image: docker.io/library/zookeeper:3.9.5
+          image: docker.io/library/zookeeper:3.9.7
           command: [zkCli.sh, -server, $(ZOOKEEPER), ls, /]
           envFrom:
             - configMapRef: {name: zk-discovery}

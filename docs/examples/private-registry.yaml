@@ -5,8 +5,8 @@ kind: ZooKeeperEnsemble
 metadata:
   name: zk
 spec:
-  version: 3.9.5
-  image: registry.example/mirror/zookeeper:3.9.5
+  version: 3.9.7
+  image: registry.example/mirror/zookeeper:3.9.7
   replicas: 3
   pod:
     imagePullSecrets:

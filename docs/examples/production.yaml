@@ -6,7 +6,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: zk
 spec:
-  version: 3.9.5
+  version: 3.9.7
   replicas: 5
   storage:
     data: {size: 20Gi, storageClassName: standard}

@@ -4,7 +4,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: zk
 spec:
-  version: 3.9.5
+  version: 3.9.7
   replicas: 1
   storage:
     data: {size: 1Gi}

@@ -32,7 +32,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: client
-          image: docker.io/library/zookeeper:3.9.5
+          image: docker.io/library/zookeeper:3.9.7
           command: [zkCli.sh, -server, $(ZOOKEEPER), create, /greeting, hello]
           envFrom:
             - configMapRef: {name: orders-znode}

@@ -55,7 +55,7 @@ spec:
       securityContext: {runAsUser: 1001, runAsGroup: 1001, fsGroup: 1001, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: zookeeper
-          image: docker.io/library/zookeeper:3.9.5
+          image: docker.io/library/zookeeper:3.9.7
           command:
             - bash
             - -ec

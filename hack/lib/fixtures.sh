@@ -16,7 +16,7 @@ stored=$ROOT/internal/stored
 [[ ! -e $stored/testdata/$commit ]] || die "internal/stored/testdata/$commit exists; remove it to write it again"
 
 tree=$("$LIB/tree.sh" "$commit")
-jars=$("$LIB/zookeeper-jars.sh" 3.9.5)
+jars=$("$LIB/zookeeper-jars.sh" 3.9.7)
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 

@@ -6,7 +6,7 @@
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-jars=$("$LIB/zookeeper-jars.sh" 3.9.5)
+jars=$("$LIB/zookeeper-jars.sh" 3.9.7)
 command -v java >/dev/null || die "there is no java on this host"
 cd "$ROOT"
 go build -o bin/handover ./e2e/bench/handover

@@ -8,10 +8,10 @@ LIB=$HACK/lib         # what the scripts of a contributor call
 export OFFLINE=$HACK/offline # how the cluster is made where no registry answers
 export CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/zookeeper-operator
 
-# For each supported minor version, the newest release that is known to have an official image.
-export ZOOKEEPER_VERSIONS=(3.7.2 3.8.6 3.9.5)
-# Newer patch releases, which tests start from their jars.
-export ZOOKEEPER_NEWEST=(3.8.7 3.9.7)
+# For each supported minor version, the newest release with an official image and jars on Maven Central.
+export ZOOKEEPER_VERSIONS=(3.7.2 3.8.6 3.9.7)
+# Other patch releases, which tests start from their jars. Earlier operator releases defaulted to 3.9.5.
+export ZOOKEEPER_OTHER=(3.8.7 3.9.5)
 # Unsupported releases that users migrate from.
 export ZOOKEEPER_OLD=(3.4.10 3.5.10 3.6.4)
 

@@ -7,7 +7,7 @@
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-jars=$("$LIB/zookeeper-jars.sh" 3.9.5)
+jars=$("$LIB/zookeeper-jars.sh" 3.9.7)
 command -v jcmd >/dev/null || die "there is no JDK on this host"
 cd "$ROOT"
 go build -o bin/ ./cmd/zookeeper-agent ./e2e/bench/sizing

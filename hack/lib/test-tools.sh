@@ -14,7 +14,7 @@ for name; do
   case $name in
   zookeeper)
     need_packages "${JAVA_PACKAGES[@]}"
-    for version in "${ZOOKEEPER_VERSIONS[@]}" "${ZOOKEEPER_NEWEST[@]}"; do
+    for version in "${ZOOKEEPER_VERSIONS[@]}" "${ZOOKEEPER_OTHER[@]}"; do
       "$LIB/zookeeper-jars.sh" "$version" >/dev/null
     done
     continue

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	limitsRelease = "3.9.5"
+	limitsRelease = "3.9.7"
 	largeFlag     = "-Djute.maxbuffer=10485760"
 	largeConfig   = "jute.maxbuffer.extrasize=16777216\n"
 	ttlConfig     = "extendedTypesEnabled=true\n"

@@ -37,9 +37,9 @@ func TestRealServersNeverFillASmallVolume(t *testing.T) {
 		members, size int
 		config        string
 	}{
-		"large":    {"3.9.5", 1, 1_000_000, ""},
-		"small":    {"3.9.5", 1, 10_000, ""},
-		"ensemble": {"3.9.5", 3, 1_000_000, ""},
+		"large":    {"3.9.7", 1, 1_000_000, ""},
+		"small":    {"3.9.7", 1, 10_000, ""},
+		"ensemble": {"3.9.7", 3, 1_000_000, ""},
 		"gzip":     {"3.8.6", 1, 1_000_000, "snapshot.compression.method=gz\n"},
 		"snappy":   {"3.7.2", 1, 1_000_000, "snapshot.compression.method=snappy\n"},
 	} {

@@ -28,7 +28,7 @@ import (
 )
 
 // targetRelease is the release that users migrate to.
-const targetRelease = "3.9.5"
+const targetRelease = "3.9.7"
 
 // target is an ensemble that waits for a backup. Its first member receives that with the agent's code.
 type target struct {

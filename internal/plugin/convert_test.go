@@ -128,7 +128,7 @@ var convertCases = map[string]struct {
 	},
 	"SASL on a version that cannot have it": {
 		text:   "image: {tag: 3.8.1}\nauth: {client: {enabled: true}}\n",
-		fields: map[string]string{"version": `"3.9.5"`, "authentication.sasl.usersSecretName": `"zk-users"`}, warnings: []string{"does not support this with 3.8.1"},
+		fields: map[string]string{"version": `"3.9.7"`, "authentication.sasl.usersSecretName": `"zk-users"`}, warnings: []string{"does not support this with 3.8.1"},
 	},
 	"a custom zoo.cfg without plaintext": {
 		text:   "tls: {client: {enabled: true, auth: none}}\nconfiguration: secureClientPort=2281\n",
@@ -290,7 +290,7 @@ func TestConvert_Rejects(t *testing.T) {
 
 func TestLint_Inputs(t *testing.T) {
 	t.Parallel()
-	const ensemble = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n  version: 3.9.5\n"
+	const ensemble = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n  version: 3.9.7\n"
 	for name, test := range map[string]struct {
 		text, want string
 		code       int
@@ -303,7 +303,7 @@ func TestLint_Inputs(t *testing.T) {
 		"a size in GB":            {ensemble + "  storage: {data: {size: 20GB}}\n", "Write 20Gi.", exitFindings},
 		"a prefixed key":          {ensemble + "  config: {zookeeper.tickTime: '1000'}\n", "Write tickTime without the prefix.", exitFindings},
 		"a key that has a field":  {ensemble + "  config: {enforce.auth.enabled: 'true'}\n", "Use spec.authentication.requireAnyOf", exitFindings},
-		"an unknown release":      {strings.Replace(ensemble, "3.9.5", "3.9.99", 1) + "  config: {brandNew: '1'}\n", "the newest release that the operator knows", exitFindings},
+		"an unknown release":      {strings.Replace(ensemble, "3.9.7", "3.9.99", 1) + "  config: {brandNew: '1'}\n", "the newest release that the operator knows", exitFindings},
 		"Helm values":             {"replicaCount: 5\n", "run kubectl zk convert", exitFailed},
 		"another operator's kind": {pravegaHead, "run kubectl zk convert", exitFailed},
 		"a transaction log":       {"ZKLG\x00\x00\x00\x02", "kubectl zk txlog", exitFailed},
@@ -313,7 +313,7 @@ func TestLint_Inputs(t *testing.T) {
 		}
 	}
 	bad, good := writeFile(t, "bad.cfg", invalidConfig), writeFile(t, "good.yaml", ensemble)
-	if got := runWith("", "lint", "-f", bad, "-f", good); got.code != exitFindings || !strings.Contains(got.out, "bad.cfg:5:") || !strings.Contains(got.out, "3.9.5, 3.9.7") {
+	if got := runWith("", "lint", "-f", bad, "-f", good); got.code != exitFindings || !strings.Contains(got.out, "bad.cfg:5:") || !strings.Contains(got.out, "3.9.7, 3.9.7") {
 		t.Errorf("two files: %+v", got)
 	}
 }

@@ -161,7 +161,7 @@ func TestARealServerGetsWhatIsWanted(t *testing.T) {
 	t.Parallel()
 	const password = "correct-horse"
 	folder, port := t.TempDir(), zkserver.FreePorts(t).Client
-	server := zkserver.Launch(t, zkserver.Jars(t, "3.9.5"), folder, fmt.Sprintf(
+	server := zkserver.Launch(t, zkserver.Jars(t, "3.9.7"), folder, fmt.Sprintf(
 		"dataDir=%s/data\nclientPort=%d\nadmin.enableServer=false\npreAllocSize=64\nextendedTypesEnabled=true\nDigestAuthenticationProvider.superDigest=%s\n",
 		folder, port, agentapi.SuperuserDigest(password)), 1, "-Djute.maxbuffer=10485760")
 	zkserver.Await(t, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(t.Context(), port) }, server)

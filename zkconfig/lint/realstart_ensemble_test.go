@@ -84,7 +84,7 @@ func TestRealEnsembles(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := zkserver.Jars(t, "3.9.5")
+	jars := zkserver.Jars(t, "3.9.7")
 	for _, ensemble := range realEnsembles {
 		t.Run(ensemble.name, func(t *testing.T) {
 			running := ensemble.start(t, jars)

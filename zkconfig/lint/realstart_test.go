@@ -101,7 +101,7 @@ func TestRealStarts(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := zkserver.Jars(t, "3.9.5")
+	jars := zkserver.Jars(t, "3.9.7")
 	slots := make(chan struct{}, 2) // a JVM for each core of a small machine
 	for _, start := range realStarts {
 		t.Run(start.name, func(t *testing.T) {

@@ -62,7 +62,7 @@ func TestRealServersTakePasswords(t *testing.T) {
 			m := newRealMember(t, release)
 			m.write(agentapi.SASLDir+"/"+user, odd)
 			m.write(agentapi.SASLDir+"/super", "guess")
-			m.start(func(s *v1alpha1.ZooKeeperEnsembleSpec) { locked(s); s.Version = "3.9.5" })
+			m.start(func(s *v1alpha1.ZooKeeperEnsembleSpec) { locked(s); s.Version = "3.9.7" })
 			login := func(want bool, user, password string) {
 				t.Helper()
 				m.expectLogin(want, fmt.Sprintf("org.apache.zookeeper.server.auth.DigestLoginModule required username=%q password=%q", user, password))

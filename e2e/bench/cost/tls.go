@@ -39,7 +39,7 @@ func clientTLS(folder string) (zkconfig.Properties, error) {
 	if told := (&keys.Clients{Mounted: folder, Installed: folder}).Install(); told.Problem != "" {
 		return nil, errors.New(told.Problem)
 	}
-	e := &v1alpha1.ZooKeeperEnsemble{Spec: v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.5"}}
+	e := &v1alpha1.ZooKeeperEnsemble{Spec: v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.7"}}
 	e.Spec.TLS.Client = &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSOptional}
 	properties := zkconfig.Properties{{Key: "secureClientPortAddress"}} // each server fills in its own
 	for _, p := range workload.ConfigOf(e).Properties {

@@ -26,7 +26,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// member is a real server of 3.9.5.
+// member is a real server of 3.9.7.
 type member struct {
 	t                    *testing.T
 	id                   int
@@ -54,7 +54,7 @@ func newMembers(t *testing.T, count int) (members []*member) {
 }
 
 func (m *member) start() {
-	m.server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.5"), m.folder, m.config, m.id)
+	m.server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.7"), m.folder, m.config, m.id)
 }
 
 func (m *member) kill() {

@@ -30,7 +30,7 @@ import (
 // variant is a release and a value of spec.logging.
 type variant struct{ release, format, level string }
 
-var variants = []variant{{"3.9.5", "Text", "INFO"}, {"3.9.5", "JSON", "ERROR"}, {"3.8.6", "JSON", "DEBUG"}, {"3.7.2", "Text", "WARN"}}
+var variants = []variant{{"3.9.7", "Text", "INFO"}, {"3.9.7", "JSON", "ERROR"}, {"3.8.6", "JSON", "DEBUG"}, {"3.7.2", "Text", "WARN"}}
 
 func eachVariant(t *testing.T, test func(*testing.T, variant)) {
 	t.Helper()

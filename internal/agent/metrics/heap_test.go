@@ -51,7 +51,7 @@ func TestRealHeapEstimate(t *testing.T) {
 			folder, p := t.TempDir(), zkserver.FreePorts(t)
 			config := fmt.Sprintf("dataDir=%s/data\ntickTime=2000\ninitLimit=20\nsyncLimit=20\nstandaloneEnabled=false\nadmin.enableServer=false\n"+
 				"forceSync=no\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n", folder, p.Quorum, p.Election, p.Client)
-			server := zkserver.Launch(t, zkserver.Jars(t, "3.9.5"), folder, config, 1, "-Xmx96m", "-XX:+Use"+collector+"GC", "-XX:+ExitOnOutOfMemoryError")
+			server := zkserver.Launch(t, zkserver.Jars(t, "3.9.7"), folder, config, 1, "-Xmx96m", "-XX:+Use"+collector+"GC", "-XX:+ExitOnOutOfMemoryError")
 			zkserver.Await(t, 2*time.Minute, "it serves", func() bool { return zkserver.HasSession(t.Context(), p.Client) }, server)
 			var heap Heap
 			go heap.Follow(t.Context(), server.Command.Process.Pid)

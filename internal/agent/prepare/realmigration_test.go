@@ -30,7 +30,7 @@ func TestRealMigration_CutoverAndRollback(t *testing.T) {
 	for _, c := range []struct {
 		release     string
 		clientPorts bool
-	}{{"3.5.10", true}, {"3.5.10", false}, {"3.6.4", true}, {"3.7.2", true}, {"3.8.6", true}, {"3.9.5", true}, {"3.9.5", false}} {
+	}{{"3.5.10", true}, {"3.5.10", false}, {"3.6.4", true}, {"3.7.2", true}, {"3.8.6", true}, {"3.9.7", true}, {"3.9.7", false}} {
 		t.Run(fmt.Sprintf("%s/clientPorts=%t", c.release, c.clientPorts), func(t *testing.T) {
 			m := newRealMigration(t, c.release, c.clientPorts, true)
 			m.awaitConfig(m.members, m.source)
@@ -52,7 +52,7 @@ func TestRealMigration_CutoverAndRollback(t *testing.T) {
 }
 
 func TestRealMigration_EnableReconfig(t *testing.T) {
-	for _, release := range []string{"3.5.10", "3.9.5"} {
+	for _, release := range []string{"3.5.10", "3.9.7"} {
 		t.Run(release, func(t *testing.T) {
 			m := newRealMigration(t, release, true, false)
 			m.await("a member reports version 0", func() bool {
@@ -75,7 +75,7 @@ func TestRealMigration_EnableReconfig(t *testing.T) {
 
 // Two frozen members keep the cutover from committing, so the failure comes between proposal and commit.
 func TestRealMigration_FailureDuringCutover(t *testing.T) {
-	for _, release := range []string{"3.5.10", "3.9.5"} {
+	for _, release := range []string{"3.5.10", "3.9.7"} {
 		for _, victims := range []string{"leader", "members"} {
 			t.Run(release+"/"+victims, func(t *testing.T) {
 				m := newRealMigration(t, release, true, true)
@@ -216,7 +216,7 @@ func (m *realMigration) start(s *migrationServer) {
 	m.check(err)
 	config := strings.NewReplacer(":2888:3888", fmt.Sprintf(":%d:%d", s.ports.Quorum, s.ports.Election), "0.0.0.0:2181", s.addr(), "clientPort=2181\n", clientPort).
 		Replace(string(must(os.ReadFile(result.ConfigFile))))
-	s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.5"), o.DataDir, config, int(s.id), append(flags, "-Dzookeeper.db.autocreate=false")...)
+	s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.7"), o.DataDir, config, int(s.id), append(flags, "-Dzookeeper.db.autocreate=false")...)
 }
 
 func (m *realMigration) signal(servers []*migrationServer, signal syscall.Signal) {

@@ -173,7 +173,7 @@ var supportedVersion = regexp.MustCompile(`^3[.][789][.]`)
 
 // newestVersion is the default version: the newest that is tested and known to have an official image.
 // Images are published later than releases.
-const newestVersion = "3.9.5"
+const newestVersion = "3.9.7"
 
 // The bounds and the default of the schema.
 const maxReplicas, maxObservers, defaultReplicas = 15, 32, 3

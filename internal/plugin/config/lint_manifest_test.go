@@ -57,58 +57,58 @@ func TestLintManifest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	indented := strings.TrimPrefix(strings.ReplaceAll("\n"+ensembleHead+"  version: 3.9.5\n  config: {syncLimit: \"2000\"}\n", "\n", "\n  "), "\n  ")
+	indented := strings.TrimPrefix(strings.ReplaceAll("\n"+ensembleHead+"  version: 3.9.7\n  config: {syncLimit: \"2000\"}\n", "\n", "\n  "), "\n  ")
 	for _, test := range []struct {
 		name, text string
 		want       []string
 	}{
 		{"the quickstart", string(quickstart), nil},
-		{"three by default", ensembleHead + "  version: 3.9.5\n", nil},
+		{"three by default", ensembleHead + "  version: 3.9.7\n", nil},
 		{
-			"properties", ensembleHead + "  version: 3.9.5\n  config:\n    syncLimit: \"2000\"\n    dataDir: /x\n    maxClientCnxn: \"1\"\n",
+			"properties", ensembleHead + "  version: 3.9.7\n  config:\n    syncLimit: \"2000\"\n    dataDir: /x\n    maxClientCnxn: \"1\"\n",
 			[]string{"7 error spec.config[syncLimit] [timing]", "8 error spec.config[dataDir] [operator-owned]", "9 error spec.config[maxClientCnxn] [unknown-key]"},
 		},
 		{
-			"a heap that does not fit", ensembleHead + "  version: 3.9.5\n  jvm:\n    heapMiB: 4096\n",
+			"a heap that does not fit", ensembleHead + "  version: 3.9.7\n  jvm:\n    heapMiB: 4096\n",
 			[]string{"7 error spec.jvm.heapMiB [spec]"},
 		},
-		{"an even number", ensembleHead + "  version: 3.9.5\n  replicas: 4\n", []string{"6 warning spec.replicas [spec]"}},
-		{"too many", ensembleHead + "  version: 3.9.5\n  replicas: 17\n", []string{"6 error spec.replicas [spec]"}},
+		{"an even number", ensembleHead + "  version: 3.9.7\n  replicas: 4\n", []string{"6 warning spec.replicas [spec]"}},
+		{"too many", ensembleHead + "  version: 3.9.7\n  replicas: 17\n", []string{"6 error spec.replicas [spec]"}},
 		{"no version", ensembleHead + "  replicas: 3\n", []string{"4 error spec.version [spec]"}},
 		{"an old version", ensembleHead + "  version: 3.6.4\n", []string{"5 error spec.version [spec]"}},
-		{"a field that is none", ensembleHead + "  version: 3.9.5\n  replica: 3\n", []string{"6 error spec.replica [spec]"}},
-		{"a field in another spelling", ensembleHead + "  version: 3.9.5\n  Replicas: 3\n", []string{"6 error spec.Replicas [spec]"}},
+		{"a field that is none", ensembleHead + "  version: 3.9.7\n  replica: 3\n", []string{"6 error spec.replica [spec]"}},
+		{"a field in another spelling", ensembleHead + "  version: 3.9.7\n  Replicas: 3\n", []string{"6 error spec.Replicas [spec]"}},
 		{"a number for a text", ensembleHead + "  version: 3.9\n", []string{"5 error spec.version [spec]"}},
 		{
-			"numbers and words for the texts of properties", ensembleHead + "  version: 3.9.5\n  config:\n    maxClientCnxns: 200\n    tickTime: \"2000\"\n    skipACL: yes\n",
+			"numbers and words for the texts of properties", ensembleHead + "  version: 3.9.7\n  config:\n    maxClientCnxns: 200\n    tickTime: \"2000\"\n    skipACL: yes\n",
 			[]string{"7 error spec.config[maxClientCnxns] [spec]", "9 error spec.config[skipACL] [spec]", "9 error spec.config[skipACL] [operator-owned]"},
 		},
-		{"behind a byte order mark", "\ufeff" + ensembleHead + "  version: 3.9.5\n  replicas: 2\n", []string{"6 warning spec.replicas [spec]"}},
-		{"behind another document", secret + ensembleHead + "  version: 3.9.5\n  replicas: 2\n", []string{"10 warning spec.replicas [spec]"}},
+		{"behind a byte order mark", "\ufeff" + ensembleHead + "  version: 3.9.7\n  replicas: 2\n", []string{"6 warning spec.replicas [spec]"}},
+		{"behind another document", secret + ensembleHead + "  version: 3.9.7\n  replicas: 2\n", []string{"10 warning spec.replicas [spec]"}},
 		{"in a list", "apiVersion: v1\nkind: List\nitems:\n- " + indented, []string{"9 error spec.config[syncLimit] [timing]"}},
-		{"JSON that begins with the kind", `{"kind":"ZooKeeperEnsemble","apiVersion":"zkensemble.dev/v1alpha1","spec":{"version":"3.9.5","replicas":2}}`, []string{"1 warning spec.replicas [spec]"}},
-		{"a key that sorts before dataLogDir", ensembleHead + "  version: 3.9.5\n  config: {commitLogCount: \"500\"}\n", nil},
+		{"JSON that begins with the kind", `{"kind":"ZooKeeperEnsemble","apiVersion":"zkensemble.dev/v1alpha1","spec":{"version":"3.9.7","replicas":2}}`, []string{"1 warning spec.replicas [spec]"}},
+		{"a key that sorts before dataLogDir", ensembleHead + "  version: 3.9.7\n  config: {commitLogCount: \"500\"}\n", nil},
 		{"a property of the newest release", ensembleHead + "  version: 3.9.7\n  config: {multiRead.maxOps: \"2000\"}\n", nil},
 		{
-			"malformed quantities", ensembleHead + "  version: 3.9.5\n  storage:\n    data:\n      size: 20GB\n  pod:\n    volumes:\n    - name: a\n      emptyDir:\n        sizeLimit: much\n",
+			"malformed quantities", ensembleHead + "  version: 3.9.7\n  storage:\n    data:\n      size: 20GB\n  pod:\n    volumes:\n    - name: a\n      emptyDir:\n        sizeLimit: much\n",
 			[]string{"8 error spec.storage.data.size [spec]", "13 error spec.pod.volumes[0].emptyDir.sizeLimit [spec]"},
 		},
 		{
-			"values that the schema does not allow", ensembleHead + "  version: 3.9.5\n  firstServerID: 101\n  tls:\n    quorum: {mode: required}\n",
+			"values that the schema does not allow", ensembleHead + "  version: 3.9.7\n  firstServerID: 101\n  tls:\n    quorum: {mode: required}\n",
 			[]string{"6 error spec.firstServerID [spec]", "8 error spec.tls.quorum.mode [spec]"},
 		},
-		{"another API version", strings.Replace(ensembleHead, "v1alpha1", "v1", 1) + "  version: 3.9.5\n", []string{"1 error apiVersion [spec]"}},
+		{"another API version", strings.Replace(ensembleHead, "v1alpha1", "v1", 1) + "  version: 3.9.7\n", []string{"1 error apiVersion [spec]"}},
 		{
-			"a misspelled kind beside a valid document", ensembleHead + "  version: 3.9.5\n---\n" + strings.Replace(ensembleHead, "ZooKeeper", "Zookeeper", 1),
+			"a misspelled kind beside a valid document", ensembleHead + "  version: 3.9.7\n---\n" + strings.Replace(ensembleHead, "ZooKeeper", "Zookeeper", 1),
 			[]string{"8 error kind [spec]"},
 		},
-		{"beside another kind of the operator", ensembleHead + "  version: 3.9.5\n---\n" + strings.Replace(ensembleHead, "Ensemble", "Backup", 1), nil},
+		{"beside another kind of the operator", ensembleHead + "  version: 3.9.7\n---\n" + strings.Replace(ensembleHead, "Ensemble", "Backup", 1), nil},
 		{
 			"a zoo.cfg in a ConfigMap", "apiVersion: v1\nkind: ConfigMap\ndata:\n  zoo.cfg: |\n    dataDir=/data\n    dataLogDir=/log\n    clientPort=2181\n" +
 				"    snapCount=many\n    admin.enableServer=false\n    autopurge.purgeInterval=1\n",
 			[]string{"8 error snapCount [malformed-value]", "4 hint  [absent]"},
 		},
-		{"as JSON", `{"apiVersion": "zkensemble.dev/v1alpha1", "kind": "ZooKeeperEnsemble", "spec": {"version": "3.9.5", "replicas": 2}}`, []string{"1 warning spec.replicas [spec]"}},
+		{"as JSON", `{"apiVersion": "zkensemble.dev/v1alpha1", "kind": "ZooKeeperEnsemble", "spec": {"version": "3.9.7", "replicas": 2}}`, []string{"1 warning spec.replicas [spec]"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			report, err := lintText(t, test.text)

@@ -92,7 +92,7 @@ func TestInspect_RealServers(t *testing.T) {
 		release  string
 		servers  int
 		reconfig bool
-	}{{"3.4.10", 3, false}, {"3.5.10", 3, true}, {"3.9.5", 3, false}, {"3.9.5", 1, false}} {
+	}{{"3.4.10", 3, false}, {"3.5.10", 3, true}, {"3.9.7", 3, false}, {"3.9.7", 1, false}} {
 		t.Run(fmt.Sprintf("%+v", tt), func(t *testing.T) {
 			local := localPods{root: t.TempDir()}
 			c := &kube.Cluster{Pods: local, Commands: local}
@@ -131,7 +131,7 @@ func TestInspect_RealHiddenConfig(t *testing.T) {
 	local := localPods{root: t.TempDir()}
 	c, f := &kube.Cluster{Pods: local, Commands: local}, bitnami(1)
 	f.enforceACLs = true
-	started := launch(t, local.root, "3.9.5", false, f.pods)
+	started := launch(t, local.root, "3.9.7", false, f.pods)
 	inspect := func() bool {
 		f.servers = inspectServers(t.Context(), c, f.pods)
 		return f.servers[0].err == nil

@@ -64,10 +64,10 @@ func Launch(tb testing.TB, jars, folder, config string, id int, flags ...string)
 
 // Releases are those of each line that the operator supports with which the tests
 // are made.
-var Releases = []string{"3.7.2", "3.8.6", "3.9.5"}
+var Releases = []string{"3.7.2", "3.8.6", "3.9.7"}
 
-// AllReleases adds the newest patch releases, for tests of what a patch release may change.
-var AllReleases = slices.Concat(Releases, []string{"3.8.7", "3.9.7"})
+// AllReleases adds other patch releases, for tests of what a patch release may change.
+var AllReleases = slices.Concat(Releases, []string{"3.8.7", "3.9.5"})
 
 // OldReleases are unsupported releases that users migrate from. Only hack/lib/real-servers.sh provides
 // their jars, so tests that start them must require ZK_REAL_STARTS.

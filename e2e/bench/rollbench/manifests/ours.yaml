@@ -4,7 +4,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: ours
 spec:
-  version: 3.9.5
+  version: 3.9.7
   replicas: 3
   storage:
     data: {size: 2Gi}

@@ -85,7 +85,7 @@ spec:
       securityContext: {runAsUser: 1000, fsGroup: 1000}
       containers:
         - name: zookeeper
-          image: docker.io/library/zookeeper:3.9.5
+          image: docker.io/library/zookeeper:3.9.7
           command:
             - bash
             - -c

@@ -55,7 +55,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: rollbench
-      image: docker.io/library/zookeeper:3.9.5
+      image: docker.io/library/zookeeper:3.9.7
       command: [sleep, infinity]
       env:
         - name: POD_NAMESPACE

@@ -126,4 +126,4 @@ spec:
     data:
       size: 8Gi
       storageClassName: fast
-  version: 3.9.5
+  version: 3.9.7
