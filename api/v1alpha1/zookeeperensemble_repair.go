@@ -24,6 +24,18 @@ const (
 	RepairManual RepairPolicy = "Manual"
 )
 
+// ReplayProtection specifies whether servers start through the launcher.
+// +kubebuilder:validation:Enum=Enabled;Disabled
+type ReplayProtection string
+
+// Values of replayProtection.
+const (
+	// ReplayProtectionEnabled starts servers through the launcher.
+	ReplayProtectionEnabled ReplayProtection = "Enabled"
+	// ReplayProtectionDisabled starts servers without it. They can lose acknowledged writes.
+	ReplayProtectionDisabled ReplayProtection = "Disabled"
+)
+
 // MemberFailure describes an unrequested exit of a member's server, or a fault that kept it
 // from serving.
 type MemberFailure struct {

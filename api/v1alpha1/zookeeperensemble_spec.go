@@ -130,6 +130,12 @@ type ZooKeeperEnsembleSpec struct {
 	// +optional
 	Repair Repair `json:"repair,omitzero"`
 
+	// replayProtection is Enabled or Disabled. With Enabled, servers start through a launcher that
+	// keeps ZooKeeper from losing child znodes and ACLs when it loads or copies a snapshot. Disable
+	// it only if a custom image fails with it. Changing it triggers a rolling update. Defaults to Enabled.
+	// +optional
+	ReplayProtection ReplayProtection `json:"replayProtection,omitempty"`
+
 	// placement controls how members are scheduled onto nodes and zones.
 	// +optional
 	Placement Placement `json:"placement,omitzero"`

@@ -22,7 +22,8 @@ type Config struct {
 	ipFamily      string
 	podIP         netip.Addr
 
-	terminationLog string
+	terminationLog   string
+	replayProtection bool
 
 	clientAddr     string // where the agent connects to the server
 	probeAddr      string
@@ -103,5 +104,6 @@ func (c *Config) addFlags(flags *flag.FlagSet) {
 	flags.StringVar(&c.clientAddr, "client-addr", fmt.Sprintf("127.0.0.1:%d", agentapi.ClientPort), "address at which the server answers four-letter words")
 	flags.StringVar(&c.resolvConf, "resolv-conf", "/etc/resolv.conf", "file that lists the name servers; if empty, do not wait for DNS")
 	flags.StringVar(&c.terminationLog, "termination-log", terminationLog, "file from which the kubelet reads why the container exited")
+	flags.BoolVar(&c.replayProtection, agentapi.FlagReplayProtection, true, "start the server through the launcher that corrects its replay of transactions")
 	flags.StringVar(&c.serverCommand, "server", "zkServer.sh", "program that starts the server")
 }

@@ -12,6 +12,8 @@ type Consistency struct {
 	// Defect describes a defect of a snapshot that the server loaded and the agent could not repair
 	// exactly. Digests do not reveal such defects.
 	Defect string `json:"defect,omitempty"`
+	// LostACL is the path of a znode whose ACL this member lacks, if that is the defect.
+	LostACL string `json:"lostACL,omitempty"`
 
 	// Sample counts the agent's mntr requests.
 	Sample int64 `json:"sample,omitempty"`
@@ -37,6 +39,6 @@ const (
 
 func (c *Consistency) sanitize() {
 	if c != nil {
-		c.Digests, c.Defect = Digests(Plain(string(c.Digests))), Plain(c.Defect)
+		c.Digests, c.Defect, c.LostACL = Digests(Plain(string(c.Digests))), Plain(c.Defect), Plain(c.LostACL)
 	}
 }

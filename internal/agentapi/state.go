@@ -103,6 +103,8 @@ type State struct {
 	Repair *Repair `json:"repair,omitempty"`
 	// Consistency is nil if the agent does not compare its member's data with the leader's.
 	Consistency *Consistency `json:"consistency,omitempty"`
+	// Replay is nil if the agent has no launcher.
+	Replay *Replay `json:"replay,omitempty"`
 }
 
 // Free is how many bytes can still be written. With a single volume both are of that one.
@@ -180,6 +182,7 @@ func Parse(answer []byte) (*State, error) {
 		r.Phase, r.Reason, r.Nonce = RepairPhase(Plain(string(r.Phase))), Reason(Plain(string(r.Reason))), Plain(r.Nonce)
 	}
 	s.Consistency.sanitize()
+	s.Replay.sanitize()
 	if s.Client != nil {
 		s.Client.Problem = Plain(s.Client.Problem)
 	}

@@ -30,6 +30,8 @@ const (
 	DefaultEvictableVolumes
 	// DefaultPlatformIDs omits user, group and fsGroup. Only a new ensemble on OpenShift gets it.
 	DefaultPlatformIDs
+	// DefaultReplayProtection replaces the agent with one that starts the server through the launcher.
+	DefaultReplayProtection
 )
 
 // laterDefaults lists every default of a [DefaultSet]. Append to it; never rename or reorder.
@@ -52,6 +54,7 @@ var laterDefaults = []struct {
 	{DefaultMeshOptOut, "mesh-opt-out", ""},
 	{DefaultEvictableVolumes, "evictable-volumes", ""},
 	{DefaultPlatformIDs, "platform-ids", ""},
+	{DefaultReplayProtection, "replay-protection", "a fix for a ZooKeeper bug that loses znodes and ACLs when a member copies the leader's data"},
 }
 
 // DefaultsAnnotation names the defaults of an ensemble on its StatefulSets, Pods, PVCs and

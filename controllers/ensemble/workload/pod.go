@@ -79,6 +79,9 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 	if in.Life > 0 {
 		addFlag(&spec.Containers[0], agentapi.FlagLife, in.Life.String())
 	}
+	if e.Spec.ReplayProtection == v1alpha1.ReplayProtectionDisabled {
+		addFlag(&spec.Containers[0], agentapi.FlagReplayProtection, "false")
+	}
 	addTLS(spec, in)
 	addAccess(spec, in)
 	addLogging(spec, e)

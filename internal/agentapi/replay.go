@@ -1,0 +1,18 @@
+package agentapi
+
+// FlagReplayProtection is a flag of the command [Run]. If it is false, the server starts without the launcher.
+const FlagReplayProtection = "replay-protection"
+
+// Replay says whether the server replays transactions over a snapshot correctly. See docs/design/replay.md.
+type Replay struct {
+	// Protected means that the running server has the launcher, and that its self-test has passed.
+	Protected bool `json:"protected,omitempty"`
+	// Reason is why the server is not protected. It is empty while the server starts.
+	Reason string `json:"reason,omitempty"`
+}
+
+func (r *Replay) sanitize() {
+	if r != nil {
+		r.Reason = Plain(r.Reason)
+	}
+}
