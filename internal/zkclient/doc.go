@@ -11,7 +11,7 @@
 // four-letter words, and answers a bare sync as well.
 //
 // [Client.Reconfig] changes the membership. [Client.Write] changes many znodes, for the plugin, and
-// [Client.AsSuperuser] reads and changes single ones.
+// [Client.AsSuperuser] reads and changes single ones. A [Reader] reads whole trees.
 //
 // No type of the ZooKeeper client library leaves this package.
 package zkclient

@@ -1,0 +1,142 @@
+package treecompare
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Kind is a kind of difference.
+type Kind string
+
+// Losses name the affected members. Conflicts name groups of members, because no value is known to be right.
+const (
+	// Missing means that the members lack a znode that another member has.
+	Missing Kind = "Missing"
+	// Unlisted means that the members have the znode, but its parent does not list it. Their snapshots omit it.
+	Unlisted Kind = "Unlisted"
+	// Orphans means that the members have znodes that no member lists, so their paths are unknown.
+	Orphans Kind = "Orphans"
+	// ACLLost means that the members cannot read the ACL, or have the deny-all placeholder.
+	ACLLost Kind = "ACLLost"
+	// DataConflict means that the data differs.
+	DataConflict Kind = "DataConflict"
+	// ACLConflict means that the ACLs differ.
+	ACLConflict Kind = "ACLConflict"
+	// StatConflict means that only a zxid, a time, a version or the ephemeral owner differs.
+	StatConflict Kind = "StatConflict"
+)
+
+// Difference is a confirmed difference or defect.
+type Difference struct {
+	// Path is / for [Orphans].
+	Path string `json:"path"`
+	Kind Kind   `json:"kind"`
+	// Members are those with the loss.
+	Members []string `json:"members,omitempty"`
+	// Groups are the members by their value in a conflict, the largest group first.
+	Groups [][]string `json:"groups,omitempty"`
+	// Count is the number of [Orphans] on each of the members.
+	Count int64 `json:"count,omitempty"`
+}
+
+// Skipped is a znode below which the comparison is incomplete.
+type Skipped struct {
+	Path   string `json:"path"`
+	Reason string `json:"reason"`
+}
+
+// Result is the outcome of a comparison. Groups and Complete do not cover what was skipped.
+type Result struct {
+	// Znodes counts the compared paths.
+	Znodes int64 `json:"znodes"`
+	// Differences has the first differences and all [Orphans], sorted by path. Totals counts them all.
+	Differences []Difference   `json:"differences"`
+	Totals      map[Kind]int64 `json:"totals"`
+	// Skipped has the first parts that could not be compared. SkippedTotal counts them all.
+	Skipped      []Skipped `json:"skipped"`
+	SkippedTotal int64     `json:"skippedTotal"`
+	// Groups are the members that are equal to each other, the largest group first.
+	Groups [][]string `json:"groups"`
+	// Complete are the members that lack no znode, listing entry or ACL that another member has.
+	Complete []string `json:"complete"`
+}
+
+// Equal reports whether everything was compared, and no difference or defect was found.
+func (r *Result) Equal() bool { return r.SkippedTotal == 0 && len(r.Totals) == 0 }
+
+// Conflicts counts the differences of value.
+func (r *Result) Conflicts() int64 {
+	return r.Totals[DataConflict] + r.Totals[ACLConflict] + r.Totals[StatConflict]
+}
+
+// addLoss records that some members lack something, which others may have.
+func (c *comparison) addLoss(path string, kind Kind, lacking, having memberSet) {
+	if lacking == 0 {
+		return
+	}
+	if having != 0 {
+		c.incomplete |= lacking
+	}
+	c.split(lacking)
+	c.add(Difference{Path: path, Kind: kind, Members: c.names(lacking)})
+}
+
+func (c *comparison) add(d Difference) {
+	c.result.Totals[d.Kind] += max(d.Count, 1)
+	if len(c.result.Differences) < c.MaxDifferences || d.Kind == Orphans {
+		d.Path = shorten(d.Path)
+		c.result.Differences = append(c.result.Differences, d)
+	}
+}
+
+func (c *comparison) skip(path, reason string) {
+	if c.result.SkippedTotal++; len(c.result.Skipped) < c.MaxDifferences {
+		c.result.Skipped = append(c.result.Skipped, Skipped{Path: shorten(path), Reason: reason})
+	}
+}
+
+// shorten bounds the memory of a path in the result.
+func shorten(path string) string {
+	const limit = 4096
+	if len(path) > limit {
+		return fmt.Sprintf("%.*s...", limit, path)
+	}
+	return path
+}
+
+// split records that a set of members differs from all others.
+func (c *comparison) split(set memberSet) {
+	for i, group := range c.groups {
+		if in, out := group&set, group&^set; in != 0 && out != 0 {
+			c.groups[i] = in
+			c.groups = append(c.groups, out)
+		}
+	}
+}
+
+func (c *comparison) names(set memberSet) []string {
+	names := []string{}
+	for i, m := range c.members {
+		if set.has(i) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+func (c *comparison) groupNames(groups []memberSet) [][]string {
+	names := make([][]string, len(groups))
+	for i, group := range groups {
+		names[i] = c.names(group)
+	}
+	slices.SortFunc(names, func(a, b []string) int { return cmp.Or(len(b)-len(a), slices.Compare(a, b)) })
+	return names
+}
+
+func (c *comparison) finish() *Result {
+	r := c.result
+	r.Groups, r.Complete = c.groupNames(c.groups), c.names(c.all&^c.incomplete)
+	slices.SortStableFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.Path, b.Path) })
+	return &r
+}
