@@ -16,7 +16,7 @@ type Options struct {
 	Servers []string
 	// Connect opens a session, for example with TLS or credentials. The session must reconnect
 	// by itself, and be closed by done or by the end of the context.
-	Connect func(ctx context.Context, servers ...string) (conn *zk.Conn, done func(), err error)
+	Connect func(ctx context.Context, servers ...string) (conn *zk.Conn, done func(), err error) `json:"-"`
 	// Root is the znode that the workload creates and owns. The default is /model.
 	Root string
 	// Seed determines the requests of each client.

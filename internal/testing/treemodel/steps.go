@@ -15,8 +15,8 @@ const (
 	smallBytes = 16
 	// batchBytes keeps a multi well below the default jute.maxbuffer.
 	batchBytes = 128 << 10
-	// maxEphemerals keeps the transaction that closes a session small.
-	maxEphemerals = 200
+	// maxEphemerals keeps the transaction that closes a session below jute.maxbuffer.
+	maxEphemerals = 5000
 )
 
 var openACL = zk.WorldACL(zk.PermAll)
