@@ -27,5 +27,7 @@ log "generating the chart's README and the schema of its values"
 log "generating the dashboard"
 dashboard=$(go -C "$LIB/tools/dashboard" run .)
 echo "$dashboard" >charts/zookeeper-operator/files/dashboard.json
+log "compiling the launcher"
+"$LIB/launcher.sh"
 log "running go generate"
 go generate ./...

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/consistency"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/launcher"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/repair"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -30,6 +31,7 @@ type Agent struct {
 	diskSpace       diskSpace
 	health          health
 	digests         consistency.Watcher
+	launcher        *launcher.Launcher
 	exitsAtOnce     atomic.Bool // see skipShutdownDelay
 
 	// checkWrite commits a transaction through the server at addr. Tests replace it.
@@ -45,7 +47,7 @@ type Agent struct {
 
 // newAgent sets up the TLS key stores and finds the server command in PATH.
 func newAgent(config Config) (*Agent, error) {
-	a := &Agent{Config: config}
+	a := &Agent{Config: config, launcher: config.newLauncher()}
 	a.checkWrite = a.proveCommit
 	a.repairs = repair.Guard{Options: config.Options, Digest: a.superuserDigest, Backup: &a.uncommittedBackupMu, Logf: logf}
 	quorum := a.quorumTLS != zkconfig.QuorumPlain

@@ -47,6 +47,12 @@ func (a *Agent) watchDigests(ctx context.Context, configFile string) {
 // consistency returns the member's consistency for the operator.
 func (a *Agent) consistency() *agentapi.Consistency {
 	result := a.digests.Result()
-	result.Defect = a.consistencyVolumes().Defect()
+	volumes := a.consistencyVolumes()
+	if err := a.launcher.CollectLostACL(volumes.RecordLostACL); err != nil {
+		result.Defect = "a znode lacks its ACL, and that could not be recorded: " + err.Error()
+		return &result
+	}
+	result.Defect = volumes.Defect()
+	result.LostACL = consistency.LostACL(result.Defect)
 	return &result
 }

@@ -107,7 +107,7 @@ func (a *Agent) newProbeMember() (probed *probe.Member) {
 		state.Free, state.MovedAside = a.Free(), withoutDeleted(state.MovedAside)
 		a.space().Measure(&state.Usage)
 		defer a.reportHealth(probed, state)
-		state.Consistency = a.consistency()
+		state.Consistency, state.Replay = a.consistency(), a.launcher.Status(probed.Answered())
 		if !probed.Idle() {
 			catchUp.Reset()
 			return

@@ -3,11 +3,9 @@ package agent
 import (
 	"context"
 	"os"
-	"syscall"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/diagnose"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
-	"github.com/zkensemble/zookeeper-operator/internal/agent/supervise"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
@@ -52,18 +50,13 @@ func (a *Agent) runServer(ctx context.Context, probed *probe.Member, configFile 
 func (a *Agent) superviseServer(ctx context.Context, probed *probe.Member, server diagnose.Server, configFile string) (code int, fault *agentapi.Diagnosis, err error) {
 	running, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// The server is killed only after the context has ended, so its exit is never mistaken for a crash.
-	stop, watched := make(chan os.Signal, 1), make(chan *agentapi.Diagnosis, 1)
-	context.AfterFunc(running, func() { stop <- syscall.SIGTERM })
+	watched := make(chan *agentapi.Diagnosis, 1)
 	go func() {
 		watched <- a.watchServer(running, probed, server)
 		cancel()
 	}()
 	go logLoading(running, probed)
-	code, err = supervise.Run([]string{a.serverCommand, "start-foreground", configFile}, stop, server.Log.Stream, func(pid int) {
-		a.pid.Store(int64(pid))
-		go a.health.heap.Follow(running, pid)
-	})
+	code, err = a.launchServer(running, configFile, server.Log.Stream)
 	probed.ServerExited()
 	cancel()
 	select {

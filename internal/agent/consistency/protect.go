@@ -73,7 +73,7 @@ func (v Volumes) protect(data, logs fs.FS, snapshot zkfiles.File) error {
 	}
 	if err == nil && len(repair.Closed) > 0 {
 		// This comes first, because the repaired snapshot no longer shows the defect.
-		defect := fmt.Sprintf("%s and the logs lack the ACL of %.200q (znodes affected: %d)", snapshot.Name, repair.Closed[0], len(repair.Closed))
+		defect := fmt.Sprintf("%s and the logs lack the ACL of %q (znodes affected: %d)", snapshot.Name, repair.Closed[0], len(repair.Closed))
 		if err := v.recordDefect(defect); err != nil {
 			return err
 		}

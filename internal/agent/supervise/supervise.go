@@ -19,7 +19,7 @@ import (
 //
 // The command's output passes through unchanged. observe returns a writer that also gets one
 // of its streams, and must not block.
-func Run(argv []string, stop <-chan os.Signal, observe func() io.Writer, started func(pid int)) (int, error) {
+func Run(argv, environ []string, stop <-chan os.Signal, observe func() io.Writer, started func(pid int)) (int, error) {
 	out, err := newOutput(observe)
 	if err != nil {
 		return 0, err
@@ -27,7 +27,7 @@ func Run(argv []string, stop <-chan os.Signal, observe func() io.Writer, started
 	defer out.drain()
 	// The process is not known to os/exec, which would wait for it as well.
 	pid, err := syscall.ForkExec(argv[0], argv, &syscall.ProcAttr{
-		Env:   os.Environ(),
+		Env:   environ,
 		Files: []uintptr{os.Stdin.Fd(), out.stdout.Fd(), out.stderr.Fd()},
 		Sys:   &syscall.SysProcAttr{Setpgid: true},
 	})

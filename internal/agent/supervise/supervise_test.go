@@ -33,7 +33,7 @@ func superviseScript(text string) int {
 	if os.Getenv("STOP") != "" {
 		stop <- syscall.SIGTERM
 	}
-	code, err := supervise.Run([]string{"/bin/sh", "-c", text}, stop, discard, func(int) {})
+	code, err := supervise.Run([]string{"/bin/sh", "-c", text}, os.Environ(), stop, discard, func(int) {})
 	if err != nil {
 		return 99
 	}
@@ -134,7 +134,7 @@ func running(pid int) bool {
 
 func TestMissingProgram(t *testing.T) {
 	t.Parallel()
-	if _, err := supervise.Run([]string{"/no/such/program"}, nil, discard, func(pid int) { t.Errorf("process %d was started", pid) }); err == nil {
+	if _, err := supervise.Run([]string{"/no/such/program"}, nil, nil, discard, func(pid int) { t.Errorf("process %d was started", pid) }); err == nil {
 		t.Error("a missing program started")
 	}
 }

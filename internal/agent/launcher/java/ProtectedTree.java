@@ -1,0 +1,65 @@
+package dev.zkensemble.launcher;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.jute.InputArchive;
+import org.apache.zookeeper.KeeperException.NoNodeException;
+import org.apache.zookeeper.KeeperException.NodeExistsException;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.DataTree;
+
+/** A tree that replays transactions correctly over a snapshot that already has some of their effects. */
+final class ProtectedTree extends DataTree {
+    /** The paths that have the placeholder ACL. It is null while the superclass constructor calls setACL. */
+    private volatile Set<String> withoutAcl = Collections.emptySet();
+
+    @Override
+    public void deserialize(InputArchive archive, String tag) throws IOException {
+        AclKeyFilter filter = new AclKeyFilter(archive, getReferenceCountedAclCache());
+        super.deserialize(filter, tag);
+        withoutAcl = filter.finish();
+    }
+
+    /**
+     * Replaces a znode that this or a later transaction created. Only a replay finds one, and the rest of that
+     * replay creates its children again. An older znode means that this server has diverged: it is kept.
+     */
+    @Override
+    public void createNode(String path, byte[] data, List<ACL> acl, long owner, int parentCVersion, long zxid, long time, Stat result)
+            throws NoNodeException, NodeExistsException {
+        DataNode existing = getNode(path);
+        if (existing != null && existing.stat.getCzxid() >= zxid) {
+            deleteNode(path, zxid);
+        }
+        super.createNode(path, data, acl, owner, parentCVersion, zxid, time, result);
+    }
+
+    @Override
+    public void deleteNode(String path, long zxid) throws NoNodeException {
+        super.deleteNode(path, zxid);
+        placeholderRemoved(path);
+    }
+
+    @Override
+    public Stat setACL(String path, List<ACL> acl, int version) throws NoNodeException {
+        Stat stat = super.setACL(path, acl, version);
+        placeholderRemoved(path);
+        return stat;
+    }
+
+    private void placeholderRemoved(String path) {
+        if (withoutAcl != null && !withoutAcl.isEmpty()) {
+            withoutAcl.remove(path);
+        }
+    }
+
+    /** Returns a znode whose ACL no transaction has set, unless the replay is known to be incomplete. */
+    Optional<String> lostAcl() {
+        return getDigestFromLoadedSnapshot() == null ? withoutAcl.stream().findFirst() : Optional.empty();
+    }
+}
