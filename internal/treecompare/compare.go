@@ -27,7 +27,7 @@ type Member struct {
 type Options struct {
 	// Password is the superuser's.
 	Password string
-	// Progress, if set, is called often, from the goroutine of [Compare].
+	// Progress, if set, is called often, but never concurrently.
 	Progress func(Progress)
 	// MaxDifferences bounds each list of paths in the result. Default 100.
 	MaxDifferences int
@@ -40,9 +40,8 @@ type Options struct {
 type Progress struct {
 	// Compared counts the znodes so far. Total is their number at the start.
 	Compared, Total int64
-	// Recounting names the member whose znodes are counted again to find [Orphans]. Compared
-	// starts at 0 for each such member.
-	Recounting string
+	// Recounting marks a second pass that finds [Orphans]. It counts from 0, and adds up all members.
+	Recounting bool
 }
 
 // memberSet has one bit for each member, by index.
@@ -68,6 +67,9 @@ type comparison struct {
 	total      int64
 	memory     budget
 	unlistable string // a znode that no member can list
+
+	mu       sync.Mutex // guards progress
+	progress Progress
 
 	result     Result
 	groups     []memberSet
@@ -104,7 +106,7 @@ func (c *comparison) run() error {
 	for _, m := range c.members {
 		c.total = max(c.total, m.unseen)
 	}
-	if err == nil {
+	if c.progress.Total = c.total; err == nil {
 		err = c.walk([]entry{{path: "/", listed: c.all}})
 	}
 	for _, m := range c.members {
@@ -114,6 +116,14 @@ func (c *comparison) run() error {
 		return err
 	}
 	return c.findOrphans()
+}
+
+func (c *comparison) advance(znodes int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.progress.Compared += int64(znodes)
+	c.progress.Total = max(c.progress.Total, c.progress.Compared)
+	c.Progress(c.progress)
 }
 
 // each calls do for all members concurrently.

@@ -15,6 +15,7 @@ type candidate struct {
 	*entry
 	before, between, after view
 	omitted                []bool // by each member's listing between those views
+	missing                memberSet
 }
 
 // confirm records the differences that concurrent writes do not explain.
@@ -45,6 +46,40 @@ func (c *comparison) confirm(candidates []*candidate) error {
 		}
 		c.findLosses(n)
 		c.findConflicts(n)
+	}
+	return c.findMissedDeletions(slices.DeleteFunc(candidates, func(n *candidate) bool { return n.missing == 0 }))
+}
+
+// findMissedDeletions reports a conflict if a member without the znode has applied a later change of
+// the parent's children than all members with it.
+func (c *comparison) findMissedDeletions(candidates []*candidate) error {
+	if len(candidates) == 0 {
+		return nil
+	}
+	paths := make([]string, len(candidates))
+	for i, n := range candidates {
+		paths[i] = parentOf(n.path)
+	}
+	earlier, err := c.read(paths)
+	if err != nil {
+		return err
+	}
+	later, err := c.read(paths)
+	if err != nil {
+		return err
+	}
+	for i, n := range candidates {
+		var without, with int64
+		for k := range c.members {
+			if n.missing.has(k) {
+				without = max(without, earlier[i][k].Data.Pzxid)
+			} else {
+				with = max(with, later[i][k].Data.Pzxid)
+			}
+		}
+		if with != 0 && without > with {
+			c.add(Difference{Path: n.path, Kind: StatConflict, Groups: c.groupNames([]memberSet{n.missing, c.all &^ n.missing})})
+		}
 	}
 	return nil
 }
@@ -77,7 +112,8 @@ func (c *comparison) findLosses(n *candidate) {
 		return
 	}
 	existing := c.where(n.between.exists)
-	c.addLoss(n.path, Missing, c.all&^existing, kept)
+	n.missing = c.all &^ existing
+	c.addLoss(n.path, Missing, n.missing, kept)
 	unlisted := kept & c.where(func(i int) bool { return n.omitted[i] })
 	c.addLoss(n.path, Unlisted, unlisted, n.listed)
 	n.hidden |= unlisted

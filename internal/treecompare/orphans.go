@@ -29,12 +29,22 @@ func (c *comparison) findOrphans() error {
 		return nil
 	}
 	orphans := make([]int64, len(c.members))
-	for i, m := range c.members {
-		if m.unseen == 0 {
-			continue
+	errs := make([]error, len(c.members))
+	c.progress = Progress{Recounting: true}
+	for _, m := range c.members {
+		if m.unseen != 0 {
+			c.progress.Total += c.total
 		}
-		// The unseen znodes are orphans, or clients deleted them before the walk reached them.
-		unreachable, err := c.countUnreachable(m)
+	}
+	_ = c.each(func(i int, m *member) error {
+		orphans[i], errs[i] = c.countOrphans(m, c.memory/budget(len(c.members)))
+		return nil
+	})
+	for i, m := range c.members {
+		err := errs[i]
+		if errors.Is(err, errMemory) {
+			orphans[i], err = c.countOrphans(m, c.memory)
+		}
 		if errors.Is(err, errMemory) || errors.Is(err, zkclient.ErrWatchRefused) {
 			c.skip("/", fmt.Sprintf("cannot count the unlisted znodes of %s: %v", m.Name, err))
 			return nil
@@ -42,7 +52,6 @@ func (c *comparison) findOrphans() error {
 		if err != nil {
 			return fmt.Errorf("count the znodes of %s: %w", m.Name, err)
 		}
-		orphans[i] = max(min(unreachable-m.hidden, m.unseen), 0)
 	}
 	c.addOrphans(orphans)
 	return nil
@@ -67,17 +76,21 @@ func (c *comparison) addOrphans(orphans []int64) {
 
 // recount counts the znodes that one member lists. A watch keeps the count exact while clients write.
 type recount struct {
-	*comparison
+	advance func(znodes int)
+	memory  budget
 	member  *member
 	listed  int64
-	visited int64
 	pending map[string]bool // counted znodes whose children are not counted yet
 }
 
-// countUnreachable returns the number of a member's znodes that its own listings do not lead to.
-func (c *comparison) countUnreachable(m *member) (int64, error) {
+// countOrphans returns how many of a member's unseen znodes are orphans. Clients deleted the others
+// before the walk reached them.
+func (c *comparison) countOrphans(m *member, memory budget) (int64, error) {
+	if m.unseen == 0 {
+		return 0, nil
+	}
 	defer m.reader.Close()
-	r := &recount{comparison: c, member: m, listed: 1, pending: map[string]bool{"/": true}}
+	r := &recount{advance: c.advance, memory: memory, member: m, listed: 1, pending: map[string]bool{"/": true}}
 	if err := m.reader.Watch(r.changed); err != nil {
 		return 0, err
 	}
@@ -85,7 +98,7 @@ func (c *comparison) countUnreachable(m *member) (int64, error) {
 		return 0, err
 	}
 	total, err := m.reader.Count()
-	return total - r.listed, err
+	return max(min(total-r.listed-m.hidden, m.unseen), 0), err
 }
 
 // changed counts a creation or a deletion, unless a later listing will show it.
@@ -111,8 +124,7 @@ func (r *recount) visit(paths []string) error {
 		if err != nil {
 			return err
 		}
-		r.visited += int64(len(batch))
-		r.Progress(Progress{Compared: r.visited, Total: max(r.total, r.visited), Recounting: r.member.Name})
+		r.advance(len(batch))
 		for group := range parents(entries) {
 			if err := r.visitChildren(pathsOf(group)); err != nil {
 				return err

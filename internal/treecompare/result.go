@@ -23,7 +23,8 @@ const (
 	DataConflict Kind = "DataConflict"
 	// ACLConflict means that the ACLs differ.
 	ACLConflict Kind = "ACLConflict"
-	// StatConflict means that only a zxid, a time, a version or the ephemeral owner differs.
+	// StatConflict means that only a zxid, a time, a version or the ephemeral owner differs. For a
+	// znode that is also [Missing], it means that the members that have it may have missed its deletion.
 	StatConflict Kind = "StatConflict"
 )
 

@@ -77,7 +77,7 @@ func (c *comparison) walk(entries []entry) error {
 			return err
 		}
 		c.result.Znodes += int64(len(batch))
-		c.Progress(Progress{Compared: c.result.Znodes, Total: max(c.total, c.result.Znodes)})
+		c.advance(len(batch))
 		for group := range parents(batch) {
 			before := c.memory
 			children, err := c.list(group)
@@ -155,7 +155,7 @@ func (c *comparison) compareBatch(batch []entry) error {
 
 // normalize removes what can differ between healthy members, and what the listings cover.
 func normalize(path string, f *zkclient.Fingerprint) {
-	f.Data.Children = 0
+	f.Data.Children, f.Data.Pzxid = 0, 0
 	f.ACL.Stat = zkclient.Stat{Czxid: f.ACL.Czxid, ACLVersion: f.ACL.ACLVersion}
 	// Each server writes these znodes without a transaction.
 	if path == "/zookeeper/config" || strings.HasPrefix(path, "/zookeeper/quota/") && strings.HasSuffix(path, "/zookeeper_stats") {

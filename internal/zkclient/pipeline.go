@@ -17,6 +17,7 @@ const (
 	opClose       = -11
 	opExists      = 3
 	opNames       = 8
+	opMultiRead   = 22
 	opAuth        = 100
 	opDescendants = 104
 	opAddWatch    = 106
@@ -36,7 +37,7 @@ const (
 // it decodes a response as it arrives, so its memory does not depend on the size of the response.
 type pipeline struct {
 	conn         net.Conn
-	release      func() bool // detaches conn from its context
+	release      func() // closes conn, and ends what the dialer has started for it
 	in           decoder
 	xid          int32
 	zxid         int64 // the last transaction that the server had applied at its last response
@@ -46,12 +47,14 @@ type pipeline struct {
 }
 
 func (c *Client) openPipeline(ctx context.Context, addr, password string) (*pipeline, error) {
+	ctx, cancel := context.WithCancel(ctx)
 	conn, err := c.dialer(tunnel.Session)(ctx, addr)
 	if err != nil {
+		cancel()
 		return nil, fmt.Errorf("%w: %w", ErrNoSession, err)
 	}
-	p := &pipeline{conn: conn, in: decoder{from: bufio.NewReaderSize(conn, 32<<10)}, opened: time.Now()}
-	p.release = context.AfterFunc(ctx, func() { _ = conn.Close() })
+	p := &pipeline{conn: conn, release: cancel, in: decoder{from: bufio.NewReaderSize(conn, 32<<10)}, opened: time.Now()}
+	context.AfterFunc(ctx, func() { _ = conn.Close() })
 	if err = p.connect(); err == nil {
 		err = p.logIn(password)
 	}

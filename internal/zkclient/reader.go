@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 )
@@ -14,7 +15,12 @@ const (
 	renewAfter = 25 * time.Second
 	// dataInFlight bounds the data that is requested at once, because the server buffers its responses.
 	dataInFlight = 2 << 20
+	// multiReadLimit bounds a request with many reads, far below any useful jute.maxbuffer.
+	multiReadLimit = 32 << 10
 )
+
+// The error codes that are outcomes of a read.
+const marshallingError, noNode = -5, -101
 
 // ErrWatchRefused means that the server sets no recursive watch, as with WatchManagerOptimized.
 var ErrWatchRefused = errors.New("the server refuses a recursive watch")
@@ -29,10 +35,10 @@ const (
 	Unreadable
 )
 
-// Stat is the metadata of a znode, without cversion and pzxid.
+// Stat is the metadata of a znode, without cversion.
 type Stat struct {
-	Czxid, Mzxid, Ctime, Mtime, Owner   int64
-	Version, ACLVersion, Size, Children int32
+	Czxid, Mzxid, Pzxid, Ctime, Mtime, Owner int64
+	Version, ACLVersion, Size, Children      int32
 }
 
 // Hashed is the hash of a znode's data or ACL, with the metadata at the time of that read.
@@ -119,10 +125,15 @@ func (p *pipeline) count() (n int64, err error) {
 	return n, err
 }
 
-// read sends one request for each path. The decoder has a body only for a [Present] znode.
+// read reads each path. The decoder has a body only for a [Present] znode.
 func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *decoder)) error {
 	if err := r.renew(); err != nil {
 		return err
+	}
+	if len(paths) > 1 && (op == opGetData || op == opNames) {
+		if done, err := r.session.multiRead(op, paths, decode); done || err != nil {
+			return err
+		}
 	}
 	return r.session.exchange(op, len(paths), func(i int) []byte {
 		if op == opGetACL {
@@ -130,7 +141,6 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 		}
 		return append(appendText(nil, paths[i]), 0) // without a watch
 	}, func(i int, code int32) error {
-		const marshallingError, noNode = -5, -101
 		switch code {
 		case 0:
 			decode(i, Present, &r.session.in)
@@ -143,6 +153,34 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 		}
 		return nil
 	})
+}
+
+// multiRead reads all paths in one request, which costs a server much less. It is not done if the
+// request would be too long, or a znode is [Unreadable].
+func (p *pipeline) multiRead(op int32, paths []string, decode func(int, Presence, *decoder)) (done bool, err error) {
+	var request []byte
+	for _, path := range paths { // each has a header: the operation, whether it is the end, and an error
+		request = append(appendText(appendInt(append(appendInt(request, op), 0), -1), path), 0)
+		if len(request) > multiReadLimit {
+			return false, nil
+		}
+	}
+	request = appendInt(append(appendInt(request, -1), 1), -1)
+	err = p.exchange(opMultiRead, 1, func(int) []byte { return request }, func(_ int, code int32) error {
+		done = code == 0
+		for i := 0; done && i < len(paths) && p.in.err == nil; i++ {
+			result := p.in.int32()
+			p.in.copyTo(io.Discard, 1+4)
+			if result == op {
+				decode(i, Present, &p.in)
+			} else {
+				p.in.require(result == opError && p.in.int32() == noNode)
+				decode(i, Absent, nil)
+			}
+		}
+		return nil
+	})
+	return done, err
 }
 
 // Fingerprints reads the ACL and then the data of each znode.
@@ -160,8 +198,8 @@ func (r *Reader) Fingerprints(paths []string) ([]Fingerprint, error) {
 		err = r.read(opGetData, paths[from:to], func(i int, presence Presence, d *decoder) {
 			if node := &nodes[from+i]; presence != Present {
 				*node = Fingerprint{Presence: presence}
-			} else if node.Presence == Present {
-				node.Data = d.hashed(d.length())
+			} else if data := d.hashed(d.length()); node.Presence == Present {
+				node.Data = data
 			}
 		})
 	}
@@ -260,7 +298,7 @@ func (d *decoder) hashed(n int) (h Hashed) {
 func (d *decoder) stat() (s Stat) {
 	s.Czxid, s.Mzxid, s.Ctime, s.Mtime = d.int64(), d.int64(), d.int64(), d.int64()
 	s.Version, _, s.ACLVersion = d.int32(), d.int32(), d.int32()
-	s.Owner, s.Size, s.Children, _ = d.int64(), d.int32(), d.int32(), d.int64()
+	s.Owner, s.Size, s.Children, s.Pzxid = d.int64(), d.int32(), d.int32(), d.int64()
 	d.require(s.Size >= 0 && s.Children >= 0)
 	return s
 }
