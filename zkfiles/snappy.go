@@ -24,6 +24,9 @@ func (f snappyFolder) Open(name string) (fs.File, error) {
 	return &snappyFile{File: file, name: name, content: f.snappy(file)}, nil
 }
 
+// Stat implements [fs.StatFS]. Opening a FIFO instead would block.
+func (f snappyFolder) Stat(name string) (fs.FileInfo, error) { return fs.Stat(f.FS, name) }
+
 // snappyFile reads the uncompressed content of a snapshot.
 type snappyFile struct {
 	fs.File

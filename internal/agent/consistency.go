@@ -3,9 +3,12 @@ package agent
 import (
 	"context"
 	"errors"
+	"net"
 	"os"
+	"strconv"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/consistency"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/repair"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -28,18 +31,47 @@ func (a *Agent) protectRestart() {
 	}
 }
 
+// digestsEnabled is [consistency.DigestsEnabled] for this member's server.
+func (a *Agent) digestsEnabled(configFile string) (enabled, certain bool, err error) {
+	text, err := os.ReadFile(configFile)
+	if err != nil {
+		return false, false, err
+	}
+	properties, err := zkconfig.Parse(string(text))
+	enabled, certain = consistency.DigestsEnabled(properties, consistency.AllJVMFlags(a.JVMFlags, os.Getenv))
+	return enabled, certain, err
+}
+
+// adaptSnapshot lets the server load its snapshot after a change of digest.enabled.
+func (a *Agent) adaptSnapshot(configFile string) {
+	enabled, certain, err := a.digestsEnabled(configFile)
+	if err == nil && certain {
+		err = a.consistencyVolumes().AdaptTrailer(enabled)
+	}
+	if err != nil {
+		logf("could not adapt the snapshot to digest.enabled=%t; if the server fails, restore the previous value: %v", enabled, err)
+	}
+}
+
+// leaderMismatches queries the voters' agents for the count of an epoch's leader.
+func (a *Agent) leaderMismatches(ctx context.Context, epoch uint32) agentapi.Mismatches {
+	list, _ := prepare.Committed(a.DataDir)
+	voters := list.Voters()
+	agents := make([]string, len(voters))
+	for i, voter := range voters {
+		agents[i] = net.JoinHostPort(voter.Addresses[0].Host, strconv.Itoa(agentapi.AgentPort))
+	}
+	return consistency.LeaderMismatches(ctx, agents, epoch)
+}
+
 // watchDigests compares the server's data with the leader's until the context ends.
 func (a *Agent) watchDigests(ctx context.Context, configFile string) {
-	text, err := os.ReadFile(configFile)
-	var properties zkconfig.Properties
-	if err == nil {
-		properties, err = zkconfig.Parse(string(text))
-	}
+	enabled, _, err := a.digestsEnabled(configFile)
 	if err != nil {
 		logf("digests are not compared: %v", err)
 		return
 	}
-	a.digests.Addr, a.digests.Disabled = a.clientAddr, !consistency.DigestsEnabled(properties, a.JVMFlags)
+	a.digests.Addr, a.digests.Disabled, a.digests.Leader = a.clientAddr, !enabled, a.leaderMismatches
 	a.digests.Commit = func(ctx context.Context) error { return a.checkWrite(ctx, a.clientAddr) }
 	go a.digests.Run(ctx)
 }

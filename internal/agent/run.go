@@ -140,6 +140,7 @@ func (a *Agent) awaitStartConditions(ctx context.Context, probed *probe.Member) 
 	if err != nil {
 		return "", err
 	}
+	a.adaptSnapshot(result.ConfigFile)
 	a.protectRestart()
 	if a.resolvConf == "" {
 		return result.ConfigFile, nil

@@ -2,7 +2,8 @@ package agentapi
 
 // Consistency is what a member knows about whether its tree equals the leader's.
 type Consistency struct {
-	// Digests is empty while the server does not serve, and until the first comparison.
+	// Digests is empty while the server does not serve, until the first comparison, and while the
+	// leader's own mismatches may explain those of this server.
 	Digests Digests `json:"digests,omitempty"`
 	// Zxid is the last transaction that matched, or the one at which the mismatch was confirmed.
 	// Its epoch identifies the leader that the result refers to.
@@ -19,6 +20,15 @@ type Consistency struct {
 	Sample int64 `json:"sample,omitempty"`
 	// SyncedFollowers is the leader's count in the last response.
 	SyncedFollowers int `json:"syncedFollowers,omitempty"`
+	// Mismatches is the count in the last response. Other agents compare theirs with the leader's.
+	Mismatches Mismatches `json:"mismatches,omitzero"`
+}
+
+// Mismatches is a server's count of digest mismatches, read between two zxids.
+type Mismatches struct {
+	Count int64  `json:"count"`
+	From  uint64 `json:"from"`
+	To    uint64 `json:"to"`
 }
 
 // Epoch returns the epoch that the result refers to.

@@ -2,14 +2,13 @@ package consistency
 
 import (
 	"context"
+	"errors"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 const (
@@ -21,27 +20,16 @@ const (
 	monitorRate = 2 << 10
 	// checkTimeout bounds one check.
 	checkTimeout = 30 * time.Second
+	// testsPerCheck is the most tests in one check, and testTransactions opens and closes one session.
+	testsPerCheck, testTransactions = 3, 2
 )
-
-// DigestsEnabled reports whether a server with this zoo.cfg and these JVM flags computes digests.
-func DigestsEnabled(properties zkconfig.Properties, jvmFlags string) bool {
-	value := "true"
-	for flag := range strings.FieldsSeq(jvmFlags) {
-		if set, ok := strings.CutPrefix(flag, "-Dzookeeper.digest.enabled="); ok {
-			value = set
-		}
-	}
-	if set, ok := properties.Get("digest.enabled"); ok {
-		value = set
-	}
-	return strings.EqualFold(strings.TrimSpace(value), "true")
-}
 
 // Watcher follows the server's count of digest mismatches.
 //
-// The count alone proves nothing: it also rises while the server replays a snapshot that was taken
-// during changes, or transactions of an earlier leader. So when it rises, the watcher commits a
-// transaction and checks whether that one matches. Otherwise it opens no session.
+// The count alone proves nothing. It also rises during a replay, and on all servers when the leader
+// predicts a digest wrongly, which affects every transaction until the leader has none outstanding.
+// So when it rises, the watcher commits transactions as a test. One that matches proves equal data.
+// A difference is proven by failed tests without other transactions, or by an [excess].
 type Watcher struct {
 	// Addr is the server's client address.
 	Addr string
@@ -49,10 +37,13 @@ type Watcher struct {
 	Disabled bool
 	// Commit commits a transaction through the server.
 	Commit func(context.Context) error
+	// Leader returns the last count of an epoch's leader, or the zero value if it is unknown.
+	Leader func(ctx context.Context, epoch uint32) agentapi.Mismatches
 
-	seen fourletter.Status // in the last check
-	last sample            // of the last check that had a result
-	due  time.Time         // of the next mntr request
+	seen   fourletter.Status // in the last check
+	last   sample            // of the last check that had a result
+	due    time.Time         // of the next mntr request
+	excess excess            // since the last match
 
 	mu     sync.Mutex
 	result agentapi.Consistency
@@ -61,7 +52,7 @@ type Watcher struct {
 // sample is a response to mntr, and the server's status just before it.
 type sample struct {
 	fourletter.Status
-	mismatches float64
+	mismatches agentapi.Mismatches
 	counted    bool // the response has the count of mismatches
 }
 
@@ -100,7 +91,7 @@ func (w *Watcher) Check(ctx context.Context, now time.Time) {
 	defer cancel()
 	status, err := fourletter.Srvr(ctx, w.Addr)
 	if err != nil || !status.Serving() || status.Epoch() != w.seen.Epoch() || status.Mode != w.seen.Mode {
-		w.due = now
+		w.due, w.excess = now, excess{}
 		w.update(func(c *agentapi.Consistency) { c.Digests, c.Zxid, c.Leader = "", 0, false })
 	}
 	if w.seen = status; err != nil || !status.Serving() || now.Before(w.due) {
@@ -110,11 +101,13 @@ func (w *Watcher) Check(ctx context.Context, now time.Time) {
 	if err != nil {
 		return
 	}
-	digests, current := w.compare(ctx, current, now)
-	if digests == "" {
+	digests, current, err := w.compare(ctx, current, now)
+	if err != nil {
 		return
 	}
-	w.last = current
+	if w.last = current; digests != "" {
+		w.excess = excess{}
+	}
 	w.update(func(c *agentapi.Consistency) {
 		if digests != agentapi.DigestsDiffer || c.Digests != digests {
 			c.Digests, c.Zxid, c.Leader = digests, current.Zxid, current.Mode == "leader"
@@ -122,45 +115,71 @@ func (w *Watcher) Check(ctx context.Context, now time.Time) {
 	})
 }
 
-// compare returns the result for a sample and the newest sample, or "" if the test failed.
-func (w *Watcher) compare(ctx context.Context, current sample, now time.Time) (agentapi.Digests, sample) {
-	previous, changed := w.Result().Digests, current.mismatches != w.last.mismatches // srst resets the count
+// compare returns the result for a sample, or "" if nothing is proven, and the newest sample.
+func (w *Watcher) compare(ctx context.Context, current sample, now time.Time) (agentapi.Digests, sample, error) {
+	previous, changed := w.Result().Digests, current.mismatches.Count != w.last.mismatches.Count // srst resets the count
 	switch {
 	case w.Disabled || !current.counted:
-		return agentapi.DigestsDisabled, current
-	case !changed && (previous == agentapi.DigestsMatch || previous != agentapi.DigestsDiffer && current.mismatches == 0):
-		return agentapi.DigestsMatch, current
-	case previous == agentapi.DigestsDiffer && (changed || current.Zxid == w.last.Zxid):
-		return agentapi.DigestsDiffer, current
+		return agentapi.DigestsDisabled, current, nil
+	case current.Mode == "leader": // it mismatches only its own predictions
+		return agentapi.DigestsMatch, current, nil
+	case !changed && (previous == agentapi.DigestsMatch || previous != agentapi.DigestsDiffer && current.mismatches.Count == 0):
+		return agentapi.DigestsMatch, current, nil
+	case previous == agentapi.DigestsDiffer && current.Zxid == w.last.Zxid:
+		return agentapi.DigestsDiffer, current, nil
 	}
 	// A count that stopped rising needs the test too, because failed transactions carry no digest.
 	return w.test(ctx, current, now)
 }
 
-// test commits a transaction, and checks whether that raises the count. Its results are those of compare.
-func (w *Watcher) test(ctx context.Context, current sample, now time.Time) (agentapi.Digests, sample) {
-	if w.Commit(ctx) != nil {
-		return "", current
+// test commits transactions, and checks whether they raise the count. Its results are those of compare.
+func (w *Watcher) test(ctx context.Context, first sample, now time.Time) (agentapi.Digests, sample, error) {
+	current := first
+	for range testsPerCheck {
+		after, err := w.commitAndSample(ctx, current, now)
+		switch {
+		case err != nil:
+			return "", current, err
+		case after.mismatches.Count == current.mismatches.Count:
+			return agentapi.DigestsMatch, after, nil
+		case w.Result().Digests == agentapi.DigestsDiffer:
+			return agentapi.DigestsDiffer, after, nil
+		}
+		current = after
 	}
-	status, err := fourletter.Srvr(ctx, w.Addr)
-	if err != nil || status.Zxid <= current.Zxid {
-		return "", current
+	if current.mismatches.To-first.mismatches.From <= testsPerCheck*testTransactions {
+		return agentapi.DigestsDiffer, current, nil
 	}
-	after, err := w.sample(ctx, status, now)
-	switch {
-	case err != nil || after.mismatches < current.mismatches || !w.sameEpoch(ctx, current):
-		return "", current
-	case after.mismatches > current.mismatches:
-		return agentapi.DigestsDiffer, after
-	default:
-		return agentapi.DigestsMatch, after
+	if leader := w.Leader(ctx, current.Epoch()); leader.To != 0 && w.excess.proven(leader, first.mismatches, current.mismatches) {
+		return agentapi.DigestsDiffer, current, nil
 	}
+	return "", current, nil
 }
 
-// sameEpoch reports whether the server still has the role and the leader that it had in a sample.
-func (w *Watcher) sameEpoch(ctx context.Context, s sample) bool {
+var errInterrupted = errors.New("the leader changed, or the count was reset")
+
+func (w *Watcher) commitAndSample(ctx context.Context, before sample, now time.Time) (sample, error) {
+	if err := w.Commit(ctx); err != nil {
+		return sample{}, err
+	}
+	status, err := w.statusInEpoch(ctx, before.Status)
+	if err != nil {
+		return sample{}, err
+	}
+	after, err := w.sample(ctx, status, now)
+	if err == nil && (after.Zxid <= before.Zxid || after.mismatches.Count < before.mismatches.Count) {
+		err = errInterrupted
+	}
+	return after, err
+}
+
+// statusInEpoch sends srvr, and fails unless the server still has the same role and leader.
+func (w *Watcher) statusInEpoch(ctx context.Context, before fourletter.Status) (fourletter.Status, error) {
 	status, err := fourletter.Srvr(ctx, w.Addr)
-	return err == nil && status.Epoch() == s.Epoch() && status.Mode == s.Mode
+	if err == nil && (status.Epoch() != before.Epoch() || status.Mode != before.Mode) {
+		err = errInterrupted
+	}
+	return status, err
 }
 
 // sample sends mntr, and schedules the next request by the size of the response.
@@ -171,14 +190,21 @@ func (w *Watcher) sample(ctx context.Context, status fourletter.Status, now time
 		switch key {
 		case "zk_digest_mismatches_count":
 			count, err := strconv.ParseFloat(value, 64)
-			s.mismatches, s.counted = count, err == nil
+			s.mismatches.Count, s.counted = int64(count), err == nil
 		case "zk_synced_followers":
 			synced, _ = strconv.ParseFloat(value, 64) // a count of 0 only makes the operator query the leader
 		}
 	})
 	w.due = now.Add(max(statusInterval, time.Duration(size)*time.Second/monitorRate))
 	if err == nil {
-		w.update(func(c *agentapi.Consistency) { c.Sample, c.SyncedFollowers = c.Sample+1, int(synced) })
+		status, err = w.statusInEpoch(ctx, status)
 	}
-	return s, err
+	if err != nil {
+		return s, err
+	}
+	s.mismatches.From, s.mismatches.To = s.Zxid, status.Zxid
+	w.update(func(c *agentapi.Consistency) {
+		c.Sample, c.SyncedFollowers, c.Mismatches = c.Sample+1, int(synced), s.mismatches
+	})
+	return s, nil
 }

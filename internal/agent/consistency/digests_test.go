@@ -68,9 +68,9 @@ func TestWatcher(t *testing.T) {
 		{"writes", apply, match, 0},
 		{"mismatches that have ended", func() { mismatches.Add(9) }, match, 1},
 		{"writes after them", apply, match, 0},
-		{"divergence", func() { diverged = true; apply() }, differ, 1},
+		{"divergence", func() { diverged = true; apply() }, differ, 3},
 		{"idle", func() {}, differ, 0},
-		{"more mismatches", apply, differ, 0},
+		{"more mismatches", apply, differ, 1},
 		{"a transaction without a digest", func() { zxid.Add(1) }, differ, 1},
 		{"srst", func() { mismatches.Store(0) }, differ, 0},
 		{"srst after a write", func() { apply(); mismatches.Store(0) }, differ, 1},
@@ -93,7 +93,24 @@ func TestDigestsEnabled(t *testing.T) {
 	set := func(value string) zkconfig.Properties {
 		return zkconfig.Properties{{Key: "digest.enabled", Value: value}}
 	}
-	if !DigestsEnabled(nil, "") || DigestsEnabled(nil, off) || DigestsEnabled(set("no"), "") || !DigestsEnabled(set("TRUE"), off) {
-		t.Error("digests are on unless zoo.cfg, or else a flag, has a value other than true")
+	for _, c := range []struct {
+		properties       zkconfig.Properties
+		flags, variable  string
+		enabled, certain bool
+	}{
+		{nil, "", "", true, true},
+		{nil, off, "", false, true},
+		{set("no"), "", "", false, true},
+		{set("TRUE"), off + " @flags", "", true, true},
+		{nil, "-Dzookeeper.digest.enabled", "", false, true},
+		{nil, "", "JAVA_TOOL_OPTIONS", false, true},
+		{nil, "-Dzookeeper.digest.enabled=true", "JAVA_TOOL_OPTIONS", true, true},
+		{nil, "-Dzookeeper.digest.enabled=true", "JVMFLAGS", false, true},
+		{nil, "@flags", "", true, false},
+	} {
+		flags := AllJVMFlags(c.flags, func(name string) string { return map[string]string{c.variable: off}[name] })
+		if enabled, certain := DigestsEnabled(c.properties, flags); enabled != c.enabled || certain != c.certain {
+			t.Errorf("%+v: enabled is %t, certain is %t", c, enabled, certain)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -43,7 +44,7 @@ func (v Volumes) Protect() error {
 	if err := os.RemoveAll(filepath.Join(v.DataDir, temporaryFile)); err != nil {
 		return err
 	}
-	data, logs := os.DirFS(filepath.Join(v.DataDir, dataVersion)), os.DirFS(filepath.Join(v.LogDir, dataVersion))
+	data, logs := snappystream.DirFS(filepath.Join(v.DataDir, dataVersion)), os.DirFS(filepath.Join(v.LogDir, dataVersion))
 	folder, err := zkfiles.ReadFolder(data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -60,7 +61,7 @@ func (v Volumes) Protect() error {
 // isCorrupt reports whether an error says that the server cannot load a snapshot.
 func isCorrupt(err error, snapshot zkfiles.File) bool {
 	problem, ok := errors.AsType[*zkfiles.Error](err)
-	return ok && problem.File == snapshot.String() && snapshot.Compression != zkfiles.Snappy
+	return ok && problem.File == snapshot.String()
 }
 
 func (v Volumes) protect(data, logs fs.FS, snapshot zkfiles.File) error {
@@ -79,7 +80,7 @@ func (v Volumes) protect(data, logs fs.FS, snapshot zkfiles.File) error {
 		}
 	}
 	if err == nil {
-		err = v.replace(snapshot, repair)
+		err = v.replace(snapshot, repair.Write)
 	}
 	if err != nil {
 		defect := fmt.Sprintf("%s may have lost an ACL or child znodes, and could not be repaired: %v", snapshot.Name, err)
@@ -89,16 +90,16 @@ func (v Volumes) protect(data, logs fs.FS, snapshot zkfiles.File) error {
 	return nil
 }
 
-// replace writes the repaired snapshot, syncs it, reads it back, and only then renames it over the
+// replace writes the new snapshot, syncs it, reads it back, and only then renames it over the
 // original. A crash leaves one of the two.
-func (v Volumes) replace(snapshot zkfiles.File, repair *zkfiles.Repair) error {
+func (v Volumes) replace(snapshot zkfiles.File, content func(io.Writer) error) error {
 	original, temporary := filepath.Join(v.DataDir, dataVersion, snapshot.String()), filepath.Join(v.DataDir, temporaryFile)
 	defer os.Remove(temporary)
 	info, err := os.Stat(original)
 	if err != nil {
 		return err
 	}
-	if err := write(temporary, snapshot.Compression, repair); err != nil {
+	if err := write(temporary, snapshot.Compression, content); err != nil {
 		return err
 	}
 	err = errors.Join(verify(temporary, snapshot), os.Chmod(temporary, info.Mode()), os.Chtimes(temporary, info.ModTime(), info.ModTime()))
@@ -111,16 +112,23 @@ func (v Volumes) replace(snapshot zkfiles.File, repair *zkfiles.Repair) error {
 	return durable.SyncFolder(filepath.Dir(original))
 }
 
-func write(path string, compression zkfiles.Compression, repair *zkfiles.Repair) error {
+func write(path string, compression zkfiles.Compression, content func(io.Writer) error) error {
+	if err := os.RemoveAll(path); err != nil {
+		return err
+	}
 	file, err := durable.Create(path)
 	if err != nil {
 		return err
 	}
-	if compression != zkfiles.Gzip {
-		return errors.Join(repair.Write(file), file.Close())
+	switch compression {
+	case zkfiles.Gzip:
+		zipped, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
+		return errors.Join(content(zipped), zipped.Close(), file.Close())
+	case zkfiles.Snappy:
+		return errors.Join(content(snappystream.NewWriter(file)), file.Close())
+	default:
+		return errors.Join(content(file), file.Close())
 	}
-	zipped, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
-	return errors.Join(repair.Write(zipped), zipped.Close(), file.Close())
 }
 
 func verify(path string, snapshot zkfiles.File) error {
@@ -129,7 +137,11 @@ func verify(path string, snapshot zkfiles.File) error {
 		return err
 	}
 	defer file.Close()
-	_, err = zkfiles.ReadSnapshot(file, snapshot.String(), zkfiles.Visitor{})
+	var content io.Reader = file
+	if snapshot.Compression == zkfiles.Snappy {
+		content, snapshot.Compression = snappystream.NewReader(file), zkfiles.Uncompressed
+	}
+	_, err = zkfiles.ReadSnapshot(content, snapshot.String(), zkfiles.Visitor{})
 	return err
 }
 

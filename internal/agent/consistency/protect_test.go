@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -37,6 +38,12 @@ func compress(content []byte) []byte {
 	return zipped.Bytes()
 }
 
+func snappy(content []byte) []byte {
+	var stream bytes.Buffer
+	_, _ = snappystream.NewWriter(&stream).Write(content) // a buffer never fails
+	return stream.Bytes()
+}
+
 // snapshotOf is a snapshot without ACLs, of the root and /a. Only the ACL key -1 needs no table.
 func snapshotOf(aclKey int64, czxid uint64) []byte {
 	s := append([]byte("ZKSN\x00\x00\x00\x02"), make([]byte, 8+4+4)...)
@@ -58,10 +65,14 @@ func TestProtect(t *testing.T) {
 		defect   string
 		err      error
 	}{
-		"blank":             {},
-		"sound":             {files: map[string][]byte{"snapshot.1": lacksACL, "snapshot.2": sound}},
-		"ACL in no file":    {files: map[string][]byte{"snapshot.2": lacksACL}, replaced: "snapshot.2", defect: `ACL of "/a"`},
-		"compressed":        {files: map[string][]byte{"snapshot.2.gz": compress(lacksACL)}, replaced: "snapshot.2.gz", defect: `ACL of "/a"`},
+		"blank":          {},
+		"sound":          {files: map[string][]byte{"snapshot.1": lacksACL, "snapshot.2": sound}},
+		"ACL in no file": {files: map[string][]byte{"snapshot.2": lacksACL}, replaced: "snapshot.2", defect: `ACL of "/a"`},
+		"compressed":     {files: map[string][]byte{"snapshot.2.gz": compress(lacksACL)}, replaced: "snapshot.2.gz", defect: `ACL of "/a"`},
+		"snappy": {
+			files:    map[string][]byte{"snapshot.2.snappy": snappy(lacksACL), "snapshot.3.snappy": snappy(sound)[:30], "snapshot.4.snappy": sound},
+			replaced: "snapshot.2.snappy", defect: `ACL of "/a"`,
+		},
 		"newest unfinished": {files: map[string][]byte{"snapshot.2": lacksACL, "snapshot.3": sound[:50]}, replaced: "snapshot.2", defect: "snapshot.2"},
 		"newest corrupt": {
 			files:    map[string][]byte{"snapshot.2": lacksACL, "snapshot.3": bytes.Replace(lacksACL, []byte("data"), []byte("dat!"), 1)},
@@ -93,7 +104,10 @@ func TestProtect(t *testing.T) {
 				if bytes.Equal(before, after) == (name == c.replaced) {
 					t.Errorf("%s: only %q should be replaced", name, c.replaced)
 				}
-				if info, err := zkfiles.ReadSnapshot(bytes.NewReader(after), name, zkfiles.Visitor{}); name == c.replaced && (err != nil || info.Nodes != 2) {
+				file, err := snappystream.DirFS(folder).Open(name)
+				must(t, err)
+				defer file.Close()
+				if info, err := zkfiles.ReadSnapshot(file, name, zkfiles.Visitor{}); name == c.replaced && (err != nil || info.Nodes != 2) {
 					t.Errorf("%s has %d znodes: %v", name, info.Nodes, err)
 				}
 			}

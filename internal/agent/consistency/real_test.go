@@ -82,7 +82,23 @@ func (m *member) files() string { return filepath.Join(m.folder, "data", dataVer
 
 func (m *member) watcher() *Watcher {
 	client := &zkclient.Client{SessionTimeout: 30 * time.Second}
-	return &Watcher{Addr: m.addr, Commit: func(ctx context.Context) error { return client.ProveCommit(ctx, m.addr) }}
+	unknown := func(context.Context, uint32) agentapi.Mismatches { return agentapi.Mismatches{} }
+	return &Watcher{Addr: m.addr, Leader: unknown, Commit: func(ctx context.Context) error { return client.ProveCommit(ctx, m.addr) }}
+}
+
+// diverge restarts the server with another value of /a.
+func (m *member) diverge() {
+	m.kill()
+	names, err := filepath.Glob(filepath.Join(m.files(), "*.*"))
+	must(m.t, err)
+	for _, name := range names {
+		content, err := os.ReadFile(name)
+		must(m.t, err, os.WriteFile(name, bytes.ReplaceAll(content, []byte("value-ccc"), []byte("value-dad")), 0o644)) // the same Adler-32
+	}
+	m.start()
+	if data, _, err := m.connect().Get("/a"); err != nil || string(data) != "value-dad" {
+		m.t.Fatalf("the follower serves %q: %v", data, err)
+	}
 }
 
 type quiet struct{}
@@ -207,17 +223,7 @@ func TestRealServersThatDivergeAreNoticed(t *testing.T) {
 	}
 	expect(func(int) agentapi.Digests { return agentapi.DigestsMatch })
 
-	members[odd].kill()
-	names, err := filepath.Glob(filepath.Join(members[odd].files(), "*.*"))
-	must(t, err)
-	for _, name := range names {
-		content, err := os.ReadFile(name)
-		must(t, err, os.WriteFile(name, bytes.ReplaceAll(content, []byte("value-ccc"), []byte("value-dad")), 0o644)) // the same Adler-32
-	}
-	members[odd].start()
-	if data, _, err := members[odd].connect().Get("/a"); err != nil || string(data) != "value-dad" {
-		t.Fatalf("the follower serves %q: %v", data, err)
-	}
+	members[odd].diverge()
 	expect(func(i int) agentapi.Digests {
 		if i == odd {
 			return agentapi.DigestsDiffer

@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -51,10 +53,7 @@ type baseSnapshot struct {
 func (s Server) findSnapshot(ctx context.Context, snapshots []zkfiles.File) (base baseSnapshot, err error) {
 	for _, file := range slices.Backward(snapshots) {
 		path := filepath.Join(s.snapshotDir(), file.String())
-		var largest int64
-		if file.Compression != zkfiles.Snappy { // zkfiles cannot read it, so it counts as intact
-			largest, err = largestZnode(ctx, path)
-		}
+		largest, err := largestZnode(ctx, path)
 		problem, damaged := errors.AsType[*zkfiles.Error](err)
 		switch {
 		case damaged && problem.Problem != zkfiles.TrailingBytes:
@@ -69,18 +68,18 @@ func (s Server) findSnapshot(ctx context.Context, snapshots []zkfiles.File) (bas
 			base.found, base.zxid = true, file.Zxid
 			return base, nil
 		}
-		err = nil
 	}
 	return base, nil
 }
 
 func largestZnode(ctx context.Context, path string) (largest int64, err error) {
-	file, err := os.Open(path)
+	file, err := snappystream.DirFS(filepath.Dir(path)).Open(filepath.Base(path))
 	if err != nil {
 		return 0, err
 	}
 	defer file.Close()
-	_, err = zkfiles.ReadSnapshot(untilDone(ctx, file), path, zkfiles.Visitor{Node: func(node *zkfiles.Node) error {
+	name := strings.TrimSuffix(path, "."+string(zkfiles.Snappy)) // the file decompresses itself
+	_, err = zkfiles.ReadSnapshot(untilDone(ctx, file), name, zkfiles.Visitor{Node: func(node *zkfiles.Node) error {
 		largest = max(largest, int64(len(node.Path)), int64(len(node.Data)))
 		return nil
 	}})

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -19,7 +20,7 @@ import (
 
 // Files are the folders in which the server keeps its snapshots and its logs.
 func (o Options) Files() (data, logs fs.FS) {
-	return os.DirFS(filepath.Join(o.DataDir, dataVersion)), os.DirFS(filepath.Join(o.LogDir, dataVersion))
+	return snappystream.DirFS(filepath.Join(o.DataDir, dataVersion)), os.DirFS(filepath.Join(o.LogDir, dataVersion))
 }
 
 // receivedDir is where a backup is kept on each volume until all of it is there.

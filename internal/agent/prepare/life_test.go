@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
@@ -379,4 +380,25 @@ func must[T any](value T, err error) T {
 		panic(err)
 	}
 	return value
+}
+
+func TestASurvivorWithSnappySnapshotsIsRecovered(t *testing.T) {
+	t.Parallel()
+	l := live(t, t.TempDir(), lifeCase{disk: "first", formation: "survivor", members: "first"})
+	names, _ := filepath.Glob(l.path("data/version-2/snapshot.*"))
+	for _, name := range names {
+		var stream bytes.Buffer
+		content, err := os.ReadFile(name)
+		if !bytes.HasPrefix(content, []byte("ZKSN")) {
+			_ = os.Remove(name) // compressed with gzip
+			continue
+		}
+		_, _ = snappystream.NewWriter(&stream).Write(content)
+		if err := errors.Join(err, os.Remove(name), os.WriteFile(name+".snappy", stream.Bytes(), 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if result, err := Run(t.Context(), l.options()); err != nil || len(names) == 0 || outcomeOf(result, err) != "founds" {
+		t.Errorf("with %d snapshots: %+v, %v", len(names), result, err)
+	}
 }

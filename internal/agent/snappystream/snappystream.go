@@ -1,10 +1,12 @@
-// Package snappystream reads the stream format of snappy-java, in which a server can write its snapshots.
+// Package snappystream reads and writes the stream format of snappy-java, in which a server can write its snapshots.
 package snappystream
 
 import (
 	"bytes"
 	"encoding/binary"
 	"io"
+	"io/fs"
+	"os"
 	"slices"
 
 	"github.com/golang/snappy"
@@ -22,6 +24,9 @@ var errCorrupt = &zkfiles.Error{File: "snapshot", Problem: zkfiles.WrongFormat, 
 
 // NewReader returns the decompressed content of a stream.
 func NewReader(source io.Reader) io.Reader { return &reader{source: source} }
+
+// DirFS returns a directory in which package zkfiles can read snapshots of every compression.
+func DirFS(dir string) fs.FS { return zkfiles.WithSnappy(os.DirFS(dir), NewReader) }
 
 // reader reads a header, then blocks with their lengths.
 type reader struct {

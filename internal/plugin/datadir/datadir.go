@@ -32,7 +32,7 @@ func NewSource(argument string) (Source, error) {
 		if inner := filepath.Join(folder, "version-2"); IsDir(inner) {
 			folder = inner
 		}
-		return Source{Dir: folder, FS: openDir(folder)}, nil
+		return Source{Dir: folder, FS: snappystream.DirFS(folder)}, nil
 	}
 	folder, base := filepath.Split(argument)
 	name, valid := zkfiles.ParseName(base)
@@ -40,10 +40,8 @@ func NewSource(argument string) (Source, error) {
 		return Source{}, fmt.Errorf("%s is not named like log.500000007 or snapshot.500000007: restore its original name, or extract it if it is an archive", argument)
 	}
 	folder = filepath.Clean(folder)
-	return Source{Dir: folder, FS: openDir(folder), File: &zkfiles.File{Name: name, Size: info.Size()}}, nil
+	return Source{Dir: folder, FS: snappystream.DirFS(folder), File: &zkfiles.File{Name: name, Size: info.Size()}}, nil
 }
-
-func openDir(dir string) fs.FS { return zkfiles.WithSnappy(os.DirFS(dir), snappystream.NewReader) }
 
 // IsDir reports whether a path is a directory.
 func IsDir(path string) bool {

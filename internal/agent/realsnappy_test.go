@@ -1,0 +1,45 @@
+package agent
+
+import (
+	"bytes"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+)
+
+func TestRealServersRecoverFromSnappySnapshots(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	const release, snappy = "3.9.7", "snapshot.compression.method=snappy\n"
+	from := newKeeper(t, "", nil)
+	server := from.launch(release, snappy)
+	from.must(second(from.connect().Create("/kept", nil, 0, zk.WorldACL(zk.PermAll))))
+	stopServer(server)
+	if names, _ := filepath.Glob(from.DataDir + "/version-2/snapshot.*.snappy"); len(names) == 0 {
+		t.Fatal("the server wrote no Snappy snapshot")
+	}
+	disk := from.Survey()
+	if disk.Problem != "" || disk.Last == "" {
+		t.Errorf("the survey reports %+v", disk)
+	}
+	code, saved := from.asks(http.MethodGet, agentapi.BackupUncommitted+"=true", password, http.NoBody)
+	if code != http.StatusOK {
+		t.Fatalf("%d: %s", code, saved)
+	}
+	to := newKeeper(t, "", awaited)
+	if result, _ := to.volumes.prepare(t.Context(), to.Options); !result.AwaitsBackup {
+		t.Fatal("the member does not wait for a backup")
+	}
+	if code, answer := to.asks(http.MethodPut, "", password, bytes.NewReader(saved)); code != http.StatusOK {
+		t.Fatalf("%d: %s", code, answer)
+	}
+	to.launch(release, snappy)
+	_, _, err := to.connect().Get("/kept")
+	to.must(err)
+}
