@@ -1,0 +1,115 @@
+package data
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
+)
+
+// verifyMemory bounds the listings in memory. It fits about four million children of one znode.
+const verifyMemory = 512 << 20
+
+// verifyOptions are the flags of verify.
+type verifyOptions struct {
+	members []string
+	limit   int
+	output  string
+}
+
+// NewVerifyCommand returns the verify command.
+func NewVerifyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	var o verifyOptions
+	command := &cobra.Command{
+		Use:   "verify NAME",
+		Short: "Compare the data of all members",
+		Long: "Read every znode from every member, and list the paths whose existence, data, ACL or metadata differ. Clients can keep " +
+			"writing. The command changes no znode and prints no znode data. It cannot find a znode that all members have lost.\n\n" +
+			"The exit status is 0 if everything was compared and is equal, 1 if there are differences, and 2 if the comparison is incomplete.",
+		Example: "  kubectl zk verify zk\n" +
+			"  kubectl zk verify zk --members zk-0,zk-2 -o json",
+		Args: cobra.ExactArgs(1),
+	}
+	flags := command.Flags()
+	flags.StringSliceVar(&o.members, "members", nil, "Pods to compare, at least two (default: all members)")
+	flags.IntVar(&o.limit, "limit", 100, "maximum number of differences to list; all are counted")
+	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		if err := cli.CheckOutput(o.output); err != nil {
+			return err
+		}
+		if o.limit < 1 {
+			return fmt.Errorf("--limit is %d, but must be at least 1", o.limit)
+		}
+		e, err := c.GetEnsembleWithMembers(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		result, err := o.compare(ctx, s, c, e)
+		if err != nil {
+			return err
+		}
+		return verification{Equal: result.Equal(), Result: result}.report(s, e, o.output)
+	})
+}
+
+func (o *verifyOptions) selectMembers(e *v1alpha1.ZooKeeperEnsemble) (members []treecompare.Member, err error) {
+	pods := make([]string, len(e.Status.Members))
+	for i := range pods {
+		if pods[i] = e.Status.Members[i].Pod; len(o.members) == 0 || slices.Contains(o.members, pods[i]) {
+			members = append(members, treecompare.Member{Name: pods[i], Addr: pods[i]})
+		}
+	}
+	if len(o.members) == 1 || len(members) < len(o.members) {
+		return nil, fmt.Errorf("--members is %q, but must name at least two of %s, each once", strings.Join(o.members, ","), strings.Join(pods, ", "))
+	}
+	return members, nil
+}
+
+func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (*treecompare.Result, error) {
+	members, err := o.selectMembers(e)
+	if err != nil {
+		return nil, err
+	}
+	password, err := superuserPassword(ctx, c, e)
+	if err != nil {
+		return nil, err
+	}
+	servers := &zkclient.Client{Dial: func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
+		return dialSession(ctx, c, client.ObjectKey{Namespace: e.Namespace, Name: pod}, password)
+	}}
+	result, err := treecompare.Compare(ctx, servers, members, treecompare.Options{
+		Password: password, MaxDifferences: o.limit, MaxMemory: verifyMemory, Progress: verifyProgress(s),
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%w\nRun the command again when all members serve, or select those that do with --members", err)
+	}
+	return result, nil
+}
+
+func verifyProgress(s cli.Streams) func(treecompare.Progress) {
+	lastReport := s.Now()
+	return func(p treecompare.Progress) {
+		now := s.Now()
+		if now.Sub(lastReport) < 5*time.Second {
+			return
+		}
+		if lastReport = now; !p.Recounting {
+			fmt.Fprintf(s.Err, "compared %d of about %d znodes\n", p.Compared, p.Total)
+		} else {
+			fmt.Fprintf(s.Err, "checking for unlisted znodes: %d%%\n", 100*p.Compared/p.Total)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package data
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+)
+
+const verifyGuide = "https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/verify.md"
+
+// verification is the output of verify.
+type verification struct {
+	Equal bool `json:"equal"`
+	*treecompare.Result
+}
+
+// report prints the result, and returns the error that sets the exit status.
+func (v verification) report(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, output string) error {
+	if output == "text" {
+		v.print(s, e)
+	} else if err := cli.Encode(s.Out, v, output); err != nil {
+		return err
+	}
+	switch {
+	case v.Equal:
+		return nil
+	case len(v.Totals) > 0:
+		return cli.ErrFindings
+	default:
+		return errors.New("the comparison is incomplete")
+	}
+}
+
+func (v verification) print(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) {
+	p := cli.Painter(s.Colour)
+	var total, listed int64
+	for _, count := range v.Totals {
+		total += count
+	}
+	for _, d := range v.Differences {
+		listed += max(d.Count, 1)
+		fmt.Fprintf(s.Out, "%s %s %s\n", p.Paint(cli.Red, fmt.Sprintf("%-12s", d.Kind)), cli.Printable(d.Path), affectedMembers(d))
+	}
+	if total > listed {
+		fmt.Fprintf(s.Out, "and %d more; raise --limit to list them\n", total-listed)
+	}
+	for _, skipped := range v.Skipped {
+		fmt.Fprintf(s.Out, "%s %s: %s\n", p.Paint(cli.Yellow, "Not compared"), cli.Printable(skipped.Path), skipped.Reason)
+	}
+	members := slices.Sorted(slices.Values(slices.Concat(v.Groups...)))
+	fmt.Fprintf(s.Out, "%s/%s: %s in %s on %s\n", e.Namespace, e.Name,
+		cli.Plural(int(total), "difference"), cli.Plural(int(v.Znodes), "znode"), strings.Join(members, ", "))
+	if total == 0 {
+		return
+	}
+	fmt.Fprintf(s.Out, "Equal to each other: %s\n", joinGroups(v.Groups))
+	if v.SkippedTotal == 0 && len(v.Groups) > 1 {
+		fmt.Fprintf(s.Out, "Lack nothing that another member has: %s\n", cli.OrDash(strings.Join(v.Complete, ", ")))
+	}
+	fmt.Fprintf(s.Out, "\n%s\n", s.Wrap("A restart or a replacement can destroy the last copy of a znode. First save each member's files:", ""))
+	for _, pod := range members {
+		fmt.Fprintf(s.Out, "  kubectl zk backup %s -n %s --member %s --history -o %[3]s.tar.gz\n", e.Name, e.Namespace, pod)
+	}
+	fmt.Fprintf(s.Out, "Then follow %s\n", verifyGuide)
+}
+
+func affectedMembers(d treecompare.Difference) string {
+	switch {
+	case len(d.Groups) > 0:
+		return "between " + joinGroups(d.Groups)
+	case d.Count > 0:
+		return fmt.Sprintf("on %s: %s that no member lists", strings.Join(d.Members, ", "), cli.Plural(int(d.Count), "znode"))
+	default:
+		return "on " + strings.Join(d.Members, ", ")
+	}
+}
+
+func joinGroups(groups [][]string) string {
+	texts := make([]string, len(groups))
+	for i, group := range groups {
+		texts[i] = "[" + strings.Join(group, ", ") + "]"
+	}
+	return strings.Join(texts, " ")
+}
