@@ -2,10 +2,12 @@ package treecompare
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/adler32"
+	"net"
 	"os"
 	"slices"
 	"strings"
@@ -15,10 +17,12 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/realensemble"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
 )
 
 var open = zk.WorldACL(zk.PermAll)
@@ -210,4 +214,43 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 			"equal [[zk-0] [zk-1] [zk-2]], complete [zk-2]")
 		expect(t, compare(t, Options{}, members[0]), "ACLLost /closed [zk-0] x1", "ACLLost /lost [zk-0] x1", "skipped /lost", "equal [[zk-0]], complete [zk-0]")
 	})
+}
+
+// Members with client TLS use Netty, and are reached through tunnels that end after a minute.
+func TestRealServersAreComparedLongerThanATunnelLasts(t *testing.T) {
+	t.Setenv("JAVA_TOOL_OPTIONS", "-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory")
+	servers, members := startEnsemble(t, "3.9.7")
+	for i := range members {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		must(t, err)
+		defer listener.Close()
+		members[i].Addr = listener.Addr().String()
+		go func() {
+			for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+				go tunnel.Serve(t.Context(), conn, agentapi.SuperuserDigest(realensemble.Password), func(context.Context, tunnel.Purpose) (net.Conn, error) {
+					return net.Dial("tcp", servers[i].Addr)
+				})
+			}
+		}()
+	}
+	writer := servers[0].Connect()
+	const depth = 25
+	for i := range depth {
+		create(t, writer, strings.Repeat("/d", i+1))
+	}
+	load, err := treemodel.Start(t.Context(), treemodel.Options{Servers: []string{servers[1].Addr}, Seed: 2, Clients: 2, Rate: 30, Fill: 100, FillBytes: 10, Reuse: true})
+	must(t, err)
+	defer load.Stop()
+	client := &zkclient.Client{Dial: func(ctx context.Context, addr string, purpose tunnel.Purpose) (net.Conn, error) {
+		return tunnel.Dial(ctx, addr, realensemble.Password, purpose)
+	}}
+	delays := map[bool]int{}
+	r, err := Compare(t.Context(), client, members, Options{Password: realensemble.Password, Progress: func(p Progress) {
+		if delays[p.Recounting]++; delays[p.Recounting] <= depth {
+			<-time.After(65 * time.Second / depth)
+		}
+	}})
+	if must(t, err); !r.Equal() || delays[true] < depth || !servers[0].Logged("Using org.apache.zookeeper.server.Netty") {
+		t.Errorf("after the steps %v: %+v", delays, r)
+	}
 }

@@ -48,6 +48,7 @@ type pipeline struct {
 
 func (c *Client) openPipeline(ctx context.Context, addr, password string) (*pipeline, error) {
 	ctx, cancel := context.WithCancel(ctx)
+	defer time.AfterFunc(2*responseTimeout, cancel).Stop() // bounds the dialer, which keeps ctx afterwards
 	conn, err := c.dialer(tunnel.Session)(ctx, addr)
 	if err != nil {
 		cancel()
