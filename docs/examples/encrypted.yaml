@@ -9,7 +9,10 @@ spec:
   issuerRef: {kind: Issuer, name: company}
   dnsNames:                      # for the namespace default
     - "*.zk-servers.default.svc"
+    - "*.zk-servers.default.svc.cluster.local"
+    - zk
     - zk.default.svc
+    - zk.default.svc.cluster.local
 ---
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble

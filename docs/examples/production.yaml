@@ -1,6 +1,7 @@
 # Five voters over three zones: the ensemble survives the loss of any two voters, or of one zone. The transaction log has a
 # fast volume of its own, so that snapshots do not slow down writes.
 # It needs five nodes in three zones. Set your own StorageClasses before you apply it.
+# Then check that the condition FaultTolerant is true, because the zone spread is only a preference.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:
@@ -13,7 +14,7 @@ spec:
     log: {size: 20Gi, storageClassName: fast}    # prefer classes that allow volume expansion
   placement:
     antiAffinity: Required       # never two servers on one node
-    zoneSpread: Required         # at most two in one zone
+    zoneSpread: Preferred        # with Required, a restarted voter can stay Pending during a zone outage
   update:
     settleSeconds: 30            # healthy time before the next member restarts
   pod:
