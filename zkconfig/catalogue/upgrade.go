@@ -44,14 +44,71 @@ type Bug struct {
 	FixedIn []zkconfig.Version `json:"fixedIn"`
 }
 
+// bugs has the advisories from 2023 to November 2026. Most do not assess 3.7 and earlier, which count as affected.
 var bugs = []Bug{
+	{
+		ID: "CVE-2023-44981", FixedIn: releases("3.7.2", "3.8.3", "3.9.1"), Scope: ScopeAuth,
+		Summary: "with SASL between servers, a principal without a host name can join the quorum",
+	},
 	{
 		ID: "CVE-2024-23944", FixedIn: releases("3.8.4", "3.9.2"),
 		Summary: "a client that watches a znode persistently receives the names of its descendants, including those that it may not read",
 	},
 	{
+		ID: "CVE-2024-51504", Affects: release("3.9.0"), FixedIn: releases("3.9.3"), Scope: ScopeAdmin,
+		Summary: "a request header can forge the address that the admin server authenticates",
+	},
+	{
+		ID: "CVE-2025-58457", Affects: release("3.9.0"), FixedIn: releases("3.9.4"), Scope: ScopeAdmin,
+		Summary: "the admin server runs snapshot and restore for clients with too few permissions",
+	},
+	{
+		ID: "CVE-2026-24281", FixedIn: releases("3.8.6", "3.9.5"), Scope: ScopeTLS,
+		Summary: "a forged reverse DNS record can pass the host name check of TLS",
+	},
+	{
+		ID: "CVE-2026-24308", FixedIn: releases("3.8.6", "3.9.5"), Scope: ScopeClients,
+		Summary: "the client library logs configuration values, including secrets",
+	},
+	{
+		ID: "CVE-2026-59739", FixedIn: releases("3.8.7", "3.9.6"),
+		Summary: "a client that restores its watches can learn the paths of znodes that it may not read",
+	},
+	{
 		ID: "CVE-2026-59969", Affects: release("3.8.2"), FixedIn: releases("3.8.7", "3.9.6"), Scope: ScopeTLS,
 		Summary: "with fips-mode, servers do not check each other's host names in TLS",
+	},
+	{
+		ID: "CVE-2026-79993", FixedIn: releases("3.8.7", "3.9.6"),
+		Summary: "any client can delete an empty znode, regardless of ACLs",
+	},
+	{
+		ID: "CVE-2026-84439", FixedIn: releases("3.8.7", "3.9.6"), Scope: ScopeAuth,
+		Summary: "a client can forge entries in the audit log",
+	},
+	{
+		ID: "CVE-2026-84501", FixedIn: releases("3.8.7", "3.9.6"),
+		Summary: "a client can forge lines in the server's log",
+	},
+	{
+		ID: "CVE-2026-100235", FixedIn: releases("3.8.8", "3.9.7"),
+		Summary: "a client can use or regain a permission while it is being revoked",
+	},
+	{
+		ID: "CVE-2026-100252", FixedIn: releases("3.8.8", "3.9.7"), Scope: ScopeAuth,
+		Summary: "a SASL client whose principal matches no naming rule can assume another identity",
+	},
+	{
+		ID: "CVE-2026-100300", FixedIn: releases("3.8.8", "3.9.7"),
+		Summary: "a write under /zookeeper/quota can stop all servers and keep them from restarting",
+	},
+	{
+		ID: "CVE-2026-100302", Affects: release("3.7.0"), FixedIn: releases("3.8.8", "3.9.7"),
+		Summary: "one read-only multi request can exhaust a server's heap",
+	},
+	{
+		ID: "CVE-2026-115448", FixedIn: releases("3.8.8", "3.9.7"),
+		Summary: "deeply nested znodes can keep servers from writing snapshots and from restarting",
 	},
 	{
 		ID: "ZOOKEEPER-4785", FixedIn: releases("3.8.5", "3.9.2"),

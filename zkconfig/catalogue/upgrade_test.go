@@ -50,18 +50,26 @@ func TestUpgradeBetweenAllVersions(t *testing.T) {
 }
 
 func TestKnownBugs(t *testing.T) {
+	const (
+		before397 = "CVE-2026-100235 CVE-2026-100252 CVE-2026-100300 CVE-2026-100302 CVE-2026-115448"
+		before396 = "CVE-2026-59739 CVE-2026-59969 CVE-2026-79993 CVE-2026-84439 CVE-2026-84501 " + before397
+		before395 = "CVE-2026-24281 CVE-2026-24308 " + before396
+		dataLoss  = " ZOOKEEPER-4785 ZOOKEEPER-4712 ZOOKEEPER-4846"
+	)
+	withoutFIPS := strings.Replace(before395, "CVE-2026-59969 ", "", 1)
 	for release, want := range map[string]string{
-		"3.7.2": "CVE-2024-23944 ZOOKEEPER-4785 ZOOKEEPER-4712 ZOOKEEPER-4846",
-		"3.8.4": "CVE-2026-59969 ZOOKEEPER-4785 ZOOKEEPER-4712 ZOOKEEPER-4846",
-		"3.8.6": "CVE-2026-59969 ZOOKEEPER-4712",
-		"3.9.1": "CVE-2024-23944 CVE-2026-59969 ZOOKEEPER-4785 ZOOKEEPER-4712 ZOOKEEPER-4846",
-		"3.9.2": "CVE-2026-59969 ZOOKEEPER-4712 ZOOKEEPER-4846",
-		"3.9.3": "CVE-2026-59969 ZOOKEEPER-4846 ZOOKEEPER-4925",
-		"3.8.1": "CVE-2024-23944 ZOOKEEPER-4785 ZOOKEEPER-4712 ZOOKEEPER-4846",
-		"3.8.7": "ZOOKEEPER-4712",
-		"3.9.4": "CVE-2026-59969",
-		"3.9.5": "CVE-2026-59969",
-		"3.9.6": "",
+		"3.7.2": "CVE-2024-23944 " + withoutFIPS + dataLoss,
+		"3.8.1": "CVE-2023-44981 CVE-2024-23944 " + withoutFIPS + dataLoss,
+		"3.8.4": before395 + dataLoss,
+		"3.8.6": before396 + " ZOOKEEPER-4712",
+		"3.8.7": before397 + " ZOOKEEPER-4712",
+		"3.8.8": "ZOOKEEPER-4712",
+		"3.9.1": "CVE-2024-23944 CVE-2024-51504 CVE-2025-58457 " + before395 + dataLoss,
+		"3.9.2": "CVE-2024-51504 CVE-2025-58457 " + before395 + " ZOOKEEPER-4712 ZOOKEEPER-4846",
+		"3.9.3": "CVE-2025-58457 " + before395 + " ZOOKEEPER-4846 ZOOKEEPER-4925",
+		"3.9.4": before395,
+		"3.9.5": before396,
+		"3.9.6": before397,
 		"3.9.7": "",
 	} {
 		version, err := zkconfig.ParseVersion(release)

@@ -382,7 +382,7 @@ groups:
           severity: info
         annotations:
           summary: The ZooKeeper version has known data loss bugs.
-          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} runs ZooKeeper {{ $labels.version }}. Upgrade to 3.9.4 or later."
+          description: "{{ $labels.namespace }}/{{ $labels.ensemble }} runs ZooKeeper {{ $labels.version }}. Upgrade to 3.9.7 or later."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperversionloseswrites
   - name: zookeeper-operator
     rules:

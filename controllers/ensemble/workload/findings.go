@@ -124,22 +124,28 @@ func opensPort(flag string) bool {
 	})
 }
 
-// missingFixes names the bugs for which no promise is made for a version. Those of
-// what the operator does not use, such as TLS, are none.
-func missingFixes(e *v1alpha1.ZooKeeperEnsemble) []string {
+// missingFixes returns one warning for the data loss bugs of a version, and one for its vulnerabilities.
+func missingFixes(e *v1alpha1.ZooKeeperEnsemble) (warnings []string) {
 	version, err := zkconfig.ParseVersion(e.Spec.Version)
 	if err != nil {
 		return nil
 	}
-	var bugs []string
+	var bugs, vulnerabilities []string
 	for _, bug := range catalogue.KnownBugs(version) {
-		if bug.Scope != "" {
-			continue
+		switch {
+		case bug.Scope == catalogue.ScopeAdmin: // the admin server cannot be enabled
+		case strings.HasPrefix(bug.ID, "CVE-"): // their summaries would not fit in a status warning
+			vulnerabilities = append(vulnerabilities, bug.ID)
+		default:
+			bugs = append(bugs, fmt.Sprintf("%s (%s)", bug.ID, bug.Summary))
 		}
-		bugs = append(bugs, fmt.Sprintf("%s (%s)", bug.ID, bug.Summary))
 	}
-	if bugs == nil {
-		return nil
+	warn := func(problem string, list []string) {
+		if len(list) > 0 {
+			warnings = append(warnings, fmt.Sprintf("spec.version: %s %s %s. Fix: Use 3.9.7 or later.", version, problem, strings.Join(list, ", ")))
+		}
 	}
-	return []string{fmt.Sprintf("spec.version: %s lacks the fix for %s. Fix: Use 3.9.4 or later.", version, strings.Join(bugs, ", "))}
+	warn("lacks the fix for", bugs)
+	warn("has published vulnerabilities:", vulnerabilities)
+	return warnings
 }

@@ -72,6 +72,7 @@ func TestLintManifest(t *testing.T) {
 			"a heap that does not fit", ensembleHead + "  version: 3.9.7\n  jvm:\n    heapMiB: 4096\n",
 			[]string{"7 error spec.jvm.heapMiB [spec]"},
 		},
+		{"a vulnerable version", ensembleHead + "  version: 3.9.5\n", []string{"5 warning spec.version [spec]"}},
 		{"an even number", ensembleHead + "  version: 3.9.7\n  replicas: 4\n", []string{"6 warning spec.replicas [spec]"}},
 		{"too many", ensembleHead + "  version: 3.9.7\n  replicas: 17\n", []string{"6 error spec.replicas [spec]"}},
 		{"no version", ensembleHead + "  replicas: 3\n", []string{"4 error spec.version [spec]"}},
