@@ -126,6 +126,12 @@ var convertCases = map[string]struct {
 	"TLS by a variable": {
 		text: "replicaCount: 3\nextraEnvVars: [{name: ZOO_TLS_QUORUM_ENABLE, value: 'yes'}]\n", fields: map[string]string{"tls.quorum.mode": `"Required"`},
 	},
+	"a newer patch release": {
+		text: "image: {tag: 3.9.10}\nauth: {client: {enabled: true}}\n", fields: map[string]string{"version": `"3.9.10"`},
+	},
+	"a requested downgrade": {
+		text: "replicaCount: 3\nimage: {tag: 3.10.0}\n", flags: []string{"--version", "3.9.7"}, warnings: []string{"a downgrade from 3.10.0"},
+	},
 	"SASL on a version that cannot have it": {
 		text:   "image: {tag: 3.8.1}\nauth: {client: {enabled: true}}\n",
 		fields: map[string]string{"version": `"3.9.7"`, "authentication.sasl.usersSecretName": `"zk-users"`}, warnings: []string{"does not support this with 3.8.1"},
@@ -277,6 +283,8 @@ func TestConvert_Rejects(t *testing.T) {
 		"a malformed count":           {text: "replicaCount: three\n", want: "replicaCount: the value is not an integer"},
 		"a malformed switch":          {text: "tls: {quorum: {enabled: maybe}}\n", want: "neither true nor false"},
 		"SASL on a fixed version":     {text: "auth: {client: {enabled: true}}\n", flags: []string{"--version", "3.8.4"}, want: "use 3.9.3 or later"},
+		"a newer minor version":       {text: "replicaCount: 3\nimage: {tag: 3.10.0}\n", want: "3.10.0 is newer"},
+		"a newer major version":       {text: "replicaCount: 3\nimage: {tag: 4.0.0}\n", want: "4.0.0 is newer"},
 		"a StatefulSet":               {text: "apiVersion: apps/v1\nkind: StatefulSet\n", want: "copy zoo.cfg"},
 		"two ConfigMaps":              {text: configMapWith("a", threeServers) + "---\n" + configMapWith("b", threeServers), want: "several configurations"},
 		"an ensemble":                 {text: "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\n", want: "already contains"},

@@ -9,8 +9,9 @@ import (
 
 // Translate returns the ensemble with the given name that a zoo.cfg describes, and one note for each setting
 // that it does not carry over unchanged. dynamic is the dynamic configuration file or the content of
-// /zookeeper/config, and empty if there is none. spec.version is the newest tested version.
-func Translate(name string, cfg, dynamic []byte) (*v1alpha1.ZooKeeperEnsemble, []string, error) {
+// /zookeeper/config, and empty if there is none. spec.version is the newest tested version, or
+// sourceVersion if that is newer and supported.
+func Translate(name, sourceVersion string, cfg, dynamic []byte) (*v1alpha1.ZooKeeperEnsemble, []string, error) {
 	static, err := input.Decode("zoo.cfg", cfg)
 	if err != nil {
 		return nil, nil, err
@@ -22,6 +23,9 @@ func Translate(name string, cfg, dynamic []byte) (*v1alpha1.ZooKeeperEnsemble, [
 		}
 	}
 	t := newTranslation(name, newestVersion)
+	if isOlder(newestVersion, sourceVersion) && supportedVersion.MatchString(sourceVersion) {
+		t.ensemble.Spec.Version = sourceVersion
+	}
 	if err := t.readZooCfg(static, members); err != nil {
 		return nil, nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // spec is short for the many functions that change one field of it.
@@ -94,7 +95,7 @@ func (t *translation) require(key string, change func(*spec)) {
 	why, version := t.try(change), t.ensemble.Spec.Version
 	switch {
 	case why == "":
-	case !t.fixedVersion && t.try(func(s *spec) { s.Version = newestVersion; change(s) }) == "":
+	case !t.fixedVersion && isOlder(version, newestVersion) && t.try(func(s *spec) { s.Version = newestVersion; change(s) }) == "":
 		t.note(key, fmt.Sprintf("spec.version is %s, because the operator does not support this with %s.", newestVersion, version))
 	default:
 		t.fail(key, why)
@@ -117,16 +118,27 @@ func (t *translation) setFirstID(key string, id int32) {
 	}
 }
 
-var versionInTag = regexp.MustCompile(`^3\.\d+\.\d+`)
+var versionInTag = regexp.MustCompile(`^\d+\.\d+\.\d+`)
+
+// isOlder reports false if either version is not valid.
+func isOlder(version, other string) bool {
+	a, errA := zkconfig.ParseVersion(version)
+	b, errB := zkconfig.ParseVersion(other)
+	return errA == nil && errB == nil && a.Before(b)
+}
 
 // setVersion takes the version from an image tag.
 func (t *translation) setVersion(key, tag string) {
 	switch version, current := versionInTag.FindString(tag), t.ensemble.Spec.Version; {
 	case tag == "" || version == current:
+	case t.fixedVersion && isOlder(current, version):
+		t.omit(key, "--version sets spec.version to "+current+", which is a downgrade from "+version+".")
 	case t.fixedVersion:
 		t.omit(key, "--version sets spec.version to "+current+".")
 	case supportedVersion.MatchString(version):
 		t.set(key, func(s *spec) { s.Version = version })
+	case isOlder(current, version):
+		t.fail(key, version+" is newer than the supported versions of ZooKeeper: upgrade the operator and this plugin, or choose a version with --version")
 	default:
 		t.omit(key, fmt.Sprintf("%q is not a full version of ZooKeeper 3.7, 3.8 or 3.9, so spec.version is %s. Change it with --version.", tag, current))
 	}

@@ -72,6 +72,17 @@ func TestPlan_ChoosesThePath(t *testing.T) {
 	}
 }
 
+func TestPlan_NeverDowngrades(t *testing.T) {
+	t.Parallel()
+	for patch, want := range map[int]string{5: "3.9.7", 7: "3.9.7", 8: "3.9.8", 10: "3.9.10"} {
+		f := apply(bitnami(3), version("3.9.5"))
+		f.servers[1].version.Patch = patch
+		if got := f.plan().ensemble.Spec.Version; got != want {
+			t.Errorf("with one server on 3.9.%d: got %s, want %s", patch, got, want)
+		}
+	}
+}
+
 func TestPlan_Rejects(t *testing.T) {
 	t.Parallel()
 	broad := map[string]string{"app.kubernetes.io/name": "zookeeper"}

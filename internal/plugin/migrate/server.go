@@ -43,7 +43,7 @@ type server struct {
 // readSettings interprets the configuration. The server has accepted it, so the findings do not matter. The
 // version is not known before the client port is, and the newest one reads the settings of all.
 func (s *server) readSettings() {
-	s.settings, _ = lint.Read(s.config, zkconfig.Version{Major: 3, Minor: 9, Patch: 5})
+	s.settings, _ = lint.Read(s.config, zkconfig.Version{Major: 3, Minor: 9, Patch: 7})
 }
 
 // systemProperty returns the value of the last -D flag with a name.

@@ -25,7 +25,8 @@ const (
 func (p *plan) carrySettings(f *facts) error {
 	s := &f.servers[0]
 	properties, dropped := s.portableProperties()
-	e, notes, err := config.Translate(f.name, []byte(properties.Render()), nil)
+	newest := slices.MaxFunc(f.servers, func(a, b server) int { return a.version.Compare(b.version) })
+	e, notes, err := config.Translate(f.name, newest.version.String(), []byte(properties.Render()), nil)
 	if err != nil {
 		return err
 	}
