@@ -21,8 +21,30 @@
 {{- toYaml (merge $own (.Values.commonLabels | default dict) (.Values.global.commonLabels | default dict)) -}}
 {{- end -}}
 
+{{- /*
+The version of the values, or else of the existing ensemble. Only an ensemble that is known to be new gets appVersion.
+Without a cluster, lookup returns nothing, not even an empty list. The ensemble may then exist with 3.9.5, the first
+default of this chart, and a custom image may contain that version. So that fallback must never change.
+*/ -}}
+{{- define "zkensemble.version" -}}
+{{- $version := .Values.spec.version -}}
+{{- if and (not $version) (.Capabilities.APIVersions.Has "zkensemble.dev/v1alpha1/ZooKeeperEnsemble") -}}
+{{- with lookup "zkensemble.dev/v1alpha1" "ZooKeeperEnsemble" .Release.Namespace "" -}}
+{{- if not $.Values.spec.image -}}
+{{- $version = $.Chart.AppVersion -}}
+{{- end -}}
+{{- range .items -}}
+{{- if eq .metadata.name (include "zkensemble.fullname" $) -}}
+{{- $version = .spec.version -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $version | default "3.9.5" -}}
+{{- end -}}
+
 {{- define "zkensemble.image" -}}
-{{- $image := .Values.spec.image | default (printf "docker.io/library/zookeeper:%s" .Values.spec.version) -}}
+{{- $image := .Values.spec.image | default (printf "docker.io/library/zookeeper:%s" (include "zkensemble.version" .)) -}}
 {{- with .Values.global.imageRegistry -}}
 {{- /* The first part of a name is a registry if it has a dot or a port, or is localhost. */ -}}
 {{- $image = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $image "") -}}
@@ -32,7 +54,7 @@
 
 {{- /* The spec of the values, with the global values applied. */ -}}
 {{- define "zkensemble.spec" -}}
-{{- $spec := deepCopy .Values.spec -}}
+{{- $spec := set (deepCopy .Values.spec) "version" (include "zkensemble.version" .) -}}
 {{- $global := .Values.global -}}
 {{- if $global.imageRegistry -}}
 {{- $_ := set $spec "image" (include "zkensemble.image" .) -}}

@@ -15,5 +15,8 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
+  {{- if not .Values.spec.version }}
+  # The value spec.version is not set. This chart recommends {{ .Chart.AppVersion }}.
+  {{- end }}
   {{- include "zkensemble.spec" . | nindent 2 }}
 {{- end }}
