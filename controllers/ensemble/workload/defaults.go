@@ -32,6 +32,8 @@ const (
 	DefaultPlatformIDs
 	// DefaultReplayProtection replaces the agent with one that starts the server through the launcher.
 	DefaultReplayProtection
+	// DefaultLogRedaction keeps the superuser's digest and password out of the servers' logs.
+	DefaultLogRedaction
 )
 
 // laterDefaults lists every default of a [DefaultSet]. Append to it; never rename or reorder.
@@ -55,6 +57,7 @@ var laterDefaults = []struct {
 	{DefaultEvictableVolumes, "evictable-volumes", ""},
 	{DefaultPlatformIDs, "platform-ids", ""},
 	{DefaultReplayProtection, "replay-protection", "a fix for a ZooKeeper bug that loses znodes and ACLs when a member copies the leader's data"},
+	{DefaultLogRedaction, "log-redaction", "debug logs without the superuser's credentials"},
 }
 
 // DefaultsAnnotation names the defaults of an ensemble on its StatefulSets, Pods, PVCs and

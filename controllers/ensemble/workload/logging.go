@@ -57,15 +57,36 @@ func logLibraryOf(e *v1alpha1.ZooKeeperEnsemble) *logLibrary {
 
 // loggingFiles are the files that spec.logging adds to the ConfigMap. The order of the loggers
 // means nothing, so it restarts nobody.
-func loggingFiles(e *v1alpha1.ZooKeeperEnsemble) map[string]string {
+func loggingFiles(e *v1alpha1.ZooKeeperEnsemble, defaults DefaultSet) map[string]string {
 	library := logLibraryOf(e)
 	if library == nil || e.Spec.Logging.ConfigMapKeyRef != nil {
 		return nil
 	}
 	l := e.Spec.Logging
 	l.Level = cmp.Or(l.Level, "INFO")
+	if defaults.Has(DefaultLogRedaction) {
+		l.Loggers = withoutRequestDumps(l)
+	}
 	l.Loggers = slices.SortedFunc(slices.Values(l.Loggers), func(a, b v1alpha1.Logger) int { return cmp.Compare(a.Name, b.Name) })
 	return map[string]string{library.file: library.render(l)}
+}
+
+// nettyLogger logs each decrypted request at TRACE, including passwords.
+const nettyLogger = "org.apache.zookeeper.server.NettyServerCnxn"
+
+// withoutRequestDumps returns the loggers, with [nettyLogger] at DEBUG if it would have or inherit TRACE.
+func withoutRequestDumps(l v1alpha1.Logging) []v1alpha1.Logger {
+	nearest := v1alpha1.Logger{Level: l.Level}
+	for _, logger := range l.Loggers {
+		if strings.HasPrefix(nettyLogger+".", logger.Name+".") && len(logger.Name) > len(nearest.Name) {
+			nearest = logger
+		}
+	}
+	if nearest.Level != "TRACE" {
+		return l.Loggers
+	}
+	others := slices.DeleteFunc(slices.Clone(l.Loggers), func(logger v1alpha1.Logger) bool { return logger.Name == nettyLogger })
+	return append(others, v1alpha1.Logger{Name: nettyLogger, Level: "DEBUG"})
 }
 
 // loggingFlags lead the JVM to these files, or to the one of the spec.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
 // logging is an ensemble whose servers log warnings, and more of one class.
@@ -71,7 +73,7 @@ func TestRealServersLogAsSpecified(t *testing.T) {
 			}
 			t.Run(release+" "+string(format), func(t *testing.T) {
 				e, folder, port := logging(release, format), t.TempDir(), zkserver.FreePorts(t).Client
-				for name, text := range loggingFiles(e) {
+				for name, text := range loggingFiles(e, AllDefaults()) {
 					if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
 						t.Fatal(err)
 					}
@@ -83,6 +85,62 @@ func TestRealServersLogAsSpecified(t *testing.T) {
 				}, server)
 				if !server.Logged(before+"WARN") || server.Logged(before+"INFO") {
 					t.Errorf("all other classes log warnings and nothing less:\n%s", server.Tail())
+				}
+			})
+		}
+	}
+}
+
+func TestNettyConnectionsNeverLogAtTrace(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		root    v1alpha1.LogLevel
+		logger  v1alpha1.Logger
+		limited bool
+	}{
+		"root":            {"TRACE", v1alpha1.Logger{Name: "org.apache.zoo", Level: "WARN"}, true},
+		"package":         {"", v1alpha1.Logger{Name: "org.apache", Level: "TRACE"}, true},
+		"class":           {"", v1alpha1.Logger{Name: nettyLogger, Level: "TRACE"}, true},
+		"quieter package": {"TRACE", v1alpha1.Logger{Name: "org.apache", Level: "WARN"}, false},
+		"other package":   {"", v1alpha1.Logger{Name: "org.example", Level: "TRACE"}, false},
+	} {
+		e := ensembleWith(nil)
+		e.Spec.Logging = v1alpha1.Logging{Level: tt.root, Loggers: []v1alpha1.Logger{tt.logger}}
+		const limit = nettyLogger + `" level="DEBUG"`
+		if got := ConfigOf(e).With(AllDefaults()).files()[logback.file]; strings.Contains(got, limit) != tt.limited || strings.Count(got, nettyLogger) > 1 {
+			t.Errorf("%s: got\n%s", name, got)
+		}
+		if strings.Contains(ConfigOf(e).files()[logback.file], limit) {
+			t.Errorf("%s: an operator upgrade would restart the members", name)
+		}
+	}
+}
+
+func TestRealServersLogNoPasswordAtTrace(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	const password = "correct-horse"
+	for _, release := range zkserver.Releases {
+		for defaults, want := range map[DefaultSet]bool{0: true, DefaultLogRedaction: false} {
+			t.Run(release+" "+defaults.String(), func(t *testing.T) {
+				e, folder, port := logging(release, ""), t.TempDir(), zkserver.FreePorts(t).Client
+				e.Spec.Logging = v1alpha1.Logging{Level: "TRACE"}
+				for name, text := range loggingFiles(e, defaults) {
+					if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
+						t.Fatal(err)
+					}
+				}
+				config := fmt.Sprintf("dataDir=%s/data\nclientPortAddress=127.0.0.1\nclientPort=%d\nadmin.enableServer=false\nserverCnxnFactory=%sFactory\n", folder, port, nettyLogger)
+				server := zkserver.Launch(t, zkserver.Jars(t, release), folder, config, 1, logLibraryOf(e).flagFor(folder))
+				zkserver.Await(t, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(t.Context(), port) }, server)
+				err := (&zkclient.Client{SessionTimeout: time.Minute}).AsSuperuser(t.Context(), fmt.Sprint("127.0.0.1:", port), password, func(*zkclient.Tree) error { return nil })
+				if err != nil {
+					t.Fatal(err)
+				}
+				zkserver.Await(t, time.Minute, "the request after the login is logged", func() bool { return server.Logged("type:sync") }, server)
+				if got := server.Logged(password) || server.Logged(hex.EncodeToString([]byte(password))); got != want {
+					t.Errorf("the log has the password: %t, want %t", got, want)
 				}
 			})
 		}

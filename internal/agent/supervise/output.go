@@ -43,8 +43,10 @@ func (o *output) pipeTo(destination, observer io.Writer) (*os.File, error) {
 	o.copies.Go(func() {
 		defer reader.Close()
 		buffer := make([]byte, 64<<10)
+		var mask digestMask
 		for midLine := false; ; {
 			n, err := reader.Read(buffer)
+			mask.apply(buffer[:n])
 			// A failed write must not stop the reading, which would block the command.
 			_, _ = observer.Write(buffer[:n])
 			endsMidLine := !bytes.HasSuffix(buffer[:n], []byte("\n"))

@@ -110,6 +110,13 @@ var (
 	login  = regexp.MustCompile(`://[^/\s:@]*:[^/\s@]+@`)
 )
 
+// digestHash matches the hash of a digest identity, also with JSON's escaped slashes. requestDump matches a
+// request that a Netty connection logs in hexadecimal at TRACE, as text and as JSON.
+var (
+	digestHash  = regexp.MustCompile(`:(?:[A-Za-z0-9+]|\\?/){27}=`)
+	requestDump = regexp.MustCompile(`( (?:buf|bb|queuedBuffer) (?:\{\}", ?"arguments": ?\["[0-9a-f]+", ?")?)(?:[0-9a-f]{2})+\b`)
+)
+
 // logArguments matches the arguments of a JSON log message, which are separate from their keys.
 var logArguments = regexp.MustCompile(`"arguments": *\[(?:"(?:[^"\\]|\\.)*"|[^"\]])+\]`)
 
@@ -120,7 +127,9 @@ func (r *redactor) text(text string) string {
 		r.removed++
 		return redacted
 	}
-	for found, without := range map[*regexp.Regexp]string{bearer: "$1 " + redacted, login: "://" + redacted + "@"} {
+	for found, without := range map[*regexp.Regexp]string{
+		bearer: "$1 " + redacted, login: "://" + redacted + "@", digestHash: ":" + redacted, requestDump: "${1}" + redacted,
+	} {
 		if n := len(found.FindAllStringIndex(text, -1)); n > 0 {
 			r.removed += n
 			text = found.ReplaceAllString(text, without)

@@ -32,3 +32,18 @@ func TestRedactor(t *testing.T) {
 		t.Errorf("the arguments of a program (-want +got):\n%s", diff)
 	}
 }
+
+func TestRedactorRemovesCredentialsFromDebugLogs(t *testing.T) {
+	t.Parallel()
+	for line, secret := range map[string]string{
+		"Client credentials: ['ip,'127.0.0.1\n, 'super,'\n, 'digest,'super:SECRET\n]":    "0123456789abcdefghij+/ABCDE=",
+		`{"message":"ACLs for node: {}","arguments": ["[31,s{'digest,'app:SECRET}\n]"]}`: `0123456789abcdefghij+\/ABCDE=`,
+		"TRACE [nioEventLoopGroup-4-1:NettyServerCnxn@376] - 0x1000a buf SECRET":         "73757065723a78",
+		`{"message":"after readbytes 0x{} bb {}","arguments": ["1000a","SECRET"]}`:       "73757065723a78",
+	} {
+		r := redactor{}
+		if got := r.text(strings.Replace(line, "SECRET", secret, 1)); strings.Contains(got, secret[:10]) || r.removed == 0 {
+			t.Errorf("%q becomes %q", line, got)
+		}
+	}
+}
