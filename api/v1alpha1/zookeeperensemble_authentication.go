@@ -71,3 +71,15 @@ type Kerberos struct {
 	// +kubebuilder:validation:MaxLength=253
 	Krb5ConfigMapName string `json:"krb5ConfigMapName,omitempty"`
 }
+
+// QuotaProtection specifies whether the operator makes the quota znodes read-only.
+// +kubebuilder:validation:Enum=Enabled;Disabled
+type QuotaProtection string
+
+// Values of quotaProtection.
+const (
+	// QuotaProtectionEnabled makes them read-only.
+	QuotaProtectionEnabled QuotaProtection = "Enabled"
+	// QuotaProtectionDisabled leaves their ACLs as they are.
+	QuotaProtectionDisabled QuotaProtection = "Disabled"
+)

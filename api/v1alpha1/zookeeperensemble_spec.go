@@ -24,13 +24,13 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.requireAnyOf) || ('X509' in self.authentication.requireAnyOf) == (has(self.tls) && has(self.tls.client) && has(self.tls.client.clientCAs))",message="ZooKeeper authenticates any client with a certificate from tls.client.clientCAs; set clientCAs and X509 in authentication.requireAnyOf together, or neither"
 // +kubebuilder:validation:XValidation:rule="!has(self.serverLines) || self.serverLines != 'WithClientPorts' || !has(self.tls) || !has(self.tls.client) || self.tls.client.mode != 'Required'",message="serverLines: WithClientPorts opens the plaintext port, which tls.client.mode: Required closes; remove serverLines"
 type ZooKeeperEnsembleSpec struct {
-	// version is the ZooKeeper version to run, such as 3.9.5. Versions 3.7, 3.8 and 3.9 are
-	// supported. Use 3.9.4 or later: older versions have more known data-loss bugs. Upgrade or
+	// version is the ZooKeeper version to run, such as 3.9.7. Versions 3.7, 3.8 and 3.9 are
+	// supported. Use 3.9.7 or later: older versions have published vulnerabilities. Upgrade or
 	// downgrade by one minor version at a time.
 	// +required
 	// +kubebuilder:validation:MinLength=5
 	// +kubebuilder:validation:MaxLength=16
-	// +kubebuilder:validation:XValidation:rule="self.matches('^(0|[1-9][0-9]*)[.](0|[1-9][0-9]*)[.](0|[1-9][0-9]*)$')",message="version must have the form major.minor.patch, such as 3.9.5; use spec.image to choose a build of that version"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(0|[1-9][0-9]*)[.](0|[1-9][0-9]*)[.](0|[1-9][0-9]*)$')",message="version must have the form major.minor.patch, such as 3.9.7; use spec.image to choose a build of that version"
 	// +kubebuilder:validation:XValidation:rule="self.matches('^3[.][789]([.].*)?$')",message="only ZooKeeper 3.7, 3.8 and 3.9 are supported; use the newest 3.9"
 	Version string `json:"version,omitempty"`
 
@@ -40,7 +40,7 @@ type ZooKeeperEnsembleSpec struct {
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^\\S+$')`,message="image must not contain whitespace; use a reference such as registry.example/zookeeper:3.9.5"
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^\\S+$')`,message="image must not contain whitespace; use a reference such as registry.example/zookeeper:3.9.7"
 	Image string `json:"image,omitempty"`
 
 	// replicas is the number of voting members. Use an odd number: three tolerate one failure
@@ -103,6 +103,13 @@ type ZooKeeperEnsembleSpec struct {
 	// keeps its current format.
 	// +optional
 	ServerLines ServerLines `json:"serverLines,omitempty"`
+
+	// quotaProtection is Enabled or Disabled. With Enabled, the operator limits world:anyone to
+	// reading /zookeeper, /zookeeper/quota and the quotas in it, so setquota needs the superuser.
+	// Disabled leaves these ACLs as they are. Changing it does not restart members. If unset, a
+	// new ensemble uses Enabled and one from before this field uses Disabled.
+	// +optional
+	QuotaProtection QuotaProtection `json:"quotaProtection,omitempty"`
 
 	// config sets zoo.cfg properties, such as maxClientCnxns. Values are strings: use "200",
 	// not 200. They are validated before any change is applied. Properties that the operator

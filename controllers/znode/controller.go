@@ -50,6 +50,8 @@ type Reconciler struct {
 	// connect replaces [connectTo] in tests.
 	connect  func(addr, password string) opener
 	progress progressStore
+	// protection has the backoff of [Reconciler.reconcileProtection].
+	protection progressStore
 }
 
 // Reconcile reconciles the objects that name the ensemble of the request, which need not exist.
@@ -126,7 +128,11 @@ func (r *Reconciler) znodesOf(ctx context.Context, ensemble client.ObjectKey) (z
 }
 
 // SetupWithManager starts the reconciler as soon as the CRD is installed and the operator may list its objects.
+// Quota protection starts at once.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	if err := r.setupProtection(mgr); err != nil {
+		return err
+	}
 	return kube.WhenListable(mgr, &v1alpha1.ZooKeeperZnodeList{}, r.Namespaces, func() error {
 		enqueue := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 		return ctrl.NewControllerManagedBy(mgr).
@@ -169,6 +175,5 @@ func needsCheck(update event.UpdateEvent) bool {
 func affectsZnodes(update event.UpdateEvent) bool {
 	before, _ := update.ObjectOld.(*v1alpha1.ZooKeeperEnsemble)
 	after, _ := update.ObjectNew.(*v1alpha1.ZooKeeperEnsemble)
-	return hasNewSpec(update) || whyNotReady(before) != whyNotReady(after) ||
-		before.Status.Life != after.Status.Life || before.Status.Leader != after.Status.Leader
+	return affectsProtection(update) || before.Status.Leader != after.Status.Leader
 }

@@ -10,4 +10,6 @@
 //   - It writes nothing to ZooKeeper or Kubernetes if everything matches.
 //
 // It stores no ownership marker in ZooKeeper, so restores and migrations need no adoption step.
+//
+// A second controller applies each ensemble's spec.quotaProtection.
 package znode

@@ -79,7 +79,7 @@ func (q *quotaObservation) observeAncestors(t tree, folder string) error {
 			q.missing = slices.Insert(q.missing, 0, above)
 			continue
 		}
-		if above == quotaRoot { // ZooKeeper ignores a quota on /
+		if above == quotaRoot { // / cannot have a quota
 			break
 		}
 		q.ancestors = append(q.ancestors, quotaFolder{node, above})

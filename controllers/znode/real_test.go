@@ -56,7 +56,7 @@ func (s *realServer) file(name, content string) string {
 }
 
 // start starts the server with a JAAS login module, further properties and JVM flags.
-func (s *realServer) start(module, properties string, flags ...string) {
+func (s *realServer) start(module, properties string, flags ...string) *zkserver.Server {
 	s.Helper()
 	config := fmt.Sprintf("tickTime=2000\ninitLimit=10\nsyncLimit=5\nstandaloneEnabled=false\nreconfigEnabled=true\nadmin.enableServer=false\nforceSync=no\n"+
 		"enforceQuota=true\nfips-mode=false\nauthProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"+
@@ -64,6 +64,7 @@ func (s *realServer) start(module, properties string, flags ...string) {
 		agentapi.SuperuserDigest(superPassword), s.folder, s.ports.Quorum, s.ports.Election, s.addr, properties)
 	server := zkserver.Launch(s.T, s.jars, s.folder, config, 1, append(flags, "-Djava.security.auth.login.config="+s.file("server.conf", "Server { "+module+"; };"))...)
 	zkserver.Await(s.T, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(s.Context(), s.ports.Client) }, server)
+	return server
 }
 
 // client connects without credentials, or with a certificate.

@@ -34,6 +34,8 @@ const (
 	DefaultReplayProtection
 	// DefaultLogRedaction keeps the superuser's digest and password out of the servers' logs.
 	DefaultLogRedaction
+	// DefaultQuotaProtection makes /zookeeper and the quota znodes read-only.
+	DefaultQuotaProtection
 )
 
 // laterDefaults lists every default of a [DefaultSet]. Append to it; never rename or reorder.
@@ -58,6 +60,7 @@ var laterDefaults = []struct {
 	{DefaultPlatformIDs, "platform-ids", ""},
 	{DefaultReplayProtection, "replay-protection", "a fix for a ZooKeeper bug that loses znodes and ACLs when a member copies the leader's data"},
 	{DefaultLogRedaction, "log-redaction", "debug logs without the superuser's credentials"},
+	{DefaultQuotaProtection, "quota-protection", ""},
 }
 
 // DefaultsAnnotation names the defaults of an ensemble on its StatefulSets, Pods, PVCs and
