@@ -108,7 +108,7 @@ func TestAChangeIsJudgedByWhatAllRan(t *testing.T) {
 				h.tries(e)
 			}
 			c.after(h, e)
-			h.wants(e, "3.9.5", false)
+			h.wants(e, "3.9.7", false)
 			h.untilStalls(e, v1alpha1.ReasonInvalidSpec)
 			if !says(e, "spec.version", "3.7") {
 				t.Errorf("the status must say what the members ran: %s", e.Status.Activity)
@@ -117,7 +117,7 @@ func TestAChangeIsJudgedByWhatAllRan(t *testing.T) {
 			h.wants(e, "3.8.6", false)
 			h.scheduled()
 			h.awaitSettled(e)
-			h.wants(e, "3.9.5", false)
+			h.wants(e, "3.9.7", false)
 			h.awaitSettled(e)
 		})
 	}
@@ -181,9 +181,9 @@ func TestWhatAllRanIsGoneWhileARevisionIsHeld(t *testing.T) {
 	h.invariants.lenient = true
 	e := h.ensemble(3)
 	h.awaitSettled(e)
-	h.wants(e, "3.9.6", true)
+	h.wants(e, "3.9.8", true)
 	broken := h.triedInVain()
-	h.servers.withdraw(":3.9.5")
+	h.servers.withdraw(":3.9.7")
 	lost := ""
 	for name := range h.pods() {
 		if name != broken {
@@ -192,7 +192,7 @@ func TestWhatAllRanIsGoneWhileARevisionIsHeld(t *testing.T) {
 	}
 	h.deletePod(lost)
 	h.untilWaits(e, v1alpha1.ReasonQuorumLost)
-	h.wants(e, "3.9.6", false)
+	h.wants(e, "3.9.8", false)
 	h.awaitSettled(e)
 }
 

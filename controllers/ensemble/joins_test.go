@@ -48,6 +48,6 @@ func TestAnotherVersionThanWasMadeForDoesNotJoin(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Image, e.Spec.Observers.Replicas = wrong, 1 })
 	h.untilStalls(e, v1alpha1.ReasonVersionDiffers)
 	h.eventually("the observer runs", func() bool { return h.servers.isUp(101) })
-	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version, e.Spec.Image = "3.9.6", "" })
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version, e.Spec.Image = "3.9.8", "" })
 	h.awaitSettled(e)
 }

@@ -41,7 +41,7 @@ func TestAnEnsembleIsFormed(t *testing.T) {
 			t.Errorf("%T %s is missing", object, name)
 		}
 	}
-	if e.Status.ReadyReplicas != 3 || e.Status.UpdatedReplicas != 3 || e.Status.Leader == "" || e.Status.Version != "3.9.5" {
+	if e.Status.ReadyReplicas != 3 || e.Status.UpdatedReplicas != 3 || e.Status.Leader == "" || e.Status.Version != "3.9.7" {
 		t.Errorf("the status does not tell what is: %+v", e.Status)
 	}
 	if e.Status.ReadyVoters != "3/3" || len(e.Status.Members) != 3 || e.Status.Members[2].Pod != "zk-2" {

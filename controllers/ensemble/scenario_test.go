@@ -211,7 +211,7 @@ func (h *harness) ensemble(replicas int32, change ...func(*v1alpha1.ZooKeeperEns
 	h.Helper()
 	e := &v1alpha1.ZooKeeperEnsemble{
 		ObjectMeta: metav1.ObjectMeta{Name: "zk", Namespace: h.namespace},
-		Spec:       v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.5", Replicas: replicas},
+		Spec:       v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.7", Replicas: replicas},
 	}
 	for _, f := range change {
 		f(e)

@@ -143,7 +143,7 @@ func TestUnwiseSpecificationsAreWarnedOf(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.operator()
-	e := h.ensemble(2, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.8.6" })
+	e := h.ensemble(2, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.8.8" })
 	h.eventually("both warnings are in the status", func() bool { return h.get(e.Name, e) && len(e.Status.Warnings) == 2 })
 	for i, words := range []string{"spec.replicas", "ZOOKEEPER-4712"} {
 		if !strings.Contains(e.Status.Warnings[i], words) {

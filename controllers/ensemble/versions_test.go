@@ -13,7 +13,7 @@ import (
 func TestNoServerOfAnotherVersionJoins(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.ensemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.5" })
+	e := h.ensemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7" })
 	h.awaitSettled(e)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Image, e.Spec.Replicas, e.Spec.Observers.Replicas = "mirror/zookeeper:3.9.4", 3, 1
@@ -27,7 +27,7 @@ func TestNoServerOfAnotherVersionJoins(t *testing.T) {
 			wrong++
 		}
 	}
-	if wrong > 1 || len(h.servers.Membership().Observers()) > 0 || !says(e, "3.9.5") {
+	if wrong > 1 || len(h.servers.Membership().Observers()) > 0 || !says(e, "3.9.7") {
 		t.Errorf("%d members run another version, or nobody is told: %s: %s", wrong, h.servers.Membership().String(), e.Status.Activity)
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Image = "" })
@@ -43,14 +43,14 @@ func TestVersionsFollowTheRulesOfUpgrades(t *testing.T) {
 	e := h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.8.6" })
 	h.awaitSettled(e)
 	before := h.pods()
-	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.5"; e.Spec.Image = "mirror/zookeeper:3.9.4" })
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7"; e.Spec.Image = "mirror/zookeeper:3.9.4" })
 	h.untilStalls(e, v1alpha1.ReasonVersionDiffers)
-	if !says(e, "3.9.5") || e.Status.UpdatedReplicas != 1 {
+	if !says(e, "3.9.7") || e.Status.UpdatedReplicas != 1 {
 		t.Errorf("an image of another version stops at the first member, not at %d: %s", e.Status.UpdatedReplicas, e.Status.Activity)
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Image = "" })
 	h.awaitSettled(e)
-	if e.Status.Version != "3.9.5" {
+	if e.Status.Version != "3.9.7" {
 		t.Errorf("the version is %q", e.Status.Version)
 	}
 	for name, pod := range h.pods() {
@@ -65,7 +65,7 @@ func TestVersionsFollowTheRulesOfUpgrades(t *testing.T) {
 		t.Errorf("the status must name the way: %s", e.Status.Activity)
 	}
 	h.untouched(before)
-	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.5" })
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7" })
 	h.awaitSettled(e)
 	h.untouched(before)
 }

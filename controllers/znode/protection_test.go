@@ -53,7 +53,7 @@ func TestProtectionAppliesToNewEnsemblesAndOnRequest(t *testing.T) {
 				t.Errorf("got %d sessions and a requeue after %v, want %d and none", len(h.logins), delay, tt.sessions)
 			}
 			if tt.sessions > 0 {
-				h.has(quotaRoot, "[world:anyone:r] ")
+				h.has(quotaRoot, "[world:anyone:r]")
 			}
 		})
 	}
@@ -74,7 +74,7 @@ func TestProtectionRetriesAndReportsAPersistentFailure(t *testing.T) {
 	h.recorded("Warning " + eventProtectionFailed)
 	h.members.SetAgent(1, &agentapi.State{PodUID: string(h.pod.UID)})
 	h.reconcileProtection()
-	h.has(quotaRoot, "[world:anyone:r] ")
+	h.has(quotaRoot, "[world:anyone:r]")
 }
 
 func TestProtectionIsCheckedOnlyAfterRelevantChanges(t *testing.T) {
@@ -127,7 +127,7 @@ func TestRealServersProtectQuotas(t *testing.T) {
 				if stat.Aversion != 1 {
 					t.Errorf("the ACL was written %d times, want once", stat.Aversion)
 				}
-				s.has(quotaRoot+"/delegated", "[world:anyone:r, sasl:admin:cdrwa] ")
+				s.has(quotaRoot+"/delegated", "[world:anyone:r sasl:admin:cdrwa]")
 
 				s.root = fmt.Sprint("/app", start)
 				s.sync("AsSpecified", "path: $, quota: {nodes: 3}, "+enforced)

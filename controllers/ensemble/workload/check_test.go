@@ -250,11 +250,11 @@ func javaFlag(text string) func(*v1alpha1.ZooKeeperEnsembleSpec) {
 // field and the way back.
 func TestWarnings(t *testing.T) {
 	t.Parallel()
-	if got := workload.ConfigOf(input().Ensemble).Warnings(); got != nil {
+	if got := workload.ConfigOf(input(patched).Ensemble).Warnings(); got != nil {
 		t.Errorf("an ensemble that chooses nothing is warned: %q", got)
 	}
 	for _, off := range []string{"true", "yes", "False", " ", "0"} {
-		if got := workload.ConfigOf(input(variable("JMXDISABLE", off)).Ensemble).Warnings(); got != nil {
+		if got := workload.ConfigOf(input(patched, variable("JMXDISABLE", off)).Ensemble).Warnings(); got != nil {
 			t.Errorf("JMX is off with JMXDISABLE=%q, and yet: %q", off, got)
 		}
 	}
@@ -276,7 +276,7 @@ func TestWarnings(t *testing.T) {
 			s.JVM.Flags = []string{"-Dcom.sun.management.jmxremote.port=9010"}
 		}, "spec.jvm.flags: "},
 		"a debugger":     {func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.JVM.Flags = []string{"-agentlib:jdwp=server=y"} }, "spec.jvm.flags: "},
-		"an old version": {func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = "3.7.2" }, "spec.version: 3.7.2 lacks the fix for CVE-2024-23944"},
+		"an old version": {func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = "3.8.8" }, "spec.version: 3.8.8 lacks the fix for ZOOKEEPER-4712"},
 		"a total":        {func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Config = map[string]string{"maxCnxns": "1000"} }, "spec.config: maxCnxns: "},
 		"root": {func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsUser: &root, RunAsNonRoot: &no}
@@ -285,7 +285,7 @@ func TestWarnings(t *testing.T) {
 			s.Pod.SecurityContext = &corev1.PodSecurityContext{SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeUnconfined}}
 		}, "spec.pod.securityContext: "},
 	} {
-		got := workload.ConfigOf(input(c.choose).Ensemble).Warnings()
+		got := workload.ConfigOf(input(patched, c.choose).Ensemble).Warnings()
 		if len(got) != 1 || !strings.HasPrefix(got[0], c.want) || !strings.Contains(got[0], "Fix: ") {
 			t.Errorf("%s: warned of %q, want %q", name, got, c.want)
 		}
@@ -348,3 +348,6 @@ func TestMistakesAreToldInOneOrder(t *testing.T) {
 		}
 	}
 }
+
+// patched selects a version without known vulnerabilities.
+func patched(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = "3.9.7" }

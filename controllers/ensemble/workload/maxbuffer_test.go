@@ -97,7 +97,7 @@ func TestCheckBufferLimits(t *testing.T) {
 func TestVeryLargeFlagsStayValid(t *testing.T) {
 	t.Parallel()
 	for flag, warnings := range map[string]int{"-Djute.maxbuffer=0x7fffffff": 0, "-Djute.maxbuffer=1073741824": 0, "-Djute.maxbuffer=4294967296": 1} {
-		e := input(javaFlag(flag)).Ensemble
+		e := input(patched, javaFlag(flag)).Ensemble
 		before := workload.ConfigOf(e)
 		after := before.With(workload.AllDefaults())
 		err := workload.CheckBufferLimits(e, after.BufferLimits(), []workload.BufferLimits{before.BufferLimits()})
