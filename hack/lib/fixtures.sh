@@ -5,6 +5,7 @@
 #
 #   hack/lib/fixtures.sh fa7494f controllers/workload
 #   hack/lib/fixtures.sh e89f0bc internal/plugin
+#   hack/lib/fixtures.sh 6514081 internal/plugin/data
 #
 # The second argument is the package of that commit into which testdata/writers/COMMIT_test.go is compiled.
 # shellcheck source=hack/lib/lib.sh
@@ -26,10 +27,16 @@ for program in zookeeper-agent zookeeper-archiver; do
 done
 echo "{\"Replace\": {\"$tree/$package/fixtures_test.go\": \"$stored/testdata/writers/${commit}_test.go\"}}" >"$built/overlay.json"
 go -C "$tree" test -c -vet=off -overlay "$built/overlay.json" -o "$built/writer" "./$package"
-go -C "$stored" test -c -o "$built/driver"
+go -C "$stored" test -c -vet=off -o "$built/driver"
 
 log "writing the fixtures"
+tests=^TestWriteFixtures$
+if [[ -d $tree/internal/plugin/migrate ]]; then
+  tests+='|^TestWriteMigrationFixtures$'
+  # The tests of that commit compare these manifests with what its kubectl zk migrate writes.
+  install -D -m 644 -t "$stored/testdata/$commit/migration" "$tree"/internal/plugin/migrate/testdata/{live,offline}.yaml
+fi
 cd "$stored"
 # shellcheck disable=SC2016 # The inner shell expands it.
-FIXTURES=testdata/$commit PROGRAMS=$built JARS=$jars unshare --map-root-user --net \
-  sh -c 'ip link set lo up && exec "$PROGRAMS/driver" -test.run "^TestWriteFixtures$" -test.timeout 15m'
+FIXTURES=testdata/$commit PROGRAMS=$built JARS=$jars TESTS=$tests unshare --map-root-user --net \
+  sh -c 'ip link set lo up && exec "$PROGRAMS/driver" -test.run "$TESTS" -test.timeout 15m'

@@ -27,6 +27,8 @@ const (
 	hostSuffix = "zk-servers.default.svc.cluster.local"
 	// laterLife is the life of a volume that was restored in place.
 	laterLife agentapi.Life = 30_000_000
+	// migratingID is the server ID of the member in a live migration.
+	migratingID = 21
 )
 
 // znode is a znode as a client reads it.

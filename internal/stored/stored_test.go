@@ -20,15 +20,30 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/command"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin"
+	"github.com/zkensemble/zookeeper-operator/internal/releases"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // lives has each released commit, with the life of its volumes.
-var lives = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife}
+var lives = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife}
 
-// backups is the folder of the first commit that could write backups.
-const backups = "testdata/e89f0bc/"
+func TestEveryReleaseHasFixtures(t *testing.T) {
+	t.Parallel()
+	for _, release := range releases.All() {
+		if _, exists := lives[release.Name]; !exists {
+			t.Errorf("write the fixtures of %s with hack/lib/fixtures.sh, and add it to lives", release.Name)
+		}
+	}
+}
+
+// withBackups runs a test with the folder of each release but the first, which could not write backups.
+func withBackups(t *testing.T, test func(t *testing.T, backups string)) {
+	t.Helper()
+	for _, release := range releases.All()[1:] {
+		t.Run(release.Name, func(t *testing.T) { test(t, "testdata/"+release.Name+"/") })
+	}
+}
 
 func podIn(t *testing.T, root string, life agentapi.Life) prepare.Options {
 	t.Helper()
@@ -56,6 +71,7 @@ func TestVolumesOpen(t *testing.T) {
 			if result.ID != 1 || result.Blank || result.Joiner || result.Granted || result.AwaitsBackup || result.List != agentapi.FromVolume {
 				t.Errorf("the member does not start as the voter that it was: %+v", result)
 			}
+			must(t, second(admit(t, pod)))
 			after := filesIn(t, root)
 			for name, content := range before {
 				if now, exists := after[name]; name != "data/conf/zoo.cfg" && (!exists || now != content) {
@@ -107,57 +123,69 @@ func TestRecordsKeepTheirNamesAndContent(t *testing.T) {
 
 func TestABackupIsRestored(t *testing.T) {
 	t.Parallel()
-	root := t.TempDir()
-	mountRecords(t, backups+recordsFile, root)
-	pod := podIn(t, root, 0)
-	tar, err := gzip.NewReader(strings.NewReader(readFile(t, backups+"backup.tar.gz")))
-	must(t, err)
-	received, err := prepare.Receive(pod, tar, backupfile.Point{}, time.Now())
-	must(t, err)
-	must(t, received.Install())
-	data, logs := pod.Files()
-	compareTrees(t, withoutEphemerals(readTree(t, backups+backupTreeFile)), treeIn(t, data, logs))
+	withBackups(t, func(t *testing.T, backups string) {
+		t.Helper()
+		root := t.TempDir()
+		mountRecords(t, backups+recordsFile, root)
+		pod := podIn(t, root, 0)
+		tar, err := gzip.NewReader(strings.NewReader(readFile(t, backups+"backup.tar.gz")))
+		must(t, err)
+		received, err := prepare.Receive(pod, tar, backupfile.Point{}, time.Now())
+		must(t, err)
+		must(t, received.Install())
+		data, logs := pod.Files()
+		compareTrees(t, withoutEphemerals(readTree(t, backups+backupTreeFile)), treeIn(t, data, logs))
+	})
 }
 
 func TestBackupsGiveTheSameExport(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"backup.tar.gz", "backup.tar.gz.age"} {
-		var out, log bytes.Buffer
-		if code := plugin.Run([]string{"export", "--path", "/app", "-f", backups + name, "-i", backups + keyFile}, nil, &out, &log); code != 0 {
-			t.Fatalf("%s: %s", name, &log)
+	withBackups(t, func(t *testing.T, backups string) {
+		t.Helper()
+		for _, name := range []string{"backup.tar.gz", "backup.tar.gz.age"} {
+			var out, log bytes.Buffer
+			if code := plugin.Run([]string{"export", "--path", "/app", "-f", backups + name, "-i", backups + keyFile}, nil, &out, &log); code != 0 {
+				t.Fatalf("%s: %s", name, &log)
+			}
+			if diff := cmp.Diff(readFile(t, backups+"export.json"), out.String()); diff != "" {
+				t.Errorf("%s (-released +today):\n%s", name, diff)
+			}
 		}
-		if diff := cmp.Diff(readFile(t, backups+"export.json"), out.String()); diff != "" {
-			t.Errorf("%s (-released +today):\n%s", name, diff)
-		}
-	}
+	})
 }
 
 func TestAnExportOpens(t *testing.T) {
 	t.Parallel()
-	export, err := subtree.Read(strings.NewReader(readFile(t, backups+"export.json")))
-	must(t, err)
-	want := withoutEphemerals(readTree(t, backups+backupTreeFile))
-	for i := range want {
-		want[i].Version, want[i].ACLVersion = 0, 0 // an export has none
-	}
-	compareTrees(t, want, export.Znodes)
+	withBackups(t, func(t *testing.T, backups string) {
+		t.Helper()
+		export, err := subtree.Read(strings.NewReader(readFile(t, backups+"export.json")))
+		must(t, err)
+		want := withoutEphemerals(readTree(t, backups+backupTreeFile))
+		for i := range want {
+			want[i].Version, want[i].ACLVersion = 0, 0 // an export has none
+		}
+		compareTrees(t, want, export.Znodes)
+	})
 }
 
 func TestArchivesAreRestored(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"archive", "archive-encrypted"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			store, unpacked := t.TempDir(), t.TempDir()
-			must(t, os.CopyFS(store, os.DirFS(backups+name))) // a reader writes a hold
-			env := map[string]string{"ARCHIVER_CONFIG": fmt.Sprintf(`{"store":{"folder":%q},"version":"3.9.5"}`, store)}
-			arguments := []string{"unpack", unpacked, "--from", "default/zk", "--identity", backups + keyFile, "--scratch-dir", t.TempDir(), "--result-file", os.DevNull}
-			process := command.Process{Getenv: func(name string) string { return env[name] }, Out: t.Output(), Err: t.Output()}
-			if code := command.Run(t.Context(), arguments, process); code != 0 {
-				t.Fatalf("exit code %d", code)
-			}
-			files := os.DirFS(filepath.Join(unpacked, "version-2"))
-			compareTrees(t, withoutEphemerals(readTree(t, backups+backupTreeFile)), treeIn(t, files, files))
-		})
-	}
+	withBackups(t, func(t *testing.T, backups string) {
+		t.Helper()
+		for _, name := range []string{"archive", "archive-encrypted"} {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				store, unpacked := t.TempDir(), t.TempDir()
+				must(t, os.CopyFS(store, os.DirFS(backups+name))) // a reader writes a hold
+				env := map[string]string{"ARCHIVER_CONFIG": fmt.Sprintf(`{"store":{"folder":%q},"version":"3.9.7"}`, store)}
+				arguments := []string{"unpack", unpacked, "--from", "default/zk", "--identity", backups + keyFile, "--scratch-dir", t.TempDir(), "--result-file", os.DevNull}
+				process := command.Process{Getenv: func(name string) string { return env[name] }, Out: t.Output(), Err: t.Output()}
+				if code := command.Run(t.Context(), arguments, process); code != 0 {
+					t.Fatalf("exit code %d", code)
+				}
+				files := os.DirFS(filepath.Join(unpacked, "version-2"))
+				compareTrees(t, withoutEphemerals(readTree(t, backups+backupTreeFile)), treeIn(t, files, files))
+			})
+		}
+	})
 }

@@ -32,16 +32,17 @@ type writer struct {
 	*testing.T
 	root, programs, output string
 	life                   agentapi.Life
+	source                 string // the server lines of a live migration
 	agent                  *exec.Cmd
 	client                 *zk.Conn
 }
 
-// TestWriteFixtures is run by hack/lib/fixtures.sh.
-func TestWriteFixtures(t *testing.T) {
+func newWriter(t *testing.T, folder string) *writer {
+	t.Helper()
 	if os.Getenv("FIXTURES") == "" {
 		t.Skip("writes fixtures: run hack/lib/fixtures.sh")
 	}
-	w := &writer{T: t, root: t.TempDir(), programs: os.Getenv("PROGRAMS"), output: os.Getenv("FIXTURES")}
+	w := &writer{T: t, root: t.TempDir(), programs: os.Getenv("PROGRAMS"), output: filepath.Join(os.Getenv("FIXTURES"), folder)}
 	must(t, os.MkdirAll(w.output, 0o755))
 	for _, volume := range []string{"data", "datalog", "state"} {
 		must(t, os.Mkdir(filepath.Join(w.root, volume), 0o755))
@@ -50,7 +51,12 @@ func TestWriteFixtures(t *testing.T) {
 	writeFile(t, w.root+"/hosts", "127.0.0.1 localhost zk-0."+hostSuffix+"\n")
 	writeFile(t, w.root+"/server", fmt.Sprintf("#!/bin/sh\nexec java -Xmx128m -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Djdk.net.hosts.file=%s/hosts "+
 		"-cp '%s/*' org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\" >/dev/null\n", w.root, os.Getenv("JARS")))
+	return w
+}
 
+// TestWriteFixtures is run by hack/lib/fixtures.sh.
+func TestWriteFixtures(t *testing.T) {
+	w := newWriter(t, "")
 	w.records("")
 	w.start()
 	w.connect()
@@ -78,7 +84,7 @@ func (w *writer) run(test string, input []byte, env ...string) {
 // records writes and mounts the ConfigMaps, before the formation or with a committed server list.
 func (w *writer) records(committed string) {
 	file := filepath.Join(w.output, recordsFile)
-	w.run("TestWriteRecords", nil, "OUTPUT="+file, "LIFE="+w.life.String(), "COMMITTED="+committed)
+	w.run("TestWriteRecords", nil, "OUTPUT="+file, "LIFE="+w.life.String(), "COMMITTED="+committed, "SOURCE="+w.source)
 	mountRecords(w.T, file, w.root)
 	config := w.root + "/config/zoo.cfg"
 	writeFile(w.T, config, strings.ReplaceAll(readFile(w.T, config), "=/data", "="+w.root+"/data"))
@@ -91,6 +97,9 @@ func (w *writer) start() {
 	}
 	if _, err := os.Stat(w.programs + "/zookeeper-archiver"); err == nil {
 		arguments = append(arguments, "--archive", "--life="+w.life.String())
+	}
+	if w.source != "" {
+		arguments = append(arguments, fmt.Sprintf("--%s=%d", agentapi.FlagIDOffset, migratingID))
 	}
 	agent := exec.CommandContext(w.Context(), w.programs+"/zookeeper-agent", arguments...)
 	agent.Env, agent.Stderr = append(os.Environ(), "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1"), os.Stderr
@@ -203,7 +212,7 @@ func (w *writer) writeBackups() []byte {
 		archiver := exec.CommandContext(w.Context(), w.programs+"/zookeeper-archiver", "run", "--listen", address, "--interval", "200ms",
 			"--superuser-dir", w.root+"/superuser", "--scratch-dir", w.TempDir())
 		archiver.Env = []string{fmt.Sprintf(`ARCHIVER_CONFIG={"store":{"folder":%q},"ensemble":{"namespace":"default","name":"zk","uid":"1c2d3e4f"},`+
-			`"version":"3.9.5","servers":"127.0.0.1","continuous":true,"recipients":[%s]}`, folder, store[1])}
+			`"version":"3.9.7","servers":"127.0.0.1","continuous":true,"recipients":[%s]}`, folder, store[1])}
 		archiver.Stderr = os.Stderr
 		must(w.T, archiver.Start())
 		archivers[address] = archiver
@@ -218,7 +227,7 @@ func (w *writer) writeBackups() []byte {
 		must(w.T, archiver.Wait())
 	}
 	w.writeTree(backupTreeFile)
-	saved := w.request(http.MethodGet, backupURL+"?version=3.9.5", nil)
+	saved := w.request(http.MethodGet, backupURL+"?version=3.9.7", nil)
 	plain := filepath.Join(w.output, "backup.tar.gz")
 	w.run("TestWriteBackup", saved, "OUTPUT="+plain)
 	w.run("TestWriteBackup", saved, "OUTPUT="+plain+".age", "RECIPIENT="+recipient)
@@ -243,12 +252,16 @@ func (w *writer) writeVolumes() {
 	w.writeTree(volumeTreeFile)
 	w.stop()
 	w.records(string(committed))
+	w.copyVolumes("volumes")
+}
+
+func (w *writer) copyVolumes(folder string) {
 	for name, content := range filesIn(w.T, w.root) {
 		if strings.HasPrefix(name, "data") {
 			if strings.HasPrefix(name, "data/conf") {
 				content = strings.ReplaceAll(content, w.root, "") // the paths as they are in a Pod
 			}
-			writeFile(w.T, filepath.Join(w.output, "volumes", name), content)
+			writeFile(w.T, filepath.Join(w.output, folder, name), content)
 		}
 	}
 }
