@@ -1582,7 +1582,7 @@ spec:
                 type: string
                 x-kubernetes-validations:
                 - message: image must not contain whitespace; use a reference such
-                    as registry.example/zookeeper:3.9.5
+                    as registry.example/zookeeper:3.9.7
                   rule: self.matches('^\\S+$')
               jvm:
                 description: jvm configures the heap size and flags of the servers'
@@ -4300,6 +4300,16 @@ spec:
                 - Pulsar
                 - Pinot
                 type: string
+              quotaProtection:
+                description: |-
+                  quotaProtection is Enabled or Disabled. With Enabled, the operator limits world:anyone to
+                  reading /zookeeper, /zookeeper/quota and the quotas in it, so setquota needs the superuser.
+                  Disabled leaves these ACLs as they are. Changing it does not restart members. If unset, a
+                  new ensemble uses Enabled and one from before this field uses Disabled.
+                enum:
+                - Enabled
+                - Disabled
+                type: string
               repair:
                 description: repair configures the repair of members with corrupt
                   or diverged data.
@@ -4315,6 +4325,15 @@ spec:
                     - Manual
                     type: string
                 type: object
+              replayProtection:
+                description: |-
+                  replayProtection is Enabled or Disabled. With Enabled, servers start through a launcher that
+                  keeps ZooKeeper from losing child znodes and ACLs when it loads or copies a snapshot. Disable
+                  it only if a custom image fails with it. Changing it triggers a rolling update. Defaults to Enabled.
+                enum:
+                - Enabled
+                - Disabled
+                type: string
               replicas:
                 default: 3
                 description: |-
@@ -5080,14 +5099,14 @@ spec:
                 type: object
               version:
                 description: |-
-                  version is the ZooKeeper version to run, such as 3.9.5. Versions 3.7, 3.8 and 3.9 are
-                  supported. Use 3.9.4 or later: older versions have more known data-loss bugs. Upgrade or
+                  version is the ZooKeeper version to run, such as 3.9.7. Versions 3.7, 3.8 and 3.9 are
+                  supported. Use 3.9.7 or later: older versions have published vulnerabilities. Upgrade or
                   downgrade by one minor version at a time.
                 maxLength: 16
                 minLength: 5
                 type: string
                 x-kubernetes-validations:
-                - message: version must have the form major.minor.patch, such as 3.9.5;
+                - message: version must have the form major.minor.patch, such as 3.9.7;
                     use spec.image to choose a build of that version
                   rule: self.matches('^(0|[1-9][0-9]*)[.](0|[1-9][0-9]*)[.](0|[1-9][0-9]*)$')
                 - message: only ZooKeeper 3.7, 3.8 and 3.9 are supported; use the
