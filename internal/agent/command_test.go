@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 
 // pod is a member's directories and the agent's command line.
 type pod struct {
-	t       *testing.T
+	t       testing.TB
 	root    string
 	listen  string
 	metrics string
@@ -46,13 +46,13 @@ type pod struct {
 	user    uint32 // of the agent, if not the test's
 }
 
-func newPod(t *testing.T) *pod {
-	t.Helper()
-	prereq.Programs(t, "coreutils", "sleep")
-	p := &pod{t: t, root: t.TempDir(), listen: ports.Address(t), metrics: ports.Address(t), ips: "127.0.0.1"}
+func newPod(tb testing.TB) *pod {
+	tb.Helper()
+	prereq.Programs(tb, "coreutils", "sleep")
+	p := &pod{t: tb, root: tb.TempDir(), listen: ports.Address(tb), metrics: ports.Address(tb), ips: "127.0.0.1"}
 	for _, dir := range []string{"data", "config", "members", "formation", "superuser", "state"} {
 		if err := os.Mkdir(p.path(dir), 0o755); err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 	}
 	p.write("config/zoo.cfg", "tickTime=2000\n", 0o644)

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -77,23 +79,18 @@ func TestRealServersAreRepaired(t *testing.T) {
 			stale.repair()
 
 			// All members are killed under writes, and none of them requests a repair.
-			client := intact.connect()
-			go func() {
-				for err := error(nil); err == nil; {
-					_, err = client.Set("/later", nil, -1)
-				}
-			}()
+			load := startWorkload(t, all, treemodel.Options{Rate: 200, Fill: 200})
 			emptied.create("/last")
 			for _, m := range all {
 				m.kill()
 			}
-			client.Close()
 			for _, m := range all {
 				m.write("data/version-2/log.ff00000001", "", 0o600) // as a full volume leaves it
 				m.launch()
 			}
 			for _, m := range all {
 				m.expectNode("/last")
+				m.must(m.compare(load))
 			}
 		})
 	}
@@ -104,26 +101,47 @@ type realPod struct {
 	*pod
 	ordinal int
 	agent   *exec.Cmd
+	flags   []string // of the agent
 }
 
-func newRealEnsemble(t *testing.T, release string) (all []*realPod) {
-	t.Helper()
-	jars, list := zkserver.Jars(t, release), ""
-	for i := range 3 {
-		m, ports := &realPod{pod: newPod(t), ordinal: i}, zkserver.FreePorts(t)
+// realSpec describes the members of a test.
+type realSpec struct {
+	release     string
+	properties  string
+	shell       string // runs before the start script
+	unprotected bool
+}
+
+// configure returns the members of a new ensemble and their server list, and starts nothing.
+func (s realSpec) configure(tb testing.TB, count int) (all []*realPod, list string) {
+	tb.Helper()
+	script := zkserver.StartScript(tb, s.release)
+	for i := range count {
+		m, ports := &realPod{pod: newPod(tb), ordinal: i}, zkserver.FreePorts(tb)
+		if s.unprotected {
+			m.flags = []string{"--" + agentapi.FlagReplayProtection + "=false"}
+		}
 		m.client = fmt.Sprint("127.0.0.1:", ports.Client)
 		list += fmt.Sprintf("server.%d=127.0.0.1:%d:%d:participant;%s\n", i+1, ports.Quorum, ports.Election, m.client)
 		m.write("superuser/digest", agentapi.SuperuserDigest(password), 0o600)
 		m.write("config/zoo.cfg", "dataDir="+m.path("data")+"\ntickTime=1000\ninitLimit=20\nsyncLimit=10\nstandaloneEnabled=false\nreconfigEnabled=true\n"+
-			"db.autocreate=false\nadmin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr,mntr,ruok\n", 0o644)
-		m.write("server", fmt.Sprintf("#!/bin/sh\nexec java -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s/*' "+
-			"org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n", jars), 0o755)
-		t.Cleanup(m.kill)
+			"db.autocreate=false\nadmin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr,mntr,ruok\n"+s.properties, 0o644)
+		m.write("server", fmt.Sprintf("#!/bin/sh\necho $$ >>%s\n%s\nexec %s \"$@\"\n", m.path("pids"), s.shell, script), 0o755)
+		tb.Cleanup(m.kill)
 		all = append(all, m)
 	}
 	for _, m := range all {
 		m.write("formation/servers", list, 0o644)
 		m.write("formation/state", "open", 0o644)
+	}
+	return all, list
+}
+
+// start returns when all members serve.
+func (s realSpec) start(tb testing.TB, count int) []*realPod {
+	tb.Helper()
+	all, list := s.configure(tb, count)
+	for _, m := range all {
 		m.launch()
 	}
 	for _, m := range all {
@@ -132,6 +150,25 @@ func newRealEnsemble(t *testing.T, release string) (all []*realPod) {
 		m.write("members/membership", list+"version=100000000\n", 0o644)
 	}
 	return all
+}
+
+func newRealEnsemble(t *testing.T, release string) []*realPod {
+	t.Helper()
+	return realSpec{release: release}.start(t, 3)
+}
+
+// serverPIDs returns the process ID of each start of the server.
+func (m *realPod) serverPIDs() []string {
+	pids, err := os.ReadFile(m.path("pids"))
+	m.must(err)
+	return strings.Fields(string(pids))
+}
+
+func (m *realPod) signalServer(signal syscall.Signal) {
+	pids := m.serverPIDs()
+	pid, err := strconv.Atoi(pids[len(pids)-1])
+	m.must(err)
+	m.must(syscall.Kill(pid, signal))
 }
 
 func (m *realPod) must(err error) {
@@ -144,6 +181,7 @@ func (m *realPod) launch() {
 	m.agent = exec.Command(os.Args[0], "run", "--host-suffix=zk-servers.ns.svc", "--data-dir="+m.path("data"), "--config-dir="+m.path("config"),
 		"--members-dir="+m.path("members"), "--formation-dir="+m.path("formation"), "--superuser-dir="+m.path("superuser"), "--state-dir="+m.path("state"),
 		"--listen="+m.listen, "--metrics-listen="+m.metrics, "--backup-listen=127.0.0.1:0", "--client-addr="+m.client, "--resolv-conf=", "--server="+m.path("server"))
+	m.agent.Args = append(m.agent.Args, m.flags...)
 	m.agent.Env = append(os.Environ(), asAgent+"=1", fmt.Sprint("POD_NAME=zk-", m.ordinal), "POD_UID=pod-a", "POD_IP=127.0.0.1")
 	log, err := os.Create(m.path("log"))
 	m.must(err)
