@@ -31,12 +31,12 @@ func TestLint_ManifestInput(t *testing.T) {
 	if got := runWith(ensembleHead+"  version: [\n", "lint", "-f", "-"); got.code != 2 || !strings.Contains(got.err, "cannot be read") {
 		t.Errorf("a manifest that is no YAML: %+v", got)
 	}
-	chart := "{{- if .Values.zk }}\n" + ensembleHead + "  version: 3.9.5\n{{- end }}\n"
+	chart := "{{- if .Values.zk }}\n" + ensembleHead + "  version: 3.9.7\n{{- end }}\n"
 	if got := runWith(chart, "lint", "-f", "-"); got.code != 2 || !strings.Contains(got.err, "is a template of a Kubernetes manifest") {
 		t.Errorf("the template of a manifest: %+v", got)
 	}
-	wrong := ensembleHead + "  version: 3.9.5\n  config: {ssl.keyStore.password: sesame}\n"
-	if got := runWith(wrong, "lint", "-f", "-"); got.code != 1 || strings.Contains(got.out, "sesame") || !strings.HasSuffix(got.out, "1 error, 0 warnings for ZooKeeper 3.9.5\n") {
+	wrong := ensembleHead + "  version: 3.9.7\n  config: {ssl.keyStore.password: sesame}\n"
+	if got := runWith(wrong, "lint", "-f", "-"); got.code != 1 || strings.Contains(got.out, "sesame") || !strings.HasSuffix(got.out, "1 error, 0 warnings for ZooKeeper 3.9.7\n") {
 		t.Errorf("a secret in a manifest: %+v", got)
 	}
 }

@@ -90,7 +90,7 @@ func (d *fixture) expectGolden(t *testing.T, name, line string, code int) {
 func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 	d.Helper()
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
-	e.Spec.Version, e.Spec.Replicas = "3.9.5", 3
+	e.Spec.Version, e.Spec.Replicas = "3.9.7", 3
 	e.Spec.Storage.Data.Size = resource.MustParse("10Gi")
 	d.must(d.Create(d.Context(), e))
 	d.now = e.CreationTimestamp.Add(6*24*time.Hour + time.Minute)
@@ -98,7 +98,7 @@ func (d *fixture) createEnsemble(name string) *v1alpha1.ZooKeeperEnsemble {
 	revision := name + "-5d8f9c7b6"
 	e.Status = v1alpha1.ZooKeeperEnsembleStatus{
 		ObservedGeneration: e.Generation, Activity: "As specified: 3 of 3 voters serve, 2 needed", Replicas: 3, ReadyReplicas: 3, UpdatedReplicas: 3,
-		ReadyVoters: "3/3", UpdateRevision: revision, Version: "3.9.5", Leader: name + "-2",
+		ReadyVoters: "3/3", UpdateRevision: revision, Version: "3.9.7", Leader: name + "-2",
 	}
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionFaultTolerant} {
 		e.Status.Conditions = append(e.Status.Conditions, metav1.Condition{

@@ -192,7 +192,7 @@ func testBundle(t *testing.T, d *fixture) {
 	golden.Compare(t, "testdata/bundle.txt", strings.ReplaceAll(got.out, file, "zk.zip"))
 	files := unzip(t, file)
 	for name, want := range map[string]string{
-		"README.txt": "- log of zk-1: it has no log", "status.txt": "default/zk   ZooKeeper 3.9.5", "objects/ensemble.yaml": `maxClientCnxns: "77"`,
+		"README.txt": "- log of zk-1: it has no log", "status.txt": "default/zk   ZooKeeper 3.9.7", "objects/ensemble.yaml": `maxClientCnxns: "77"`,
 		"objects/events.yaml": "about zk-1", "objects/statefulsets.yaml": "name: zk", "objects/pods.yaml": "nodeName: worker-1", "objects/configmaps.yaml": "tickTime=2000",
 		"members/zk-0.log": "-Xmx1g", "members/zk-2-metrics.txt": "zookeeper_server_znodes 18204", "members/zk-1-mntr.txt": "zk_quorum_size\t3",
 	} {

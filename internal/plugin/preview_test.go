@@ -42,7 +42,7 @@ func TestPlan_LaterIncarnation(t *testing.T) {
 
 func TestPlan_DoesNotPredictAnEmptyBootstrapForAMigration(t *testing.T) {
 	const manifest = `{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperEnsemble, metadata: {name: zk}, spec: {
-  version: 3.9.5, replicas: 3, firstServerID: 21, storage: {data: {size: 1Gi}},
+  version: 3.9.7, replicas: 3, firstServerID: 21, storage: {data: {size: 1Gi}},
   bootstrap: {from: Ensemble, ensemble: {servers: ["server.1=a:2888:3888", "server.2=b:2888:3888", "server.3=c:2888:3888"]}}}}`
 	got := newFixture(t).run(manifest, "plan -f -")
 	if got.code != exitFailed || got.out != "" || !strings.Contains(got.err, "kubectl zk migrate zk") {

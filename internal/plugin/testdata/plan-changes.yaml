@@ -3,7 +3,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: zk
 spec:
-  version: 3.9.6
+  version: 3.9.8
   replicas: 5
   config:
     maxClientCnxns: "200"

@@ -7,7 +7,7 @@ spec:
     maxClientCnxns: "500"
   profile: ClickHouse
   serverLines: WithClientPorts
-  version: 3.9.5
+  version: 3.9.7
   replicas: 3
   storage:
     data:

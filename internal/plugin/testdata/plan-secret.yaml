@@ -8,7 +8,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: zk
 spec:
-  version: 3.9.5
+  version: 3.9.7
   config:
     ssl.keystore.password: hunter2
   pod:
@@ -26,7 +26,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: old
 spec:
-  version: 3.9.5
+  version: 3.9.7
   replicas: 1
   storage:
     retention: Delete

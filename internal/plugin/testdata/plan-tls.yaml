@@ -6,7 +6,7 @@ spec:
   tls:
     quorum:
       mode: Required
-  version: 3.9.5
+  version: 3.9.7
   replicas: 3
   storage:
     data:

@@ -3,7 +3,7 @@ kind: ZooKeeperEnsemble
 metadata:
   name: zk
 spec:
-  version: 3.9.5
+  version: 3.9.7
   replicas: 3
   storage:
     data:
