@@ -57,7 +57,7 @@ func newChaosFault(c chaos.Case, targets []*chaosTrial) *chaosFault {
 	case chaos.UnwritableVolume:
 		f.onMember(t, c, memberCrash("give-to-root"), memberAction("give-to-user"))
 	case chaos.FullDisk:
-		f.fillDisk(t, c)
+		f.onMember(t, c, memberCrash("fill"), memberAction("free"))
 	case chaos.LostVolume:
 		f.loseVolume(t, c)
 	case chaos.Partition:
@@ -223,25 +223,6 @@ func (f *chaosFault) corrupt(t *chaosTrial, c chaos.Case, action string) {
 			return fmt.Errorf("%w: %s needed no repair", errMissed, v.pod.Name)
 		}
 		return nil
-	}
-}
-
-func (f *chaosFault) fillDisk(t *chaosTrial, c chaos.Case) {
-	f.onMember(t, c, memberCrash("fill"), memberAction("free"))
-	// The small file system would not survive a lost node, so the data moves back, with one more restart.
-	f.afterRecovery = func(ctx context.Context) error {
-		ordinal := f.victims[t].ordinal
-		err := waitFor(ctx, chaosRecovery, "the data is back on the node's disk", func(ctx context.Context) error {
-			member, err := t.zk.hosted(ctx, ordinal)
-			if err == nil {
-				_, err = member.crash(ctx, "move-back")
-			}
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		return t.zk.awaitOutage(ctx, ordinal, time.Now(), time.Now())
 	}
 }
 

@@ -52,7 +52,7 @@ var _ = Describe("Data that outgrows the heap", Label("failures"), func() {
 		Describe(load.name, Ordered, Label(load.label), func() {
 			var folder string
 			BeforeAll(func(ctx SpecContext) { folder = buildPlugin(ctx) })
-			zk := Running(load.label, Memory(96, "384Mi"))
+			zk := Running(load.label, Memory(96, "384Mi"), DataSize("2Gi"))
 			grow := func(ctx context.Context, znodes int) error {
 				_, err := zk.askProbe(ctx, "grow", zk.clientOf(zk.Member(0)), "/grown", strconv.Itoa(znodes), strconv.Itoa(load.bytes))
 				return err

@@ -26,6 +26,8 @@ var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Ser
 		It("costs no write, and the member is back when the node is", Label("node-failure"), func(ctx SpecContext) {
 			victim := zk.movable(ctx)
 			before, from := got(zk.Pod(ctx, victim)), time.Now()
+			const showVolume = "cat /data/marker; stat -f -c %b /data"
+			volume := got(zk.Run(ctx, victim, "echo kept >/data/marker; "+showVolume))
 			over := zk.Disturb("power off its node", victim)
 			on := zk.cluster.PowerOff(ctx, before.Spec.NodeName)
 			Hold(ctx, 30*time.Second, "writes go on", zk.writesLately)
@@ -38,6 +40,7 @@ var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Ser
 			over()
 			Expect(zk.Replaced(from)).To(BeEmpty(), "replaced Pods")
 			Expect(got(zk.Pod(ctx, victim)).Spec.NodeName).To(Equal(before.Spec.NodeName))
+			Expect(zk.Run(ctx, victim, showVolume)).To(Equal(volume), "the content and size of its volume")
 			zk.expectWritesWentOn(from)
 		}, NodeTimeout(9*time.Minute))
 	})

@@ -80,6 +80,32 @@ UNIT
 
 blackhole_all() { everywhere blackhole || die "cannot add the blackhole routes: run 'journalctl --unit blackhole' in a node"; }
 
+# serve_volumes NODE installs lib/volumes.sh as a service of the node, if the node has loop devices.
+serve_volumes() {
+  on "$1" sh -ec 'cd /usr/local/bin; cat >volumes.new; mv volumes.new volumes.sh' <"$LIB/volumes.sh" || return
+  if ! on "$1" bash /usr/local/bin/volumes.sh supported </dev/null; then
+    log "$1 cannot mount loop devices, so its volumes have the size of the host's disk. The replay shard and make chaos need an engine that runs as root"
+    return
+  fi
+  on "$1" sh -ec 'cat >/etc/systemd/system/volumes.service; systemctl --quiet enable --now volumes' <<UNIT
+[Unit]
+Description=Mount volumes of their declared size
+Before=kubelet.service
+
+[Service]
+ExecStartPre=/bin/bash /usr/local/bin/volumes.sh mount
+ExecStart=/bin/bash /usr/local/bin/volumes.sh serve
+
+[Install]
+RequiredBy=kubelet.service
+UNIT
+}
+
+size_volumes() {
+  everywhere serve_volumes || die "cannot start the volume service: run 'journalctl --unit volumes' in a node"
+  kubectl patch configmap local-path-config --namespace local-path-storage --type merge --patch "$(<"$LIB/volumes.yaml")" >/dev/null
+}
+
 # repair brings the nodes of an existing cluster back; it fails when only a new
 # cluster can help.
 repair() {
@@ -262,6 +288,7 @@ finish() {
     share_volumes
     load_published
   fi
+  size_volumes
   log "waiting for the nodes"
   retry 60 all_joined || die "not all nodes have joined"
   nodes_ready 180s || die "not all nodes became ready"
@@ -278,6 +305,7 @@ up() {
   if use_engine; then
     if [[ -f $CLUSTER_STATE/complete ]] && repair; then
       blackhole_all
+      size_volumes
       log "the cluster $CLUSTER is up: export KUBECONFIG=$KUBECONFIG"
       return
     fi

@@ -73,31 +73,20 @@ give_to_root() {
   chmod 755 "$folder"
 }
 
-# The volume shares the node's disk, so it moves to a small file system before it is filled.
 fill() {
-  staging=$(mktemp --directory)
-  cp --archive "$folder/." "$staging"
-  mount --types tmpfs --options size=128m,mode=0777 e2e-volume "$folder"
-  cp --archive "$staging/." "$folder"
-  rm -r "$staging"
-  cat /dev/zero >"$folder/filler" 2>/dev/null || true
+  mountpoint --quiet "$folder" || fail "the volume shares the host's disk; see Volumes in hack/README.md"
+  sync --file-system "$folder"
+  # Both commands end with ENOSPC. The first is fast, and the second takes the last blocks.
+  fallocate --length "$(($(stat --file-system --format '%b * %S' "$folder")))" "$folder/filler" 2>/dev/null || true
+  cat /dev/zero >>"$folder/filler" 2>/dev/null || true
   (($(stat --file-system --format %a "$folder") == 0)) || fail "the volume is not full"
-}
-
-move_back() {
-  staging=$(mktemp --directory)
-  cp --archive "$folder/." "$staging"
-  umount --lazy "$folder"
-  find "$folder" -mindepth 1 -delete
-  cp --archive "$staging/." "$folder"
-  rm -r "$staging"
 }
 
 case $action in
 kill) offline true ;;
 freeze) find_server && kill -STOP "${server[@]}" ;;
 thaw) process java | xargs -r kill -CONT ;;
-corrupt-log | empty-log | corrupt-snapshots | raise-epoch | give-to-root | fill | move-back) offline "${action//-/_}" ;;
+corrupt-log | empty-log | corrupt-snapshots | raise-epoch | give-to-root | fill) offline "${action//-/_}" ;;
 give-to-user) chown --recursive 1000:1000 "$folder" && chmod 777 "$folder" ;;
 free) rm -f "$folder/filler" ;;
 epoch) cat "$folder/version-2/currentEpoch" ;;

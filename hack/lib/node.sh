@@ -84,7 +84,7 @@ reset() {
   on "$node" true 2>/dev/null || "$ENGINE" start "$node" >/dev/null
   [[ $node != "$CONTROL_PLANE" ]] || signal CONT kube-apiserver
   unblock '.*'
-  on "$node" sh -c 'findmnt --list --noheadings --source e2e-volume --output TARGET | xargs -r umount --lazy'
+  on "$node" sh -c 'rm -f /var/local-path-provisioner/*/filler'
 }
 
 case $action in
