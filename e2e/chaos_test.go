@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/chaos"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 )
 
 // Settings of make chaos. hack/chaos.sh validates them, and has the defaults.
@@ -170,11 +171,12 @@ func (l *chaosLane) create(ctx context.Context, shape chaos.Shape) error {
 		shaped(shape),
 		Flags("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"),
 		// A leader and its followers give up on one another after 4 s, which is within the shortest fault.
-		Config(map[string]string{"tickTime": "500", "syncLimit": "8"}),
+		Config(map[string]string{"tickTime": "500", "syncLimit": "8", "extendedTypesEnabled": "true"}),
 		ArchivedTo(v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}),
 	)
 	spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
 	zk := (&Ensemble{Name: fmt.Sprintf("chaos%c", 'a'+l.index), spec: spec, Log: &history.Log{}, lightClients: true}).Knowing(5, 1)
+	zk.workload = treemodel.Options{Seed: uint64(chaosSeed), Clients: 4, Rate: 20, Fill: 2000, FillBytes: 200, Reuse: true}
 	l.zk, l.shape, l.judged = zk, shape, time.Time{}
 	if err := zk.startWatch(ctx); err != nil {
 		return err

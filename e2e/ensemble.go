@@ -14,6 +14,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 )
 
 // serverContainer is the container of a member that runs the server.
@@ -33,6 +34,8 @@ type Ensemble struct {
 	watch                       watch
 	// lightClients makes the probe write at a quarter of its usual rate.
 	lightClients bool
+	// workload overrides the defaults of the probe's workload.
+	workload treemodel.Options
 }
 
 // Change changes the spec of an ensemble under test.

@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 )
 
 // liveMigration has two clients on the source's Service: a numbered writer with one session, and a Kafka broker.
@@ -27,9 +28,10 @@ type liveMigration struct {
 	clusterIP string
 }
 
-func startLiveMigration(ctx context.Context, layout, flags string) *liveMigration {
+func startLiveMigration(ctx context.Context, layout, flags string, workload treemodel.Options) *liveMigration {
 	GinkgoHelper()
 	m := &liveMigration{migration: newMigration(ctx, layout, 3), flags: flags}
+	m.workload = workload
 	m.awaitSource(ctx)
 	must(m.startVisitor(ctx, probePod, "one-session", oldService))
 	following, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -113,11 +115,12 @@ func (m *liveMigration) complete(ctx context.Context) {
 	m.expectNoLoss(ctx, m.memberAddresses()...)
 }
 
+// These specs restart the source or return to it, and its servers have no replay protection.
 var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), func() {
 	It("from Bitnami's layout survives a killed operator, a rollback and a reinstalled source", Label("bitnami", "network-policy"), func(ctx SpecContext) {
 		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/policies.sh", nil, "off")) })
 		got(script(ctx, "lib/policies.sh", nil, "on"))
-		m := startLiveMigration(ctx, "bitnami", "")
+		m := startLiveMigration(ctx, "bitnami", "", treemodel.Options{Unprotected: true})
 		beginsStage := regexp.MustCompile(`^kubectl (apply -f zk.yaml|patch zookeeperensemble|delete pod)`)
 		kills := 0
 		m.afterCommand = func(ctx context.Context, command string) {
@@ -158,7 +161,7 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 	}, NodeTimeout(20*time.Minute))
 
 	It("from Pravega's layout keeps writes and sessions through a rollback and a second attempt", Label("pravega"), func(ctx SpecContext) {
-		m := startLiveMigration(ctx, "pravega", "--enforce-acls")
+		m := startLiveMigration(ctx, "pravega", "--enforce-acls", treemodel.Options{Unprotected: true})
 
 		By("rejecting a source that skips ACLs")
 		Expect(m.rejected(ctx, "> zk.yaml")).To(And(ContainSubstring("skipACL"), ContainSubstring("--enforce-acls")))

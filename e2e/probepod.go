@@ -119,8 +119,9 @@ func (e *Ensemble) visitor(name string, args []string) *corev1.Pod {
 			}}},
 		}},
 	}}
+	pod.Spec.Containers[0].Env = []corev1.EnvVar{e.workloadVariable()}
 	if e.lightClients {
-		pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "PROBE_LIGHT", Value: "1"}}
+		pod.Spec.Containers[0].Env = append(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "PROBE_LIGHT", Value: "1"})
 	}
 	pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: probePod, MountPath: filepath.Dir(probePath)}}
 	pod.Spec.Volumes = []corev1.Volume{{Name: probePod, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
@@ -219,8 +220,8 @@ func (e *Ensemble) askProbe(ctx context.Context, args ...string) ([]byte, error)
 	return e.cluster.Exec(ctx, e.Namespace, probePod, probePod, nil, append([]string{probePath}, args...)...)
 }
 
-// audit reads every acknowledged record through every member and adds the
-// results to the history.
+// audit reads every acknowledged record through every member, compares each member
+// with the model, and adds the results to the history.
 func (e *Ensemble) audit(ctx context.Context) error {
 	members, asked := e.Members(), time.Now()
 	args := append([]string{"audit", strconv.FormatInt(e.Log.Acknowledged(), 10)}, e.addresses(members)...)
@@ -229,6 +230,7 @@ func (e *Ensemble) audit(ctx context.Context) error {
 		return fmt.Errorf("read every record: %w", err)
 	}
 	decoder := json.NewDecoder(bytes.NewReader(out))
+	var readable []string // the history reports the others
 	for range members {
 		var entry history.Entry
 		if err := decoder.Decode(&entry); err != nil {
@@ -237,8 +239,18 @@ func (e *Ensemble) audit(ctx context.Context) error {
 		// The way to the probe is a part of it: what was acknowledged meanwhile is not looked for.
 		entry.Seq, entry.Took = 0, entry.At.Sub(asked)
 		e.Log.Add(entry)
+		if entry.Audit.Err == "" {
+			readable = append(readable, entry.Member)
+		}
 	}
-	return nil
+	if len(readable) == 0 {
+		return nil
+	}
+	lost, err := e.differences(ctx, readable...)
+	for _, entry := range lost {
+		e.Log.Add(entry)
+	}
+	return err
 }
 
 // CreateZnode makes a znode through one member.

@@ -155,7 +155,8 @@ func (m *migration) tree(ctx context.Context, server string) string {
 	return string(got(m.askProbe(ctx, "tree", server, "/sample")))
 }
 
-// expectRecords fails unless a server has every record that was acknowledged until now, in order.
+// expectRecords fails unless a server has every record that was acknowledged until now, in order,
+// and the tree of the model.
 func (m *migration) expectRecords(ctx context.Context, servers ...string) {
 	GinkgoHelper()
 	args := []string{"audit", strconv.FormatInt(m.Log.Acknowledged(), 10)}
@@ -168,6 +169,7 @@ func (m *migration) expectRecords(ctx context.Context, servers ...string) {
 		Expect(entry.Audit.UpTo).To(BeNumerically(">", 0))
 		Expect(*entry.Audit).To(Equal(history.Audit{UpTo: entry.Audit.UpTo, Present: entry.Audit.UpTo}), entry.Member)
 	}
+	Expect(m.commandWorkload(ctx, append([]string{"check"}, args[2:]...)...)).To(BeEmpty(), "servers that differ from the model")
 }
 
 func (m *migration) memberAddresses() (addresses []string) {

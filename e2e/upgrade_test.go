@@ -37,6 +37,7 @@ var _ = Describe("An operator upgrade", func() {
 
 func upgradeWithRollingUpdate(release releases.Release) {
 	zk := Watched("rolled")
+	zk.workload.Unprotected = true // the replay specs cover the other writes
 
 	It("causes exactly one rolling update, which applies the protective defaults", func(ctx SpecContext) {
 		over := zk.DisturbOperator("install the released operator, create an ensemble, and upgrade")
@@ -58,6 +59,7 @@ func upgradeWithRollingUpdate(release releases.Release) {
 
 func upgradeWithoutRestart(release releases.Release) {
 	plain := Watched("earlier")
+	plain.workload.Unprotected = true // the replay specs cover the other writes
 
 	It("restarts no member, can be rolled back, and leaves new defaults to the next rolling update", func(ctx SpecContext) {
 		over := plain.DisturbOperator("install the released operator, and create four ensembles")

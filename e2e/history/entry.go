@@ -12,7 +12,7 @@ type Kind string
 const (
 	Acked     Kind = "acked"     // record N was acknowledged
 	Unknown   Kind = "unknown"   // an attempt to write record N had no clear answer
-	Lost      Kind = "lost"      // a member that had to know an acknowledged record did not
+	Lost      Kind = "lost"      // Member lacks record N or, if N is 0, differs from the model: Text
 	Saw       Kind = "saw"       // what every member answered: View
 	Committed Kind = "committed" // the committed configuration, read through Member: Config
 	Checked   Kind = "checked"   // Member was read record by record: Audit

@@ -77,7 +77,11 @@ func checkWrites(entries []Entry, _ time.Time) []Violation {
 			}
 			acked = e.N
 		case Lost:
-			bad("%s: record %d: %s", e.Member, e.N, e.Text)
+			if e.N == 0 {
+				bad("%s: %s", e.Member, e.Text)
+			} else {
+				bad("%s: record %d: %s", e.Member, e.N, e.Text)
+			}
 		case Checked:
 			for what, records := range map[string][]int64{
 				"are missing": e.Audit.Missing, "hold another value": e.Audit.Wrong, "are out of order": e.Audit.Unordered,

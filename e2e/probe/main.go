@@ -1,5 +1,5 @@
 // Command probe is the e2e suite's eye inside the cluster. It sees an ensemble
-// as a user's client does: it writes numbered records through all members,
+// as a user's client does: it runs the workload of package treemodel, writes numbered records,
 // reads them back through each, and asks every member for its state. What it
 // sees it prints as entries of a history, one line of JSON each.
 package main
@@ -19,6 +19,8 @@ const usage = `usage:
   probe run NAME=HOST:PORT...             write, read and watch until stopped
   probe one-session HOST:PORT             write with an ephemeral znode, and fail if the session expires
   probe audit UP-TO NAME=HOST:PORT...     read every record through each member
+  probe workload check NAME=HOST:PORT...  compare each member with the model of the running probe
+  probe workload pause|resume             pause or resume the workload of the running probe
   probe contend NAME=HOST:PORT...         work on the same znodes through all members until the input ends
   probe ask HOST:PORT                     ask for the state of a server, with one connection
   probe get HOST:PORT PATH                read one znode
@@ -64,6 +66,8 @@ func dispatch(ctx context.Context, args []string) error {
 		return run(ctx, out, members)
 	case command == "audit" && len(args) > 1:
 		return audit(ctx, out, args[0], args[1:])
+	case command == "workload" && len(args) > 0:
+		return commandWorkload(os.Stdout, args)
 	case command == "contend" && len(args) > 0:
 		members, err := parseMembers(args)
 		if err != nil {
@@ -95,7 +99,7 @@ func dispatch(ctx context.Context, args []string) error {
 	case command == "children" && len(args) == 2:
 		return children(ctx, os.Stdout, args[0], args[1])
 	case command == "one-session" && len(args) == 1:
-		return oneSession(ctx, out, args[0])
+		return runOneSession(ctx, out, args[0])
 	case command == "sample" && len(args) == 1:
 		return sample(ctx, args[0])
 	case command == "tree" && len(args) == 2:

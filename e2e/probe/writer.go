@@ -19,11 +19,7 @@ const writePace = 100 * time.Millisecond
 // write appends numbered records through a client that knows all members. A
 // record is repeated until its fate is known and only then followed by the
 // next, so the acknowledged records are a prefix of the numbers.
-func write(ctx context.Context, out *printer, members []member, acked *atomic.Int64) error {
-	addrs := make([]string, 0, len(members))
-	for _, m := range members {
-		addrs = append(addrs, m.addr)
-	}
+func write(ctx context.Context, out *printer, addrs []string, acked *atomic.Int64) error {
 	conn, done, err := session.ConnectAny(ctx, addrs...)
 	if err != nil {
 		return err
