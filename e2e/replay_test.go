@@ -41,6 +41,7 @@ var _ = Describe("Clients that recreate parents", Ordered, Serial, Label("replay
 	}).Knowing(5, 0)
 	zk.workload = replayWorkload
 	zk.workload.Reuse = true
+	zk.workload.NoNewACLs = zk.spec.ReplayProtection == v1alpha1.ReplayProtectionDisabled
 	BeforeAll(func(ctx SpecContext) {
 		size := got(strconv.Atoi(got(zk.Run(ctx, 0, "echo $(($(stat -f -c '%b * %S' /data)))"))))
 		Expect(size).To(BeNumerically("~", 1024*mebibyte, 50*mebibyte), "the size of a volume; see Volumes in hack/README.md")

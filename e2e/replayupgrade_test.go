@@ -37,6 +37,7 @@ var _ = Describe("The update that adds replay protection", Serial, Label("replay
 
 	Context("with one complete member, which follows", Ordered, Label("replay-one-complete"), func() {
 		zk := unprotectedEnsemble("incomplete")
+		zk.workload.NoNewACLs = true
 
 		It("repairs the others from it", func(ctx SpecContext) {
 			upgrade := zk.createUnprotected(ctx)
@@ -60,6 +61,7 @@ var _ = Describe("The update that adds replay protection", Serial, Label("replay
 
 	Context("without a complete member", Ordered, Label("replay-none-complete"), func() {
 		zk := unprotectedEnsemble("different")
+		zk.workload.NoNewACLs = true
 
 		It("restarts no member, and kubectl zk verify names the paths", func(ctx SpecContext) {
 			folder, upgrade := buildPlugin(ctx), zk.createUnprotected(ctx)

@@ -46,14 +46,14 @@ func upgradeWithRollingUpdate(release releases.Release) {
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
 
-		old := got(zk.Pod(ctx, 0))
+		old, servers := got(zk.Pod(ctx, 0)), zk.committedServers(ctx)
 		zk.expectRoll(ctx, func() error {
 			cluster.InstallCommit(ctx, "")
 			over()
 			return nil
 		})
 		Hold(ctx, history.SettleTime, "no second rolling update starts", zk.allUntouched(zk.pods(ctx)))
-		zk.expectOnlyProtectiveDefaults(ctx, old)
+		zk.expectOnlyProtectiveDefaults(ctx, old, servers)
 	}, NodeTimeout(15*time.Minute))
 }
 
@@ -118,11 +118,14 @@ func upgradeWithoutRestart(release releases.Release) {
 		prometheus.ExpectAlerts(ctx, from)
 
 		By("applying the protective defaults with the next rolling update")
-		Expect(got(plain.Get(ctx)).Status.Warnings).To(ContainElement(pendingDefaults()))
-		Expect(got(plain.Run(ctx, 0, showZooCfg))).NotTo(ContainSubstring(protectiveProperty))
-		old := got(plain.Pod(ctx, 0))
+		Expect(got(plain.Get(ctx)).Status.Warnings).To(ContainElement(pendingDefault("loses znodes")))
+		if release.Commit != lastUnprotectedRelease {
+			Expect(got(plain.Get(ctx)).Status.Warnings).To(ContainElement(pendingDefault(protectiveProperty)))
+			Expect(got(plain.Run(ctx, 0, showZooCfg))).NotTo(ContainSubstring(protectiveProperty))
+		}
+		old, servers := got(plain.Pod(ctx, 0)), plain.committedServers(ctx)
 		plain.expectRoll(ctx, func() error { return plain.Change(ctx, CPU("60m")) })
-		plain.expectOnlyProtectiveDefaults(ctx, old)
+		plain.expectOnlyProtectiveDefaults(ctx, old, servers)
 
 		By("restoring an ensemble in place whose member still runs the released agent")
 		// The write counter covers the whole operator, so the watched ensemble must expect these writes.
@@ -137,25 +140,29 @@ const (
 	showZooCfg         = "cat /data/conf/zoo.cfg"
 )
 
-// pendingDefaults matches the warning about protective defaults that an ensemble lacks.
-func pendingDefaults() OmegaMatcher {
-	return And(ContainSubstring("next rolling update"), ContainSubstring(protectiveProperty))
+// pendingDefault matches the warning about a protective default that an ensemble lacks.
+func pendingDefault(text string) OmegaMatcher {
+	return And(ContainSubstring("next rolling update"), ContainSubstring(text))
 }
 
 // expectOnlyProtectiveDefaults checks an ensemble of a release after its first rolling update
-// under this operator. old is one of its Pods from before.
-func (e *Ensemble) expectOnlyProtectiveDefaults(ctx context.Context, old *corev1.Pod) {
+// under this operator. old is one of its Pods from before, and servers are its server lines from before.
+func (e *Ensemble) expectOnlyProtectiveDefaults(ctx context.Context, old *corev1.Pod, servers []zkconfig.Server) {
 	GinkgoHelper()
 	Expect(got(e.Get(ctx)).Status.Warnings).NotTo(ContainElement(ContainSubstring("next rolling update")))
 	for _, ordinal := range e.Ordinals() {
 		pod := got(e.Pod(ctx, ordinal))
 		Expect(got(e.Run(ctx, ordinal, showZooCfg))).To(ContainSubstring(protectiveProperty+"="), "zoo.cfg of %s", pod.Name)
 		Expect(agentImage(pod)).NotTo(Equal(agentImage(old)), "the agent of %s", pod.Name)
-		Expect(pod.Spec.TopologySpreadConstraints).To(BeEmpty(), "zone spread of %s", pod.Name)
+		Expect(pod.Spec.TopologySpreadConstraints).To(Equal(old.Spec.TopologySpreadConstraints), "zone spread of %s", pod.Name)
 		Expect(pod.Spec.Affinity).To(Equal(old.Spec.Affinity), "affinity of %s", pod.Name)
 	}
-	committed := got(zkconfig.ParseMembership(got(e.GetZnode(ctx, 0, "/zookeeper/config")).Data))
-	Expect(committed.Servers).To(HaveEach(HaveField("ClientPort", int(v1alpha1.ClientPort))), "the server lines")
+	Expect(e.committedServers(ctx)).To(HaveEach(HaveField("ClientPort", servers[0].ClientPort)), "the server lines")
+}
+
+func (e *Ensemble) committedServers(ctx context.Context) []zkconfig.Server {
+	GinkgoHelper()
+	return got(zkconfig.ParseMembership(got(e.GetZnode(ctx, 0, "/zookeeper/config")).Data)).Servers
 }
 
 // expectRestoreFromItsOwnFiles restores an ensemble of one member from a copy of its data directory.

@@ -35,6 +35,9 @@ type Options struct {
 	TTL bool
 	// NoContainers omits container znodes, which ZooKeeper 3.4 lacks.
 	NoContainers bool
+	// NoNewACLs uses only the open ACL. An unmodified follower then loses children silently, whereas
+	// new ACLs make it reject one snapshot after another with "Failed to fetch acls".
+	NoNewACLs bool
 	// Unprotected omits what an unmodified ZooKeeper can lose when it replays transactions over
 	// a snapshot: recreated parents and new ACLs.
 	Unprotected bool

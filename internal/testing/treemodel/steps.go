@@ -155,7 +155,7 @@ func (c *client) data(size int) []byte {
 
 // acl returns an ACL that allows everything. One in three is new to the servers' ACL cache.
 func (c *client) acl() []zk.ACL {
-	if c.random.IntN(3) > 0 || c.workload.unprotected.Load() {
+	if c.random.IntN(3) > 0 || c.workload.options.NoNewACLs || c.workload.unprotected.Load() {
 		return openACL
 	}
 	return []zk.ACL{openACL[0], {Perms: zk.PermRead, Scheme: "digest", ID: fmt.Sprintf("u%x:unused", c.random.Uint64())}}
