@@ -1,10 +1,12 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
 	"os"
+	"path/filepath"
 	"strconv"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/consistency"
@@ -39,6 +41,9 @@ func (a *Agent) digestsEnabled(configFile string) (enabled, certain bool, err er
 	}
 	properties, err := zkconfig.Parse(string(text))
 	enabled, certain = consistency.DigestsEnabled(properties, consistency.AllJVMFlags(a.JVMFlags, os.Getenv))
+	if _, set := properties.Get("digest.enabled"); !set && certain {
+		certain = !consistency.ImageSetsDigests(cmp.Or(os.Getenv("ZOOCFGDIR"), filepath.Join(a.serverCommand, "../../conf")))
+	}
 	return enabled, certain, err
 }
 

@@ -1,6 +1,10 @@
 package consistency
 
 import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -9,6 +13,14 @@ import (
 // AllJVMFlags adds the flags from the other variables that the JVM and zkServer.sh read. The last one wins.
 func AllJVMFlags(serverFlags string, getenv func(string) string) string {
 	return strings.Join([]string{getenv("JAVA_TOOL_OPTIONS"), getenv("JDK_JAVA_OPTIONS"), serverFlags, getenv("JVMFLAGS"), getenv("_JAVA_OPTIONS")}, " ")
+}
+
+// ImageSetsDigests reports whether a file that zkServer.sh reads from configDir may set digest.enabled.
+func ImageSetsDigests(configDir string) bool {
+	return slices.ContainsFunc([]string{"java.env", "zookeeper-env.sh"}, func(name string) bool {
+		script, _ := os.ReadFile(filepath.Join(configDir, name)) // most images have neither
+		return bytes.Contains(script, []byte("digest.enabled"))
+	})
 }
 
 // DigestsEnabled reports whether a server with this zoo.cfg and these JVM flags computes digests.
