@@ -34,6 +34,11 @@ const AnnotationApprove = "zkensemble.dev/approve"
 // voters do not resolve one another, as when the update corrects their DNS settings.
 const AnnotationSkipDNSCheck = "zkensemble.dev/skip-dns-check"
 
+// AnnotationAcceptDataOf is set by a user on an ensemble whose members differ or cannot be compared. The value is
+// the UID of a voter's Pod. Members that differ from that voter are repaired, and lose what only they have. The
+// operator never writes it, and it has no effect once that Pod is gone.
+const AnnotationAcceptDataOf = "zkensemble.dev/accept-data-of"
+
 // AnnotationIgnoreEarlierBackups set to "true" on an ensemble dismisses the warning about backups of
 // earlier ensembles with its namespace and name. The operator never writes it.
 const AnnotationIgnoreEarlierBackups = "zkensemble.dev/ignore-earlier-backups"

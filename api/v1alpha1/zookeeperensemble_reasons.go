@@ -17,7 +17,7 @@ const (
 	// does not affect Ready.
 	ConditionFaultTolerant = "FaultTolerant"
 	// ConditionConsistent is true when no serving member's data is known to differ from the
-	// leader's. It does not affect Ready.
+	// leader's. While it is false, a running ensemble is not Ready.
 	ConditionConsistent = "Consistent"
 	// ConditionSecure is true when no server accepts plaintext connections from the network or
 	// unauthenticated clients. It is present only if the spec has tls or authentication, and
@@ -106,6 +106,14 @@ const (
 	// ReasonRepairNeeded means that a member has corrupt files and is not repaired
 	// automatically. The message gives the cause and the command.
 	ReasonRepairNeeded = "RepairNeeded"
+	// ReasonComparingMembers means that the members' trees are being compared before data is
+	// copied or removed.
+	ReasonComparingMembers = "ComparingMembers"
+	// ReasonComparisonFailed means that the members' trees must be compared and cannot be.
+	ReasonComparisonFailed = "ComparisonFailed"
+	// ReasonMembersDiffer means that the members have different data and are not repaired
+	// automatically.
+	ReasonMembersDiffer = "MembersDiffer"
 	// ReasonMembersNotServing means that a majority is serving, but some members are not.
 	ReasonMembersNotServing = "MembersNotServing"
 	// ReasonEndpointsNotReady means that all members are serving, but the client Service does

@@ -43,6 +43,7 @@ type servers struct {
 	life      agentapi.Life     // of the newest Pod that was started
 	deaf      int64             // whose server takes no other key, 0 for none
 	dns       fakeDNS
+	trees     fakeTrees
 }
 
 // nobody is a member that never runs, so that nobody leads before the first
@@ -140,7 +141,7 @@ func (s *servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 	s.Lie(id, zkclienttest.Lies{Mute: hasFlag(pod, muteFlag)})
 	votes := s.Membership().Voter(id)
 	s.SetAgent(id, &agentapi.State{
-		ID: id, PodUID: s.uid(id, pod), Phase: agentapi.Running, Granted: grants && votes, Joiner: !votes, Saved: !s.held,
+		ID: id, PodUID: s.uid(id, pod), Phase: agentapi.Running, Granted: grants && votes, Joiner: !votes, Saved: !s.held, Replay: replayOf(pod),
 	})
 	if !resolves(pod) {
 		s.mode(id, zkclienttest.Closed)
@@ -153,6 +154,7 @@ func (s *servers) start(ctx context.Context, pod *corev1.Pod) (string, error) {
 		s.mode(id, zkclienttest.Closed)
 		s.SetAgent(id, &agentapi.State{ID: id, PodUID: string(pod.UID), Phase: agentapi.Waiting, Waiting: "it waits for a backup", Blank: true, AwaitsBackup: sent})
 	}
+	s.loadTree(id, pod)
 	s.SetResolver(id, s.resolver(pod))
 	s.openTunnel(ctx, id, workload.AccessOf(&pod.Spec))
 	s.pods[id] = pod
@@ -196,7 +198,7 @@ func (s *servers) fill(ctx context.Context) error {
 	s.formed = true
 	s.SetMembership(founders)
 	for id, pod := range s.pods {
-		s.SetAgent(id, &agentapi.State{ID: id, PodUID: string(pod.UID), Phase: agentapi.Running, Saved: true})
+		s.SetAgent(id, &agentapi.State{ID: id, PodUID: string(pod.UID), Phase: agentapi.Running, Saved: true, Replay: replayOf(pod)})
 		s.mode(id, zkclienttest.Up)
 	}
 	return nil

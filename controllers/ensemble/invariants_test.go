@@ -372,7 +372,7 @@ func (j *invariants) reconfigured(before, after zkconfig.Membership) {
 		}
 	}
 	wanted := int(j.spec().Spec.Replicas)
-	if wanted%2 == 1 && len(after.Voters())%2 == 0 && down == 0 {
+	if wanted%2 == 1 && len(after.Voters())%2 == 0 && down == 0 && !j.w.servers.lostZnodes() {
 		j.violated("the membership was changed to an even number of voters: %q", after.String())
 	}
 }

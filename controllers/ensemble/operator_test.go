@@ -140,6 +140,7 @@ func (o *operator) restart() {
 	o.r = &Reconciler{
 		Client: kube.Client{Client: o.w.invariants.watching(o, c), Live: live}, Members: &zkclient.Client{}, Recorder: o.w.invariants, Settings: settings,
 	}
+	o.r.observations.Trees.Compare = o.w.servers.compareTrees
 }
 
 // turn lets the cluster, then each operator, take one turn.
@@ -149,6 +150,7 @@ func (h *harness) turn() {
 	if len(h.operators) == 0 {
 		return // everything runs by itself
 	}
+	h.servers.advanceRepairs()
 	if err := h.kubelet.pass(h.Context()); err != nil {
 		h.Fatalf("kubelet stand-in: %v", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -151,4 +152,29 @@ func TestReplaceMember_Resumes(t *testing.T) {
 	d.createDataPVC("zk-1", "fast")
 	d.now = d.now.Add(time.Hour) // the request has expired, as after a timeout
 	d.expectReplace("", "1", exitOK, false, "has already begun", "zk-1 serves from new volumes")
+}
+
+func TestReplaceMember_WhileMembersDiffer(t *testing.T) {
+	d := newFixture(t)
+	e, _ := d.createMovingEnsemble()
+	meta.SetStatusCondition(&e.Status.Conditions, metav1.Condition{
+		Type: v1alpha1.ConditionConsistent, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonMemberDiverged, Message: "run: " + workload.ReplaceCommand(e, "zk-0"),
+	})
+	d.must(d.Status().Update(t.Context(), e))
+	d.expectReplace("", "1 --yes", exitFailed, false, "zk-1 may have the only right copy", "--accept-leader-data")
+	d.expectReplace("", "2 --yes --accept-leader-data", exitFailed, false, "to be the leader")
+	d.expectReplace("", "0", exitFailed, false, "Add --yes")
+
+	accepted := func() string {
+		now, err := d.GetEnsemble(t.Context(), "zk")
+		d.must(err)
+		return now.Annotations[v1alpha1.AnnotationAcceptDataOf]
+	}
+	leader, during := &corev1.Pod{}, ""
+	d.must(d.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: "zk-2"}, leader))
+	d.Client = onRequest{d.Client, func(workload.ReplacementRequest) { during = accepted() }}
+	d.expectReplace("", "1 --yes --accept-leader-data --timeout=1s", exitFailed, false, "the leader zk-2 counts as right", "timed out")
+	if after := accepted(); during != string(leader.UID) || after != "" {
+		t.Errorf("the annotation was %q and then %q, want the leader's UID and then none", during, after)
+	}
 }

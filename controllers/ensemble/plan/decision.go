@@ -136,6 +136,9 @@ const (
 	RepairingMember          Reason = "RepairingMember"          // a member moves its files aside and copies the leader's data
 	RepairScheduled          Reason = "RepairScheduled"          // a diverged member is restarted for a repair
 	RepairNeeded             Reason = "RepairNeeded"             // a member has corrupt files and is not repaired automatically
+	ComparingMembers         Reason = "ComparingMembers"         // the members' trees are compared before data is copied or removed
+	ComparisonFailed         Reason = "ComparisonFailed"         // the members' trees must be compared and cannot be
+	MembersDiffer            Reason = "MembersDiffer"            // the members have different data and are not repaired automatically
 	MembersNotServing        Reason = "MembersNotServing"        // a majority serves, but not every member
 	ProgressDeadlineExceeded Reason = "ProgressDeadlineExceeded" // a member of the newest revision did not come up in time
 	MembershipChanged        Reason = "MembershipChanged"        // the servers committed another membership than is on record
@@ -221,7 +224,8 @@ func Reasons() []Reason {
 		Paused, NameConflict, InvalidSpec, Stopping, Stopped, VolumesTerminating,
 		FormationStarts, RecordRestored, ObjectsAdopted, FormationCompleted, Forming, VolumesNotBound, BackupAwaited,
 		RestoreBegins, RecoveryBegins, LifeEnds,
-		PodTerminating, MemberDown, MemberStuck, RepairingMember, RepairScheduled, RepairNeeded, MembersNotServing, ProgressDeadlineExceeded,
+		PodTerminating, MemberDown, MemberStuck, RepairingMember, RepairScheduled, RepairNeeded,
+		ComparingMembers, ComparisonFailed, MembersDiffer, MembersNotServing, ProgressDeadlineExceeded,
 		MembershipChanged, MembershipUnread, RecordAhead, ForeignMember, RecordUnreadable,
 		MembersUnreachable, QuorumLost, MajorityLost, NoSingleLeader, NotCommitting,
 		ScalingDown, DepartedVolumesLabelled, DepartedPodsRemoved, DeletingDepartedVolumes, ScalingUp, JoinersNotReady, PromotingMembers,

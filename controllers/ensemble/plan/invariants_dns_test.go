@@ -38,6 +38,7 @@ var dnsPromises = []promise{
 				return Next(&fresh) == d
 			}
 			fresh.Proved, fresh.Unproved, fresh.Update.BudgetExhausted = ^Set(0), 0, [2]bool{}
+			fresh.Trees = TreesKnown
 			step := Next(&fresh)
 			return t.electors(step) == d.Members || step.Reason == MembershipUnread
 		},

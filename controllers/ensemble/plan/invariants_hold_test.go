@@ -80,6 +80,9 @@ var holdPromises = []promise{
 	{
 		"of several members with a revision that none proved, one keeps it and all others that are permanently down are put back, but those that keep a volume which is needed",
 		func(t *derived, d Decision) bool {
+			if t.leaders > 0 && t.wrongLeader() {
+				return true // they would copy wrong data
+			}
 			return t.forbids() || t.going || d.Action == CloseFormation || d.Action == ReplacePod || !t.any(t.extra)
 		},
 	},

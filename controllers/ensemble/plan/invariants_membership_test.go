@@ -157,7 +157,7 @@ var membershipPromises = []promise{
 		"members that are wanted are added unless something else is wrong",
 		func(t *derived, d Decision) bool {
 			missing := UpTo(t.Groups[Voters].Desired) &^ t.listed[Voters]
-			return missing == 0 || d.Action != Done && (!rolls(d) || missing&t.stale(Voters) != 0 || t.SuperuserUnknown)
+			return missing == 0 || d.Action != Done && (!rolls(d) || missing&t.stale(Voters) != 0 || t.SuperuserUnknown || t.differs())
 		},
 	},
 	{

@@ -36,8 +36,9 @@ var repairPromises = []promise{
 				return true
 			}
 			m, _ := t.target(d)
+			keeps := m.Revision == Current && t.any(func(m Member) bool { return m.Unprotected && m.Revision == Outdated })
 			return t.healthy() && resyncDue(m) && (d.Action == RestartMember) == (m.Repair == RepairAtNextStart) &&
-				(!t.votes(m) || t.listed[Voters].Len() >= 3) && d.PutBack == (d.Action == RestartMember)
+				(!t.votes(m) || t.listed[Voters].Len() >= 3) && d.PutBack == (d.Action == RestartMember && !keeps)
 		},
 	},
 	{

@@ -14,7 +14,7 @@ var rollPromises = []promise{
 		func(t *derived, d Decision) bool {
 			missing := UpTo(t.Groups[Voters].Desired) &^ t.listed[Voters]
 			fits := t.listed[Voters] == UpTo(t.Groups[Voters].Desired) || missing&^t.ready() == 0 && missing&t.stale(Voters) != 0
-			return !rolls(d) || t.healthy() && !t.newer && (fits || t.SuperuserUnknown)
+			return !rolls(d) || t.healthy() && !t.newer && (fits || t.SuperuserUnknown || t.differs())
 		},
 	},
 	{
@@ -30,7 +30,7 @@ var rollPromises = []promise{
 			"would refuse as a member",
 		func(t *derived, d Decision) bool {
 			target, _ := t.target(d)
-			return !rolls(d) || !t.any(func(m Member) bool {
+			return !rolls(d) || target.Diverged || !t.any(func(m Member) bool {
 				refused := t.SuperuserUnknown && !t.listed[m.Group].Has(m.Ordinal)
 				return m.Revision == Outdated && t.wants(m) && !refused && before(m, target)
 			})
@@ -108,7 +108,7 @@ var rollPromises = []promise{
 			settled := (t.sizesFit() || t.SuperuserUnknown && t.sizesStay()) && t.certain && t.healthy() && t.Groups[Voters].ToDelete|t.Groups[Observers].ToDelete == 0
 			unproved := t.Unproved&t.listed[Voters] != 0
 			return held || !due || !settled || unproved || t.forbids() || urgent(d) || rolls(d) || d.Action == Prove || d.Reason == WaitingForDNS ||
-				d.Action == PermitRepair || t.any(resyncDue)
+				d.Action == PermitRepair || t.any(resyncDue) || t.differs()
 		},
 	},
 }

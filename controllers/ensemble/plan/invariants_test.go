@@ -18,7 +18,7 @@ type promise struct {
 // that an explorer meets.
 var promises = slices.Concat(
 	generalPromises, formationPromises, quorumPromises, foreignPromises, proofPromises, membershipPromises, rollPromises, volumePromises, donePromises, holdPromises,
-	replacementPromises, dnsPromises, repairPromises, outagePromises,
+	replacementPromises, dnsPromises, repairPromises, outagePromises, consistencyPromises,
 )
 
 var explained = func() map[Reason]bool {
@@ -34,6 +34,10 @@ func brokenPromise(o *Observation, d Decision) string {
 	t := truths.Get().(*derived)
 	defer truths.Put(t)
 	*t = derive(o)
+	promises := promises
+	if t.aboutData(d) {
+		promises = dataPromises
+	}
 	for i := range promises {
 		if !promises[i].kept(t, d) {
 			return promises[i].says
@@ -336,7 +340,7 @@ var generalPromises = []promise{
 		func(t *derived, d Decision) bool {
 			switch d.Reason {
 			case NameConflict, InvalidSpec, ProgressDeadlineExceeded, VersionDiffers, SecondBudget, VolumeNotExpandable, VolumesNotBound,
-				VolumesTerminating, ForeignMember, RepairNeeded, BackupAwaited:
+				VolumesTerminating, ForeignMember, RepairNeeded, BackupAwaited, ComparisonFailed, MembersDiffer:
 				return d.Stalled && d.Action == Wait
 			case RecordAhead:
 				return d.Stalled == (d.Action == Wait)
@@ -614,6 +618,8 @@ func (t *derived) replaceable(m Member) bool {
 	switch {
 	case m.Pod != Present || m.Health != Down || m.Kept:
 		return false
+	case t.leaders > 0 && t.wrongLeader() && !m.Diverged:
+		return false // it would copy wrong data
 	case t.needed(m):
 		return false // its volume would go with it
 	case t.going && (!t.stuck || !t.served() || !t.lost || !m.Lasting || m.Revision != Outdated || t.older && !suspect(m)):

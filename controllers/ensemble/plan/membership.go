@@ -20,7 +20,7 @@ func (o *Observation) leaving(g Group) Set {
 // rest tolerates.
 func downVotersLeave(o *Observation) (Decision, bool) {
 	down := o.set(func(m *Member) bool { return m.Health == Down && o.Voter(m) }) & o.leaving(Voters)
-	if down == 0 || !o.healthyBut(down) {
+	if down == 0 || !o.healthyBut(down) || o.LeaderDiverged() {
 		return Decision{}, false
 	}
 	return o.change(RemoveMembers, ScalingDown, Voters, down), true

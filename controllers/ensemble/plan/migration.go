@@ -108,7 +108,7 @@ func sourceVotes(o *Observation) (Decision, bool) {
 	case o.served():
 		return o.stalled(RolledBack), true
 	}
-	for _, step := range []judgement{joinersRepaired, joinersMissing, outdated, templateWithheld, notRolledOut} {
+	for _, step := range []judgement{joinersRepaired, joinersMissing, outdated, joinersDiffer, templateWithheld, notRolledOut} {
 		if d, decides := step(o); decides {
 			return d, true
 		}
@@ -165,6 +165,14 @@ func joinersMissing(o *Observation) (Decision, bool) {
 	d := o.decide(Wait, Joining)
 	d.Stalled = o.Update.Overdue
 	return d, o.Migration.Voting != SourceVotes || o.NotFollowing() != 0
+}
+
+// joinersDiffer holds back the cutover while the members differ from one another.
+func joinersDiffer(o *Observation) (Decision, bool) {
+	if d, waits := differenceReported(o); waits {
+		return d, true
+	}
+	return o.stalled(MembersDiffer), o.disputed()
 }
 
 // NotFollowing returns the specified members that do not follow, or through which no session was committed.

@@ -56,6 +56,8 @@ var rules = []rule{
 	{"foreign member", foreignMember},
 	{"members record", membersRecord},
 	{"rollback", rollback},
+	{"votes return", votesReturn},
+	{"difference reported", differenceReported},
 	{"permit repair", permitRepair},
 	{"stuck beside a quorum", stuckBesideQuorum},
 	{"member blocked", memberBlocked},
@@ -65,7 +67,10 @@ var rules = []rule{
 	{"down voters leave", downVotersLeave},
 	{"voters under repair", votersUnderRepair},
 	{"members missing", membersMissing},
+	{"diverged leader", divergedLeader},
+	{"diverged and unprotected", divergedUnprotected},
 	{"diverged", diverged},
+	{"members differ", membersDiffer},
 	{"source running", sourceRunning},
 	{"voters leave", leave(Voters)},
 	{"voters shrink", shrink(Voters)},
@@ -123,7 +128,7 @@ func RuleOf(o *Observation) string {
 func (o *Observation) first(rules []rule) (Decision, string) {
 	for i := range rules {
 		if d, decides := rules[i].decide(o); decides {
-			return d, rules[i].name
+			return o.afterComparison(d), rules[i].name
 		}
 	}
 	return o.decide(Done, AsSpecified), ""

@@ -132,8 +132,12 @@ type Member struct {
 	Refused bool
 	// Departed says that no volume claim of the member lacks the label of departed members.
 	Departed bool
-	// Diverged says that the member serves a tree that differs from that of a majority of the voters.
+	// Diverged says that the member has an incomplete or wrong tree, and that a voter has the right one.
 	Diverged bool
+	// VoteSuspended says that the member was a voter when it was found to have diverged, and is none now.
+	VoteSuspended bool
+	// Unprotected says that the member serves without replay protection, so a copy that it makes can be incomplete.
+	Unprotected bool
 	// VolumeFault says that the member does not run because a volume is full or not writable.
 	VolumeFault bool
 	// Repair is the state of the member's repair.
@@ -261,8 +265,10 @@ type Observation struct {
 	// super user than that of the Secret, which was made anew since. It refuses every
 	// change of the membership until it is started again.
 	SuperuserUnknown bool
-	// LeaderSuspect says that the leader's data may be wrong, and that too few voters agree to decide it.
+	// LeaderSuspect says that the leader's data may be wrong, and that it is not known whose is right.
 	LeaderSuspect bool
+	// Trees says whether the members' trees have yet to be compared.
+	Trees Trees
 	// Synced is how many voters follow in sync, itself included, as the leader
 	// counts them. QuorumSize is how many voters the leader knows.
 	Synced, QuorumSize int

@@ -6,7 +6,9 @@ package plan
 // notice that nothing passes between them.
 func (o *Observation) proven(d Decision, taken Set) Decision {
 	stay := o.Voters() &^ taken
-	switch {
+	switch compared := o.afterComparison(d); {
+	case compared != d: // no session is opened for a step that waits anyway
+		return compared
 	case stay&o.Unproved != 0:
 		return o.decide(Wait, NotCommitting)
 	case stay&^o.Proved != 0:

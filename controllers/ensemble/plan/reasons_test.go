@@ -26,6 +26,7 @@ func everything(visit func(*Observation) (goOn bool)) {
 		{nil, contexts()},
 		{times(3, replaceKinds()[:3]), replacing(3)},
 		{nil, lives()},
+		{times(3, differingMembers()), comparing(3)},
 		{times(3, failingMembers()), repairing(3)[:2]},
 		{append(times(1, rollers()), failingObservers()), repairingObservers()},
 		{times(1, rollers()), append(rolling(1), unprovedIn(whole(1)))},
@@ -49,6 +50,7 @@ func everything(visit func(*Observation) (goOn bool)) {
 			done.Store(true)
 		}
 	}
+	try(suspendedVoters())
 	for _, o := range migrating() {
 		try(&o)
 	}

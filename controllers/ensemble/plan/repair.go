@@ -51,15 +51,18 @@ func permitRepair(o *Observation) (Decision, bool) {
 	return o.provenByServing(o.restart(PermitRepair, RepairingMember, next))
 }
 
-// stays reports whether a member is wanted and is not about to be removed by a scale-down.
-func (o *Observation) stays(m *Member) bool { return o.Wanted(m) && !o.leaving(m.Group).Has(m.Ordinal) }
+// stays reports whether a member is wanted and is not about to be removed by a scale-down, which waits
+// for the repair of a diverged member.
+func (o *Observation) stays(m *Member) bool {
+	return o.Wanted(m) && (m.Diverged || !o.leaving(m.Group).Has(m.Ordinal))
+}
 
 // DelaysRepair reports whether a member is being repaired, or is an unreachable voter that may be.
 func (o *Observation) DelaysRepair(m *Member) bool {
 	return m.Pod == Present && o.Wanted(m) && (m.othersWaitForResync() || o.Silent(m))
 }
 
-// LeaderDiverged reports whether a repair would copy a tree that differs, or may differ, from that of the majority.
+// LeaderDiverged reports whether a repair would copy a tree that is wrong, or may be.
 func (o *Observation) LeaderDiverged() bool {
 	return o.LeaderSuspect || o.count(func(m *Member) bool { return leads(m) && m.Diverged }) > 0
 }
@@ -106,7 +109,10 @@ func diverged(o *Observation) (Decision, bool) {
 		electors = o.Voters() &^ taken
 	}
 	dns, stale := o.waitsForDNS(electors)
+	keeps := o.keepsProtection(next)
 	switch u := &o.Update; {
+	case keeps && o.withheld():
+		return o.awaitRelease(), true
 	case next.Group == Voters && o.dataAtRisk(o.Voters()):
 		return o.stalled(VolumesTerminating), true
 	case u.Settling:
@@ -121,13 +127,11 @@ func diverged(o *Observation) (Decision, bool) {
 		return o.restart(ScheduleRepair, RepairScheduled, next), true
 	}
 	d := o.restart(RestartMember, RepairScheduled, next)
-	d.PutBack = true
+	d.PutBack = !keeps
 	return o.proven(d, taken), true
 }
 
-// nextDiverged returns the diverged member to restart next, or nil. The leader goes first, because
-// the others would copy its tree. A scheduled repair continues even if a restarted operator has not
-// compared the trees again.
+// nextDiverged returns the diverged member to restart next, or nil. A repair that is scheduled goes first.
 func (o *Observation) nextDiverged() *Member {
 	busy := func(m *Member) bool {
 		return o.Wanted(m) && (m.othersWaitForResync() || m.NeedsRepair() && m.Repair == RepairRequested)
@@ -135,10 +139,7 @@ func (o *Observation) nextDiverged() *Member {
 	if o.ManualRepair || o.count(busy) > 0 {
 		return nil
 	}
-	due := o.restartsForRepair
-	if leader := o.highest(func(m *Member) bool { return due(m) && leads(m) }); leader != nil || o.LeaderDiverged() {
-		return leader
-	}
+	due := func(m *Member) bool { return o.restartsForRepair(m) && o.mayRestartDiverged(m) }
 	if scheduled := o.highest(func(m *Member) bool { return due(m) && m.Repair == RepairAtNextStart }); scheduled != nil {
 		return scheduled
 	}

@@ -321,7 +321,7 @@ func (w *repairModel) accidents(fault func(string, func(*repairModel))) {
 func (e *repairs) goodTurn(w repairModel) string {
 	intact := w.where(func(r replica) bool { return !r.blank && !r.corrupt && !r.scheduled && !r.permit })
 	diverged := w.where(func(r replica) bool { return r.diverged })
-	if !w.enough(intact) || diverged != 0 && w.where(func(r replica) bool { return r.corrupt || r.blank })&^diverged != 0 {
+	if !w.enough(intact) || diverged != 0 && w.where(func(r replica) bool { return r.corrupt || r.blank || !w.fit(r) || w.open })&^diverged != 0 {
 		return ""
 	}
 	w.faults = 0

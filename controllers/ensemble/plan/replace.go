@@ -41,6 +41,8 @@ const (
 	MemberUnknown
 	// OthersNotInSync means that another member must serve first.
 	OthersNotInSync
+	// DataDisputed means that the members differ, and that this member's data may be right or the leader's wrong.
+	DataDisputed
 )
 
 // memberReplaced removes the Pod of a member and deletes its PVCs, on request. A request that cannot
@@ -93,6 +95,8 @@ func (o *Observation) WhyReplacementWaits() ReplacementDelay {
 		return MemberUnknown
 	case !o.othersAllowReplacement(m):
 		return OthersNotInSync
+	case !o.mayDiscard(m):
+		return DataDisputed
 	default:
 		return NotDelayed
 	}

@@ -31,7 +31,7 @@ func memberDown(o *Observation) (Decision, bool) {
 // be needed goes with the Pod. Every rule that replaces a Pod takes it from here.
 func (o *Observation) replaceable(is func(*Member) bool) *Member {
 	return o.highest(func(m *Member) bool {
-		return m.Pod == Present && m.Health == Down && !m.Kept && is(m) && !o.deletesLastData(m)
+		return m.Pod == Present && m.Health == Down && !m.Kept && is(m) && !o.deletesLastData(m) && !o.mayLoseGoodData(m)
 	})
 }
 
@@ -158,11 +158,16 @@ func outdated(o *Observation) (Decision, bool) {
 	if next == nil {
 		return Decision{}, false
 	}
+	return o.update(next), true
+}
+
+// update is the step that brings the newest revision to a member, or what holds it back.
+func (o *Observation) update(next *Member) Decision {
 	if o.Update.Uncertified {
-		return o.decide(Wait, CertificateInvalid), true
+		return o.decide(Wait, CertificateInvalid)
 	}
 	if wait, ok := o.holdsBack(next); ok {
-		return wait, true
+		return wait
 	}
 	var taken Set
 	if next.Group == Voters {
@@ -170,13 +175,13 @@ func outdated(o *Observation) (Decision, bool) {
 	}
 	switch {
 	case next.Health != Leading:
-		return o.proven(o.restart(RestartMember, RestartingMember, next), taken), true
+		return o.proven(o.restart(RestartMember, RestartingMember, next), taken)
 	case !o.HandsOver():
-		return o.proven(o.restart(RestartMember, RestartingLeader, next), taken), true
+		return o.proven(o.restart(RestartMember, RestartingLeader, next), taken)
 	case !o.certain():
-		return o.decide(Wait, MembershipUnread), true
+		return o.decide(Wait, MembershipUnread)
 	default:
-		return o.proven(o.restart(HandOver, LeaderHandover, next), 0), true
+		return o.proven(o.restart(HandOver, LeaderHandover, next), 0)
 	}
 }
 

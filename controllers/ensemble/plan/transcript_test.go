@@ -142,6 +142,8 @@ func (s *transcript) state(words []string) error {
 		return s.member(Observers, rest)
 	case "formation":
 		return oneOf(&s.o.Formation, formationWords, rest)
+	case "trees":
+		return oneOf(&s.o.Trees, map[string]Trees{"known": TreesKnown, "uncompared": TreesUncompared, "incomparable": TreesIncomparable}, rest)
 	case "record":
 		return membershipOf(rest, &s.o.Record)
 	case "committed":
@@ -263,6 +265,8 @@ var memberWords = map[string]func(*Member){
 	"departed":      func(m *Member) { m.Departed = true },
 
 	"diverged":         func(m *Member) { m.Diverged, m.Repair = true, RepairIdle },
+	"suspended":        func(m *Member) { m.VoteSuspended = true },
+	"unprotected":      func(m *Member) { m.Unprotected = true },
 	"repair-scheduled": func(m *Member) { m.Repair = RepairAtNextStart },
 	"repair-requested": func(m *Member) { m.Repair = RepairRequested },
 	"repair-syncing":   func(m *Member) { m.Repair = RepairSyncing },

@@ -11,7 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 )
 
-// problemsOf returns the conditions that report a problem which does not affect Ready.
+// problemsOf returns the conditions that report a problem which the reason of Ready may not show.
 func problemsOf(e *v1alpha1.ZooKeeperEnsemble) (problems []metav1.Condition) {
 	bad := map[string]metav1.ConditionStatus{
 		v1alpha1.ConditionConsistent:       metav1.ConditionFalse,

@@ -26,7 +26,7 @@ import (
 
 // NewReplaceCommand returns the command that gives one member new volumes.
 func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
-	var yes, cancel bool
+	var yes, cancel, acceptLeader bool
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use: "replace-member NAME POD|ORDINAL", Short: "Give one member new, empty volumes", Args: cobra.ExactArgs(2),
@@ -38,6 +38,8 @@ func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	}
 	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not prompt for confirmation")
 	command.Flags().BoolVar(&cancel, "cancel", false, "withdraw a request that the operator has not begun")
+	command.Flags().BoolVar(&acceptLeader, "accept-leader-data", false,
+		"continue although the members differ or cannot be compared; any member can lose what the leader lacks")
 	command.Flags().DurationVar(&timeout, "timeout", 15*time.Minute, "how long to wait; the request expires after this time")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		if timeout <= 0 {
@@ -47,7 +49,7 @@ func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		r := &replacement{s: s, c: c, e: e}
+		r := &replacement{s: s, c: c, e: e, acceptLeader: acceptLeader}
 		if cancel {
 			return r.cancel(ctx, arguments[1])
 		}
@@ -65,6 +67,9 @@ type replacement struct {
 	e    *v1alpha1.ZooKeeperEnsemble
 	pod  string
 	pvcs map[string][]memberPVC // by Pod
+
+	acceptLeader bool
+	acceptedUID  string // of the leader's Pod, if this run accepts its data
 }
 
 // memberPVC is a PVC with the name of its volume.
@@ -142,6 +147,9 @@ func (r *replacement) submit(ctx context.Context, yes bool, timeout time.Duratio
 			return fmt.Errorf("nothing was changed: %s/%s was modified in the meantime; run the command again", e.Namespace, e.Name)
 		}
 		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationReplaceMember, request.String())
+		if r.acceptedUID != "" {
+			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationAcceptDataOf, r.acceptedUID)
+		}
 		return nil
 	})
 }
@@ -269,6 +277,9 @@ func (r *replacement) withdraw(ctx context.Context, request workload.Replacement
 	err := r.annotate(ctx, func(e *v1alpha1.ZooKeeperEnsemble) error {
 		if current, _ := workload.ReplacementRequestOf(e); slices.Equal(current.PVCs, request.PVCs) {
 			delete(e.Annotations, v1alpha1.AnnotationReplaceMember)
+		}
+		if e.Annotations[v1alpha1.AnnotationAcceptDataOf] == r.acceptedUID {
+			delete(e.Annotations, v1alpha1.AnnotationAcceptDataOf)
 		}
 		return nil
 	})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,6 +41,9 @@ func (r *replacement) check(ctx context.Context) error {
 	if err := r.checkMajority(); err != nil {
 		return err
 	}
+	if err := r.checkData(ctx); err != nil {
+		return err
+	}
 	if len(r.pvcs[r.pod]) == 0 {
 		return fmt.Errorf("%s has no PVC with the label %s=%s; see kubectl zk why %[3]s", r.pod, v1alpha1.LabelEnsemble, e.Name)
 	}
@@ -57,6 +61,31 @@ func (r *replacement) check(ctx context.Context) error {
 			return fmt.Errorf("StorageClass %s does not exist; create it, or correct spec.storage.%s.storageClassName", *class, volume)
 		}
 	}
+	return nil
+}
+
+// checkData rejects a replacement while the members differ, unless the operator recommends it or the user
+// accepts the leader's data.
+func (r *replacement) checkData(ctx context.Context) error {
+	e, consistent := r.e, kube.ConditionOf(r.e, v1alpha1.ConditionConsistent)
+	differ := consistent.Status == metav1.ConditionFalse
+	switch {
+	case !r.acceptLeader && differ && !strings.Contains(consistent.Message, workload.ReplaceCommand(e, r.pod)):
+		return fmt.Errorf("the members' data differs, so %s may have the only right copy; see kubectl zk why %s. "+
+			"To lose whatever the leader lacks, add --accept-leader-data", r.pod, e.Name)
+	case !r.acceptLeader:
+		return nil
+	case e.Status.Leader == "" || differ && e.Status.Leader == r.pod:
+		return fmt.Errorf("--accept-leader-data needs another member than %s to be the leader; see kubectl zk why %s", r.pod, e.Name)
+	}
+	leader := &corev1.Pod{}
+	if exists, err := r.c.GetIfExists(ctx, e.Namespace, e.Status.Leader, leader); err != nil {
+		return err
+	} else if !exists {
+		return fmt.Errorf("the Pod of the leader %s is gone; run the command again after the election", e.Status.Leader)
+	}
+	r.acceptedUID = string(leader.UID)
+	fmt.Fprintf(r.s.Err, "The data of the leader %s counts as right. Every member that differs from it can lose its own data.\n", leader.Name)
 	return nil
 }
 

@@ -1,72 +1,220 @@
 package observe
 
 import (
-	"slices"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-func TestOnlyACertainMinorityHasDiverged(t *testing.T) {
+type snapshotChange = func(*state.Snapshot)
+
+// election is a time before the clock of a synctest bubble.
+var election = time.Date(1999, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// threeUnprotected returns three voters with matching digests, led by zk-0.
+func threeUnprotected(changes ...snapshotChange) *state.Snapshot {
+	snap := &state.Snapshot{
+		Ensemble: &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk"}}, QueriedAt: election,
+		Facts: plan.Observation{Record: &plan.Membership{Voters: plan.UpTo(3)}},
+	}
+	for i := range 3 {
+		name := fmt.Sprint("zk-", i)
+		m := state.Member{LivePod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)}}}
+		m.Ordinal, m.Health = int32(i), plan.Following
+		m.Report.Agent = &agentapi.State{Consistency: &agentapi.Consistency{Digests: agentapi.DigestsMatch, Zxid: 2 << 32, Leader: i == 0}}
+		snap.Members = append(snap.Members, m)
+	}
+	snap.Members[0].Health = plan.Leading
+	for _, change := range changes {
+		change(snap)
+	}
+	return snap
+}
+
+func mismatching(i int) snapshotChange {
+	return func(snap *state.Snapshot) { snap.Members[i].Report.Agent.Consistency.Digests = agentapi.DigestsDiffer }
+}
+
+func stoppedMember(i int) snapshotChange {
+	return func(snap *state.Snapshot) { snap.Members[i].Health = plan.Down }
+}
+
+func startedAfterElection(i int, by time.Duration) snapshotChange {
+	return func(snap *state.Snapshot) {
+		running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(election.Add(by))}
+		snap.Members[i].LivePod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: workload.ServerContainer, State: corev1.ContainerState{Running: running}}}
+	}
+}
+
+func reportedBeforeElection(snap *state.Snapshot) {
+	snap.Ensemble.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionConsistent, Status: metav1.ConditionFalse, LastTransitionTime: metav1.NewTime(election.Add(-time.Hour))},
+	}
+}
+
+// treeResult builds a result from ordinals: the groups as "01 2", and the complete members as "01".
+func treeResult(groups, complete string, kind treecompare.Kind) *treecompare.Result {
+	names := func(ordinals string) (all []string) {
+		for _, ordinal := range ordinals {
+			all = append(all, "zk-"+string(ordinal))
+		}
+		return all
+	}
+	r := &treecompare.Result{Complete: names(complete), Totals: map[treecompare.Kind]int64{kind: 1}}
+	for group := range strings.FieldsSeq(groups) {
+		r.Groups = append(r.Groups, names(group))
+	}
+	r.Differences = []treecompare.Difference{{Kind: kind, Members: r.Groups[0]}}
+	return r
+}
+
+func comparingWith(compare func(context.Context) (*treecompare.Result, error)) *Observer {
+	ob := &Observer{Caches: &Caches{}, Members: &zkclient.Client{}}
+	ob.Trees.Compare = func(ctx context.Context, _ *zkclient.Client, _ []treecompare.Member, _ treecompare.Options) (*treecompare.Result, error) {
+		return compare(ctx)
+	}
+	return ob
+}
+
+// verdict observes once, lets a comparison finish, and describes the facts from before it.
+func verdict(t *testing.T, ob *Observer, changes ...snapshotChange) string {
+	t.Helper()
+	snap := threeUnprotected(changes...)
+	if err := ob.observeConsistency(t.Context(), snap); err != nil {
+		t.Fatal(err)
+	}
+	ob.compareTrees(t.Context(), snap)
+	synctest.Wait()
+	words := []string{"known", "uncompared", "incomparable"}[snap.Facts.Trees]
+	if snap.Facts.LeaderSuspect {
+		words += " suspect"
+	}
+	for i := range snap.Members {
+		if snap.Members[i].Diverged {
+			words += fmt.Sprint(" ", i)
+		}
+	}
+	return words
+}
+
+func expectVerdict(t *testing.T, ob *Observer, want string, changes ...snapshotChange) {
+	t.Helper()
+	if got := verdict(t, ob, changes...); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestTrees_WhoHasDiverged(t *testing.T) {
 	t.Parallel()
-	type result = agentapi.Consistency
-	const now = 2<<32 | 50
-	match, differ := result{Digests: agentapi.DigestsMatch, Zxid: now}, result{Digests: agentapi.DigestsDiffer, Zxid: now}
-	with := func(r result, change func(*result)) result {
-		change(&r)
-		return r
+	type changes = []snapshotChange
+	conflict, skipped := treeResult("01 2", "012", treecompare.DataConflict), treeResult("01 2", "01", treecompare.Missing)
+	skipped.Skipped = []treecompare.Skipped{{Path: "/large"}}
+	accept := func(uid string) snapshotChange {
+		return func(snap *state.Snapshot) {
+			snap.Ensemble.Annotations = map[string]string{v1alpha1.AnnotationAcceptDataOf: uid}
+		}
 	}
-	leading := func(r *result) { r.Leader = true }
-	defective := func(r *result) { r.Defect = "no ACL" }
-	leads := with(match, leading)
 	for name, c := range map[string]struct {
-		voters, observers []result // the first voter leads
-		want              []int
-		suspect           bool
+		result  *treecompare.Result // nil for an error
+		changes changes
+		want    string
 	}{
-		"all match":                   {voters: []result{leads, match, match}},
-		"one follower":                {voters: []result{leads, match, differ}, want: []int{2}},
-		"two of five":                 {voters: []result{leads, differ, match, match, differ}, want: []int{1, 4}},
-		"odd leader":                  {voters: []result{leads, differ, differ}, suspect: true},
-		"one of two":                  {voters: []result{leads, differ}, suspect: true},
-		"observers do not agree":      {voters: []result{leads, differ, differ}, observers: []result{match, match}, suspect: true},
-		"observer":                    {voters: []result{leads, match, match}, observers: []result{differ}, want: []int{3}},
-		"other follower is pending":   {voters: []result{leads, {}, differ}, suspect: true},
-		"other follower's is older":   {voters: []result{leads, with(match, func(r *result) { r.Zxid-- }), differ}, suspect: true},
-		"other follower's is newer":   {voters: []result{leads, with(match, func(r *result) { r.Zxid += 1 << 32 }), differ}, suspect: true},
-		"mismatch with old leader":    {voters: []result{leads, match, with(differ, func(r *result) { r.Zxid -= 1 << 32 })}},
-		"leader's is from before":     {voters: []result{match, match, differ}},
-		"leader has no digests":       {voters: []result{{Digests: agentapi.DigestsDisabled, Zxid: now, Leader: true}, match, match, match, differ}},
-		"defect":                      {voters: []result{leads, match, with(match, defective)}, want: []int{2}},
-		"defect of the leader":        {voters: []result{with(leads, defective), match, match}, want: []int{0}},
-		"defect of the leader of two": {voters: []result{with(leads, defective), match, {}}, suspect: true},
-		"defect without digests":      {voters: []result{with(result{}, defective), {}, {}}, suspect: true},
-		"defect of most":              {voters: []result{leads, with(match, defective), with(match, defective)}},
-		"majority includes a defect":  {voters: []result{leads, with(match, defective), differ}, suspect: true},
+		"false mismatch":               {treeResult("012", "012", ""), changes{mismatching(2)}, "known"},
+		"complete minority":            {treeResult("01 2", "2", treecompare.Missing), changes{mismatching(2)}, "known 0 1"},
+		"none is complete":             {treeResult("01 2", "", treecompare.Missing), nil, "known suspect"},
+		"all have unlisted znodes":     {treeResult("012", "012", treecompare.Orphans), nil, "known suspect"},
+		"conflict with a follower":     {conflict, nil, "known 2"},
+		"conflict with the leader":     {treeResult("12 0", "012", treecompare.DataConflict), nil, "known 0"},
+		"incomplete majority":          {treeResult("01 2", "2", treecompare.DataConflict), nil, "known suspect"},
+		"witness joined the leader":    {conflict, changes{startedAfterElection(1, time.Minute)}, "known suspect"},
+		"minority joined it later":     {conflict, changes{startedAfterElection(1, time.Minute), startedAfterElection(2, time.Hour)}, "known 2"},
+		"witness started in a dispute": {conflict, changes{reportedBeforeElection, startedAfterElection(1, -time.Minute)}, "known suspect"},
+		"voter stopped in a dispute":   {treeResult("01", "01", ""), changes{reportedBeforeElection, stoppedMember(2)}, "known suspect"},
+		"voter stopped":                {treeResult("01", "01", ""), changes{stoppedMember(2)}, "known"},
+		"partial result":               {skipped, nil, "incomparable suspect"},
+		"partial result, accepted":     {skipped, changes{accept("zk-0")}, "known 2"},
+		"error":                        {nil, changes{mismatching(2)}, "incomparable suspect"},
+		"error, accepted":              {nil, changes{mismatching(2), accept("zk-0")}, "known 2"},
+		"error, minority accepted":     {nil, changes{mismatching(2), accept("zk-2")}, "known 0 1"},
+		"error, earlier Pod accepted":  {nil, changes{accept("gone")}, "incomparable"},
+		"leader mismatches too":        {nil, changes{mismatching(0), mismatching(2)}, "incomparable"},
+		"mismatch with an old leader":  {nil, changes{mismatching(2), func(snap *state.Snapshot) { snap.Members[2].Report.Agent.Consistency.Zxid-- }}, "incomparable"},
 	} {
-		snap := &state.Snapshot{Facts: plan.Observation{Record: &plan.Membership{Voters: plan.UpTo(int32(len(c.voters)))}}}
-		for i, r := range slices.Concat(c.voters, c.observers) {
-			var m state.Member
-			m.Ordinal, m.Health, m.Report.Agent = int32(i), plan.Following, &agentapi.State{Consistency: &r}
-			if i >= len(c.voters) {
-				m.Group, m.Ordinal, m.Health = plan.Observers, int32(i-len(c.voters)), plan.Observing
-			}
-			snap.Members = append(snap.Members, m)
-		}
-		snap.Members[0].Health = plan.Leading
-		if err := observeConsistency(t.Context(), snap); err != nil {
-			t.Fatal(err)
-		}
-		var got []int
-		for i := range snap.Members {
-			if snap.Members[i].Diverged {
-				got = append(got, i)
-			}
-		}
-		if !slices.Equal(got, c.want) || snap.Facts.LeaderSuspect != c.suspect {
-			t.Errorf("%s: diverged are %v, want %v; the leader is suspect: %t", name, got, c.want, snap.Facts.LeaderSuspect)
-		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				ob := comparingWith(func(context.Context) (*treecompare.Result, error) {
+					if c.result == nil {
+						return nil, errors.New("refused")
+					}
+					return c.result, nil
+				})
+				for range treeAttempts {
+					verdict(t, ob, c.changes...)
+				}
+				expectVerdict(t, ob, c.want, c.changes...)
+			})
+		})
 	}
+}
+
+func TestTrees_WhenAResultApplies(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		result := treeResult("012", "012", "")
+		ob := comparingWith(func(context.Context) (*treecompare.Result, error) { return result, nil })
+		expectVerdict(t, ob, "uncompared")
+		expectVerdict(t, ob, "known")
+		<-time.After(2 * treeValidity)
+		expectVerdict(t, ob, "uncompared")
+		expectVerdict(t, ob, "known")
+		expectVerdict(t, ob, "uncompared", startedAfterElection(1, time.Hour))
+
+		result = treeResult("01 2", "2", treecompare.Missing)
+		expectVerdict(t, ob, "uncompared suspect", mismatching(2))
+		expectVerdict(t, ob, "known 0 1")
+		expectVerdict(t, ob, "known 0 1", stoppedMember(2))
+		expectVerdict(t, ob, "uncompared suspect 0 1", func(snap *state.Snapshot) { snap.Members[0].Report.Zxid = 3 << 32 })
+	})
+}
+
+func TestTrees_ComparisonsAreBoundedAndCanceled(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var running atomic.Int32
+		ob := comparingWith(func(ctx context.Context) (*treecompare.Result, error) {
+			running.Add(1)
+			defer running.Add(-1)
+			<-ctx.Done()
+			return nil, ctx.Err()
+		})
+		uids := []types.UID{"a", "b", "c", "d"}
+		for _, uid := range uids {
+			expectVerdict(t, ob, "uncompared", func(snap *state.Snapshot) { snap.Ensemble.UID = uid })
+		}
+		before := running.Load()
+		for _, uid := range uids {
+			ob.Forget(uid)
+		}
+		if synctest.Wait(); before != maxTreeRuns || running.Load() != 0 {
+			t.Errorf("%d comparisons ran, and %d after the ensembles were deleted", before, running.Load())
+		}
+	})
 }

@@ -18,7 +18,8 @@ func (ob *Observer) queryBudgetSpent(snap *state.Snapshot) bool {
 // defaultQueryBudget is the default time after which a reconcile starts no further queries.
 const defaultQueryBudget = 6 * time.Second
 
-// Decide plans the next step from the snapshot and runs any write checks that the planner requests.
+// Decide plans the next step from the snapshot and runs any write checks that the planner requests. It starts
+// the comparison of the trees if the members differ or a step waits for it.
 func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decision {
 	f := &snap.Facts
 	ob.observeDNS(ctx, snap)
@@ -28,6 +29,9 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 			continue
 		}
 		if decision.Action != plan.Prove {
+			if snap.Disputed() || decision.Reason == plan.ComparingMembers || decision.Reason == plan.ComparisonFailed {
+				ob.compareTrees(ctx, snap)
+			}
 			return decision
 		}
 		if ob.queryBudgetSpent(snap) {

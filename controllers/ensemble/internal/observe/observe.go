@@ -34,7 +34,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"evaluate the members' health", ob.evaluateMembers},
 		{"explain the members' failures", ob.observeFailures},
 		{"find stuck members", ob.observeIdleness},
-		{"compare the members' data", observeConsistency},
+		{"compare the members' data", ob.observeConsistency},
 		{"find Pods of an earlier incarnation", ob.observeIncarnation},
 		{"read the TLS state", ob.observeTLS},
 		{"determine the client access settings", ob.observeAccess},

@@ -43,6 +43,7 @@ type Caches struct {
 	zooCfgs        zooCfgCache
 	polls          polls
 	Comparisons    comparisons
+	Trees          treeChecks
 
 	// The entries of these caches expire.
 	zones          zoneCache
@@ -62,6 +63,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.configs.Delete(ensemble)
 	c.zooCfgs.Delete(ensemble)
 	c.polls.Delete(ensemble)
+	c.Trees.forget(ensemble)
 	c.Comparisons.Delete(ensemble)
 }
 

@@ -80,7 +80,8 @@ func needsCommittedMembership(snap *state.Snapshot) bool {
 		return true
 	}
 	sized := isSized(f, plan.Voters, f.Record.Voters) && isSized(f, plan.Observers, f.Record.Observers)
-	return !sized || f.HandsOver() && snap.AnyMember(func(m *state.Member) bool { return m.Revision == plan.Outdated })
+	return !sized || f.LeaderDiverged() && !f.LeaderSuspect ||
+		f.HandsOver() && snap.AnyMember(func(m *state.Member) bool { return m.Revision == plan.Outdated })
 }
 
 // isSized reports whether no scaling step is pending for a group, because it has the desired size or because

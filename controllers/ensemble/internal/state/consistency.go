@@ -1,9 +1,19 @@
 package state
 
 import (
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
 )
+
+// DataCheck is the outcome of the last comparison of the trees, if it applies to the running servers.
+type DataCheck struct {
+	Result    *treecompare.Result // nil if there is none
+	Failure   string              // why the trees were not compared in full
+	Undecided string              // why the result does not show whose data is right
+	Expired   bool                // the result is too old to permit a step
+}
 
 // Comparable reports whether a member serves and its agent compares its data.
 func (m *Member) Comparable() bool {
@@ -20,14 +30,15 @@ func (m *Member) Consistency() agentapi.Consistency {
 
 // DigestEpoch returns the epoch of the leader, and whether that leader attaches digests to its
 // transactions. Followers compare their data with the leader's, so only their results from this epoch
-// say something about the current members.
+// say something about the current members. A leader that mismatches its own digests predicts them wrongly,
+// and then no result says anything.
 func (snap *Snapshot) DigestEpoch() (uint32, bool) {
 	leader := snap.Leader()
 	if leader == nil {
 		return 0, false
 	}
 	c := leader.Consistency()
-	return c.Epoch(), c.Leader && (c.Digests == agentapi.DigestsMatch || c.Digests == agentapi.DigestsDiffer)
+	return c.Epoch(), c.Leader && c.Digests == agentapi.DigestsMatch
 }
 
 // Mismatches reports whether a member's digest differs from that of the current leader.
@@ -40,7 +51,28 @@ func (snap *Snapshot) Mismatches(m *Member) bool {
 	return known && c.Digests == agentapi.DigestsDiffer && c.Epoch() == epoch
 }
 
-// Differs reports whether a member's digest differs, or its server loaded a defective snapshot.
+// Differs reports whether a member has diverged or, until the trees are compared, whether its agent reports a
+// digest mismatch or a defect. The source of a migration is not compared, so a mismatch with it always counts.
 func (snap *Snapshot) Differs(m *Member) bool {
-	return snap.Mismatches(m) || m.Consistency().Defect != ""
+	if snap.Data.Result != nil || snap.Data.Failure != "" && m == snap.AcceptedMember() {
+		return m.Diverged || snap.Facts.Migration.Voting == plan.SourceVotes && snap.Mismatches(m)
+	}
+	return m.Diverged || snap.Mismatches(m) || m.Consistency().Defect != ""
+}
+
+// Disputed reports whether the members have, or are reported to have, different data.
+func (snap *Snapshot) Disputed() bool {
+	return snap.Facts.LeaderSuspect || snap.AnyMember(func(m *Member) bool { return m.Diverged })
+}
+
+// AcceptedMember returns the serving voter whose data the user has accepted, or nil.
+func (snap *Snapshot) AcceptedMember() *Member {
+	uid := snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf]
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		if uid != "" && m.Health.Serves() && string(m.LivePod.UID) == uid && (snap.Facts.Voter(&m.Member) || snap.Facts.JoinsSource()) {
+			return m
+		}
+	}
+	return nil
 }

@@ -76,6 +76,7 @@ type Snapshot struct {
 
 	Migration Migration
 	DNS       DNSCheck
+	Data      DataCheck
 	Facts     plan.Observation
 }
 

@@ -1,24 +1,19 @@
 package status
 
 import (
-	"cmp"
-	"fmt"
-	"strings"
-
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // consistentCondition computes the Consistent condition from the serving members.
 func consistentCondition(snap *state.Snapshot) metav1.Condition {
-	if snap.AnyMember(snap.Differs) {
+	if snap.Disputed() || snap.Facts.Migration.Differing != 0 {
 		return kube.Condition(v1alpha1.ConditionConsistent, false, v1alpha1.ReasonMemberDiverged, divergence(snap))
 	}
 	if why := whyNotCompared(snap); why != "" {
@@ -45,7 +40,11 @@ func whyNotCompared(snap *state.Snapshot) string {
 		case !m.Comparable():
 			return m.LivePod.Name + " runs an earlier agent, which does not compare digests; the next rolling update replaces it"
 		case m.Consistency().Digests == agentapi.DigestsDisabled:
-			return m.LivePod.Name + " reports no digests; remove digest.enabled from spec.config"
+			return m.LivePod.Name + " reports no digests; compare the members with kubectl zk verify"
+		case m.Consistency().Digests == agentapi.DigestsDiffer && m.Health == plan.Leading:
+			return "The leader mismatches its own digests, which some valid requests cause; compare the members with kubectl zk verify"
+		case snap.Mismatches(m):
+			return m.LivePod.Name + " reports a digest mismatch, but the last comparison of the trees found no difference"
 		case m.Consistency().Digests != agentapi.DigestsMatch:
 			pending = "Waiting for the members to compare their data with the leader's"
 		}
@@ -54,46 +53,4 @@ func whyNotCompared(snap *state.Snapshot) string {
 		return ""
 	}
 	return pending
-}
-
-// divergence names the members that differ, and the next step.
-func divergence(snap *state.Snapshot) string {
-	var names []string
-	var minority, stopped, defect string
-	mismatches := 0
-	for i := range snap.Members {
-		m := &snap.Members[i]
-		if !snap.Differs(m) {
-			continue
-		}
-		names = append(names, m.LivePod.Name)
-		if m.Diverged {
-			minority = cmp.Or(minority, m.LivePod.Name)
-			if m.Repair == plan.RepairStopped {
-				stopped = cmp.Or(stopped, m.LivePod.Name)
-			}
-		}
-		if text := m.Consistency().Defect; text != "" {
-			defect = cmp.Or(defect, fmt.Sprintf(". On %s, %s", m.LivePod.Name, text))
-		}
-		if snap.Mismatches(m) && snap.Facts.Voter(&m.Member) {
-			mismatches++
-		}
-	}
-	e, fact := snap.Ensemble, "The data of "+strings.Join(names, ", ")
-	switch {
-	case snap.Facts.Migration.Voting == plan.SourceVotes:
-		return fact + " differs from the source's; run: " + workload.ReplaceCommand(e, names[0]) + defect
-	case minority != "" && e.Spec.Repair.Policy == v1alpha1.RepairManual:
-		return fact + " differs from that of a majority, and spec.repair.policy is Manual; run: " + workload.ReplaceCommand(e, minority) + defect
-	case stopped != "":
-		return fact + " differs from that of a majority, and the automatic repair has stopped; run: " + workload.ReplaceCommand(e, stopped) + defect
-	case minority != "":
-		return fact + " differs from that of a majority; the operator repairs one member at a time" + defect
-	case 2*mismatches >= max(1, snap.Facts.Electorate()):
-		return fmt.Sprintf("%s differs from the leader's, so the leader may be the one that diverged; to elect another, run: kubectl delete pod -n %s %s%s",
-			fact, e.Namespace, snap.Leader().LivePod.Name, defect)
-	default:
-		return fact + " may be wrong; nothing is repaired until a majority of the voters serves and agrees" + defect
-	}
 }

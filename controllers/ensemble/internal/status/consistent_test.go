@@ -32,14 +32,15 @@ func TestConsistentCondition(t *testing.T) {
 		says           string
 	}{
 		"all match":            {results: results{leads, match, match}, want: yes},
-		"minority":             {results: results{leads, match, differ}, diverged: true, want: no, says: "zk-2 differs from that of a majority; the operator"},
+		"minority":             {results: results{leads, match, differ}, diverged: true, want: no, says: "zk-2 is incomplete or wrong; the operator"},
 		"manual":               {results: results{leads, match, differ}, diverged: true, policy: v1alpha1.RepairManual, want: no, says: "replace-member zk zk-2 -n ns"},
-		"repair stopped":       {results: results{leads, match, differ}, diverged: true, repair: plan.RepairStopped, want: no, says: "has stopped; run: kubectl zk"},
-		"odd leader":           {results: results{leads, differ, differ}, want: no, says: "kubectl delete pod -n ns zk-0"},
-		"no majority yet":      {results: results{leads, pending, differ}, previous: yes, want: no, says: "nothing is repaired"},
-		"defect":               {results: results{leads, match, {Defect: "no ACL"}}, want: no, says: "On zk-2, no ACL"},
+		"repair stopped":       {results: results{leads, match, differ}, diverged: true, repair: plan.RepairStopped, want: no, says: "is unavailable; run: kubectl zk"},
+		"odd leader":           {results: results{leads, differ, differ}, want: no, says: "zk-1, zk-2 may differ"},
+		"no majority yet":      {results: results{leads, pending, differ}, previous: yes, want: no, says: "nothing is copied or repaired"},
+		"defect":               {results: results{leads, match, {Defect: "no ACL"}}, want: no, says: "on zk-2, no ACL"},
 		"earlier agent":        {results: results{leads, nil, match}, previous: yes, want: unknown, says: "zk-1 runs an earlier agent"},
-		"no digests":           {results: results{result(agentapi.DigestsDisabled), match, match}, previous: yes, want: unknown, says: "digest.enabled"},
+		"no digests":           {results: results{result(agentapi.DigestsDisabled), match, match}, previous: yes, want: unknown, says: "no digests; compare"},
+		"leader mismatches":    {results: results{{Digests: agentapi.DigestsDiffer, Zxid: leads.Zxid, Leader: true}, differ, match}, previous: yes, want: unknown, says: "its own digests"},
 		"restart":              {results: results{leads, match, pending}, previous: yes, want: yes},
 		"restart after False":  {results: results{leads, match, pending}, previous: no, want: unknown},
 		"result of old leader": {results: results{leads, match, {Digests: agentapi.DigestsDiffer, Zxid: 1 << 32}}, previous: no, want: unknown},
@@ -53,8 +54,33 @@ func TestConsistentCondition(t *testing.T) {
 			snap.Members = append(snap.Members, m)
 		}
 		snap.Members[0].Health, snap.Members[2].Diverged, snap.Members[2].Repair = plan.Leading, c.diverged, c.repair
+		snap.Facts.ManualRepair = c.policy == v1alpha1.RepairManual
+		if !c.diverged && snap.AnyMember(snap.Differs) {
+			snap.Facts.LeaderSuspect, snap.Facts.Trees = true, plan.TreesUncompared
+		}
 		if got := consistentCondition(snap); got.Status != c.want || !strings.Contains(got.Message, c.says) {
 			t.Errorf("%s: got %s: %s", name, got.Status, got.Message)
+		}
+	}
+}
+
+func TestNoHarmfulAdviceBesideAWrongLeader(t *testing.T) {
+	t.Parallel()
+	for _, suspect := range []bool{false, true} {
+		snap := oneMember(plan.Leading, &agentapi.State{
+			MovedAside: []string{"/data/version-2.corrupt-1"}, Repair: &agentapi.Repair{Phase: agentapi.RepairRequested},
+		})
+		f, leader := &snap.Facts, &snap.Members[0]
+		snap.Ensemble.Spec.Repair.Policy, f.ManualRepair, f.LeaderSuspect, leader.Diverged = v1alpha1.RepairManual, true, suspect, !suspect
+		f.Members, f.Record = []plan.Member{leader.Member}, &plan.Membership{Voters: plan.UpTo(3)}
+		for _, message := range []string{
+			consistentCondition(snap).Message, repairNeededMessage(snap, plan.Decision{}), memberStatus(snap, leader).Message, saveDataInstructions(snap),
+		} {
+			for _, harmful := range []string{"rm -r", "kubectl delete", "replace-member"} {
+				if strings.Contains(message, harmful) {
+					t.Errorf("a message suggests %s: %s", harmful, message)
+				}
+			}
 		}
 	}
 }

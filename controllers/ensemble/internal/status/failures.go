@@ -32,7 +32,7 @@ func setCause(snap *state.Snapshot, m *state.Member, s *v1alpha1.MemberStatus) {
 			s.Reason = cmp.Or(s.Reason, string(r.Reason))
 		}
 	}
-	if note := joinSentences(repairProgress(snap.Ensemble, s), movedAside(snap, m)); note != "" {
+	if note := joinSentences(repairProgress(snap, s), movedAside(snap, m)); note != "" {
 		s.Message = joinSentences(kube.Truncated(s.Message, kube.MaxLine-len(note)-len(". ")), note)
 	}
 }
@@ -43,12 +43,15 @@ var repairPhases = []string{
 }
 
 // repairProgress describes the phase of a member's repair, or returns "" if there is none.
-func repairProgress(e *v1alpha1.ZooKeeperEnsemble, s *v1alpha1.MemberStatus) string {
+func repairProgress(snap *state.Snapshot, s *v1alpha1.MemberStatus) string {
 	switch agentapi.RepairPhase(s.Repair) {
 	case agentapi.RepairScheduled:
 		return "A repair is scheduled for the member's next start"
 	case agentapi.RepairRequested:
-		if e.Spec.Repair.Policy == v1alpha1.RepairManual {
+		if snap.Facts.LeaderDiverged() {
+			return "The repair waits, because the leader's data may be wrong"
+		}
+		if e := snap.Ensemble; e.Spec.Repair.Policy == v1alpha1.RepairManual {
 			return "spec.repair.policy is Manual: set it to Automatic, or run: " + workload.ReplaceCommand(e, s.Pod)
 		}
 		return "The repair starts when a majority without this member commits writes and no other member is being repaired"
@@ -69,17 +72,17 @@ var asidePath = regexp.MustCompile(`^(` + agentapi.DataDir + `|` + agentapi.LogD
 const maxAsidePaths = 6
 
 // movedAside names the directories with data that a member moved aside. It gives the command that deletes them
-// only while the member is in sync, because until then they may hold the last copy of a write.
+// only while the member is in sync and all agree, because until then they may hold the last copy of a write.
 func movedAside(snap *state.Snapshot, m *state.Member) string {
 	paths := slices.DeleteFunc(slices.Clone(m.Report.Agent.MovedAside), func(path string) bool { return !asidePath.MatchString(path) })
 	list := strings.Join(paths[:min(len(paths), maxAsidePaths)], " ")
 	switch {
 	case list == "":
 		return ""
-	case !m.Health.Serves() || !snap.Bootstrapped():
+	case !m.Health.Serves() || !snap.Bootstrapped() || mayNeedMovedFiles(snap):
 		return "Earlier files are kept in " + list
 	default:
-		return fmt.Sprintf("Earlier files were moved aside and use disk space. To delete them: kubectl exec %s -n %s -c %s -- rm -r %s",
+		return fmt.Sprintf("Earlier files were moved aside and use disk space. If no znode is missing, delete them: kubectl exec %s -n %s -c %s -- rm -r %s",
 			m.LivePod.Name, snap.Ensemble.Namespace, workload.ServerContainer, list)
 	}
 }

@@ -92,7 +92,7 @@ func pressureMessage(e *v1alpha1.ZooKeeperEnsemble, reason string, g plan.Group,
 	case v1alpha1.ReasonMemoryPressure:
 		return fmt.Sprintf("The memory use of %s is close to the container's limit. %s", pods, state.RaiseMemoryAdvice(e, g))
 	default:
-		return fmt.Sprintf("A volume of %s is running out of disk space. Raise its size in spec.storage, or delete files that were moved aside: %s",
+		return fmt.Sprintf("A volume of %s is running out of disk space. Raise its size in spec.storage: %s",
 			pods, state.EditCommand(e))
 	}
 }

@@ -67,10 +67,13 @@ var Reasons = map[plan.Reason]reasonInfo{
 	plan.MemberDown: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
 		return fmt.Sprintf("Replacing the Pod of %s, which is confirmed down", stepPodName(snap, d))
 	}},
-	plan.MemberStuck:     {Requeue: state.RequeueWhileChanging, Message: stuckMessage},
-	plan.RepairingMember: {Requeue: state.RequeueWhileChanging, Message: repairingMessage},
-	plan.RepairScheduled: {Requeue: state.RequeueWhileChanging, Message: repairScheduledMessage},
-	plan.RepairNeeded:    {Requeue: state.RequeueSteadyState, Message: repairNeededMessage},
+	plan.MemberStuck:      {Requeue: state.RequeueWhileChanging, Message: stuckMessage},
+	plan.RepairingMember:  {Requeue: state.RequeueWhileChanging, Message: repairingMessage},
+	plan.RepairScheduled:  {Requeue: state.RequeueWhileChanging, Message: repairScheduledMessage},
+	plan.RepairNeeded:     {Requeue: state.RequeueSteadyState, Message: repairNeededMessage},
+	plan.ComparingMembers: {Requeue: state.RequeueWhileChanging, Message: comparingMessage},
+	plan.ComparisonFailed: {Requeue: state.RequeueSteadyState, Message: comparisonFailedMessage},
+	plan.MembersDiffer:    {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string { return divergence(snap) }},
 	plan.MembersNotServing: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Waiting for members to serve in sync: " + nonServingMembers(snap)
 	}},
@@ -231,6 +234,9 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return fmt.Sprintf("Restarting the leader %s with the newest revision, the last of the voters", stepPodName(snap, d))
 	}},
 	plan.LeaderHandover: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
+		if d.Action == plan.RemoveMembers {
+			return "Suspending the votes of " + stepPodNames(snap, d) + " until a member with the right data leads"
+		}
 		return fmt.Sprintf("Transferring leadership from %s by changing its quorum port, before restarting it as a follower", stepPodName(snap, d))
 	}},
 	plan.VolumeTooSmall:  {Requeue: state.RequeueWhileChanging, Message: expandingMessage},

@@ -33,9 +33,9 @@ func labelled(label, list string) string {
 func repairScheduledMessage(snap *state.Snapshot, d plan.Decision) string {
 	switch d.Action {
 	case plan.ScheduleRepair:
-		return fmt.Sprintf("Scheduling a repair of %s, whose data differs from that of the majority", stepPodName(snap, d))
+		return fmt.Sprintf("Scheduling a repair of %s, whose data is incomplete or wrong", stepPodName(snap, d))
 	case plan.RestartMember:
-		return fmt.Sprintf("Restarting %s for a repair, because its data differs from that of the majority", stepPodName(snap, d))
+		return fmt.Sprintf("Restarting %s for a repair, because its data is incomplete or wrong", stepPodName(snap, d))
 	default:
 		return "Waiting for the last restarted member to settle before repairing " +
 			snap.DescribeMembers(func(m *state.Member) bool { return m.Diverged || m.Repair == plan.RepairAtNextStart })
@@ -48,19 +48,15 @@ func repairNeededMessage(snap *state.Snapshot, _ plan.Decision) string {
 	name := snap.Ensemble.Name
 	stopped := func(m *state.Member) bool { return m.HasCorruptFiles() && m.Repair == plan.RepairStopped }
 	switch {
+	case snap.Facts.LeaderDiverged():
+		return "A repair would copy the data of the leader, which may be wrong; see the condition Consistent. " + acceptInstructions(snap) +
+			"; waiting: " + podNames(snap, (*state.Member).HasCorruptFiles)
 	case snap.AnyMember(stopped):
 		return fmt.Sprintf("A member cannot be repaired automatically. Remove the cause, or give it new volumes with: "+
 			"kubectl zk replace-member %s %s; affected: %s", name, firstPod(snap, stopped), snap.DescribeMembers(stopped))
-	case snap.Facts.ManualRepair:
+	default:
 		return fmt.Sprintf("A member has corrupt files, and spec.repair.policy is Manual. Set it to Automatic, or give the member new volumes with: "+
 			"kubectl zk replace-member %s %s; affected: %s", name, firstPod(snap, (*state.Member).HasCorruptFiles), snap.DescribeMembers((*state.Member).HasCorruptFiles))
-	case snap.Facts.LeaderSuspect:
-		return fmt.Sprintf("A repair would copy the data of the leader, which may have diverged; see the condition Consistent. Save each serving member's data "+
-			"with kubectl zk backup --member. To accept the leader's data, run: kubectl zk replace-member %s %s; waiting: %s",
-			name, firstPod(snap, (*state.Member).HasCorruptFiles), snap.DescribeMembers((*state.Member).HasCorruptFiles))
-	default:
-		return fmt.Sprintf("A repair would copy the data of the leader, which has diverged. If a majority serves without the leader, run: kubectl delete pod %s; waiting: %s",
-			firstPod(snap, func(m *state.Member) bool { return m.Health == plan.Leading }), snap.DescribeMembers((*state.Member).HasCorruptFiles))
 	}
 }
 

@@ -61,6 +61,8 @@ func replacementObstacle(snap *state.Snapshot) string {
 		return "no majority serves without this member; keep all volumes, and see kubectl zk why " + name
 	case plan.TooFewVolumes:
 		return "the PVCs of other voters are being deleted: " + terminatingPVCs(snap)
+	case plan.DataDisputed:
+		return "the members' data differs, and this member's may be needed; see kubectl zk why " + name
 	case plan.RestoreUnfinished:
 		return "not all voters have the restored data yet"
 	case plan.MemberUnknown:

@@ -30,7 +30,7 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 	if rejection != nil {
 		s.Activity = withRejection(s.Activity, d, rejection)
 	}
-	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.Warnings, memoryWarnings(snap), outcome.Warnings)
+	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.Warnings, dataWarnings(snap), memoryWarnings(snap), outcome.Warnings)
 	for _, c := range append(conditions, FaultTolerance(snap), pressureCondition(snap), consistentCondition(snap)) {
 		kube.SetCondition(&s.Conditions, snap.Ensemble.Generation, c)
 	}
@@ -151,7 +151,7 @@ func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []meta
 		d = plan.Decision{Action: plan.Wait, Reason: v1alpha1.ReasonEndpointsNotReady}
 	}
 	ready := kube.Condition(v1alpha1.ConditionReady, state.IsAsSpecified(d), string(d.Reason), message)
-	if previous := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && previous != nil {
+	if previous := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && previous != nil && !snap.Disputed() {
 		ready.Status, ready.ObservedGeneration = previous.Status, previous.ObservedGeneration // keep the last known value
 	}
 	working := d.Action != plan.Done && !d.Stalled && !slices.Contains(restingReasons, d.Reason)

@@ -35,6 +35,8 @@ func saveDataInstructions(snap *state.Snapshot) string {
 	joining, voting := servers.Terminating&plan.UpTo(servers.Desired)&^f.Voters(), servers.Terminating&f.Voters()
 	var fix string
 	switch {
+	case snap.Disputed():
+		fix = "keep all Pods and save each member's data with kubectl zk backup --member, because the members' data differs"
 	case joining != 0:
 		fix = "delete the new member's Pod, so that it gets a new volume and can join: kubectl delete pod " + highestPodName(snap, joining)
 	case f.Voters().Len() < 3:

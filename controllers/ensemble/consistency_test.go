@@ -1,0 +1,198 @@
+package ensemble
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+)
+
+// unprotected gives a spec whose next template, by [harness.changeTemplate], adds the replay protection.
+func unprotected(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{unprotectedFlag} }
+
+// expectAllLack checks the path that every member lacks; "" is none.
+func (h *harness) expectAllLack(want string) {
+	h.Helper()
+	for name := range h.pods() {
+		h.servers.withTrees(func(t *fakeTrees) {
+			if got := t.lacks[name]; got != want {
+				h.Errorf("%s lacks %q, want %q", name, got, want)
+			}
+		})
+	}
+}
+
+func (h *harness) treeComparisons() (count int) {
+	h.servers.withTrees(func(t *fakeTrees) { count = t.comparisons })
+	return count
+}
+
+func (h *harness) acceptDataOf(e *v1alpha1.ZooKeeperEnsemble, pod string) {
+	h.Helper()
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
+		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationAcceptDataOf, string(h.pods()[pod].UID))
+	})
+}
+
+// reportConsistency sets what the agents report, by server ID. The others report a match.
+func (h *harness) reportConsistency(reports map[int64]agentapi.Consistency) {
+	for _, voter := range h.servers.Membership().Voters() {
+		state, c := *h.servers.Agent(voter.ID), reports[voter.ID]
+		if c.Zxid, c.Leader = 1<<32, voter.ID == h.servers.Leader(); c.Digests == "" {
+			c.Digests = agentapi.DigestsMatch
+		}
+		state.Consistency = &c
+		h.servers.SetAgent(voter.ID, &state)
+	}
+}
+
+func (h *harness) expectActivity(e *v1alpha1.ZooKeeperEnsemble, words ...string) {
+	h.Helper()
+	for _, word := range words {
+		if !strings.Contains(e.Status.Activity, word) {
+			h.Errorf("the activity lacks %q: %s", word, e.Status.Activity)
+		}
+	}
+}
+
+func TestTrees_TheProtectingUpdateKeepsTheLastCompleteCopy(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		voters   int32 // the last one leads
+		lacks    map[string]string
+		restarts bool // of the operator, after each event
+	}{
+		"all are complete":   {3, map[string]string{}, false},
+		"only the lowest ID": {3, map[string]string{"zk-1": "/a", "zk-2": "/a"}, false},
+		"only the middle ID": {3, map[string]string{"zk-0": "/a", "zk-2": "/b"}, false},
+		"only the leader":    {3, map[string]string{"zk-0": "/a", "zk-1": "/b"}, false},
+		"all but the leader": {3, map[string]string{"zk-2": "/a"}, false},
+		"two of five":        {5, map[string]string{"zk-0": "/a", "zk-3": "/a", "zk-4": "/a"}, false},
+		"operator restarts":  {3, map[string]string{"zk-1": "/a", "zk-2": "/a"}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newSteppedHarness(t)
+			e := h.settled(c.voters, unprotected)
+			h.servers.Elect(int64(c.voters))
+			h.servers.loseZnodes(c.lacks)
+			h.changeTemplate(e)
+			events := 0
+			h.eventually("the update is complete", func() bool {
+				if now := len(h.invariants.eventReasons); c.restarts && now > events {
+					events = now
+					h.operators[0].restart()
+				}
+				return h.reason(e, v1alpha1.ConditionReady, metav1.ConditionTrue) != ""
+			})
+			h.awaitSettled(e)
+			h.expectAllLack("")
+		})
+	}
+}
+
+func TestTrees_AreComparedOnlyWhenNeeded(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, unprotected)
+	h.untilWarns(e, "replay protection", "zk-0, zk-1, zk-2", "the self-test failed")
+	if n := h.treeComparisons(); n != 0 {
+		t.Errorf("a settled ensemble was compared %d times", n)
+	}
+	h.changeTemplate(e)
+	h.awaitSettled(e)
+	first := h.treeComparisons()
+	h.changeTemplate(e)
+	h.awaitSettled(e)
+	if second := h.treeComparisons() - first; first < 3 || second != 0 {
+		t.Errorf("the protecting update took %d comparisons and the next one %d, want one for each restart and none", first, second)
+	}
+}
+
+func TestTrees_WithoutACompleteMemberTheUserChooses(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, unprotected)
+	before := h.pods()
+	h.servers.Elect(3)
+	h.servers.loseZnodes(map[string]string{"zk-0": "/a", "zk-1": "/b", "zk-2": "/c"})
+	h.changeTemplate(e)
+	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
+	h.expectActivity(e, "no voter has a complete tree", v1alpha1.AnnotationAcceptDataOf, `Missing at "/a" on zk-0`)
+	h.requestReplacement(e, "zk-0")
+	for _, replicas := range []int32{5, 1, 3} {
+		h.resize(e, replicas)
+		h.operators[0].restart()
+		h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
+		h.still(func() { h.untouched(before); h.expectPVCsKept() })
+	}
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Annotations = nil })
+	h.acceptDataOf(e, "zk-1")
+	h.awaitSettled(e)
+	h.expectAllLack("/b")
+}
+
+func TestTrees_AFailedComparisonIsReported(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, unprotected)
+	before := h.pods()
+	h.servers.withTrees(func(t *fakeTrees) { t.err = errors.New("zk-0 rejects the superuser") })
+	h.changeTemplate(e)
+	h.untilStalls(e, v1alpha1.ReasonComparisonFailed)
+	h.expectActivity(e, "zk-0 rejects the superuser", v1alpha1.AnnotationAcceptDataOf)
+	h.still(func() { h.untouched(before) })
+	h.acceptDataOf(e, e.Status.Leader)
+	h.awaitSettled(e)
+	h.expectReplaced(before, "zk-0", "zk-1", "zk-2")
+}
+
+func TestTrees_AnUnprotectedCopyIsComparedBeforeTheNextReplacement(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, unprotected, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Repair.Policy = v1alpha1.RepairManual })
+	h.servers.Elect(3)
+	h.awaitReplaced(e, h.requestReplacement(e, "zk-0"))
+	h.servers.loseZnodes(map[string]string{"zk-0": "/a"})
+	before := h.pods()
+	h.requestReplacement(e, "zk-2")
+	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
+	h.expectActivity(e, "replace-member zk zk-0")
+	h.untilWarns(e, "this member's may be needed")
+	h.still(func() { h.untouched(before) })
+}
+
+func TestTrees_ADigestMajorityDoesNotWipeTheCompleteMember(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before := h.pods()
+	h.servers.Elect(3)
+	h.servers.loseZnodes(map[string]string{"zk-1": "/a", "zk-2": "/a"})
+	h.reportConsistency(map[int64]agentapi.Consistency{1: {Digests: agentapi.DigestsDiffer}})
+	h.eventually("the leader is restarted", func() bool { return h.replaced(before["zk-2"]) })
+	h.awaitSettled(e)
+	h.expectAllLack("")
+	h.expectReplaced(before, "zk-1", "zk-2")
+}
+
+func TestTrees_AnACLThatAllLackCausesNoRepair(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before := h.pods()
+	h.servers.loseZnodes(map[string]string{})
+	h.servers.withTrees(func(t *fakeTrees) { t.shared = []treecompare.Difference{{Path: "/locked", Kind: treecompare.ACLLost}} })
+	h.reportConsistency(map[int64]agentapi.Consistency{h.follower(): {Defect: "no ACL", LostACL: "/locked"}})
+	h.untilWarns(e, `No member has the ACL of "/locked"`)
+	h.untilReady(e)
+	h.still(func() { h.untouched(before) })
+	if n := h.treeComparisons(); n != 1 {
+		t.Errorf("the trees were compared %d times, want once", n)
+	}
+}

@@ -1,0 +1,206 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+)
+
+const (
+	// maxTreeRuns is the number of comparisons that run at once, over all ensembles.
+	maxTreeRuns = 2
+	// treeTimeout ends a comparison, so that one ensemble cannot keep the others waiting.
+	treeTimeout = 30 * time.Minute
+	// treeAttempts is the number of consecutive errors after which a comparison counts as failed.
+	treeAttempts = 3
+	// treeValidity is how long equal trees permit steps. A server can copy the tree without restarting.
+	treeValidity = 5 * time.Minute
+	// A comparison that failed or found a difference is repeated after treeRepeat, or after
+	// treeRepeatFactor times its duration if that is longer.
+	treeRepeat       = time.Minute
+	treeRepeatFactor = 10
+)
+
+// treeChecks runs the comparisons of whole trees in the background. A restarted operator repeats them.
+type treeChecks struct {
+	// Compare replaces [treecompare.Compare] in tests.
+	Compare func(context.Context, *zkclient.Client, []treecompare.Member, treecompare.Options) (*treecompare.Result, error)
+
+	checks state.Cache[treeCheck]
+	once   sync.Once
+	slots  chan struct{}
+}
+
+// treeCheck is the state of one ensemble's comparisons.
+type treeCheck struct {
+	running, last *treeRun
+	errors        int             // consecutive runs with an error
+	disputed      bool            // in the previous reconcile
+	diverged      map[string]bool // by Pod name, as last compared
+	voted         map[string]bool // the diverged members that are or were voters
+}
+
+// treeRun is one comparison.
+type treeRun struct {
+	treeScope
+	cancel context.CancelFunc
+	done   chan struct{} // closed when the following fields are set
+
+	result       *treecompare.Result
+	err          error
+	began, ended time.Time
+}
+
+// treeScope identifies what a comparison applies to.
+type treeScope struct {
+	term      string            // changes with each election, after which any member may have reloaded its data
+	processes map[string]string // of the compared members, by Pod name
+	reports   map[string]string // of the members that report a difference, by Pod name
+}
+
+// comparedMembers returns the members whose trees can be compared now.
+func comparedMembers(snap *state.Snapshot) (members []*state.Member) {
+	for i := range snap.Members {
+		if m := &snap.Members[i]; m.Health.Serves() && snap.Facts.Wanted(&m.Member) {
+			members = append(members, m)
+		}
+	}
+	return members
+}
+
+func scopeOf(snap *state.Snapshot) treeScope {
+	s := treeScope{processes: map[string]string{}, reports: map[string]string{}}
+	var epoch uint64
+	for _, m := range comparedMembers(snap) {
+		epoch = max(epoch, m.Report.Zxid>>32)
+		s.processes[m.LivePod.Name] = fmt.Sprint(m.LivePod.UID, containerStartedAt(m).Unix())
+		if mismatches, defect := snap.Mismatches(m), m.Consistency().Defect; mismatches || defect != "" {
+			s.reports[m.LivePod.Name] = fmt.Sprint(mismatches, defect)
+		}
+	}
+	if leader := snap.Leader(); leader != nil {
+		s.term = fmt.Sprint(leader.ID, epoch)
+	} else if snap.Facts.JoinsSource() && len(s.processes) > 0 {
+		s.term = fmt.Sprint(epoch)
+	}
+	return s
+}
+
+// covers reports whether all servers of another scope were compared. A server that has stopped since changes nothing.
+func (s treeScope) covers(now treeScope) bool {
+	return s.term == now.term && includes(s.processes, now.processes)
+}
+
+func includes(all, some map[string]string) bool {
+	for key, value := range some {
+		if all[key] != value {
+			return false
+		}
+	}
+	return true
+}
+
+// update collects a finished comparison, and drops those that no longer apply.
+func (c *treeCheck) update(now treeScope) {
+	if run := c.running; run != nil && (!run.covers(now) || !now.covers(run.treeScope)) {
+		run.cancel()
+		c.running, c.errors = nil, 0
+	} else if run != nil {
+		c.collect()
+	}
+	if c.last == nil {
+		return
+	}
+	if !c.last.covers(now) || !includes(c.last.reports, now.reports) {
+		c.last, c.errors = nil, 0
+	} else if len(now.processes) == len(c.last.processes) {
+		c.last.reports = now.reports // a report that ends and returns is a new one
+	}
+}
+
+func (c *treeCheck) collect() {
+	select {
+	case <-c.running.done:
+	default:
+		return
+	}
+	if c.errors++; c.running.err == nil {
+		c.errors = 0
+	}
+	if c.errors == 0 || c.errors >= treeAttempts {
+		c.last = c.running
+	}
+	c.running = nil
+}
+
+// failure returns why the comparison does not cover the whole tree, or "".
+func (r *treeRun) failure() string {
+	switch {
+	case r.err != nil:
+		return r.err.Error()
+	case len(r.result.Skipped) > 0:
+		return fmt.Sprintf("%.100q: %s", r.result.Skipped[0].Path, r.result.Skipped[0].Reason)
+	default:
+		return ""
+	}
+}
+
+// repeatDue reports whether a comparison that failed or found a difference is to be repeated. What is
+// known about a member that has stopped is kept.
+func (r *treeRun) repeatDue(now treeScope) bool {
+	return time.Since(r.ended) > max(treeRepeat, treeRepeatFactor*r.ended.Sub(r.began)) && (r.err != nil || now.covers(r.treeScope))
+}
+
+// compareTrees starts a comparison of the serving members, unless one is running or has a recent result.
+func (ob *Observer) compareTrees(ctx context.Context, snap *state.Snapshot) {
+	t, scope := &ob.Trees, scopeOf(snap)
+	c, _ := t.checks.Get(snap.Ensemble.UID)
+	if c.running != nil || scope.term == "" || c.last != nil && !snap.Data.Expired && !c.last.repeatDue(scope) {
+		return
+	}
+	members := make([]treecompare.Member, 0, len(scope.processes))
+	for _, m := range comparedMembers(snap) {
+		members = append(members, treecompare.Member{Name: m.LivePod.Name, Addr: m.Target().ClientAddr})
+	}
+	c.running = &treeRun{treeScope: scope, done: make(chan struct{})}
+	ctx, c.running.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	t.checks.Set(snap.Ensemble.UID, c)
+	go t.run(ctx, c.running, ob.zooKeeper(snap), members, snap.SuperuserPassword())
+}
+
+func (t *treeChecks) run(ctx context.Context, run *treeRun, client *zkclient.Client, members []treecompare.Member, password string) {
+	defer close(run.done)
+	defer run.cancel()
+	t.once.Do(func() {
+		if t.slots = make(chan struct{}, maxTreeRuns); t.Compare == nil {
+			t.Compare = treecompare.Compare
+		}
+	})
+	select {
+	case t.slots <- struct{}{}:
+		defer func() { <-t.slots }()
+	case <-ctx.Done():
+		run.err = ctx.Err()
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, treeTimeout)
+	defer cancel()
+	run.began = time.Now()
+	run.result, run.err = t.Compare(ctx, client, members, treecompare.Options{Password: password})
+	run.ended = time.Now()
+}
+
+// forget cancels the comparison of an ensemble and drops its result.
+func (t *treeChecks) forget(ensemble types.UID) {
+	if c, _ := t.checks.Get(ensemble); c.running != nil {
+		c.running.cancel()
+	}
+	t.checks.Delete(ensemble)
+}

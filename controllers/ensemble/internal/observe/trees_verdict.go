@@ -1,0 +1,84 @@
+package observe
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// rightMembers returns the equal members whose data the others may copy, or why there are none. They must be
+// complete. If values conflict, they must also be a majority of independent voters.
+func rightMembers(snap *state.Snapshot) (right []string, undecided string) {
+	result := snap.Data.Result
+	undecided = "no voter has a complete tree"
+	for _, group := range result.Groups {
+		if !isComplete(result, group[0]) || !snap.Facts.JoinsSource() && len(votersIn(snap, group)) == 0 {
+			continue
+		}
+		if result.Conflicts() == 0 || witnesses(snap, group) >= zkconfig.Majority(snap.Facts.Electorate()) {
+			return group, ""
+		}
+		undecided = "values conflict, and no majority of complete voters agrees without counting possible copies of the leader"
+	}
+	return nil, undecided
+}
+
+// isComplete reports whether a copy of a member would have every znode. A copy omits the znodes that no parent lists.
+func isComplete(result *treecompare.Result, member string) bool {
+	return slices.Contains(result.Complete, member) && !slices.ContainsFunc(result.Differences, func(d treecompare.Difference) bool {
+		return (d.Kind == treecompare.Orphans || d.Kind == treecompare.Unlisted) && slices.Contains(d.Members, member)
+	})
+}
+
+func votersIn(snap *state.Snapshot, group []string) (voters []*state.Member) {
+	for i := range snap.Members {
+		if m := &snap.Members[i]; snap.Facts.Voter(&m.Member) && slices.Contains(group, state.PodName(snap.Ensemble, m.Group, m.Ordinal)) {
+			voters = append(voters, m)
+		}
+	}
+	return voters
+}
+
+// witnesses counts the serving voters of a group that cannot have copied the disputed data from a leader. A server
+// may have done so if it started after the difference was reported, or joined this leader after a server that differs.
+func witnesses(snap *state.Snapshot, group []string) (count int) {
+	reported, leader := kube.ConditionIn(snap.Ensemble.Status.Conditions, v1alpha1.ConditionConsistent), snap.Leader()
+	for _, m := range votersIn(snap, group) {
+		if !m.Health.Serves() || leader == nil {
+			continue
+		}
+		started := containerStartedAt(m)
+		joined := m != leader && slices.Contains(group, leader.LivePod.Name) && started.After(electedAt(snap, leader))
+		afterOther := slices.ContainsFunc(comparedMembers(snap), func(other *state.Member) bool {
+			return !slices.Contains(group, other.LivePod.Name) && started.After(containerStartedAt(other))
+		})
+		if copied := joined && afterOther || reported.Status == metav1.ConditionFalse && started.After(reported.LastTransitionTime.Time); !copied {
+			count++
+		}
+	}
+	return count
+}
+
+// equalTo returns the members that are not known to differ from one member. If the trees could not be compared,
+// only the digests tell.
+func equalTo(snap *state.Snapshot, accepted *state.Member) (equal []string) {
+	if result := snap.Data.Result; result != nil {
+		for _, group := range result.Groups {
+			if slices.Contains(group, accepted.LivePod.Name) {
+				return group
+			}
+		}
+	}
+	for i := range snap.Members {
+		if m := &snap.Members[i]; m == accepted || !snap.Mismatches(accepted) && !snap.Differs(m) {
+			equal = append(equal, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
+		}
+	}
+	return equal
+}

@@ -1,0 +1,167 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
+)
+
+// divergence says how the members differ, and gives the next step. Paths come last, because they may be truncated.
+func divergence(snap *state.Snapshot) string {
+	f := &snap.Facts
+	switch {
+	case !snap.Disputed():
+		return "The data of " + podNames(snap, snap.Differs) + " differs from the source's; run: " + workload.ReplaceCommand(snap.Ensemble, firstPod(snap, snap.Differs))
+	case f.Trees == plan.TreesIncomparable:
+		return comparisonFailedMessage(snap, plan.Decision{})
+	case f.Trees == plan.TreesUncompared:
+		return "The data of " + cmp.Or(podNames(snap, snap.Differs), "some members") + " may differ; nothing is copied or repaired until the trees are compared" + evidence(snap)
+	case f.LeaderSuspect:
+		return "The operator does not choose which data to keep: " + snap.Data.Undecided + ". Do not delete Pods or files. " + acceptInstructions(snap) + evidence(snap)
+	default:
+		return "The data of " + podNames(snap, snap.Differs) + " is incomplete or wrong; " + repairAdvice(snap) + evidence(snap)
+	}
+}
+
+// repairAdvice says how the diverged members get the right data.
+func repairAdvice(snap *state.Snapshot) string {
+	e, f := snap.Ensemble, &snap.Facts
+	manual := func(m *state.Member) bool { return needsManualRepair(f, m) }
+	absent := func(m *state.Member) bool {
+		return f.Wanted(&m.Member) && !m.Diverged && !m.Health.Serves() && !m.NeedsRepair()
+	}
+	cause := "the automatic repair has stopped or is unavailable"
+	if f.ManualRepair {
+		cause = "spec.repair.policy is Manual"
+	}
+	small := tooFewToRepair(snap)
+	if small {
+		cause = "a repair needs three voters"
+	}
+	switch {
+	case f.LeaderDiverged() && snap.AnyMember(absent):
+		return "that includes the leader, and " + podNames(snap, absent) + " would copy it in a new Pod. " + acceptInstructions(snap)
+	case f.LeaderDiverged() && f.Migration.Active():
+		return "that includes the leader. Keep the source's Pods; see docs/operations/repair.md"
+	case !small && !snap.AnyMember(manual):
+		return "the operator repairs one member at a time"
+	case f.LeaderDiverged():
+		return "that includes the leader, and " + cause + ". Do not delete Pods or files; see docs/operations/repair.md"
+	case small:
+		return fmt.Sprintf("%s; run: kubectl zk scale %s --replicas=3 -n %s", cause, e.Name, e.Namespace)
+	default:
+		return cause + "; run: " + workload.ReplaceCommand(e, firstPod(snap, manual))
+	}
+}
+
+// needsManualRepair reports whether a diverged member gets no automatic repair, even after a pending update.
+func needsManualRepair(f *plan.Observation, m *state.Member) bool {
+	earlierAgent := m.Health.Serves() && m.Repair == plan.RepairUnknown && m.Revision == plan.Current
+	return m.Diverged && (f.ManualRepair || f.JoinsSource() || m.Repair == plan.RepairStopped || earlierAgent)
+}
+
+func tooFewToRepair(snap *state.Snapshot) bool {
+	return snap.Facts.Voters().Len() < 3 && snap.AnyMember(func(m *state.Member) bool { return m.Diverged && snap.Facts.Voter(&m.Member) })
+}
+
+// acceptInstructions explains how to inspect and save the data, and then override the operator.
+func acceptInstructions(snap *state.Snapshot) string {
+	e := snap.Ensemble
+	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with kubectl zk backup --member. Then, to continue with one voter's data "+
+		"and lose what only the others have: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
+		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf)
+}
+
+// evidence returns a suffix with the first difference, or else with a defect that an agent reports.
+func evidence(snap *state.Snapshot) string {
+	if result := snap.Data.Result; result != nil && len(result.Differences) > 0 {
+		d := result.Differences[0]
+		return fmt.Sprintf("; first difference: %s at %.200q%s", d.Kind, d.Path, labelled(" on ", strings.Join(d.Members, ", ")))
+	}
+	for i := range snap.Members {
+		if m := &snap.Members[i]; m.Consistency().Defect != "" {
+			return fmt.Sprintf("; on %s, %s", m.LivePod.Name, m.Consistency().Defect)
+		}
+	}
+	return ""
+}
+
+// comparingMessage returns the message for the ComparingMembers reason.
+func comparingMessage(snap *state.Snapshot, _ plan.Decision) string {
+	if snap.Disputed() {
+		return divergence(snap)
+	}
+	return "Comparing the members' trees before the next step" + labelled("; without replay protection: ", podNames(snap, isUnprotected))
+}
+
+// comparisonFailedMessage returns the message for the ComparisonFailed reason.
+func comparisonFailedMessage(snap *state.Snapshot, _ plan.Decision) string {
+	return fmt.Sprintf("The members' trees must be compared before the next step, but that fails: %s. %s%s",
+		kube.Truncated(snap.Data.Failure, kube.MaxLine/3), acceptInstructions(snap), evidence(snap))
+}
+
+// dataWarnings reports unprotected members, defects that no repair can fix, and an override that is in effect.
+func dataWarnings(snap *state.Snapshot) []string {
+	e, warnings := snap.Ensemble, replayWarnings(snap)
+	if m := snap.AcceptedMember(); m != nil {
+		warnings = append(warnings, fmt.Sprintf("The data of %s replaces that of any member that differs. Fix: When the ensemble is Ready, run: kubectl annotate zke %s -n %s %s-",
+			m.LivePod.Name, e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf))
+	}
+	if snap.Data.Result == nil || snap.Disputed() {
+		return warnings
+	}
+	differences := snap.Data.Result.Differences
+	if i := slices.IndexFunc(differences, func(d treecompare.Difference) bool { return d.Kind == treecompare.ACLLost }); i >= 0 {
+		warnings = append(warnings, fmt.Sprintf("No member has the ACL of %.200q, so a repair cannot restore it. Fix: Set it again; see docs/operations/repair.md.", differences[i].Path))
+	}
+	return warnings
+}
+
+// replayWarnings returns one warning for each cause for which members have no replay protection.
+func replayWarnings(snap *state.Snapshot) (warnings []string) {
+	cause := func(m *state.Member) string {
+		switch {
+		case !m.Unprotected:
+			return ""
+		case m.Report.Agent == nil || m.Report.Agent.Replay == nil:
+			return "the agent is from an earlier release; the next rolling update replaces it"
+		default:
+			return m.Report.Agent.Replay.Reason
+		}
+	}
+	var causes []string
+	for i := range snap.Members {
+		if why := cause(&snap.Members[i]); why != "" && !slices.Contains(causes, why) {
+			causes = append(causes, why)
+			warnings = append(warnings, fmt.Sprintf("Without replay protection, %s can lose znodes when copying the leader's data: %s",
+				podNames(snap, func(m *state.Member) bool { return cause(m) == why }), why))
+		}
+	}
+	return warnings
+}
+
+func isUnprotected(m *state.Member) bool { return m.Unprotected }
+
+// mayNeedMovedFiles reports whether the members may lack data that only files which were moved aside still have.
+func mayNeedMovedFiles(snap *state.Snapshot) bool {
+	return snap.Disputed() || snap.AnyMember(snap.Differs) || snap.AnyMember(isUnprotected)
+}
+
+// podNames lists the Pods of the members that satisfy a predicate.
+func podNames(snap *state.Snapshot, matches func(*state.Member) bool) string {
+	var names []string
+	for i := range snap.Members {
+		if m := &snap.Members[i]; matches(m) {
+			names = append(names, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
+		}
+	}
+	return strings.Join(names, ", ")
+}
