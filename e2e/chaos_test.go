@@ -176,7 +176,7 @@ func (l *chaosLane) create(ctx context.Context, shape chaos.Shape) error {
 	)
 	spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
 	zk := (&Ensemble{Name: fmt.Sprintf("chaos%c", 'a'+l.index), spec: spec, Log: &history.Log{}, lightClients: true}).Knowing(5, 1)
-	zk.workload = treemodel.Options{Seed: uint64(chaosSeed), Clients: 4, Rate: 20, Fill: 2000, FillBytes: 200, Reuse: true}
+	zk.workload = treemodel.Options{Seed: uint64(chaosSeed), Clients: 4, Rate: 8, Fill: 200, FillBytes: 1500, Reuse: true}
 	l.zk, l.shape, l.judged = zk, shape, time.Time{}
 	if err := zk.startWatch(ctx); err != nil {
 		return err

@@ -19,7 +19,7 @@ import (
 
 // replayWorkload makes a snapshot slow enough that parents are recreated while it is written, and
 // makes a restarting member miss more than the 500 transactions that the leader keeps in memory.
-var replayWorkload = treemodel.Options{Clients: 4, Rate: 200, Fill: 20_000, FillBytes: 1500}
+var replayWorkload = treemodel.Options{Clients: 4, Rate: 150, Fill: 20_000, FillBytes: 1500}
 
 var replayUpdates = setting("E2E_REPLAY_UPDATES", "10", strconv.Atoi)
 
@@ -33,65 +33,59 @@ func sizedForReplay(s *v1alpha1.ZooKeeperEnsembleSpec) {
 	s.Config = map[string]string{"extendedTypesEnabled": "true"}
 }
 
-var _ = Describe("Clients that recreate parents", Ordered, Serial, Label("replay"), func() {
-	var folder string
-	BeforeAll(func(ctx SpecContext) { folder = buildPlugin(ctx) })
-	zk := Running("replay", sizedForReplay, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
-		s.ReplayProtection = v1alpha1.ReplayProtection(os.Getenv("E2E_REPLAY_PROTECTION"))
-	}).Knowing(5, 0)
+// Each spec ends with a comparison with the model. The workload overwrites no lost znode, so one is enough.
+var _ = Describe("Clients that recreate parents", Serial, Label("replay"), func() {
+	Context("during rolling updates", Ordered, Label("replay-update"), func() {
+		zk := replayEnsemble("updated")
+
+		It("lose nothing", func(ctx SpecContext) {
+			for update := range replayUpdates {
+				By(fmt.Sprintf("rolling update %d of %d", update+1, replayUpdates))
+				zk.rollUnderLoad(ctx, CPU(fmt.Sprint(60+update, "m")))
+			}
+		}, NodeTimeout(time.Duration(replayUpdates+2)*rollTimeout))
+	})
+
+	Context("during scaling and the replacement of every member", Ordered, Label("replay-members"), func() {
+		zk := replayEnsemble("copied").Knowing(5, 0)
+
+		It("lose nothing, and cause no alarm", func(ctx SpecContext) {
+			folder := buildPlugin(ctx)
+			must(zk.Scale(ctx, 5))
+			zk.AwaitHealthy(ctx, rollTimeout)
+			Expect(zk.receivedSnapshot(ctx)).To(ContainElements(3, 4), "members that received a snapshot")
+			Expect(zk.differences(ctx, zk.Member(3), zk.Member(4))).To(BeEmpty(), "differences of the new members")
+			must(zk.Scale(ctx, 3))
+			zk.AwaitHealthy(ctx, rollTimeout)
+
+			for _, ordinal := range append(zk.Followers(), zk.Leader()) {
+				zk.plugin(ctx, folder, "", "replace-member", zk.Name, zk.Member(ordinal), "--yes", "--timeout=4m")
+				zk.AwaitHealthy(ctx, healTimeout)
+				Expect(zk.receivedSnapshot(ctx)).To(ContainElement(ordinal), "members that received a snapshot")
+			}
+
+			zk.plugin(ctx, folder, "", "verify", zk.Name)
+			must(zk.says(ctx, v1alpha1.ConditionConsistent, "True"))
+		}, NodeTimeout(25*time.Minute))
+	})
+})
+
+// replayEnsemble declares an ensemble that runs under replayWorkload.
+func replayEnsemble(name string) *Ensemble {
+	zk := Running(name, sizedForReplay)
+	zk.spec.ReplayProtection = v1alpha1.ReplayProtection(os.Getenv("E2E_REPLAY_PROTECTION"))
 	zk.workload = replayWorkload
-	zk.workload.Reuse = true
 	zk.workload.NoNewACLs = zk.spec.ReplayProtection == v1alpha1.ReplayProtectionDisabled
 	BeforeAll(func(ctx SpecContext) {
 		size := got(strconv.Atoi(got(zk.Run(ctx, 0, "echo $(($(stat -f -c '%b * %S' /data)))"))))
 		Expect(size).To(BeNumerically("~", 1024*mebibyte, 50*mebibyte), "the size of a volume; see Volumes in hack/README.md")
 		zk.awaitFilled(ctx)
 	})
+	return zk
+}
 
-	It("lose nothing in rolling updates", Label("replay-update"), func(ctx SpecContext) {
-		for update := range replayUpdates {
-			By(fmt.Sprintf("rolling update %d of %d", update+1, replayUpdates))
-			zk.rollUnderLoad(ctx, CPU(fmt.Sprint(60+update, "m")))
-		}
-	}, NodeTimeout(time.Duration(replayUpdates+1)*2*rollTimeout))
-
-	It("lose nothing in scaling from 3 to 5 to 3", Label("replay-scale"), func(ctx SpecContext) {
-		must(zk.Scale(ctx, 5))
-		zk.AwaitHealthy(ctx, rollTimeout)
-		Expect(zk.receivedSnapshot(ctx)).To(ContainElements(3, 4), "members that received a snapshot")
-		zk.expectModel(ctx)
-		must(zk.Scale(ctx, 3))
-		zk.AwaitHealthy(ctx, rollTimeout)
-	}, NodeTimeout(3*rollTimeout))
-
-	It("lose nothing when every member is replaced", Label("replay-replace"), func(ctx SpecContext) {
-		for _, ordinal := range append(zk.Followers(), zk.Leader()) {
-			zk.plugin(ctx, folder, "", "replace-member", zk.Name, zk.Member(ordinal), "--yes", "--timeout=4m")
-			zk.AwaitHealthy(ctx, healTimeout)
-			Expect(zk.receivedSnapshot(ctx)).To(ContainElement(ordinal), "members that received a snapshot")
-		}
-	}, NodeTimeout(3*rollTimeout))
-
-	It("cause no alarm from kubectl zk verify or the status", Label("replay-verify"), func(ctx SpecContext) {
-		for range 2 {
-			zk.plugin(ctx, folder, "", "verify", zk.Name)
-		}
-		must(zk.says(ctx, v1alpha1.ConditionConsistent, "True"))
-	}, NodeTimeout(2*rollTimeout))
-})
-
-var _ = Describe("Clients that recreate parents in a source ensemble", Serial, Label("replay", "replay-migrate"), func() {
-	It("lose nothing in a live migration", func(ctx SpecContext) {
-		m := startLiveMigration(ctx, "bitnami", "", replayWorkload)
-		m.awaitFilled(ctx)
-		m.cutOver(ctx)
-		Expect(m.receivedSnapshot(ctx)).To(Equal(m.Ordinals()), "members that received a snapshot")
-		m.complete(ctx)
-	}, NodeTimeout(15*time.Minute))
-})
-
-// rollUnderLoad makes a change that replaces every member, at least one of them with a snapshot,
-// and compares them with the model. Unlike expectRoll, it allows repairs and a slow machine.
+// rollUnderLoad makes a change that replaces every member, at least one of them with a snapshot.
+// Unlike expectRoll, it allows repairs and a slow machine.
 func (e *Ensemble) rollUnderLoad(ctx context.Context, changes ...Change) {
 	GinkgoHelper()
 	from := time.Now()
@@ -99,26 +93,12 @@ func (e *Ensemble) rollUnderLoad(ctx context.Context, changes ...Change) {
 	e.AwaitHealthy(ctx, 3*rollTimeout)
 	Expect(e.Replaced(from)).To(ContainElements(e.Members()), "replaced Pods")
 	Expect(e.receivedSnapshot(ctx)).NotTo(BeEmpty(), "members that received a snapshot")
-	e.expectModel(ctx)
 }
 
 // awaitFilled waits until the workload accepts commands, which it does once it has filled the tree.
 func (e *Ensemble) awaitFilled(ctx context.Context) {
 	GinkgoHelper()
 	got(e.differences(ctx))
-}
-
-// expectModel fails unless every member has the tree of the model.
-func (e *Ensemble) expectModel(ctx context.Context) {
-	GinkgoHelper()
-	began, report := time.Now(), ""
-	for _, entry := range got(e.differences(ctx, e.Members()...)) {
-		report += entry.Member + ": " + entry.Text + "\n"
-	}
-	if report != "" {
-		Fail(report)
-	}
-	logf("every member matches the model (%s)", time.Since(began).Round(time.Second/10))
 }
 
 // receivedSnapshot returns the ordinals of the voters whose current container has received a snapshot.

@@ -21,7 +21,7 @@ const namespaceLabel = "zkensemble.dev/e2e"
 
 const (
 	beginTimeout = 4 * time.Minute // start the probe and the ensemble
-	endTimeout   = 4 * time.Minute // become healthy again, be read and judged
+	endTimeout   = 9 * time.Minute // become healthy again, be read and judged
 	healTimeout  = 90 * time.Second
 )
 

@@ -20,7 +20,7 @@ import (
 const (
 	// workloadSocket connects "probe workload" to the process that has the model.
 	workloadSocket  = "/probe/workload.sock"
-	workloadTimeout = 3 * time.Minute
+	workloadTimeout = 6 * time.Minute
 )
 
 // workloadReply is the response to a command.

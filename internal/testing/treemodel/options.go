@@ -33,8 +33,6 @@ type Options struct {
 	Reuse bool
 	// TTL adds TTL znodes. The servers need extendedTypesEnabled.
 	TTL bool
-	// NoContainers omits container znodes, which ZooKeeper 3.4 lacks.
-	NoContainers bool
 	// NoNewACLs uses only the open ACL. An unmodified follower then loses children silently, whereas
 	// new ACLs make it reject one snapshot after another with "Failed to fetch acls".
 	NoNewACLs bool

@@ -43,9 +43,9 @@ func (c *client) nextStep() []request {
 	c.steps++
 	o, name := c.workload.options, fmt.Sprintf("%s/other/%d", c.root, c.steps)
 	switch n := c.random.IntN(16); {
-	case n < 10 && !c.workload.unprotected.Load():
+	case n < 10 && !o.Unprotected:
 		return c.recreateParent()
-	case n == 10 && !o.NoContainers:
+	case n == 10:
 		return c.container(name)
 	case n == 11 && o.TTL:
 		return c.ttlZnode(name)
@@ -155,7 +155,7 @@ func (c *client) data(size int) []byte {
 
 // acl returns an ACL that allows everything. One in three is new to the servers' ACL cache.
 func (c *client) acl() []zk.ACL {
-	if c.random.IntN(3) > 0 || c.workload.options.NoNewACLs || c.workload.unprotected.Load() {
+	if c.random.IntN(3) > 0 || c.workload.options.NoNewACLs || c.workload.options.Unprotected {
 		return openACL
 	}
 	return []zk.ACL{openACL[0], {Perms: zk.PermRead, Scheme: "digest", ID: fmt.Sprintf("u%x:unused", c.random.Uint64())}}

@@ -20,7 +20,6 @@ type Workload struct {
 	options      Options
 	model        model
 	clients      []*client
-	unprotected  atomic.Bool
 	acknowledged atomic.Int64
 	repeated     atomic.Int64
 
@@ -41,7 +40,6 @@ func Start(ctx context.Context, options Options) (*Workload, error) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	w := &Workload{options: options, model: model{znodes: map[string]*znode{}}, cancel: cancel, stopped: ctx.Done()}
-	w.unprotected.Store(options.Unprotected)
 	for id := range options.Clients {
 		if err := w.addClient(ctx, id); err != nil {
 			w.Stop()
@@ -79,9 +77,6 @@ func (w *Workload) Acknowledged() int64 { return w.acknowledged.Load() }
 
 // Repeated returns the number of requests whose first attempt had an unknown outcome.
 func (w *Workload) Repeated() int64 { return w.repeated.Load() }
-
-// SetUnprotected changes Options.Unprotected for the steps that have not begun.
-func (w *Workload) SetUnprotected(unprotected bool) { w.unprotected.Store(unprotected) }
 
 // Pause returns when no request is in progress, which can need a quorum. The sessions stay open.
 // Calls may be nested: the clients continue after the last Resume.

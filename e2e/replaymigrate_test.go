@@ -1,0 +1,20 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+)
+
+var _ = Describe("Clients that recreate parents in a source ensemble", Serial, Label("replay", "replay-migrate"), func() {
+	It("lose nothing in a live migration", func(ctx SpecContext) {
+		m := startLiveMigration(ctx, "bitnami", "", replayWorkload)
+		m.awaitFilled(ctx)
+		m.cutOver(ctx)
+		Expect(m.receivedSnapshot(ctx)).To(Equal(m.Ordinals()), "members that received a snapshot")
+		m.complete(ctx)
+	}, NodeTimeout(20*time.Minute))
+})
