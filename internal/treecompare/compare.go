@@ -57,7 +57,9 @@ type member struct {
 	reader *zkclient.Reader
 	start  int64 // the zxid at the start
 	unseen int64 // znodes that it had at the start, and that the walk has not found
-	hidden int64 // znodes that it has, and that the walk found only through other members' listings
+
+	hidden       []string // znodes that it has, and that only other members' parents list; ancestors come first
+	hiddenMemory budget
 }
 
 type comparison struct {
@@ -88,7 +90,7 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 	c := &comparison{Options: o, all: 1<<len(members) - 1, memory: budget(cmp.Or(o.MaxMemory, 32<<20))}
 	c.groups, c.result = []memberSet{c.all}, Result{Differences: []Difference{}, Totals: map[Kind]int64{}, Skipped: []Skipped{}}
 	for _, m := range members {
-		c.members = append(c.members, &member{Member: m, reader: client.NewReader(ctx, m.Addr, o.Password)})
+		c.members = append(c.members, &member{Member: m, reader: client.NewReader(ctx, m.Addr, o.Password), hiddenMemory: c.memory / 16})
 	}
 	if err := c.run(); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)

@@ -17,8 +17,8 @@ func (c *comparison) countFound(e *entry, v view) {
 		if v.exists(i) && v[i].Data.Czxid <= m.start {
 			m.unseen--
 		}
-		if v.exists(i) && e.hidden.has(i) {
-			m.hidden++
+		if v.exists(i) && e.hidden.has(i) && m.hiddenMemory.take(e.path) {
+			m.hidden = append(m.hidden, e.path)
 		}
 	}
 }
@@ -89,16 +89,29 @@ func (c *comparison) countOrphans(m *member, memory budget) (int64, error) {
 	if m.unseen == 0 {
 		return 0, nil
 	}
+	if m.hiddenMemory < 0 {
+		return 0, errMemory
+	}
 	defer m.reader.Close()
-	r := &recount{advance: c.advance, memory: memory, member: m, listed: 1, pending: map[string]bool{"/": true}}
+	r := &recount{advance: c.advance, memory: memory, member: m, pending: map[string]bool{}}
+	roots := append([]string{"/"}, m.hidden...)
+	for _, root := range roots {
+		r.pending[root] = true
+	}
 	if err := m.reader.Watch(r.changed); err != nil {
 		return 0, err
 	}
-	if err := r.visit([]string{"/"}); err != nil {
-		return 0, err
+	for _, root := range roots {
+		if !r.pending[root] { // a client has recreated it, so it was listed
+			continue
+		}
+		r.listed++
+		if err := r.visit([]string{root}); err != nil {
+			return 0, err
+		}
 	}
 	total, err := m.reader.Count()
-	return max(min(total-r.listed-m.hidden, m.unseen), 0), err
+	return max(min(total-r.listed, m.unseen), 0), err
 }
 
 // changed counts a creation or a deletion, unless a later listing will show it.

@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -198,6 +199,20 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 		if r := compare(t, Options{MaxDifferences: 1}, members...); len(r.Differences) != 1 || r.Totals[Missing] != 3 || r.Conflicts() != 0 {
 			t.Errorf("with a limit: %+v", r)
 		}
+	})
+	t.Run("writes below an unlisted znode", func(t *testing.T) {
+		realensemble.KillAll(servers[1]) // as the leader, it would refuse them
+		defer realensemble.StartAll(servers[1])
+		writer := servers[0].Connect()
+		// A deletion during the walk causes a recount, before which an unlisted znode gets another child.
+		create(t, writer, "/busy/deleted")
+		var deleted, created sync.Once
+		expect(t, compare(t, Options{Progress: func(p Progress) {
+			deleted.Do(func() { must(t, writer.Delete("/busy/deleted", -1)) })
+			if p.Recounting {
+				created.Do(func() { create(t, writer, "/p/c/new") })
+			}
+		}}, members[0], members[2]), "Unlisted /p/c [zk-0] x1", "equal [[zk-0] [zk-2]], complete [zk-2]")
 	})
 
 	realensemble.KillAll(servers...)

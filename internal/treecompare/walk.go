@@ -33,7 +33,7 @@ func (b *budget) take(path string) bool {
 type entry struct {
 	path     string
 	listed   memberSet // by its parent
-	hidden   memberSet // whose own listings do not lead to it
+	hidden   memberSet // on which its parent does not list it
 	children int       // the most on any member
 }
 
@@ -148,7 +148,7 @@ func (c *comparison) compareBatch(batch []entry) error {
 	}
 	for i, v := range views {
 		c.countFound(&batch[i], v)
-		batch[i].hidden |= c.where(v.exists) &^ c.where(v.present) // for the children of an unreadable znode
+		batch[i].hidden = c.where(v.exists) &^ c.where(v.present) // for the children of an unreadable znode
 	}
 	return nil
 }
