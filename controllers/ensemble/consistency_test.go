@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -14,6 +15,12 @@ import (
 
 // unprotected gives a spec whose next template, by [harness.changeTemplate], adds the replay protection.
 func unprotected(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{unprotectedFlag} }
+
+// loseZnodes gives members incomplete trees that the operator has not compared.
+func (h *harness) loseZnodes(lacks map[string]string) {
+	h.servers.loseZnodes(lacks)
+	h.operators[0].restart()
+}
 
 // expectAllLack checks the path that every member lacks; "" is none.
 func (h *harness) expectAllLack(want string) {
@@ -80,7 +87,7 @@ func TestTrees_TheProtectingUpdateKeepsTheLastCompleteCopy(t *testing.T) {
 			h := newSteppedHarness(t)
 			e := h.settled(c.voters, unprotected)
 			h.servers.Elect(int64(c.voters))
-			h.servers.loseZnodes(c.lacks)
+			h.loseZnodes(c.lacks)
 			h.changeTemplate(e)
 			events := 0
 			h.eventually("the update is complete", func() bool {
@@ -101,9 +108,11 @@ func TestTrees_AreComparedOnlyWhenNeeded(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(3, unprotected)
 	h.untilWarns(e, "replay protection", "zk-0, zk-1, zk-2", "the self-test failed")
-	if n := h.treeComparisons(); n != 0 {
-		t.Errorf("a settled ensemble was compared %d times", n)
-	}
+	h.still(func() {
+		if n := h.treeComparisons(); n != 1 {
+			t.Errorf("a settled ensemble was compared %d times, want once", n)
+		}
+	})
 	h.changeTemplate(e)
 	h.awaitSettled(e)
 	first := h.treeComparisons()
@@ -120,10 +129,13 @@ func TestTrees_WithoutACompleteMemberTheUserChooses(t *testing.T) {
 	e := h.settled(3, unprotected)
 	before := h.pods()
 	h.servers.Elect(3)
-	h.servers.loseZnodes(map[string]string{"zk-0": "/a", "zk-1": "/b", "zk-2": "/c"})
+	h.loseZnodes(map[string]string{"zk-0": "/a", "zk-1": "/b", "zk-2": "/c"})
 	h.changeTemplate(e)
 	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
 	h.expectActivity(e, "no voter has a complete tree", v1alpha1.AnnotationAcceptDataOf, `Missing at "/a" on zk-0`)
+	if pdb := (&policyv1.PodDisruptionBudget{}); !h.get("zk", pdb) || pdb.Spec.MaxUnavailable.IntValue() != 0 {
+		t.Errorf("the PDB allows evictions: %+v", pdb.Spec)
+	}
 	h.requestReplacement(e, "zk-0")
 	for _, replicas := range []int32{5, 1, 3} {
 		h.resize(e, replicas)
@@ -143,6 +155,7 @@ func TestTrees_AFailedComparisonIsReported(t *testing.T) {
 	e := h.settled(3, unprotected)
 	before := h.pods()
 	h.servers.withTrees(func(t *fakeTrees) { t.err = errors.New("zk-0 rejects the superuser") })
+	h.operators[0].restart()
 	h.changeTemplate(e)
 	h.untilStalls(e, v1alpha1.ReasonComparisonFailed)
 	h.expectActivity(e, "zk-0 rejects the superuser", v1alpha1.AnnotationAcceptDataOf)
@@ -157,8 +170,11 @@ func TestTrees_AnUnprotectedCopyIsComparedBeforeTheNextReplacement(t *testing.T)
 	h := newSteppedHarness(t)
 	e := h.settled(3, unprotected, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Repair.Policy = v1alpha1.RepairManual })
 	h.servers.Elect(3)
-	h.awaitReplaced(e, h.requestReplacement(e, "zk-0"))
-	h.servers.loseZnodes(map[string]string{"zk-0": "/a"})
+	old := h.pods()["zk-0"]
+	h.requestReplacement(e, "zk-0")
+	h.eventually("the member has stopped", func() bool { return !h.servers.serves(1, old.UID) })
+	h.servers.withTrees(func(t *fakeTrees) { t.lacks = map[string]string{"zk-0": "/a"} })
+	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
 	before := h.pods()
 	h.requestReplacement(e, "zk-2")
 	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
@@ -173,7 +189,7 @@ func TestTrees_ADigestMajorityDoesNotWipeTheCompleteMember(t *testing.T) {
 	e := h.settled(3)
 	before := h.pods()
 	h.servers.Elect(3)
-	h.servers.loseZnodes(map[string]string{"zk-1": "/a", "zk-2": "/a"})
+	h.loseZnodes(map[string]string{"zk-1": "/a", "zk-2": "/a"})
 	h.reportConsistency(map[int64]agentapi.Consistency{1: {Digests: agentapi.DigestsDiffer}})
 	h.eventually("the leader is restarted", func() bool { return h.replaced(before["zk-2"]) })
 	h.awaitSettled(e)
@@ -186,7 +202,7 @@ func TestTrees_AnACLThatAllLackCausesNoRepair(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(3)
 	before := h.pods()
-	h.servers.loseZnodes(map[string]string{})
+	h.loseZnodes(map[string]string{})
 	h.servers.withTrees(func(t *fakeTrees) { t.shared = []treecompare.Difference{{Path: "/locked", Kind: treecompare.ACLLost}} })
 	h.reportConsistency(map[int64]agentapi.Consistency{h.follower(): {Defect: "no ACL", LostACL: "/locked"}})
 	h.untilWarns(e, `No member has the ACL of "/locked"`)
@@ -195,4 +211,39 @@ func TestTrees_AnACLThatAllLackCausesNoRepair(t *testing.T) {
 	if n := h.treeComparisons(); n != 1 {
 		t.Errorf("the trees were compared %d times, want once", n)
 	}
+}
+
+func TestTrees_AnOperatorUpgradeAloneRepairsNoEarlierAgent(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before, version := h.pods(), h.servers.Membership().Version
+	h.servers.Elect(3)
+	for id := range int64(3) {
+		state := *h.servers.Agent(id + 1)
+		state.Replay = nil
+		h.servers.SetAgent(id+1, &state)
+	}
+	h.loseZnodes(map[string]string{"zk-1": "/a", "zk-2": "/a"})
+	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
+	h.expectActivity(e, "kubectl zk restart zk")
+	h.still(func() { h.untouched(before) })
+	if h.servers.Membership().Version != version {
+		t.Error("the membership was changed")
+	}
+	h.changeTemplate(e)
+	h.awaitSettled(e)
+	h.expectAllLack("")
+}
+
+func TestTrees_TheAnnotationStartsAComparisonOfProtectedMembers(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before := h.pods()
+	h.loseZnodes(map[string]string{"zk-1": "/a"})
+	h.acceptDataOf(e, "zk-0")
+	h.eventually("the member is restarted", func() bool { return h.replaced(before["zk-1"]) })
+	h.awaitSettled(e)
+	h.expectAllLack("")
 }

@@ -54,6 +54,11 @@ func (s *servers) lostZnodes() (lost bool) {
 	return lost
 }
 
+func (s *servers) incomplete(id int64) (lacks bool) {
+	s.withTrees(func(t *fakeTrees) { lacks = s.pods[id] != nil && t.lacks[s.pods[id].Name] != "" })
+	return lacks
+}
+
 // loadTree is part of a server's start.
 func (s *servers) loadTree(id int64, pod *corev1.Pod) {
 	if s.trees.lacks == nil {

@@ -205,7 +205,7 @@ func (j *invariants) pod(meant *corev1.Pod, evicts bool) string {
 		if other.DeletionTimestamp != nil && j.w.servers.Membership().Voter(serverID(other)) {
 			return fmt.Sprintf("voter %d was taken away while %s was going", id, other.Name)
 		}
-		if id == j.w.servers.Leader() && serverID(other) != id && j.outdated(other) && j.w.servers.Membership().Voter(serverID(other)) {
+		if id == j.w.servers.Leader() && !j.w.servers.incomplete(id) && serverID(other) != id && j.outdated(other) && j.w.servers.Membership().Voter(serverID(other)) {
 			return fmt.Sprintf("the leader %d was taken away before %s", id, other.Name)
 		}
 	}

@@ -174,7 +174,7 @@ func TestReplaceMember_WhileMembersDiffer(t *testing.T) {
 	d.must(d.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: "zk-2"}, leader))
 	d.Client = onRequest{d.Client, func(workload.ReplacementRequest) { during = accepted() }}
 	d.expectReplace("", "1 --yes --accept-leader-data --timeout=1s", exitFailed, false, "the leader zk-2 counts as right", "timed out")
-	if after := accepted(); during != string(leader.UID) || after != "" {
+	if after := accepted(); !strings.HasPrefix(during, string(leader.UID)+",until=") || after != "" {
 		t.Errorf("the annotation was %q and then %q, want the leader's UID and then none", during, after)
 	}
 }

@@ -19,16 +19,12 @@ func (o *Observation) disputed() bool {
 }
 
 // afterComparison returns a decision unchanged, unless it copies or removes data that must be compared first.
+// Steps that bring back a member that is down keep its files, and wait only if a difference was reported.
 func (o *Observation) afterComparison(d Decision) Decision {
 	if o.Trees == TreesKnown || o.JoinsSource() && d.Action != CutOver { // until the cutover, the source has the data
 		return d
 	}
 	switch d.Action {
-	case ReplacePod, PermitRepair:
-		// These keep the files, and bring back a member that cannot be compared.
-		if o.Trees == TreesIncomparable || o.QuorumMissing() != "" {
-			return d
-		}
 	case RestartMember, HandOver, ScheduleRepair, ReplaceVolumes, DeleteVolumes, Grow, RemoveMembers, CutOver:
 	case AddMembers:
 		if d.Group == Voters && d.Members == o.suspended() {
@@ -92,28 +88,33 @@ func divergedLeader(o *Observation) (Decision, bool) {
 	if leader == nil || o.LeaderSuspect || o.ManualRepair || o.SuperuserUnknown || o.Migration.Active() || o.mayRestartDiverged(leader) {
 		return Decision{}, false
 	}
+	if leader.Repair == RepairUnknown && leader.Revision == Current {
+		return Decision{}, false // no repair can follow before an update
+	}
 	wrong := o.set(func(m *Member) bool { return m.Diverged && o.Voter(m) })
 	return o.change(RemoveMembers, LeaderHandover, Voters, wrong), wrong != o.Voters()
 }
 
-// suspended returns the members whose votes [divergedLeader] has taken.
+// suspended returns the members whose votes [divergedLeader] may have taken, if too few voters remain to tolerate a
+// failure. It cannot tell them from new members, because it must hold after a restart of the operator.
 func (o *Observation) suspended() Set {
-	return o.set(func(m *Member) bool {
-		return m.Group == Voters && m.VoteSuspended && m.Diverged && o.Wanted(m) && !o.Voter(m)
-	})
+	if !o.disputed() || o.Voters().Len() >= 3 {
+		return 0
+	}
+	return UpTo(min(o.Groups[Voters].Desired, o.Groups[Voters].Live)) &^ o.Voters()
 }
 
 // votesReturn restores the fault tolerance as soon as the suspended voters follow, before their repairs.
 func votesReturn(o *Observation) (Decision, bool) {
 	suspended := o.suspended()
-	if suspended == 0 || o.SuperuserUnknown || !o.healthyBut(0) || o.count(func(m *Member) bool { return leads(m) && m.Diverged }) > 0 {
+	if suspended == 0 || o.SuperuserUnknown || o.count(o.leaves) > 0 || !o.healthyBut(0) || o.count(func(m *Member) bool { return leads(m) && m.Diverged }) > 0 {
 		return Decision{}, false
 	}
-	following := o.set(func(m *Member) bool { return m.Group == Voters && m.Pod == Present && m.Health == Following })
+	following := o.set(func(m *Member) bool { return m.Group == Voters && m.keepsServing() && m.Health == Following })
 	if suspended&^following == 0 {
 		return o.change(AddMembers, PromotingMembers, Voters, suspended), true
 	}
-	down := o.set(func(m *Member) bool { return m.Group == Voters && m.Health == Down })
+	down := o.set(func(m *Member) bool { return m.Group == Voters && (m.Health == Down || m.Idleness == Stuck) })
 	return o.late(JoinersNotReady), suspended&down == 0
 }
 
@@ -171,13 +172,8 @@ func membersDiffer(o *Observation) (Decision, bool) {
 	if d, repairs := othersUnderRepair(o); repairs {
 		return d, true
 	}
-	joinerDiverged := o.count(func(m *Member) bool { return m.Diverged && m.Group == Voters && !o.Voter(m) }) > 0
-	if o.Voters().Len() < 3 && !o.LeaderDiverged() && !joinerDiverged && !o.Migration.Active() && o.leaving(Voters) == 0 {
-		for _, step := range []judgement{grow(Voters), votersJoin} {
-			if d, decides := step(o); decides {
-				return d, true
-			}
-		}
+	if d, grows := grow(Voters)(o); grows && o.Voters().Len() < 3 && !o.LeaderDiverged() && !o.Migration.Active() && o.leaving(Voters) == 0 {
+		return d, true
 	}
 	if o.count(func(m *Member) bool { return m.Diverged && o.Wanted(m) && !m.keepsServing() }) > 0 {
 		return o.late(MembersNotServing), true

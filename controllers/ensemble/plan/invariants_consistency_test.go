@@ -14,7 +14,7 @@ var consistencyPromises = []promise{
 		"no data is copied or removed beside a suspect leader, or before a comparison that is due",
 		func(t *derived, d Decision) bool {
 			keepsFiles := d.Action == ReplacePod || d.Action == PermitRepair
-			return !t.movesData(d) || !t.LeaderSuspect && (t.Trees == TreesKnown || t.Trees == TreesIncomparable && keepsFiles)
+			return !t.movesData(d) || !t.LeaderSuspect && (t.Trees == TreesKnown || keepsFiles && (!t.differs() || d.Action == ReplacePod))
 		},
 	},
 	{
@@ -61,6 +61,13 @@ var consistencyPromises = []promise{
 		},
 	},
 	{
+		"votes return only to specified members that follow, under a leader that has not diverged",
+		func(t *derived, d Decision) bool {
+			return d.Action != AddMembers || !t.returnsVotes(d) || t.certain && t.quorum && d.Members&^(t.ready()&t.wanted[Voters]) == 0 &&
+				!t.any(func(m Member) bool { return m.Group == Voters && m.Health == Leading && m.Diverged })
+		},
+	},
+	{
 		"the planner waits for the members' data only for a reason that is true",
 		func(t *derived, d Decision) bool {
 			return (d.Reason != MembersDiffer || t.differs()) && (d.Reason != ComparingMembers || t.Trees == TreesUncompared) &&
@@ -72,14 +79,18 @@ var consistencyPromises = []promise{
 // dataPromises apply to a decision for which [derived.aboutData] holds. The other promises demand progress towards the spec.
 var dataPromises = slices.Concat(generalPromises, formationPromises, consistencyPromises)
 
-// aboutData reports whether a decision waits because of the members' data, or suspends votes.
+// aboutData reports whether a decision waits because of the members' data, or suspends or returns votes.
 func (t *derived) aboutData(d Decision) bool {
 	switch d.Reason {
 	case ComparingMembers, ComparisonFailed, MembersDiffer:
 		return d.Action == Wait
 	default:
-		return suspends(d)
+		return suspends(d) || t.returnsVotes(d)
 	}
+}
+
+func (t *derived) returnsVotes(d Decision) bool {
+	return t.differs() && t.listed[Voters].Len() < 3 && (d.Action == AddMembers && d.Group == Voters || d.Reason == JoinersNotReady)
 }
 
 func suspends(d Decision) bool { return d.Action == RemoveMembers && d.Reason == LeaderHandover }
@@ -95,8 +106,10 @@ func (t *derived) wrongLeader() bool {
 // movesData reports whether a step can make a member copy the leader, change the leader, or remove a copy that may be right.
 func (t *derived) movesData(d Decision) bool {
 	switch m, _ := t.target(d); d.Action {
-	case RestartMember, HandOver, ScheduleRepair, PermitRepair, ReplaceVolumes, DeleteVolumes, Grow, AddMembers, RemoveMembers:
+	case RestartMember, HandOver, ScheduleRepair, PermitRepair, ReplaceVolumes, DeleteVolumes, Grow, RemoveMembers:
 		return true
+	case AddMembers:
+		return !t.returnsVotes(d)
 	case ReplacePod:
 		return t.quorum && !m.Diverged
 	default:
@@ -139,7 +152,7 @@ func suspendedVoters() *Observation {
 	s := settled(3, 0)
 	s.o.Record.Voters = SetOf(0)
 	for i := 1; i < 3; i++ {
-		s.o.Members[i].Diverged, s.o.Members[i].VoteSuspended = true, true
+		s.o.Members[i].Diverged = true
 	}
 	return s.observation()
 }

@@ -52,6 +52,9 @@ var volumePromises = []promise{
 	{
 		"a step is refused for volumes that are being deleted only where there are such, and somebody asked for it",
 		func(t *derived, d Decision) bool {
+			if t.wrongLeader() && t.Groups[Voters].Terminating&t.listed[Voters] != 0 {
+				return true // suspending votes could leave only such volumes
+			}
 			if d.Reason != VolumesTerminating {
 				return true
 			}

@@ -134,8 +134,6 @@ type Member struct {
 	Departed bool
 	// Diverged says that the member has an incomplete or wrong tree, and that a voter has the right one.
 	Diverged bool
-	// VoteSuspended says that the member was a voter when it was found to have diverged, and is none now.
-	VoteSuspended bool
 	// Unprotected says that the member serves without replay protection, so a copy that it makes can be incomplete.
 	Unprotected bool
 	// VolumeFault says that the member does not run because a volume is full or not writable.

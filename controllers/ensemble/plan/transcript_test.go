@@ -265,7 +265,6 @@ var memberWords = map[string]func(*Member){
 	"departed":      func(m *Member) { m.Departed = true },
 
 	"diverged":         func(m *Member) { m.Diverged, m.Repair = true, RepairIdle },
-	"suspended":        func(m *Member) { m.VoteSuspended = true },
 	"unprotected":      func(m *Member) { m.Unprotected = true },
 	"repair-scheduled": func(m *Member) { m.Repair = RepairAtNextStart },
 	"repair-requested": func(m *Member) { m.Repair = RepairRequested },

@@ -104,6 +104,9 @@ func (r *replacement) run(ctx context.Context, yes bool, timeout time.Duration) 
 	return r.reportDone()
 }
 
+// acceptedUntil precedes the expiry with which this command accepts the leader's data.
+const acceptedUntil = ",until="
+
 // resumeWindow is how long after its expiry a leftover request counts as the same replacement.
 const resumeWindow = 2 * time.Hour
 
@@ -148,7 +151,7 @@ func (r *replacement) submit(ctx context.Context, yes bool, timeout time.Duratio
 		}
 		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationReplaceMember, request.String())
 		if r.acceptedUID != "" {
-			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationAcceptDataOf, r.acceptedUID)
+			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationAcceptDataOf, r.acceptedUID+acceptedUntil+request.Until.UTC().Format(time.RFC3339))
 		}
 		return nil
 	})
@@ -277,9 +280,9 @@ func (r *replacement) withdraw(ctx context.Context, request workload.Replacement
 	err := r.annotate(ctx, func(e *v1alpha1.ZooKeeperEnsemble) error {
 		if current, _ := workload.ReplacementRequestOf(e); slices.Equal(current.PVCs, request.PVCs) {
 			delete(e.Annotations, v1alpha1.AnnotationReplaceMember)
-		}
-		if e.Annotations[v1alpha1.AnnotationAcceptDataOf] == r.acceptedUID {
-			delete(e.Annotations, v1alpha1.AnnotationAcceptDataOf)
+			if strings.Contains(e.Annotations[v1alpha1.AnnotationAcceptDataOf], acceptedUntil) {
+				delete(e.Annotations, v1alpha1.AnnotationAcceptDataOf)
+			}
 		}
 		return nil
 	})

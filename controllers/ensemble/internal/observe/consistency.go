@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
@@ -17,28 +18,48 @@ import (
 // An agent's report only raises a dispute, and only a comparison of the trees settles one. Digests do not
 // show a lost child or ACL, so a majority of them can be against the only member that has a znode.
 func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) error {
-	e, f := snap.Ensemble, &snap.Facts
+	e := snap.Ensemble
 	c, _ := ob.Trees.checks.Get(e.UID)
 	c.disputed = c.disputed || meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionConsistent)
-	unprotected := markUnprotected(snap)
-	if !c.disputed && !unprotected && !snap.AnyMember(snap.Differs) {
-		ob.Trees.forget(e.UID)
+	if unprotected := markUnprotected(snap); !c.disputed && !unprotected && !snap.AnyMember(snap.Differs) && snap.AcceptedMember() == nil {
+		if !c.last.recentlyEqual() && !snap.AnyMember(func(m *state.Member) bool { return !m.Health.Serves() }) {
+			ob.Trees.forget(e.UID)
+		}
 		return nil
 	}
 	if c.diverged == nil {
-		c.diverged, c.voted = map[string]bool{}, map[string]bool{}
+		c.diverged, c.harmless = map[string]bool{}, map[string]string{}
 	}
-	scope := scopeOf(snap)
-	c.update(scope)
-	c.evaluate(snap, c.disputed || len(scope.reports) > 0)
+	scope := c.scopeOf(snap)
+	if scope.term != "" { // otherwise the leader may only have missed a query
+		c.update(scope)
+	}
+	if reported := c.disputed || len(scope.reports) > 0; scope.term == "" || c.last == nil {
+		snap.Facts.Trees, snap.Facts.LeaderSuspect = plan.TreesUncompared, reported
+	} else {
+		c.evaluate(snap, reported)
+	}
 	c.markDiverged(snap)
-	if c.disputed = snap.Disputed(); !c.disputed && len(snap.Members) < 2 {
-		f.Trees = plan.TreesKnown // a single member has nothing to be compared with
-	} else if !c.disputed && c.last != nil && f.Trees == plan.TreesKnown && time.Since(c.last.ended) > treeValidity {
-		f.Trees, snap.Data.Expired = plan.TreesUncompared, true
+	if c.disputed = snap.Disputed(); !c.disputed {
+		c.noteAgreement(snap)
 	}
 	ob.Trees.checks.Set(e.UID, c)
 	return nil
+}
+
+// noteAgreement expires an old result, and remembers the defects that made no difference.
+func (c *treeCheck) noteAgreement(snap *state.Snapshot) {
+	switch f := &snap.Facts; {
+	case len(snap.Members) < 2:
+		f.Trees = plan.TreesKnown // a single member has nothing to be compared with
+	case f.Trees != plan.TreesKnown:
+	case time.Since(c.last.ended) > treeValidity:
+		f.Trees, snap.Data.Expired = plan.TreesUncompared, true
+	case c.last.recentlyEqual():
+		for _, m := range comparedMembers(snap) {
+			c.harmless[m.LivePod.Name] = m.Consistency().Defect
+		}
+	}
 }
 
 // markUnprotected marks the serving members without replay protection, and reports whether there is one.
@@ -54,10 +75,6 @@ func markUnprotected(snap *state.Snapshot) (found bool) {
 // evaluate derives the facts from the last comparison. Without a usable one, a reported difference makes the leader suspect.
 func (c *treeCheck) evaluate(snap *state.Snapshot, reported bool) {
 	f, data := &snap.Facts, &snap.Data
-	if c.last == nil {
-		f.Trees, f.LeaderSuspect = plan.TreesUncompared, reported
-		return
-	}
 	data.Result, data.Failure = c.last.result, c.last.failure()
 	switch accepted := snap.AcceptedMember(); {
 	case accepted != nil:
@@ -99,9 +116,24 @@ func (c *treeCheck) absentVoter(snap *state.Snapshot) string {
 func (c *treeCheck) markDiverged(snap *state.Snapshot) {
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		name, votes := state.PodName(snap.Ensemble, m.Group, m.Ordinal), snap.Facts.Voter(&m.Member)
-		m.Diverged = snap.Facts.Wanted(&m.Member) && c.diverged[name]
-		c.voted[name] = m.Diverged && (votes || c.voted[name])
-		m.VoteSuspended = c.voted[name] && !votes
+		m.Diverged = snap.Facts.Wanted(&m.Member) && c.diverged[state.PodName(snap.Ensemble, m.Group, m.Ordinal)]
+		if m.Diverged && m.Repair == plan.RepairIdle && m.Report.Agent.Replay == nil {
+			m.Repair = plan.RepairUnknown // an earlier agent would copy without protection, so it needs an update first
+		}
+	}
+}
+
+// needsComparison reports whether the trees are to be compared now. A settled ensemble is compared once.
+func needsComparison(snap *state.Snapshot, d plan.Decision) bool {
+	first := d.Action == plan.Done && snap.Facts.Trees == plan.TreesUncompared && !snap.Data.Expired
+	return first || snap.Disputed() || d.Reason == plan.ComparingMembers || d.Reason == plan.ComparisonFailed
+}
+
+// blockEvictions closes the voters' PDB while members differ, except for the operator's own evictions. An evicted
+// member could copy a wrong leader, and an evicted leader could be succeeded by a wrong follower.
+func blockEvictions(snap *state.Snapshot, d plan.Decision) {
+	evicts := d.Reason == plan.BudgetExhausted || d.Action == plan.ScheduleRepair || d.Action == plan.RestartMember || d.Action == plan.ReplaceVolumes
+	if budget := snap.Desired.Budget; budget != nil && snap.Disputed() && (!evicts || d.Group == plan.Observers) {
+		budget.Spec.WithMaxUnavailable(intstr.FromInt32(0))
 	}
 }

@@ -126,6 +126,13 @@ func TestTrees_WhoHasDiverged(t *testing.T) {
 	type changes = []snapshotChange
 	conflict, skipped := treeResult("01 2", "012", treecompare.DataConflict), treeResult("01 2", "01", treecompare.Missing)
 	skipped.Skipped = []treecompare.Skipped{{Path: "/large"}}
+	// zk-1 is a copy of zk-0, which does not list /a.
+	unlisted := treeResult("0 1 2", "2", "")
+	unlisted.Differences = []treecompare.Difference{
+		{Path: "/a", Kind: treecompare.Unlisted, Members: []string{"zk-0"}},
+		{Path: "/a", Kind: treecompare.Missing, Members: []string{"zk-1"}},
+		{Path: "/a/b", Kind: treecompare.Missing, Members: []string{"zk-1"}},
+	}
 	accept := func(uid string) snapshotChange {
 		return func(snap *state.Snapshot) {
 			snap.Ensemble.Annotations = map[string]string{v1alpha1.AnnotationAcceptDataOf: uid}
@@ -148,6 +155,10 @@ func TestTrees_WhoHasDiverged(t *testing.T) {
 		"witness started in a dispute": {conflict, changes{reportedBeforeElection, startedAfterElection(1, -time.Minute)}, "known suspect"},
 		"voter stopped in a dispute":   {treeResult("01", "01", ""), changes{reportedBeforeElection, stoppedMember(2)}, "known suspect"},
 		"voter stopped":                {treeResult("01", "01", ""), changes{stoppedMember(2)}, "known"},
+		"unlisted znode, accepted":     {unlisted, changes{accept("zk-0")}, "known 2"},
+		"orphans, accepted":            {treeResult("0 12", "0", treecompare.Orphans), changes{accept("zk-0")}, "known"},
+		"accepted until later":         {nil, changes{accept("zk-0,until=1999-06-01T00:00:00Z")}, "known"},
+		"accepted until earlier":       {nil, changes{accept("zk-0,until=1998-06-01T00:00:00Z")}, "incomparable"},
 		"partial result":               {skipped, nil, "incomparable suspect"},
 		"partial result, accepted":     {skipped, changes{accept("zk-0")}, "known 2"},
 		"error":                        {nil, changes{mismatching(2)}, "incomparable suspect"},
@@ -182,6 +193,12 @@ func TestTrees_WhenAResultApplies(t *testing.T) {
 		ob := comparingWith(func(context.Context) (*treecompare.Result, error) { return result, nil })
 		expectVerdict(t, ob, "uncompared")
 		expectVerdict(t, ob, "known")
+		expectVerdict(t, ob, "known", mismatching(2))
+		expectVerdict(t, ob, "uncompared", stoppedMember(0))
+		defect := func(snap *state.Snapshot) { snap.Members[2].Report.Agent.Consistency.Defect = "no ACL" }
+		expectVerdict(t, ob, "known", defect)
+		expectVerdict(t, ob, "uncompared", defect, startedAfterElection(2, time.Hour))
+		expectVerdict(t, ob, "uncompared")
 		<-time.After(2 * treeValidity)
 		expectVerdict(t, ob, "uncompared")
 		expectVerdict(t, ob, "known")
@@ -191,7 +208,7 @@ func TestTrees_WhenAResultApplies(t *testing.T) {
 		expectVerdict(t, ob, "uncompared suspect", mismatching(2))
 		expectVerdict(t, ob, "known 0 1")
 		expectVerdict(t, ob, "known 0 1", stoppedMember(2))
-		expectVerdict(t, ob, "uncompared suspect 0 1", func(snap *state.Snapshot) { snap.Members[0].Report.Zxid = 3 << 32 })
+		expectVerdict(t, ob, "uncompared suspect 0 1", func(snap *state.Snapshot) { snap.Members[0].Report.Agent.Epoch = 3 })
 	})
 }
 

@@ -19,7 +19,7 @@ func (ob *Observer) queryBudgetSpent(snap *state.Snapshot) bool {
 const defaultQueryBudget = 6 * time.Second
 
 // Decide plans the next step from the snapshot and runs any write checks that the planner requests. It starts
-// the comparison of the trees if the members differ or a step waits for it.
+// the comparison of the trees if one is needed.
 func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decision {
 	f := &snap.Facts
 	ob.observeDNS(ctx, snap)
@@ -29,9 +29,10 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 			continue
 		}
 		if decision.Action != plan.Prove {
-			if snap.Disputed() || decision.Reason == plan.ComparingMembers || decision.Reason == plan.ComparisonFailed {
+			if needsComparison(snap, decision) {
 				ob.compareTrees(ctx, snap)
 			}
+			blockEvictions(snap, decision)
 			return decision
 		}
 		if ob.queryBudgetSpent(snap) {

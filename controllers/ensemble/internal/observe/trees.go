@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -41,10 +42,10 @@ type treeChecks struct {
 // treeCheck is the state of one ensemble's comparisons.
 type treeCheck struct {
 	running, last *treeRun
-	errors        int             // consecutive runs with an error
-	disputed      bool            // in the previous reconcile
-	diverged      map[string]bool // by Pod name, as last compared
-	voted         map[string]bool // the diverged members that are or were voters
+	errors        int               // consecutive runs with an error
+	disputed      bool              // in the previous reconcile
+	diverged      map[string]bool   // by Pod name, as last compared
+	harmless      map[string]string // by Pod name, the defects with which the trees were equal
 }
 
 // treeRun is one comparison.
@@ -75,13 +76,13 @@ func comparedMembers(snap *state.Snapshot) (members []*state.Member) {
 	return members
 }
 
-func scopeOf(snap *state.Snapshot) treeScope {
+func (c *treeCheck) scopeOf(snap *state.Snapshot) treeScope {
 	s := treeScope{processes: map[string]string{}, reports: map[string]string{}}
-	var epoch uint64
+	var epoch int64
 	for _, m := range comparedMembers(snap) {
-		epoch = max(epoch, m.Report.Zxid>>32)
+		epoch = max(epoch, m.Report.Agent.Epoch) // the server's own zxid is not in every response
 		s.processes[m.LivePod.Name] = fmt.Sprint(m.LivePod.UID, containerStartedAt(m).Unix())
-		if mismatches, defect := snap.Mismatches(m), m.Consistency().Defect; mismatches || defect != "" {
+		if mismatches, defect := snap.Mismatches(m), m.Consistency().Defect; mismatches || defect != "" && defect != c.harmless[m.LivePod.Name] {
 			s.reports[m.LivePod.Name] = fmt.Sprint(mismatches, defect)
 		}
 	}
@@ -109,7 +110,7 @@ func includes(all, some map[string]string) bool {
 
 // update collects a finished comparison, and drops those that no longer apply.
 func (c *treeCheck) update(now treeScope) {
-	if run := c.running; run != nil && (!run.covers(now) || !now.covers(run.treeScope)) {
+	if run := c.running; run != nil && !run.covers(now) {
 		run.cancel()
 		c.running, c.errors = nil, 0
 	} else if run != nil {
@@ -118,10 +119,12 @@ func (c *treeCheck) update(now treeScope) {
 	if c.last == nil {
 		return
 	}
-	if !c.last.covers(now) || !includes(c.last.reports, now.reports) {
+	// Earlier agents raise and withdraw false reports, which must not discard every result.
+	if !c.last.covers(now) || !includes(c.last.reports, now.reports) && !c.last.recentlyEqual() {
 		c.last, c.errors = nil, 0
 	} else if len(now.processes) == len(c.last.processes) {
-		c.last.reports = now.reports // a report that ends and returns is a new one
+		// A report that ends and returns is a new one.
+		maps.DeleteFunc(c.last.reports, func(name, _ string) bool { return now.reports[name] == "" })
 	}
 }
 
@@ -134,10 +137,15 @@ func (c *treeCheck) collect() {
 	if c.errors++; c.running.err == nil {
 		c.errors = 0
 	}
-	if c.errors == 0 || c.errors >= treeAttempts {
+	if c.errors == 0 || c.errors >= treeAttempts || c.running.ended.Sub(c.running.began) >= treeTimeout {
 		c.last = c.running
 	}
 	c.running = nil
+}
+
+// recentlyEqual reports whether there was a comparison that found equal trees, and has not expired.
+func (r *treeRun) recentlyEqual() bool {
+	return r != nil && r.failure() == "" && len(r.result.Groups) == 1 && time.Since(r.ended) <= treeValidity
 }
 
 // failure returns why the comparison does not cover the whole tree, or "".
@@ -160,8 +168,9 @@ func (r *treeRun) repeatDue(now treeScope) bool {
 
 // compareTrees starts a comparison of the serving members, unless one is running or has a recent result.
 func (ob *Observer) compareTrees(ctx context.Context, snap *state.Snapshot) {
-	t, scope := &ob.Trees, scopeOf(snap)
+	t := &ob.Trees
 	c, _ := t.checks.Get(snap.Ensemble.UID)
+	scope := c.scopeOf(snap)
 	if c.running != nil || scope.term == "" || c.last != nil && !snap.Data.Expired && !c.last.repeatDue(scope) {
 		return
 	}
@@ -190,9 +199,9 @@ func (t *treeChecks) run(ctx context.Context, run *treeRun, client *zkclient.Cli
 		run.err = ctx.Err()
 		return
 	}
+	run.began = time.Now()
 	ctx, cancel := context.WithTimeout(ctx, treeTimeout)
 	defer cancel()
-	run.began = time.Now()
 	run.result, run.err = t.Compare(ctx, client, members, treecompare.Options{Password: password})
 	run.ended = time.Now()
 }

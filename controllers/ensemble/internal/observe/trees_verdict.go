@@ -2,6 +2,7 @@ package observe
 
 import (
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -31,7 +32,11 @@ func rightMembers(snap *state.Snapshot) (right []string, undecided string) {
 
 // isComplete reports whether a copy of a member would have every znode. A copy omits the znodes that no parent lists.
 func isComplete(result *treecompare.Result, member string) bool {
-	return slices.Contains(result.Complete, member) && !slices.ContainsFunc(result.Differences, func(d treecompare.Difference) bool {
+	return slices.Contains(result.Complete, member) && !hasUnlisted(result, member)
+}
+
+func hasUnlisted(result *treecompare.Result, member string) bool {
+	return slices.ContainsFunc(result.Differences, func(d treecompare.Difference) bool {
 		return (d.Kind == treecompare.Orphans || d.Kind == treecompare.Unlisted) && slices.Contains(d.Members, member)
 	})
 }
@@ -69,6 +74,9 @@ func witnesses(snap *state.Snapshot, group []string) (count int) {
 // only the digests tell.
 func equalTo(snap *state.Snapshot, accepted *state.Member) (equal []string) {
 	if result := snap.Data.Result; result != nil {
+		if name := accepted.LivePod.Name; hasUnlisted(result, name) {
+			return slices.DeleteFunc(slices.Concat(result.Groups...), func(other string) bool { return differsFromCopy(result, name, other) })
+		}
 		for _, group := range result.Groups {
 			if slices.Contains(group, accepted.LivePod.Name) {
 				return group
@@ -81,4 +89,21 @@ func equalTo(snap *state.Snapshot, accepted *state.Member) (equal []string) {
 		}
 	}
 	return equal
+}
+
+// differsFromCopy reports whether a member differs from a copy of the source, which omits its unlisted znodes.
+func differsFromCopy(result *treecompare.Result, source, member string) bool {
+	omits := func(name, path string) bool {
+		return slices.ContainsFunc(result.Differences, func(d treecompare.Difference) bool {
+			lost := d.Kind == treecompare.Missing || d.Kind == treecompare.Unlisted
+			return lost && slices.Contains(d.Members, name) && strings.HasPrefix(path+"/", d.Path+"/")
+		})
+	}
+	separates := func(group []string) bool { return slices.Contains(group, source) != slices.Contains(group, member) }
+	return slices.ContainsFunc(result.Differences, func(d treecompare.Difference) bool {
+		if omits(source, d.Path) {
+			return !omits(member, d.Path)
+		}
+		return d.Kind != treecompare.Orphans && (separates(d.Members) || slices.ContainsFunc(d.Groups, separates))
+	})
 }

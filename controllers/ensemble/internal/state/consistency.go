@@ -1,6 +1,9 @@
 package state
 
 import (
+	"strings"
+	"time"
+
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -67,7 +70,12 @@ func (snap *Snapshot) Disputed() bool {
 
 // AcceptedMember returns the serving voter whose data the user has accepted, or nil.
 func (snap *Snapshot) AcceptedMember() *Member {
-	uid := snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf]
+	uid, deadline, expires := strings.Cut(snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf], ",until=")
+	if expires {
+		if until, err := time.Parse(time.RFC3339, deadline); err != nil || snap.QueriedAt.After(until) {
+			return nil
+		}
+	}
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if uid != "" && m.Health.Serves() && string(m.LivePod.UID) == uid && (snap.Facts.Voter(&m.Member) || snap.Facts.JoinsSource()) {

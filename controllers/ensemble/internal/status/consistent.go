@@ -24,6 +24,18 @@ func consistentCondition(snap *state.Snapshot) metav1.Condition {
 	return kube.Condition(v1alpha1.ConditionConsistent, true, v1alpha1.ReasonDigestsMatch, "No serving member reports a digest mismatch")
 }
 
+// whyTreesUnknown returns why there is no comparison of the trees although digests do not suffice, or "".
+func whyTreesUnknown(snap *state.Snapshot) string {
+	switch {
+	case snap.Data.Failure != "":
+		return "The members' trees cannot be compared: " + snap.Data.Failure
+	case snap.Facts.Trees == plan.TreesUncompared && !snap.Data.Expired:
+		return "The members' trees have not been compared since the last start or election"
+	default:
+		return ""
+	}
+}
+
 // whyNotCompared returns why the data of a serving member is not compared, or "". A result that is due
 // within seconds does not end the status True, so that a restart does not change the condition.
 func whyNotCompared(snap *state.Snapshot) string {
@@ -32,6 +44,9 @@ func whyNotCompared(snap *state.Snapshot) string {
 	}
 	if snap.Leader() == nil {
 		return "There is no leader to compare the members' data with"
+	}
+	if why := whyTreesUnknown(snap); why != "" {
+		return why
 	}
 	pending := ""
 	for i := range snap.Members {

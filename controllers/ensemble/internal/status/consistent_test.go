@@ -34,7 +34,7 @@ func TestConsistentCondition(t *testing.T) {
 		"all match":            {results: results{leads, match, match}, want: yes},
 		"minority":             {results: results{leads, match, differ}, diverged: true, want: no, says: "zk-2 is incomplete or wrong; the operator"},
 		"manual":               {results: results{leads, match, differ}, diverged: true, policy: v1alpha1.RepairManual, want: no, says: "replace-member zk zk-2 -n ns"},
-		"repair stopped":       {results: results{leads, match, differ}, diverged: true, repair: plan.RepairStopped, want: no, says: "is unavailable; run: kubectl zk"},
+		"repair stopped":       {results: results{leads, match, differ}, diverged: true, repair: plan.RepairStopped, want: no, says: "has stopped; run: kubectl zk"},
 		"odd leader":           {results: results{leads, differ, differ}, want: no, says: "zk-1, zk-2 may differ"},
 		"no majority yet":      {results: results{leads, pending, differ}, previous: yes, want: no, says: "nothing is copied or repaired"},
 		"defect":               {results: results{leads, match, {Defect: "no ACL"}}, want: no, says: "on zk-2, no ACL"},

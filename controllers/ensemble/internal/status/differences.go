@@ -26,6 +26,9 @@ func divergence(snap *state.Snapshot) string {
 		return "The data of " + cmp.Or(podNames(snap, snap.Differs), "some members") + " may differ; nothing is copied or repaired until the trees are compared" + evidence(snap)
 	case f.LeaderSuspect:
 		return "The operator does not choose which data to keep: " + snap.Data.Undecided + ". Do not delete Pods or files. " + acceptInstructions(snap) + evidence(snap)
+	case snap.AnyMember(needsNewerAgent):
+		return fmt.Sprintf("The data of %s is incomplete or wrong. Do not delete Pods or files. The repair needs a rolling update, which keeps the right data; "+
+			"run: kubectl zk restart %s -n %s%s", podNames(snap, snap.Differs), snap.Ensemble.Name, snap.Ensemble.Namespace, evidence(snap))
 	default:
 		return "The data of " + podNames(snap, snap.Differs) + " is incomplete or wrong; " + repairAdvice(snap) + evidence(snap)
 	}
@@ -38,7 +41,7 @@ func repairAdvice(snap *state.Snapshot) string {
 	absent := func(m *state.Member) bool {
 		return f.Wanted(&m.Member) && !m.Diverged && !m.Health.Serves() && !m.NeedsRepair()
 	}
-	cause := "the automatic repair has stopped or is unavailable"
+	cause := "the automatic repair has stopped"
 	if f.ManualRepair {
 		cause = "spec.repair.policy is Manual"
 	}
@@ -64,8 +67,11 @@ func repairAdvice(snap *state.Snapshot) string {
 
 // needsManualRepair reports whether a diverged member gets no automatic repair, even after a pending update.
 func needsManualRepair(f *plan.Observation, m *state.Member) bool {
-	earlierAgent := m.Health.Serves() && m.Repair == plan.RepairUnknown && m.Revision == plan.Current
-	return m.Diverged && (f.ManualRepair || f.JoinsSource() || m.Repair == plan.RepairStopped || earlierAgent)
+	return m.Diverged && (f.ManualRepair || f.JoinsSource() || m.Repair == plan.RepairStopped)
+}
+
+func needsNewerAgent(m *state.Member) bool {
+	return m.Diverged && m.Health.Serves() && m.Repair == plan.RepairUnknown && m.Revision == plan.Current
 }
 
 func tooFewToRepair(snap *state.Snapshot) bool {
@@ -74,10 +80,13 @@ func tooFewToRepair(snap *state.Snapshot) bool {
 
 // acceptInstructions explains how to inspect and save the data, and then override the operator.
 func acceptInstructions(snap *state.Snapshot) string {
-	e := snap.Ensemble
+	e, candidates := snap.Ensemble, ""
+	if result := snap.Data.Result; result != nil {
+		candidates = labelled("; no compared znode is missing on ", strings.Join(result.Complete, ", "))
+	}
 	return fmt.Sprintf("Run kubectl zk verify %[1]s -n %[2]s, and save each member's data with kubectl zk backup --member. Then, to continue with one voter's data "+
-		"and lose what only the others have: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
-		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf)
+		"and lose what it lacks or does not list: kubectl annotate zke %[1]s -n %[2]s --overwrite %[3]s=$(kubectl get pod POD -n %[2]s -o jsonpath={.metadata.uid})",
+		e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf) + candidates
 }
 
 // evidence returns a suffix with the first difference, or else with a defect that an agent reports.

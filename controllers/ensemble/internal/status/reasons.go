@@ -231,6 +231,9 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return fmt.Sprintf("Restarting %s with the newest revision; outdated: %s", stepPodName(snap, d), outdatedMembers(snap))
 	}},
 	plan.RestartingLeader: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
+		if snap.Disputed() {
+			return fmt.Sprintf("Restarting the leader %s with the newest revision first, because its data is incomplete or wrong", stepPodName(snap, d))
+		}
 		return fmt.Sprintf("Restarting the leader %s with the newest revision, the last of the voters", stepPodName(snap, d))
 	}},
 	plan.LeaderHandover: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
