@@ -331,6 +331,7 @@ func archiveRealServers(t *testing.T) {
 	a.start(others...)
 	a.write(10)
 	a.start(ghostly)
+	a.await("it gets a snapshot", func() bool { return a.servers[ghostly].Logged("Getting a snapshot from leader") })
 	a.kill(others[0])
 	a.write(10) // so that it is ahead of the one that comes back
 	a.kill(others[1])

@@ -1,7 +1,7 @@
 package workload_test
 
 import (
-	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -12,12 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/go-zookeeper/zk"
-
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
@@ -63,7 +62,7 @@ type realQuorum struct {
 	list    zkconfig.Membership
 	all     []*quorumServer // by id
 	leader  *quorumServer
-	written []string // the znodes that were acknowledged
+	clients *treemodel.Workload
 }
 
 type quorumServer struct {
@@ -97,9 +96,16 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 			Addresses: []zkconfig.Address{{Host: host, QuorumPort: q.ports.Quorum, ElectionPort: q.ports.Election}},
 		})
 	}
+	var addrs []string
 	for i, s := range q.all {
 		q.launch(s, ways[i])
+		addrs = append(addrs, s.addr)
 	}
+	q.await("all serve in sync", q.inSync)
+	var err error
+	q.clients, err = treemodel.Start(t.Context(), treemodel.Options{Servers: addrs, Rate: 20, Unprotected: true})
+	q.must(err)
+	t.Cleanup(q.clients.Stop)
 	q.serves()
 	return q
 }
@@ -191,34 +197,20 @@ func (q *realQuorum) handOver() {
 // patience is for what takes a second or two on a machine that has nothing else to do.
 const patience = 90 * time.Second
 
-// serves waits for all servers that run. Each then has every write so far, and takes another one.
+// serves waits for all servers that run. Each then has every write so far, and commits a new session.
 func (q *realQuorum) serves() {
 	q.Helper()
 	q.await("all serve in sync", q.inSync)
+	ctx, cancel := context.WithTimeout(q.Context(), patience)
+	defer cancel()
 	for _, s := range q.running() {
-		q.must(q.writeAt(s))
+		if err := q.clients.Check(ctx, s.addr); err != nil {
+			q.Fatalf("server %d of %s: %v", s.id, q, err)
+		}
 	}
 	var err error
 	q.list, err = (&zkclient.Client{SessionTimeout: patience}).Membership(q.Context(), q.leader.addr)
 	q.must(err)
-}
-
-func (q *realQuorum) writeAt(s *quorumServer) error {
-	conn, _, err := zk.Connect([]string{s.addr}, patience, zk.WithLogger(unheard{}))
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	name := fmt.Sprint("write-", len(q.written))
-	if _, err := conn.Create("/"+name, nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
-		return fmt.Errorf("write at server %d of %s: %w", s.id, q, err)
-	}
-	q.written = append(q.written, name)
-	children, _, err := conn.Children("/")
-	if lost := slices.DeleteFunc(slices.Clone(q.written), func(name string) bool { return slices.Contains(children, name) }); len(lost) > 0 {
-		return cmp.Or(err, fmt.Errorf("server %d of %s lacks %v", s.id, q, lost))
-	}
-	return nil
 }
 
 type unheard struct{}

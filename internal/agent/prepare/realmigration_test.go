@@ -17,6 +17,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
@@ -140,11 +141,9 @@ type realMigration struct {
 	sources, members []*migrationServer
 	source, target   zkconfig.Membership
 
-	writer  *zk.Conn
-	session int64
-	stop    func()
-	mu      sync.Mutex
-	written []string // the names of the acknowledged znodes
+	holder   *zk.Conn // keeps an ephemeral znode
+	session  int64
+	workload *treemodel.Workload
 }
 
 func newRealMigration(t *testing.T, release string, clientPorts, reconfig bool) *realMigration {
@@ -298,7 +297,8 @@ func (m *realMigration) replace(next zkconfig.Membership) {
 	m.awaitWrites()
 }
 
-// startWriter opens one session with an ephemeral znode, and creates numbered znodes in it.
+// startWriter opens one session with an ephemeral znode, and starts the workload. The source
+// has no replay protection.
 func (m *realMigration) startWriter() {
 	m.t.Helper()
 	var addrs []string
@@ -306,39 +306,24 @@ func (m *realMigration) startWriter() {
 		addrs = append(addrs, s.addr())
 	}
 	var err error
-	m.writer, _, err = zk.Connect(addrs, 5*time.Minute, zk.WithLogger(log.New(io.Discard, "", 0)))
+	m.holder, _, err = zk.Connect(addrs, 5*time.Minute, zk.WithLogger(log.New(io.Discard, "", 0)))
 	m.check(err)
 	m.await("the ephemeral znode exists", func() bool {
-		_, err := m.writer.Create("/lock", nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
+		_, err := m.holder.Create("/lock", nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
 		return err == nil || errors.Is(err, zk.ErrNodeExists)
 	})
-	m.session = m.writer.SessionID()
-	ctx, cancel := context.WithCancel(m.t.Context())
-	m.stop = cancel
-	m.t.Cleanup(m.writer.Close)
-	go func() {
-		for n := 0; ctx.Err() == nil; n++ {
-			if path, err := m.writer.Create(fmt.Sprintf("/write-%d", n), nil, 0, zk.WorldACL(zk.PermAll)); err == nil {
-				m.mu.Lock()
-				m.written = append(m.written, path[1:])
-				m.mu.Unlock()
-			}
-			<-time.After(20 * time.Millisecond)
-		}
-	}()
+	m.session = m.holder.SessionID()
+	m.t.Cleanup(m.holder.Close)
+	m.workload, err = treemodel.Start(m.t.Context(), treemodel.Options{Servers: addrs, Rate: 50, Unprotected: true})
+	m.check(err)
+	m.t.Cleanup(m.workload.Stop)
 	m.awaitWrites()
-}
-
-func (m *realMigration) acknowledged() []string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return slices.Clone(m.written)
 }
 
 func (m *realMigration) awaitWrites() {
 	m.t.Helper()
-	before := len(m.acknowledged())
-	m.await("more writes are acknowledged", func() bool { return len(m.acknowledged()) >= before+10 })
+	before := m.workload.Acknowledged()
+	m.await("more writes are acknowledged", func() bool { return m.workload.Acknowledged() >= before+10 })
 }
 
 // finish cuts over, kills the source, and checks the session and every acknowledged write on each member.
@@ -358,21 +343,19 @@ func (m *realMigration) finish() {
 	m.start(m.members[0])
 	m.awaitConfig(m.members, m.target)
 	m.awaitWrites()
-	m.stop()
-	written := m.acknowledged()
+	ctx, cancel := context.WithTimeout(m.t.Context(), 2*time.Minute)
+	defer cancel()
 	for _, s := range m.members {
 		conn, _, err := zk.Connect([]string{s.addr()}, time.Minute, zk.WithLogger(log.New(io.Discard, "", 0)))
 		m.check(err)
 		m.check(second(conn.Sync("/")))
-		children, _, err := conn.Children("/")
-		m.check(err)
-		if lost := slices.DeleteFunc(slices.Clone(written), func(name string) bool { return slices.Contains(children, name) }); len(lost) > 0 {
-			m.t.Errorf("%s lacks the acknowledged writes %v", s.host, lost)
+		if err := m.workload.Check(ctx, s.addr()); err != nil {
+			m.t.Errorf("%s: %v", s.host, err)
 		}
-		if _, stat, err := conn.Get("/lock"); err != nil || stat.EphemeralOwner != m.session || m.writer.SessionID() != m.session {
+		if _, stat, err := conn.Get("/lock"); err != nil || stat.EphemeralOwner != m.session || m.holder.SessionID() != m.session {
 			m.t.Errorf("the session did not survive on %s: %v, %+v", s.host, err, stat)
 		}
 		conn.Close()
 	}
-	m.t.Logf("%d acknowledged writes", len(written))
+	m.t.Logf("%d acknowledged writes", m.workload.Acknowledged())
 }
