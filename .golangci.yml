@@ -320,7 +320,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         client:
           list-mode: lax
-          files: ["**/*.go", "!**/internal/zkclient/*.go", "!**/internal/testing/treemodel/*.go", "!**/e2e/**", "!$test"]
+          files: ["**/*.go", "!**/internal/zkclient/*.go", "!**/internal/testing/**", "!**/e2e/**", "!$test"]
           deny:
             - pkg: github.com/go-zookeeper
               desc: the client library stays behind internal/zkclient

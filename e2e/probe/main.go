@@ -19,8 +19,8 @@ const usage = `usage:
   probe run NAME=HOST:PORT...             write, read and watch until stopped
   probe one-session HOST:PORT             write with an ephemeral znode, and fail if the session expires
   probe audit UP-TO NAME=HOST:PORT...     read every record through each member
-  probe workload check NAME=HOST:PORT...  compare each member with the model of the running probe
-  probe workload pause|resume             pause or resume the workload of the running probe
+  probe workload check NAME=HOST:PORT...  compare each member with the model of the running workload
+  probe workload pause|resume             pause or resume that workload
   probe contend NAME=HOST:PORT...         work on the same znodes through all members until the input ends
   probe ask HOST:PORT                     ask for the state of a server, with one connection
   probe get HOST:PORT PATH                read one znode

@@ -41,7 +41,10 @@ func TestEveryReleaseHasFixtures(t *testing.T) {
 func withBackups(t *testing.T, test func(t *testing.T, backups string)) {
 	t.Helper()
 	for _, release := range releases.All()[1:] {
-		t.Run(release.Name, func(t *testing.T) { test(t, "testdata/"+release.Name+"/") })
+		t.Run(release.Name, func(t *testing.T) {
+			t.Parallel()
+			test(t, "testdata/"+release.Name+"/")
+		})
 	}
 }
 

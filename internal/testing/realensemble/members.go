@@ -8,6 +8,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,12 +38,15 @@ func New(tb testing.TB, release string, count int) (members []*Member) {
 	tb.Helper()
 	config := "tickTime=2000\ninitLimit=30\nsyncLimit=15\nstandaloneEnabled=false\nadmin.enableServer=false\npreAllocSize=64\nforceSync=no\n" +
 		"extendedTypesEnabled=true\nDigestAuthenticationProvider.superDigest=" + agentapi.SuperuserDigest(Password) + "\n"
+	servers := make([]string, count)
 	for i := range count {
 		p, folder := zkserver.FreePorts(tb), tb.TempDir()
-		config += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", i+1, p.Quorum, p.Election, p.Client)
+		servers[i] = fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", i+1, p.Quorum, p.Election, p.Client)
 		members = append(members, &Member{
 			Name: fmt.Sprint("zk-", i), Addr: fmt.Sprint("127.0.0.1:", p.Client), Files: folder + "/data/version-2", tb: tb, port: p.Client,
-			launch: func() *zkserver.Server { return zkserver.Launch(tb, zkserver.Jars(tb, release), folder, config+"dataDir="+folder+"/data\n", i+1) },
+			launch: func() *zkserver.Server {
+				return zkserver.Launch(tb, zkserver.Jars(tb, release), folder, config+strings.Join(servers, "")+"dataDir="+folder+"/data\n", i+1)
+			},
 		})
 	}
 	StartAll(members...)
