@@ -179,7 +179,7 @@ func newRealMember(t *testing.T, release string) *realMember {
 		m.must(os.MkdirAll(m.root+folder, 0o700))
 	}
 	m.run("go", "build", "-o", m.root+"/agent", "../../../cmd/zookeeper-agent")
-	m.write("/server", fmt.Sprintf("#!/bin/sh\nexec %s $SERVER_JVMFLAGS org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n", strings.Join(m.java(), " ")))
+	m.write("/server", fmt.Sprintf("#!/bin/sh\nexec %s$CLASSPATH $SERVER_JVMFLAGS $JVMFLAGS org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n", strings.Join(m.java(), " ")))
 	m.write(agentapi.SuperuserDir+"/"+agentapi.Digest, agentapi.SuperuserDigest(superPassword))
 	m.write(agentapi.FormationDir+"/"+agentapi.FormationStateKey, string(agentapi.FormationOpen))
 	m.write(agentapi.FormationDir+"/"+agentapi.FormationServersKey, "server.1=127.0.0.1:2888:3888:participant;0.0.0.0:2181\n")

@@ -26,7 +26,7 @@ type ensemble struct {
 const serverScript = `#!/bin/sh
 echo $$ >` + pidFile + `
 exec java -Xmx%dm %s -XX:+ExitOnOutOfMemoryError -Djava.net.preferIPv4Stack=true $SERVER_JVMFLAGS \
-  '-Dlogback.configurationFile=%s' -cp '%s/*' org.apache.zookeeper.server.quorum.QuorumPeerMain "$2"
+  '-Dlogback.configurationFile=%s' -cp '%s/*':"$CLASSPATH" $JVMFLAGS org.apache.zookeeper.server.quorum.QuorumPeerMain "$2"
 `
 
 // newEnsemble writes the mounted files, and starts no member.
