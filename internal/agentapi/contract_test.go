@@ -198,7 +198,7 @@ func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
 		Disk: &agentapi.Disk{Last: long, Problem: long, Voters: make([]int64, 1000)}, Diagnosis: &agentapi.Diagnosis{Reason: agentapi.Reason(long), Message: long},
 		LastFailure: &agentapi.Failure{Diagnosis: agentapi.Diagnosis{Reason: agentapi.Reason(long), Message: long}},
 		Repair:      &agentapi.Repair{Phase: agentapi.RepairPhase(long), Reason: agentapi.Reason(long), Nonce: long},
-		Consistency: &agentapi.Consistency{Digests: agentapi.Digests(long), Defect: long},
+		Consistency: &agentapi.Consistency{Digests: agentapi.Digests(long), Defect: long, LostACL: long}, Replay: &agentapi.Replay{Reason: long},
 	}
 	text, err := json.Marshal(answer)
 	if err != nil {
@@ -215,7 +215,7 @@ func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
 		Disk: &agentapi.Disk{Last: short, Problem: short, Voters: make([]int64, 2*list)}, Diagnosis: &agentapi.Diagnosis{Reason: agentapi.Reason(short), Message: short},
 		LastFailure: &agentapi.Failure{Diagnosis: agentapi.Diagnosis{Reason: agentapi.Reason(short), Message: short}},
 		Repair:      &agentapi.Repair{Phase: agentapi.RepairPhase(short), Reason: agentapi.Reason(short), Nonce: short},
-		Consistency: &agentapi.Consistency{Digests: agentapi.Digests(short), Defect: short},
+		Consistency: &agentapi.Consistency{Digests: agentapi.Digests(short), Defect: short, LostACL: short}, Replay: &agentapi.Replay{Reason: short},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -224,9 +224,9 @@ func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
 		return len(s.PodUID) + len(s.Phase) + len(s.Waiting) + len(s.ConfigVersion) + len(s.List) + len(strings.Join(s.MovedAside, "")) +
 			len(s.Client.Problem) + len(s.Credentials) + len(s.Disk.Last) + len(s.Disk.Problem) + len(s.Diagnosis.Reason) + len(s.Diagnosis.Message) +
 			len(s.LastFailure.Reason) + len(s.LastFailure.Message) + len(s.Repair.Phase) + len(s.Repair.Reason) + len(s.Repair.Nonce) +
-			len(s.Consistency.Digests) + len(s.Consistency.Defect)
+			len(s.Consistency.Digests) + len(s.Consistency.Defect) + len(s.Consistency.LostACL) + len(s.Replay.Reason)
 	}
-	if fields := reflect.TypeFor[agentapi.State]().NumField(); fields != 24 || texts(got) != (18+list)*most {
+	if fields := reflect.TypeFor[agentapi.State]().NumField(); fields != 25 || texts(got) != (20+list)*most {
 		t.Errorf("of %d fields the texts have %d characters: each must be bounded, and be here", fields, texts(got))
 	}
 	for _, garbage := range []string{"", "null and void", `{"id": "one"}`, `{"movedAside": "x"}`, `[]`} {

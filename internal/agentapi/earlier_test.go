@@ -76,6 +76,12 @@ func checkAgent(t *testing.T, agent string) {
 				t.Errorf("in the phase %s it waits for %q", got.Phase, got.Waiting)
 			}
 			c.want.ID, c.want.PodUID, c.want.Waiting, c.want.Free, c.want.Disk = 1, podUID, got.Waiting, got.Free, got.Disk
+			if got.Repair != nil { // since 65140819
+				c.want.Usage, c.want.Repair, c.want.Consistency = got.Usage, &agentapi.Repair{Nonce: got.Repair.Nonce}, &agentapi.Consistency{}
+			}
+			if got.Diagnosis != nil && got.Diagnosis.Reason == agentapi.Loading { // this server never answers
+				c.want.Diagnosis = got.Diagnosis
+			}
 			if diff := cmp.Diff(&c.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}

@@ -320,8 +320,8 @@ func TestLint_Inputs(t *testing.T) {
 			t.Errorf("%s: got %+v, want status %d and %q", name, got, test.code, test.want)
 		}
 	}
-	bad, good := writeFile(t, "bad.cfg", invalidConfig), writeFile(t, "good.yaml", ensemble)
-	if got := runWith("", "lint", "-f", bad, "-f", good); got.code != exitFindings || !strings.Contains(got.out, "bad.cfg:5:") || !strings.Contains(got.out, "3.9.7, 3.9.7") {
+	bad, good := writeFile(t, "bad.cfg", invalidConfig), writeFile(t, "good.yaml", strings.Replace(ensemble, "3.9.7", "3.9.5", 1))
+	if got := runWith("", "lint", "-f", bad, "-f", good); got.code != exitFindings || !strings.Contains(got.out, "bad.cfg:5:") || !strings.Contains(got.out, "3.9.5, 3.9.7") {
 		t.Errorf("two files: %+v", got)
 	}
 }
