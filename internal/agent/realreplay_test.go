@@ -52,28 +52,31 @@ func (s replayScenario) test(t *testing.T, releases []string, rounds int) {
 	}
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
-			if err := s.repeat(t, realSpec{release: release}, rounds); err != nil {
+			if err := s.repeat(t, realSpec{release: release}, rounds, false); err != nil {
 				t.Fatal(err)
 			}
 		})
 	}
-	t.Run("unprotected", func(t *testing.T) {
-		err := s.repeat(t, realSpec{release: defaultRelease, unprotected: true}, 20)
-		if _, differs := errors.AsType[treemodel.Differences](err); !differs && !errors.Is(err, errMissingACL) {
-			t.Fatalf("the workload does not reach the defect: %v", err)
-		}
-		t.Log(err)
-	})
+	// A lost ACL stops the server before it shows a lost child, so each defect gets its own run.
+	for name, sameACLs := range map[string]bool{"unprotected ACLs": false, "unprotected children": true} {
+		t.Run(name, func(t *testing.T) {
+			err := s.repeat(t, realSpec{release: defaultRelease, unprotected: true}, 20, sameACLs)
+			if _, differs := errors.AsType[treemodel.Differences](err); !differs && (sameACLs || !errors.Is(err, errMissingACL)) {
+				t.Fatalf("the workload does not reach the defect: %v", err)
+			}
+			t.Log(err)
+		})
+	}
 }
 
 var errMissingACL = errors.New("the server failed on a missing ACL")
 
 // repeat returns the first difference between a member and the model.
-func (s replayScenario) repeat(t *testing.T, spec realSpec, rounds int) error {
+func (s replayScenario) repeat(t *testing.T, spec realSpec, rounds int, sameACLs bool) error {
 	t.Helper()
 	spec.properties = replayProperties + s.properties
 	all := spec.start(t, 3)
-	load := startWorkload(t, all, treemodel.Options{Rate: 1000, Fill: 6000, FillBytes: 1500, Reuse: true, TTL: true})
+	load := startWorkload(t, all, treemodel.Options{Rate: 1000, Fill: 6000, FillBytes: 1500, Reuse: true, TTL: true, NoNewACLs: sameACLs})
 	for round := range rounds {
 		m := s.run(all, load, round)
 		if m.missesACL() {
