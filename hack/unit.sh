@@ -16,11 +16,11 @@ RACE_PACKAGES=(
   ./controllers/kube
   ./internal/agent ./internal/agent/keys ./internal/agent/metrics ./internal/agent/probe ./internal/agent/resolve ./internal/agent/supervise
   ./internal/agent/consistency ./internal/agent/diagnose ./internal/agent/repair ./internal/agent/space
-  ./internal/archive/archiver
+  ./internal/archive/archiver ./internal/treecompare
   ./internal/zkclient ./internal/zkclient/fourletter ./internal/zkclient/tunnel ./internal/zkclient/zkclienttest
 )
 # The tests of controllers/ensemble that run with the race detector.
-RACE_ENSEMBLE='^(TestAnEnsembleIsFormed|TestWhatWasDeletedIsRepaired|TestASettledEnsembleIsSilent|TestANewOperatorRestartsNobody|TestAnEnsembleBeginsWithABackup)$'
+RACE_ENSEMBLE='^(TestAnEnsembleIsFormed|TestWhatWasDeletedIsRepaired|TestASettledEnsembleIsSilent|TestANewOperatorRestartsNobody|TestAnEnsembleBeginsWithABackup|TestTrees_AFailedComparisonIsReported)$'
 
 # A sample of hack/lib/real-servers.sh: restore and point-in-time recovery.
 newest=${ZOOKEEPER_VERSIONS[-1]}
