@@ -89,7 +89,7 @@ func (a *Agent) consistency() *agentapi.Consistency {
 		result.Defect = "a znode lacks its ACL, and that could not be recorded: " + err.Error()
 		return &result
 	}
-	result.Defect = volumes.Defect()
-	result.LostACL = consistency.LostACL(result.Defect)
+	defect := volumes.Defect() // its path can be longer than a response that the operator accepts
+	result.Defect, result.LostACL = agentapi.Plain(defect), agentapi.Plain(consistency.LostACL(defect))
 	return &result
 }
