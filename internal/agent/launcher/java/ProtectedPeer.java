@@ -4,7 +4,7 @@ import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
-/** A peer that uses {@link ProtectedDatabase}, and reports its state to the agent. */
+/** A peer that uses {@link ProtectedDatabase} and {@link ElectionConnections}, and reports its state to the agent. */
 final class ProtectedPeer extends QuorumPeer {
     private volatile ProtectedDatabase database;
 
@@ -15,6 +15,12 @@ final class ProtectedPeer extends QuorumPeer {
         database = new ProtectedDatabase(getTxnFactory());
         super.setZKDatabase(database);
         Report.PROTECTED.write("");
+    }
+
+    @Override
+    public void run() {
+        ElectionConnections.maintain(this);
+        super.run();
     }
 
     @Override
