@@ -15,7 +15,7 @@ need_packages "${JAVA_PACKAGES[@]}"
 RACE_PACKAGES=(
   ./controllers/kube
   ./internal/agent ./internal/agent/keys ./internal/agent/metrics ./internal/agent/probe ./internal/agent/resolve ./internal/agent/supervise
-  ./internal/agent/consistency ./internal/agent/diagnose ./internal/agent/repair ./internal/agent/space
+  ./internal/agent/consistency ./internal/agent/diagnose ./internal/agent/progress ./internal/agent/repair ./internal/agent/space
   ./internal/archive/archiver ./internal/treecompare
   ./internal/zkclient ./internal/zkclient/fourletter ./internal/zkclient/tunnel ./internal/zkclient/zkclienttest
 )

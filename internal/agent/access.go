@@ -67,10 +67,13 @@ func (a *Agent) dialServer(ctx context.Context, purpose tunnel.Purpose) (net.Con
 
 // proveCommit commits a transaction through the local server.
 func (a *Agent) proveCommit(ctx context.Context, addr string) error {
-	client := zkclient.Client{Dial: func(ctx context.Context, _ string, purpose tunnel.Purpose) (net.Conn, error) {
+	return a.localClient().ProveCommit(ctx, addr)
+}
+
+func (a *Agent) localClient() *zkclient.Client {
+	return &zkclient.Client{Dial: func(ctx context.Context, _ string, purpose tunnel.Purpose) (net.Conn, error) {
 		return a.dialServer(ctx, purpose)
 	}}
-	return client.ProveCommit(ctx, addr)
 }
 
 // superuserDigest returns the currently mounted digest, or "" if there is none.

@@ -12,6 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/consistency"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/launcher"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/progress"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/repair"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -31,6 +32,7 @@ type Agent struct {
 	diskSpace       diskSpace
 	health          health
 	digests         consistency.Watcher
+	progress        progress.Monitor
 	launcher        *launcher.Launcher
 	exitsAtOnce     atomic.Bool // see skipShutdownDelay
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/resolve"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -38,8 +39,21 @@ func (a *Agent) withDNSReport(ctx context.Context, others http.Handler) http.Han
 	}
 	mux := http.NewServeMux()
 	mux.Handle("/", others)
-	mux.Handle("GET "+agentapi.DNSPath, names.Peers(ctx, a.PodUID, a.hostOf, a.podIP.Is6()))
+	peers := names.Peers(ctx, a.PodUID, a.hostOf, a.podIP.Is6())
+	peers.QuorumPort = a.quorumPort
+	mux.Handle("GET "+agentapi.DNSPath, peers)
 	return mux
+}
+
+// quorumPort returns a member's committed quorum port, which a leader handover changes.
+func (a *Agent) quorumPort(host string) int {
+	list, _ := prepare.Committed(a.DataDir)
+	for _, server := range list.Servers {
+		if server.Addresses[0].Host == host {
+			return server.Addresses[0].QuorumPort
+		}
+	}
+	return agentapi.QuorumPort
 }
 
 // delayReadiness puts a [resolve.Gate] before the first readiness of a voter.

@@ -53,21 +53,28 @@ func (c *Config) diagnosed() diagnose.Server {
 }
 
 // diagnosedWith adds the limits from the server's zoo.cfg.
-func (c *Config) diagnosedWith(configFile string) (diagnose.Server, error) {
+func (c *Config) diagnosedWith(properties zkconfig.Properties) diagnose.Server {
+	server := c.diagnosed()
+	server.Limits, server.InitLimit = agentapi.LimitsOf(c.JVMFlags, properties.Get), ticks(properties, "initLimit")
+	return server
+}
+
+func readProperties(configFile string) (zkconfig.Properties, error) {
 	content, err := os.ReadFile(configFile)
 	if err != nil {
-		return diagnose.Server{}, err
+		return nil, err
 	}
-	properties, err := zkconfig.Parse(string(content))
+	return zkconfig.Parse(string(content))
+}
+
+// ticks returns a property multiplied by tickTime.
+func ticks(properties zkconfig.Properties, key string) time.Duration {
 	number := func(key string) time.Duration {
 		text, _ := properties.Get(key)
 		n, _ := strconv.Atoi(strings.TrimSpace(text)) // without it the server does not start
 		return time.Duration(n)
 	}
-	server := c.diagnosed()
-	server.Limits = agentapi.LimitsOf(c.JVMFlags, properties.Get)
-	server.InitLimit = number("initLimit") * number("tickTime") * time.Millisecond
-	return server, err
+	return number(key) * number("tickTime") * time.Millisecond
 }
 
 // watchServer diagnoses the server while it does not serve. It returns a fault that only a repair

@@ -164,12 +164,14 @@ func (m *realPod) serverPIDs() []string {
 	return strings.Fields(string(pids))
 }
 
-func (m *realPod) signalServer(signal syscall.Signal) {
+func (m *realPod) serverPID() int {
 	pids := m.serverPIDs()
 	pid, err := strconv.Atoi(pids[len(pids)-1])
 	m.must(err)
-	m.must(syscall.Kill(pid, signal))
+	return pid
 }
+
+func (m *realPod) signalServer(signal syscall.Signal) { m.must(syscall.Kill(m.serverPID(), signal)) }
 
 func (m *realPod) must(err error) {
 	if m.t.Helper(); err != nil {

@@ -23,6 +23,7 @@ func (a *Agent) withCommands(others http.Handler) http.Handler {
 	mux.Handle("/", others)
 	mux.Handle("POST "+agentapi.RepairPath, &a.repairs)
 	mux.HandleFunc("POST "+agentapi.SkipShutdownDelayPath+"{signature}", a.skipShutdownDelay)
+	mux.Handle("POST "+agentapi.RestartPath+"{signature}", a.progress.RestartHandler(a.superuserDigest))
 	return mux
 }
 

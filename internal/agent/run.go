@@ -114,6 +114,7 @@ func (a *Agent) newProbeMember() (probed *probe.Member) {
 		}
 		state.Disk, state.Diagnosis = disk.tell(time.Now()), catchUp.Diagnose(int(a.pid.Load()), time.Now())
 	})
+	probed.Progress = &a.progress
 	return probed
 }
 

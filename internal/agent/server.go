@@ -7,6 +7,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/diagnose"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // runServer runs the server until it exits or the context ends, and returns its exit code.
@@ -14,7 +15,7 @@ func (a *Agent) runServer(ctx context.Context, probed *probe.Member, configFile 
 	if err := a.setJVMIPFamily(); err != nil {
 		return 0, err
 	}
-	server, err := a.diagnosedWith(configFile)
+	properties, err := readProperties(configFile)
 	if err != nil {
 		return 0, err
 	}
@@ -22,8 +23,8 @@ func (a *Agent) runServer(ctx context.Context, probed *probe.Member, configFile 
 	if err != nil {
 		return 0, err
 	}
-	oomKills := readMemory().OOMKills
-	code, fault, err := a.superviseServer(ctx, probed, server, configFile)
+	server, oomKills := a.diagnosedWith(properties), readMemory().OOMKills
+	code, fault, err := a.superviseServer(ctx, probed, server, configFile, properties)
 	ended()
 	if err != nil {
 		return 0, err
@@ -46,11 +47,19 @@ func (a *Agent) runServer(ctx context.Context, probed *probe.Member, configFile 
 	return code, nil
 }
 
-// superviseServer returns when the server has exited. fault is set if it was killed because it could never join.
-func (a *Agent) superviseServer(ctx context.Context, probed *probe.Member, server diagnose.Server, configFile string) (code int, fault *agentapi.Diagnosis, err error) {
+// superviseServer returns when the server has exited. fault is set if it was killed because it could never join, or made no progress.
+func (a *Agent) superviseServer(
+	ctx context.Context, probed *probe.Member, server diagnose.Server, configFile string, properties zkconfig.Properties,
+) (code int, fault *agentapi.Diagnosis, err error) {
 	running, cancel := context.WithCancel(ctx)
 	defer cancel()
-	watched := make(chan *agentapi.Diagnosis, 1)
+	watched := make(chan *agentapi.Diagnosis, 2)
+	go func() {
+		if stall := a.checkProgress(running, probed, properties); stall != nil {
+			watched <- stall
+			cancel()
+		}
+	}()
 	go func() {
 		watched <- a.watchServer(running, probed, server)
 		cancel()

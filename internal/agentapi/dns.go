@@ -15,13 +15,16 @@ const (
 	DNSOrdinal = "ordinal"
 )
 
-// DNSConnect is a parameter of [DNSPath] with which the agent also fills in [Lookup.Election].
+// DNSConnect is a parameter of [DNSPath] with which the agent also fills in [Lookup.Election] and [Lookup.Quorum].
 const DNSConnect = "connect"
 
 // Connection is the result of an attempt to connect to another member.
 type Connection struct {
 	Established bool   `json:"established,omitempty"`
 	Error       string `json:"error,omitempty"`
+	// Refused means that the network works, and nothing listens at the port.
+	Refused bool `json:"refused,omitempty"`
+	Port    int  `json:"port,omitempty"`
 }
 
 // MaxVoters is the API's limit for spec.replicas. It bounds the ordinals of [DNSPath].
@@ -49,6 +52,8 @@ type Lookup struct {
 	Error string `json:"error,omitempty"`
 	// Election is the result for the member's election port, if [DNSConnect] was set.
 	Election Connection `json:"election,omitzero"`
+	// Quorum is the same for its quorum port.
+	Quorum Connection `json:"quorum,omitzero"`
 }
 
 // Mismatch returns "" if every answer was the given address. Otherwise it describes the
@@ -83,6 +88,7 @@ func ParseDNSReport(answer []byte) (*DNSReport, error) {
 	for i := range r.Lookups {
 		l := &r.Lookups[i]
 		l.Name, l.Error, l.Election.Error = Plain(l.Name), Plain(l.Error), Plain(l.Election.Error)
+		l.Quorum.Error = Plain(l.Quorum.Error)
 		l.Addresses = slices.Clone(l.Addresses[:min(len(l.Addresses), addressLimit)])
 		for j, addr := range l.Addresses {
 			l.Addresses[j] = addr.WithZone("")

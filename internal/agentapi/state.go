@@ -105,6 +105,8 @@ type State struct {
 	Consistency *Consistency `json:"consistency,omitempty"`
 	// Replay is nil if the agent has no launcher.
 	Replay *Replay `json:"replay,omitempty"`
+	// Progress is zero until the server has loaded its data, and if the agent does not check it.
+	Progress Progress `json:"progress,omitzero"`
 }
 
 // Free is how many bytes can still be written. With a single volume both are of that one.
@@ -183,6 +185,7 @@ func Parse(answer []byte) (*State, error) {
 	}
 	s.Consistency.sanitize()
 	s.Replay.sanitize()
+	s.Progress.sanitize()
 	if s.Client != nil {
 		s.Client.Problem = Plain(s.Client.Problem)
 	}

@@ -24,9 +24,17 @@ func (e statusError) Error() string { return fmt.Sprintf("it responded with stat
 // AskDNS asks the agent at addr how it resolves the members of its StatefulSet that have
 // the given ordinals.
 func (c *Client) AskDNS(ctx context.Context, addr string, ordinals []int32) (*agentapi.DNSReport, error) {
+	return c.askDNS(ctx, addr, ordinals, url.Values{})
+}
+
+// AskPeers is [Client.AskDNS], and also has the agent connect to the peer ports of each member.
+func (c *Client) AskPeers(ctx context.Context, addr string, ordinals []int32) (*agentapi.DNSReport, error) {
+	return c.askDNS(ctx, addr, ordinals, url.Values{agentapi.DNSConnect: {"true"}})
+}
+
+func (c *Client) askDNS(ctx context.Context, addr string, ordinals []int32, query url.Values) (*agentapi.DNSReport, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.askTimeout())
 	defer cancel()
-	query := url.Values{}
 	for _, ordinal := range ordinals {
 		query.Add(agentapi.DNSOrdinal, strconv.Itoa(int(ordinal)))
 	}

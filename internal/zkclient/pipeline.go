@@ -33,7 +33,7 @@ const (
 	textLimit = 1 << 20
 )
 
-// pipeline is a session of the superuser that sends many reads at once. Unlike the client library,
+// pipeline is a session that sends many reads at once. Unlike the client library,
 // it decodes a response as it arrives, so its memory does not depend on the size of the response.
 type pipeline struct {
 	conn         net.Conn
@@ -47,6 +47,18 @@ type pipeline struct {
 }
 
 func (c *Client) openPipeline(ctx context.Context, addr, password string) (*pipeline, error) {
+	p, err := c.openAnonymous(ctx, addr)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.logIn(password); err != nil {
+		p.close()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (c *Client) openAnonymous(ctx context.Context, addr string) (*pipeline, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer time.AfterFunc(2*responseTimeout, cancel).Stop() // bounds the dialer, which keeps ctx afterwards
 	conn, err := c.dialer(tunnel.Session)(ctx, addr)
@@ -56,10 +68,7 @@ func (c *Client) openPipeline(ctx context.Context, addr, password string) (*pipe
 	}
 	p := &pipeline{conn: conn, release: cancel, in: decoder{from: bufio.NewReaderSize(conn, 32<<10)}, opened: time.Now()}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	if err = p.connect(); err == nil {
-		err = p.logIn(password)
-	}
-	if err != nil {
+	if err := p.connect(); err != nil {
 		p.close()
 		return nil, err
 	}

@@ -29,7 +29,10 @@ func (c *Client) CommandRepair(ctx context.Context, addr string, command agentap
 	defer cancel()
 	request := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
 		agentapi.RepairPath, addr, len(body), body)
-	err = exchange(ctx, addr, request, http.StatusNoContent, func(io.Reader) error { return nil })
+	return commandError(exchange(ctx, addr, request, http.StatusNoContent, func(io.Reader) error { return nil }))
+}
+
+func commandError(err error) error {
 	switch status, responded := errors.AsType[statusError](err); {
 	case err == nil:
 		return nil

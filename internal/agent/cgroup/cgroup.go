@@ -1,4 +1,4 @@
-// Package cgroup reads the memory accounting of the container, from cgroup v1 or v2.
+// Package cgroup reads the memory and CPU accounting of the container, from cgroup v1 or v2.
 package cgroup
 
 import (

@@ -72,3 +72,12 @@ func (h *Heap) sample(c counters) {
 	}
 	h.cycles, h.low, h.samples = cycles, used, 0
 }
+
+// Collections returns the time that a JVM has spent in completed garbage collections, and whether one is running.
+func Collections(pid int) (total time.Duration, running bool) {
+	c := countersOf(pid)
+	for _, collector := range []string{"sun.gc.collector.0.", "sun.gc.collector.1."} {
+		running = running || c[collector+"lastEntryTime"] > c[collector+"lastExitTime"]
+	}
+	return time.Duration(c.sum("sun.gc.collector.*.time") / max(c["sun.os.hrt.frequency"], 1) * float64(time.Second)), running
+}

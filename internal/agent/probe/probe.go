@@ -8,10 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/cached"
@@ -31,11 +29,16 @@ const fresh = time.Second
 
 // Member is what the probes look at. It is safe for concurrent use.
 type Member struct {
+	// Progress may be set before the first use.
+	Progress Progress
+
 	clientAddr string
 	monitored  cached.Answer[monitored]
 	status     cached.Answer[error]
 	responds   cached.Answer[error]
 	looked     cached.Answer[agentapi.State]
+	lookBegan  atomic.Pointer[time.Time] // nil unless the volumes are being read
+	lastLook   atomic.Pointer[agentapi.State]
 	electing   atomic.Bool // the server said last that it serves nobody
 	answered   atomic.Bool // the server has answered since it was started
 
@@ -66,7 +69,10 @@ func NewMember(clientAddr, podUID string, look func(*agentapi.State)) *Member {
 	m.looked = cached.Answer[agentapi.State]{Ask: func() agentapi.State {
 		state := m.told()
 		state.Diagnosis = m.loading()
+		m.lookBegan.Store(new(time.Now()))
 		look(&state)
+		m.lookBegan.Store(nil)
+		m.lastLook.Store(&state)
 		return state
 	}}
 	return m
@@ -90,9 +96,6 @@ func (m *Member) Update(change func(*agentapi.State)) {
 		m.started = time.Now()
 	}
 }
-
-// State returns the state as it is now.
-func (m *Member) State() agentapi.State { return m.looked.Get() }
 
 // Monitor returns what the server says of itself, or why it says nothing: it was not
 // started, or one of the errors of [fourletter.Mntr].
@@ -146,12 +149,15 @@ func verdict(check func() error) http.HandlerFunc {
 }
 
 // ready is nil if clients may be sent here: the server leads, or follows or
-// observes in sync. Without a quorum no server is ready.
+// observes in sync, and makes progress. Without a quorum no server is ready.
 func (m *Member) ready() error {
 	if err := m.notRunning(); err != nil {
 		return err
 	}
-	if err := m.status.Get(); err != nil {
+	if _, err := m.progresses(); err != nil {
+		return err
+	}
+	if err := m.unlessSlow(m.status.Get); err != nil {
 		return err
 	}
 	return m.noteReadiness(m.passGate())
@@ -188,7 +194,7 @@ func (m *Member) live() error {
 	if m.told().Phase != agentapi.Running {
 		return nil
 	}
-	return m.responds.Get()
+	return m.unlessSlow(m.responds.Get)
 }
 
 func (m *Member) respond(ctx context.Context) error {
@@ -196,7 +202,7 @@ func (m *Member) respond(ctx context.Context) error {
 		return m.respondWhileLoading(ctx)
 	}
 	_, err := fourletter.Ask(ctx, m.clientAddr, "ruok")
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, syscall.ETIMEDOUT) {
+	if isTimeout(err) {
 		return fmt.Errorf("the server listens but does not answer: %w", err)
 	}
 	return nil

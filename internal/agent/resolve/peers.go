@@ -33,11 +33,15 @@ const (
 // Peers reports how this Pod's name servers resolve the other Pods of its StatefulSet. It
 // sends queries only on request, because each query makes a cache keep the current address.
 type Peers struct {
+	// QuorumPort returns the quorum port of a host. If it is nil, only the election port is checked.
+	QuorumPort func(host string) int
+
 	podUID string
 	names  [agentapi.MaxVoters]cached.Answer[agentapi.Lookup]
 
-	electionPort int
-	connections  [agentapi.MaxVoters]cached.Answer[agentapi.Connection]
+	electionPort      int
+	connections       [agentapi.MaxVoters]cached.Answer[agentapi.Connection]
+	quorumConnections [agentapi.MaxVoters]cached.Answer[agentapi.Connection]
 }
 
 // Peers returns the handler for [member.DNSPath]. host returns the name for an ordinal, and
@@ -50,6 +54,8 @@ func (w *Waiter) Peers(ctx context.Context, podUID string, host func(ordinal int
 		p.names[ordinal].Ask = func() agentapi.Lookup { return name.lookup(ctx) }
 		p.connections[ordinal].Keep = reuse
 		p.connections[ordinal].Ask = func() agentapi.Connection { return connect(ctx, name.name, p.electionPort) }
+		p.quorumConnections[ordinal].Keep = reuse
+		p.quorumConnections[ordinal].Ask = func() agentapi.Connection { return connect(ctx, name.name, p.QuorumPort(name.name)) }
 	}
 	return p
 }
@@ -78,14 +84,17 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // examine looks up a member and, on request, connects to it at the same time.
 func (p *Peers) examine(ordinal uint64, connects bool) agentapi.Lookup {
-	var election agentapi.Connection
+	var election, quorum agentapi.Connection
 	var group sync.WaitGroup
 	if connects {
 		group.Go(func() { election = p.connections[ordinal].Get() })
 	}
+	if connects && p.QuorumPort != nil {
+		group.Go(func() { quorum = p.quorumConnections[ordinal].Get() })
+	}
 	lookup := p.names[ordinal].Get()
 	group.Wait()
-	lookup.Election = election
+	lookup.Election, lookup.Quorum = election, quorum
 	return lookup
 }
 

@@ -132,6 +132,10 @@ func (m *fakeMember) serveAgent(w http.ResponseWriter, r *http.Request) {
 		m.ensemble.skipShutdownDelay(w, signature)
 		return
 	}
+	if signature, found := strings.CutPrefix(r.URL.Path, agentapi.RestartPath); found {
+		m.serveRestart(w, signature)
+		return
+	}
 	state := m.agentState()
 	if state == nil || r.URL.Path != agentapi.StatePath {
 		http.Error(w, "no state", http.StatusServiceUnavailable)

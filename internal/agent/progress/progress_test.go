@@ -1,0 +1,103 @@
+package progress
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agent/cgroup"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
+)
+
+func TestTracker_FindsTheWorkThatWaits(t *testing.T) {
+	t.Parallel()
+	apply := func(t *tracker, n int) { t.answered(n, fourletter.Status{Mode: "follower", Zxid: uint64(n)}) }
+	log := func(t *tracker, n int) { t.logAt(strings.Repeat("x", n)) }
+	overtaken := func(t *tracker, n int) { t.queries[-n] = t.now }
+	leave := func(t *tracker, n int) { t.answered(n, fourletter.Status{}) }
+	request := func(t *tracker, _ int) { t.begin(requests) }
+	type steps []func(*tracker, int)
+	for name, c := range map[string]struct {
+		eachSecond steps
+		want       check
+	}{
+		"healthy":              {steps{apply, log}, ""},
+		"stuck log":            {steps{apply}, logWrites},
+		"stuck commits":        {steps{log}, commits},
+		"stuck requests":       {steps{apply, log, request}, requests},
+		"moving queues":        {steps{request, func(t *tracker, _ int) { t.excuseRequests() }}, ""},
+		"stuck network thread": {steps{apply, log, overtaken}, connections},
+		"slow connections":     {steps{apply, log, overtaken, func(t *tracker, n int) { t.queries[n+1] = t.now }}, ""},
+		"no quorum":            {steps{leave}, joining},
+		"draining its queue":   {steps{leave, log}, ""},
+		"peers return":         {steps{leave, func(t *tracker, n int) { t.cannotReach(make([]peer, n%2)) }}, ""},
+	} {
+		tr := newTracker()
+		apply(&tr, 0)
+		for n := 1; n <= 28; n++ {
+			tr.now += time.Second
+			for _, step := range c.eachSecond {
+				step(&tr, n)
+			}
+		}
+		if got, waited := tr.longestWait(); c.want == "" && waited >= delayedAfter || c.want != "" && (got != c.want || waited < 20*time.Second) {
+			t.Errorf("%s: the server %s for %v, want %q", name, got, waited, c.want)
+		}
+	}
+}
+
+func TestMonitor_IgnoresAPauseOfTheAgent(t *testing.T) {
+	t.Parallel()
+	m := &Monitor{tracker: newTracker(), updated: time.Now().Add(-time.Hour)}
+	m.track(func(tr *tracker) {
+		if _, waited := tr.longestWait(); waited >= delayedAfter {
+			t.Errorf("the server has waited %v", waited)
+		}
+	})
+}
+
+func TestQueuesMove_IgnoresFastReads(t *testing.T) {
+	t.Parallel()
+	reads := func(milliseconds float64) map[string]float64 {
+		return map[string]float64{"zk_cnt_readlatency": 100, "zk_sum_readlatency": 100 * milliseconds}
+	}
+	if queuesMove(nil, reads(1)) || !queuesMove(nil, reads(5000)) || !queuesMove(nil, map[string]float64{"zk_cnt_updatelatency": 1}) {
+		t.Error("only slow reads and writes show progress")
+	}
+}
+
+func TestBackoff_DoublesUntilTheServerRecovers(t *testing.T) {
+	t.Parallel()
+	dir, now := t.TempDir(), time.Now()
+	for _, want := range []time.Duration{30 * time.Second, time.Minute, 2 * time.Minute} {
+		b := loadBackoff(dir)
+		b.observe(true, now.Add(recoveredAfter/2))
+		if b.record(now); b.Until.Sub(now) != want {
+			t.Fatalf("the next restart waits %v, want %v", b.Until.Sub(now), want)
+		}
+	}
+	b := loadBackoff(dir)
+	if b.observe(true, time.Now().Add(recoveredAfter)); loadBackoff(dir).Delay != 0 {
+		t.Error("the back-off outlasts a recovery")
+	}
+}
+
+func TestExplain_NamesTheMeasuredCause(t *testing.T) {
+	t.Parallel()
+	later := time.Time{}.Add(3 * time.Second)
+	for want, c := range map[string]struct {
+		usage   usage
+		blocked []thread
+	}{
+		"SyncThread:1 waits for the disk": {usage{at: later}, []thread{{name: "SyncThread:1", state: "D"}}},
+		"throttled":                       {usage{at: later, cpu: cgroup.CPU{Periods: 30, Throttled: 20}}, nil},
+		"garbage collection":              {usage{at: later, collected: 2 * time.Second}, nil},
+	} {
+		if got, disk := explain(usage{}, c.usage, c.blocked); !strings.Contains(got, want) || disk != (c.blocked != nil) {
+			t.Errorf("got %q, want %q in it", got, want)
+		}
+	}
+	if got, _ := explain(usage{}, usage{at: later, cpu: cgroup.CPU{Periods: 30, Throttled: 1}}, nil); got != "" {
+		t.Errorf("got %q without a cause", got)
+	}
+}

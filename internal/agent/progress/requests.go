@@ -1,0 +1,144 @@
+package progress
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
+)
+
+const (
+	// retryInterval limits the connections to a server that refuses or ignores them.
+	retryInterval = 5 * time.Second
+	// refusalTime tells a refused session from one that the server closed for a timeout.
+	refusalTime = 3 * time.Second
+	// maxQueries stays well below maxClientCnxns and the listen backlog.
+	maxQueries = 6
+)
+
+// queryStatus sends srvr on new connections. It does not wait for one response before the next query.
+func (m *Monitor) queryStatus(ctx context.Context) {
+	open := make(chan struct{}, maxQueries)
+	var sent time.Time
+	for query := 0; query == 0 || sleep(ctx, interval); query++ {
+		if len(open) == cap(open) || len(open) > 1 && time.Since(sent) < m.server.limit()/2 {
+			continue
+		}
+		sent = time.Now()
+		open <- struct{}{}
+		m.track(func(t *tracker) { t.queries[query] = t.now })
+		go func() {
+			ctx, cancel := context.WithTimeout(ctx, 2*m.server.limit())
+			defer cancel()
+			status, err := fourletter.Srvr(ctx, m.server.Addr)
+			m.track(func(t *tracker) {
+				if err == nil || errors.Is(err, fourletter.ErrNotServing) {
+					t.answered(query, status)
+				}
+				delete(t.queries, query)
+			})
+			<-open
+		}()
+	}
+}
+
+// sendRequests keeps a session while the server serves. A server that refuses it, for example at its
+// connection limit, does respond, and may get no heartbeat.
+func (m *Monitor) sendRequests(ctx context.Context) {
+	for sleep(ctx, interval) {
+		serving := false
+		m.track(func(t *tracker) { serving = t.status.Serving() })
+		if began := time.Now(); serving && !m.useSession(ctx) && time.Since(began) < refusalTime {
+			for range retryInterval / interval {
+				m.track((*tracker).excuseRequests)
+				m.track(func(t *tracker) { delete(t.due, requests) })
+				sleep(ctx, interval)
+			}
+		}
+	}
+}
+
+// useSession sends requests until one fails, and reports whether any has completed.
+func (m *Monitor) useSession(ctx context.Context) (completed bool) {
+	var session zkclient.ProgressSession
+	defer func() { session.Close() }()
+	if !m.complete(func() (err error) {
+		session, err = m.server.Client.OpenProgressSession(ctx, m.server.Addr)
+		return err
+	}) {
+		return false
+	}
+	for written := time.Now(); ; completed = true {
+		request := session.Read
+		m.track(func(t *tracker) {
+			if t.needsHeartbeat() && time.Since(written) >= leaderHeartbeat {
+				request, written = session.Heartbeat, time.Now()
+			} else if t.status.Mode == "observer" { // a leader drops a silent follower, but not a silent observer
+				request = session.Sync
+			}
+		})
+		if !m.complete(request) || !sleep(ctx, interval) {
+			return completed
+		}
+	}
+}
+
+// complete runs a request. One that fails stays due.
+func (m *Monitor) complete(request func() error) bool {
+	m.track(func(t *tracker) { t.begin(requests) })
+	if request() != nil {
+		return false
+	}
+	m.track(func(t *tracker) {
+		if t.waited(requests) >= delayedAfter {
+			t.excuseRequests() // no heartbeat could be sent meanwhile
+		}
+		delete(t.due, requests)
+	})
+	return true
+}
+
+// queueTimes are the summaries in mntr that show how long completed requests have waited.
+var queueTimes = []string{"readlatency", "updatelatency", "prep_processor_queue_time_ms"}
+
+// watchQueues looks for other clients' progress while the agent's request waits.
+func (m *Monitor) watchQueues(ctx context.Context) {
+	keys := map[string]bool{}
+	for _, name := range queueTimes {
+		keys["zk_cnt_"+name], keys["zk_sum_"+name] = true, true
+	}
+	var before map[string]float64
+	for waiting := false; sleep(ctx, 2*interval); {
+		m.track(func(t *tracker) {
+			waiting = t.status.Serving() && (t.waited(requests) >= slowLatency || waiting && t.pending(requests))
+		})
+		if !waiting {
+			before = nil
+			continue
+		}
+		query, cancel := context.WithTimeout(ctx, m.server.limit())
+		after, err := fourletter.Measure(query, m.server.Addr, keys)
+		cancel()
+		if err != nil {
+			continue
+		}
+		if before != nil && queuesMove(before, after) {
+			m.track((*tracker).excuseRequests)
+		}
+		before = after
+	}
+}
+
+// queuesMove reports whether writes have completed, or requests that had waited. Fast reads prove
+// nothing, because they overtake a write that is stuck.
+func queuesMove(before, after map[string]float64) bool {
+	grown := func(key string) float64 { return after[key] - before[key] }
+	for _, name := range queueTimes {
+		if count := grown("zk_cnt_" + name); count > 0 && grown("zk_sum_"+name)/count >= float64(slowLatency.Milliseconds()) {
+			return true
+		}
+	}
+	return grown("zk_cnt_updatelatency") > 0
+}
