@@ -97,6 +97,8 @@ const (
 	// ReasonMemberStuck means that the Pod of a member that runs an outdated revision and does
 	// not serve is being replaced.
 	ReasonMemberStuck = "MemberStuck"
+	// ReasonRestartingServer means that a server that makes no progress is being restarted in its Pod.
+	ReasonRestartingServer = "RestartingServer"
 	// ReasonRepairingMember means that a member moves its files aside and copies the data from
 	// the leader, or waits for its turn to do so.
 	ReasonRepairingMember = "RepairingMember"
@@ -207,6 +209,9 @@ const (
 	// ReasonWaitingForDNS means that the voters do not yet resolve one another to their
 	// current Pod IPs, so no voter is restarted, removed or added.
 	ReasonWaitingForDNS = "WaitingForDNS"
+	// ReasonPeerUnreachable means that a voter cannot connect to the election or quorum port of
+	// another, so no voter is restarted, removed or added.
+	ReasonPeerUnreachable = "PeerUnreachable"
 	// ReasonSecondBudget means that another PodDisruptionBudget selects member Pods, which
 	// makes Kubernetes reject every eviction.
 	ReasonSecondBudget = "SecondBudget"

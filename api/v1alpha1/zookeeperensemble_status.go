@@ -193,8 +193,8 @@ type MemberStatus struct {
 	// reason is why the member is not serving, if known. Loading, Reloading and Synchronizing
 	// are progress. Failures are DiskFull, NotWritable, CorruptLog, CorruptSnapshot,
 	// IncompleteLog, InconsistentEpoch, RecordTooLarge, HeapExhausted, OOMKilled, SyncTimeout,
-	// LoadTimeout, Diverged, LivenessProbeFailed, Evicted, InitContainerFailed, Killed and
-	// ServerError. Later releases may add values.
+	// LoadTimeout, NoProgress, NotJoining, Diverged, LivenessProbeFailed, Evicted,
+	// InitContainerFailed, Killed and ServerError. Later releases may add values.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Reason string `json:"reason,omitempty"`

@@ -181,6 +181,9 @@ func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot,
 	}
 	r.counters.CountFailures(snap.Ensemble.UID, snap.Members)
 	delay := r.backoffs.after(snap.Ensemble.UID, decision, time.Now())
+	if snap.AnyMember(state.IsDelayed) {
+		delay = min(delay, 2*state.RequeueWhileChanging)
+	}
 	if status.AwaitsEndpoints(snap, decision) && snap.Endpoints.Wait > 0 {
 		delay = min(delay, snap.Endpoints.Wait)
 	}

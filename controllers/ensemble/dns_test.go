@@ -61,7 +61,11 @@ func (s *servers) resolver(pod *corev1.Pod) func(int32) agentapi.Lookup {
 		if s.dns.stale[peer] {
 			addresses = append(addresses, netip.MustParseAddr(staleAddress))
 		}
-		return agentapi.Lookup{Ordinal: ordinal, Name: peer + "." + suffix, Addresses: addresses, Election: agentapi.Connection{Established: peer != s.dns.blocked}}
+		election := agentapi.Connection{Established: true}
+		if peer == s.dns.blocked {
+			election = agentapi.Connection{Error: "i/o timeout"}
+		}
+		return agentapi.Lookup{Ordinal: ordinal, Name: peer + "." + suffix, Addresses: addresses, Election: election}
 	}
 }
 

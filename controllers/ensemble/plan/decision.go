@@ -63,6 +63,8 @@ const (
 	RollBack
 	// CompleteMigration removes the source from the formation record.
 	CompleteMigration
+	// RestartServer has the agent of a server that makes no progress exit, so that its container restarts.
+	RestartServer
 )
 
 // names are those of events and logs.
@@ -92,6 +94,7 @@ var names = [...]string{
 	CutOver:            "CutOver",
 	RollBack:           "RollBack",
 	CompleteMigration:  "CompleteMigration",
+	RestartServer:      "RestartServer",
 }
 
 // String names the kind as events and logs do.
@@ -133,6 +136,7 @@ const (
 	PodTerminating           Reason = "PodTerminating"           // a Pod is still going away
 	MemberDown               Reason = "MemberDown"               // a member is certainly down and a new Pod may heal it
 	MemberStuck              Reason = "MemberStuck"              // a member runs an older template and has not served for too long
+	RestartingServer         Reason = "RestartingServer"         // a running server makes no progress
 	RepairingMember          Reason = "RepairingMember"          // a member moves its files aside and copies the leader's data
 	RepairScheduled          Reason = "RepairScheduled"          // a diverged member is restarted for a repair
 	RepairNeeded             Reason = "RepairNeeded"             // a member has corrupt files and is not repaired automatically
@@ -171,6 +175,7 @@ const (
 	Settling                 Reason = "Settling"                 // a member came back only a moment ago
 	SecondBudget             Reason = "SecondBudget"             // another disruption budget makes evictions impossible
 	WaitingForDNS            Reason = "WaitingForDNS"            // voters do not resolve one another to their current Pod IPs yet
+	PeerUnreachable          Reason = "PeerUnreachable"          // a voter cannot connect to the peer ports of another
 	BudgetExhausted          Reason = "BudgetExhausted"          // the disruption budget allows nothing now
 	RestartingMember         Reason = "RestartingMember"         // a member runs an older template
 	RestartingLeader         Reason = "RestartingLeader"         // only the leader runs an older template
@@ -224,14 +229,14 @@ func Reasons() []Reason {
 		Paused, NameConflict, InvalidSpec, Stopping, Stopped, VolumesTerminating,
 		FormationStarts, RecordRestored, ObjectsAdopted, FormationCompleted, Forming, VolumesNotBound, BackupAwaited,
 		RestoreBegins, RecoveryBegins, LifeEnds,
-		PodTerminating, MemberDown, MemberStuck, RepairingMember, RepairScheduled, RepairNeeded,
+		PodTerminating, MemberDown, MemberStuck, RestartingServer, RepairingMember, RepairScheduled, RepairNeeded,
 		ComparingMembers, ComparisonFailed, MembersDiffer, MembersNotServing, ProgressDeadlineExceeded,
 		MembershipChanged, MembershipUnread, RecordAhead, ForeignMember, RecordUnreadable,
 		MembersUnreachable, QuorumLost, MajorityLost, NoSingleLeader, NotCommitting,
 		ScalingDown, DepartedVolumesLabelled, DepartedPodsRemoved, DeletingDepartedVolumes, ScalingUp, JoinersNotReady, PromotingMembers,
 		SuperuserUnknown,
 		RevisionUnknown, EncryptionChanging, ClosingPlaintext, ChangingServerLines, RestartNeeded, CertificateInvalid,
-		VersionDiffers, UpdatePaused, ApprovalNeeded, Settling, SecondBudget, WaitingForDNS, BudgetExhausted,
+		VersionDiffers, UpdatePaused, ApprovalNeeded, Settling, SecondBudget, WaitingForDNS, PeerUnreachable, BudgetExhausted,
 		RestartingMember, RestartingLeader, LeaderHandover,
 		VolumeTooSmall, VolumeExpanding, VolumeNotExpandable, ReplacingMember,
 		Joining, ReconfigDisabled, FollowingSource, SourceCanRestart, CutoverBlocked, CuttingOver, SourceRunning, RollingBack, RolledBack, MigrationCompleted,

@@ -13,13 +13,16 @@ func (o *Observation) MustResolve() Set {
 	return 0
 }
 
-// waitsForDNS holds back a step until the voters that it leaves resolve one another. Members
+// waitsForDNS holds back a step until the voters that it leaves resolve and reach one another. Members
 // keep their open connections, so a stale address is harmless until the next election. Then
 // it can prevent a quorum until the cache expires.
 func (o *Observation) waitsForDNS(voters Set) (Decision, bool) {
 	d := o.decide(Wait, WaitingForDNS)
 	d.Members = voters
-	return d, voters.Len() > 1 && voters&o.Unresolved != 0
+	if voters&o.Unresolved == 0 {
+		d.Reason = PeerUnreachable
+	}
+	return d, voters.Len() > 1 && (voters&o.Unresolved != 0 || o.PeerUnreachable)
 }
 
 // electorsWithout returns the voters that elect a leader while a member is updated. Updating

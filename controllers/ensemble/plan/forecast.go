@@ -183,7 +183,7 @@ func (f *forecast) take(d Decision) {
 		f.elect(d.Ordinal)
 	case ScheduleRepair, PermitRepair, ReplacePod, RestartMember:
 		f.takeMember(d)
-	case Wait, Done, Prove, Grow, ReplaceVolumes, BeginLife: // sizes are applied with everything else, and no specification asks for a life
+	case Wait, Done, Prove, Grow, ReplaceVolumes, RestartServer, BeginLife: // sizes are applied with everything else, and no specification asks for a life
 	case CutOver, RollBack, CompleteMigration: // migrations are not predicted
 	}
 }

@@ -40,6 +40,7 @@ var rules = []rule{
 	{"paused", paused},
 	{"record without an owner", recordOwnerless},
 	{"formation open", formationOpen},
+	{"server stalled", serverStalled},
 	{"name conflict", nameConflict},
 	{"formation missing", formationMissing},
 	{"invalid", invalid},

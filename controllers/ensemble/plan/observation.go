@@ -145,6 +145,8 @@ type Member struct {
 	// ShutOut says that the server never served in this Pod, although it ran beside a serving quorum
 	// for long enough to join it.
 	ShutOut bool
+	// Progress says whether the server completes its work.
+	Progress Progress
 }
 
 // Membership is what the planner needs to know of a committed configuration:
@@ -259,6 +261,8 @@ type Observation struct {
 	// Unresolved are those of [Observation.MustResolve] whose name another of them does not
 	// resolve to the current Pod IP.
 	Unresolved Set
+	// PeerUnreachable says that a voter cannot connect to one of [Observation.MustResolve].
+	PeerUnreachable bool
 	// SuperuserUnknown says that the server of the leader was started with another
 	// super user than that of the Secret, which was made anew since. It refuses every
 	// change of the membership until it is started again.

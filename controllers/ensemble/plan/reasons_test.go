@@ -50,6 +50,8 @@ func everything(visit func(*Observation) (goOn bool)) {
 			done.Store(true)
 		}
 	}
+	try(stalling("leader stalled follower"))
+	try(blockedPeer())
 	try(suspendedVoters())
 	for _, o := range migrating() {
 		try(&o)

@@ -36,6 +36,8 @@ const (
 	DefaultLogRedaction
 	// DefaultQuotaProtection makes /zookeeper and the quota znodes read-only.
 	DefaultQuotaProtection
+	// DefaultProgressChecks replaces the agent with one that detects a server that makes no progress.
+	DefaultProgressChecks
 )
 
 // laterDefaults lists every default of a [DefaultSet]. Append to it; never rename or reorder.
@@ -61,6 +63,7 @@ var laterDefaults = []struct {
 	{DefaultReplayProtection, "replay-protection", "a fix for a ZooKeeper bug that loses znodes and ACLs when a member copies the leader's data"},
 	{DefaultLogRedaction, "log-redaction", "debug logs without the superuser's credentials"},
 	{DefaultQuotaProtection, "quota-protection", ""},
+	{DefaultProgressChecks, "progress-checks", "an agent that detects stuck servers"},
 }
 
 // DefaultsAnnotation names the defaults of an ensemble on its StatefulSets, Pods, PVCs and

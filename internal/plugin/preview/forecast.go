@@ -151,7 +151,7 @@ func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) ste
 	pod := func(ordinal int32) string { return podName(e, d.Group, ordinal) }
 	switch d.Action {
 	case plan.RestartMember, plan.ReplacePod, plan.HandOver, plan.MarkDeparted, plan.DeleteVolumes, plan.ExpandVolumes,
-		plan.ScheduleRepair, plan.PermitRepair, plan.ReplaceVolumes:
+		plan.ScheduleRepair, plan.PermitRepair, plan.ReplaceVolumes, plan.RestartServer:
 		s.Members = []string{pod(d.Ordinal)}
 	case plan.AddMembers, plan.RemoveMembers:
 		for ordinal := range d.Members.All() {

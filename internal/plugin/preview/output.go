@@ -34,6 +34,7 @@ var stepDescriptions = map[string]string{
 	plan.UnlistClientPorts.String(): "remove client ports from the server lines", plan.BeginLife.String(): "start a new data generation with one voter",
 	plan.RewriteServerLines.String(): "rewrite the server lines", plan.ReplaceVolumes.String(): "replace the volumes of %s",
 	plan.ScheduleRepair.String(): "schedule the repair of %s", plan.PermitRepair.String(): "repair %s",
+	plan.RestartServer.String(): "restart the server of %s",
 }
 
 func forecastText(s cli.Streams, f *forecast) string {

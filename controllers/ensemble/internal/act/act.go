@@ -105,6 +105,8 @@ func (ex *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.De
 		return ex.recordMembers(ctx, snap)
 	case plan.ReplacePod, plan.RestartMember:
 		return ex.Restart(ctx, snap, snap.Member(d.Group, d.Ordinal))
+	case plan.RestartServer:
+		return ex.restartServer(ctx, snap, snap.Member(d.Group, d.Ordinal))
 	case plan.HandOver, plan.AddMembers, plan.RemoveMembers, plan.UnlistClientPorts, plan.RewriteServerLines:
 		return ex.reconfigure(ctx, snap, d)
 	case plan.CutOver, plan.RollBack, plan.CompleteMigration:

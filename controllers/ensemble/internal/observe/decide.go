@@ -25,13 +25,14 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 	ob.observeDNS(ctx, snap)
 	for {
 		decision := plan.Next(f)
-		if decision.Action != plan.Done && ob.refreshLeaderCounts(ctx, snap) {
+		if decision.Action != plan.Done && ob.refreshLeaderCounts(ctx, snap) || ob.checkPeerPorts(ctx, snap, decision) {
 			continue
 		}
 		if decision.Action != plan.Prove {
 			if needsComparison(snap, decision) {
 				ob.compareTrees(ctx, snap)
 			}
+			ob.serverRestarts.record(snap, decision)
 			blockEvictions(snap, decision)
 			return decision
 		}

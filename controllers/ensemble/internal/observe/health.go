@@ -20,6 +20,8 @@ import (
 func health(m *state.Member, majorityUptime, timeout time.Duration, unreachableFollower bool) plan.Health {
 	report := &m.Report
 	switch {
+	case state.IsStalled(m): // it may still acknowledge proposals, so it is not down
+		return plan.Syncing
 	case report.Serving:
 		return servingHealth(report)
 	case m.AwaitsRepair():

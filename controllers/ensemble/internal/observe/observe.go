@@ -34,6 +34,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"evaluate the members' health", ob.evaluateMembers},
 		{"explain the members' failures", ob.observeFailures},
 		{"find stuck members", ob.observeIdleness},
+		{"find stalled servers", ob.observeProgress},
 		{"compare the members' data", ob.observeConsistency},
 		{"find Pods of an earlier incarnation", ob.observeIncarnation},
 		{"read the TLS state", ob.observeTLS},

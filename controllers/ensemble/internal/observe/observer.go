@@ -38,6 +38,7 @@ type Caches struct {
 	history        healthHistory
 	outages        outageTracker
 	idleness       idleTracker
+	serverRestarts serverRestarts
 	firstEndpoints firstEndpoints
 	configs        configMapCache
 	zooCfgs        zooCfgCache
@@ -59,6 +60,7 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.history.Delete(ensemble)
 	c.outages.Delete(ensemble)
 	c.idleness.Delete(ensemble)
+	c.serverRestarts.Delete(ensemble)
 	c.firstEndpoints.Delete(ensemble)
 	c.configs.Delete(ensemble)
 	c.zooCfgs.Delete(ensemble)

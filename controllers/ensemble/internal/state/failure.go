@@ -26,7 +26,7 @@ const (
 var FailureReasons = []agentapi.Reason{
 	agentapi.DiskFull, agentapi.NotWritable, agentapi.CorruptLog, agentapi.CorruptSnapshot, agentapi.IncompleteLog,
 	agentapi.InconsistentEpoch, agentapi.RecordTooLarge, agentapi.HeapExhausted, agentapi.OOMKilled, agentapi.SyncTimeout,
-	agentapi.LoadTimeout, agentapi.Diverged, agentapi.ServerError, Killed, LivenessProbeFailed, Evicted, InitContainerFailed,
+	agentapi.LoadTimeout, agentapi.NoProgress, agentapi.Diverged, agentapi.ServerError, Killed, LivenessProbeFailed, Evicted, InitContainerFailed,
 }
 
 // KnownFailureReason returns the reason if it is in [FailureReasons], and ServerError otherwise. A Pod can report
@@ -59,7 +59,7 @@ func (m *Member) Fault() agentapi.Diagnosis {
 // Cause returns why a member is not serving: the agent's diagnosis, or else the exit from which the member has not
 // recovered. It is the zero value if neither is known.
 func (m *Member) Cause() agentapi.Diagnosis {
-	if d := m.Diagnosis(); d.Reason != "" || !m.Failure.Unrecovered {
+	if d := m.Diagnosis(); d.Reason != "" && d.Reason != agentapi.NotJoining || !m.Failure.Unrecovered {
 		return d
 	}
 	return agentapi.Diagnosis{Reason: agentapi.Reason(m.Failure.Reason), Message: m.Failure.Message}

@@ -145,8 +145,8 @@ func (m *Member) LastZxid() (zkfiles.Zxid, bool) {
 // own response can be newer than the agent's and then takes precedence.
 func (m *Member) Diagnosis() agentapi.Diagnosis {
 	agent := m.Report.Agent
-	if agent == nil || agent.Diagnosis == nil || m.Report.Serving {
-		return agentapi.Diagnosis{}
+	if agent == nil || agent.Diagnosis == nil || m.Report.Serving || IsStalled(m) {
+		return m.ReportedProgress().Stall.Diagnosis
 	}
 	if reason := agent.Diagnosis.Reason; m.Report.NotServing && (reason == agentapi.Loading || reason == agentapi.LoadTimeout) {
 		return agentapi.Diagnosis{}

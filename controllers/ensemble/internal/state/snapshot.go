@@ -96,8 +96,9 @@ type credentials struct {
 
 // DNSCheck holds the DNS results that the agents reported in one reconcile.
 type DNSCheck struct {
-	Voters   plan.Set // the voters that were checked
-	Problems []string
+	Voters    plan.Set // the voters that were checked
+	Problems  []string
+	Connected bool // their peer ports were checked too
 }
 
 // Endpoints describes whether clients can connect through the client Service. It is derived from the cached

@@ -18,7 +18,7 @@ import (
 func availableCondition(snap *state.Snapshot) metav1.Condition {
 	missing := snap.Facts.QuorumMissing()
 	c := kube.Condition(v1alpha1.ConditionAvailable, false, string(missing), quorumMessage(snap)+failureSummary(snap))
-	switch serves := missing == "" || servesWhileUnreachable(snap, missing); {
+	switch serves := missing == "" || servesWhileUnreachable(snap, missing) || commitsBesideStall(snap); {
 	case isJoining(snap, serves):
 		return joiningAvailability(snap)
 	case serves && !snap.Bootstrapped():
@@ -57,6 +57,8 @@ func servingMessage(snap *state.Snapshot, missing plan.Reason) string {
 	switch leader := snap.Leader(); {
 	case missing == "":
 		return quorumMessage(snap)
+	case commitsBesideStall(snap):
+		return "Requests complete on " + podNames(snap, state.Progresses) + failureSummary(snap)
 	case leader != nil:
 		return syncedVotersMessage(snap) + "; " + unreachableVotersMessage(snap)
 	default:

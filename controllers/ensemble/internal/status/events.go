@@ -21,7 +21,8 @@ func (r *Reporter) recordEvents(snap *state.Snapshot, d plan.Decision, outcome *
 	e := snap.Ensemble
 	if outcome.ExecutedStep(d) {
 		var related runtime.Object
-		if d.Action == plan.ReplacePod || d.Action == plan.RestartMember || d.Action == plan.HandOver || d.Action == plan.PermitRepair || d.Action == plan.ScheduleRepair {
+		if d.Action == plan.ReplacePod || d.Action == plan.RestartMember || d.Action == plan.HandOver || d.Action == plan.PermitRepair ||
+			d.Action == plan.ScheduleRepair || d.Action == plan.RestartServer {
 			related = snap.Member(d.Group, d.Ordinal).LivePod
 		}
 		r.Recorder.Eventf(e, related, corev1.EventTypeNormal, string(d.Reason), d.Action.String(), "%s", activity(snap, d))

@@ -21,7 +21,7 @@ import (
 // setCause fills in why a member is not serving, its last failure and the progress of its repair.
 func setCause(snap *state.Snapshot, m *state.Member, s *v1alpha1.MemberStatus) {
 	cause := m.Cause()
-	s.Reason, s.Message, s.LastFailure = string(cause.Reason), cause.Message, m.Failure.MemberFailure
+	s.Reason, s.Message, s.LastFailure = string(cause.Reason), joinSentences(cause.Message, progressNote(snap, m)), m.Failure.MemberFailure
 	agent := m.Report.Agent
 	if agent == nil {
 		return

@@ -67,16 +67,15 @@ var Reasons = map[plan.Reason]reasonInfo{
 	plan.MemberDown: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
 		return fmt.Sprintf("Replacing the Pod of %s, which is confirmed down", stepPodName(snap, d))
 	}},
-	plan.MemberStuck:      {Requeue: state.RequeueWhileChanging, Message: stuckMessage},
-	plan.RepairingMember:  {Requeue: state.RequeueWhileChanging, Message: repairingMessage},
-	plan.RepairScheduled:  {Requeue: state.RequeueWhileChanging, Message: repairScheduledMessage},
-	plan.RepairNeeded:     {Requeue: state.RequeueSteadyState, Message: repairNeededMessage},
-	plan.ComparingMembers: {Requeue: state.RequeueWhileChanging, Message: comparingMessage},
-	plan.ComparisonFailed: {Requeue: state.RequeueSteadyState, Message: comparisonFailedMessage},
-	plan.MembersDiffer:    {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string { return divergence(snap) }},
-	plan.MembersNotServing: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "Waiting for members to serve in sync: " + nonServingMembers(snap)
-	}},
+	plan.MemberStuck:              {Requeue: state.RequeueWhileChanging, Message: stuckMessage},
+	plan.RestartingServer:         {Requeue: state.RequeueWhileChanging, Message: restartingServerMessage},
+	plan.RepairingMember:          {Requeue: state.RequeueWhileChanging, Message: repairingMessage},
+	plan.RepairScheduled:          {Requeue: state.RequeueWhileChanging, Message: repairScheduledMessage},
+	plan.RepairNeeded:             {Requeue: state.RequeueSteadyState, Message: repairNeededMessage},
+	plan.ComparingMembers:         {Requeue: state.RequeueWhileChanging, Message: comparingMessage},
+	plan.ComparisonFailed:         {Requeue: state.RequeueSteadyState, Message: comparisonFailedMessage},
+	plan.MembersDiffer:            {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string { return divergence(snap) }},
+	plan.MembersNotServing:        {Requeue: state.RequeueWhileChanging, Message: notServingMessage},
 	plan.ProgressDeadlineExceeded: {Requeue: 2 * state.RequeueWhileChanging, Message: deadlineMessage},
 	plan.MembershipChanged: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Recording the committed membership: " + serverIDs(snap.CommittedMembership)
@@ -123,7 +122,9 @@ var Reasons = map[plan.Reason]reasonInfo{
 		}
 		return line + outageHint(snap)
 	}},
-	plan.NoSingleLeader: {Requeue: state.RequeueWhileChanging, Message: fixedMessage("Waiting for the members to agree on one leader")},
+	plan.NoSingleLeader: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
+		return "Waiting for the members to agree on one leader" + labelled("; not serving: ", snap.DescribeMembers(state.IsStalled))
+	}},
 	plan.NotCommitting: {Requeue: state.RequeueWhileChanging, BackOff: true, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "The ensemble has a leader, but the write check (opening a session) timed out on " + snap.DescribeMembers(snap.WriteCheckFailed)
 	}},
@@ -210,13 +211,17 @@ var Reasons = map[plan.Reason]reasonInfo{
 		if unready := snap.DescribeMembers(snap.BlocksRollout); unready != "" {
 			return "Waiting for Pods to be Ready before the next restart: " + unready + "; outdated: " + outdatedMembers(snap)
 		}
+		if delayed := podNames(snap, snap.VoterMayStall); delayed != "" {
+			return "Waiting for progress on " + delayed + " before the next restart; outdated: " + outdatedMembers(snap)
+		}
 		return "Waiting spec.update.settleSeconds before the next restart; outdated: " + outdatedMembers(snap)
 	}},
 	plan.SecondBudget: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return fmt.Sprintf("PodDisruptionBudget %s also selects this ensemble's Pods, and Kubernetes cannot evict a Pod that has two PDBs: "+
 			"delete it, change its selector, or make it the only PDB with spec.disruption.budget: None", blockingPDB(snap, snap.Facts.Update.SecondBudget))
 	}},
-	plan.WaitingForDNS: {Requeue: state.RequeueWhileChanging, Message: waitingForDNS},
+	plan.WaitingForDNS:   {Requeue: state.RequeueWhileChanging, Message: waitingForDNS},
+	plan.PeerUnreachable: {Requeue: 2 * state.RequeueWhileChanging, Message: peerUnreachableMessage},
 	plan.BudgetExhausted: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		const waiting = "Waiting for the PodDisruptionBudget to allow the next restart"
 		if interrupted := snap.DescribeMembers(snap.EvictionInterrupted); interrupted != "" {

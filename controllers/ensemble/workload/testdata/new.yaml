@@ -131,7 +131,7 @@ kind: StatefulSet
 metadata:
   annotations:
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
-    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection
+    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks
     zkensemble.dev/template-hash: 7369e694ed
     zkensemble.dev/version: 3.9.5
   labels:
@@ -166,7 +166,7 @@ spec:
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs
         linkerd.io/inject: disabled
-        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks
         zkensemble.dev/superuser-hash: 078a823807
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
@@ -372,7 +372,7 @@ spec:
   volumeClaimTemplates:
   - metadata:
       annotations:
-        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: server

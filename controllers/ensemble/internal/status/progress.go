@@ -1,0 +1,44 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+)
+
+// restartingServerMessage returns the message for the RestartingServer reason.
+func restartingServerMessage(snap *state.Snapshot, d plan.Decision) string {
+	return fmt.Sprintf("Restarting %s: %s", stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Diagnosis().Message)
+}
+
+// peerUnreachableMessage returns the message for the PeerUnreachable reason.
+func peerUnreachableMessage(snap *state.Snapshot, _ plan.Decision) string {
+	problems := snap.DNS.Problems
+	return "No voter is restarted, added or removed, because an election could fail: " + strings.Join(problems[:min(len(problems), maxDNSProblems)], "; ") +
+		". Check NetworkPolicies and firewalls. To continue anyway, set the annotation " + v1alpha1.AnnotationSkipDNSCheck + "=true"
+}
+
+// notServingMessage returns the message for the MembersNotServing reason. A follower that the leader has
+// dropped can still claim to serve.
+func notServingMessage(snap *state.Snapshot, _ plan.Decision) string {
+	if members := nonServingMembers(snap); members != "" {
+		return "Waiting for members to serve in sync: " + members
+	}
+	return "Waiting for members to serve in sync. " + syncedVotersMessage(snap) + labelled("; without recent progress: ", podNames(snap, state.IsDelayed))
+}
+
+// progressNote describes a slow server, or says why a stalled one is not restarted.
+func progressNote(snap *state.Snapshot, m *state.Member) string {
+	if p := m.Progress; p.Restartable && (p.Stalled || p.NotJoining) {
+		return labelled("It is not restarted now, because ", snap.Facts.RestartObstacle(&m.Member))
+	}
+	return m.ReportedProgress().Slow
+}
+
+// commitsBesideStall reports whether clients are served by a quorum that includes a stalled or slow server.
+func commitsBesideStall(snap *state.Snapshot) bool {
+	return snap.AnyMember(state.Progresses) && snap.AnyMember(func(m *state.Member) bool { return state.IsStalled(m) || m.ReportedProgress().Slow != "" })
+}

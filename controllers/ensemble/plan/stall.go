@@ -1,0 +1,109 @@
+package plan
+
+import "github.com/zkensemble/zookeeper-operator/zkconfig"
+
+// Progress is what a member's agent reports about the work of its server. The zero value permits nothing.
+type Progress struct {
+	// Stalled says that the server is part of a quorum and makes no progress. Its health is [Syncing].
+	Stalled bool
+	// NotJoining says that the server has had the time and the connections to join a quorum, and has not.
+	NotJoining bool
+	// Leader says that a stalled server last responded as a leader.
+	Leader bool
+	// Logging says that the server logs transactions, so that a quorum may depend on it even if it is stalled.
+	Logging bool
+	// Restartable says that the agent accepts [RestartServer], and Restarting that the last one is not over.
+	Restartable, Restarting bool
+}
+
+// serverStalled restarts one server that makes no progress. Its Pod, revision and files stay, so
+// the step needs no valid spec. A stalled leader goes first, because it stalls its followers.
+func serverStalled(o *Observation) (Decision, bool) {
+	if o.Stop || o.Life.Ends || o.count(func(m *Member) bool { return m.Progress.Restartable }) == 0 {
+		return Decision{}, false
+	}
+	next := o.highest(func(m *Member) bool { return o.stalledLeader(m) && o.mayRestartServer(m) })
+	if next == nil {
+		next = o.highest(o.mayRestartServer)
+	}
+	if next == nil {
+		return Decision{}, false
+	}
+	if o.stalledLeader(next) && o.count(o.commits) > 0 {
+		if d, waits := o.waitsForDNS(o.set(o.commits)); waits {
+			d.Apply = false
+			return d, true
+		}
+	}
+	return Decision{Action: RestartServer, Reason: RestartingServer, Group: next.Group, Ordinal: next.Ordinal}, true
+}
+
+func (m *Member) is(other *Member) bool { return m.Group == other.Group && m.Ordinal == other.Ordinal }
+
+func (o *Observation) stalledLeader(m *Member) bool {
+	return m.Progress.Stalled && m.Progress.Leader && o.count(leads) == 0
+}
+
+// commits reports whether a voter shows that a quorum works.
+func (o *Observation) commits(m *Member) bool {
+	return o.votes(m) && m.Pod == Present && m.Progress.Logging
+}
+
+func (o *Observation) mayRestartServer(m *Member) bool {
+	p := m.Progress
+	return p.Restartable && (p.Stalled || p.NotJoining) && m.Pod == Present && o.Wanted(m) && o.RestartObstacle(m) == ""
+}
+
+// RestartObstacle says why a server that makes no progress is not restarted now, or returns "".
+func (o *Observation) RestartObstacle(m *Member) string {
+	works, leader := o.count(o.commits) > 0, o.stalledLeader(m)
+	switch {
+	case o.restartRisksData(m):
+		return "the members' data differs, and a restart could spread the wrong data"
+	case o.restartRisksQuorum(m):
+		return "the quorum depends on it until another voter serves"
+	case leader && !works:
+		return "" // no other restart can end without a leader
+	case o.count(func(other *Member) bool { return !other.is(m) && other.Progress.Restarting }) > 0:
+		return "another server is restarting"
+	case !works && !o.JoinsSource() && !o.restartHelpsElection(m):
+		return "no quorum commits writes, and this server is not the cause"
+	default:
+		return ""
+	}
+}
+
+// restartRisksData reports whether the member could copy wrong data, or a member with wrong data could be elected.
+func (o *Observation) restartRisksData(m *Member) bool {
+	switch {
+	case !o.disputed():
+		return false
+	case o.count(leads) > 0:
+		return o.mayLoseGoodData(m)
+	default:
+		return !m.Diverged || o.count(func(other *Member) bool { return other.Diverged && o.Voter(other) }) > 1
+	}
+}
+
+// restartRisksQuorum reports whether clients may be served that would lose more than one election.
+func (o *Observation) restartRisksQuorum(m *Member) bool {
+	majority := zkconfig.Majority(o.Electorate())
+	unseen := m.Progress.Logging && o.count(o.Silent)+o.foreignVoters() > 0
+	switch {
+	case !o.Voter(m) || o.count(o.commits) == 0 && !unseen:
+		return false
+	case o.stalledLeader(m):
+		return o.count(o.commits) < majority
+	default:
+		return m.Progress.Logging && o.count(func(other *Member) bool {
+			return !other.is(m) && o.Voter(other) && other.Pod == Present && other.Progress.Logging
+		}) < majority
+	}
+}
+
+// restartHelpsElection reports whether nobody leads, although this voter and others of a majority run.
+func (o *Observation) restartHelpsElection(m *Member) bool {
+	idle := func(m *Member) bool { return o.Voter(m) && (m.Progress.Stalled || m.Progress.NotJoining) }
+	return idle(m) && o.count(leads)+o.count(o.stalledLeader) == 0 && !o.MajorityLost() &&
+		(m.Progress.Stalled || o.count(idle) >= zkconfig.Majority(o.Electorate()))
+}
