@@ -33,23 +33,24 @@ func (a *Agent) prepareAccess() error {
 	if a.sasl == "" {
 		return nil
 	}
-	var config string
-	files := sasl.Read(a.saslDir)
 	switch a.sasl {
 	case agentapi.SASLUsers:
-		var leftOut error
-		if config, leftOut = sasl.Users(files); leftOut != nil {
-			logf("some SASL users cannot authenticate: %v", leftOut)
-		}
 		set("fips-mode", "false") // in which releases after 3.9.5 refuse DIGEST-MD5
 	case agentapi.SASLKerberos:
-		config = sasl.Kerberos(a.saslDir, a.principal, a.PodName+"."+a.HostSuffix)
 	default:
 		return fmt.Errorf("%w: --%s=%s", fs.ErrInvalid, agentapi.FlagSASL, a.sasl)
 	}
-	a.credentialsHash = agentapi.CredentialsHash(a.superuserDigest(), files)
+	logins, err := a.saslServer().Install()
+	if logins.Problem != nil {
+		logf("some SASL users cannot authenticate: %v", logins.Problem)
+	}
+	a.credentials.sasl, a.credentialsHash = logins, agentapi.CredentialsHash(a.superuserDigest(), logins.Files)
 	set("authProvider.sasl", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
-	return os.WriteFile(filepath.Join(a.tlsDir, agentapi.JAAS), []byte(config), 0o600)
+	return err
+}
+
+func (c *Config) saslServer() sasl.Server {
+	return sasl.Server{Mounted: c.saslDir, Installed: c.tlsDir, Principal: c.principal, Host: c.PodName + "." + c.HostSuffix}
 }
 
 // dialServer connects to the server in plain text, or with the agent's certificate where a session

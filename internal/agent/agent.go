@@ -25,6 +25,7 @@ type Agent struct {
 
 	quorumKeys      keys.Keys
 	clientKeys      keys.Clients
+	credentials     credentials
 	credentialsHash string       // of the SASL credentials that the server started with
 	pid             atomic.Int64 // of the server, 0 until it starts
 	volumes         volumes

@@ -25,7 +25,7 @@ func anyServes(ctx context.Context, servers []zkconfig.Server) bool {
 	answers := make(chan bool, 2*len(servers))
 	for _, server := range servers {
 		at := func(port int) string { return net.JoinHostPort(server.Addresses[0].Host, strconv.Itoa(port)) }
-		go func() { answers <- zkclient.IsReady(ctx, at(agentapi.AgentPort)) }()
+		go func() { answers <- agentServes(ctx, at(agentapi.AgentPort)) }()
 		go func() {
 			monitor, err := fourletter.Mntr(ctx, at(cmp.Or(server.ClientPort, agentapi.ClientPort)))
 			answers <- err == nil && monitor.Serving()
@@ -37,4 +37,13 @@ func anyServes(ctx context.Context, servers []zkconfig.Server) bool {
 		}
 	}
 	return false
+}
+
+// agentServes reports whether an agent's server serves, even if missing credentials make it unready.
+func agentServes(ctx context.Context, addr string) bool {
+	if zkclient.IsReady(ctx, addr) {
+		return true
+	}
+	peer, err := zkclient.AskAgent(ctx, addr)
+	return err == nil && peer.Access.Problem != "" && peer.Epoch > 0
 }

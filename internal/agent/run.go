@@ -82,6 +82,9 @@ func (a *Agent) run(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	if err := a.gateOnCredentials(ctx, probed, configFile); err != nil {
+		return 0, err
+	}
 	probed.Update(func(state *agentapi.State) {
 		state.Phase, state.Waiting, state.Credentials = agentapi.Running, "", a.credentialsHash
 	})
@@ -106,6 +109,7 @@ func (a *Agent) newProbeMember() (probed *probe.Member) {
 		state.Saved, state.ConfigVersion = prepare.Saved(a.DataDir), prepare.ConfigVersion(a.DataDir)
 		state.Free, state.MovedAside = a.Free(), withoutDeleted(state.MovedAside)
 		a.space().Measure(&state.Usage)
+		state.Access = a.access()
 		defer a.reportHealth(probed, state)
 		state.Consistency, state.Replay = a.consistency(), a.launcher.Status(probed.Answered())
 		if !probed.Idle() {
@@ -124,6 +128,7 @@ func (a *Agent) syncClientCertificate(ctx context.Context, probed *probe.Member)
 		return
 	}
 	tell := func(shown agentapi.ClientCertificate) {
+		a.credentials.setTLS(a.clientKeys.Health(time.Now()))
 		probed.Update(func(state *agentapi.State) { state.Client = &shown })
 	}
 	tell(a.clientKeys.Install())

@@ -84,6 +84,8 @@ type State struct {
 	// Client is the certificate that the server shows to clients. It is nil where it speaks
 	// no TLS with them.
 	Client *ClientCertificate `json:"client,omitempty"`
+	// Access is zero if the agent is too old to report it.
+	Access Access `json:"access,omitzero"`
 	// PlaintextOpen means that the server takes plain text from the network in spite of
 	// [FlagTLSOnly]: the list that it started with names its client port.
 	PlaintextOpen bool `json:"plaintextOpen,omitempty"`
@@ -117,8 +119,8 @@ type Free struct {
 
 // ClientCertificate is the one that a server shows to clients.
 type ClientCertificate struct {
-	// From and Until are when it is valid. They are zero where the server has none that
-	// anybody could accept.
+	// From and Until are the validity of the certificate in its chain that expires first. They are zero
+	// where the server has none that anybody could accept.
 	From  time.Time `json:"from,omitzero"`
 	Until time.Time `json:"until,omitzero"`
 	// NoAuthority says that clients are asked for certificates, and no authority was ever read.
@@ -160,7 +162,7 @@ func Parse(answer []byte) (*State, error) {
 		return nil, err
 	}
 	s.PodUID, s.Waiting, s.ConfigVersion = Plain(s.PodUID), Plain(s.Waiting), Plain(s.ConfigVersion)
-	s.Credentials = Plain(s.Credentials)
+	s.Credentials, s.Access.Problem = Plain(s.Credentials), Plain(s.Access.Problem)
 	s.Phase, s.List = Phase(Plain(string(s.Phase))), Source(Plain(string(s.List)))
 	s.MovedAside = slices.Clone(s.MovedAside[:min(len(s.MovedAside), listLimit)])
 	for i, path := range s.MovedAside {

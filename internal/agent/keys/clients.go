@@ -7,7 +7,6 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -18,6 +17,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
@@ -44,15 +44,16 @@ type Clients struct {
 	// Watched says that the server learns of changes to its files, see [Watchable].
 	Watched bool
 
-	agent   *tls.Certificate  // see [Clients.AdmitAgent], nil without it
-	leaf    *x509.Certificate // that the server is to show
-	shown   *x509.Certificate // that it showed last
-	since   time.Time         // when a file was changed last, or the server was not up
-	looked  time.Time         // when the server was asked last
-	trusts  bool              // the server was given authorities
-	settled bool              // the server shows what it is to
-	behind  error             // why it does not
-	frozen  error             // why it takes nothing anew
+	agent   *tls.Certificate    // see [Clients.AdmitAgent], nil without it
+	chain   []*x509.Certificate // that the server is to show
+	shown   []*x509.Certificate // that it showed last
+	since   time.Time           // when a file was changed last, or the server was not up
+	looked  time.Time           // when the server was asked last
+	trusts  bool                // the server was given authorities
+	settled bool                // the server shows what it is to
+	invalid error               // why the mounted files cannot be used
+	behind  error               // why it does not
+	frozen  error               // why it takes nothing anew
 }
 
 // reloadWithin is how long a server may take to show another certificate, and how often one that
@@ -61,7 +62,7 @@ const reloadWithin = time.Minute
 
 var (
 	errNotReloaded = errors.New("the server has not reloaded its certificates, and uses the previous ones until it restarts")
-	errNoHandshake = errors.New("the TLS handshake with the server fails")
+	errNoHandshake = errors.New(agentapi.HandshakeFails)
 )
 
 // Install gives the server what is mounted, in the forms that it reads, and returns what clients
@@ -70,8 +71,9 @@ func (c *Clients) Install() agentapi.ClientCertificate { return c.status(c.insta
 
 // status says what clients are shown.
 func (c *Clients) status(problem error) (told agentapi.ClientCertificate) {
-	if c.shown != nil && c.shown.NotAfter.After(c.shown.NotBefore) { // or it is nobody's
-		told.From, told.Until = c.shown.NotBefore, c.shown.NotAfter
+	if c.shown != nil && !isPlaceholder(c.shown) {
+		first := slices.MinFunc(c.shown, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+		told.From, told.Until = first.NotBefore, first.NotAfter
 	}
 	if problem = cmp.Or(problem, c.frozen, c.behind); problem != nil {
 		told.Problem = problem.Error()
@@ -99,7 +101,7 @@ func (c *Clients) Follow(ctx context.Context, tell func(agentapi.ClientCertifica
 // next installs what is mounted by now, and looks whether the server shows it.
 func (c *Clients) next(ctx context.Context) agentapi.ClientCertificate {
 	problem := c.install()
-	if known := errors.Is(c.behind, errNotReloaded); !c.settled && c.leaf != nil && (!known || time.Since(c.looked) > reloadWithin) {
+	if known := errors.Is(c.behind, errNotReloaded); !c.settled && c.chain != nil && (!known || time.Since(c.looked) > reloadWithin) {
 		c.look(ctx)
 	}
 	return c.status(problem)
@@ -107,15 +109,15 @@ func (c *Clients) next(ctx context.Context) agentapi.ClientCertificate {
 
 // look asks the server what it shows.
 func (c *Clients) look(ctx context.Context) {
-	der, err := handshake(ctx, c.Address, &tls.Config{})
+	chain, err := handshake(ctx, c.Address, &tls.Config{})
 	if failed, is := errors.AsType[*net.OpError](err); is && failed.Op == "dial" {
 		c.since = time.Now()
 		return // it is not up yet
 	}
 	c.looked, c.behind = time.Now(), nil
-	if der == nil {
+	if chain == nil {
 		err = errNoHandshake
-	} else if c.shown, err = x509.ParseCertificate(der); err == nil && !c.shown.Equal(c.leaf) {
+	} else if c.shown, err = chain, nil; !slices.EqualFunc(chain, c.chain, (*x509.Certificate).Equal) {
 		err = errNotReloaded
 	}
 	if c.settled = err == nil; c.settled || time.Since(c.since) < reloadWithin {
@@ -144,17 +146,20 @@ func (c *Clients) install() error {
 	var unfit error
 	dir := mount.Dir(c.Mounted)
 	if c.Asked {
+		loads := c.Watched || c.shown == nil
+		c.trusts = c.trusts || loads && c.hasInstalledCAs()
 		authorities, unfit = c.trustIn(dir)
-		c.trusts = c.trusts || unfit == nil
+		c.trusts = c.trusts || loads && authorities != nil
 	}
 	problem := c.give(agentapi.ClientTrust, authorities, unfit)
 	pair, unfit := PairIn(dir)
 	problem = cmp.Or(c.give(agentapi.ClientPair, pair, unfit), problem)
-	if path := filepath.Join(c.Installed, agentapi.ClientPair); c.leaf == nil {
-		if installed, err := tls.LoadX509KeyPair(path, path); err == nil {
-			c.leaf = installed.Leaf // also that of before the container was started again
+	if c.chain == nil {
+		if installed, err := os.ReadFile(filepath.Join(c.Installed, agentapi.ClientPair)); err == nil {
+			c.chain, _ = agentapi.ParseCertificates(installed) // also that of before the container was started again
 		}
 	}
+	c.invalid = problem
 	return problem
 }
 
@@ -175,7 +180,7 @@ func (c *Clients) give(name string, content []byte, unfit error) error {
 	if err := replace(path, content); err != nil {
 		return err
 	}
-	c.leaf, c.since, c.settled, c.behind = nil, time.Now(), false, nil
+	c.chain, c.since, c.settled, c.behind = nil, time.Now(), false, nil
 	if c.shown != nil && !c.Watched {
 		c.frozen = errNotReloaded // also where nothing of it can be seen
 	}
@@ -193,37 +198,11 @@ func PairIn(dir string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	pair, err := tls.X509KeyPair(certificates, key)
-	if err == nil {
-		_, err = certificatesIn(certificates)
-	}
-	if err == nil {
-		err = fits(pair)
-	}
+	pair, err := agentapi.ParseKeyPair(certificates, key, time.Now())
 	if err != nil {
-		return nil, fmt.Errorf("%s and %s cannot be used: %w", agentapi.Certificate, agentapi.PrivateKey, err)
+		return nil, err
 	}
 	return encodePair(pair)
-}
-
-// fits finds what servers or clients would refuse.
-func fits(pair tls.Certificate) error {
-	switch key := pair.PrivateKey.(type) {
-	case *rsa.PrivateKey:
-	case *ecdsa.PrivateKey:
-		if key.Curve == elliptic.P224() {
-			return errors.New("the curve P-224 is not supported by Java")
-		}
-	default:
-		return errors.New("ZooKeeper reads RSA and ECDSA keys only")
-	}
-	switch now := time.Now(); {
-	case now.Before(pair.Leaf.NotBefore):
-		return fmt.Errorf("the certificate is not valid before %s", pair.Leaf.NotBefore.Format(time.RFC3339))
-	case now.After(pair.Leaf.NotAfter):
-		return fmt.Errorf("the certificate expired at %s", pair.Leaf.NotAfter.Format(time.RFC3339))
-	}
-	return nil
 }
 
 func encodePair(pair tls.Certificate) ([]byte, error) {
@@ -240,19 +219,20 @@ func encodePair(pair tls.Certificate) ([]byte, error) {
 
 // trustIn is a trust store of the authorities of clients.
 func (c *Clients) trustIn(dir string) ([]byte, error) {
-	const field = "clientCAs" // by which its owner knows it
-	text, err := readIn(dir, agentapi.ClientCAs, field)
+	text, err := readIn(dir, agentapi.ClientCAs, "clientCAs")
 	if err != nil {
 		return nil, err
 	}
-	authorities, err := certificatesIn(text)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("%s cannot be used: %w", field, err)
-	case len(authorities) == 0:
-		return nil, fmt.Errorf("%s contains no PEM certificate", field)
+	// Java does not check the validity of a trusted CA, so an expired bundle is better than none.
+	authorities, invalid := agentapi.ParseClientCAs(text, time.Now())
+	if invalid != nil && (c.trusts || len(authorities) == 0) {
+		return nil, invalid
 	}
-	return c.trustStore(authorities)
+	store, err := c.trustStore(authorities)
+	if err != nil {
+		return nil, err
+	}
+	return store, invalid
 }
 
 // trustStore holds certificates, and the agent's. The same ones are always the same file.

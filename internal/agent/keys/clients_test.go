@@ -118,7 +118,7 @@ func TestCertificatesAreInstalledInTheFormOfTheServer(t *testing.T) {
 		if step.shows != nil {
 			last = *step.shows
 		}
-		if want := shown(last); !c.shows(t).Equal(want) || !c.leaf.Equal(want) {
+		if want := shown(last); !c.shows(t).Equal(want) || !c.chain[0].Equal(want) {
 			t.Errorf("%s: the server is to show %v", step.name, c.shows(t).Subject)
 		}
 		if last := c.since; c.Install() != told || !c.since.Equal(last) {
@@ -269,7 +269,7 @@ func TestTheServerAlwaysAcceptsItsAgent(t *testing.T) {
 		if err := errors.Join(os.WriteFile(filepath.Join(c.Mounted, agentapi.ClientCAs), []byte(bundle), 0o600), c.AdmitAgent()); err != nil {
 			t.Fatal(err)
 		}
-		if told := c.Install(); told.NoAuthority == strings.Contains(bundle, "CERTIFICATE") {
+		if told := c.Install(); told.NoAuthority != (bundle == "") {
 			t.Errorf("with %.20q it tells %+v", bundle, told)
 		}
 		if store, err := os.ReadFile(filepath.Join(c.Installed, agentapi.ClientTrust)); !bytes.Contains(store, c.agent.Certificate[0]) {

@@ -11,9 +11,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -80,26 +78,53 @@ const handshakeTimeout = 2 * time.Second
 // Install copies what is staged and differs, and reports whether anything did. The trusted
 // certificates come before the server's own. A file that is staged no more stays: after a
 // loss of the Secret the server goes on with its key until all accept the next one.
+// Invalid files count as missing, because all members would load them at once.
 func (k *Keys) Install() (changed bool, err error) {
-	dir := mount.Dir(k.Staged)
+	staged, err := k.readStaged()
+	if err != nil {
+		return false, err
+	}
 	for _, name := range []string{agentapi.QuorumTrust, agentapi.QuorumPair} {
-		staged, err := os.ReadFile(filepath.Join(dir, name))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return changed, err
-		}
 		installed, missing := os.ReadFile(k.path(name))
 		switch {
-		case err != nil && missing != nil:
+		case len(staged[name]) == 0 && missing != nil:
 			return changed, ErrMissing
-		case err != nil || missing == nil && bytes.Equal(staged, installed):
+		case len(staged[name]) == 0 || bytes.Equal(staged[name], installed):
 			continue
 		}
-		if err := replace(k.path(name), staged); err != nil {
+		if err := replace(k.path(name), staged[name]); err != nil {
 			return changed, err
 		}
 		changed = true
 	}
 	return changed, nil
+}
+
+// readStaged returns the staged files by name, or none if they are invalid. The operator replaces
+// such a Secret as it does a lost one.
+func (k *Keys) readStaged() (map[string][]byte, error) {
+	dir, staged := mount.Dir(k.Staged), map[string][]byte{}
+	for _, name := range []string{agentapi.QuorumTrust, agentapi.QuorumPair} {
+		content, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+		staged[name] = content
+	}
+	if !validStaged(staged[agentapi.QuorumTrust], staged[agentapi.QuorumPair]) {
+		clear(staged)
+	}
+	return staged, nil
+}
+
+// validStaged reports whether the trusted certificates can be read, and include that of the key if there is one.
+func validStaged(trust, key []byte) bool {
+	trusted, err := agentapi.ParseCertificates(trust)
+	if err != nil || len(trusted) == 0 {
+		return false
+	}
+	pair, err := tls.X509KeyPair(key, key)
+	return len(key) == 0 || err == nil && slices.ContainsFunc(trusted, pair.Leaf.Equal)
 }
 
 func (k *Keys) path(name string) string { return filepath.Join(k.Installed, name) }
@@ -158,27 +183,8 @@ func (k *Keys) read() (pair tls.Certificate, trust []*x509.Certificate, err erro
 	if err != nil {
 		return pair, nil, err
 	}
-	trust, err = certificatesIn(text)
+	trust, err = agentapi.ParseCertificates(text)
 	return pair, trust, err
-}
-
-// certificatesIn are those of a text in PEM. A damaged block is not passed over, as the decoder does.
-func certificatesIn(text []byte) (found []*x509.Certificate, err error) {
-	begun, read := bytes.Count(text, []byte("-----BEGIN ")), 0
-	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-		if read++; block.Type != "CERTIFICATE" {
-			continue
-		}
-		certificate, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, certificate)
-	}
-	if read < begun {
-		return nil, fmt.Errorf("only %d of %d blocks can be read; is a line break missing between two of them?", read, begun)
-	}
-	return found, nil
 }
 
 // Look makes a handshake with the server, and returns the certificate that it shows and which it
@@ -189,7 +195,7 @@ func (k *Keys) Look(ctx context.Context) (seen agentapi.Certificates, err error)
 	if err != nil {
 		return seen, err
 	}
-	seen.Shown, err = handshake(ctx, k.Election, &tls.Config{ //nolint:gosec // By later versions Java names no issuers.
+	chain, err := handshake(ctx, k.Election, &tls.Config{ //nolint:gosec // By later versions Java names no issuers.
 		MaxVersion: tls.VersionTLS12,
 		GetClientCertificate: func(asked *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			for _, issuer := range asked.AcceptableCAs {
@@ -198,21 +204,24 @@ func (k *Keys) Look(ctx context.Context) (seen agentapi.Certificates, err error)
 			return &pair, nil
 		},
 	})
+	if len(chain) > 0 {
+		seen.Shown = chain[0].Raw
+	}
 	if seen.Shown == nil || seen.Accepted == nil {
 		return seen, errors.Join(err, errors.New("the TLS handshake ended before the certificate exchange"))
 	}
 	return seen, nil // also where the server does not accept its own key yet
 }
 
-// handshake returns the certificate that a server shows, also where the handshake fails after
+// handshake returns the chain that a server shows, also where the handshake fails after
 // that.
-func handshake(ctx context.Context, address string, config *tls.Config) (shown []byte, err error) {
+func handshake(ctx context.Context, address string, config *tls.Config) (shown []*x509.Certificate, err error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	config.MinVersion = tls.VersionTLS12
 	config.InsecureSkipVerify = true // what the server shows is what is asked for
 	config.VerifyConnection = func(state tls.ConnectionState) error {
-		shown = state.PeerCertificates[0].Raw
+		shown = state.PeerCertificates
 		return nil
 	}
 	connection, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)

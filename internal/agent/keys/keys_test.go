@@ -112,11 +112,12 @@ func (m *fakeMount) installed(k *Keys) map[string]string {
 
 func TestWhatIsStagedIsInstalled(t *testing.T) {
 	t.Parallel()
+	a, b := newPair(t, "a"), newPair(t, "b")
 	k, m := newKeys(t)
 	if _, err := k.Install(); !errors.Is(err, ErrMissing) {
 		t.Errorf("without a key: %v", err)
 	}
-	m.update(map[string]string{agentapi.QuorumTrust: "a"})
+	m.update(map[string]string{agentapi.QuorumTrust: a.certificate})
 	if _, err := k.Install(); !errors.Is(err, ErrMissing) {
 		t.Errorf("without a pair: %v", err)
 	}
@@ -124,11 +125,11 @@ func TestWhatIsStagedIsInstalled(t *testing.T) {
 		staged, want map[string]string
 		changed      bool
 	}{
-		{map[string]string{agentapi.QuorumTrust: "a", agentapi.QuorumPair: "1"}, nil, true},
-		{map[string]string{agentapi.QuorumTrust: "a", agentapi.QuorumPair: "1"}, nil, false},
-		{map[string]string{agentapi.QuorumTrust: "a b", agentapi.QuorumPair: "1"}, nil, true},
-		{map[string]string{agentapi.QuorumTrust: "b"}, map[string]string{agentapi.QuorumTrust: "b", agentapi.QuorumPair: "1"}, true},
-		{nil, map[string]string{agentapi.QuorumTrust: "b", agentapi.QuorumPair: "1"}, false},
+		{map[string]string{agentapi.QuorumTrust: a.certificate, agentapi.QuorumPair: a.key + a.certificate}, nil, true},
+		{map[string]string{agentapi.QuorumTrust: a.certificate, agentapi.QuorumPair: a.key + a.certificate}, nil, false},
+		{map[string]string{agentapi.QuorumTrust: a.certificate + b.certificate, agentapi.QuorumPair: a.key + a.certificate}, nil, true},
+		{map[string]string{agentapi.QuorumTrust: b.certificate}, map[string]string{agentapi.QuorumTrust: b.certificate, agentapi.QuorumPair: a.key + a.certificate}, true},
+		{nil, map[string]string{agentapi.QuorumTrust: b.certificate, agentapi.QuorumPair: a.key + a.certificate}, false},
 	} {
 		m.update(step.staged)
 		changed, err := k.Install()
@@ -246,13 +247,14 @@ func TestAServerWithoutTLSSaysNothing(t *testing.T) {
 // Whoever follows installs each change, and looks no more once the server uses it.
 func TestChangesAreFollowed(t *testing.T) {
 	t.Parallel()
+	a, b := newPair(t, "a"), newPair(t, "b")
 	synctest.Test(t, func(t *testing.T) {
 		k, m := newKeys(t)
-		m.update(map[string]string{agentapi.QuorumTrust: "a", agentapi.QuorumPair: "1"})
+		m.update(map[string]string{agentapi.QuorumTrust: a.certificate, agentapi.QuorumPair: a.key + a.certificate})
 		ctx, cancel := context.WithCancel(t.Context())
 		go k.Follow(ctx, func(agentapi.Certificates) {}, func(err error) { t.Error(err) })
-		for _, trust := range []string{"a", "b"} {
-			m.update(map[string]string{agentapi.QuorumTrust: trust, agentapi.QuorumPair: "1"})
+		for _, trust := range []string{a.certificate, a.certificate + b.certificate} {
+			m.update(map[string]string{agentapi.QuorumTrust: trust, agentapi.QuorumPair: a.key + a.certificate})
 			<-time.After(interval + time.Second)
 			synctest.Wait()
 			if got := m.installed(k)[agentapi.QuorumTrust]; got != trust {

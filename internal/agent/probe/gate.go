@@ -1,18 +1,21 @@
 package probe
 
-// GateReadiness adds a last check to the readiness probe. It runs only while the server serves.
+// GateReadiness adds a check to the readiness probe. The checks run only while the server serves, in
+// the order in which they were added, until one fails.
 func (m *Member) GateReadiness(pass func() error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.gate = pass
+	m.gates = append(m.gates, pass)
 }
 
 func (m *Member) passGate() error {
 	m.mu.Lock()
-	pass := m.gate
+	gates := m.gates
 	m.mu.Unlock()
-	if pass == nil {
-		return nil
+	for _, pass := range gates {
+		if err := pass(); err != nil {
+			return err
+		}
 	}
-	return pass()
+	return nil
 }

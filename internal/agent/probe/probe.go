@@ -44,9 +44,9 @@ type Member struct {
 
 	mu        sync.Mutex
 	state     agentapi.State
-	started   time.Time    // when the phase became Running
-	gate      func() error // see GateReadiness
-	lastReady time.Time    // when the readiness probe last passed
+	started   time.Time      // when the phase became Running
+	gates     []func() error // see GateReadiness
+	lastReady time.Time      // when the readiness probe last passed
 
 	lastServed time.Time // see LastServed
 	serving    bool

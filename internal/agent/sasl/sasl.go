@@ -57,10 +57,10 @@ func Login(user string, passwords map[string][]byte) ([]byte, error) {
 	return []byte(section("Client", digestModule, fmt.Sprintf("username=%q", user), fmt.Sprintf("password=%q", password))), nil
 }
 
-// Kerberos is the configuration for the keytab of a mount. _HOST in the principal stands for the host.
+// Kerberos is the configuration for the keytab in a directory. _HOST in the principal stands for the host.
 func Kerberos(dir, principal, host string) string {
 	return section("Server", "com.sun.security.auth.module.Krb5LoginModule",
-		fmt.Sprintf("principal=%q", strings.Replace(principal, "/_HOST@", "/"+host+"@", 1)),
+		fmt.Sprintf("principal=%q", agentapi.ServerPrincipal(principal, host)),
 		fmt.Sprintf("keyTab=%q", filepath.Join(dir, agentapi.Keytab)),
 		"useKeyTab=true", "storeKey=true", "doNotPrompt=true",
 		"isInitiator=false") // or the server would not start while the KDC is away

@@ -26,14 +26,24 @@ type Authority struct {
 type Pair struct{ Certificate, Key []byte }
 
 // New makes an authority. Another one of the same name is what comes of a renewal.
-func New(name string) (*Authority, error) {
+func New(name string) (*Authority, error) { return newAuthority(name, 24*time.Hour, nil) }
+
+// Intermediate signs an intermediate CA that expires after a time.
+func (a *Authority) Intermediate(name string, life time.Duration) (*Authority, error) {
+	return newAuthority(name, life, a)
+}
+
+func newAuthority(name string, life time.Duration, parent *Authority) (*Authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err
 	}
-	template := valid(name, time.Hour)
+	template := valid(name, life)
 	template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if parent == nil {
+		parent = &Authority{certificate: template, key: key}
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, parent.certificate, key.Public(), parent.key)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,128 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agent/cached"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
+	"github.com/zkensemble/zookeeper-operator/internal/agent/sasl"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+// credentials is the state of the certificates and secrets that the server uses.
+type credentials struct {
+	sasl sasl.Credentials // set before the listeners start
+
+	mu              sync.Mutex
+	tls             keys.Health
+	needsClientCert bool // the TLS handshake requires one
+	lacksSuperuser  bool // the server started without the digest
+}
+
+func (c *credentials) setTLS(health keys.Health) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.tls = health
+}
+
+// readConfig records the settings of the zoo.cfg that the server starts with.
+func (c *credentials) readConfig(configFile string) error {
+	text, err := os.ReadFile(configFile)
+	if err != nil {
+		return err
+	}
+	properties, err := zkconfig.Parse(string(text))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	clientAuth, _ := properties.Get("ssl.clientAuth")
+	digest, _ := properties.Get("DigestAuthenticationProvider.superDigest")
+	c.needsClientCert, c.lacksSuperuser = clientAuth == "need", digest == ""
+	return err
+}
+
+// access reports how missing or invalid credentials affect clients.
+func (a *Agent) access() (access agentapi.Access) {
+	c := &a.credentials
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var problems []string
+	if err := cmp.Or(c.tls.Certificate, c.tls.ClientCAs); err != nil {
+		problems = append(problems, "spec.tls.client: "+err.Error())
+	}
+	if err := c.sasl.Problem; err != nil {
+		problems = append(problems, "spec.authentication.sasl, when the server started: "+err.Error())
+	}
+	access.Problem = strings.Join(problems, "; ")
+	access.AllClients = access.Problem != "" && !c.admitClients(&a.Config)
+	if c.tls.Stale && access.Problem != "" || c.sasl.Problem != nil || c.lacksSuperuser {
+		access.RestartNeeded = c.tls.Mounted == nil && a.superuserDigest() != "" && (a.sasl == "" || a.saslServer().Read().Problem == nil)
+	}
+	return access
+}
+
+// admitClients reports whether any client can both connect and authenticate. The caller holds the lock.
+func (c *credentials) admitClients(config *Config) bool {
+	verifies := config.requestClientCerts && c.tls.ClientCAs == nil
+	byTLS := config.clientTLS && c.tls.Certificate == nil && (verifies || !c.needsClientCert)
+	withoutCertificate := config.requiredAuth == "" || strings.Contains(config.requiredAuth, "sasl") && c.sasl.Usable
+	return byTLS && verifies || withoutCertificate && (byTLS || !config.TLSOnly)
+}
+
+// gateOnCredentials makes a member without its credentials unready, so that the PodDisruptionBudget
+// protects the members that still have them.
+func (a *Agent) gateOnCredentials(ctx context.Context, probed *probe.Member, configFile string) error {
+	gate := &cached.Answer[error]{Keep: time.Second, Ask: func() error { return a.checkAccess(ctx, a.voterAgents) }}
+	probed.GateReadiness(gate.Get)
+	return a.credentials.readConfig(configFile)
+}
+
+// checkAccess returns why clients should not be sent to this member. If only some clients are affected,
+// that requires a peer that can serve them all, so that the others never lose the Service.
+func (a *Agent) checkAccess(ctx context.Context, peers func() []string) error {
+	if access := a.access(); access.AllClients || access.Problem != "" && a.anyHasCredentials(ctx, peers()) {
+		return errors.New(access.Problem)
+	}
+	return nil
+}
+
+// voterAgents returns the addresses of the voters' agents.
+func (a *Agent) voterAgents() []string {
+	voters := a.Voters()
+	addrs := make([]string, 0, len(voters))
+	for _, voter := range voters { // the final dot keeps the resolver from trying the search domains
+		addrs = append(addrs, net.JoinHostPort(voter.Addresses[0].Host+".", strconv.Itoa(agentapi.AgentPort)))
+	}
+	return addrs
+}
+
+// anyHasCredentials reports whether a ready peer has all kinds of credentials that this member should have.
+func (a *Agent) anyHasCredentials(ctx context.Context, peers []string) bool {
+	ctx, cancel := context.WithTimeout(ctx, peersTimeout)
+	defer cancel()
+	answers := make(chan bool, len(peers))
+	for _, addr := range peers {
+		go func() {
+			// A peer without a problem asks no other member for its own readiness.
+			peer, err := zkclient.AskAgent(ctx, addr)
+			answers <- err == nil && peer.Access.Problem == "" && (!a.clientTLS || peer.Client.Works(time.Now())) &&
+				(a.sasl == "" || peer.Credentials != "") && zkclient.IsReady(ctx, addr)
+		}()
+	}
+	for range peers {
+		if <-answers {
+			return true
+		}
+	}
+	return false
+}
