@@ -4,7 +4,8 @@ package v1alpha1
 const (
 	// ConditionAvailable is true while a majority of the voters is serving and verifiably
 	// commits writes. It is false when the servers or Kubernetes show that no majority is
-	// serving, and unknown while unreachable members could form one.
+	// serving, or when no member has the credentials to accept a client. It is unknown while
+	// unreachable members could form a majority.
 	ConditionAvailable = "Available"
 	// ConditionReady is true when the ensemble matches its spec and, unless it is stopped,
 	// clients can connect through the client Service.
@@ -193,8 +194,11 @@ const (
 	// ReasonCertificateInvalid means that members cannot use the certificate in
 	// spec.tls.client.secretName, the client CA bundle, or the key in
 	// spec.tls.quorum.secretName. They keep using the previous ones. The message gives the
-	// cause.
+	// cause, which can also be invalid SASL credentials of a running server.
 	ReasonCertificateInvalid = "CertificateInvalid"
+	// ReasonLoadingCredentials means that a member restarts to load credentials that were
+	// missing or invalid.
+	ReasonLoadingCredentials = "LoadingCredentials"
 	// ReasonVersionDiffers means that an updated member reports a version other than
 	// spec.version, because the image contains a different one.
 	ReasonVersionDiffers = "VersionDiffers"
@@ -245,6 +249,9 @@ const (
 const (
 	// ReasonQuorumServes means that a majority of the voters is serving and commits writes.
 	ReasonQuorumServes = "QuorumServes"
+	// ReasonNoUsableMember means that the quorum works, but no member has the certificates or
+	// SASL credentials to accept a client.
+	ReasonNoUsableMember = "NoUsableMember"
 	// ReasonObserveFailed means that the operator could not read the ensemble's state. The
 	// message contains the error.
 	ReasonObserveFailed = "ObserveFailed"

@@ -195,7 +195,7 @@ type TLSStatus struct {
 	ConnectString string `json:"connectString,omitempty"`
 
 	// certificateExpires is the earliest expiry time of the certificates that members present
-	// to clients.
+	// to clients, including the CA certificates in their chains.
 	// +optional
 	CertificateExpires *metav1.Time `json:"certificateExpires,omitempty"`
 

@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -230,7 +231,7 @@ func TestARollTakesNoAuthorityFromClients(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Client.ClientCAs.Name = noBundle })
 	h.untilWaits(e, v1alpha1.ReasonCertificateInvalid)
 	h.still(func() {
-		if h.get("zk", e); e.Status.UpdatedReplicas != 1 {
+		if h.get("zk", e); e.Status.UpdatedReplicas != 0 {
 			t.Errorf("%d members accept no client", e.Status.UpdatedReplicas)
 		}
 	})
@@ -335,6 +336,8 @@ func TestOtherUsersRollTheMembersAndUnfitOnesDoNot(t *testing.T) {
 	})
 	refused("kerberos.keytabSecretName")
 	h.keepSecret("keys", map[string][]byte{"keytab": {5, 2}})
+	refused("has no key for zookeeper/*@A")
+	h.keepSecret("keys", map[string][]byte{"keytab": []byte(certs.Keytab)})
 	refused("kerberos.krb5ConfigMapName")
 	realm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: "realm"}, Data: map[string]string{"krb5.conf": "[realms]"}}
 	if err := h.Create(t.Context(), realm); err != nil {

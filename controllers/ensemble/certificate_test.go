@@ -38,7 +38,11 @@ func (h *harness) certify(ends time.Time) {
 // keep changes what the owner of the certificate for clients keeps.
 func (h *harness) keep(certificate string) {
 	h.Helper()
-	h.keepSecret(userSecret, map[string][]byte{agentapi.Certificate: []byte(certificate)})
+	data := map[string][]byte{agentapi.Certificate: []byte(certificate)}
+	if _, err := time.Parse(time.RFC3339, certificate); err == nil {
+		data = h.certificateData(certificate)
+	}
+	h.keepSecret(userSecret, data)
 }
 
 // keepSecret makes a Secret of a user, or changes it.
@@ -103,8 +107,8 @@ func TestNoCertificateKeepsMembersFromServing(t *testing.T) {
 	}
 }
 
-// A roll goes no further than the first member that finds no certificate, as long as others have
-// one that clients accept.
+// A roll restarts no member while the Secret is invalid, as long as members have a
+// certificate that clients accept.
 func TestARollTakesNoCertificateFromClients(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
@@ -123,12 +127,12 @@ func TestARollTakesNoCertificateFromClients(t *testing.T) {
 	h.keep("garbage")
 	h.changeTemplate(e)
 	h.eventually("the roll waits for a certificate", func() bool {
-		return replaced() == 1 && h.reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonCertificateInvalid
+		return replaced() == 0 && h.reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonCertificateInvalid
 	})
 	for range 20 {
 		h.turn()
 	}
-	if n := replaced(); n != 1 || !strings.Contains(e.Status.Activity, "not restarted until you correct this") {
+	if n := replaced(); n != 0 || !strings.Contains(e.Status.Activity, "not restarted until you correct this") {
 		t.Errorf("%d members were replaced: %s", n, e.Status.Activity)
 	}
 	h.certify(time.Now().Add(80 * 24 * time.Hour))

@@ -310,8 +310,8 @@ func (s *servers) takeCertificates(ctx context.Context) {
 		}
 		var secret corev1.Secret
 		err := s.reader.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: userSecret}, &secret)
-		if shown.Problem = "tls.crt is missing"; err == nil && len(secret.Data[agentapi.Certificate]) > 0 {
-			if until, err := time.Parse(time.RFC3339, string(secret.Data[agentapi.Certificate])); err == nil {
+		if shown.Problem = "tls.crt is missing"; err == nil && !slices.Contains(pod.Spec.Containers[0].Env, noMount) {
+			if until, err := time.Parse(time.RFC3339, string(secret.Data[expiryKey])); err == nil {
 				shown = agentapi.ClientCertificate{From: until.Add(-90 * 24 * time.Hour), Until: until}
 			}
 		}
@@ -321,7 +321,10 @@ func (s *servers) takeCertificates(ctx context.Context) {
 		if slices.Contains(pod.Spec.Containers[0].Env, noHandshake) {
 			shown = agentapi.ClientCertificate{}
 		}
-		state.Client = &shown
+		state.Client, state.Access = &shown, agentapi.Access{}
+		if shown.Problem != "" && !shown.Works(time.Now()) {
+			state.Access = agentapi.Access{Problem: shown.Problem, AllClients: workload.AccessOf(&pod.Spec).TLSOnly}
+		}
 		s.SetAgent(id, &state)
 	}
 }
@@ -332,7 +335,7 @@ var noHandshake = corev1.EnvVar{Name: "NO_HANDSHAKE", Value: "true"}
 // noBundle names authorities of clients that do not exist.
 const noBundle = "mistyped"
 
-// userSecret holds the certificate for clients. In these tests that is the time when it ends.
+// userSecret holds the certificate for clients. The fake agents read only its [expiryKey].
 const userSecret = "certificate"
 
 // apart names two servers that run and cannot find each other, "" where there are none.
@@ -370,7 +373,8 @@ func (s *servers) ready(pod *corev1.Pod) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	id := serverID(pod)
-	return s.Leader() != 0 && s.pods[id] != nil && (s.modes[id] == zkclienttest.Up || s.modes[id] == zkclienttest.CutOff)
+	return s.Leader() != 0 && s.pods[id] != nil && !s.access(id).AllClients && !slices.Contains(pod.Spec.Containers[0].Env, noMount) &&
+		(s.modes[id] == zkclienttest.Up || s.modes[id] == zkclienttest.CutOff)
 }
 
 // serves reports whether the server of a member serves in sync, and whether it

@@ -185,11 +185,14 @@ func (j *invariants) pod(meant *corev1.Pod, evicts bool) string {
 	if pod.Labels[v1alpha1.LabelComponent] == v1alpha1.ComponentObserver {
 		group = plan.Observers
 	}
-	serves := j.w.servers.serves(id, pod.UID)
+	serves, access := j.w.servers.serves(id, pod.UID), agentapi.Access{}
+	if serves {
+		access = j.w.servers.access(id)
+	}
 	switch {
-	case serves && !evicts:
+	case serves && !evicts && !access.AllClients:
 		return fmt.Sprintf("the serving member %d was deleted, past the disruption budget", id)
-	case serves && !j.replaces(pod.Name) && !j.outdated(pod) && j.w.servers.repairPhase(id) != agentapi.RepairScheduled:
+	case serves && !access.RestartNeeded && !j.replaces(pod.Name) && !j.outdated(pod) && j.w.servers.repairPhase(id) != agentapi.RepairScheduled:
 		return fmt.Sprintf("member %d serves with the newest revision and was taken away", id)
 	case !serves || group == plan.Observers || !j.w.servers.Membership().Voter(id):
 		return ""
@@ -205,7 +208,7 @@ func (j *invariants) pod(meant *corev1.Pod, evicts bool) string {
 		if other.DeletionTimestamp != nil && j.w.servers.Membership().Voter(serverID(other)) {
 			return fmt.Sprintf("voter %d was taken away while %s was going", id, other.Name)
 		}
-		if id == j.w.servers.Leader() && !j.w.servers.incomplete(id) && serverID(other) != id && j.outdated(other) && j.w.servers.Membership().Voter(serverID(other)) {
+		if id == j.w.servers.Leader() && !access.AllClients && !j.w.servers.incomplete(id) && serverID(other) != id && j.outdated(other) && j.w.servers.Membership().Voter(serverID(other)) {
 			return fmt.Sprintf("the leader %d was taken away before %s", id, other.Name)
 		}
 	}

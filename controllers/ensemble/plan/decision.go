@@ -168,6 +168,7 @@ const (
 	ClosingPlaintext         Reason = "ClosingPlaintext"         // TLS is required of clients, and the committed configuration names their ports
 	ChangingServerLines      Reason = "ChangingServerLines"      // the server lines do not have the specified form
 	RestartNeeded            Reason = "RestartNeeded"            // a server lets in other clients than its Pod says
+	LoadingCredentials       Reason = "LoadingCredentials"       // a member restarts to load corrected credentials
 	CertificateInvalid       Reason = "CertificateInvalid"       // members cannot show clients the certificate that is specified
 	VersionDiffers           Reason = "VersionDiffers"           // the newest revision runs another version than the specified one
 	UpdatePaused             Reason = "UpdatePaused"             // spec.update.paused holds a newer template back
@@ -235,7 +236,7 @@ func Reasons() []Reason {
 		MembersUnreachable, QuorumLost, MajorityLost, NoSingleLeader, NotCommitting,
 		ScalingDown, DepartedVolumesLabelled, DepartedPodsRemoved, DeletingDepartedVolumes, ScalingUp, JoinersNotReady, PromotingMembers,
 		SuperuserUnknown,
-		RevisionUnknown, EncryptionChanging, ClosingPlaintext, ChangingServerLines, RestartNeeded, CertificateInvalid,
+		RevisionUnknown, EncryptionChanging, ClosingPlaintext, ChangingServerLines, RestartNeeded, CertificateInvalid, LoadingCredentials,
 		VersionDiffers, UpdatePaused, ApprovalNeeded, Settling, SecondBudget, WaitingForDNS, PeerUnreachable, BudgetExhausted,
 		RestartingMember, RestartingLeader, LeaderHandover,
 		VolumeTooSmall, VolumeExpanding, VolumeNotExpandable, ReplacingMember,

@@ -58,7 +58,7 @@ func (o *Observation) spreads(g Group) bool {
 // keptBack reports whether a person, or what is known of the newest revision, keeps a roll
 // from going on.
 func (o *Observation) keptBack() bool {
-	return o.withheld() || o.Update.WrongVersion || o.Update.Uncertified
+	return o.withheld() || o.Update.WrongVersion || o.Update.Uncertified || o.Update.SecretInvalid
 }
 
 // nothingToKeep reports whether a wanted Pod of a group is not there, and cannot come

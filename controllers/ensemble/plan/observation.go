@@ -136,6 +136,11 @@ type Member struct {
 	Diverged bool
 	// Unprotected says that the member serves without replay protection, so a copy that it makes can be incomplete.
 	Unprotected bool
+	// Unusable says that the member serves in sync, but its Pod is unready because it lacks valid credentials.
+	// A PodDisruptionBudget already counts it as disrupted.
+	Unusable bool
+	// StaleCredentials says that the server lacks credentials that a restart would load.
+	StaleCredentials bool
 	// VolumeFault says that the member does not run because a volume is full or not writable.
 	VolumeFault bool
 	// Repair is the state of the member's repair.
@@ -191,6 +196,8 @@ type Update struct {
 	// Uncertified says that a server of the newest revision has no certificate that clients
 	// accept, and that one of an older revision has.
 	Uncertified bool
+	// SecretInvalid says that a new Pod would get no valid client TLS files, while a member still has them.
+	SecretInvalid bool
 	// BudgetExhausted says of a group that a budget over it allows no disruption.
 	BudgetExhausted [2]bool
 	// SecondBudget says of a group that two budgets select a Pod of it, which the API

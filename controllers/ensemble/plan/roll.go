@@ -163,7 +163,7 @@ func outdated(o *Observation) (Decision, bool) {
 
 // update is the step that brings the newest revision to a member, or what holds it back.
 func (o *Observation) update(next *Member) Decision {
-	if o.Update.Uncertified {
+	if o.Update.Uncertified || o.Update.SecretInvalid {
 		return o.decide(Wait, CertificateInvalid)
 	}
 	if wait, ok := o.holdsBack(next); ok {
@@ -193,6 +193,7 @@ func (o *Observation) nextOutdated() *Member {
 		return m.Revision == Outdated && o.Wanted(m) && (!o.SuperuserUnknown || o.Listed(m.Group).Has(m.Ordinal))
 	}
 	for _, is := range []func(*Member) bool{
+		unusableVoter, // it exhausts the budget for all others
 		func(m *Member) bool { return m.Group == Voters && m.Health != Leading },
 		leads,
 		func(m *Member) bool { return m.Group == Observers },
@@ -223,7 +224,7 @@ func (o *Observation) holdsBack(next *Member) (Decision, bool) {
 		return o.stalled(SecondBudget), true
 	case stale: // before the budget, which the same cause exhausts by delaying readiness
 		return dns, true
-	case u.BudgetExhausted[next.Group]:
+	case u.BudgetExhausted[next.Group] && !next.Unusable:
 		return o.decide(Wait, BudgetExhausted), true
 	default:
 		return Decision{}, false

@@ -37,6 +37,14 @@ func (ex *Executor) Restart(ctx context.Context, snap *state.Snapshot, m *state.
 	if err := ex.checkPodsRunning(ctx, snap, m.Group); err != nil {
 		return err
 	}
+	if m.Unusable {
+		// The PDB already counts this unready Pod, and so protects the others. It would reject the eviction
+		// forever if a second Pod is unready, or if there is only one.
+		return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.Delete(ctx, m.LivePod, client.Preconditions{
+			UID:             new(m.LivePod.UID),
+			ResourceVersion: new(m.LivePod.ResourceVersion),
+		}))
+	}
 	return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.SubResource("eviction").Create(ctx, m.LivePod, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Name: m.LivePod.Name, Namespace: m.LivePod.Namespace},
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(m.LivePod.UID))},

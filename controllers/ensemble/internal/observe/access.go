@@ -28,6 +28,11 @@ func (ob *Observer) observeAccess(_ context.Context, snap *state.Snapshot) error
 		quorum.Settled = false // the next rolling update applies both changes
 	}
 	snap.Facts.RewritesLines = a.RewritesLines(workload.WantsClientPorts(snap.Ensemble))
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		m.Unusable, m.StaleCredentials = state.IsUnusable(m), m.Access().RestartNeeded
+	}
+	snap.Facts.CertificateInvalid = snap.Facts.CertificateInvalid || snap.AnyMember(state.RejectsClients)
 	snap.Facts.RestartNeeded = snap.AnyMember(state.NeedsRestart)
 	return nil
 }

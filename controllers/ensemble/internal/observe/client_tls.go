@@ -48,6 +48,5 @@ func rolloutBreaksClientTLS(snap *state.Snapshot) bool {
 
 // isOutdatedWithCertificate reports whether a member runs an older revision with working client TLS.
 func isOutdatedWithCertificate(m *state.Member) bool {
-	cert := m.ServingCertificate()
-	return m.Revision == plan.Outdated && cert != nil && time.Now().Before(cert.Until) && !cert.NoAuthority
+	return m.Revision == plan.Outdated && m.ServingCertificate().Works(time.Now())
 }

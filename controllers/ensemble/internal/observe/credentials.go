@@ -12,6 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
@@ -58,14 +59,21 @@ func (ob *Observer) readKerberos(ctx context.Context, namespace string, sasl *v1
 		_, err = ob.FindLive(ctx, client.ObjectKey{Namespace: namespace, Name: k.Krb5ConfigMapName}, config)
 	}
 	files = map[string][]byte{agentapi.Keytab: secret.Data[agentapi.Keytab], agentapi.Krb5Conf: []byte(config.Data[agentapi.Krb5Conf])}
-	const keytabMagic = 5 // the first byte in every version of the format
-	if keytab := files[agentapi.Keytab]; len(keytab) == 0 || keytab[0] != keytabMagic {
-		invalid = append(invalid, field.Invalid(saslPath.Child("kerberos", "keytabSecretName"), k.KeytabSecretName,
-			"the Secret is missing, or its key keytab holds no keytab; create it with --from-file=keytab=FILE"))
+	if keytabErr := agentapi.CheckKeytab(files[agentapi.Keytab], k.Principal, agentapi.AnyHost); keytabErr != nil {
+		invalid = append(invalid, field.Invalid(saslPath.Child("kerberos", "keytabSecretName"), k.KeytabSecretName, keytabErr.Error()))
 	}
 	if len(files[agentapi.Krb5Conf]) == 0 {
 		invalid = append(invalid, field.Invalid(saslPath.Child("kerberos", "krb5ConfigMapName"), k.Krb5ConfigMapName,
 			"the ConfigMap is missing, or has no key krb5.conf; create it with --from-file=krb5.conf"))
 	}
 	return files, invalid, err
+}
+
+// rolloutBreaksSASL reports whether an updated member rejects clients that an outdated member with SASL
+// accepts, for example because the keytab lacks its host.
+func rolloutBreaksSASL(snap *state.Snapshot) bool {
+	return snap.AnyMember(func(m *state.Member) bool { return m.Revision == plan.Current && state.IsUnusable(m) }) &&
+		snap.AnyMember(func(m *state.Member) bool {
+			return m.Revision == plan.Outdated && m.Report.Agent != nil && m.Report.Agent.Credentials != "" && !state.RejectsClients(m)
+		})
 }

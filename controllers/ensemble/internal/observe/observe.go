@@ -40,6 +40,8 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"read the TLS state", ob.observeTLS},
 		{"determine the client access settings", ob.observeAccess},
 		{"read the SASL credentials", ob.observeCredentials},
+		{"check the superuser Secret", validateSuperuser},
+		{"check the client TLS Secret", ob.validateClientTLS},
 		{"detect OpenShift", ob.observeOpenShift},
 		{"compute the desired objects", ob.observeDesired},
 		{"read the Services", ob.observeServices},

@@ -1,7 +1,10 @@
 package observe
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -9,6 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // MaxSuperuserAge is the number of consecutive steady-state reconciles that may reuse the superuser Secret, so
@@ -39,4 +43,24 @@ func (ob *Observer) SuperuserOutdated(ctx context.Context, snap *state.Snapshot)
 	now := &corev1.Secret{}
 	_, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: snap.Superuser.Name}, now)
 	return err == nil && now.ResourceVersion != snap.Superuser.ResourceVersion, state.Wrap("read the superuser Secret", err)
+}
+
+// validateSuperuser reports a superuser Secret that was emptied or edited inconsistently. A changed digest
+// makes the spec invalid, because a rolling update would give it to every member.
+func validateSuperuser(_ context.Context, snap *state.Snapshot) error {
+	if snap.Superuser == nil {
+		return nil
+	}
+	password, digest := snap.SuperuserPassword(), string(snap.Superuser.Data[agentapi.Digest])
+	if password != "" && agentapi.SuperuserDigest(password) == strings.TrimSpace(digest) {
+		return nil
+	}
+	invalid := fmt.Errorf("the password in Secret %s is empty or does not match its digest: restore the Secret, or delete it, and the operator recreates it",
+		snap.Superuser.Name)
+	if set := snap.VoterSet; set != nil && set.Spec.Template.Annotations[workload.SuperuserHashAnnotation] == workload.SuperuserHash(digest) {
+		snap.Warnings = append(snap.Warnings, invalid.Error())
+	} else {
+		snap.Credentials.Invalid = cmp.Or(snap.Credentials.Invalid, invalid)
+	}
+	return nil
 }

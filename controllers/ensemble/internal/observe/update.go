@@ -45,7 +45,7 @@ func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) err
 		u.WrongVersion = u.WrongVersion || snap.WrongVersion(m)
 	}
 	u.Settling = u.Settling || awaitsClientPorts(snap) || snap.AnyMember(snap.VoterMayStall)
-	u.Uncertified = rolloutBreaksClientTLS(snap)
+	u.Uncertified = rolloutBreaksClientTLS(snap) || rolloutBreaksSASL(snap)
 	return ob.observePDBs(ctx, snap)
 }
 

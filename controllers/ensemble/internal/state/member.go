@@ -55,7 +55,7 @@ func (m *Member) Target() zkclient.Target {
 // NeedsRestart reports whether a running server uses different client access settings than its Pod specifies.
 func NeedsRestart(m *Member) bool {
 	agent := m.Report.Agent
-	return KeepsPlaintext(m) || agent != nil && agent.Credentials != "" && agent.Credentials != m.LivePod.Annotations[workload.CredentialsHashAnnotation]
+	return KeepsPlaintext(m) || m.StaleCredentials || agent != nil && agent.Credentials != "" && agent.Credentials != m.LivePod.Annotations[workload.CredentialsHashAnnotation]
 }
 
 // KeepsPlaintext reports whether a server accepts plaintext network connections although its Pod spec

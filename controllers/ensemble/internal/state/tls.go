@@ -23,13 +23,17 @@ type ClientTLS struct {
 	Expires   time.Time           // earliest certificate expiry, zero if unknown
 	RenewBy   time.Time           // when the renewal of that certificate is overdue
 	Problems  map[string][]string // Pod names by certificate problem
+	SecretErr error               // why a new Pod could not use spec.tls.client; checked only before a restart
 }
 
 // String explains why members are not serving the specified certificate, or returns "" if they are.
-func (c *ClientTLS) String() string {
-	lines := make([]string, 0, len(c.Problems))
-	for _, problem := range slices.Sorted(maps.Keys(c.Problems)) {
-		lines = append(lines, fmt.Sprintf("%s (%s)", problem, strings.Join(c.Problems[problem], ", ")))
+func (c *ClientTLS) String() string { return DescribeProblems(c.Problems) }
+
+// DescribeProblems formats each problem with the names of the Pods that have it.
+func DescribeProblems(pods map[string][]string) string {
+	lines := make([]string, 0, len(pods))
+	for _, problem := range slices.Sorted(maps.Keys(pods)) {
+		lines = append(lines, fmt.Sprintf("%s (%s)", problem, strings.Join(pods[problem], ", ")))
 	}
 	return strings.Join(lines, "; ")
 }

@@ -177,15 +177,9 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return "Some members were started with port 2181 open, or with outdated credentials; delete their Pods, one at a time: " +
 			snap.DescribeMembers(state.NeedsRestart)
 	}},
-	plan.CertificateInvalid: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		if keyErr := snap.QuorumTLS.UserKeyErr; keyErr != nil && len(snap.ClientTLS.Problems) == 0 {
-			return "Members keep their current key because they cannot use " + keyErr.Error()
-		}
-		line := "Members cannot use the certificate or CA bundle in spec.tls.client: " + snap.ClientTLS.String()
-		if snap.Facts.Update.Uncertified {
-			line += "; members that still have a certificate are not restarted until you correct this"
-		}
-		return line
+	plan.CertificateInvalid: {Requeue: state.RequeueSteadyState, Message: certificateInvalidMessage},
+	plan.LoadingCredentials: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {
+		return "Restarting " + stepPodName(snap, d) + " to load credentials that were missing or invalid"
 	}},
 	plan.VersionDiffers: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "The newest revision does not run ZooKeeper " + snap.Ensemble.Spec.Version +

@@ -30,7 +30,7 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 	if rejection != nil {
 		s.Activity = withRejection(s.Activity, d, rejection)
 	}
-	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.Warnings, dataWarnings(snap), memoryWarnings(snap), outcome.Warnings)
+	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.Warnings, credentialWarnings(snap, d), dataWarnings(snap), memoryWarnings(snap), outcome.Warnings)
 	for _, c := range append(conditions, FaultTolerance(snap), pressureCondition(snap), consistentCondition(snap)) {
 		kube.SetCondition(&s.Conditions, snap.Ensemble.Generation, c)
 	}
@@ -163,7 +163,7 @@ func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []meta
 		// The kstatus conventions do not allow Reconciling and Stalled to be true together.
 		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, rejection.Error())
 	}
-	return []metav1.Condition{availableCondition(snap), ready, reconciling, stalled}
+	return []metav1.Condition{withUsableMembers(snap, availableCondition(snap)), ready, reconciling, stalled}
 }
 
 // restingReasons are those with which the operator has nothing to do until the spec changes.

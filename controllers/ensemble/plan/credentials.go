@@ -1,0 +1,40 @@
+package plan
+
+import "cmp"
+
+func unusableVoter(m *Member) bool { return m.Group == Voters && m.Unusable }
+
+// credentialsStale restarts a member whose credentials were corrected after its server started. It follows
+// the rules that wait for every voter, and precedes scaling and updates, which such a member can block.
+// An outdated member is left to the rolling update.
+func credentialsStale(o *Observation) (Decision, bool) {
+	due := func(m *Member) bool {
+		return m.StaleCredentials && m.Pod == Present && m.Revision == Current && serves(m) && o.Wanted(m) && !o.Groups[m.Group].Hold.Changes
+	}
+	next := o.highest(due)
+	if next == nil || o.Update.SecretInvalid {
+		return Decision{}, false
+	}
+	next = cmp.Or(
+		o.highest(func(m *Member) bool { return due(m) && m.Unusable && !leads(m) }),
+		o.highest(func(m *Member) bool { return due(m) && m.Unusable }),
+		o.highest(func(m *Member) bool { return due(m) && !leads(m) }),
+		next)
+	// The member keeps its revision, so it needs no approval. An unready Pod would never settle.
+	restart := *o
+	restart.Update.Approved, restart.Update.Settling = true, o.Update.Settling && !next.Unusable
+	if wait, held := restart.holdsBack(next); held {
+		return wait, wait.Reason == WaitingForDNS // other waits can depend on a later rule
+	}
+	var taken Set
+	if next.Group == Voters {
+		taken = SetOf(next.Ordinal)
+	}
+	return o.proven(o.restart(RestartMember, LoadingCredentials, next), taken), true
+}
+
+// membersUnusable waits for valid credentials. A StatefulSet completes no revision while a Pod is unready,
+// so the next rule would hide the cause.
+func membersUnusable(o *Observation) (Decision, bool) {
+	return o.decide(Wait, CertificateInvalid), o.count(func(m *Member) bool { return m.Unusable }) > 0
+}

@@ -1,0 +1,40 @@
+package plan
+
+import "testing"
+
+func TestRestartsForCredentials(t *testing.T) {
+	t.Parallel()
+	outdate := func(o *Observation) {
+		for i := range o.Members {
+			o.Members[i].Revision = Outdated
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(*Observation)
+		action Action
+		reason Reason
+	}{
+		"corrected Secret":  {func(*Observation) {}, RestartMember, LoadingCredentials},
+		"settling":          {func(o *Observation) { o.Update.Settling = true }, RestartMember, LoadingCredentials},
+		"corrected spec":    {outdate, RestartMember, RestartingLeader},
+		"not corrected":     {func(o *Observation) { o.Members[0].StaleCredentials = false }, Wait, CertificateInvalid},
+		"invalid Secret":    {func(o *Observation) { outdate(o); o.Update.SecretInvalid = true }, Wait, CertificateInvalid},
+		"paused":            {func(o *Observation) { o.Update.Paused = true }, Wait, CertificateInvalid},
+		"ready Pod":         {func(o *Observation) { o.Members[0].Unusable = false }, Wait, RestartNeeded},
+		"voter missing":     {func(o *Observation) { o.Members[1].Health = Electing }, Wait, MembersNotServing},
+		"write check fails": {func(o *Observation) { o.Unproved = SetOf(1) }, Wait, NotCommitting},
+		"stale DNS":         {func(o *Observation) { o.Unresolved = SetOf(1) }, Wait, WaitingForDNS},
+	} {
+		o := whole(3)
+		o.Proved, o.RestartNeeded, o.Update.BudgetExhausted[Voters] = UpTo(3), true, true
+		o.Members = []Member{
+			{Pod: Present, Health: Leading, Revision: Current, Unusable: true, StaleCredentials: true},
+			{Ordinal: 1, Pod: Present, Health: Following, Revision: Current},
+			{Ordinal: 2, Pod: Present, Health: Following, Revision: Current},
+		}
+		c.change(&o)
+		if d := Next(&o); d.Action != c.action || d.Reason != c.reason || d.Ordinal != 0 {
+			t.Errorf("%s: %+v", name, d)
+		}
+	}
+}
