@@ -129,9 +129,7 @@ func TestARollTakesNoCertificateFromClients(t *testing.T) {
 	h.eventually("the roll waits for a certificate", func() bool {
 		return replaced() == 0 && h.reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonCertificateInvalid
 	})
-	for range 20 {
-		h.turn()
-	}
+	h.still(func() { h.get("zk", e) })
 	if n := replaced(); n != 0 || !strings.Contains(e.Status.Activity, "not restarted until you correct this") {
 		t.Errorf("%d members were replaced: %s", n, e.Status.Activity)
 	}
