@@ -178,7 +178,7 @@ func TestTrees_AnUnprotectedCopyIsComparedBeforeTheNextReplacement(t *testing.T)
 	before := h.pods()
 	h.requestReplacement(e, "zk-2")
 	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
-	h.expectActivity(e, "replace-member zk zk-0")
+	h.expectActivity(e, "zk-0 is incomplete", "Set it to Automatic")
 	h.untilWarns(e, "this member's may be needed")
 	h.still(func() { h.untouched(before) })
 }

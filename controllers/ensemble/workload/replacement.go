@@ -45,6 +45,11 @@ func ReplacementRequestOf(e *v1alpha1.ZooKeeperEnsemble) (ReplacementRequest, er
 	return ReplacementRequest{Pod: pod, PVCs: strings.Split(uids, "."), Until: until}, nil
 }
 
+// SaveCommand returns the command that saves one member's files.
+func SaveCommand(e *v1alpha1.ZooKeeperEnsemble, pod string) string {
+	return "kubectl zk backup " + e.Name + " -n " + e.Namespace + " --member " + pod + " --history -o " + pod + ".tar.gz"
+}
+
 // ReplaceCommand returns the command that gives a member new volumes.
 func ReplaceCommand(e *v1alpha1.ZooKeeperEnsemble, pod string) string {
 	return "kubectl zk replace-member " + e.Name + " " + pod + " -n " + e.Namespace

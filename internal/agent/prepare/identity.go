@@ -22,7 +22,7 @@ func (o Options) identify(d disk) (int64, error) {
 		return 0, err
 	}
 	if have, err := zkconfig.ParseMyID(text); err == nil && have != id { // a corrupt file is rewritten, like a missing one
-		return 0, fmt.Errorf("wrong volume: %s says server %d, but Pod %s is server %d. Bind the right volume, or run kubectl zk replace-member", path, have, o.PodName, id)
+		return 0, fmt.Errorf("wrong volume: %s says server %d, but Pod %s is server %d. Bind the right volume, or see docs/operations/storage.md", path, have, o.PodName, id)
 	}
 	return id, d.write(path, []byte(zkconfig.FormatMyID(id)), 0o644)
 }

@@ -45,12 +45,11 @@ func (g *Guard) obstacle(id int64) string {
 		return "This member is the only voter, so it has no leader to copy the data from."
 	}
 	if last, found := g.lastRepair(); found && time.Since(last.Time) < repeatWindow {
-		return fmt.Sprintf("This member was already repaired at %s, so its storage may be faulty. Replace the volume with kubectl zk replace-member, "+
-			"or allow another repair: %s rm %s.", last.Time.UTC().Format(time.RFC3339), g.exec(), g.historyPath())
+		return fmt.Sprintf("This member was already repaired at %s, so its storage may be faulty. "+
+			"To allow another repair, which keeps the data files: %s rm %s.", last.Time.UTC().Format(time.RFC3339), g.exec(), g.historyPath())
 	}
 	if volume, needed := g.lackOfRoom(); needed > 0 {
-		return fmt.Sprintf(agentapi.NoRoomForRepair+" %d MiB free in %s. Raise the size in spec.storage, "+
-			"or replace the volume with kubectl zk replace-member.", needed>>20+1, volume)
+		return fmt.Sprintf(agentapi.NoRoomForRepair+" %d MiB free in %s. Raise the size in spec.storage.", needed>>20+1, volume)
 	}
 	return ""
 }

@@ -64,13 +64,15 @@ func (r *replacement) check(ctx context.Context) error {
 	return nil
 }
 
-// checkData rejects a replacement while the members differ, unless the operator recommends it or the user
-// accepts the leader's data.
+// checkData rejects a replacement while the members differ, unless the user accepts the leader's data or the
+// status has a command for this member. It has one before the cutover of a migration, when no member leads, and
+// with an earlier operator.
 func (r *replacement) checkData(ctx context.Context) error {
 	e, consistent := r.e, kube.ConditionOf(r.e, v1alpha1.ConditionConsistent)
 	differ := consistent.Status == metav1.ConditionFalse
+	named := strings.Contains(consistent.Message, workload.SaveCommand(e, r.pod)) || strings.Contains(consistent.Message, workload.ReplaceCommand(e, r.pod))
 	switch {
-	case !r.acceptLeader && differ && !strings.Contains(consistent.Message, workload.ReplaceCommand(e, r.pod)):
+	case !r.acceptLeader && differ && !named:
 		return fmt.Errorf("the members' data differs, so %s may have the only right copy; see kubectl zk why %s. "+
 			"To lose whatever the leader lacks, add --accept-leader-data", r.pod, e.Name)
 	case !r.acceptLeader:

@@ -134,12 +134,15 @@ func unusablePVCs(snap *state.Snapshot, m *state.Member) string {
 			bound = append(bound, c.Name)
 		}
 	}
-	command := workload.ReplaceCommand(snap.Ensemble, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
+	advice := "run: " + workload.ReplaceCommand(snap.Ensemble, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
+	if snap.DataDiffers() {
+		advice = "see the condition Consistent first"
+	}
 	switch {
 	case len(lost) > 0:
-		return "; the volume of PVC " + strings.Join(lost, " and ") + " is lost; run: " + command
+		return "; the volume of PVC " + strings.Join(lost, " and ") + " is lost; " + advice
 	case len(bound) > 0 && awaitsNodeOfVolume(m.LivePod):
-		return "; no available node can mount PVC " + strings.Join(bound, " and ") + "; if its node will not return, run: " + command
+		return "; no available node can mount PVC " + strings.Join(bound, " and ") + "; if its node will not return, " + advice
 	default:
 		return ""
 	}

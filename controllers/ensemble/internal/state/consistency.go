@@ -84,3 +84,7 @@ func (snap *Snapshot) AcceptedMember() *Member {
 	}
 	return nil
 }
+
+// DataDiffers reports whether the members may differ from one another or from the source of a migration. Any
+// volume may then hold the last copy of a write, so no message may suggest deleting one.
+func (snap *Snapshot) DataDiffers() bool { return snap.Disputed() || snap.AnyMember(snap.Differs) }

@@ -33,8 +33,8 @@ func TestConsistentCondition(t *testing.T) {
 	}{
 		"all match":            {results: results{leads, match, match}, want: yes},
 		"minority":             {results: results{leads, match, differ}, diverged: true, want: no, says: "zk-2 is incomplete or wrong; the operator"},
-		"manual":               {results: results{leads, match, differ}, diverged: true, policy: v1alpha1.RepairManual, want: no, says: "replace-member zk zk-2 -n ns"},
-		"repair stopped":       {results: results{leads, match, differ}, diverged: true, repair: plan.RepairStopped, want: no, says: "has stopped; run: kubectl zk"},
+		"manual":               {results: results{leads, match, differ}, diverged: true, policy: v1alpha1.RepairManual, want: no, says: "Set it to Automatic"},
+		"repair stopped":       {results: results{leads, match, differ}, diverged: true, repair: plan.RepairStopped, want: no, says: "has stopped. Keep the volumes"},
 		"odd leader":           {results: results{leads, differ, differ}, want: no, says: "zk-1, zk-2 may differ"},
 		"no majority yet":      {results: results{leads, pending, differ}, previous: yes, want: no, says: "nothing is copied or repaired"},
 		"defect":               {results: results{leads, match, {Defect: "no ACL"}}, want: no, says: "on zk-2, no ACL"},
@@ -81,6 +81,38 @@ func TestNoHarmfulAdviceBesideAWrongLeader(t *testing.T) {
 					t.Errorf("a message suggests %s: %s", harmful, message)
 				}
 			}
+		}
+	}
+}
+
+func TestNoAdviceDeletesDataWhileAFollowerDiffers(t *testing.T) {
+	t.Parallel()
+	migrating := func(f *plan.Observation) {
+		f.Record, f.VolumeSpan, f.Groups[plan.Voters].Desired = nil, 3, 3
+		f.Migration = plan.Migration{Servers: 3, Voting: plan.SourceVotes, Differing: plan.SetOf(0)}
+	}
+	for name, c := range map[string]struct {
+		change func(*plan.Observation, *state.Member)
+		says   string
+	}{
+		"manual":    {func(f *plan.Observation, _ *state.Member) { f.ManualRepair = true }, "Set it to Automatic"},
+		"stopped":   {func(_ *plan.Observation, m *state.Member) { m.Repair = plan.RepairStopped }, "allow the repair"},
+		"migration": {func(f *plan.Observation, _ *state.Member) { migrating(f) }, "--member zk-0"},
+		"source":    {func(f *plan.Observation, m *state.Member) { migrating(f); m.Diverged = false }, "--member zk-0"},
+	} {
+		snap := oneMember(plan.Following, &agentapi.State{
+			MovedAside: []string{"/data/version-2.corrupt-1"}, Repair: &agentapi.Repair{Phase: agentapi.RepairRequested},
+			Consistency: &agentapi.Consistency{Digests: agentapi.DigestsDiffer},
+		})
+		f, m := &snap.Facts, &snap.Members[0]
+		snap.Ensemble.Spec.Repair.Policy, f.Record, m.Diverged = v1alpha1.RepairManual, &plan.Membership{Voters: plan.UpTo(3)}, true
+		snap.Warnings = []string{"The class differs. Fix: kubectl zk replace-member zk zk-1"}
+		c.change(f, m)
+		messages := append(observedWarnings(snap),
+			consistentCondition(snap).Message, repairNeededMessage(snap, plan.Decision{}), memberStatus(snap, m).Message, blockerMessage(snap))
+		all := strings.Join(messages, "\n")
+		if strings.Contains(all, "replace-member") || strings.Contains(all, "rm -r") || !strings.Contains(consistentCondition(snap).Message, c.says) {
+			t.Errorf("%s: want %q and no deletion, got:\n%s", name, c.says, all)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func divergence(snap *state.Snapshot) string {
 	f := &snap.Facts
 	switch {
 	case !snap.Disputed():
-		return "The data of " + podNames(snap, snap.Differs) + " differs from the source's; run: " + workload.ReplaceCommand(snap.Ensemble, firstPod(snap, snap.Differs))
+		return differenceFromSource(snap)
 	case f.Trees == plan.TreesIncomparable:
 		return comparisonFailedMessage(snap, plan.Decision{})
 	case f.Trees == plan.TreesUncompared:
@@ -32,6 +32,16 @@ func divergence(snap *state.Snapshot) string {
 	default:
 		return "The data of " + podNames(snap, snap.Differs) + " is incomplete or wrong; " + repairAdvice(snap) + evidence(snap)
 	}
+}
+
+// differenceFromSource describes the members whose digests do not match those of a migration's source.
+func differenceFromSource(snap *state.Snapshot) string {
+	return "The data of " + podNames(snap, snap.Differs) + " differs from the source's, and either may be right; " + saveAdvice(snap, snap.Differs)
+}
+
+// saveAdvice is the first step for a member that differs before the cutover of a migration.
+func saveAdvice(snap *state.Snapshot, differs func(*state.Member) bool) string {
+	return "see docs/operations/repair.md, and first save the member's files: " + workload.SaveCommand(snap.Ensemble, firstPod(snap, differs))
 }
 
 // repairAdvice says how the diverged members get the right data.
@@ -61,8 +71,42 @@ func repairAdvice(snap *state.Snapshot) string {
 	case small:
 		return fmt.Sprintf("%s; run: kubectl zk scale %s --replicas=3 -n %s", cause, e.Name, e.Namespace)
 	default:
-		return cause + "; run: " + workload.ReplaceCommand(e, firstPod(snap, manual))
+		return manualRepairAdvice(snap, manual)
 	}
+}
+
+// manualRepairAdvice says why diverged followers are not repaired, and how to continue without deleting their data.
+func manualRepairAdvice(snap *state.Snapshot, manual func(*state.Member) bool) string {
+	switch f := &snap.Facts; {
+	case f.JoinsSource():
+		return saveAdvice(snap, manual)
+	case f.ManualRepair:
+		return "spec.repair.policy is Manual. Set it to Automatic: a repair keeps the member's files"
+	default:
+		return "the automatic repair has stopped. Keep the volumes, and allow the repair; see docs/operations/repair.md"
+	}
+}
+
+// orReplace returns a suffix that offers new volumes for a member, or "" while the members' data differs.
+func orReplace(snap *state.Snapshot, pod string) string {
+	if snap.DataDiffers() {
+		return ""
+	}
+	return ", or give the member new volumes: " + workload.ReplaceCommand(snap.Ensemble, pod)
+}
+
+// observedWarnings returns the snapshot's warnings. While the members' data differs, it omits fixes that replace volumes.
+func observedWarnings(snap *state.Snapshot) []string {
+	if !snap.DataDiffers() {
+		return snap.Warnings
+	}
+	warnings := slices.Clone(snap.Warnings)
+	for i, warning := range warnings {
+		if problem, fix, _ := strings.Cut(warning, "Fix: "); strings.Contains(fix, "kubectl zk replace-member") {
+			warnings[i] = problem + "Fix: Keep all volumes while the members' data differs; see the condition Consistent."
+		}
+	}
+	return warnings
 }
 
 // needsManualRepair reports whether a diverged member gets no automatic repair, even after a pending update.
@@ -161,7 +205,7 @@ func isUnprotected(m *state.Member) bool { return m.Unprotected }
 
 // mayNeedMovedFiles reports whether the members may lack data that only files which were moved aside still have.
 func mayNeedMovedFiles(snap *state.Snapshot) bool {
-	return snap.Disputed() || snap.AnyMember(snap.Differs) || snap.AnyMember(isUnprotected)
+	return snap.DataDiffers() || snap.AnyMember(isUnprotected)
 }
 
 // podNames lists the Pods of the members that satisfy a predicate.

@@ -51,8 +51,8 @@ func repairProgress(snap *state.Snapshot, s *v1alpha1.MemberStatus) string {
 		if snap.Facts.LeaderDiverged() {
 			return "The repair waits, because the leader's data may be wrong"
 		}
-		if e := snap.Ensemble; e.Spec.Repair.Policy == v1alpha1.RepairManual {
-			return "spec.repair.policy is Manual: set it to Automatic, or run: " + workload.ReplaceCommand(e, s.Pod)
+		if snap.Ensemble.Spec.Repair.Policy == v1alpha1.RepairManual {
+			return "spec.repair.policy is Manual: set it to Automatic" + orReplace(snap, s.Pod)
 		}
 		return "The repair starts when a majority without this member commits writes and no other member is being repaired"
 	case agentapi.RepairSyncing:

@@ -146,7 +146,7 @@ func blockerMessage(snap *state.Snapshot) string {
 	f, m := &snap.Facts, &snap.Migration
 	switch f.CutoverBlocker() {
 	case plan.DataDiffers:
-		return "The data of these members differs from the source's; give each a new volume with kubectl zk replace-member: " + membersIn(snap, f.Migration.Differing)
+		return differenceFromSource(snap)
 	case plan.PeersUnreachable:
 		return "The members must reach one another: " + strings.Join(m.PeerProblems[:min(len(m.PeerProblems), maxDNSProblems)], "; ") +
 			". If this lasts over a minute, check the NetworkPolicies and the cluster DNS"

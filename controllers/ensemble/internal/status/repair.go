@@ -45,18 +45,17 @@ func repairScheduledMessage(snap *state.Snapshot, d plan.Decision) string {
 // repairNeededMessage returns the message for the RepairNeeded reason. The commands come before the
 // members' diagnoses, which may be truncated.
 func repairNeededMessage(snap *state.Snapshot, _ plan.Decision) string {
-	name := snap.Ensemble.Name
 	stopped := func(m *state.Member) bool { return m.HasCorruptFiles() && m.Repair == plan.RepairStopped }
 	switch {
 	case snap.Facts.LeaderDiverged():
 		return "A repair would copy the data of the leader, which may be wrong; see the condition Consistent. " + acceptInstructions(snap) +
 			"; waiting: " + podNames(snap, (*state.Member).HasCorruptFiles)
 	case snap.AnyMember(stopped):
-		return fmt.Sprintf("A member cannot be repaired automatically. Remove the cause, or give it new volumes with: "+
-			"kubectl zk replace-member %s %s; affected: %s", name, firstPod(snap, stopped), snap.DescribeMembers(stopped))
+		return "A member cannot be repaired automatically. Remove the cause" + orReplace(snap, firstPod(snap, stopped)) +
+			"; affected: " + snap.DescribeMembers(stopped)
 	default:
-		return fmt.Sprintf("A member has corrupt files, and spec.repair.policy is Manual. Set it to Automatic, or give the member new volumes with: "+
-			"kubectl zk replace-member %s %s; affected: %s", name, firstPod(snap, (*state.Member).HasCorruptFiles), snap.DescribeMembers((*state.Member).HasCorruptFiles))
+		return "A member has corrupt files, and spec.repair.policy is Manual. Set it to Automatic" + orReplace(snap, firstPod(snap, (*state.Member).HasCorruptFiles)) +
+			"; affected: " + snap.DescribeMembers((*state.Member).HasCorruptFiles)
 	}
 }
 
