@@ -105,12 +105,15 @@ const hidesConfig = "does not let everyone read /zookeeper/config, which the ope
 // dataProblems returns why the ensemble could not serve the source's data, whatever the path.
 func (f *facts) dataProblems(target string) []string {
 	to, _ := zkconfig.ParseVersion(target) // validated by the API server
+	upgrade := "Upgrade the operator and this plugin."
+	if f.ensemble != nil {
+		upgrade = "Raise spec.version to at least the source's version."
+	}
 	return f.failing(func(s *server) []check {
 		algorithm := s.property("DigestAuthenticationProvider.digestAlg")
-		line := zkconfig.Version{Major: s.version.Major, Minor: s.version.Minor}
 		return []check{
 			{s.mode != "" && s.version.Before(firstOffline), fmt.Sprintf("runs ZooKeeper %s. Upgrade the source to 3.4 or later.", s.version)},
-			{to.Before(line), fmt.Sprintf("runs ZooKeeper %s, which is newer than the ensemble's %s. Upgrade the operator and this plugin.", s.version, target)},
+			{to.Before(s.version), fmt.Sprintf("runs ZooKeeper %s, which is newer than the ensemble's %s. %s", s.version, target, upgrade)},
 			{
 				!slices.Contains([]string{"", "SHA", "SHA1", "SHA-1"}, strings.ToUpper(algorithm)),
 				fmt.Sprintf("hashes digest passwords with %s. The ensemble uses SHA1, so digest ACLs would lock their owners out. "+

@@ -83,6 +83,20 @@ func TestPlan_NeverDowngrades(t *testing.T) {
 	}
 }
 
+func TestAnAppliedEnsembleMustNotBeOlderThanTheSource(t *testing.T) {
+	t.Parallel()
+	for target, want := range map[string]bool{"3.8.7": true, "3.9.5": true, "3.9.7": false, "3.9.10": false} {
+		f := apply(bitnami(3), version("3.9.7"))
+		f.ensemble = f.plan().ensemble
+		f.ensemble.Spec.Version = target
+		for _, problems := range [][]string{f.cutoverProblems(), f.stopProblems()} {
+			if got := strings.Contains(strings.Join(problems, " "), "Raise spec.version"); got != want {
+				t.Errorf("%s: rejected is %t, want %t: %q", target, got, want, problems)
+			}
+		}
+	}
+}
+
 func TestPlan_Rejects(t *testing.T) {
 	t.Parallel()
 	broad := map[string]string{"app.kubernetes.io/name": "zookeeper"}
