@@ -247,3 +247,17 @@ func TestTrees_TheAnnotationStartsAComparisonOfProtectedMembers(t *testing.T) {
 	h.awaitSettled(e)
 	h.expectAllLack("")
 }
+
+func TestTrees_AStopWaitsWhileMembersDiffer(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3, unprotected)
+	before := h.pods()
+	h.loseZnodes(map[string]string{"zk-1": "/a", "zk-2": "/a"})
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop })
+	h.untilStalls(e, v1alpha1.ReasonMembersDiffer)
+	h.expectActivity(e, "Set spec.mode to Run")
+	h.still(func() { h.untouched(before) })
+	h.acceptDataOf(e, "zk-0")
+	h.eventually("the members have stopped", func() bool { return len(h.pods()) == 0 })
+}

@@ -21,6 +21,9 @@ func (o *Observation) disputed() bool {
 // afterComparison returns a decision unchanged, unless it copies or removes data that must be compared first.
 // Steps that bring back a member that is down keep its files, and wait only if a difference was reported.
 func (o *Observation) afterComparison(d Decision) Decision {
+	if d.Reason == Stopping {
+		return o.stopAfterComparison(d)
+	}
 	if o.Trees == TreesKnown || o.JoinsSource() && d.Action != CutOver { // until the cutover, the source has the data
 		return d
 	}
@@ -34,6 +37,21 @@ func (o *Observation) afterComparison(d Decision) Decision {
 		return d
 	}
 	return o.awaitComparison()
+}
+
+// stopAfterComparison delays the stop of a serving ensemble whose members may differ, because any of them can lead
+// after the next start. A stop can cure a failing comparison, so that failure alone does not delay it.
+func (o *Observation) stopAfterComparison(d Decision) Decision {
+	switch {
+	case o.DataAccepted, o.Groups[Voters].Live == 0, o.JoinsSource(), o.count(leads) == 0, o.QuorumMissing() != "":
+		return d
+	case o.Trees == TreesUncompared:
+		return o.awaitComparison()
+	case o.disputed():
+		return o.stalled(MembersDiffer)
+	default:
+		return d
+	}
 }
 
 func (o *Observation) awaitComparison() Decision {

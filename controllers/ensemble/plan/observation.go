@@ -276,6 +276,8 @@ type Observation struct {
 	SuperuserUnknown bool
 	// LeaderSuspect says that the leader's data may be wrong, and that it is not known whose is right.
 	LeaderSuspect bool
+	// DataAccepted says that the user has chosen the member whose data is kept.
+	DataAccepted bool
 	// Trees says whether the members' trees have yet to be compared.
 	Trees Trees
 	// Synced is how many voters follow in sync, itself included, as the leader

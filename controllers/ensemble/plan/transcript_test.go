@@ -178,7 +178,7 @@ func (s *transcript) flags() map[string]*bool {
 	return map[string]*bool{
 		"paused": &o.Paused, "stop": &o.Stop, "invalid": &o.Invalid, "name-conflict": &o.NameConflict,
 		"remains": &o.EarlierEnsemble, "unbound": &o.Unbound, "unreadable": &o.Unreadable, "doubted": &o.RecordSuspect,
-		"from-backup": &o.FromBackup, "backup-awaited": &o.BackupAwaited,
+		"from-backup": &o.FromBackup, "backup-awaited": &o.BackupAwaited, "data-accepted": &o.DataAccepted,
 		"encryption-changes": &o.EncryptionChanges, "certificate-invalid": &o.CertificateInvalid,
 		"superuser-unknown": &o.SuperuserUnknown, "manual-repair": &o.ManualRepair, "leader-suspect": &o.LeaderSuspect,
 		"update-paused": &u.Paused, "withheld": &u.Withheld, "approved": &u.Approved, "handover": &u.Handover,

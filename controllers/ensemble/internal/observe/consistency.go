@@ -19,9 +19,10 @@ import (
 // show a lost child or ACL, so a majority of them can be against the only member that has a znode.
 func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) error {
 	e := snap.Ensemble
+	snap.Facts.DataAccepted = snap.AcceptedMember() != nil
 	c, _ := ob.Trees.checks.Get(e.UID)
 	c.disputed = c.disputed || meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionConsistent)
-	if unprotected := markUnprotected(snap); !c.disputed && !unprotected && !snap.AnyMember(snap.Differs) && snap.AcceptedMember() == nil {
+	if unprotected := markUnprotected(snap); !c.disputed && !unprotected && !snap.AnyMember(snap.Differs) && !snap.Facts.DataAccepted {
 		if !c.last.recentlyEqual() && !snap.AnyMember(func(m *state.Member) bool { return !m.Health.Serves() }) {
 			ob.Trees.forget(e.UID)
 		}

@@ -20,6 +20,9 @@ func divergence(snap *state.Snapshot) string {
 	switch {
 	case !snap.Disputed():
 		return differenceFromSource(snap)
+	case f.Stop && f.Trees != plan.TreesUncompared:
+		return "The members' data differs, and after a stop the wrong data can replace the right. Set spec.mode to Run and resolve the difference first; " +
+			"to stop anyway, see docs/operations/upgrades.md" + evidence(snap)
 	case f.Trees == plan.TreesIncomparable:
 		return comparisonFailedMessage(snap, plan.Decision{})
 	case f.Trees == plan.TreesUncompared:
