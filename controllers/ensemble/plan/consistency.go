@@ -114,12 +114,19 @@ func divergedLeader(o *Observation) (Decision, bool) {
 }
 
 // suspended returns the members whose votes [divergedLeader] may have taken, if too few voters remain to tolerate a
-// failure. It cannot tell them from new members, because it must hold after a restart of the operator.
+// failure. Nothing records them, but taking their votes caused an election. Pods that are all newer than the leader
+// therefore belong to a scale-up, and count only once their data is known to be right.
 func (o *Observation) suspended() Set {
 	if !o.disputed() || o.Voters().Len() >= 3 {
 		return 0
 	}
-	return UpTo(min(o.Groups[Voters].Desired, o.Groups[Voters].Live)) &^ o.Voters()
+	waiting := UpTo(min(o.Groups[Voters].Desired, o.Groups[Voters].Live)) &^ o.Voters()
+	added := o.set(func(m *Member) bool { return m.Group == Voters && m.NewerThanLeader })
+	wrong := o.set(func(m *Member) bool { return m.Group == Voters && m.Diverged })
+	if waiting&^added == 0 && (waiting&wrong != 0 || o.LeaderSuspect) {
+		return 0
+	}
+	return waiting
 }
 
 // votesReturn restores the fault tolerance as soon as the suspended voters follow, before their repairs.

@@ -141,6 +141,8 @@ type Member struct {
 	Unusable bool
 	// StaleCredentials says that the server lacks credentials that a restart would load.
 	StaleCredentials bool
+	// NewerThanLeader says that the member's Pod was created after the leader's election.
+	NewerThanLeader bool
 	// VolumeFault says that the member does not run because a volume is full or not writable.
 	VolumeFault bool
 	// Repair is the state of the member's repair.

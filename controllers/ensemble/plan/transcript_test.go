@@ -266,6 +266,7 @@ var memberWords = map[string]func(*Member){
 
 	"diverged":         func(m *Member) { m.Diverged, m.Repair = true, RepairIdle },
 	"unprotected":      func(m *Member) { m.Unprotected = true },
+	"new-pod":          func(m *Member) { m.NewerThanLeader = true },
 	"repair-scheduled": func(m *Member) { m.Repair = RepairAtNextStart },
 	"repair-requested": func(m *Member) { m.Repair = RepairRequested },
 	"repair-syncing":   func(m *Member) { m.Repair = RepairSyncing },

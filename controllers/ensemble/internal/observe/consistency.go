@@ -115,8 +115,10 @@ func (c *treeCheck) absentVoter(snap *state.Snapshot) string {
 
 // markDiverged copies what is known about each member into the snapshot.
 func (c *treeCheck) markDiverged(snap *state.Snapshot) {
+	leader := snap.Leader()
 	for i := range snap.Members {
 		m := &snap.Members[i]
+		m.NewerThanLeader = leader != nil && m.LivePod != nil && m.LivePod.CreationTimestamp.After(electedAt(snap, leader))
 		m.Diverged = snap.Facts.Wanted(&m.Member) && c.diverged[state.PodName(snap.Ensemble, m.Group, m.Ordinal)]
 		if m.Diverged && m.Repair == plan.RepairIdle && m.Report.Agent.Replay == nil {
 			m.Repair = plan.RepairUnknown // an earlier agent would copy without protection, so it needs an update first

@@ -235,3 +235,13 @@ func TestTrees_ComparisonsAreBoundedAndCanceled(t *testing.T) {
 		}
 	})
 }
+
+func TestTrees_WhichPodsAreNewerThanTheLeader(t *testing.T) {
+	t.Parallel()
+	snap := threeUnprotected()
+	older, newer := &snap.Members[1], &snap.Members[2]
+	older.LivePod.CreationTimestamp.Time, newer.LivePod.CreationTimestamp.Time = election.Add(-time.Minute), election.Add(time.Minute)
+	if err := comparingWith(nil).observeConsistency(t.Context(), snap); err != nil || older.NewerThanLeader || !newer.NewerThanLeader {
+		t.Errorf("got %t for the older Pod, %t for the newer one, and the error %v", older.NewerThanLeader, newer.NewerThanLeader, err)
+	}
+}
