@@ -61,12 +61,17 @@ func (v Volumes) Protect() error {
 // isCorrupt reports whether an error says that the server cannot load a snapshot.
 func isCorrupt(err error, snapshot zkfiles.File) bool {
 	problem, ok := errors.AsType[*zkfiles.Error](err)
-	return ok && problem.File == snapshot.String()
+	return ok && problem.File == snapshot.String() || errors.Is(err, errNoChecksum)
 }
 
 func (v Volumes) protect(data, logs fs.FS, snapshot zkfiles.File) error {
-	if needed, err := zkfiles.NeedsRepair(data, logs, snapshot); err != nil || !needed {
+	if needed, err := zkfiles.NeedsRepair(data, logs, snapshot); err != nil {
 		return err
+	} else if !needed { // the scan verifies no checksum
+		return readContent(data, snapshot, func(content io.Reader) error {
+			_, _, err := findTrailer(content)
+			return err
+		})
 	}
 	repair, err := zkfiles.RepairForRestart(data, logs, snapshot)
 	if isCorrupt(err, snapshot) {

@@ -78,6 +78,10 @@ func TestProtect(t *testing.T) {
 			files:    map[string][]byte{"snapshot.2": lacksACL, "snapshot.3": bytes.Replace(lacksACL, []byte("data"), []byte("dat!"), 1)},
 			replaced: "snapshot.2", defect: "snapshot.2",
 		},
+		"only the newest checksum is wrong": {
+			files:    map[string][]byte{"snapshot.2": lacksACL, "snapshot.3": bytes.Replace(sound, []byte("data"), []byte("dat!"), 1)},
+			replaced: "snapshot.2", defect: "snapshot.2",
+		},
 		// A repair would drop /a, and no log would create it again.
 		"logs too short": {files: map[string][]byte{"snapshot.2": snapshotOf(7, 3)}, defect: "could not be repaired", err: ErrNotRepaired},
 	} {
