@@ -46,7 +46,7 @@ const (
 	// ReasonNameConflict means that an object with a name that the ensemble needs exists and
 	// belongs to something else. The operator does not modify it.
 	ReasonNameConflict = "NameConflict"
-	// ReasonInvalidSpec means that the spec cannot be applied and nothing was changed. The
+	// ReasonInvalidSpec means that the spec cannot be applied. Repairs continue. The
 	// message gives the field, the cause and the fix.
 	ReasonInvalidSpec = "InvalidSpec"
 	// ReasonStopping means that spec.mode is Stop and the servers are shutting down.

@@ -46,6 +46,8 @@ type invariants struct {
 	refuses bool
 	// restored says that objects were restored without their owner.
 	restored bool
+	// recreates is a Pod that may be evicted although it has the newest revision.
+	recreates types.UID
 }
 
 // violated says that a rule is broken.
@@ -192,7 +194,7 @@ func (j *invariants) pod(meant *corev1.Pod, evicts bool) string {
 	switch {
 	case serves && !evicts && !access.AllClients:
 		return fmt.Sprintf("the serving member %d was deleted, past the disruption budget", id)
-	case serves && !access.RestartNeeded && !j.replaces(pod.Name) && !j.outdated(pod) && j.w.servers.repairPhase(id) != agentapi.RepairScheduled:
+	case serves && !access.RestartNeeded && pod.UID != j.recreates && !j.replaces(pod.Name) && !j.outdated(pod) && j.w.servers.repairPhase(id) != agentapi.RepairScheduled:
 		return fmt.Sprintf("member %d serves with the newest revision and was taken away", id)
 	case !serves || group == plan.Observers || !j.w.servers.Membership().Voter(id):
 		return ""

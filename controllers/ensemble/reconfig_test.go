@@ -67,8 +67,8 @@ func TestALostSuperuserHoldsBackTheSizeUntilTheRoll(t *testing.T) {
 	}
 }
 
-// Where no roll comes that restarts the leader, its size is not called as specified,
-// and a person is told how to restart it.
+// Where no roll comes that restarts the leader, the operator does so. While updates
+// are paused, the status says how.
 func TestASuperuserThatTheLeaderDoesNotKnowIsReported(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
@@ -79,7 +79,7 @@ func TestASuperuserThatTheLeaderDoesNotKnowIsReported(t *testing.T) {
 	if err := h.Update(h.Context(), leader); err != nil {
 		t.Fatal(err)
 	}
-	h.resize(e, 1)
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Update.Paused = 1, true })
 	h.untilStalls(e, v1alpha1.ReasonSuperuserUnknown)
 	if !says(e, "zk-superuser", "kubectl delete pod "+leader.Name) {
 		t.Errorf("nobody is told: %s", e.Status.Activity)
@@ -87,7 +87,8 @@ func TestASuperuserThatTheLeaderDoesNotKnowIsReported(t *testing.T) {
 	if voters := h.servers.Membership().Voters(); len(voters) != 3 {
 		t.Errorf("there must be three voters, not %v", voters)
 	}
-	h.deletePod(leader.Name)
+	h.invariants.recreates = leader.UID
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = false })
 	h.awaitSettled(e)
 }
 

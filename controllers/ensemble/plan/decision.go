@@ -222,6 +222,11 @@ type Decision struct {
 	Open [2]bool
 	// Stalled says that only a person can make progress possible.
 	Stalled bool
+	// Blocked is InvalidSpec or NameConflict if the decision only maintains the members, because the
+	// spec cannot be applied.
+	Blocked Reason
+	// Problem is what ReplacePod or RestartMember is to solve. The attempt is recorded first.
+	Problem PodProblem
 }
 
 // Reasons returns every reason, in the order in which they are explained.

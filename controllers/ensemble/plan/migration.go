@@ -108,7 +108,7 @@ func sourceVotes(o *Observation) (Decision, bool) {
 	case o.served():
 		return o.stalled(RolledBack), true
 	}
-	for _, step := range []judgement{joinersRepaired, joinersMissing, outdated, joinersDiffer, templateWithheld, notRolledOut} {
+	for _, step := range []judgement{joinersRepaired, joinersMissing, outdated, joinersDiffer, templateWithheld, notRolledOut, recreateJoinerPod} {
 		if d, decides := step(o); decides {
 			return d, true
 		}

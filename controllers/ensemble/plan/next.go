@@ -50,6 +50,7 @@ var rules = []rule{
 	{"life begins", lifeBegins},
 	{"put back", putBack},
 	{"member down", memberDown},
+	{"recreate failing Pod", recreateFailingPod},
 	{"volume too small", volumeTooSmall},
 	{"stuck in an outage", stuckInOutage},
 	{"source votes", sourceVotes},
@@ -77,6 +78,7 @@ var rules = []rule{
 	{"voters leave", leave(Voters)},
 	{"voters shrink", shrink(Voters)},
 	{"voters grow", grow(Voters)},
+	{"recreate joiner's Pod", recreateJoinerPod},
 	{"voters join", votersJoin},
 	{"backup spread", backupSpread},
 	{"observers leave", leave(Observers)},
@@ -87,6 +89,7 @@ var rules = []rule{
 	{"unproved", unproved},
 	{"outdated", outdated},
 	{"template withheld", templateWithheld},
+	{"recreate serving Pod", recreateServingPod},
 	{"super user unknown", superuserUnknown},
 	{"others under repair", othersUnderRepair},
 	{"others missing", othersMissing},
@@ -195,17 +198,20 @@ func paused(o *Observation) (Decision, bool) {
 	return Decision{Action: Wait, Reason: Paused}, o.Paused
 }
 
-// nameConflict stops before anything is written but a formation record that is closed:
-// an object that is not ours is never touched, and an ensemble without one of its
-// objects is not whole.
+// nameConflict applies no object while one of their names is taken, and only maintains the members.
 func nameConflict(o *Observation) (Decision, bool) {
-	return Decision{Action: Wait, Reason: NameConflict, Stalled: true}, o.NameConflict
+	if !o.NameConflict {
+		return Decision{}, false
+	}
+	return o.maintain(NameConflict), true
 }
 
-// invalid keeps a wrong specification from reaching a running ensemble: its
-// objects stay as they are until the specification is put right.
+// invalid keeps an invalid spec from reaching the members, and only maintains them.
 func invalid(o *Observation) (Decision, bool) {
-	return Decision{Action: Wait, Reason: InvalidSpec, Stalled: true}, o.Invalid
+	if !o.Invalid {
+		return Decision{}, false
+	}
+	return o.maintain(InvalidSpec), true
 }
 
 // stopped ends all members, the observers first. Their volumes and all records

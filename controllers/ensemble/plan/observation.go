@@ -112,6 +112,8 @@ type Member struct {
 	// NeedsNewPod says that the member's agent gave up on this Pod and that only
 	// a new one can continue, see member.ExitNeedsNewPod.
 	NeedsNewPod bool
+	// Problem is what a new Pod may solve, unless that was tried already.
+	Problem PodProblem
 	// Lasting says of a member that is Down that it will not come back by itself,
 	// as far as can be told: a container that ended once is started again in place.
 	Lasting bool
@@ -219,6 +221,8 @@ type Observation struct {
 	// NameConflict says that an object which this ensemble needs exists and belongs
 	// to something else.
 	NameConflict bool
+	// Maintenance is what may continue under Invalid or NameConflict.
+	Maintenance Maintenance
 
 	Formation Formation
 	// EarlierEnsemble says that a live list found a StatefulSet, a volume claim or a

@@ -54,6 +54,9 @@ func everything(visit func(*Observation) (goOn bool)) {
 	try(stalling("leader stalled follower"))
 	try(blockedPeer())
 	try(suspendedVoters())
+	for _, o := range recreating() {
+		try(o)
+	}
 	for _, o := range migrating() {
 		try(&o)
 	}

@@ -91,7 +91,7 @@ func checkAccess(path string, mode uint32) *agentapi.Diagnosis {
 func notWritable(path string, err error) *agentapi.Diagnosis {
 	if errors.Is(err, syscall.EROFS) {
 		return diagnosis(agentapi.NotWritable, "%s is on a read-only file system: "+
-			"check the volume and the node's kernel log for I/O errors, then delete the Pod to mount the volume again", path)
+			"check the volume and the node's kernel log for I/O errors. The operator recreates the Pod once to mount the volume again", path)
 	}
 	info, statErr := os.Stat(path)
 	if !errors.Is(err, fs.ErrPermission) || statErr != nil {

@@ -32,25 +32,34 @@ func (ex *Executor) Execute(ctx context.Context, snap *state.Snapshot, d plan.De
 	if !outcome.Record(ex.recheck(ctx, snap, d)) || pinsRevision(snap, d) && !outcome.Record(ex.checkPodsUnchanged(ctx, snap)) {
 		return outcome
 	}
-	switch safe := improvesSafety(d); {
+	switch {
 	case !d.Apply:
 		ex.retainPVCs(ctx, snap, outcome)
 		ex.takeStep(ctx, snap, d, outcome)
-	case safe && !needsNewestTemplate(snap, d):
+		ex.maintain(ctx, snap, outcome)
+	case improvesSafety(d) && !needsNewestTemplate(snap, d):
 		ex.takeStep(ctx, snap, d, outcome)
 		ex.apply(ctx, snap, d, outcome)
 	default:
 		ex.apply(ctx, snap, d, outcome)
-		if ready := outcome.AllApplied() || safe && outcome.StatefulSetsApplied[d.Group]; ready && !unpinsRevision(snap, d) {
+		if dependenciesApplied(d, outcome) && !unpinsRevision(snap, d) {
 			ex.takeStep(ctx, snap, d, outcome)
 		}
 	}
+	ex.stopWithoutApply(ctx, snap, d, outcome)
 	if d.Apply && outcome.AllApplied() && d.Action != plan.Done {
 		outcome.RecordOptional(ex.pruneConfigs(ctx, snap, SpareConfigs))
 	}
 	outcome.Record(ex.finishReplacement(ctx, snap, d))
 	ex.applyExtras(ctx, snap, d, outcome)
 	return outcome
+}
+
+// dependenciesApplied reports whether the objects that a step needs are up to date. A repair needs only its
+// StatefulSet, which is written after everything that a Pod needs.
+func dependenciesApplied(d plan.Decision, outcome *state.Outcome) bool {
+	repairs := improvesSafety(d) || d.Reason == plan.RepairScheduled
+	return outcome.AllApplied() || repairs && outcome.StatefulSetsApplied[d.Group]
 }
 
 // improvesSafety reports whether a step makes the ensemble safer regardless of other problems, and depends only
@@ -70,6 +79,9 @@ func improvesSafety(d plan.Decision) bool {
 func needsNewestTemplate(snap *state.Snapshot, d plan.Decision) bool {
 	if d.Action != plan.ReplacePod {
 		return false
+	}
+	if d.Problem != plan.NoPodProblem && unpinsRevision(snap, d) {
+		return true
 	}
 	set := snap.StatefulSets()[d.Group].Live
 	return d.PutBack || snap.Member(d.Group, d.Ordinal).Revision == plan.Outdated || set != nil && kube.IsTerminating(set)
@@ -104,7 +116,7 @@ func (ex *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.De
 	case plan.RecordMembers:
 		return ex.recordMembers(ctx, snap)
 	case plan.ReplacePod, plan.RestartMember:
-		return ex.Restart(ctx, snap, snap.Member(d.Group, d.Ordinal))
+		return ex.recordAndRestart(ctx, snap, d)
 	case plan.RestartServer:
 		return ex.restartServer(ctx, snap, snap.Member(d.Group, d.Ordinal))
 	case plan.HandOver, plan.AddMembers, plan.RemoveMembers, plan.UnlistClientPorts, plan.RewriteServerLines:

@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 	"fmt"
+	"time"
 
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,6 +14,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
+
+// recordAndRestart restarts the member of a step. An attempt to solve a Pod's problem is recorded first, so
+// that no crash of the operator leads to a second one.
+func (ex *Executor) recordAndRestart(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	m := snap.Member(d.Group, d.Ordinal)
+	if d.Problem != plan.NoPodProblem {
+		pvc := snap.DataPVC(m)
+		changed := pvc.DeepCopy()
+		state.RecordRecreation(changed, d.Problem, m.LivePod.UID, time.Now())
+		if err := ex.Change(ctx, pvc, changed); err != nil {
+			return err
+		}
+	}
+	return ex.Restart(ctx, snap, m)
+}
 
 // Restart removes a member's Pod so that the StatefulSet recreates it. No other function removes Pods.
 //

@@ -116,7 +116,13 @@ func (ob *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) er
 // buildDesired builds the desired objects and looks up their live state. The replica counts of the
 // StatefulSets are set later, from the decision.
 func (ob *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err error) {
-	defer func() { snap.Facts.NameConflict = snap.NameConflict != nil }()
+	ownsCore := snap.NameConflict == nil // so far, the StatefulSets, records and Secrets were read
+	defer func() {
+		f := &snap.Facts
+		if f.NameConflict = snap.NameConflict != nil; ownsCore && (f.Invalid || f.NameConflict) {
+			f.Maintenance = maintenance(snap)
+		}
+	}()
 	if snap.Desired, snap.SpecErr, err = buildObjects(snap); err != nil {
 		return err
 	}
@@ -124,7 +130,8 @@ func (ob *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err
 		snap.SpecErr = ob.checkTemplates(ctx, snap)
 	}
 	if snap.Facts.Invalid = snap.SpecErr != nil; snap.Facts.Invalid {
-		return nil // reported in the status and not retried until the spec changes
+		snap.Desired = maintenanceObjects(snap)
+		return observeRevisionPins(snap) // the error is reported in the status and not retried until the spec changes
 	}
 	if err := observeRevisionPins(snap); err != nil {
 		return err

@@ -47,6 +47,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"read the Services", ob.observeServices},
 		{"check the volume sizes", ob.observeVolumes},
 		{"read the request to replace a member", ob.observeReplacement},
+		{"find Pods to recreate", observePodProblems},
 		{"check the zones", ob.ObserveZones},
 		{"read the rolling update state", ob.observeUpdate},
 		{"explain missing Pods", ob.explainMissingPods},

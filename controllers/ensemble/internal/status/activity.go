@@ -13,6 +13,9 @@ import (
 // activity returns a one-line description of what the operator is doing or waiting for.
 func activity(snap *state.Snapshot, d plan.Decision) string {
 	parts := []string{activityMessage(snap, d)}
+	if d.Blocked != "" { // both problems must fit
+		parts[0] = joinSentences(kube.Truncated(Reasons[d.Blocked].Message(snap, d), kube.MaxLine/2), parts[0])
+	}
 	if f := &snap.Facts; f.MembersWait() && !f.Stop && d.Reason != plan.SuperuserUnknown && d.Action != plan.Done {
 		parts = append(parts, "scaling waits for the leader to restart, because it does not have the current superuser password")
 	}
@@ -41,6 +44,9 @@ func withRejection(activity string, d plan.Decision, rejection error) string {
 func activityMessage(snap *state.Snapshot, d plan.Decision) string {
 	if AwaitsEndpoints(snap, d) {
 		return snap.Endpoints.Problem
+	}
+	if d.Problem != plan.NoPodProblem {
+		return recreatingMessage(snap, d)
 	}
 	if row, known := Reasons[d.Reason]; known {
 		return row.Message(snap, d)

@@ -163,7 +163,7 @@ var Reasons = map[plan.Reason]reasonInfo{
 		line := fmt.Sprintf("Membership changes are blocked: the leader does not have the superuser password in Secret %s, "+
 			"and would reject the reconfiguration", workload.SuperuserName(snap.Ensemble.Name))
 		if leader := snap.Leader(); d.Stalled && leader != nil {
-			line += "; no rolling update will restart it. When all members are in sync, run: kubectl delete pod " + leader.LivePod.Name
+			line += "; an automatic restart is not safe or did not help. When all members are in sync, run: kubectl delete pod " + leader.LivePod.Name
 		}
 		return line
 	}},
@@ -174,8 +174,8 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return "Changing the server lines in /zookeeper/config to " + string(snap.Ensemble.Spec.ServerLines)
 	}},
 	plan.RestartNeeded: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		return "Some members were started with port 2181 open, or with outdated credentials; delete their Pods, one at a time: " +
-			snap.DescribeMembers(state.NeedsRestart)
+		return "Some members were started with port 2181 open, or with outdated credentials, and an automatic restart is not safe or did not help; " +
+			"delete their Pods, one at a time: " + snap.DescribeMembers(state.NeedsRestart)
 	}},
 	plan.CertificateInvalid: {Requeue: state.RequeueSteadyState, Message: certificateInvalidMessage},
 	plan.LoadingCredentials: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, d plan.Decision) string {

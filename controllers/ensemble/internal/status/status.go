@@ -147,6 +147,9 @@ func commonVersion(snap *state.Snapshot) string {
 // conditionsOf computes the conditions from the snapshot, the decision and any rejected write.
 func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []metav1.Condition {
 	message := activity(snap, d)
+	if d.Blocked != "" { // the backup controller relies on this reason to ignore the spec
+		d = plan.Decision{Action: plan.Wait, Reason: d.Blocked, Stalled: true}
+	}
 	if AwaitsEndpoints(snap, d) {
 		d = plan.Decision{Action: plan.Wait, Reason: v1alpha1.ReasonEndpointsNotReady}
 	}
