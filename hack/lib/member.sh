@@ -88,6 +88,7 @@ freeze) find_server && kill -STOP "${server[@]}" ;;
 thaw) process java | xargs -r kill -CONT ;;
 corrupt-log | empty-log | corrupt-snapshots | raise-epoch | give-to-root | fill) offline "${action//-/_}" ;;
 give-to-user) chown --recursive 1000:1000 "$folder" && chmod 777 "$folder" ;;
+remove-agent) offline rm "/var/lib/kubelet/pods/$uid/volumes/kubernetes.io~empty-dir/agent/zookeeper-agent" ;;
 free) rm -f "$folder/filler" ;;
 epoch) cat "$folder/version-2/currentEpoch" ;;
 moved-files) find "$folder" -path '*/version-2.corrupt-*' -type f -printf '%P\n' ;;
