@@ -66,6 +66,7 @@ type Archiver struct {
 	probed     bool          // the store has passed a probe since the leader last sent a base
 	limits     limits
 	auditor    auditor
+	held       heartbeats
 	// The store may have these, and did not say. They are settled before anything else of their kind
 	// is written, so a store that cannot be read does not fill with tries.
 	doubtfulBase  *archive.Base

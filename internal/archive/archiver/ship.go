@@ -46,10 +46,16 @@ func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 	if head.Zxid == 0 {
 		return false, nil // the first base comes first
 	}
+	read := head.Zxid
+	if a.held.after != head.Zxid {
+		a.held = heartbeats{after: head.Zxid}
+	} else if a.held.log != nil {
+		read, at = a.held.last.Zxid, a.held.last.Time
+	}
 	var log []byte
 	var committed zkfiles.Zxid
 	err = a.members.AskLeader(ctx, func(address string) (err error) {
-		log, committed, err = a.Client.Transactions(ctx, address, head.Zxid, at)
+		log, committed, err = a.Client.Transactions(ctx, address, read, at)
 		return err
 	})
 	isGap := errors.Is(err, zkfiles.ErrGap)
@@ -59,14 +65,25 @@ func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 		return true, nil
 	case err != nil:
 		return false, err
-	case len(log) == 0:
-		a.locked(func() { a.lags(committed != head.Zxid && committed.Counter() != 0, time.Now()) })
+	}
+	return a.storeLog(ctx, head, log, committed)
+}
+
+// storeLog stores the transactions that were read, unless they are heartbeats that no newer base needs.
+func (a *Archiver) storeLog(ctx context.Context, head archive.Point, log []byte, committed zkfiles.Zxid) (more bool, err error) {
+	mayHold := false
+	a.locked(func() { mayHold = a.doubtfulBatch == nil && a.newest().Zxid <= head.Zxid })
+	if log = a.held.take(log, mayHold); len(log) == 0 {
+		a.locked(func() { a.lags(committed != max(head.Zxid, a.held.last.Zxid) && committed.Counter() != 0, time.Now()) })
 		return false, nil
 	}
 	if a.doubtfulBatch == nil || a.doubtfulBatch.After != head.Zxid {
 		if a.doubtfulBatch, err = archive.NewBatch(head.Zxid, log, a.recipients); err != nil {
 			a.locked(func() { a.lags(true, time.Now()) })
 			return false, err
+		}
+		if a.held.last.Time.After(a.doubtfulBatch.Since) { // holding heartbeats is no lag
+			a.doubtfulBatch.Since = a.held.last.Time
 		}
 	}
 	return len(log) >= agentapi.TransactionsLimit, a.storeBatch(ctx, committed)

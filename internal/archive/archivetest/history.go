@@ -48,6 +48,16 @@ func (h History) ThenAt(first zkfiles.Zxid, n int, at time.Time, data string) Hi
 	return h
 }
 
+// Heartbeat appends an agent's heartbeat, with the digest that a server adds.
+func (h History) Heartbeat() History {
+	zxid, at := h.Last()+1, h[len(h)-1].Time.Add(time.Millisecond)
+	return append(slices.Clip(h), &zkfiles.Txn{
+		TxnHeader: zkfiles.TxnHeader{Zxid: zxid, Time: at},
+		Bytes: jute(int64(1), int32(zxid.Counter()), zxid, at.UnixMilli(), int32(zkfiles.OpMulti),
+			int32(1), int32(zkfiles.OpCheck), string(jute("/zookeeper", int32(1))), int32(2), int64(1)),
+	})
+}
+
 // Between returns the transactions after one zxid, up to another.
 func (h History) Between(after, upTo zkfiles.Zxid) History {
 	var part History
