@@ -110,6 +110,7 @@ func TestAChangeIsJudgedByWhatAllRan(t *testing.T) {
 			c.after(h, e)
 			h.wants(e, "3.9.7", false)
 			h.untilStalls(e, v1alpha1.ReasonInvalidSpec)
+			h.awaitNoWrites() // a Pod that is down may still get the last valid revision, but only once
 			if !says(e, "spec.version", "3.7") {
 				t.Errorf("the status must say what the members ran: %s", e.Status.Activity)
 			}
