@@ -39,11 +39,11 @@ func anyServes(ctx context.Context, servers []zkconfig.Server) bool {
 	return false
 }
 
-// agentServes reports whether an agent's server serves, even if missing credentials make it unready.
+// agentServes reports whether an agent's server serves, even if missing credentials or a stall make it unready.
 func agentServes(ctx context.Context, addr string) bool {
 	if zkclient.IsReady(ctx, addr) {
 		return true
 	}
 	peer, err := zkclient.AskAgent(ctx, addr)
-	return err == nil && peer.Access.Problem != "" && peer.Epoch > 0
+	return err == nil && (peer.Access.Problem != "" || peer.Progress.Delayed || peer.Progress.Stall.Reason != "") && peer.Epoch > 0
 }

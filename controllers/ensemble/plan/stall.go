@@ -19,7 +19,7 @@ type Progress struct {
 // serverStalled restarts one server that makes no progress. Its Pod, revision and files stay, so
 // the step needs no valid spec. A stalled leader goes first, because it stalls its followers.
 func serverStalled(o *Observation) (Decision, bool) {
-	if o.Stop || o.Life.Ends || o.count(func(m *Member) bool { return m.Progress.Restartable }) == 0 {
+	if o.count(func(m *Member) bool { return m.Progress.Restartable }) == 0 {
 		return Decision{}, false
 	}
 	next := o.highest(func(m *Member) bool { return o.stalledLeader(m) && o.mayRestartServer(m) })
@@ -31,11 +31,10 @@ func serverStalled(o *Observation) (Decision, bool) {
 	}
 	if o.stalledLeader(next) && o.count(o.commits) > 0 {
 		if d, waits := o.waitsForDNS(o.set(o.commits)); waits {
-			d.Apply = false
 			return d, true
 		}
 	}
-	return Decision{Action: RestartServer, Reason: RestartingServer, Group: next.Group, Ordinal: next.Ordinal}, true
+	return o.restart(RestartServer, RestartingServer, next), true
 }
 
 func (m *Member) is(other *Member) bool { return m.Group == other.Group && m.Ordinal == other.Ordinal }

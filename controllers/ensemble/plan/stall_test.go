@@ -98,8 +98,9 @@ func TestServerStalled_DependsOnlyOnModeDataAndPeers(t *testing.T) {
 		"unreachable peer": {func(o *Observation) { o.PeerUnreachable = true }, false},
 	} {
 		o := stalling("stalled-leader follower follower")
+		o.Maintenance = MaintainWithoutRestarts
 		c.change(o)
-		if d := Next(o); (d.Action == RestartServer) != c.restarts || c.restarts && d.Apply {
+		if d := Next(o); (d.Action == RestartServer) != c.restarts || c.restarts && (d.Apply || d.Blocked == "") {
 			t.Errorf("%s: got %+v", name, d)
 		}
 	}

@@ -66,7 +66,7 @@ func dependenciesApplied(d plan.Decision, outcome *state.Outcome) bool {
 // on the object that it changes.
 func improvesSafety(d plan.Decision) bool {
 	switch d.Action {
-	case plan.CloseFormation, plan.RecordMembers, plan.ReplacePod, plan.MarkDeparted, plan.ExpandVolumes, plan.PermitRepair:
+	case plan.CloseFormation, plan.RecordMembers, plan.ReplacePod, plan.MarkDeparted, plan.ExpandVolumes, plan.RestartServer, plan.PermitRepair:
 		return true
 	default:
 		return false
