@@ -72,6 +72,8 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 	DescribeTable("lets two old disks that return together form no quorum", func(ctx SpecContext, recordsGo bool) {
 		life := got(zk.Get(ctx)).Status.Life
 		over := zk.Disturb("two old disks return", zk.Ordinals()...)
+		// The operator would restart the frozen servers.
+		must(zk.Change(ctx, InMode(v1alpha1.ModePause)))
 		must(zk.Signal(ctx, victims[0], "STOP")) // so the survivor has every write that is acknowledged from now on
 		written := time.Now()
 		Await(ctx, time.Minute, "two members commit", func(context.Context) error {
@@ -87,6 +89,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 			must(zk.RestoreDisk(ctx, victim, old[victim]))
 			zk.AwaitNewPod(ctx, before, time.Minute)
 		}
+		must(zk.Change(ctx, InMode(v1alpha1.ModeRun)))
 		if recordsGo {
 			_, back := zk.saveAndDelete(ctx)
 			defer back()

@@ -19,12 +19,12 @@ import (
 var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, func() {
 	zk := Running("frozen")
 
-	It("leave a server alone that is frozen for 30 seconds", Label("liveness"), func(ctx SpecContext) {
+	It("leave a server alone that is frozen for 15 seconds", Label("liveness"), func(ctx SpecContext) {
 		victim := zk.Leader()
 		before := got(zk.Pod(ctx, victim))
-		over := zk.Disturb("freeze the leader for 30 s", victim)
+		over := zk.Disturb("freeze the leader for 15 s", victim)
 		must(zk.Signal(ctx, victim, "STOP"))
-		Hold(ctx, 30*time.Second, "it is not restarted while frozen", func(ctx context.Context) error {
+		Hold(ctx, 15*time.Second, "it is not restarted while frozen", func(ctx context.Context) error {
 			return zk.compare(ctx, before, untouched)
 		})
 		must(zk.Signal(ctx, victim, "CONT"))
@@ -33,12 +33,12 @@ var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, func() {
 		must(zk.compare(ctx, before, untouched))
 	}, NodeTimeout(3*time.Minute))
 
-	It("restart a frozen server within 70 seconds", Label("liveness"), func(ctx SpecContext) {
+	It("restart a frozen server within 45 seconds", Label("liveness"), func(ctx SpecContext) {
 		victim := zk.Follower()
 		before := got(zk.Pod(ctx, victim))
 		over := zk.Disturb("freeze a follower permanently", victim)
 		must(zk.Signal(ctx, victim, "STOP"))
-		Await(ctx, 70*time.Second, "it is restarted", func(ctx context.Context) error {
+		Await(ctx, 45*time.Second, "it is restarted", func(ctx context.Context) error {
 			return zk.compare(ctx, before, restartedOnce)
 		})
 		zk.AwaitHealthy(ctx, healTimeout)

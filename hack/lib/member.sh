@@ -82,7 +82,20 @@ fill() {
   (($(stat --file-system --format %a "$folder") == 0)) || fail "the volume is not full"
 }
 
+# stop_thread NAME holds one thread with PTRACE_SEIZE and PTRACE_INTERRUPT, until the server is killed.
+stop_thread() {
+  local comm tid ptrace=101
+  [[ $(uname -m) != aarch64 ]] || ptrace=117
+  find_server
+  comm=$(grep -lsF "$1" "/proc/${server[0]}"/task/*/comm | head -1) || true
+  [[ -n $comm ]] || fail "there is no such thread"
+  tid=$(basename "${comm%/comm}")
+  setsid --fork perl -e "syscall($ptrace, \$_, $tid, 0, 0) for 0x4206, 0x4207; 1 while waitpid($tid, 0x40000000) > 0" </dev/null &>/dev/null
+  timeout 5 sh -c "until grep -q 'tracing stop' /proc/$tid/status; do sleep 0.05; done" || fail "the thread did not stop"
+}
+
 case $action in
+stop-thread=*) stop_thread "${action#*=}" ;;
 kill) offline true ;;
 freeze) find_server && kill -STOP "${server[@]}" ;;
 thaw) process java | xargs -r kill -CONT ;;

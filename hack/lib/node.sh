@@ -5,6 +5,7 @@
 #   hack/lib/node.sh mute|unmute NODE ADDRESS PORT...
 #   hack/lib/node.sh kill|freeze|thaw NODE PROGRAM
 #   hack/lib/node.sh isolate|reconnect NODE ADDRESS
+#   hack/lib/node.sh block|unblock NODE NAME [IPTABLES-MATCH...]
 #   hack/lib/node.sh block-dns|unblock-dns|reset NODE
 #   hack/lib/node.sh member NODE ACTION FOLDER [POD-UID]
 #   hack/lib/node.sh exec NODE COMMAND...
@@ -91,7 +92,7 @@ case $action in
 stop) "$ENGINE" kill --signal KILL "$node" >/dev/null ;;
 start | pause | unpause) "$ENGINE" "$action" "$node" >/dev/null ;;
 cut | heal) filter "$action" ;;
-mute | unmute) "$action" "${@:3}" ;;
+mute | unmute | block | unblock) "$action" "${@:3}" ;;
 kill) signal KILL "${3:-}" ;;
 freeze) signal STOP "${3:-}" ;;
 thaw) signal CONT "${3:-}" ;;

@@ -1,0 +1,149 @@
+package agent
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
+)
+
+// TestRealServersAreJudgedByProgress has no clients.
+func TestRealServersAreJudgedByProgress(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	for _, release := range zkserver.Releases {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			all := newRealEnsemble(t, release)
+			expectHeartbeatsOnly(all)
+			paused := inMode(all, "follower")
+			paused.signalServer(syscall.SIGSTOP)
+			paused.staysReady(8 * time.Second)
+			paused.signalServer(syscall.SIGCONT)
+			for _, c := range [][2]string{{"leader", "ProcessThread"}, {"leader", "SyncThread"}, {"follower", "QuorumPeer["}} {
+				inMode(all, c[0]).stallAndRestart(c[1])
+			}
+		})
+	}
+}
+
+// inMode waits until all servers make progress, and returns one that has a role.
+func inMode(all []*realPod, mode string) *realPod {
+	for _, m := range all {
+		m.eventually("it makes progress", func() bool { state, _ := m.state(); return state.Progress.Logging && !state.Progress.Delayed })
+	}
+	return all[slices.IndexFunc(all, func(m *realPod) bool { return m.srvr().Mode == mode })]
+}
+
+func (m *realPod) srvr() fourletter.Status {
+	status, err := fourletter.Srvr(m.t.Context(), m.client)
+	m.must(err)
+	return status
+}
+
+func (m *realPod) staysReady(length time.Duration) {
+	began := time.Now()
+	m.eventually("the time has passed", func() bool {
+		if state, _ := m.state(); !zkclient.IsReady(m.t.Context(), m.listen) || state.Progress.Stall.Reason != "" {
+			m.t.Fatalf("zk-%d is unready after %v: %+v", m.ordinal, time.Since(began), state.Progress)
+		}
+		return time.Since(began) >= length
+	})
+}
+
+// expectHeartbeatsOnly also checks that the leader's election connections have a short keepalive timer.
+func expectHeartbeatsOnly(all []*realPod) {
+	leader := inMode(all, "leader")
+	leader.staysReady(5 * time.Second) // the agents open their sessions
+	before := leader.srvr().Zxid
+	leader.staysReady(30 * time.Second)
+	if n := leader.srvr().Zxid - before; n < 3 || n > 8 {
+		leader.t.Errorf("an idle ensemble committed %d transactions in 30 s", n)
+	}
+	process, timers := "/proc/"+strconv.Itoa(leader.serverPID()), map[string]string{}
+	for _, table := range []string{"/net/tcp", "/net/tcp6"} {
+		content, _ := os.ReadFile(process + table) // IPv6 may be off
+		for line := range strings.Lines(string(content)) {
+			fields := strings.Fields(line)
+			timers["socket:["+fields[9]+"]"] = fields[5]
+		}
+	}
+	descriptors, err := os.ReadDir(process + "/fd")
+	leader.must(err)
+	if kept := slices.DeleteFunc(descriptors, func(fd os.DirEntry) bool {
+		target, _ := os.Readlink(process + "/fd/" + fd.Name())
+		return !strings.HasPrefix(timers[target], "02:00000") // keepalive, in hundredths of a second
+	}); len(kept) != len(all)-1 {
+		leader.t.Errorf("%d connections have a keepalive timer", len(kept))
+	}
+}
+
+func (m *realPod) stallAndRestart(thread string) {
+	m.stopThread(thread)
+	began, stall := time.Now(), agentapi.Stall{}
+	m.eventually("it stalls on "+thread, func() bool { state, _ := m.state(); stall = state.Progress.Stall; return stall.Reason != "" })
+	took := time.Since(began)
+	m.t.Logf("%s, after %v: %s", thread, took.Round(time.Second), stall.Message)
+	if took < 19*time.Second || took > 33*time.Second || zkclient.IsReady(m.t.Context(), m.listen) {
+		m.t.Errorf("with %s stopped, the member must be unready after 20 to 33 s", thread)
+	}
+	m.eventually("it accepts a restart", func() bool { state, _ := m.state(); stall = state.Progress.Stall; return stall.Nonce != "" })
+	restart := func(password string) error {
+		return new(zkclient.Client).CommandRestart(m.t.Context(), m.listen, agentapi.RestartSignature(agentapi.SuperuserDigest(password), stall.Nonce))
+	}
+	if err := restart("wrong"); !errors.Is(err, zkclient.ErrBadSignature) {
+		m.t.Errorf("a wrong signature: %v", err)
+	}
+	m.must(restart(password))
+	m.eventually("it exits", func() bool { return strings.Contains(m.logged(), "the operator restarted it") })
+	m.kill()
+	if dump, err := os.ReadFile(m.path("state/thread-dump.txt")); !strings.Contains(string(dump), `"`+thread) {
+		m.t.Errorf("the thread dump lacks %s: %v", thread, err)
+	}
+	m.launch()
+	m.awaitServing()
+	if err := restart(password); !errors.Is(err, zkclient.ErrStaleCommand) {
+		m.t.Errorf("a repeated command: %v", err)
+	}
+}
+
+// stopThread stops one thread of the server with ptrace, until the server is killed.
+func (m *realPod) stopThread(prefix string) {
+	const seize, interrupt = 0x4206, 0x4207
+	tasks, err := filepath.Glob("/proc/" + strconv.Itoa(m.serverPID()) + "/task/*")
+	m.must(err)
+	tid, err := strconv.Atoi(filepath.Base(tasks[slices.IndexFunc(tasks, func(task string) bool {
+		name, _ := os.ReadFile(task + "/comm") // the thread may have ended
+		return strings.HasPrefix(string(name), prefix)
+	})]))
+	m.must(err)
+	stopped := make(chan error)
+	go func() {
+		runtime.LockOSThread() // the tracer is this thread
+		for _, request := range []uintptr{seize, interrupt} {
+			if _, _, errno := syscall.Syscall6(syscall.SYS_PTRACE, request, uintptr(tid), 0, 0, 0, 0); errno != 0 {
+				stopped <- errno
+				return
+			}
+		}
+		close(stopped)
+		for {
+			if _, err := syscall.Wait4(tid, nil, syscall.WALL, nil); errors.Is(err, syscall.ECHILD) {
+				return
+			}
+		}
+	}()
+	m.must(<-stopped)
+}
