@@ -82,20 +82,52 @@ fill() {
   (($(stat --file-system --format %a "$folder") == 0)) || fail "the volume is not full"
 }
 
-# stop_thread NAME holds one thread with PTRACE_SEIZE and PTRACE_INTERRUPT, until the server is killed.
-stop_thread() {
-  local comm tid ptrace=101
+# stop_threads NAME LINES holds threads with PTRACE_SEIZE and PTRACE_INTERRUPT, until the server is killed.
+# LINES is a sed address in the list of matching threads, oldest first. Linux keeps 15 characters of a name.
+stop_threads() {
+  local tids tid ptrace=101
   [[ $(uname -m) != aarch64 ]] || ptrace=117
   find_server
-  comm=$(grep -lsF "$1" "/proc/${server[0]}"/task/*/comm | head -1) || true
-  [[ -n $comm ]] || fail "there is no such thread"
-  tid=$(basename "${comm%/comm}")
-  setsid --fork perl -e "syscall($ptrace, \$_, $tid, 0, 0) for 0x4206, 0x4207; 1 while waitpid($tid, 0x40000000) > 0" </dev/null &>/dev/null
-  timeout 5 sh -c "until grep -q 'tracing stop' /proc/$tid/status; do sleep 0.05; done" || fail "the thread did not stop"
+  mapfile -t tids < <(ps -L -o tid=,comm= -p "${server[0]}" | awk -v name="${1:0:15}" 'index($2, name) == 1 { print $1 }' | sed -n "$2p")
+  ((${#tids[@]})) || fail "there is no such thread"
+  for tid in "${tids[@]}"; do
+    setsid --fork perl -e "syscall($ptrace, \$_, $tid, 0, 0) for 0x4206, 0x4207; 1 while waitpid($tid, 0x40000000) > 0" </dev/null &>/dev/null
+    timeout 5 sh -c "until grep -q 'tracing stop' /proc/$tid/status; do sleep 0.05; done" || fail "the thread did not stop"
+  done
+}
+
+# A thread continues when its tracer exits.
+resume_threads() {
+  local pid
+  [[ -n $uid ]] || fail "the UID of the Pod is missing"
+  for pid in $(process java); do
+    { grep -hs '^TracerPid:' "/proc/$pid"/task/*/status || true; } | awk '$2 { print $2 }' | xargs -r kill
+  done
+}
+
+# freeze_disk blocks writes to the volume while a marker file exists, and for at most three minutes,
+# because a process that waits for a frozen file system cannot be killed.
+freeze_disk() {
+  local device
+  device=$(findmnt --noheadings --first-only --output SOURCE --mountpoint "$folder") || true
+  [[ $device =~ ^/dev/loop[0-9]+$ && -f $folder.img ]] || fail "the volume shares the host's disk; see Volumes in hack/README.md"
+  touch "$folder.frozen"
+  # shellcheck disable=SC2016 # expanded by the inner shell
+  setsid --fork sh -c 'for _ in $(seq 180); do sleep 1; [ -e "$0.frozen" ] || exit; done; fsfreeze --unfreeze "$0"; rm "$0.frozen"' "$folder" </dev/null &>/dev/null
+  fsfreeze --freeze "$folder"
+}
+
+thaw_disk() {
+  [[ -e $folder.frozen ]] || return 0
+  fsfreeze --unfreeze "$folder"
+  rm "$folder.frozen"
 }
 
 case $action in
-stop-thread=*) stop_thread "${action#*=}" ;;
+stop-thread=*) stop_threads "${action#*=}" 1 ;;
+stop-newest-thread=*) stop_threads "${action#*=}" '$' ;;
+stop-threads=*) stop_threads "${action#*=}" '1,$' ;;
+resume-threads | freeze-disk | thaw-disk) "${action//-/_}" ;;
 kill) offline true ;;
 freeze) find_server && kill -STOP "${server[@]}" ;;
 thaw) process java | xargs -r kill -CONT ;;

@@ -84,6 +84,8 @@ signal() { on "$node" pkill --signal "$1" --full "^${2:?which program}( |$)"; }
 reset() {
   on "$node" true 2>/dev/null || "$ENGINE" start "$node" >/dev/null
   [[ $node != "$CONTROL_PLANE" ]] || signal CONT kube-apiserver
+  # shellcheck disable=SC2016 # expanded in the node
+  on "$node" sh -c 'for marker in /var/local-path-provisioner/*.frozen; do [ ! -e "$marker" ] || fsfreeze --unfreeze "${marker%.frozen}"; rm -f "$marker"; done'
   unblock '.*'
   on "$node" sh -c 'rm -f /var/local-path-provisioner/*/filler'
 }
