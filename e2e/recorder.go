@@ -80,6 +80,9 @@ func resourceOf(live *v1alpha1.ZooKeeperEnsemble) *history.Resource {
 	}
 	for _, m := range status.Members {
 		out.Members[m.Pod] = string(m.Health)
+		if m.Reason == "NoProgress" {
+			out.NoProgress = append(out.NoProgress, m.Pod)
+		}
 	}
 	return out
 }

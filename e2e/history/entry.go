@@ -127,6 +127,7 @@ type Resource struct {
 	ReadyReplicas      int32             `json:"readyReplicas,omitempty"`
 	Members            map[string]string `json:"members,omitempty"` // health by the name of the Pod
 	Activity           string            `json:"activity,omitempty"`
+	NoProgress         []string          `json:"noProgress,omitempty"` // the members with that reason
 }
 
 // PodAbsent is the phase of a Pod that does not exist.

@@ -51,6 +51,12 @@ func (w *statusWatch) readyBeforePod(name string) bool {
 	return w.status.Conditions["Ready"] == "True" && w.status.Reasons["Ready"] == "AsSpecified" && w.hasPod(name) && !w.pods[name].Ready
 }
 
+// stalled reports whether the status says that a disturbed member makes no progress. Such a server
+// still tells the watcher that it serves.
+func (w *statusWatch) stalled(name string) bool {
+	return w.faults.cover(name) && slices.Contains(w.status.NoProgress, name)
+}
+
 // wrong lists the statements of the status that the servers contradict.
 func (w *statusWatch) wrong(at time.Time) []string {
 	if w.status == nil || w.absent() || len(w.view) == 0 || w.faults.cover(Operator) {
@@ -68,7 +74,7 @@ func (w *statusWatch) wrong(at time.Time) []string {
 	case available != "True" && serving && commits && !founds:
 		out = append(out, fmt.Sprintf("Available is %q, and %s leads a majority and commits", available, leader))
 	}
-	if serving && w.status.Leader != leader {
+	if serving && w.status.Leader != leader && !w.stalled(leader) {
 		out = append(out, fmt.Sprintf("leader is %q, and %s leads", w.status.Leader, leader))
 	}
 	members := w.members()
@@ -81,7 +87,7 @@ func (w *statusWatch) wrong(at time.Time) []string {
 		if w.readyBeforePod(name) {
 			out = append(out, fmt.Sprintf("Ready is True, and the Pod %s is not Ready", name))
 		}
-		if (health == "Serving") != state.Serves() {
+		if (health == "Serving") != (state.Serves() && !w.stalled(name)) {
 			out = append(out, fmt.Sprintf("the health of %s is %q, and it is %s", name, health, state))
 		}
 	}

@@ -133,3 +133,24 @@ func TestReadyWithAnUnreadyPodIsFound(t *testing.T) {
 		newScenario().add(pod).calm(20, healthy(), asSpecified).wants(t, rules...)
 	}
 }
+
+func TestOnlyADisturbedMemberMayReportNoProgress(t *testing.T) {
+	stalled := func(r *Resource) {
+		unready("zk-2")(r)
+		r.Leader, r.NoProgress = "", []string{"zk-2"}
+	}
+	for disturbed, rules := range map[string][]string{"zk-2": nil, "zk-0": {"a true status", "a true status"}} {
+		newScenario().add(Entry{Kind: Fault, Text: "stop a thread", Members: []string{disturbed}}).calm(30, healthy(), stalled).wants(t, rules...)
+	}
+}
+
+func TestWritesResumeAfterTheLastPause(t *testing.T) {
+	s := newScenario().ack().pass(30)
+	from := s.at
+	s.pass(1).ack().pass(20).ack().pass(4).ack().pass(1).ack()
+	for length, want := range map[time.Duration]time.Duration{3 * time.Second: 25 * time.Second, 5 * time.Second: 21 * time.Second, 25 * time.Second: 0} {
+		if got := WritesResumed(s.entries, from, length); got != want {
+			t.Errorf("pauses of %s: got %s, want %s", length, got, want)
+		}
+	}
+}

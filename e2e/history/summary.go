@@ -53,6 +53,22 @@ func Summarise(entries []Entry, from, to time.Time) Summary {
 	return s
 }
 
+// WritesResumed returns the time from a moment to the end of the last pause between acknowledgements
+// that had at least a length. It is 0 if there was no such pause.
+func WritesResumed(entries []Entry, from time.Time, length time.Duration) (resumed time.Duration) {
+	last := from
+	for _, e := range entries {
+		if e.Kind != Acked || e.At.Before(from) {
+			continue
+		}
+		if e.At.Sub(last) >= length {
+			resumed = e.At.Sub(from)
+		}
+		last = e.At
+	}
+	return resumed
+}
+
 // sinceLater is the time since the later of two moments, 0 when the first of
 // them is unknown.
 func sinceLater(at, first, second time.Time) time.Duration {
