@@ -90,7 +90,8 @@ var _ = Describe("A member with unusable files", Ordered, ContinueOnFailure, Lab
 		got(other.run(ctx, "freeze"))
 		// The leader still claims a quorum until syncLimit is over, but commits nothing.
 		must(zk.Change(ctx, RepairPolicy(v1alpha1.RepairAutomatic)))
-		Hold(ctx, 25*time.Second, "it keeps its files", waits(ordinal, member, "CorruptLog"))
+		// After 20 s the operator would restart the frozen server.
+		Hold(ctx, 15*time.Second, "it keeps its files", waits(ordinal, member, "CorruptLog"))
 		got(other.run(ctx, "thaw"))
 		expectRepaired(ctx, member, "log.")
 		thawed()

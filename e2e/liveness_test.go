@@ -46,6 +46,23 @@ var _ = Describe("Liveness and readiness", Ordered, ContinueOnFailure, func() {
 		must(zk.compare(ctx, before, restartedOnce))
 	}, NodeTimeout(4*time.Minute))
 
+	It("restart a frozen server while the operator is paused", Label("liveness"), func(ctx SpecContext) {
+		victim := zk.Followers()[1]
+		before := got(zk.Pod(ctx, victim))
+		over := zk.Disturb("freeze a follower of a paused ensemble", victim)
+		must(zk.Change(ctx, InMode(v1alpha1.ModePause)))
+		must(zk.Signal(ctx, victim, "STOP"))
+		Hold(ctx, 45*time.Second, "the operator does not restart it", func(ctx context.Context) error {
+			return zk.compare(ctx, before, untouched)
+		})
+		Await(ctx, 75*time.Second, "the kubelet restarts it", func(ctx context.Context) error {
+			return zk.compare(ctx, before, restartedOnce)
+		})
+		must(zk.Change(ctx, InMode(v1alpha1.ModeRun)))
+		zk.AwaitHealthy(ctx, healTimeout)
+		over()
+	}, NodeTimeout(5*time.Minute))
+
 	It("keep clients from a server without quorum and do not restart it", Label("readiness"), func(ctx SpecContext) {
 		survivor := zk.Follower()
 		before := got(zk.Pod(ctx, survivor))

@@ -70,6 +70,26 @@ var _ = Describe("A server that runs and makes no progress", Ordered, ContinueOn
 	}, NodeTimeout(4*time.Minute))
 })
 
+var _ = Describe("A stuck leader without clients", Label("progress"), func() {
+	It("is named and restarted", func(ctx SpecContext) {
+		zk := Unwatched(NewNamespace(ctx, "idle"), "idle")
+		must(zk.Create(ctx))
+		zk.AwaitReady(ctx)
+		before, leader := zk.pods(ctx), zk.ordinal(got(zk.Get(ctx)).Status.Leader)
+		member := got(zk.hosted(ctx, leader))
+		got(member.run(ctx, "stop-thread=ProcessThread"))
+		from := time.Now()
+		awaitSince(ctx, from, detectionLimit, "the status is right", func(ctx context.Context) error {
+			return errors.Join(zk.hasReason(ctx, leader, "NoProgress"), zk.says(ctx, v1alpha1.ConditionAvailable, "False"))
+		})
+		awaitSince(ctx, from, recoveryLimit, "it is available again", func(ctx context.Context) error {
+			return zk.says(ctx, v1alpha1.ConditionAvailable, "True")
+		})
+		zk.AwaitReady(ctx)
+		must(errors.Join(zk.compare(ctx, member.pod, restartedOnce), zk.allUntouched(before, member.pod.Name)(ctx)))
+	}, NodeTimeout(6*time.Minute))
+})
+
 var _ = Describe("Blocked election connections", Ordered, ContinueOnFailure, Label("progress"), func() {
 	zk := Running("blocked")
 
