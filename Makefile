@@ -1,6 +1,6 @@
 # Every recipe is one script or one command: what they do and where they cache
 # is in hack/README.md. Variables: VERSION (of image or release), SHARD and LABELS (e2e), FUZZTIME,
-# SEED, CASES, CASE, DURATION and ENSEMBLES (chaos), SIGNING_KEY (release), SHARE_CACHE (release-check).
+# PART, SEED, CASES, CASE, DURATION and ENSEMBLES (chaos), SIGNING_KEY (release), SHARE_CACHE (release-check).
 
 SHELL := /usr/bin/env bash -euo pipefail
 MAKEFLAGS += --no-print-directory
@@ -37,7 +37,7 @@ compat: ## Check that nothing released was removed or changed. make test include
 e2e: ## Run all end-to-end shards in turn, one SHARD, or the specs that LABELS selects.
 	@hack/e2e.sh "$(LABELS)"
 
-chaos: ## Inject seeded random faults during rolls, scaling, TLS changes and backups.
+chaos: ## Inject seeded random faults during rolls, scaling, TLS changes and backups, and stall members.
 	@hack/chaos.sh
 
 cluster: ## Make the test cluster, or repair it.

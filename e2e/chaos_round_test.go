@@ -202,31 +202,39 @@ func checkOperations(ops []linear.Op) error {
 	return report.Err()
 }
 
-// judge checks the history and returns the results. After a failure it dumps and deletes the ensemble.
+// judge returns the results of the round.
 func (t *chaosTrial) judge(ctx context.Context) []chaos.Result {
-	entries, now := t.zk.Log.Entries(), time.Now()
-	for _, violation := range history.CheckData(entries, now) {
-		if !violation.At.Before(t.judged) {
-			t.err = errors.Join(errors.New(violation.String()), t.err)
-		}
-	}
-	tellError(writeHistory(t.dir, history.Between(entries, t.began, now)))
-	t.judged = now
-	if t.err == nil {
+	if t.err = t.conclude(ctx, t.dir, t.began, t.err); t.err == nil {
 		return t.results
 	}
-	logf("%s failed: %v", t.dir, t.err)
 	for i := range t.results {
 		if i == 0 || !t.ended[i].IsZero() {
 			t.results[i].Verdict, t.results[i].Detail = chaos.Failed, t.err.Error()
 		}
 	}
-	t.zk.watch.failed = true
-	if t.zk.Namespace != "" {
+	return t.results
+}
+
+// conclude adds the violations in the history to err. After a failure it dumps and deletes the ensemble.
+func (l *chaosLane) conclude(ctx context.Context, dir string, began time.Time, err error) error {
+	entries, now := l.zk.Log.Entries(), time.Now()
+	for _, violation := range history.CheckData(entries, now) {
+		if !violation.At.Before(l.judged) {
+			err = errors.Join(errors.New(violation.String()), err)
+		}
+	}
+	tellError(writeHistory(dir, history.Between(entries, began, now)))
+	l.judged = now
+	if err == nil {
+		return nil
+	}
+	logf("%s failed: %v", dir, err)
+	l.zk.watch.failed = true
+	if l.zk.Namespace != "" {
 		dumping, cancel := context.WithTimeout(ctx, 2*time.Minute)
 		defer cancel()
-		t.zk.dump(dumping, t.dir)
+		l.zk.dump(dumping, dir)
 	}
-	t.discard(ctx)
-	return t.results
+	l.discard(ctx)
+	return err
 }

@@ -39,7 +39,7 @@ const (
 	chaosOvertime = 20 * time.Minute
 )
 
-var _ = Describe("Random faults", Ordered, Serial, Label("chaos"), func() {
+var _ = Describe("Random faults", Ordered, Serial, Label("chaos", "chaos-random"), func() {
 	if chaosCases == 0 {
 		return // only hack/chaos.sh runs this spec, which is in no shard
 	}
@@ -47,6 +47,7 @@ var _ = Describe("Random faults", Ordered, Serial, Label("chaos"), func() {
 
 	It("lose no write, and need no person", func(ctx SpecContext) {
 		run, cases := newChaosRun(), chaosCases
+		run.print("\n`make chaos PART=random SEED=%d CASES=%d ENSEMBLES=%d` with ZooKeeper %s\n\n%s", chaosSeed, chaosCases, chaosEnsembles, zookeeperVersion, chaos.Header)
 		rounds := chaos.Schedule(uint64(chaosSeed), max(cases, chaosCase), chaosEnsembles)
 		if chaosCase > 0 {
 			single, _ := chaos.Single(rounds, chaosCase)
@@ -84,7 +85,10 @@ func newChaosRun() *chaosRun {
 	GinkgoHelper()
 	run := &chaosRun{dir: filepath.Join(artifacts, "chaos"), began: time.Now()}
 	must(os.MkdirAll(run.dir, 0o755))
-	table, log := got(os.Create(filepath.Join(run.dir, "table.md"))), got(os.Create(filepath.Join(run.dir, "log.txt")))
+	open := func(name string) *os.File { // both parts write to the same files
+		return got(os.OpenFile(filepath.Join(run.dir, name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644))
+	}
+	table, log := open("table.md"), open("log.txt")
 	run.out = io.MultiWriter(table, os.Stdout)
 	GinkgoWriter.TeeTo(log)
 	for index := range chaosEnsembles {
@@ -98,7 +102,6 @@ func newChaosRun() *chaosRun {
 		must(log.Close())
 		must(table.Close())
 	}, NodeTimeout(time.Minute))
-	run.print("\n`make chaos SEED=%d CASES=%d ENSEMBLES=%d` with ZooKeeper %s\n\n%s", chaosSeed, chaosCases, chaosEnsembles, zookeeperVersion, chaos.Header)
 	return run
 }
 
@@ -153,6 +156,8 @@ type chaosLane struct {
 	shape chaos.Shape
 	// judged is the end of the history that earlier cases account for.
 	judged time.Time
+	// overrides change the spec of each new ensemble.
+	overrides []Change
 }
 
 // prepare provides a healthy ensemble of a shape.
@@ -175,6 +180,9 @@ func (l *chaosLane) create(ctx context.Context, shape chaos.Shape) error {
 		ArchivedTo(v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}),
 	)
 	spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
+	for _, change := range l.overrides {
+		change(&spec)
+	}
 	zk := (&Ensemble{Name: fmt.Sprintf("chaos%c", 'a'+l.index), spec: spec, Log: &history.Log{}, lightClients: true}).Knowing(5, 1)
 	zk.workload = treemodel.Options{Seed: uint64(chaosSeed), Clients: 4, Rate: 8, Fill: 200, FillBytes: 1500, Reuse: true}
 	l.zk, l.shape, l.judged = zk, shape, time.Time{}

@@ -18,7 +18,11 @@ type hostedMember struct {
 
 // hosted locates a member whose Pod runs.
 func (e *Ensemble) hosted(ctx context.Context, ordinal int) (hostedMember, error) {
-	pod, err := e.Pod(ctx, ordinal)
+	return e.hostedNamed(ctx, e.Member(ordinal))
+}
+
+func (e *Ensemble) hostedNamed(ctx context.Context, name string) (hostedMember, error) {
+	pod, err := e.podNamed(ctx, name)
 	if err != nil {
 		return hostedMember{}, err
 	}
@@ -26,7 +30,7 @@ func (e *Ensemble) hosted(ctx context.Context, ordinal int) (hostedMember, error
 		return hostedMember{}, fmt.Errorf("the Pod %s does not run", pod.Name)
 	}
 	core := e.cluster.Kube.CoreV1()
-	claim, err := core.PersistentVolumeClaims(e.Namespace).Get(ctx, e.claim(ordinal, DataVolume), metav1.GetOptions{})
+	claim, err := core.PersistentVolumeClaims(e.Namespace).Get(ctx, string(DataVolume)+"-"+name, metav1.GetOptions{})
 	if err != nil {
 		return hostedMember{}, err
 	}

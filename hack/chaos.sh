@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
 # Injects seeded random faults during rolling updates, scaling, TLS changes and
-# backups. e2e/README.md describes the cases and the verdicts.
+# backups, and stalls members in each role. e2e/README.md describes the cases and the verdicts.
 #
-#   [SEED=N] [CASES=100] [DURATION=60m] [ENSEMBLES=2] hack/chaos.sh
-#   SEED=N CASE=N [ENSEMBLES=2] hack/chaos.sh       repeat one case
+#   [PART=random|stalls] [SEED=N] [CASES=100] [DURATION=60m] [ENSEMBLES=2] hack/chaos.sh
+#   SEED=N CASE=N [ENSEMBLES=2] hack/chaos.sh       repeat one random case
+#   PART=stalls CASE=N hack/chaos.sh                repeat one stall
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib/lib.sh"
 
-[[ -z ${CASE:-} || -n ${SEED:-} ]] || die "CASE needs the SEED of the run that it repeats. The first line of its table has it."
+part=${PART:-${CASE:+random}}
+[[ $part =~ ^(random|stalls)?$ ]] || die "PART is '$part'. Use random or stalls, or omit it to run both."
+[[ -z ${CASE:-} || $part == stalls || -n ${SEED:-} ]] || die "CASE needs the SEED of the run that it repeats. The first line of its table has it."
 export E2E_CHAOS_SEED=${SEED:-$(date +%s)} E2E_CHAOS_CASES=${CASES:-100} E2E_CHAOS_CASE=${CASE:-}
 export E2E_CHAOS_DURATION=${DURATION:-60m} E2E_CHAOS_ENSEMBLES=${ENSEMBLES:-2}
 export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
@@ -29,4 +32,4 @@ finish() {
 rm -rf "$E2E_ARTIFACTS/chaos"
 trap finish EXIT
 # One process prints the rows as they come. The spec has its own time limit.
-SHARD='' E2E_PROCS=1 E2E_TIMEOUT=10000h "$HACK/e2e.sh" chaos
+SHARD='' E2E_PROCS=1 E2E_TIMEOUT=10000h "$HACK/e2e.sh" "chaos${part:+-$part}"

@@ -40,15 +40,38 @@ const Header = "| Case | Fault | Target | Operation | Recovered | Ready | Verdic
 
 // Row formats the result as a row of the table.
 func (r Result) Row() string {
-	fault, verdict := string(r.Case.Fault), string(r.Verdict)
+	fault := string(r.Case.Fault)
 	if r.Case.Length > 0 {
 		fault += " for " + r.Case.Length.String()
 	}
-	if r.Detail != "" {
-		verdict += fmt.Sprintf(": %.300s", strings.Join(strings.Fields(strings.ReplaceAll(r.Detail, "|", "/")), " "))
-	}
 	return fmt.Sprintf("| %3d | %-25s | %-15s | %-18s | %7s | %7s | %s |",
-		r.Case.Number, fault, cmp.Or(r.Target, "-"), r.Operation, seconds(r.Recovered), seconds(r.Ready), verdict)
+		r.Case.Number, fault, cmp.Or(r.Target, "-"), r.Operation, seconds(r.Recovered), seconds(r.Ready), r.verdictCell())
+}
+
+func (r Result) verdictCell() string {
+	if r.Detail == "" {
+		return string(r.Verdict)
+	}
+	return fmt.Sprintf("%s: %.300s", r.Verdict, strings.Join(strings.Fields(strings.ReplaceAll(r.Detail, "|", "/")), " "))
+}
+
+// StallResult is the result of a [Stall]. Its times count from the start of the fault.
+type StallResult struct {
+	Result
+	// Detected is the time until the member is unready and the status says that it does not serve.
+	Detected time.Duration
+	// Resumed is the time until the last pause in writes ended, or zero if there was none.
+	Resumed   time.Duration
+	Elections int
+}
+
+// StallHeader starts the Markdown table of stalls.
+const StallHeader = "| Case | Fault | Role | Detected | Writes resumed | Ready | Elections | Verdict |\n| --- | --- | --- | --- | --- | --- | --- | --- |"
+
+// Row formats the result as a row of the table of stalls.
+func (r StallResult) Row() string {
+	return fmt.Sprintf("| %3d | %-34s | %-8s | %7s | %7s | %7s | %d | %s |",
+		r.Case.Number, r.Case.Fault, r.Target, seconds(r.Detected), seconds(r.Resumed), seconds(r.Ready), r.Elections, r.verdictCell())
 }
 
 func seconds(d time.Duration) string {
