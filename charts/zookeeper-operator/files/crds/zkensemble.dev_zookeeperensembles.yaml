@@ -5410,8 +5410,8 @@ spec:
                         reason is why the member is not serving, if known. Loading, Reloading and Synchronizing
                         are progress. Failures are DiskFull, NotWritable, CorruptLog, CorruptSnapshot,
                         IncompleteLog, InconsistentEpoch, RecordTooLarge, HeapExhausted, OOMKilled, SyncTimeout,
-                        LoadTimeout, Diverged, LivenessProbeFailed, Evicted, InitContainerFailed, Killed and
-                        ServerError. Later releases may add values.
+                        LoadTimeout, NoProgress, NotJoining, Diverged, LivenessProbeFailed, Evicted,
+                        InitContainerFailed, Killed and ServerError. Later releases may add values.
                       maxLength: 64
                       type: string
                     repair:
@@ -5538,7 +5538,7 @@ spec:
                   certificateExpires:
                     description: |-
                       certificateExpires is the earliest expiry time of the certificates that members present
-                      to clients.
+                      to clients, including the CA certificates in their chains.
                     format: date-time
                     type: string
                   certificateRenewBy:
