@@ -132,7 +132,7 @@ metadata:
   annotations:
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks
-    zkensemble.dev/template-hash: 7369e694ed
+    zkensemble.dev/template-hash: 2e6b261cc4
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
