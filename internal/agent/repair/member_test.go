@@ -155,7 +155,7 @@ func (m *member) run(committed zkfiles.Zxid) (end func()) {
 func (m *member) losePower(end func()) {
 	mark := m.folders().readWatermark()
 	end()
-	m.must(m.folders().writeWatermark(mark, false))
+	m.must(m.folders().writeWatermark(mark))
 	m.restart()
 }
 

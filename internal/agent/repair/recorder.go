@@ -177,7 +177,7 @@ func (r *recorder) raise(zxid zkfiles.Zxid) error {
 		return nil
 	}
 	raised := r.mark.with(zxid)
-	if err := r.writeWatermark(raised, len(r.mark.Committed) == 0); err != nil {
+	if err := r.writeWatermark(raised); err != nil {
 		return err
 	}
 	r.mark = raised
@@ -191,7 +191,7 @@ func (r *recorder) recordEnd() error {
 	if err != nil || end.zxid == 0 {
 		return err
 	}
-	return r.writeWatermark(watermark{Committed: r.mark.Committed, End: end.zxid, Epochs: r.epochs()}, true)
+	return r.writeWatermark(watermark{Committed: r.mark.Committed, End: end.zxid, Epochs: r.epochs()})
 }
 
 // syncFile ignores a file that was purged meanwhile.

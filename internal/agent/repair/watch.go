@@ -22,7 +22,7 @@ func (g *Guard) Watch(ctx context.Context, server Server) (ended func(), err err
 	r := &recorder{folders: g.folders(), mark: g.folders().readWatermark()}
 	if r.mark.End != 0 {
 		r.mark = watermark{Committed: r.mark.Committed}
-		if err := r.writeWatermark(r.mark, true); err != nil {
+		if err := r.writeWatermark(r.mark); err != nil {
 			return nil, err
 		}
 	}

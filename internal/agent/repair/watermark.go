@@ -14,7 +14,7 @@ import (
 const (
 	watermarkFile = "watermark"
 	// watermarkSize is one disk sector. The file is overwritten in place, so an update needs
-	// neither free space nor an fsync: after a power loss it has this value or an earlier one.
+	// no free space, and after a power loss it has this value or the previous one.
 	watermarkSize = 512
 	// markedEpochs is how many epochs fit into that size.
 	markedEpochs = 16
@@ -57,7 +57,7 @@ func (f folders) readWatermark() watermark {
 	return w
 }
 
-func (f folders) writeWatermark(w watermark, durably bool) error {
+func (f folders) writeWatermark(w watermark) error {
 	content, err := json.Marshal(w)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (f folders) writeWatermark(w watermark, durably bool) error {
 		return err
 	}
 	_, err = file.Write(fmt.Appendf(nil, "%-*s\n", watermarkSize-1, content))
-	if err == nil && durably {
+	if err == nil {
 		err = file.Sync()
 	}
 	return errors.Join(err, file.Close())
