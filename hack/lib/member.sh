@@ -96,6 +96,22 @@ stop_threads() {
   done
 }
 
+# stop_acceptor PORT stops the thread that waits for connections at a port. All of Netty's threads have the same name.
+stop_acceptor() {
+  local inode tid epoll line=0
+  find_server
+  inode=$(awk -v port="$(printf ':%04X$' "$1")" '$2 ~ port && $4 == "0A" { print $10 }' "/proc/${server[0]}"/net/tcp*)
+  for tid in $(ps -L -o tid=,comm= -p "${server[0]}" | awk '/epollEventLoop/ { print $1 }'); do
+    line=$((line + 1))
+    read -r _ epoll _ <"/proc/$tid/syscall"
+    if grep -qs "ino:$(printf %x "$inode") " "/proc/$tid/fdinfo/$((epoll))"; then
+      stop_threads epollEventLoop "$line"
+      return
+    fi
+  done
+  fail "no thread waits at that port"
+}
+
 # A thread continues when its tracer exits.
 resume_threads() {
   local pid
@@ -126,6 +142,7 @@ thaw_disk() {
 case $action in
 stop-thread=*) stop_threads "${action#*=}" 1 ;;
 stop-newest-thread=*) stop_threads "${action#*=}" '$' ;;
+stop-acceptor=*) stop_acceptor "${action#*=}" ;;
 stop-threads=*) stop_threads "${action#*=}" '1,$' ;;
 resume-threads | freeze-disk | thaw-disk) "${action//-/_}" ;;
 kill) offline true ;;

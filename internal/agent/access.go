@@ -26,6 +26,8 @@ func (a *Agent) prepareAccess() error {
 	if a.requiredAuth != "" {
 		set("enforce.auth.enabled", "true")
 		set("enforce.auth.schemes", a.requiredAuth)
+	}
+	if a.requiredAuth != "" || a.requestClientCerts {
 		if err := a.clientKeys.AdmitAgent(); err != nil {
 			return err
 		}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -17,7 +16,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/sasl"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // credentials is the state of the certificates and secrets that the server uses.
@@ -38,11 +36,7 @@ func (c *credentials) setTLS(health keys.Health) {
 
 // readConfig records the settings of the zoo.cfg that the server starts with.
 func (c *credentials) readConfig(configFile string) error {
-	text, err := os.ReadFile(configFile)
-	if err != nil {
-		return err
-	}
-	properties, err := zkconfig.Parse(string(text))
+	properties, err := readProperties(configFile)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	clientAuth, _ := properties.Get("ssl.clientAuth")

@@ -32,9 +32,15 @@ func (a *Agent) checkProgress(ctx context.Context, probed *probe.Member, propert
 		},
 		Explained: func() bool {
 			served, _ := probed.LastServed()
-			catchUp.Reset() // a restart does not help a server that keeps starting over
-			return !saved && served.IsZero() || a.health.current.Load() != nil || catchUp.Diagnose(pid, time.Now()) != nil
+			fault := a.health.current.Load()
+			known := fault != nil && fault.Reason != agentapi.SyncTimeout // after which a working server connects again
+			return !saved && served.IsZero() || known || catchUp.Busy(pid, served, time.Now())
 		},
+	}
+	if clientAuth, _ := properties.Get("ssl.clientAuth"); clientAuth == "need" && a.requestClientCerts {
+		server.DialTLS = a.clientKeys.Dial
+	} else if a.clientTLS {
+		server.DialTLS = a.clientKeys.DialAnonymously // the server logs each certificate
 	}
 	if a.LogDir != a.DataDir {
 		server.DataFile = filepath.Join(a.DataDir, "myid")

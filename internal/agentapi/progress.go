@@ -29,6 +29,8 @@ type Stall struct {
 	LimitSeconds int32 `json:"limitSeconds,omitempty"`
 	// Leader means that the server last responded as a leader.
 	Leader bool `json:"leader,omitempty"`
+	// Leaving means that a server that is not joining still has threads of its last quorum, so it cannot vote.
+	Leaving bool `json:"leaving,omitempty"`
 	// Unreachable has the IDs of the voters to which a server that is not joining cannot connect.
 	Unreachable []int64 `json:"unreachable,omitempty"`
 	// Nonce identifies this stall in a [RestartSignature]. It is empty while the agent refuses a restart.

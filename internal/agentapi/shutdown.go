@@ -4,6 +4,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"strings"
 )
 
 // SkipShutdownDelayPath accepts a POST at [AgentPort], with a [ShutdownSignature] appended. It stops nothing, but
@@ -16,7 +17,7 @@ func ShutdownSignature(digest, podUID string) string {
 }
 
 func sign(digest, text string) string {
-	mac := hmac.New(sha256.New, []byte(digest))
+	mac := hmac.New(sha256.New, []byte(strings.TrimSpace(digest))) // an edited Secret may end in a newline
 	mac.Write([]byte(text))
 	return hex.EncodeToString(mac.Sum(nil))
 }

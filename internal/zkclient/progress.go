@@ -40,6 +40,9 @@ func (s ProgressSession) Heartbeat() error {
 	return s.send(opMulti, header(appendInt(appendText(header(nil, opCheck, 0), progressPath), anyVersion), opError, 1))
 }
 
+// Zxid returns the last transaction that the server had applied at its last response.
+func (s ProgressSession) Zxid() uint64 { return uint64(max(s.p.zxid, 0)) }
+
 // Close ends the session.
 func (s ProgressSession) Close() { s.p.close() }
 

@@ -55,6 +55,18 @@ func (d *Detector) Diagnose(pid int, now time.Time) *agentapi.Diagnosis {
 	}
 }
 
+// Busy is like [Detector.Diagnose], but each new attempt gets the whole allowance, because a restart does not help
+// a server that keeps starting over. served is when it last served.
+func (d *Detector) Busy(pid int, served, now time.Time) bool {
+	reason := d.inspect(filepath.Join("/proc", strconv.Itoa(pid)))
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if reason != d.reason || served.After(d.since) {
+		d.reason, d.since = reason, now
+	}
+	return reason != "" && now.Sub(d.since) <= agentapi.LoadAllowance
+}
+
 // Reset records that the server serves again.
 func (d *Detector) Reset() {
 	d.mu.Lock()

@@ -32,11 +32,18 @@ func (c *Clients) AdmitAgent() error {
 }
 
 // Dial connects to the server with the certificate of [Clients.AdmitAgent].
-func (c *Clients) Dial(ctx context.Context) (net.Conn, error) {
+func (c *Clients) Dial(ctx context.Context) (net.Conn, error) { return c.dial(ctx, c.agent) }
+
+// DialAnonymously connects to the server without a certificate.
+func (c *Clients) DialAnonymously(ctx context.Context) (net.Conn, error) {
+	return c.dial(ctx, &tls.Certificate{})
+}
+
+func (c *Clients) dial(ctx context.Context, certificate *tls.Certificate) (net.Conn, error) {
 	dialer := tls.Dialer{Config: &tls.Config{
 		MinVersion:           tls.VersionTLS12,
 		InsecureSkipVerify:   true, //nolint:gosec // It is the Pod's loopback, and a certificate that is over must not shut the operator out.
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return c.agent, nil },
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return certificate, nil },
 	}}
 	return dialer.DialContext(ctx, "tcp", c.Address)
 }

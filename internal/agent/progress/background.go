@@ -41,10 +41,28 @@ func (m *Monitor) watchProcess(ctx context.Context) {
 		threads, backlog = p.threads(), p.peerBacklog()
 		m.track(func(t *tracker) {
 			t.set(peerAccepts, backlog > 0 && backlog >= earlierBacklog)
-			for _, name := range timerThreads {
-				t.set(threadCheck(name), hasNotRun(name, earlierThreads, threads))
-			}
+			t.sawThreads(earlierThreads, threads)
 		})
+	}
+}
+
+// requestThreads end when a server leaves a quorum. Linux shortens names to 15 characters.
+var requestThreads = []string{"RequestThrottle", "ProcessThread", "FollowerRequest", "CommitProcessor", "SyncThread"}
+
+func (t *tracker) sawThreads(before, after []thread) {
+	for _, name := range timerThreads {
+		t.set(threadCheck(name), hasNotRun(name, before, after))
+	}
+	// A leader's main thread only pings the followers, which keeps their clients' sessions alive.
+	t.set(threadCheck("QuorumPeer"), t.leads() && hasNotRun("QuorumPeer[", before, after))
+	t.hasRequestThreads = false
+	for _, th := range after {
+		t.hasRequestThreads = t.hasRequestThreads || slices.ContainsFunc(requestThreads, func(name string) bool { return strings.HasPrefix(th.name, name) })
+		// The handshakes of many clients can keep a network thread busy for longer than the limit.
+		busy := func(other thread) bool { return other.id == th.id && other.state == "R" }
+		if strings.Contains(th.name, "EventLoop") && busy(th) && slices.ContainsFunc(before, busy) {
+			t.excuse(tlsConnections)
+		}
 	}
 }
 

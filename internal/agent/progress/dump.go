@@ -12,6 +12,8 @@ import (
 
 const (
 	dumpFile = "thread-dump.txt"
+	// joiningDumpFile is separate, because a failure to join often follows the stall that has the cause.
+	joiningDumpFile = "thread-dump-joining.txt"
 	// dumpLimit is a quarter of the state directory's size limit.
 	dumpLimit = 256 << 10
 	dumpTime  = 2 * time.Second
@@ -36,14 +38,18 @@ func (d *ThreadDump) Write(output []byte) (int, error) {
 }
 
 // start does not block, even if the container's log does.
-func (d *ThreadDump) start(ctx context.Context, server *Server, why string) {
+func (d *ThreadDump) start(ctx context.Context, server *Server, work check) {
+	file := dumpFile
+	if work == joining {
+		file = joiningDumpFile
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.until, d.output, d.path = time.Now().Add(dumpTime), nil, ""
 	go func() {
-		server.Logf("%s for %v", why, server.limit())
+		server.Logf("the server %s for %v", work, server.limit())
 		if process(server.PID).dumpsThreads() && syscall.Kill(server.PID, syscall.SIGQUIT) == nil && sleep(ctx, dumpTime) {
-			d.save(filepath.Join(server.StateDir, dumpFile))
+			d.save(filepath.Join(server.StateDir, file))
 		}
 	}()
 }

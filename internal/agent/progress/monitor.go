@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,8 @@ type Server struct {
 	Addr   string
 	Client *zkclient.Client
 	PID    int
+	// DialTLS is nil without client TLS.
+	DialTLS func(context.Context) (net.Conn, error)
 	// SyncLimit and InitLimit are multiplied by tickTime.
 	SyncLimit, InitLimit time.Duration
 	// ObserverLogs is false if the server writes no transaction log as an observer.
@@ -96,7 +99,7 @@ func (m *Monitor) Run(ctx context.Context, server Server) *agentapi.Diagnosis {
 	defer cancel()
 	m.server, m.tracker, m.updated = server, newTracker(), time.Now()
 	// Each of these can block.
-	for _, sample := range []func(context.Context){m.queryStatus, m.sendRequests, m.watchQueues, m.watchProcess, m.touchDataVolume, m.connectToPeers} {
+	for _, sample := range []func(context.Context){m.queryStatus, m.queryTLSPort, m.sendRequests, m.watchQueues, m.watchProcess, m.touchDataVolume, m.connectToPeers} {
 		go sample(ctx)
 	}
 	j := &judge{Monitor: m, backoff: loadBackoff(server.StateDir), causes: causes{process: process(server.PID)}}
@@ -142,7 +145,7 @@ func (j *judge) evaluate(ctx context.Context) (v verdict) {
 	}
 	if j.nonce == "" {
 		j.nonce, j.stalled = rand.Text(), work
-		j.Dump.start(ctx, &j.server, "the server "+string(work))
+		j.Dump.start(ctx, &j.server, work)
 	}
 	v.Stall = j.describe(&t, waited)
 	return v
@@ -154,7 +157,7 @@ func (j *judge) describe(t *tracker, waited time.Duration) agentapi.Stall {
 	s := agentapi.Stall{LimitSeconds: int32(limit / time.Second), Leader: t.leads()}
 	s.Reason, s.Message = agentapi.NoProgress, fmt.Sprintf("the server %s for %v%s", j.stalled, limit, j.causes.text)
 	if j.stalled == joining {
-		s.Reason = agentapi.NotJoining
+		s.Reason, s.Leaving = agentapi.NotJoining, t.hasRequestThreads
 		for _, p := range t.unreachable {
 			s.Unreachable, s.Message = append(s.Unreachable, p.id), s.Message+"; it cannot connect to "+p.name
 		}

@@ -22,6 +22,7 @@ func TestTracker_FindsTheWorkThatWaits(t *testing.T) {
 		want       check
 	}{
 		"healthy":              {steps{apply, log}, ""},
+		"connection limit":     {steps{log, func(t *tracker, n int) { t.applied(uint64(n)) }}, ""},
 		"stuck log":            {steps{apply}, logWrites},
 		"stuck commits":        {steps{log}, commits},
 		"stuck requests":       {steps{apply, log, request}, requests},
@@ -99,5 +100,14 @@ func TestExplain_NamesTheMeasuredCause(t *testing.T) {
 	}
 	if got, _ := explain(usage{}, usage{at: later, cpu: cgroup.CPU{Periods: 30, Throttled: 1}}, nil); got != "" {
 		t.Errorf("got %q without a cause", got)
+	}
+}
+
+func TestQueuesMove_CountsABacklogOfTransactions(t *testing.T) {
+	t.Parallel()
+	for milliseconds, want := range map[float64]bool{2000: false, 8000: true} {
+		if got := queuesMove(nil, map[string]float64{"zk_cnt_" + lag: 1, "zk_sum_" + lag: milliseconds}); got != want {
+			t.Errorf("a lag of %v ms shows progress: %t", milliseconds, got)
+		}
 	}
 }

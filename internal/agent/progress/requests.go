@@ -73,6 +73,7 @@ func (m *Monitor) useSession(ctx context.Context) (completed bool) {
 	for written := time.Now(); ; completed = true {
 		request := session.Read
 		m.track(func(t *tracker) {
+			t.applied(session.Zxid())
 			if t.needsHeartbeat() && time.Since(written) >= leaderHeartbeat {
 				request, written = session.Heartbeat, time.Now()
 			} else if t.status.Mode == "observer" { // a leader drops a silent follower, but not a silent observer
@@ -101,17 +102,25 @@ func (m *Monitor) complete(request func() error) bool {
 }
 
 // queueTimes are the summaries in mntr that show how long completed requests have waited.
-var queueTimes = []string{"readlatency", "updatelatency", "prep_processor_queue_time_ms"}
+// Each has the average from which it shows an overload.
+var queueTimes = map[string]time.Duration{
+	"readlatency": slowLatency, "updatelatency": slowLatency, "prep_processor_queue_time_ms": slowLatency, lag: delayedAfter,
+}
+
+// lag is the age of applied transactions. It depends on the leader's clock, so it counts only for
+// an observer, which no leader waits for or drops.
+const lag = "propagation_latency"
 
 // watchQueues looks for other clients' progress while the agent's request waits.
 func (m *Monitor) watchQueues(ctx context.Context) {
 	keys := map[string]bool{}
-	for _, name := range queueTimes {
+	for name := range queueTimes {
 		keys["zk_cnt_"+name], keys["zk_sum_"+name] = true, true
 	}
 	var before map[string]float64
 	for waiting := false; sleep(ctx, 2*interval); {
 		m.track(func(t *tracker) {
+			keys["zk_cnt_"+lag] = t.status.Mode == "observer"
 			waiting = t.status.Serving() && (t.waited(requests) >= slowLatency || waiting && t.pending(requests))
 		})
 		if !waiting {
@@ -135,8 +144,8 @@ func (m *Monitor) watchQueues(ctx context.Context) {
 // nothing, because they overtake a write that is stuck.
 func queuesMove(before, after map[string]float64) bool {
 	grown := func(key string) float64 { return after[key] - before[key] }
-	for _, name := range queueTimes {
-		if count := grown("zk_cnt_" + name); count > 0 && grown("zk_sum_"+name)/count >= float64(slowLatency.Milliseconds()) {
+	for name, slow := range queueTimes {
+		if count := grown("zk_cnt_" + name); count > 0 && grown("zk_sum_"+name)/count >= float64(slow.Milliseconds()) {
 			return true
 		}
 	}

@@ -13,13 +13,14 @@ import (
 type check string
 
 const (
-	requests    check = "has completed no request"
-	commits     check = "has applied no transaction"
-	logWrites   check = "has logged no transaction"
-	connections check = "has not answered new connections"
-	peerAccepts check = "has not accepted a connection from another member"
-	dataVolume  check = "has had no response from its data volume"
-	joining     check = "has not joined a quorum"
+	requests       check = "has completed no request"
+	commits        check = "has applied no transaction"
+	logWrites      check = "has logged no transaction"
+	connections    check = "has not answered new connections"
+	tlsConnections check = "has not answered a TLS connection"
+	peerAccepts    check = "has not accepted a connection from another member"
+	dataVolume     check = "has had no response from its data volume"
+	joining        check = "has not joined a quorum"
 )
 
 func threadCheck(name string) check { return check("has not run its thread " + name) }
@@ -47,7 +48,8 @@ type tracker struct {
 	queries   map[int]time.Duration
 	lastQuery int // the newest one that was answered
 
-	unreachable []peer
+	unreachable       []peer
+	hasRequestThreads bool
 }
 
 func newTracker() tracker {
@@ -108,6 +110,13 @@ func (t *tracker) answered(query int, status fourletter.Status) {
 		t.due[commits] = t.now + heartbeat
 	}
 	t.lastQuery, t.status, t.served = query, status, t.served || status.Serving()
+}
+
+// applied records a zxid from the agent's session. A server at its connection limit answers no query.
+func (t *tracker) applied(zxid uint64) {
+	if t.status.Serving() && zxid > t.status.Zxid && zxid>>32 == t.status.Zxid>>32 {
+		t.status.Zxid, t.due[commits] = zxid, t.now+heartbeat
+	}
 }
 
 func (t *tracker) logAt(position string) {
