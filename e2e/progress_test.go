@@ -17,6 +17,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
 // The limits for a member that was serving, with the default timeouts.
@@ -87,6 +88,42 @@ var _ = Describe("A stuck leader without clients", Label("progress"), func() {
 		})
 		zk.AwaitReady(ctx)
 		must(errors.Join(zk.compare(ctx, member.pod, restartedOnce), zk.allUntouched(before, member.pod.Name)(ctx)))
+	}, NodeTimeout(6*time.Minute))
+})
+
+var _ = Describe("A stuck leader that keeps a follower out", Ordered, Label("progress"), func() {
+	zk := Running("ignored")
+
+	It("is restarted", func(ctx SpecContext) {
+		leader, follower := got(zk.hosted(ctx, zk.Leader())), got(zk.hosted(ctx, zk.Follower()))
+		over := zk.Disturb("stop the leader's acceptor and kill a follower", zk.Ordinals()...)
+		got(leader.run(ctx, "stop-threads=LearnerCnxAcceptorHandler"))
+		got(follower.run(ctx, "kill"))
+		awaitSince(ctx, time.Now(), recoveryLimit, "the leader is restarted", func(ctx context.Context) error { return zk.compare(ctx, leader.pod, restartedOnce) })
+		zk.AwaitHealthy(ctx, healTimeout)
+		over()
+	}, NodeTimeout(4*time.Minute))
+})
+
+var _ = Describe("A server with a stuck TLS port", Label("progress"), func() {
+	It("is restarted, and the check of the others logs no error", func(ctx SpecContext) {
+		zk := Unwatched(NewNamespace(ctx, "stucktls"), "stucktls", offerTLS, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+			s.TLS.Client.Mode, s.TLS.Client.ClientCertificates = v1alpha1.ClientTLSRequired, v1alpha1.ClientCertificatesRequired
+		})
+		company := got(certs.New("company"))
+		must(zk.keepCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hosts()...)), company.PEM))
+		must(zk.Create(ctx))
+		zk.AwaitReady(ctx)
+		before, leader := zk.pods(ctx), zk.ordinal(got(zk.Get(ctx)).Status.Leader)
+		follower := (leader + 1) % len(before)
+		member := got(zk.hosted(ctx, follower))
+		got(member.run(ctx, "stop-acceptor=2281"))
+		from, logged := time.Now(), got(zk.serverLog(ctx, leader))
+		awaitSince(ctx, from, detectionLimit, "it is named", func(ctx context.Context) error { return zk.hasReason(ctx, follower, "NoProgress") })
+		awaitSince(ctx, from, recoveryLimit, "it is restarted", func(ctx context.Context) error { return zk.compare(ctx, member.pod, restartedOnce) })
+		zk.AwaitReady(ctx)
+		must(zk.allUntouched(before, member.pod.Name)(ctx))
+		Expect(strings.TrimPrefix(got(zk.serverLog(ctx, leader)), logged)).NotTo(MatchRegexp(`(WARN|ERROR).*Netty`))
 	}, NodeTimeout(6*time.Minute))
 })
 

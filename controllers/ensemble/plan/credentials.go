@@ -8,9 +8,7 @@ func unusableVoter(m *Member) bool { return m.Group == Voters && m.Unusable }
 // the rules that wait for every voter, and precedes scaling and updates, which such a member can block.
 // An outdated member is left to the rolling update.
 func credentialsStale(o *Observation) (Decision, bool) {
-	due := func(m *Member) bool {
-		return m.StaleCredentials && m.Pod == Present && m.Revision == Current && serves(m) && o.Wanted(m) && !o.Groups[m.Group].Hold.Changes
-	}
+	due := o.mayLoadCredentials
 	next := o.highest(due)
 	if next == nil || o.Update.SecretInvalid {
 		return Decision{}, false
@@ -22,15 +20,20 @@ func credentialsStale(o *Observation) (Decision, bool) {
 		next)
 	// The member keeps its revision, so it needs no approval. An unready Pod would never settle.
 	restart := *o
-	restart.Update.Approved, restart.Update.Settling = true, o.Update.Settling && !next.Unusable
+	delayed := o.count(func(m *Member) bool { return o.Voter(m) && m.Progress.Delayed }) > 0
+	restart.Update.Approved, restart.Update.Settling = true, delayed || o.Update.Settling && !next.Unusable
 	if wait, held := restart.holdsBack(next); held {
-		return wait, wait.Reason == WaitingForDNS // other waits can depend on a later rule
+		return wait, wait.Reason == WaitingForDNS || wait.Reason == PeerUnreachable // other waits can depend on a later rule
 	}
-	var taken Set
-	if next.Group == Voters {
-		taken = SetOf(next.Ordinal)
+	return o.restartForProblem(LoadingCredentials, next), true
+}
+
+// mayLoadCredentials reports whether a restart helps a member, and interrupts no quorum that clients can use.
+func (o *Observation) mayLoadCredentials(m *Member) bool {
+	if o.Voter(m) && o.Voters().Len() < 3 && o.count(func(other *Member) bool { return serves(other) && !other.Unusable }) > 0 {
+		return false
 	}
-	return o.proven(o.restart(RestartMember, LoadingCredentials, next), taken), true
+	return m.StaleCredentials && m.Problem == StaleAccess && m.Pod == Present && m.Revision == Current && serves(m) && o.Wanted(m) && !o.Groups[m.Group].Hold.Changes
 }
 
 // membersUnusable waits for valid credentials. A StatefulSet completes no revision while a Pod is unready,

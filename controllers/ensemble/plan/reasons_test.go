@@ -39,7 +39,7 @@ func everything(visit func(*Observation) (goOn bool)) {
 		{times(2, kinds()), invaded()},
 		{[][]Member{{{Pod: Present, Health: Leading, Revision: Current}}}, encrypting()},
 		{[][]Member{{{Pod: Present, Health: Leading, Revision: Current}}, {{Pod: Present, Health: Following, Revision: Current}}, kinds()}, unresolved()},
-		{[][]Member{{{Pod: Present, Health: Leading, Revision: Current, Unusable: true}, {Pod: Present, Health: Leading, Revision: Current, StaleCredentials: true}}}, []Observation{whole(1)}},
+		{[][]Member{{{Pod: Present, Health: Leading, Revision: Current, Unusable: true}, {Pod: Present, Health: Leading, Revision: Current, Unusable: true, StaleCredentials: true, Problem: StaleAccess}}}, []Observation{whole(1)}},
 		{times(2, kinds()), refusing()},
 		{times(2, kinds()), restoring()},
 		{times(3, rollers()), keep(rolling(3), func(o Observation) bool { return o.Update == Update{Handover: true} })},

@@ -59,13 +59,18 @@ func (o *Observation) recreateServing(problems ...PodProblem) (Decision, bool) {
 	if wait, ok := o.holdsBack(next); ok {
 		return wait, true
 	}
+	return o.restartForProblem(RestartingMember, next), true
+}
+
+// restartForProblem evicts a member after a write check through the other voters.
+func (o *Observation) restartForProblem(reason Reason, m *Member) Decision {
 	var taken Set
-	if next.Group == Voters {
-		taken = SetOf(next.Ordinal)
+	if m.Group == Voters {
+		taken = SetOf(m.Ordinal)
 	}
-	d := o.restart(RestartMember, RestartingMember, next)
-	d.Problem = next.Problem
-	return o.proven(d, taken), true
+	d := o.restart(RestartMember, reason, m)
+	d.Problem = m.Problem
+	return o.proven(d, taken)
 }
 
 // mayRecreateServing reports whether a member would keep its revision, and a voter also its volumes and the quorum.

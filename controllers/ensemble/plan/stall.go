@@ -1,13 +1,23 @@
 package plan
 
-import "github.com/zkensemble/zookeeper-operator/zkconfig"
+import (
+	"cmp"
+
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
 
 // Progress is what a member's agent reports about the work of its server. The zero value permits nothing.
 type Progress struct {
 	// Stalled says that the server is part of a quorum and makes no progress. Its health is [Syncing].
 	Stalled bool
+	// Delayed says that the server may be about to count as stalled.
+	Delayed bool
 	// NotJoining says that the server has had the time and the connections to join a quorum, and has not.
 	NotJoining bool
+	// Leaving says that a server that is not joining is stuck in leaving its last quorum.
+	Leaving bool
+	// MayElect says that the server is in no quorum, and would take part in an election.
+	MayElect bool
 	// Leader says that a stalled server last responded as a leader.
 	Leader bool
 	// Logging says that the server logs transactions, so that a quorum may depend on it even if it is stalled.
@@ -22,15 +32,21 @@ func serverStalled(o *Observation) (Decision, bool) {
 	if o.count(func(m *Member) bool { return m.Progress.Restartable }) == 0 {
 		return Decision{}, false
 	}
-	next := o.highest(func(m *Member) bool { return o.stalledLeader(m) && o.mayRestartServer(m) })
-	if next == nil {
-		next = o.highest(o.mayRestartServer)
-	}
+	next := cmp.Or(
+		o.highest(func(m *Member) bool { return o.stalledLeader(m) && o.mayRestartServer(m) }),
+		o.highest(func(m *Member) bool { return (m.Progress.Stalled || m.Progress.Leaving) && o.mayRestartServer(m) }),
+		o.highest(o.mayRestartServer))
 	if next == nil {
 		return Decision{}, false
 	}
 	if o.stalledLeader(next) && o.count(o.commits) > 0 {
-		if d, waits := o.waitsForDNS(o.set(o.commits)); waits {
+		// Clients are served and the wait for the peers can be long, so these steps go first.
+		for _, rule := range []judgement{putBack, memberDown, recreateFailingPod, volumeTooSmall} {
+			if d, decides := rule(o); decides && d.Action != Wait {
+				return Decision{}, false
+			}
+		}
+		if d, waits := o.waitsForDNS(o.set(o.elects)); waits {
 			return d, true
 		}
 	}
@@ -46,6 +62,11 @@ func (o *Observation) stalledLeader(m *Member) bool {
 // commits reports whether a voter shows that a quorum works.
 func (o *Observation) commits(m *Member) bool {
 	return o.votes(m) && m.Pod == Present && m.Progress.Logging
+}
+
+// elects reports whether a voter can help to replace a stalled leader, which may be what keeps it from serving.
+func (o *Observation) elects(m *Member) bool {
+	return o.commits(m) || o.Voter(m) && m.Pod == Present && m.Progress.MayElect
 }
 
 func (o *Observation) mayRestartServer(m *Member) bool {
@@ -80,7 +101,7 @@ func (o *Observation) restartRisksData(m *Member) bool {
 	case o.count(leads) > 0:
 		return o.mayLoseGoodData(m)
 	default:
-		return !m.Diverged || o.count(func(other *Member) bool { return other.Diverged && o.Voter(other) }) > 1
+		return o.LeaderSuspect && !m.Diverged || o.count(func(other *Member) bool { return !other.is(m) && other.Diverged && o.Voter(other) }) > 0
 	}
 }
 
@@ -92,7 +113,7 @@ func (o *Observation) restartRisksQuorum(m *Member) bool {
 	case !o.Voter(m) || o.count(o.commits) == 0 && !unseen:
 		return false
 	case o.stalledLeader(m):
-		return o.count(o.commits) < majority
+		return o.Electorate() > 2 && o.count(o.elects) < majority // with two voters, no wait would help
 	default:
 		return m.Progress.Logging && o.count(func(other *Member) bool {
 			return !other.is(m) && o.Voter(other) && other.Pod == Present && other.Progress.Logging

@@ -19,6 +19,8 @@ func stalling(voters string) *Observation {
 		"stalled-leader": stalled(true, false, true),
 		"leader-backoff": stalled(true, false, false),
 		"not-joining":    {Health: Electing, Progress: Progress{NotJoining: true, Restartable: true}},
+		"leaving":        {Health: Electing, Progress: Progress{NotJoining: true, Leaving: true, Restartable: true}},
+		"ignored":        {Health: Electing, Progress: Progress{MayElect: true}},
 		"restarting":     {Health: Down, Progress: Progress{Restarting: true}},
 		"electing":       {Health: Electing},
 		"down":           {Health: Down},
@@ -54,6 +56,9 @@ func TestServerStalled_ChoosesTheServerToRestart(t *testing.T) {
 		"stalled-leader leader follower":              0,
 		"stalled-leader stalled-logs follower":        none,
 		"stalled-leader follower down":                none,
+		"stalled-leader follower ignored":             0,
+		"stalled-leader follower":                     0,
+		"leaving not-joining down":                    0,
 		"leader-backoff stalled stalled":              none,
 		"delayed-leader stalled stalled":              none,
 		"restarting stalled stalled":                  none,
@@ -103,5 +108,23 @@ func TestServerStalled_DependsOnlyOnModeDataAndPeers(t *testing.T) {
 		if d := Next(o); (d.Action == RestartServer) != c.restarts || c.restarts && (d.Apply || d.Blocked == "") {
 			t.Errorf("%s: got %+v", name, d)
 		}
+	}
+}
+
+func TestServerStalled_AWaitForPeersDelaysNoNewPod(t *testing.T) {
+	t.Parallel()
+	o := stalling("stalled-leader follower follower follower down")
+	o.PeerUnreachable, o.Members[4].NeedsNewPod = true, true
+	if d := Next(o); d.Action != ReplacePod || d.Ordinal != 4 {
+		t.Errorf("got %+v", d)
+	}
+}
+
+func TestServerStalled_ADivergedObserverProlongsNoOutage(t *testing.T) {
+	t.Parallel()
+	o := stalling("stalled-leader stalled stalled")
+	o.Members = append(o.Members, Member{Group: Observers, Pod: Present, Health: Syncing, Diverged: true})
+	if d := Next(o); d.Action != RestartServer || d.Group != Voters || d.Ordinal != 0 {
+		t.Errorf("got %+v", d)
 	}
 }

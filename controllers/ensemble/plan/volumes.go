@@ -84,3 +84,6 @@ func repairDeletesData(o *Observation) (Decision, bool) {
 		return o.Wanted(m) && o.holdsLastData(m) && (o.replaceIsFree(m) || o.extra(m))
 	}) > 0
 }
+
+// LastVolumesTerminating reports whether the voters whose PVCs are not being deleted are no majority.
+func (o *Observation) LastVolumesTerminating() bool { return o.dataAtRisk(o.Voters()) }

@@ -45,10 +45,7 @@ func (ex *Executor) Restart(ctx context.Context, snap *state.Snapshot, m *state.
 		}
 	}
 	if stuck || m.Health == plan.Down {
-		return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.Delete(ctx, m.LivePod, client.Preconditions{
-			UID:             new(m.LivePod.UID),
-			ResourceVersion: new(m.LivePod.ResourceVersion),
-		}))
+		return ex.deleteUnchangedPod(ctx, m)
 	}
 	if err := ex.checkPodsRunning(ctx, snap, m.Group); err != nil {
 		return err
@@ -56,14 +53,18 @@ func (ex *Executor) Restart(ctx context.Context, snap *state.Snapshot, m *state.
 	if m.Unusable {
 		// The PDB already counts this unready Pod, and so protects the others. It would reject the eviction
 		// forever if a second Pod is unready, or if there is only one.
-		return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.Delete(ctx, m.LivePod, client.Preconditions{
-			UID:             new(m.LivePod.UID),
-			ResourceVersion: new(m.LivePod.ResourceVersion),
-		}))
+		return ex.deleteUnchangedPod(ctx, m)
 	}
 	return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.SubResource("eviction").Create(ctx, m.LivePod, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Name: m.LivePod.Name, Namespace: m.LivePod.Namespace},
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(m.LivePod.UID))},
+	}))
+}
+
+func (ex *Executor) deleteUnchangedPod(ctx context.Context, m *state.Member) error {
+	return kube.Refused(kube.KindOf(m.LivePod), m.LivePod.Name, ex.Delete(ctx, m.LivePod, client.Preconditions{
+		UID:             new(m.LivePod.UID),
+		ResourceVersion: new(m.LivePod.ResourceVersion),
 	}))
 }
 

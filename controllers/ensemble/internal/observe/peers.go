@@ -39,6 +39,9 @@ func (ob *Observer) checkPeerPorts(ctx context.Context, snap *state.Snapshot, d 
 // connectionProblems returns none for an agent that is too old to try.
 func (ob *Observer) connectionProblems(ctx context.Context, snap *state.Snapshot, m *state.Member, targets plan.Set) (problems []string) {
 	report, err := ob.Members.AskPeers(ctx, m.Target().AgentAddr, slices.Collect(targets.All()))
+	if err == nil && report.PodUID != string(m.LivePod.UID) {
+		err = errAnotherPod
+	}
 	switch {
 	case errors.Is(err, zkclient.ErrNoDNSReport):
 		return nil

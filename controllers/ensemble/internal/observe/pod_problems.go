@@ -52,6 +52,7 @@ func podProblem(snap *state.Snapshot, m *state.Member, now time.Time) plan.PodPr
 		{plan.CrashLoop, failsLocally(m), crashed},
 		{plan.JoinerVolumeDeleted, joinerVolumeDeleted(&snap.Facts, m), now},
 		{plan.ResizePending, !resize.IsZero() && now.Sub(resize) > onlineResizeTimeout, resize},
+		{plan.StaleAccess, m.StaleCredentials, now}, // the agent has checked that a restart helps
 		{plan.StaleAccess, state.NeedsRestart(m), created},
 		{plan.StaleSuperuser, blocksScaling(snap, m), created},
 	} {

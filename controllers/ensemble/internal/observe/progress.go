@@ -36,25 +36,39 @@ func (ob *Observer) observeProgress(_ context.Context, snap *state.Snapshot) err
 	last, _ := ob.serverRestarts.Get(snap.Ensemble.UID)
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		p := m.ReportedProgress()
+		stall := m.ReportedProgress().Stall
 		restarted := m.LivePod != nil && m.LivePod.UID == last.pod && time.Since(last.at) < restartTime
-		m.Progress = plan.Progress{
-			Stalled: state.IsStalled(m), NotJoining: p.Stall.Reason == agentapi.NotJoining && couldJoin(snap, m, p.Stall), Leader: p.Stall.Leader,
-			Logging:     p.Logging && !p.Stall.Restarting && !m.Report.NotServing || m.Health.Serves() && !p.Delayed, // earlier agents report nothing
-			Restartable: p.Stall.Nonce != "" && snap.Superuser != nil,
-			Restarting:  restarted && !m.Health.Serves() && (p.Stall.Reason == "" || p.Stall.Restarting),
-		}
-		// In a Pod that has never served, the revision is the likely cause, which other rules handle.
-		if m.NeverServed && !m.Ran && !m.Progress.Stalled {
-			m.Progress.Restartable = false
-		}
+		m.Progress = progressOf(snap, m)
+		m.Progress.Restarting = restarted && !m.Health.Serves() && (stall.Reason == "" || stall.Restarting)
 	}
 	return nil
 }
 
+func progressOf(snap *state.Snapshot, m *state.Member) plan.Progress {
+	p := m.ReportedProgress()
+	signs := snap.Superuser != nil && len(snap.Superuser.Data[agentapi.Digest]) > 0
+	// In a Pod that has never served, the revision is the likely cause, which other rules handle.
+	untried := m.NeverServed && !m.Ran && !state.IsStalled(m)
+	return plan.Progress{
+		Stalled: state.IsStalled(m), Delayed: p.Delayed, Leader: p.Stall.Leader, Leaving: p.Stall.Leaving, MayElect: mayElect(m),
+		NotJoining:  p.Stall.Reason == agentapi.NotJoining && couldJoin(snap, m, p.Stall),
+		Logging:     p.Logging && !p.Stall.Restarting && !m.Report.NotServing || m.Health.Serves() && !p.Delayed, // earlier agents report nothing
+		Restartable: p.Stall.Nonce != "" && signs && !untried,
+	}
+}
+
+// mayElect reports whether a server has loaded its data and only lacks a leader. One that a leader
+// ignores seems to synchronize.
+func mayElect(m *state.Member) bool {
+	waits := []agentapi.Reason{"", agentapi.NotJoining, agentapi.Synchronizing, agentapi.SyncTimeout}
+	return m.Report.NotServing && m.Report.Agent != nil && m.Report.Agent.Saved && !m.Resyncs() &&
+		!m.ReportedProgress().Stall.Leaving && slices.Contains(waits, m.Diagnosis().Reason)
+}
+
 // couldJoin reports whether only the servers themselves can have kept a member from a quorum.
 func couldJoin(snap *state.Snapshot, m *state.Member, stall agentapi.Stall) bool {
-	if m.Diagnosis().Reason != agentapi.NotJoining || !snap.HasServed() || snap.Facts.Migration.Active() {
+	reason, sourceMayVote := m.Diagnosis().Reason, snap.Facts.JoinsSource() || snap.Facts.Migration.Ahead
+	if reason != agentapi.NotJoining && reason != agentapi.SyncTimeout || !snap.HasServed() || sourceMayVote {
 		return false
 	}
 	if leader := snap.Leader(); leader != nil {
