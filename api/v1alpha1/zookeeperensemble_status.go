@@ -255,7 +255,7 @@ const (
 	// a serving majority.
 	MemberHealthDown MemberHealth = "Down"
 	// MemberHealthNotServing means that the member reports that it is not serving: it is
-	// starting, waiting or has no quorum.
+	// starting or waiting, has no quorum, or lacks the credentials for any client.
 	MemberHealthNotServing MemberHealth = "NotServing"
 	// MemberHealthSyncing means that the member is a follower that is behind the leader.
 	MemberHealthSyncing MemberHealth = "Syncing"

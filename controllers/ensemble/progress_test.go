@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -72,4 +73,27 @@ func TestProgress_ARollingUpdateWaitsForDelayedVotersAndPeerPorts(t *testing.T) 
 	expect(v1alpha1.ReasonPeerUnreachable, "zk-1 cannot connect to zk-2 at port 3888")
 	h.servers.dns.block("")
 	h.awaitSettled(e)
+}
+
+func TestProgress_APausedEnsembleIsReadyOnlyWhileAMajorityCommits(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	h.servers.Elect(1)
+	h.awaitSettled(e)
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModePause })
+	expect := func(status metav1.ConditionStatus) {
+		t.Helper()
+		h.eventually("Ready and Available are "+string(status), func() bool {
+			return h.reason(e, v1alpha1.ConditionReady, status) == v1alpha1.ReasonPaused && h.reason(e, v1alpha1.ConditionAvailable, status) != ""
+		})
+	}
+	expect(metav1.ConditionTrue)
+	h.servers.reportProgress(1, agentapi.Progress{Logging: true}) // the others contradict it
+	for id := int64(2); id <= 3; id++ {
+		h.servers.reportProgress(id, agentapi.Progress{Stall: agentapi.Stall{Diagnosis: agentapi.Diagnosis{Reason: agentapi.NoProgress}}})
+	}
+	expect(metav1.ConditionFalse)
+	h.servers.reportProgress(2, agentapi.Progress{Logging: true})
+	expect(metav1.ConditionTrue)
 }

@@ -77,8 +77,8 @@ func credentialWarnings(snap *state.Snapshot, d plan.Decision) (warnings []strin
 	if err := snap.Credentials.Invalid; err != nil && d.Reason == plan.Paused {
 		warnings = append(warnings, err.Error())
 	}
-	if snap.Superuser == nil && snap.VoterSet != nil && (snap.Facts.Paused || snap.Facts.Invalid) {
-		warnings = append(warnings, fmt.Sprintf("Secret %s is missing. Fix: Restore it. Otherwise the operator creates a new one when the spec is valid and not paused.",
+	if snap.Superuser == nil && snap.VoterSet != nil && snap.Facts.Paused {
+		warnings = append(warnings, fmt.Sprintf("Secret %s is missing. Fix: Restore it. Otherwise the operator creates a new one after the pause.",
 			workload.SuperuserName(snap.Ensemble.Name)))
 	}
 	return warnings

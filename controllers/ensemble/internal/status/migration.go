@@ -153,7 +153,7 @@ func blockerMessage(snap *state.Snapshot) string {
 	case plan.NotPublished:
 		return snap.Endpoints.Problem
 	case plan.VolumeTerminating:
-		return "PVCs are being deleted; delete their Pods to get new ones: " + terminatingPVCs(snap)
+		return "PVCs are being deleted. Unless the operator recreates their Pods, delete those to get new PVCs: " + terminatingPVCs(snap)
 	case plan.SourceNotReady:
 		return "These source Pods are missing, terminating or not ready: " + strings.Join(m.NotReady, ", ") +
 			". To replace a Pod, recreate the source's StatefulSet, wait until it is ready, and run: " + migrateCommand(snap)

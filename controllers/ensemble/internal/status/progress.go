@@ -7,6 +7,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // restartingServerMessage returns the message for the RestartingServer reason.
@@ -39,6 +40,13 @@ func progressNote(snap *state.Snapshot, m *state.Member) string {
 }
 
 // commitsBesideStall reports whether clients are served by a quorum that includes a stalled or slow server.
+// One member's report does not suffice: a majority of the voters must log transactions.
 func commitsBesideStall(snap *state.Snapshot) bool {
-	return snap.AnyMember(state.Progresses) && snap.AnyMember(func(m *state.Member) bool { return state.IsStalled(m) || m.ReportedProgress().Slow != "" })
+	logging := 0
+	for i := range snap.Members {
+		if m := &snap.Members[i]; snap.Facts.Voter(&m.Member) && m.Progress.Logging {
+			logging++
+		}
+	}
+	return logging >= zkconfig.Majority(snap.Facts.Electorate()) && snap.AnyMember(state.Progresses) && snap.AnyMember(func(m *state.Member) bool { return state.IsStalled(m) || m.ReportedProgress().Slow != "" })
 }

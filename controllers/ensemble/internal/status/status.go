@@ -123,6 +123,9 @@ func memberStatus(snap *state.Snapshot, m *state.Member) v1alpha1.MemberStatus {
 		s.Health = v1alpha1.MemberHealthSyncing
 	case plan.Observing, plan.Following, plan.Leading:
 		s.Health = v1alpha1.MemberHealthServing
+		if access := m.Access(); access.AllClients {
+			s.Health, s.Message = v1alpha1.MemberHealthNotServing, kube.Truncated(joinSentences("It rejects all clients: "+access.Problem, s.Message), kube.MaxLine)
+		}
 	case plan.Unknown:
 		s.Health = v1alpha1.MemberHealthUnknown
 	}
@@ -153,9 +156,10 @@ func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []meta
 	if AwaitsEndpoints(snap, d) {
 		d = plan.Decision{Action: plan.Wait, Reason: v1alpha1.ReasonEndpointsNotReady}
 	}
+	available := withUsableMembers(snap, availableCondition(snap))
 	ready := kube.Condition(v1alpha1.ConditionReady, state.IsAsSpecified(d), string(d.Reason), message)
 	if previous := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && previous != nil && !snap.Disputed() {
-		ready.Status, ready.ObservedGeneration = previous.Status, previous.ObservedGeneration // keep the last known value
+		ready = readyWhilePaused(ready, *previous, available)
 	}
 	working := d.Action != plan.Done && !d.Stalled && !slices.Contains(restingReasons, d.Reason)
 	reconciling := kube.Condition(v1alpha1.ConditionReconciling, working, string(d.Reason), message)
@@ -166,7 +170,7 @@ func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []meta
 		// The kstatus conventions do not allow Reconciling and Stalled to be true together.
 		reconciling = kube.Condition(v1alpha1.ConditionReconciling, !d.Stalled, reason, rejection.Error())
 	}
-	return []metav1.Condition{withUsableMembers(snap, availableCondition(snap)), ready, reconciling, stalled}
+	return []metav1.Condition{available, ready, reconciling, stalled}
 }
 
 // restingReasons are those with which the operator has nothing to do until the spec changes.
