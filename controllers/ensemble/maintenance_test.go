@@ -76,8 +76,9 @@ func TestMaintenance_ContinuesWhileTheSpecCannotBeApplied(t *testing.T) {
 			if h.untilStalls(e, c.reason); h.newest() != revision {
 				t.Error("the Pod template has changed")
 			}
-			h.drop("zk", &corev1.Service{})
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec = *valid; larger(e) })
+			h.eventually("the spec is observed", func() bool { return h.get("zk", e) && e.Status.ObservedGeneration == e.Generation })
+			h.drop("zk", &corev1.Service{})
 			h.awaitSettled(e)
 		})
 	}
@@ -94,10 +95,7 @@ func TestMaintenance_RepairsADivergedMember(t *testing.T) {
 	h.servers.loseZnodes(map[string]string{"zk-2": "/a"})
 	h.servers.reportRepair(3, "", "")
 	h.reportConsistency(map[int64]agentapi.Consistency{3: {Digests: agentapi.DigestsDiffer}})
-	h.eventually("evictions are blocked", func() bool {
-		budget := &policyv1.PodDisruptionBudget{}
-		return h.get("zk", budget) && budget.Spec.MaxUnavailable.IntValue() == 0
-	})
+	h.eventually("evictions are blocked", h.evictionsBlocked)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Repair.Policy = v1alpha1.RepairAutomatic })
 	h.eventually("the member is restarted", func() bool { return h.replaced(before["zk-2"]) })
 }
@@ -131,4 +129,34 @@ func TestMaintenance_ContinuesBesideARejectedObject(t *testing.T) {
 	h.forbid("apply", "StatefulSet", "")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop })
 	h.eventually("it is stopped", func() bool { return len(h.pods()) == 0 })
+}
+
+func (h *harness) evictionsBlocked() bool {
+	budget := &policyv1.PodDisruptionBudget{}
+	return h.get("zk", budget) && budget.Spec.MaxUnavailable.IntValue() == 0
+}
+
+func TestMaintenance_RecreatesTheSuperuserSecret(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	before := h.pods()
+	h.change(e, invalidProperty)
+	h.untilStalls(e, v1alpha1.ReasonInvalidSpec)
+	h.drop("zk-superuser", &corev1.Secret{})
+	h.eventually("the Secret exists", func() bool { return h.get("zk-superuser", &corev1.Secret{}) })
+	h.still(func() { h.untouched(before) })
+}
+
+func TestEvictionsAreBlockedWhileTheLastPVCIsTerminating(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(1)
+	h.still(func() {}) // the operator now reuses its last comparison of the objects
+	h.deleteClaims(e, "data-zk-0")
+	h.eventually("evictions are blocked", h.evictionsBlocked)
+	h.resize(e, 3)
+	if h.awaitSettled(e); h.evictionsBlocked() {
+		t.Error("evictions are blocked although a majority has intact PVCs")
+	}
 }

@@ -18,6 +18,9 @@ func (ex *Executor) maintain(ctx context.Context, snap *state.Snapshot, outcome 
 	if snap.Facts.Maintenance == plan.NoMaintenance || snap.Facts.Paused {
 		return
 	}
+	if snap.Superuser == nil && snap.Facts.Invalid && !snap.Facts.NameConflict { // it signs repairs and restarts
+		outcome.Record(ex.createSuperuser(ctx, snap))
+	}
 	for _, config := range snap.LostConfigs {
 		draft, err := kube.DraftOf(config)
 		if err == nil {

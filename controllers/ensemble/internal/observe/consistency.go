@@ -134,9 +134,10 @@ func needsComparison(snap *state.Snapshot, d plan.Decision) bool {
 
 // blockEvictions closes the voters' PDB while members differ, except for the operator's own evictions. An evicted
 // member could copy a wrong leader, and an evicted leader could be succeeded by a wrong follower.
+// It does the same while an eviction could delete one of the last volumes.
 func blockEvictions(snap *state.Snapshot, d plan.Decision) {
 	evicts := d.Reason == plan.BudgetExhausted || d.Action == plan.ScheduleRepair || d.Action == plan.RestartMember || d.Action == plan.ReplaceVolumes
-	if budget := snap.Desired.Budget; budget != nil && snap.Disputed() && (!evicts || d.Group == plan.Observers) {
+	if budget := snap.Desired.Budget; budget != nil && (snap.Disputed() || snap.Facts.LastVolumesTerminating()) && (!evicts || d.Group == plan.Observers) {
 		budget.Spec.WithMaxUnavailable(intstr.FromInt32(0))
 	}
 }
