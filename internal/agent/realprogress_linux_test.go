@@ -19,7 +19,7 @@ import (
 )
 
 // TestRealServersAreJudgedByProgress has no clients.
-func TestRealServersAreJudgedByProgress(t *testing.T) {
+func TestRealServersAreJudgedByProgress(t *testing.T) { //nolint:tparallel // Other tests would distort the measured times.
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}

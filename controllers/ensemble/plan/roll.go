@@ -214,7 +214,7 @@ func (o *Observation) holdsBack(next *Member) (Decision, bool) {
 		return o.decide(Wait, UpdatePaused), true
 	case next.Group == Voters && o.dataAtRisk(o.Voters()):
 		return o.stalled(VolumesTerminating), true
-	case u.Canary > 0 && !u.Approved && (o.updated() >= u.Canary || next.Health == Leading):
+	case o.needsApproval(next):
 		return o.decide(Wait, ApprovalNeeded), true
 	case next.Group == Observers && o.observersMissing():
 		return o.late(MembersNotServing), true
@@ -229,6 +229,12 @@ func (o *Observation) holdsBack(next *Member) (Decision, bool) {
 	default:
 		return Decision{}, false
 	}
+}
+
+// needsApproval reports whether a member is not one of the canaries of an unapproved update.
+func (o *Observation) needsApproval(next *Member) bool {
+	u := &o.Update
+	return u.Canary > 0 && !u.Approved && (o.updated() >= u.Canary || next.Health == Leading)
 }
 
 // observersMissing reports whether an observer that is wanted does not serve, or will not

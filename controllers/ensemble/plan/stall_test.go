@@ -1,3 +1,4 @@
+//nolint:dupword // Each word of a case is one voter.
 package plan
 
 import (

@@ -26,6 +26,8 @@ func (ob *Observer) queryFollowers(ctx context.Context, snap *state.Snapshot) {
 	switch {
 	case len(members) == 0:
 		return
+	case snap.AnyMember(state.IsStalled) && !slices.ContainsFunc(members, func(m *state.Member) bool { return !state.IsDelayed(m) }):
+		return // a session would only time out
 	case !foreignLeaderPossible || ob.ignoredReports.ignores(uid, allFollowers):
 		if state.MayServeWhileUnreachable(snap.Facts.QuorumMissing()) && !ob.followerChecks.load(snap, members) {
 			ob.queryCommitted(ctx, snap, members)

@@ -27,9 +27,6 @@ func (ob *Observer) queryQuorum(ctx context.Context, snap *state.Snapshot) {
 		ob.queryThroughFollowers(ctx, snap)
 		return
 	}
-	if leader == nil && snap.AnyMember(state.IsStalled) && !snap.AnyMember(func(m *state.Member) bool { return m.Health.Serves() && !state.IsDelayed(m) }) {
-		return // a session would only time out
-	}
 	if leader == nil {
 		ob.queryFollowers(ctx, snap)
 		return

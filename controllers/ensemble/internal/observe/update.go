@@ -44,7 +44,7 @@ func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) err
 		u.Overdue = u.Overdue || unreadyFor(m.LivePod) > deadline && isLate(snap, m)
 		u.WrongVersion = u.WrongVersion || snap.WrongVersion(m)
 	}
-	u.Settling = u.Settling || awaitsClientPorts(snap) || snap.AnyMember(snap.VoterMayStall)
+	u.Settling = cmp.Or(u.Settling, awaitsClientPorts(snap), snap.AnyMember(snap.VoterMayStall))
 	u.Uncertified = rolloutBreaksClientTLS(snap) || rolloutBreaksSASL(snap)
 	return ob.observePDBs(ctx, snap)
 }
