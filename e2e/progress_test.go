@@ -105,7 +105,7 @@ var _ = Describe("A stuck leader that keeps a follower out", Ordered, Label("pro
 	}, NodeTimeout(4*time.Minute))
 })
 
-var _ = Describe("A server with a stuck TLS port", Label("progress"), func() {
+var _ = Describe("A server with a stuck TLS port", Label("progress", "tls"), func() {
 	It("is restarted, and the check of the others logs no error", func(ctx SpecContext) {
 		zk := Unwatched(NewNamespace(ctx, "stucktls"), "stucktls", offerTLS, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.TLS.Client.Mode, s.TLS.Client.ClientCertificates = v1alpha1.ClientTLSRequired, v1alpha1.ClientCertificatesRequired

@@ -101,11 +101,11 @@ stop_acceptor() {
   local inode tid epoll line=0
   find_server
   inode=$(awk -v port="$(printf ':%04X$' "$1")" '$2 ~ port && $4 == "0A" { print $10 }' "/proc/${server[0]}"/net/tcp*)
-  for tid in $(ps -L -o tid=,comm= -p "${server[0]}" | awk '/epollEventLoop/ { print $1 }'); do
+  for tid in $(ps -L -o tid=,comm= -p "${server[0]}" | awk '/zkNetty/ { print $1 }'); do
     line=$((line + 1))
     read -r _ epoll _ <"/proc/$tid/syscall"
     if grep -qs "ino:$(printf %x "$inode") " "/proc/$tid/fdinfo/$((epoll))"; then
-      stop_threads epollEventLoop "$line"
+      stop_threads zkNetty "$line"
       return
     fi
   done

@@ -60,7 +60,8 @@ func (t *tracker) sawThreads(before, after []thread) {
 		t.hasRequestThreads = t.hasRequestThreads || slices.ContainsFunc(requestThreads, func(name string) bool { return strings.HasPrefix(th.name, name) })
 		// The handshakes of many clients can keep a network thread busy for longer than the limit.
 		busy := func(other thread) bool { return other.id == th.id && other.state == "R" }
-		if strings.Contains(th.name, "EventLoop") && busy(th) && slices.ContainsFunc(before, busy) {
+		netty := strings.HasPrefix(th.name, "zkNetty") || strings.Contains(th.name, "EventLoop") // depends on the version
+		if netty && busy(th) && slices.ContainsFunc(before, busy) {
 			t.excuse(tlsConnections)
 		}
 	}

@@ -111,3 +111,20 @@ func TestQueuesMove_CountsABacklogOfTransactions(t *testing.T) {
 		}
 	}
 }
+
+func TestTracker_ExcusesTLSConnectionsOnlyWhileNettyIsBusy(t *testing.T) {
+	t.Parallel()
+	for th, excused := range map[thread]bool{
+		{name: "zkNetty-EpollEv", state: "R"}: true,
+		{name: "epollEventLoopG", state: "R"}: true,
+		{name: "zkNetty-EpollEv", state: "S"}: false,
+		{name: "CommitProcessor", state: "R"}: false,
+	} {
+		tr := newTracker()
+		tr.begin(tlsConnections)
+		tr.now += time.Minute
+		if tr.sawThreads([]thread{th}, []thread{th}); (tr.waited(tlsConnections) == 0) != excused {
+			t.Errorf("%+v: the connection has waited %v", th, tr.waited(tlsConnections))
+		}
+	}
+}
