@@ -91,7 +91,7 @@ func expectHeartbeatsOnly(all []*realPod) {
 }
 
 func (m *realPod) stallAndRestart(thread string) {
-	m.stopThread(thread)
+	m.stopThreads(thread)
 	began, stall := time.Now(), agentapi.Stall{}
 	m.eventually("it stalls on "+thread, func() bool { state, _ := m.state(); stall = state.Progress.Stall; return stall.Reason != "" })
 	took := time.Since(began)
@@ -119,16 +119,23 @@ func (m *realPod) stallAndRestart(thread string) {
 	}
 }
 
-// stopThread stops one thread of the server with ptrace, until the server is killed.
-func (m *realPod) stopThread(prefix string) {
-	const seize, interrupt = 0x4206, 0x4207
+// stopThreads stops all threads of a name. Older versions keep the SyncThread of each earlier quorum.
+func (m *realPod) stopThreads(prefix string) {
 	tasks, err := filepath.Glob("/proc/" + strconv.Itoa(m.serverPID()) + "/task/*")
 	m.must(err)
-	tid, err := strconv.Atoi(filepath.Base(tasks[slices.IndexFunc(tasks, func(task string) bool {
-		name, _ := os.ReadFile(task + "/comm") // the thread may have ended
-		return strings.HasPrefix(string(name), prefix)
-	})]))
-	m.must(err)
+	for _, task := range tasks {
+		if name, _ := os.ReadFile(task + "/comm"); strings.HasPrefix(string(name), prefix) { // the thread may have ended
+			tid, err := strconv.Atoi(filepath.Base(task))
+			m.must(err)
+			m.t.Logf("stopping thread %d, %s", tid, prefix)
+			m.stopThread(tid)
+		}
+	}
+}
+
+// stopThread stops a thread with ptrace, until the server is killed.
+func (m *realPod) stopThread(tid int) {
+	const seize, interrupt = 0x4206, 0x4207
 	stopped := make(chan error)
 	go func() {
 		runtime.LockOSThread() // the tracer is this thread

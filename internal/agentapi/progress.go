@@ -29,7 +29,8 @@ type Stall struct {
 	LimitSeconds int32 `json:"limitSeconds,omitempty"`
 	// Leader means that the server last responded as a leader.
 	Leader bool `json:"leader,omitempty"`
-	// Leaving means that a server that is not joining still has threads of its last quorum, so it cannot vote.
+	// Leaving means that a server that is not joining still has threads of its last quorum.
+	// It is only a hint, because older versions leak one of them.
 	Leaving bool `json:"leaving,omitempty"`
 	// Unreachable has the IDs of the voters to which a server that is not joining cannot connect.
 	Unreachable []int64 `json:"unreachable,omitempty"`

@@ -14,7 +14,7 @@ type Progress struct {
 	Delayed bool
 	// NotJoining says that the server has had the time and the connections to join a quorum, and has not.
 	NotJoining bool
-	// Leaving says that a server that is not joining is stuck in leaving its last quorum.
+	// Leaving says that a server that is not joining may be stuck in leaving its last quorum.
 	Leaving bool
 	// MayElect says that the server is in no quorum, and would take part in an election.
 	MayElect bool

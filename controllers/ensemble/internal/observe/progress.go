@@ -61,8 +61,7 @@ func progressOf(snap *state.Snapshot, m *state.Member) plan.Progress {
 // ignores seems to synchronize.
 func mayElect(m *state.Member) bool {
 	waits := []agentapi.Reason{"", agentapi.NotJoining, agentapi.Synchronizing, agentapi.SyncTimeout}
-	return m.Report.NotServing && m.Report.Agent != nil && m.Report.Agent.Saved && !m.Resyncs() &&
-		!m.ReportedProgress().Stall.Leaving && slices.Contains(waits, m.Diagnosis().Reason)
+	return m.Report.NotServing && m.Report.Agent != nil && m.Report.Agent.Saved && !m.Resyncs() && slices.Contains(waits, m.Diagnosis().Reason)
 }
 
 // couldJoin reports whether only the servers themselves can have kept a member from a quorum.
