@@ -133,6 +133,15 @@ func truncateLeader(all []*realPod, load *treemodel.Workload, _ int) *realPod {
 		m.launch()
 	}
 	for _, m := range followers {
+		m.eventually("it has loaded its data", func() bool { return strings.Contains(m.logged(), "LOOKING") })
+	}
+	for _, m := range followers {
+		// An agent's session would be a transaction of the new epoch, after which a leader sends SNAP instead of TRUNC.
+		// The pause must be short, because nothing reads the server's output meanwhile.
+		m.must(m.agent.Process.Signal(syscall.SIGSTOP))
+		defer func() { m.must(m.agent.Process.Signal(syscall.SIGCONT)) }()
+	}
+	for _, m := range followers {
 		m.awaitServing()
 	}
 	leader.signalServer(syscall.SIGCONT)
