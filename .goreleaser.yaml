@@ -66,11 +66,10 @@ krews:
   - name: zk
     homepage: https://github.com/zkensemble/zookeeper-operator
     url_template: "https://github.com/zkensemble/zookeeper-operator/releases/download/{{ .Tag }}/{{ .ArtifactName }}"
-    short_description: Show and steer ZooKeeper ensembles
+    short_description: Inspect and manage ZooKeeper ensembles
     description: |
-      Shows and steers the ensembles of the ZooKeeper operator, and tells what a
-      change would do before it is made. Checks zoo.cfg and reads the files of a
-      server without a cluster.
+      Inspects and manages the ensembles of the ZooKeeper operator, and previews
+      changes. Checks zoo.cfg and reads snapshots and transaction logs offline.
     caveats: |
       For completion, link kubectl-zk as kubectl_complete-zk into your PATH.
     # Without the name of an index no manifest is written. Nothing is sent there.
