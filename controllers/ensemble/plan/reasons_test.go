@@ -161,7 +161,7 @@ func TestEveryActionHasAName(t *testing.T) {
 // TestEveryRuleIsDocumented keeps the table of the rules complete and in order.
 func TestEveryRuleIsDocumented(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/architecture.md")
+	page, err := os.ReadFile("../../../docs/design/reconciliation.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +175,7 @@ func TestEveryRuleIsDocumented(t *testing.T) {
 		inForce = append(inForce, r.name)
 	}
 	if diff := cmp.Diff(documented, inForce); diff != "" {
-		t.Errorf("docs/architecture.md has other rules, or another order, than the planner (-page +planner):\n%s", diff)
+		t.Errorf("docs/design/reconciliation.md has other rules, or another order, than the planner (-page +planner):\n%s", diff)
 	}
 }
 
