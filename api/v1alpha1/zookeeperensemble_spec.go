@@ -326,9 +326,9 @@ const (
 type PodTemplate struct {
 	// resources are the compute resources of the ZooKeeper container and of the init container
 	// that copies the agent. Memory and CPU each use their default if neither a request nor a
-	// limit is set for them: a memory request and limit of 1Gi, and a CPU request of 100m. If
-	// only a memory request is set, there is no limit and the heap size is derived from the
-	// request.
+	// limit is set for them. If only a memory request is set, there is no limit and the heap
+	// size is derived from the request. Defaults to a memory request and limit of 1Gi, and a
+	// CPU request of 100m.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="resource claims are not supported, because the Pod cannot declare resourceClaims; remove claims"
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
@@ -404,10 +404,10 @@ type PodTemplate struct {
 	Volumes []PodVolume `json:"volumes,omitempty"`
 
 	// securityContext is the Pod-level security context. Unset fields keep their defaults,
-	// which meet the restricted Pod Security Standard: runAsUser, runAsGroup and fsGroup 1000,
-	// runAsNonRoot, and the RuntimeDefault seccomp profile. To run as root, set both
-	// runAsUser: 0 and runAsNonRoot: false. The container-level security context is fixed: no
-	// capabilities, no privilege escalation and a read-only root file system.
+	// which meet the restricted Pod Security Standard. To run as root, set both runAsUser: 0
+	// and runAsNonRoot: false. The container-level security context is fixed: no capabilities,
+	// no privilege escalation and a read-only root file system. Defaults to runAsUser,
+	// runAsGroup and fsGroup 1000, runAsNonRoot, and the RuntimeDefault seccomp profile.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="!(has(self.runAsUser) && self.runAsUser == 0) || (has(self.runAsNonRoot) && !self.runAsNonRoot)",message="runAsUser 0 is root, but runAsNonRoot defaults to true; choose another user, or also set runAsNonRoot: false"
 	SecurityContext *corev1.PodSecurityContext `json:"securityContext,omitempty"`

@@ -4,7 +4,7 @@ package v1alpha1
 // time, only while the ensemble is fully healthy, and the leader restarts last.
 type Update struct {
 	// paused suspends rolling updates, including one in progress. Members that are down are
-	// still repaired, and scaling continues.
+	// still repaired, and scaling continues. Defaults to false.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 

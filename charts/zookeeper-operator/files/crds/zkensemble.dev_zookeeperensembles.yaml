@@ -3617,9 +3617,9 @@ spec:
                     description: |-
                       resources are the compute resources of the ZooKeeper container and of the init container
                       that copies the agent. Memory and CPU each use their default if neither a request nor a
-                      limit is set for them: a memory request and limit of 1Gi, and a CPU request of 100m. If
-                      only a memory request is set, there is no limit and the heap size is derived from the
-                      request.
+                      limit is set for them. If only a memory request is set, there is no limit and the heap
+                      size is derived from the request. Defaults to a memory request and limit of 1Gi, and a
+                      CPU request of 100m.
                     properties:
                       claims:
                         description: |-
@@ -3690,10 +3690,10 @@ spec:
                   securityContext:
                     description: |-
                       securityContext is the Pod-level security context. Unset fields keep their defaults,
-                      which meet the restricted Pod Security Standard: runAsUser, runAsGroup and fsGroup 1000,
-                      runAsNonRoot, and the RuntimeDefault seccomp profile. To run as root, set both
-                      runAsUser: 0 and runAsNonRoot: false. The container-level security context is fixed: no
-                      capabilities, no privilege escalation and a read-only root file system.
+                      which meet the restricted Pod Security Standard. To run as root, set both runAsUser: 0
+                      and runAsNonRoot: false. The container-level security context is fixed: no capabilities,
+                      no privilege escalation and a read-only root file system. Defaults to runAsUser,
+                      runAsGroup and fsGroup 1000, runAsNonRoot, and the RuntimeDefault seccomp profile.
                     properties:
                       appArmorProfile:
                         properties:
@@ -5077,7 +5077,7 @@ spec:
                   paused:
                     description: |-
                       paused suspends rolling updates, including one in progress. Members that are down are
-                      still repaired, and scaling continues.
+                      still repaired, and scaling continues. Defaults to false.
                     type: boolean
                   progressDeadlineSeconds:
                     description: |-
