@@ -32,7 +32,8 @@ keep "$mermaid" fetch_mermaid
 
 project=$(mktemp -d)
 trap 'rm -rf "$project"' EXIT
-"$generator/bin/python" "$HACK/site/stage.py" "$project" "$mermaid/mermaid.min.js"
+"$generator/bin/python" -B -m doctest "$HACK/site/commands.py"
+"$generator/bin/python" -B "$HACK/site/stage.py" "$project" "$mermaid/mermaid.min.js"
 (cd "$project" && "$generator/bin/python" -m zensical build --strict --config-file mkdocs.yml) >&2
 
 mkdir -p "$(dirname "$site")"

@@ -14,6 +14,7 @@ validation:
   invalid_links: true
   invalid_link_anchors: true
 markdown_extensions:
+  - attr_list
   - tables
   - sane_lists
   - pymdownx.highlight

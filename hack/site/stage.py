@@ -3,7 +3,7 @@
 Usage, from the repository root: stage.py PROJECT_DIRECTORY MERMAID_SCRIPT
 
 Pages keep their paths, so links between them work as they do on GitHub.
-Links to other files become repository URLs.
+The example manifests are appended to their index. Links to other files become repository URLs.
 """
 
 import json
@@ -15,13 +15,15 @@ import sys
 from pathlib import Path
 
 import mdformat
+from commands import split_blocks
 
 CONFIG = Path(__file__).with_name("mkdocs.yml").read_text(encoding="utf-8")
 # Not the theme's repo_url, which makes every reader's browser query GitHub's API.
 REPOSITORY = "https://github.com/zkensemble/zookeeper-operator"
 HOME = Path("README.md")
 INDEX = Path("docs/README.md")
-API = Path("docs/reference/api.md")
+EXAMPLES = Path("docs/examples/README.md")
+MANIFESTS = sorted(EXAMPLES.parent.glob("*.yaml"))
 STYLE = Path("assets/style.css")
 MERMAID = Path("assets/mermaid.min.js")
 IMAGES = {".png", ".svg", ".jpg"}
@@ -66,15 +68,18 @@ def stage_page(page: Path, pages: list[Path], output: Path) -> None:
             sys.exit(f"{page}: the link to {match['path']} is broken: {target} does not exist")
         if target.suffix in IMAGES:
             copy(target, output / target)
+        elif target in MANIFESTS:
+            return f"]({os.path.relpath(EXAMPLES, page.parent)}#{target.stem})"
         elif target not in pages:
             kind = "tree" if target.is_dir() else "blob"
             return f"]({REPOSITORY}/{kind}/main/{target}{match['fragment'] or ''})"
         return match[0]
 
     text = to_python_markdown(CODE_OR_LINK.sub(rewrite, page.read_text(encoding="utf-8")))
-    if page == API:
-        # Its generator keeps the line breaks of Go comments. Those between validation rules follow a space.
-        text = re.sub(r"(?<! )<br />(?![-*] )", " ", text)
+    text = split_blocks(text)
+    if page == EXAMPLES:
+        for manifest in MANIFESTS:
+            text += f'\n## {manifest.stem}\n\n```yaml\n{manifest.read_text(encoding="utf-8")}```\n'
     if "```mermaid" in text:
         text += f'\n<script src="{os.path.relpath(MERMAID, page.parent)}"></script>\n'
     (output / page).parent.mkdir(parents=True, exist_ok=True)
