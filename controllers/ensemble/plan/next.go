@@ -16,7 +16,7 @@ type rule struct {
 type judgement func(*Observation) (Decision, bool)
 
 // rules in the order in which they are tried; the first that decides wins. Their names
-// are those of docs/architecture.md.
+// are those of docs/design/reconciliation.md.
 //
 // Rules that forbid everything come first, but for the closing of a formation record: an
 // object of somebody else may stand in the way of all other steps for as long as it
