@@ -120,6 +120,10 @@ func truncateLeader(all []*realPod, load *treemodel.Workload, _ int) *realPod {
 	leader.must(second(client.Sync("/")))
 	for _, m := range followers {
 		m.signalServer(syscall.SIGSTOP)
+		m.eventually("its server has stopped", func() bool { // until then, it could log the transaction
+			status, err := os.ReadFile("/proc/" + strconv.Itoa(m.serverPID()) + "/status")
+			return err == nil && strings.Contains(string(status), "(stopped)")
+		})
 	}
 	go func() { _, _ = client.Create("/uncommitted", nil, 0, anyone) }() // it gets no answer
 	leader.eventually("it has logged the transaction", func() bool {
