@@ -26,7 +26,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	if err := os.WriteFile(page, []byte(rewrite(string(text))), 0o600); err != nil {
+	if err := os.WriteFile(page, []byte(rewrite(string(text))), 0o600); err != nil { //nolint:gosec // The path is a constant.
 		log.Fatal(err)
 	}
 }
