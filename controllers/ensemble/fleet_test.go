@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -79,6 +81,7 @@ func (f *fleet) grow(program string, size int) {
 			h.ensemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"maxClientCnxns": "200"} })
 			f.all = append(f.all, h)
 		}
+		f.await(f.all[formed:], withKubelet(countReadyPods))
 		f.await(f.all[formed:], withKubelet(isReady))
 		fmt.Fprintf(os.Stderr, "%d of %d ensembles are formed\n", len(f.all), size)
 	}
@@ -172,6 +175,22 @@ type condition func(*harness, *v1alpha1.ZooKeeperEnsemble) bool
 
 func isReady(_ *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
 	return meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionReady)
+}
+
+// countReadyPods writes the number of Ready Pods to the StatefulSet once all members serve.
+// The operator waits for it, and the simulated StatefulSet controller does not write it.
+func countReadyPods(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
+	if e.Status.ReadyReplicas != 3 {
+		return false
+	}
+	set := &appsv1.StatefulSet{}
+	h.get(e.Name, set)
+	set.Status.Replicas, set.Status.ReadyReplicas = 3, 3
+	err := h.Status().Update(h.Context(), set)
+	if err != nil && !apierrors.IsConflict(err) {
+		h.Fatal(err)
+	}
+	return err == nil
 }
 
 func namesTheLeader(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
