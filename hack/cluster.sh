@@ -2,13 +2,14 @@
 # Makes the test cluster, or repairs it, and leaves it alone when it is well:
 # a control plane and three workers with ZooKeeper's images on each.
 #
-#   hack/cluster.sh up|down
+#   hack/cluster.sh up [ZOOKEEPER-VERSION...]    the default is every supported version
+#   hack/cluster.sh down
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
 
-# Published with the kind release in lib/modules/kind. It has the Kubernetes minor version of lib/modules/kubernetes.
+# Published with the kind release in lib/modules. It has the Kubernetes minor version of lib/modules/kubernetes.
 PUBLISHED_NODE_IMAGE=docker.io/kindest/node:v1.36.4@sha256:099e049362a1526b2db71494e1947aae99bd16290d7c895f2b7ea312e3cbfaed
 
 # The Pod range and the Service range of each IP family.
@@ -254,30 +255,34 @@ share_volumes() {
   kubectl rollout restart deployment local-path-provisioner --namespace local-path-storage >/dev/null
 }
 
-# Not by "kind load docker-image", which calls docker whatever the engine is.
-load_published() {
-  local image archive=$CLUSTER_STATE/image.tar
-  for image in "${ZOOKEEPER_VERSIONS[@]/#/docker.io/library/zookeeper:}"; do
-    if ! "$ENGINE" image inspect "$image" >/dev/null 2>&1; then
-      log "pulling $image"
-      "$ENGINE" pull --quiet "$image" >/dev/null
-    fi
-    "$ENGINE" save "$image" >"$archive"
-    "$LIB/load.sh" "$image" "$archive"
-  done
-  rm "$archive"
+pull() {
+  log "pulling $1"
+  "$ENGINE" pull --quiet "$1" >/dev/null
+  "$ENGINE" save "$1" >"$2/image.tar"
 }
 
-# Unpacks ZooKeeper's images on a node, so that the first Pod need not wait for
+# warm IMAGE NODE unpacks an image on a node, so that the first Pod need not wait for
 # it: mounting is what makes containerd do that. It is a matter of speed only.
 warm() {
-  # shellcheck disable=SC2016 # expanded in the node
-  on "$1" sh -c '
-    for image; do
-      mkdir -p /tmp/warm
-      ctr --namespace k8s.io images mount "docker.io/library/zookeeper:$image" /tmp/warm
-      ctr --namespace k8s.io images unmount --rm /tmp/warm
-    done' sh "${ZOOKEEPER_VERSIONS[@]}" >/dev/null 2>&1 || true
+  on "$2" sh -c "mkdir -p /tmp/warm
+    ctr --namespace k8s.io images mount $1 /tmp/warm
+    ctr --namespace k8s.io images unmount --rm /tmp/warm" >/dev/null 2>&1 || true
+}
+
+# Not by "kind load docker-image", which calls docker whatever the engine is.
+load_zookeeper() {
+  local version image archive
+  (($#)) || set -- "${ZOOKEEPER_VERSIONS[@]}"
+  for version; do
+    image=docker.io/library/zookeeper:$version archive=$CACHE/images/published-$version/image.tar
+    if [[ $WAY == built ]]; then
+      archive=$("$OFFLINE/zookeeper-image.sh" "$version")
+    else
+      keep "${archive%/*}" pull "$image"
+    fi
+    "$LIB/load.sh" "$image" "$archive"
+    everywhere warm "$image"
+  done
 }
 
 finish() {
@@ -286,13 +291,11 @@ finish() {
     network
   else
     share_volumes
-    load_published
   fi
   size_volumes
   log "waiting for the nodes"
   retry 60 all_joined || die "not all nodes have joined"
   nodes_ready 180s || die "not all nodes became ready"
-  everywhere warm
   kubectl rollout status deployment/coredns --namespace kube-system --timeout 120s >&2
   kubectl rollout status deployment/local-path-provisioner --namespace local-path-storage --timeout 120s >&2
   everywhere connected || die "not all nodes reach the cluster's services"
@@ -306,7 +309,6 @@ up() {
     if [[ -f $CLUSTER_STATE/complete ]] && repair; then
       blackhole_all
       size_volumes
-      log "the cluster $CLUSTER is up: export KUBECONFIG=$KUBECONFIG"
       return
     fi
     log "the cluster $CLUSTER cannot be repaired, making a new one"
@@ -317,7 +319,6 @@ up() {
   remove
   create
   finish
-  log "the cluster $CLUSTER is up: export KUBECONFIG=$KUBECONFIG"
 }
 
 # remove takes away whatever is left of a cluster, also what kind cannot.
@@ -349,6 +350,11 @@ down() {
 }
 
 case ${1:-} in
-up | down) "$1" ;;
+up)
+  up
+  load_zookeeper "${@:2}"
+  log "the cluster $CLUSTER is up: export KUBECONFIG=$KUBECONFIG"
+  ;;
+down) down ;;
 *) die "usage: hack/cluster.sh up|down" ;;
 esac

@@ -32,7 +32,7 @@ SOURCE_DATE_EPOCH=$(git log -1 --no-show-signature --format=%ct)
 export SOURCE_DATE_EPOCH
 
 for name in goreleaser cyclonedx-gomod helm; do
-  tool=$("$LIB/tool.sh" "$name")
+  tool=$(FROM_SOURCE=1 "$LIB/tool.sh" "$name") # the same versions on every machine
   PATH=$(dirname "$tool"):$PATH
 done
 work=$(mktemp -d)

@@ -26,10 +26,8 @@ await_ready() {
   done
 }
 
-# The cluster has precedence: what it waits for is used for the operator.
-beside nice -n 19 "$LIB/operator.sh" prepare
-"$HACK/cluster.sh" up
-await_beside
+show_progress
+"$HACK/cluster.sh" up "${ZOOKEEPER_VERSIONS[-1]}"
 "$LIB/operator.sh"
 use_engine
 log "creating the ensemble of docs/examples/quickstart.yaml"
@@ -54,7 +52,7 @@ echo
 kubectl get zookeeperensembles,pods
 printf '\n%s\n' "$(status '.status.conditions[?(@.type=="Ready")].message')"
 printf 'member 0 wrote and member 1 read: %s\n\n' "$read_back"
-helm=$("$LIB/helm.sh")
+helm=$("$LIB/tool.sh" helm)
 printf 'To look around, with kubectl and helm:\n\n  export KUBECONFIG=%q\n' "$KUBECONFIG"
 # shellcheck disable=SC2016 # for the reader's shell
 printf '  export PATH=%q:%q:$PATH\n' "${KUBECTL%/*}" "${helm%/*}"

@@ -29,7 +29,7 @@ jobs:
           cache-dependency-path: "**/*.sum"
       - name: Make room on the disk
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      - run: .ci/run
+      - run: FROM_SOURCE=1 .ci/run # the newest Kubernetes, which has no package
         env:
           CLUSTER_WAY: published # kind's node image and the official ZooKeeper images
       - if: failure()

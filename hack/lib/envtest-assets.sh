@@ -4,10 +4,9 @@
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-version=$(module_version kubernetes k8s.io/kubernetes)
-folder=$CACHE/kubebuilder-assets/$version
-mkdir -p "$folder"
 programs=$("$LIB/binaries.sh" kube-apiserver etcd kubectl)
+folder=$CACHE/kubebuilder-assets/$(key - <<<"$programs")
+mkdir -p "$folder"
 while read -r program; do
   ln -sfn "$program" "$folder/$(basename "$program")"
 done <<<"$programs"

@@ -18,7 +18,10 @@ export ZOOKEEPER_OLD=(3.4.10 3.5.10 3.6.4)
 # Scripts that call each other count from the start of the first.
 export STARTED=${STARTED:-$(date +%s)}
 
-log() { printf '[%4ds] %s\n' "$(($(date +%s) - STARTED))" "$*" >&2; }
+log() {
+  printf '[%4ds] %s\n' "$(($(date +%s) - STARTED))" "$*" >&2
+  [[ ! -f ${LAST_STEP:-} ]] || echo "$*" >"$LAST_STEP"
+}
 die() {
   log "error: $*"
   exit 1
@@ -66,8 +69,44 @@ need go tar flock timeout sha256sum
 # without PATTERN COMMAND... runs a command, and drops those lines of its errors that match.
 without() { { "${@:2}" 2>&1 >&3 3>&- | { grep --text --line-buffered -v "$1" || true; } >&2; } 3>&1; }
 
+# Both settings are part of the build cache's keys. With the same values for images, tools and tests,
+# Go compiles each library once.
+GOFLAGS=$(go env GOFLAGS)
+[[ $GOFLAGS == *-trimpath* ]] || GOFLAGS+=" -trimpath"
+export GOFLAGS CGO_ENABLED=0
+
 # The Go command has no flag against its line for each download, of which a first build has hundreds.
-go() { without '^go: downloading ' command go "$@"; }
+# With fewer garbage collections the compiler needs less CPU time. Tests keep the default.
+go() {
+  [[ $1 != test ]] || set -- test -exec 'env -u GOGC CGO_ENABLED=0' "${@:2}"
+  GOGC=400 without '^go: downloading ' command go "$@"
+}
+
+# show_progress repeats the last log line every 30 seconds until there is a new one.
+show_progress() {
+  [[ ! -f ${LAST_STEP:-} ]] || return 0
+  LAST_STEP=$(mktemp)
+  export LAST_STEP
+  (
+    while sleep 1 && kill -0 $$ 2>/dev/null; do
+      (($(date +%s) - $(date -r "$LAST_STEP" +%s) >= 30)) || continue
+      step=$(<"$LAST_STEP")
+      log "still working: ${step#still working: }"
+    done
+    rm -f "$LAST_STEP"
+  ) >&2 &
+}
+
+# layer FOLDER FILE [TAR-OPTION...] packs a folder as an image layer. The same content gives the same bytes.
+layer() { tar --create --file "$2" --directory "$1" --sort=name --mtime=@0 --numeric-owner "${@:3}" .; }
+
+# pack_image FILE REFERENCE CONFIG LAYER-FILE... writes an image in the format of "docker save".
+# CONFIG is the JSON object that says how to run it.
+pack_image() {
+  local packer IFS=:
+  packer=$("$LIB/tool.sh" release)
+  IMAGE=$2 CONFIG=$3 "$packer" layers "${*:4}" "$1"
+}
 
 # key FILE... prints a short hash of the files' contents: the part of a cache
 # entry's name that changes when what it was made from changes.

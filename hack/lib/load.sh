@@ -18,7 +18,7 @@ load() {
   found=$(images "$1" list --quiet "name==$reference")
   [[ -z $found ]] || return 0
   log "loading $reference on $1"
-  images "$1" import --local --no-unpack - <"$archive" >/dev/null
+  images "$1" import --no-unpack - <"$archive" >/dev/null
 }
 
 use_engine || die "there is no cluster: make cluster"

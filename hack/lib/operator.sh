@@ -2,24 +2,20 @@
 # Builds the operator, loads it on the cluster and installs it with the chart;
 # an unchanged tree changes nothing.
 #
-#   [IMAGE_REF=COMMIT] hack/lib/operator.sh [prepare]
+#   [IMAGE_REF=COMMIT] hack/lib/operator.sh
 #
 # IMAGE_REF installs the operator of another commit, with the chart of that
-# commit. "prepare" only compiles what is needed, and asks for no cluster.
+# commit.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
 
 namespace=zookeeper-operator-system
-if [[ ${1:-} == prepare ]]; then
-  "$LIB/helm.sh" >/dev/null
-  exec "$HACK/image.sh" compile
-fi
 tree=$ROOT
 [[ -z ${IMAGE_REF:-} ]] || tree=$("$LIB/tree.sh" "$IMAGE_REF")
 reference=$("$HACK/image.sh")
-helm=$("$LIB/helm.sh")
+helm=$("$LIB/tool.sh" helm)
 use_engine || die "there is no cluster: make cluster"
 log "installing the operator ($reference)"
 # A run of the specs that was cut short may have left its own image or flags.

@@ -7,8 +7,6 @@
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
-# shellcheck source=hack/lib/archive.sh
-source "$LIB/archive.sh"
 
 name=$1 program=$2
 
@@ -17,13 +15,11 @@ pack() {
   install -d -m 0755 "$folder/rootfs"
   install -m 0755 "$program" "$folder/rootfs"
   layer "$folder/rootfs" "$folder/layer.tar" --owner=0 --group=0
-  archive_begin "$folder/parts"
-  archive_image "$reference" '{"Env":["PATH=/"],"WorkingDir":"/"}' "$folder/layer.tar"
+  pack_image "$folder/image.tar" "$reference" '{"Env":["PATH=/"],"WorkingDir":"/"}' "$folder/layer.tar"
   rm -r "$folder/layer.tar" "$folder/rootfs"
-  archive_end "$folder/image.tar"
 }
 
-tag=dev-$(key "$LIB/program-image.sh" "$LIB/archive.sh" "$program")
+tag=dev-$(key "$LIB/program-image.sh" "$program")
 reference=localhost/zookeeper-operator/$name:$tag
 keep "$CACHE/$name/$tag" pack
 use_engine || die "there is no cluster: make cluster"

@@ -1,38 +1,41 @@
 #!/usr/bin/env bash
-# Prints the folder with the conda-forge binaries of Kubernetes or Helm, and installs them if needed.
+# Prints the folder with the packaged binaries of a project, and installs them if needed.
 #
-#   hack/lib/published.sh kubernetes|helm
+#   hack/lib/published.sh kubernetes|helm|promtool
 #
-# Prints nothing when the caller should use the source build instead: FROM_SOURCE=1 is set, the cache
-# already has a source build, or the packages cannot be installed.
+# Prints nothing when the caller must compile them: FROM_SOURCE=1 is set, or the packages cannot be installed.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
+# These functions exit explicitly, because "set -e" has no effect inside the condition that calls them.
+from_conda() { "$LIB/conda.sh" "$@" || exit; }
+
+# from_debian PROGRAM FOLDER extracts a program without installing its package, which would start a service.
+from_debian() {
+  local package=prometheus # before Debian 13
+  type -P apt-get >/dev/null || exit
+  ((EUID != 0)) || apt-get update -q >/dev/null || exit
+  [[ -z $(apt-cache madison "$1") ]] || package=$1
+  log "extracting $1 from the Debian package $package"
+  (cd "$2" && apt-get download -qq -o APT::Sandbox::User=root "$package" >&2 &&
+    dpkg-deb --fsys-tarfile ./*.deb | tar --extract "./usr/bin/$1" && mv usr env && rm ./*.deb) || exit
+}
+
 case ${1:-} in
-kubernetes)
-  version=1.34.3
-  packages=(kubernetes-{server,node,client}"=$version")
-  source_build="$CACHE/binaries/kubelet-*/kubelet"
-  ;;
-helm)
-  version=4.2.0
-  packages=("kubernetes-helm=$version")
-  source_build="$CACHE/tools/helm-v*/helm"
-  ;;
-*) die "usage: hack/lib/published.sh kubernetes|helm" ;;
+kubernetes) version=1.34.3 install=(from_conda kubernetes-{server,node,client}"=$version") ;;
+helm) version=4.2.0 install=(from_conda "kubernetes-helm=$version") ;;
+promtool) version=debian install=(from_debian promtool) ;;
+*) die "usage: hack/lib/published.sh kubernetes|helm|promtool" ;;
 esac
 
-[[ ${FROM_SOURCE:-0} == [01] ]] || die "FROM_SOURCE is '$FROM_SOURCE': set it to 1 to compile Kubernetes and Helm, or to 0"
-if [[ ${FROM_SOURCE:-0} == 1 ]] || compgen -G "$source_build" >/dev/null; then
-  exit 0
-fi
-
-# Exits explicitly, because "set -e" has no effect inside the condition below.
-install_packages() { "$LIB/conda.sh" "${packages[@]}" "$1" || exit; }
+[[ ${FROM_SOURCE:-0} == [01] ]] || die "FROM_SOURCE is '$FROM_SOURCE': set it to 1 to compile Kubernetes and the tools, or to 0"
+[[ ${FROM_SOURCE:-0} == 0 ]] || exit 0
 
 folder=$CACHE/published/$1-$version
-if keep "$folder" install_packages; then
+[[ ! -e $folder.unavailable ]] || exit 0
+if keep "$folder" "${install[@]}"; then
   echo "$folder/env/bin"
 else
-  log "compiling $1 from source instead"
+  touch "$folder.unavailable"
+  log "compiling $1 instead. To try the package again, delete $folder.unavailable"
 fi

@@ -5,8 +5,6 @@
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
-# shellcheck source=hack/lib/archive.sh
-source "$LIB/archive.sh"
 
 pull() {
   log "pulling $reference"
@@ -27,14 +25,12 @@ build() {
     dpkg-deb --fsys-tarfile "$package" | tar --extract --keep-directory-symlink --directory "$folder/rootfs"
   done
   layer "$folder/rootfs" "$folder/layer.tar" --exclude='./dev/*' --exclude='./proc/*'
-  archive_begin "$folder/parts"
-  archive_image "$reference" '{"Env":["PATH=/usr/bin:/bin"]}' "$folder/layer.tar"
+  pack_image "$folder/image.tar" "$reference" '{"Env":["PATH=/usr/bin:/bin"]}' "$folder/layer.tar"
   rm -r "$folder"/{layer.tar,rootfs,*.deb}
-  archive_end "$folder/image.tar"
 }
 
 use_engine || die "there is no cluster: make cluster"
-tag=$WAY-$(key "$LIB/python-image.sh" "$LIB/archive.sh" "$OFFLINE/debian.sh")
+tag=$WAY-$(key "$LIB/python-image.sh" "$OFFLINE/debian.sh")
 if [[ $WAY == published ]]; then
   reference=docker.io/library/python:3.11-slim
   keep "$CACHE/python/$tag" pull

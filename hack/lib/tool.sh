@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the path of a development tool, built when it is not in the cache.
+# Prints the path of a development tool, installed or built when it is not in the cache.
 #
 #   hack/lib/tool.sh controller-gen|crd-ref-docs|helm-docs|helm-schema|ginkgo|golangci-lint|govulncheck|helm|ipset|kube-router|prometheus|promtool|shellcheck
 #   hack/lib/tool.sh release|goreleaser|crane|cyclonedx-gomod|kubeconform|qemu-aarch64|krb5kdc|kadmin.local
@@ -53,6 +53,10 @@ npm_install() {
 }
 
 name=${1:-}
+if [[ $name == @(helm|promtool) ]]; then
+  published=$("$LIB/published.sh" "$name")
+  [[ -z $published ]] || exec echo "$published/$name"
+fi
 case $name in
 controller-gen)
   tool "$name" "$ROOT" "$tools" sigs.k8s.io/controller-tools/cmd/controller-gen sigs.k8s.io/controller-tools
@@ -77,7 +81,7 @@ kube-router)
   ;;
 prometheus | promtool)
   # Without the clients of thirty clouds in which Prometheus finds what to ask.
-  GOFLAGS=-tags=remove_all_sd,enable_kubernetes_sd tool "$name" "$LIB/tools/promtool" "$LIB/tools/promtool/go.mod" \
+  GOFLAGS="$GOFLAGS -tags=remove_all_sd,enable_kubernetes_sd" tool "$name" "$LIB/tools/promtool" "$LIB/tools/promtool/go.mod" \
     "github.com/prometheus/prometheus/cmd/$name" github.com/prometheus/prometheus
   ;;
 goreleaser)

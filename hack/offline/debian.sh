@@ -27,7 +27,7 @@ security=${DEBIAN_SECURITY_MIRROR:-$(host_site "$codename-security")}
 java_packages=(openjdk-17-jre-headless procps hostname)
 node_packages=(
   systemd systemd-sysv conntrack iptables nftables iproute2 ethtool kmod util-linux mount
-  e2fsprogs procps jq runc ca-certificates hostname libseccomp2
+  e2fsprogs procps jq runc ca-certificates hostname libseccomp2 containerd containernetworking-plugins
 )
 
 # inside FOLDER COMMAND... runs a command with FOLDER as its root. The mounts it

@@ -2,11 +2,9 @@
 # Prints the name of the node image for kind, built and stored in podman when
 # it is missing: for hosts where no registry answers. A Debian with systemd,
 # the files of kind's own node image, Kubernetes from conda-forge or from source,
-# containerd from source, and the images that a cluster and the tests need.
+# and the images that a cluster needs.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/../lib/lib.sh"
-# shellcheck source=hack/lib/archive.sh
-source "$LIB/archive.sh"
 
 published=$("$LIB/published.sh" kubernetes)
 if [[ -n $published ]]; then
@@ -17,13 +15,7 @@ fi
 
 is_published() { [[ -n $published && $1 == kube* ]]; }
 
-binary() {
-  if is_published "$1"; then
-    echo "$published/$1"
-  else
-    "$LIB/binaries.sh" "$1"
-  fi
-}
+binary() { "$LIB/binaries.sh" "$1"; }
 
 install_binaries() {
   local root=$1 name file
@@ -31,21 +23,16 @@ install_binaries() {
     file=$(binary "$name")
     install -m 0755 "$file" "$root/usr/bin/"
   done
-  for name in containerd containerd-shim-runc-v2 ctr crictl; do
-    file=$(binary "$name")
-    install -m 0755 "$file" "$root/usr/local/bin/"
-  done
+  # kind expects Debian's programs in other folders.
+  ln -s /usr/bin/containerd "$root/usr/local/bin/"
   mkdir -p "$root/opt/cni/bin"
-  for name in ptp loopback host-local portmap; do
-    file=$(binary "$name")
-    install -m 0755 "$file" "$root/opt/cni/bin/"
-  done
+  mv "$root"/usr/lib/cni/{ptp,loopback,host-local,portmap} "$root/opt/cni/bin/"
 }
 
 # The static files of kind's node image lie in kind's own module.
 install_kind_files() {
   local root=$1 source
-  source=$(cd "$LIB/modules/kind" && GOWORK=off go list -m -f '{{.Dir}}' sigs.k8s.io/kind)
+  source=$(cd "$LIB/modules" && GOWORK=off go list -m -f '{{.Dir}}' sigs.k8s.io/kind)
   cp -r --no-preserve=mode "$source/images/base/files/." "$root/"
   rm -rf "$root/LICENSES"
   chmod 0755 "$root"/kind/bin/*.sh "$root/usr/local/bin/entrypoint"
@@ -76,7 +63,7 @@ configure_containerd() {
   sed -i -e 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' \
     -e "s#sandbox_image = .*#sandbox_image = \"$pause\"#" "$root/etc/containerd/config.toml"
   grep -q 'restrict_oom_score_adj = true' "$root/etc/containerd/config.toml" || die "kind's containerd configuration has changed"
-  "$(binary ctr)" oci spec |
+  chroot "$root" ctr oci spec |
     jq '.hooks.createContainer += [{"path": "/kind/bin/mount-product-files.sh"}] | del(.process.rlimits)' \
       >"$root/etc/containerd/cri-base.json"
 }
@@ -121,14 +108,14 @@ program_image() {
   ! is_published "$name" || add_loader "$folder/program" "$name"
   [[ $name != kube-proxy ]] || proxy_root "$debian" "$folder/program"
   layer "$folder/program" "$folder/program.tar" --owner=0 --group=0
-  archive_image "$reference" \
+  pack_image "$folder/images/$name.tar" "$reference" \
     "{\"Env\":[\"PATH=/usr/local/bin:/usr/sbin\"],\"Entrypoint\":[\"/usr/local/bin/$name\"]}" "$folder/program.tar"
   rm -rf "$folder/program" "$folder/program.tar"
 }
 
 cluster_images() {
   local folder=$1 reference name
-  archive_begin "$folder/parts"
+  mkdir "$folder/images"
   while read -r reference; do
     name=${reference##*/}
     name=${name%%:*}
@@ -136,7 +123,6 @@ cluster_images() {
     program_image "$reference" "$name" "$folder"
   done < <("$(binary kubeadm)" config images list --kubernetes-version "$kubernetes")
   program_image localhost/zookeeper-operator/local-path-provisioner:1 local-path-provisioner "$folder"
-  archive_end "$folder/cluster.tar"
 }
 
 # Images go into the content store only: each node unpacks what it runs.
@@ -160,8 +146,7 @@ import_images() {
         sleep 0.2
       done
       for file in /tmp/*.tar; do
-        ctr --namespace k8s.io images import --label io.cri-containerd.pinned=pinned --no-unpack --local \$file 2>&1 |
-          { grep -v DEPRECATION || true; }
+        ctr --namespace k8s.io images import --no-unpack \$file
       done
       kill \$!
       wait \$! || true
@@ -170,7 +155,7 @@ import_images() {
 }
 
 make_node() {
-  local zookeeper=$1 folder=$2 root=$2/root pause
+  local shell=$1 folder=$2 root=$2/root pause
   log "building the node image (Kubernetes $kubernetes)"
   cp -a "$debian" "$root"
   install_binaries "$root"
@@ -181,10 +166,10 @@ make_node() {
   log "packing the cluster's images"
   cluster_images "$folder"
   log "importing images into the node image"
-  import_images "$root" "$folder/cluster.tar" "$zookeeper"
+  import_images "$root" "$folder"/images/* "$shell"
   log "packing the node image"
   tar --create --file "$folder/node.tar" --directory "$root" --numeric-owner --exclude='./dev/*' --exclude='./proc/*' .
-  rm -rf "$root" "$folder/cluster.tar"
+  rm -rf "$root" "$folder/images"
 }
 
 store() {
@@ -204,17 +189,13 @@ prune() {
 }
 
 # Compiling takes the processors for minutes, and the rest the network.
-programs=()
-for name in $("$LIB/binaries.sh"); do
-  is_published "$name" || programs+=("$name")
-done
-beside "$LIB/binaries.sh" "${programs[@]}" >/dev/null
+beside "$LIB/binaries.sh" coredns etcd kind local-path-provisioner pause kube{ctl,let,adm,-apiserver,-controller-manager,-scheduler,-proxy} >/dev/null
 debian=$("$OFFLINE/debian.sh" node)
-zookeeper=$("$OFFLINE/zookeeper-images.sh")
+shell=$("$OFFLINE/zookeeper-image.sh" shell)
 await_beside
-mapfile -t inputs < <(find "$OFFLINE"/node/{pod-network,pod-network.service,storage.yaml} "$LIB/modules" "$LIB"/{archive,binaries}.sh "$OFFLINE"/{node-image,debian}.sh -type f | sort)
-id=$(key "${inputs[@]}" <(echo "$zookeeper $kubernetes $published"))
-keep "$CACHE/images/node-$id" make_node "$zookeeper"
+mapfile -t inputs < <(find "$OFFLINE"/node/{pod-network,pod-network.service,storage.yaml} "$LIB/modules" "$LIB/binaries.sh" "$OFFLINE"/{node-image,debian}.sh -type f | sort)
+id=$(key "${inputs[@]}" <(echo "$shell $kubernetes $published"))
+keep "$CACHE/images/node-$id" make_node "$shell"
 image=localhost/zookeeper-operator/node:$id
 podman image exists "$image" || store "$CACHE/images/node-$id/node.tar" "$image"
 prune

@@ -65,10 +65,6 @@ func writeImage(dist, folder string) error {
 // writeArchive packs the programs in a folder as one image, in the format of "docker save".
 // The layer is not compressed, because the archive is only loaded locally.
 func writeArchive(folder, file string) error {
-	tag, err := name.NewTag(os.Getenv("IMAGE"))
-	if err != nil {
-		return fmt.Errorf("set IMAGE to the repository and tag of the image: %w", err)
-	}
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		return err
@@ -81,6 +77,37 @@ func writeArchive(folder, file string) error {
 	image, err := buildImage(config, programs, plainLayer)
 	if err != nil {
 		return err
+	}
+	return save(image, file)
+}
+
+// writeLayers is writeArchive for the images of the test cluster. They consist of a list of tar
+// files, and CONFIG says how they run.
+func writeLayers(list, file string) error {
+	config := imageConfig(runtime.GOARCH, time.Unix(0, 0).UTC(), nil)
+	config.Config = v1.Config{}
+	if err := json.Unmarshal([]byte(os.Getenv("CONFIG")), &config.Config); err != nil {
+		return fmt.Errorf("set CONFIG to the image's configuration as JSON: %w", err)
+	}
+	var layers []v1.Layer
+	for _, path := range filepath.SplitList(list) {
+		files, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		layers = append(layers, static.NewLayer(files, types.OCIUncompressedLayer))
+	}
+	image, err := assemble(config, layers...)
+	if err != nil {
+		return err
+	}
+	return save(image, file)
+}
+
+func save(image v1.Image, file string) error {
+	tag, err := name.NewTag(os.Getenv("IMAGE"))
+	if err != nil {
+		return fmt.Errorf("set IMAGE to the repository and tag of the image: %w", err)
 	}
 	return tarball.WriteToFile(file, tag, image)
 }
@@ -126,11 +153,19 @@ func buildImage(config *v1.ConfigFile, programs []string, asLayer func(files []b
 	if err != nil {
 		return nil, err
 	}
-	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
-	if base, err = mutate.ConfigFile(base, config); err != nil {
+	return assemble(config, layer)
+}
+
+func assemble(config *v1.ConfigFile, layers ...v1.Layer) (v1.Image, error) {
+	base, err := mutate.ConfigFile(mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON), config)
+	if err != nil {
 		return nil, err
 	}
-	return mutate.Append(base, mutate.Addendum{Layer: layer, History: v1.History{Created: config.Created}})
+	added := make([]mutate.Addendum, len(layers))
+	for i, layer := range layers {
+		added[i] = mutate.Addendum{Layer: layer, History: v1.History{Created: config.Created}}
+	}
+	return mutate.Append(base, added...)
 }
 
 func packFiles(programs []string, created time.Time) ([]byte, error) {

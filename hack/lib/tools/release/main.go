@@ -1,6 +1,6 @@
 // Command release packs the parts of a release that goreleaser and helm do not write
 // to files: the image and the chart as OCI layouts, and JSON schemas of the CRD.
-// It also packs the image that the tests use, with the same code.
+// It also packs the images that the tests use, with the same code.
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 const usage = `usage:
   release image GORELEASER-DIST FOLDER
   IMAGE=REPOSITORY:TAG [GOARCH=ARCHITECTURE] release archive PROGRAMS-FOLDER FILE
+  IMAGE=REPOSITORY:TAG CONFIG=JSON release layers TAR-FILE:... FILE
   release chart CHART.tgz FOLDER <Chart.yaml
   release schema CRD.yaml FOLDER`
 
@@ -24,7 +25,7 @@ func main() {
 
 func run(arguments []string) error {
 	commands := map[string]func(from, to string) error{
-		"image": writeImage, "archive": writeArchive, "chart": writeChart, "schema": writeSchemas,
+		"image": writeImage, "archive": writeArchive, "layers": writeLayers, "chart": writeChart, "schema": writeSchemas,
 	}
 	if len(arguments) != 3 || commands[arguments[0]] == nil {
 		return errors.New(usage)

@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Prints the path of an archive with ZooKeeper images of the layout and names
-# of the official ones, made when it is missing: for hosts where no registry
-# answers. They share one layer, a Debian with a Java runtime.
+# Prints the path of an archive with a ZooKeeper image of the layout and name
+# of the official one, made when it is missing: for hosts where no registry
+# answers. All versions share one layer, a Debian with a Java runtime.
+#
+#   hack/offline/zookeeper-image.sh VERSION|shell
+#
+# "shell" is that layer alone, for the volume provisioner.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/../lib/lib.sh"
-# shellcheck source=hack/lib/archive.sh
-source "$LIB/archive.sh"
 
-files() { find "$LIB/zookeeper" "$LIB"/{archive,zookeeper-jars}.sh "$OFFLINE"/{debian,zookeeper-images}.sh -type f | sort; }
+files() { find "$LIB/zookeeper" "$LIB/zookeeper-jars.sh" "$OFFLINE"/{debian,zookeeper-image}.sh -type f | sort; }
 
 java_layer() {
   local root
@@ -54,27 +56,25 @@ image_config() {
 CONFIG
 }
 
-make_images() {
-  local java=$1 folder=$2 version
-  archive_begin "$folder/parts"
-  for version in "${ZOOKEEPER_VERSIONS[@]}"; do
-    log "packing zookeeper:$version"
-    mkdir "$folder/root"
-    zookeeper_layer "$version" "$folder/root"
-    layer "$folder/root" "$folder/layer.tar"
-    archive_image "docker.io/library/zookeeper:$version" "$(image_config "$version" | tr -d '\n')" \
-      "$java/layer.tar" "$folder/layer.tar"
-    rm -rf "$folder/root" "$folder/layer.tar"
-  done
-  # The Java layer alone: any program with a shell, for the volume provisioner.
-  archive_image "localhost/zookeeper-operator/shell:1" '{"Env":["PATH=/usr/sbin:/usr/bin:/sbin:/bin"],"Cmd":["/bin/bash"]}' \
-    "$java/layer.tar"
-  archive_end "$folder/images.tar"
+make_image() {
+  local version=$1 folder=$2
+  if [[ $version == shell ]]; then
+    pack_image "$folder/image.tar" localhost/zookeeper-operator/shell:1 \
+      '{"Env":["PATH=/usr/sbin:/usr/bin:/sbin:/bin"],"Cmd":["/bin/bash"]}' "$java/layer.tar"
+    return
+  fi
+  log "packing zookeeper:$version"
+  mkdir "$folder/root"
+  zookeeper_layer "$version" "$folder/root"
+  layer "$folder/root" "$folder/layer.tar"
+  pack_image "$folder/image.tar" "docker.io/library/zookeeper:$version" "$(image_config "$version")" "$java/layer.tar" "$folder/layer.tar"
+  rm -rf "$folder/root" "$folder/layer.tar"
 }
 
-java=$CACHE/images/java-$(key "$OFFLINE/zookeeper-images.sh" "$OFFLINE/debian.sh" "$LIB/archive.sh")
+(($# == 1)) || die "usage: hack/offline/zookeeper-image.sh VERSION|shell"
+java=$CACHE/images/java-$(key "$OFFLINE/zookeeper-image.sh" "$OFFLINE/debian.sh")
 keep "$java" java_layer
 mapfile -t inputs < <(files)
-images=$CACHE/images/zookeeper-$(key "${inputs[@]}" <(echo "${ZOOKEEPER_VERSIONS[@]}"))
-keep "$images" make_images "$java"
-echo "$images/images.tar"
+image=$CACHE/images/zookeeper-$1-$(key "${inputs[@]}")
+keep "$image" make_image "$1"
+echo "$image/image.tar"

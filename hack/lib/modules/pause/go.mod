@@ -1,3 +1,0 @@
-module github.com/zkensemble/zookeeper-operator/hack/lib/modules/pause
-
-go 1.26.0
