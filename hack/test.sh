@@ -9,10 +9,13 @@ cd "$ROOT"
 need git make
 need_packages "${JAVA_PACKAGES[@]}" jq=jq shellcheck=shellcheck
 
+show_progress
+phase unit-fast env PART=fast "$HACK/unit.sh"
+phase chart "$LIB/chart.sh"
 phase verify "$HACK/verify.sh"
 phase lint "$HACK/lint.sh"
-phase unit "$HACK/unit.sh"
-phase chart "$LIB/chart.sh"
+phase unit-slow env PART=slow "$HACK/unit.sh"
+phase unit-race env PART=race "$HACK/unit.sh"
 phase cluster "$HACK/cluster.sh" up
 phase e2e env E2E_TIMEOUT=55m "$HACK/e2e.sh" gate
 
