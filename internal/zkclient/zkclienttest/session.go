@@ -15,6 +15,7 @@ const (
 	opGetACL   = 6
 	opSync     = 9
 	opPing     = 11
+	opChildren = 12
 	opReconfig = 16
 	opAuth     = 100
 	opClose    = -11
@@ -29,6 +30,7 @@ const (
 	codeAuthFailed               = -115
 	codeReconfigDisabled         = -123
 	configPath                   = "/zookeeper/config"
+	quotaPath                    = "/zookeeper/quota"
 	maxPacket                    = 1 << 20
 	defaultSessionTimeout        = 10000
 	sessionPasswordLength        = 16
@@ -156,6 +158,11 @@ func (c *client) reply(op int32, in *decoder) (body []byte, code int32, answered
 			return nil, codeNoNode, true
 		}
 		return append(e.configACL(), e.configNode(false)...), statusOK, true
+	case opChildren:
+		if in.text() == quotaPath {
+			return nil, codeNoNode, true
+		}
+		return nil, codeUnimplemented, true
 	case opAuth:
 		return nil, c.authenticate(in), true
 	case opReconfig:
