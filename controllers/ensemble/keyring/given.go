@@ -17,12 +17,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Wish says which key the members are to show. The zero value asks for one that the operator
-// makes and renews.
+// Wish selects the key that members should present. The zero value selects one that the operator generates and renews.
 type Wish struct {
-	// Given says that a user gives the key.
+	// Given is true if the user provides the key.
 	Given bool
-	// Key is the user's. Where it is nil, the members keep the one that they have.
+	// Key is the user's key. If it is nil, the members keep their current key.
 	Key *Key
 }
 
@@ -31,19 +30,18 @@ func (w Wish) isMetBy(k *Key, now time.Time) bool {
 	if w.Given {
 		return w.Key == nil || w.Key.leaf.Equal(k.leaf)
 	}
-	return isOurs(k.leaf) && !k.isOld(now)
+	return isGenerated(k.leaf) && !k.needsRenewal(now)
 }
 
-// takesBack reports whether a key is one that a user gave, and gives no more.
-func (w Wish) takesBack(k *Key) bool {
-	return k != nil && !isOurs(k.leaf) && (w.Key == nil || !w.Key.leaf.Equal(k.leaf))
+// withdraws reports whether k is a user-provided key that is no longer requested.
+func (w Wish) withdraws(k *Key) bool {
+	return k != nil && !isGenerated(k.leaf) && (w.Key == nil || !w.Key.leaf.Equal(k.leaf))
 }
 
-// ReadGiven reads the key of a user, from tls.crt and tls.key of a Secret of the type
-// kubernetes.io/tls. The error says why members cannot use it, and quotes nothing secret.
+// ReadGiven reads a user-provided key from the data of a kubernetes.io/tls Secret. Errors contain no secret data.
 //
-// All members change to a key within minutes, and no roll stops at the first of them. So
-// nothing passes but the usual kinds of keys and signatures.
+// It accepts only common key and signature algorithms, because all members load a new key within minutes, without a rolling
+// update that would stop at the first failure.
 func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
 	if len(data[agentapi.Certificate]) == 0 || len(data[agentapi.PrivateKey]) == 0 {
 		return nil, fmt.Errorf("it is missing, or lacks %s or %s", agentapi.Certificate, agentapi.PrivateKey)
@@ -58,7 +56,7 @@ func ReadGiven(data map[string][]byte, now time.Time) (*Key, error) {
 	return keyOfPair(pair)
 }
 
-// signatures are those of RSA and ECDSA with SHA-2.
+// signatures are the supported signature algorithms.
 var signatures = []x509.SignatureAlgorithm{
 	x509.SHA256WithRSA, x509.SHA384WithRSA, x509.SHA512WithRSA, x509.ECDSAWithSHA256, x509.ECDSAWithSHA384, x509.ECDSAWithSHA512,
 }
@@ -80,14 +78,14 @@ func checkAlgorithms(leaf *x509.Certificate) error {
 	return nil
 }
 
-// checkNames refuses, among others, what Go reads and Java does not: one such certificate spoils a whole file.
+// checkNames rejects reserved names, and names that Java cannot parse. One such certificate makes a whole file unreadable.
 func checkNames(leaf *x509.Certificate) error {
 	isCriticalNames := func(e pkix.Extension) bool { return e.Critical && e.Id.Equal(subjectAltName) }
 	switch {
 	case len(leaf.Issuer.Names) == 0, len(leaf.Subject.Names) == 0 && !slices.ContainsFunc(leaf.Extensions, isCriticalNames):
 		return errors.New("the certificate has an empty subject or issuer, which Java rejects; give it a common name")
-	case leaf.Issuer.CommonName == signName, leaf.Subject.CommonName == signName, leaf.Subject.CommonName == ourName:
-		return fmt.Errorf("the common names %s and %s are reserved for the operator", ourName, signName)
+	case leaf.Issuer.CommonName == hintName, leaf.Subject.CommonName == hintName, leaf.Subject.CommonName == generatedName:
+		return fmt.Errorf("the common names %s and %s are reserved for the operator", generatedName, hintName)
 	}
 	return nil
 }
@@ -98,9 +96,9 @@ func checkUse(leaf *x509.Certificate, now time.Time) error {
 	goodFor := func(usage x509.ExtKeyUsage) bool {
 		return len(leaf.ExtKeyUsage)+len(leaf.UnknownExtKeyUsage) == 0 || slices.Contains(leaf.ExtKeyUsage, usage)
 	}
-	signs := leaf.KeyUsage == 0 || leaf.KeyUsage&x509.KeyUsageDigitalSignature != 0
+	canSign := leaf.KeyUsage == 0 || leaf.KeyUsage&x509.KeyUsageDigitalSignature != 0
 	switch {
-	case !signs || !goodFor(x509.ExtKeyUsageServerAuth) || !goodFor(x509.ExtKeyUsageClientAuth):
+	case !canSign || !goodFor(x509.ExtKeyUsageServerAuth) || !goodFor(x509.ExtKeyUsageClientAuth):
 		return errors.New("the certificate needs the usages digital signature, server auth and client auth")
 	case leaf.IsCA:
 		return errors.New("the certificate is a CA certificate, so every certificate that it signed would be accepted as a member")

@@ -39,7 +39,7 @@ func ecdsaKey(t *testing.T, curve elliptic.Curve) crypto.Signer {
 	return key
 }
 
-// issuer signs certificates. Without a key it lets each sign itself.
+// issuer signs certificates. Without a key, it creates self-signed ones.
 type issuer struct {
 	*testing.T
 	certificate *x509.Certificate
@@ -51,7 +51,7 @@ func issuerWith(t *testing.T, key crypto.Signer) issuer {
 	return issuer{t, &x509.Certificate{Subject: pkix.Name{CommonName: "company"}}, key}
 }
 
-// secret is the content of a user's Secret.
+// secret returns the data of a user's TLS Secret.
 func (i issuer) secret(key crypto.Signer, changes ...func(*x509.Certificate)) map[string][]byte {
 	i.Helper()
 	template := &x509.Certificate{
@@ -81,10 +81,10 @@ func (i issuer) key(private crypto.Signer, changes ...func(*x509.Certificate)) *
 	return key
 }
 
-// nameless is what cert-manager makes of nothing but dnsNames.
+// nameless imitates a cert-manager Certificate that sets only dnsNames.
 func nameless(c *x509.Certificate) { c.Subject, c.DNSNames = pkix.Name{}, []string{"zk"} }
 
-func TestUnfitKeysAreRefused(t *testing.T) {
+func TestReadGivenRejectsUnsupportedKeys(t *testing.T) {
 	t.Parallel()
 	good, edwards := ecdsaKey(t, elliptic.P256()), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	company := issuerWith(t, good)
@@ -92,7 +92,7 @@ func TestUnfitKeysAreRefused(t *testing.T) {
 	mixed[agentapi.PrivateKey] = company.secret(ecdsaKey(t, elliptic.P256()))[agentapi.PrivateKey]
 	for i, c := range []struct {
 		secret map[string][]byte
-		says   string
+		want   string
 	}{
 		{nil, "it is missing"},
 		{mixed, "must be a PEM certificate and its matching, unencrypted key"},
@@ -108,37 +108,37 @@ func TestUnfitKeysAreRefused(t *testing.T) {
 		{company.secret(good, func(c *x509.Certificate) { c.DNSNames = slices.Repeat([]string{"zk.example.org"}, 300) }), "longer than"},
 		{company.secret(good, func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) }), "is not valid before"},
 		{company.secret(good, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) }), "expired at"},
-		{company.secret(good, func(c *x509.Certificate) { c.Subject.CommonName = ourName }), "are reserved for the operator"},
+		{company.secret(good, func(c *x509.Certificate) { c.Subject.CommonName = generatedName }), "are reserved for the operator"},
 	} {
-		if key, err := ReadGiven(c.secret, time.Now()); key != nil || !strings.Contains(fmt.Sprint(err), c.says) {
-			t.Errorf("case %d: want %q, got %v", i, c.says, err)
+		if key, err := ReadGiven(c.secret, time.Now()); key != nil || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("case %d: want %q, got %v", i, c.want, err)
 		}
 	}
 }
 
-// A ring that were written otherwise the next time would count as lost in every pass.
-func TestAGivenKeyIsReadAsItWasWritten(t *testing.T) {
+// The encoding must be deterministic, or every reconcile would treat the ring as lost.
+func TestUserKeyRoundTrip(t *testing.T) {
 	t.Parallel()
 	ring := staged{shown: firstGiven, next: 1, accepted: bit(firstGiven) | bit(1)}
 	data := ring.ring().Data(nil)
 	if read := Read(data); stagedOf(read) != ring || !maps.EqualFunc(read.Data(nil), data, bytes.Equal) {
-		t.Errorf("it is read as %+v", stagedOf(read))
+		t.Errorf("Read returned %+v", stagedOf(read))
 	}
-	for _, sign := range parse(ring.ring().trusted())[:2] {
-		if !bytes.Equal(sign.RawSubjectPublicKeyInfo, keyOf(firstGiven).leaf.RawSubjectPublicKeyInfo) {
-			t.Errorf("the sign %s has a key that is not the members'", sign.Subject)
+	for _, hint := range parse(ring.ring().trusted())[:2] {
+		if !bytes.Equal(hint.RawSubjectPublicKeyInfo, keyOf(firstGiven).leaf.RawSubjectPublicKeyInfo) {
+			t.Errorf("the hint %s does not have the members' public key", hint.Subject)
 		}
 	}
 }
 
-// No server may be able to read a key, so that none ever accepts it.
-func TestAKeyThatIsTakenBackIsNotWaitedFor(t *testing.T) {
+// If servers cannot load a key, waiting for them to accept it would never end.
+func TestWithdrawnKeyIsDroppedImmediately(t *testing.T) {
 	t.Parallel()
 	ring := staged{shown: 1, next: firstGiven, accepted: bit(1) | bit(firstGiven)}.ring()
-	for _, wish := range []Wish{{}, {Given: true}, {Given: true, Key: keyOf(secondGiven)}} {
-		next, _, err := ring.Turn([]Member{server{1, bit(1)}.says()}, wish, time.Now(), NewKey)
+	for _, desired := range []Wish{{}, {Given: true}, {Given: true, Key: keyOf(secondGiven)}} {
+		next, _, err := ring.Turn([]Member{server{1, bit(1)}.report()}, desired, time.Now(), NewKey)
 		if want := (staged{shown: 1, accepted: bit(1)}); err != nil || stagedOf(next) != want {
-			t.Errorf("turned to %+v, %v", stagedOf(next), err)
+			t.Errorf("Turn returned %+v, %v", stagedOf(next), err)
 		}
 	}
 }

@@ -20,30 +20,29 @@ import (
 type Key struct {
 	// Certificate is in DER.
 	Certificate []byte
-	private     []byte // PKCS #8: the one form that ZooKeeper reads
+	private     []byte // PKCS #8, the only format that ZooKeeper reads
 	leaf        *x509.Certificate
 }
 
-// life is for how long a certificate says that it is valid. Servers accept one that they know
-// also when it is over.
+// life is the validity period of a generated certificate. Servers accept a trusted certificate even after it expires.
 const life = 365 * 24 * time.Hour
 
-// clocks is by how much clocks may differ: a certificate begins so long before it is made.
-const clocks = 24 * time.Hour
+// clockSkew is how far certificates are backdated.
+const clockSkew = 24 * time.Hour
 
-// NewKey makes a key, with a certificate that it signs itself.
+// NewKey generates a key with a self-signed certificate.
 func NewKey(now time.Time) (*Key, error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generate a key: %w", err)
 	}
 	template := &x509.Certificate{
-		// ZooKeeper knows the certificates of a file by their subjects, so each has its own.
-		Subject:   pkix.Name{CommonName: ourName, SerialNumber: rand.Text()},
-		NotBefore: now.Add(-clocks),
+		// ZooKeeper indexes the certificates in a file by subject, so subjects must be unique.
+		Subject:   pkix.Name{CommonName: generatedName, SerialNumber: rand.Text()},
+		NotBefore: now.Add(-clockSkew),
 		NotAfter:  now.Add(life),
 		KeyUsage:  x509.KeyUsageDigitalSignature,
-		// Each member is the client of some and the server of others.
+		// Members are both TLS clients and TLS servers.
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	certificate, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
@@ -57,16 +56,16 @@ func NewKey(now time.Time) (*Key, error) {
 	return keyOfPair(tls.Certificate{PrivateKey: private, Leaf: leaf})
 }
 
-// isOld reports whether two thirds of the life of a key are over.
-func (k *Key) isOld(now time.Time) bool {
+// needsRenewal reports whether two thirds of the certificate's lifetime have passed.
+func (k *Key) needsRenewal(now time.Time) bool {
 	return now.After(k.leaf.NotBefore.Add(k.leaf.NotAfter.Sub(k.leaf.NotBefore) / 3 * 2))
 }
 
-// nextKey is the key of the Secret that no member mounts.
+// nextKey is the Secret entry for [Ring.Next]. Members do not mount it.
 const nextKey = "quorum-next.pem"
 
-// ours are the keys of the Secret that belong to the ring.
-var ours = []string{agentapi.QuorumPair, agentapi.QuorumTrust, nextKey}
+// managedKeys are the Secret entries that store the ring.
+var managedKeys = []string{agentapi.QuorumPair, agentapi.QuorumTrust, nextKey}
 
 // Types of PEM blocks.
 const (
@@ -74,11 +73,11 @@ const (
 	certificateBlock = "CERTIFICATE"
 )
 
-// Data is what the Secret of a ring holds, beside what others keep there.
+// Data encodes the ring as Secret data, and preserves the unrelated entries in others.
 func (r Ring) Data(others map[string][]byte) map[string][]byte {
 	data := map[string][]byte{}
 	for name, text := range others {
-		if !slices.Contains(ours, name) {
+		if !slices.Contains(managedKeys, name) {
 			data[name] = text
 		}
 	}
@@ -97,8 +96,7 @@ func encode(kind string, der []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 }
 
-// Read reads the ring of a Secret. One that somebody changed so that it is none counts as
-// lost, and is made anew.
+// Read decodes Secret data. It returns an empty ring for invalid data, so that the ring is regenerated.
 func Read(data map[string][]byte) Ring {
 	var r Ring
 	for rest := data[agentapi.QuorumTrust]; ; {
@@ -106,7 +104,7 @@ func Read(data map[string][]byte) Ring {
 		if block, rest = pem.Decode(rest); block == nil {
 			break
 		}
-		if !isSign(block.Bytes) {
+		if !isHint(block.Bytes) {
 			r.Accepted = append(r.Accepted, block.Bytes)
 		}
 	}
@@ -117,13 +115,13 @@ func Read(data map[string][]byte) Ring {
 		}
 	}
 	written := r.Data(nil)
-	if slices.ContainsFunc(ours, func(name string) bool { return !bytes.Equal(written[name], data[name]) }) {
+	if slices.ContainsFunc(managedKeys, func(name string) bool { return !bytes.Equal(written[name], data[name]) }) {
 		return Ring{}
 	}
 	return r
 }
 
-// readKey reads a key, nil where there is none.
+// readKey returns nil unless text contains a valid key pair.
 func readKey(text []byte) *Key {
 	pair, err := tls.X509KeyPair(text, text)
 	if err != nil {

@@ -1,14 +1,11 @@
-// Package keyring decides which key the members of an ensemble show one another when they
-// speak TLS, and which they accept.
+// Package keyring decides which key the members of an ensemble present in quorum TLS, and which certificates they trust.
 //
-// All members show the same key, which nobody else has, and accept nothing but its
-// certificate. So whoever speaks with them is a member, whatever other authorities there are,
-// also where a user gives the key and an authority has signed it.
+// All members share one key and trust only its certificate, never a CA, even if the user provides a CA-signed certificate.
+// Every authenticated peer is therefore a member.
 //
-// A key is replaced without a restart. Each member installs what is staged at a time of its
-// own, so there are three steps, and each begins when the servers themselves were seen to
-// have taken the one before: all accept the next key, then all show it, then nobody accepts
-// the last one any more. In between, any two members can speak with each other.
+// Keys are rotated without restarts. Members load changes at different times, so a rotation has three steps: trust the next
+// key, present it, and stop trusting the old key. Each step starts after all servers report the previous one, so any two
+// members can always connect.
 package keyring
 
 import (
@@ -21,26 +18,25 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Ring is what is staged for the members.
+// Ring holds the keys and certificates that members should load.
 type Ring struct {
-	// Shown is the key that members show. It is nil after a loss, until those that run accept
-	// the next one. They go on with the key that they have, and no new member can start.
+	// Shown is the key that members present. After the Secret is lost, it is nil until the running members trust Next. They keep
+	// their current key meanwhile, and no new member can start.
 	Shown *Key
-	// Next is the key that follows, nil where none is due.
+	// Next is the key that will replace Shown, or nil.
 	Next *Key
-	// Accepted are the certificates that members accept of one another, in DER.
+	// Accepted are the trusted certificates, in DER.
 	Accepted [][]byte
 }
 
-// mostAccepted bounds how many certificates are accepted, whatever members say that they show.
-const mostAccepted = 8
+// maxAccepted limits the trusted certificates, regardless of what members report.
+const maxAccepted = 8
 
-// Member is what is known of a member whose server may run and speak TLS: nothing of one that
-// does not say.
+// Member is the report of a member that may be running with quorum TLS. Certificates is nil if it reported none.
 type Member struct{ *agentapi.Certificates }
 
 func (m Member) accepts(k *Key) bool {
-	return m.Certificates != nil && slices.Contains(m.Accepted, agentapi.Fingerprint(markOf(k.leaf)))
+	return m.Certificates != nil && slices.Contains(m.Accepted, agentapi.Fingerprint(markerSubject(k.leaf)))
 }
 
 func (m Member) shows(k *Key) bool {
@@ -50,18 +46,18 @@ func (m Member) shows(k *Key) bool {
 // IsSettled reports whether all members have the key, and accept no other.
 func (r Ring) IsSettled() bool { return r.Shown != nil && r.Next == nil && len(r.Accepted) == 1 }
 
-// Meets reports whether the ring is settled, with a key that a wish leaves it.
-func (r Ring) Meets(wish Wish, now time.Time) bool {
-	return r.IsSettled() && wish.isMetBy(r.Shown, now)
+// Meets reports whether the ring is settled on the desired key.
+func (r Ring) Meets(desired Wish, now time.Time) bool {
+	return r.IsSettled() && desired.isMetBy(r.Shown, now)
 }
 
-// IsUsedBy reports whether a member was seen to show the key, and to accept it.
+// IsUsedBy reports whether a member presents and trusts the current key.
 func (r Ring) IsUsedBy(m Member) bool {
 	return r.Shown != nil && m.shows(r.Shown) && m.accepts(r.Shown)
 }
 
-// Delays reports whether a member does not use yet what is staged. One that does not say delays
-// every step but the way out of a loss.
+// Delays reports whether a member has not loaded the ring yet. A member without a report blocks every rotation step, except
+// during recovery from a lost Secret.
 func (r Ring) Delays(m Member) bool {
 	switch {
 	case r.Next != nil && r.Shown == nil && m.Certificates == nil:
@@ -71,25 +67,25 @@ func (r Ring) Delays(m Member) bool {
 	case r.Shown != nil && len(r.Accepted) > 1:
 		return !m.shows(r.Shown)
 	default:
-		return r.Shown != nil && m.Certificates != nil && (!m.shows(r.Shown) || len(m.Accepted) > 1+len(r.signs()))
+		return r.Shown != nil && m.Certificates != nil && (!m.shows(r.Shown) || len(m.Accepted) > 1+len(r.hints()))
 	}
 }
 
-// Turn is the ring that follows on the way to a wish, and whether it is another one.
-func (r Ring) Turn(members []Member, wish Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
+// Turn returns the ring after the next rotation step towards the desired key, and whether it changed.
+func (r Ring) Turn(members []Member, desired Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
 	if r.Shown == nil && r.Next == nil {
-		return r.afterLoss(members, wish, now, newKey)
+		return r.afterLoss(members, desired, now, newKey)
 	}
-	switch unknown := r.unknownOf(members, false); {
-	case len(unknown) > 0 && len(r.Accepted)+len(unknown) <= mostAccepted:
-		// Somebody put an older state back. Its keys are new to the members.
+	switch unknown := r.unknownCertificates(members, false); {
+	case len(unknown) > 0 && len(r.Accepted)+len(unknown) <= maxAccepted:
+		// The Secret was reverted to an older version, whose keys the members do not trust.
 		return Ring{Next: cmp.Or(r.Next, r.Shown), Accepted: slices.Concat(r.Accepted, unknown)}, true, nil
-	case r.Shown != nil && wish.takesBack(r.Next):
-		// Nobody shows it yet, and perhaps no server can read it.
+	case r.Shown != nil && desired.withdraws(r.Next):
+		// No member presents the key yet, and servers may be unable to load it.
 		isNext := func(der []byte) bool { return bytes.Equal(der, r.Next.Certificate) }
 		return Ring{Shown: r.Shown, Accepted: slices.DeleteFunc(slices.Clone(r.Accepted), isNext)}, true, nil
-	case r.IsSettled() && !wish.isMetBy(r.Shown, now):
-		next, err = r.renewed(nil, wish.Key, now, newKey)
+	case r.IsSettled() && !desired.isMetBy(r.Shown, now):
+		next, err = r.withNextKey(nil, desired.Key, now, newKey)
 		return next, err == nil, err
 	case slices.ContainsFunc(members, r.Delays):
 		return r, false, nil
@@ -102,25 +98,25 @@ func (r Ring) Turn(members []Member, wish Wish, now time.Time, newKey func(time.
 	}
 }
 
-// afterLoss is the turn of a ring without a key, as the first one is too.
-func (r Ring) afterLoss(members []Member, wish Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
-	switch unknown := r.unknownOf(members, true); {
+// afterLoss returns the next step for a ring without a key, which is either new or lost.
+func (r Ring) afterLoss(members []Member, desired Wish, now time.Time, newKey func(time.Time) (*Key, error)) (next Ring, turned bool, err error) {
+	switch unknown := r.unknownCertificates(members, true); {
 	case len(members) == 0:
-		next, err = r.renewed(nil, wish.Key, now, newKey)
+		next, err = r.withNextKey(nil, desired.Key, now, newKey)
 		next.Shown, next.Next = next.Next, nil
 	case len(unknown) == 0:
-		return r, false, nil // nobody has said yet which key it was
+		return r, false, nil // no member has reported its certificate yet
 	default:
-		next, err = r.renewed(unknown, nil, now, newKey) // no member can start meanwhile, so with a key that is known to work
+		next, err = r.withNextKey(unknown, nil, now, newKey) // a generated key always works, and no member can start until one does
 	}
 	return next, err == nil, err
 }
 
-// renewed is the ring with a key that is yet to be accepted: the given one, or else a new one. A
-// server cannot accept two certificates of one subject, so a new key comes between those too.
-func (r Ring) renewed(unknown [][]byte, key *Key, now time.Time, newKey func(time.Time) (*Key, error)) (_ Ring, err error) {
+// withNextKey stages key as the next key. It generates one instead if key is nil, or if its subject is in use: a server
+// cannot trust two certificates with the same subject.
+func (r Ring) withNextKey(unknown [][]byte, key *Key, now time.Time, newKey func(time.Time) (*Key, error)) (_ Ring, err error) {
 	accepted := slices.Concat(r.Accepted, unknown)
-	if key == nil || isTaken(accepted, key.leaf) {
+	if key == nil || hasSubject(accepted, key.leaf) {
 		if key, err = newKey(now); err != nil {
 			return r, err
 		}
@@ -128,10 +124,9 @@ func (r Ring) renewed(unknown [][]byte, key *Key, now time.Time, newKey func(tim
 	return Ring{Shown: r.Shown, Next: key, Accepted: append(accepted, key.Certificate)}, nil
 }
 
-// unknownOf are the certificates that members show and the ring does not have. After a loss
-// each of them counts, and else what most members show: one member alone may be lying. None
-// takes the place of another one by its subject.
-func (r Ring) unknownOf(members []Member, lost bool) (unknown [][]byte) {
+// unknownCertificates returns the certificates that members present and the ring lacks, except those whose subject is in
+// use. Unless the ring was lost, a majority must present one, because a single member may be compromised.
+func (r Ring) unknownCertificates(members []Member, lost bool) (unknown [][]byte) {
 	for _, m := range members {
 		if m.Certificates == nil || contains(r.Accepted, m.Shown) || contains(unknown, m.Shown) {
 			continue
@@ -143,7 +138,7 @@ func (r Ring) unknownOf(members []Member, lost bool) (unknown [][]byte) {
 			}
 		}
 		shown, err := x509.ParseCertificate(m.Shown)
-		if (lost || same > len(members)/2) && err == nil && !isSign(m.Shown) && !isTaken(slices.Concat(r.Accepted, unknown), shown) {
+		if (lost || same > len(members)/2) && err == nil && !isHint(m.Shown) && !hasSubject(slices.Concat(r.Accepted, unknown), shown) {
 			unknown = append(unknown, m.Shown)
 		}
 	}

@@ -18,15 +18,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// model is an ensemble whose members install keys at times of their own. Keys are numbers
-// from 1 on, and sets of them bits.
+// model is an ensemble whose members load keys at different times. Keys are numbered from 1, and key sets are bitmasks.
 type model struct {
 	staged  staged
 	members [2]server
-	made    uint8  // keys until now
-	late    staged // what an operator decided, and has yet to write
-	waits   bool   // there is such a thing
-	given   uint8  // the key of a user that is wished for, or 0
+	made    uint8  // number of generated keys
+	late    staged // a delayed write of an operator
+	pending bool   // late is set
+	given   uint8  // the user-provided key, or 0
 }
 
 type staged struct {
@@ -34,19 +33,19 @@ type staged struct {
 	accepted    uint16
 }
 
-// server is a member with the keys that its server uses, zero where it does not run.
+// server holds the keys that a member has loaded. It is zero while the member is down.
 type server struct {
 	shown    uint8
 	accepted uint16
 }
 
-// Two keys are a user's, of one name and one issuer. The operator never makes that many.
+// The two user-provided keys share their subject and issuer. Generated keys have lower numbers.
 const firstGiven, secondGiven = 12, 13
 
 func bit(key uint8) uint16 { return 1 << key }
 
-// someKeys are made once, since that takes longer than all else.
-var someKeys = sync.OnceValue(func() (made [14]*Key) {
+// testKeys are generated once, because that is slow.
+var testKeys = sync.OnceValue(func() (made [14]*Key) {
 	for i := range firstGiven {
 		key, err := NewKey(time.Now())
 		if err != nil {
@@ -71,11 +70,11 @@ func keyOf(number uint8) *Key {
 	if number == 0 {
 		return nil
 	}
-	return someKeys()[number]
+	return testKeys()[number]
 }
 
 func certificatesOf(set uint16) (all [][]byte) {
-	for key, k := range someKeys() {
+	for key, k := range testKeys() {
 		if set&bit(uint8(key)) != 0 {
 			all = append(all, k.Certificate)
 		}
@@ -84,16 +83,16 @@ func certificatesOf(set uint16) (all [][]byte) {
 }
 
 func numberOf(certificate []byte) uint8 {
-	made := someKeys()
+	made := testKeys()
 	return uint8(slices.IndexFunc(made[:], func(k *Key) bool { return bytes.Equal(k.Certificate, certificate) }))
 }
 
-// said keeps what servers say, since signs take long to make.
-var said sync.Map
+// reports caches [server.report], because hints are slow to generate.
+var reports sync.Map
 
-// says is what the agent of a server tells of it.
-func (s server) says() Member {
-	known, _ := said.Load(s)
+// report returns what the server's agent would report.
+func (s server) report() Member {
+	known, _ := reports.Load(s)
 	if m, is := known.(Member); is {
 		return m
 	}
@@ -101,7 +100,7 @@ func (s server) says() Member {
 	for _, c := range parse(Ring{Accepted: certificatesOf(s.accepted)}.trusted()) {
 		m.Accepted = append(m.Accepted, agentapi.Fingerprint(c.RawSubject))
 	}
-	said.Store(s, m)
+	reports.Store(s, m)
 	return m
 }
 
@@ -122,21 +121,21 @@ func stagedOf(r Ring) (s staged) {
 	return s
 }
 
-func (w *model) wish() Wish { return Wish{Given: w.given != 0, Key: keyOf(w.given)} }
+func (w *model) desired() Wish { return Wish{Given: w.given != 0, Key: keyOf(w.given)} }
 
-// turn has an operator look at the model and decide.
+// turn runs [Ring.Turn] on the model.
 func (w *model) turn(old bool) (staged, bool) {
 	var members []Member
 	for _, s := range w.members {
 		if s.shown != 0 {
-			members = append(members, s.says())
+			members = append(members, s.report())
 		}
 	}
 	now := time.Now()
 	if old {
 		now = now.Add(life)
 	}
-	next, turned, err := w.staged.ring().Turn(members, w.wish(), now, func(time.Time) (*Key, error) {
+	next, turned, err := w.staged.ring().Turn(members, w.desired(), now, func(time.Time) (*Key, error) {
 		w.made++
 		return keyOf(w.made), nil
 	})
@@ -146,32 +145,31 @@ func (w *model) turn(old bool) (staged, bool) {
 	return stagedOf(next), turned
 }
 
-// strangers names two members that do not accept each other, "" where there are none.
-func (w *model) strangers() string {
+// trustViolation describes why two members cannot connect, or returns "".
+func (w *model) trustViolation() string {
 	if both := bit(firstGiven) | bit(secondGiven); w.staged.accepted&both == both {
-		return "of two certificates with one name a server knows the last alone"
+		return "two trusted certificates have the same subject"
 	}
 	for _, one := range w.members {
 		for _, other := range w.members {
 			if one.shown != 0 && other.shown != 0 && other.accepted&bit(one.shown) == 0 {
-				return fmt.Sprintf("one shows %d, the other accepts %b", one.shown, other.accepted)
+				return fmt.Sprintf("one member presents %d, another trusts %b", one.shown, other.accepted)
 			}
 		}
 	}
 	return ""
 }
 
-// follow is everything that can follow. Once most keys are made nothing more is lost, grows old
-// or is wished for.
-func (w model) follow(most uint8, wishes []uint8, next func(string, model)) {
-	for _, given := range wishes {
-		if wished := w; w.made < most {
-			wished.given = given
-			next(fmt.Sprintf("key %d is wished for", given), wished)
+// successors visits every possible next state. Secret loss, expiry and key changes stop after maxKeys generated keys.
+func (w model) successors(maxKeys uint8, userKeys []uint8, next func(string, model)) {
+	for _, given := range userKeys {
+		if requested := w; w.made < maxKeys {
+			requested.given = given
+			next(fmt.Sprintf("the user requests key %d", given), requested)
 		}
 	}
 	for _, old := range []bool{false, true} {
-		if old && w.made >= most {
+		if old && w.made >= maxKeys {
 			continue
 		}
 		now := w
@@ -179,22 +177,22 @@ func (w model) follow(most uint8, wishes []uint8, next func(string, model)) {
 		if !turned {
 			continue
 		}
-		now.staged, now.late, now.waits = is, staged{}, false
+		now.staged, now.late, now.pending = is, staged{}, false
 		next("the operator stages the next step", now)
-		if !w.waits {
+		if !w.pending {
 			late := w
-			late.made, late.late, late.waits = now.made, is, true
-			next("an operator decides, and is late", late)
+			late.made, late.late, late.pending = now.made, is, true
+			next("an operator's write is delayed", late)
 		}
 	}
-	if w.waits {
+	if w.pending {
 		written := w
-		written.staged, written.late, written.waits = w.late, staged{}, false
-		next("the late operator writes", written)
+		written.staged, written.late, written.pending = w.late, staged{}, false
+		next("the delayed write arrives", written)
 	}
-	if w.made < most && w.staged != (staged{}) {
+	if w.made < maxKeys && w.staged != (staged{}) {
 		lost := w
-		lost.staged, lost.late, lost.waits = staged{}, staged{}, false
+		lost.staged, lost.late, lost.pending = staged{}, staged{}, false
 		next("the Secret is lost", lost)
 	}
 	for i, s := range w.members {
@@ -208,19 +206,19 @@ func (w model) follow(most uint8, wishes []uint8, next func(string, model)) {
 			next(fmt.Sprintf("the Pod of member %d is lost", i), changed)
 			if w.staged.accepted != 0 && w.staged.accepted != s.accepted {
 				changed.members[i] = server{s.shown, w.staged.accepted}
-				next(fmt.Sprintf("member %d accepts what is staged", i), changed)
+				next(fmt.Sprintf("member %d loads the trust store", i), changed)
 			}
 			if w.staged.shown != 0 && w.staged.shown != s.shown && w.staged.accepted == s.accepted {
 				changed.members[i] = server{w.staged.shown, s.accepted}
-				next(fmt.Sprintf("member %d shows what is staged", i), changed)
+				next(fmt.Sprintf("member %d loads the key", i), changed)
 			}
 		}
 	}
 }
 
-// settles lets every member install what is staged, and operators go on.
-func (w model) settles() model {
-	w.waits, w.late = false, staged{}
+// converge runs the members and the operator without further faults.
+func (w model) converge() model {
+	w.pending, w.late = false, staged{}
 	for range 16 {
 		for i, s := range w.members {
 			if w.staged.accepted != 0 && s.shown != 0 {
@@ -237,48 +235,46 @@ func (w model) settles() model {
 	return w
 }
 
-// Any two members that run accept each other, whenever keys grow old, Pods and the Secret are
-// lost, and operators are late; and in the end there is one key.
-func TestMembersAlwaysAcceptEachOther(t *testing.T) {
+// Members must trust each other and converge on one key, despite expiry, lost Pods, a lost Secret and delayed writes.
+func TestMembersTrustEachOtherDuringRotation(t *testing.T) {
 	t.Parallel()
 	explore(t, 4, nil)
 }
 
-// The same holds whenever a user gives a key, renews it or takes it back, and the members end with it.
-func TestMembersAcceptEachOtherWithGivenKeys(t *testing.T) {
+// The same must hold when the user provides, renews or withdraws a key.
+func TestMembersTrustEachOtherWithUserKeys(t *testing.T) {
 	t.Parallel()
 	prereq.Slow(t, "simulates many key rotations")
 	explore(t, 2, []uint8{0, firstGiven, secondGiven})
 }
 
-func explore(t *testing.T, most uint8, wishes []uint8) {
+func explore(t *testing.T, maxKeys uint8, userKeys []uint8) {
 	t.Helper()
 	first := model{}
-	came, queue := map[model]string{first: "in the beginning"}, []model{first}
+	traces, queue := map[model]string{first: "in the beginning"}, []model{first}
 	for len(queue) > 0 {
 		w := queue[0]
 		queue = queue[1:]
-		if broken := w.strangers(); broken != "" {
-			t.Fatalf("%s: %+v: %s", broken, w, came[w])
+		if broken := w.trustViolation(); broken != "" {
+			t.Fatalf("%s: %+v: %s", broken, w, traces[w])
 		}
-		end := w.settles()
+		end := w.converge()
 		one := staged{shown: end.staged.shown, accepted: bit(end.staged.shown)}
-		if want := (server{one.shown, one.accepted}); one.shown == 0 || !end.staged.ring().Meets(w.wish(), time.Now()) || end.staged != one || end.members != [2]server{want, want} {
+		if want := (server{one.shown, one.accepted}); one.shown == 0 || !end.staged.ring().Meets(w.desired(), time.Now()) || end.staged != one || end.members != [2]server{want, want} {
 			t.Fatalf("%+v ends as %+v", w, end)
 		}
-		w.follow(most, wishes, func(event string, to model) {
-			if _, known := came[to]; !known {
-				came[to], queue = came[w]+"\n"+event, append(queue, to)
+		w.successors(maxKeys, userKeys, func(event string, to model) {
+			if _, known := traces[to]; !known {
+				traces[to], queue = traces[w]+"\n"+event, append(queue, to)
 			}
 		})
 	}
-	if len(came) < 1000 {
-		t.Errorf("only %d states were visited", len(came))
+	if len(traces) < 1000 {
+		t.Errorf("only %d states were visited", len(traces))
 	}
 }
 
-// A member that says nothing delays each step, and is known to.
-func TestWhoSaysNothingDelays(t *testing.T) {
+func TestUnresponsiveMemberBlocksRotation(t *testing.T) {
 	t.Parallel()
 	never := func(time.Time) (*Key, error) { return nil, errors.New("no key is needed") }
 	silent := []Member{{}}
@@ -296,42 +292,40 @@ func TestWhoSaysNothingDelays(t *testing.T) {
 	}
 }
 
-// After a loss no new member can start, so one that says nothing does not keep the next key from
-// being shown.
-func TestTheWayOutOfALossWaitsForNobodySilent(t *testing.T) {
+// No new member can start until the ring has a key again.
+func TestUnresponsiveMemberDoesNotBlockRecoveryOfLostSecret(t *testing.T) {
 	t.Parallel()
 	lost := staged{next: 2, accepted: 0b110}
 	for _, accepted := range []uint16{0b10, 0b110} {
-		next, turned, err := lost.ring().Turn([]Member{{}, server{1, accepted}.says()}, Wish{}, time.Now(), NewKey)
+		next, turned, err := lost.ring().Turn([]Member{{}, server{1, accepted}.report()}, Wish{}, time.Now(), NewKey)
 		if want := accepted == 0b110; err != nil || turned != want || turned && stagedOf(next) != (staged{shown: 2, accepted: 0b110}) {
 			t.Errorf("with %b accepted: turned %t to %+v, %v", accepted, turned, stagedOf(next), err)
 		}
 	}
 }
 
-// A Secret that is put back to an older state brings a key that the members do not know. It is
-// shown once they accept it.
-func TestAnOlderKeyIsTreatedAsANewOne(t *testing.T) {
+// Members must trust the key of a reverted Secret before they present it.
+func TestRevertedSecretStartsRotation(t *testing.T) {
 	t.Parallel()
 	w := model{made: 3, staged: staged{shown: 1, accepted: 0b10}, members: [2]server{{2, 0b100}, {2, 0b100}}}
 	next, turned := w.turn(false)
 	if want := (staged{next: 1, accepted: 0b110}); !turned || next != want {
 		t.Errorf("turned %t to %+v, want %+v", turned, next, want)
 	}
-	if end := w.settles(); end.staged != (staged{shown: 1, accepted: 0b10}) {
-		t.Errorf("it ends as %+v", end)
+	if end := w.converge(); end.staged != (staged{shown: 1, accepted: 0b10}) {
+		t.Errorf("converged to %+v", end)
 	}
 	full := staged{shown: 1, accepted: 0b111111110}
-	if _, turned, _ := full.ring().Turn([]Member{server{10, 0b10}.says()}, Wish{}, time.Now(), NewKey); turned {
-		t.Error("members that always show another key make others accept any number")
+	if _, turned, _ := full.ring().Turn([]Member{server{10, 0b10}.report()}, Wish{}, time.Now(), NewKey); turned {
+		t.Error("the number of trusted certificates exceeds the limit")
 	}
 	one := staged{shown: 1, accepted: 0b10}
-	if _, turned, _ := one.ring().Turn([]Member{server{2, 0b10}.says(), server{1, 0b10}.says()}, Wish{}, time.Now(), NewKey); turned {
-		t.Error("a key that one member alone shows is accepted by the others")
+	if _, turned, _ := one.ring().Turn([]Member{server{2, 0b10}.report(), server{1, 0b10}.report()}, Wish{}, time.Now(), NewKey); turned {
+		t.Error("a key that only one member presents became trusted")
 	}
 }
 
-func TestARingIsReadAsItWasWritten(t *testing.T) {
+func TestRingRoundTrip(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	ring := Ring{}
@@ -345,7 +339,7 @@ func TestARingIsReadAsItWasWritten(t *testing.T) {
 		if diff := cmp.Diff(ring.Data(nil), Read(ring.Data(nil)).Data(nil)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step, diff)
 		}
-		if key.isOld(now.Add(life/2)) || !key.isOld(now.Add(life/4*3)) {
+		if key.needsRenewal(now.Add(life/2)) || !key.needsRenewal(now.Add(life/4*3)) {
 			t.Errorf("the key is from %v until %v", key.leaf.NotBefore, key.leaf.NotAfter)
 		}
 	}
@@ -359,13 +353,12 @@ func TestARingIsReadAsItWasWritten(t *testing.T) {
 		data := ring.Data(nil)
 		change(data)
 		if got := Read(data); got.Shown != nil || got.Next != nil || got.Accepted != nil {
-			t.Errorf("with %s it is read as %+v", name, got)
+			t.Errorf("%s: Read returned %+v, want an empty ring", name, got)
 		}
 	}
 }
 
-// What somebody else keeps in the Secret is left there, and does no harm.
-func TestWhatOthersKeepInTheSecretStays(t *testing.T) {
+func TestUnrelatedSecretEntriesArePreserved(t *testing.T) {
 	t.Parallel()
 	ring := staged{shown: 1, accepted: 0b10}.ring()
 	data := ring.Data(map[string][]byte{"note": []byte("theirs"), nextKey: []byte("ours")})
@@ -374,8 +367,7 @@ func TestWhatOthersKeepInTheSecretStays(t *testing.T) {
 	}
 }
 
-// Each member is client and server with the key, by nothing but its certificate.
-func TestAKeyIsGoodForBothSides(t *testing.T) {
+func TestGeneratedKeyIsValidForClientAndServerAuth(t *testing.T) {
 	t.Parallel()
 	key, err := NewKey(time.Now())
 	if err != nil {

@@ -13,68 +13,65 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Common names of the certificates that the operator makes.
+// Common names reserved for the operator.
 const (
-	ourName  = "zookeeper-quorum"      // of a key
-	signName = "zookeeper-quorum-sign" // of the issuer of a [sign]
+	generatedName = "zookeeper-quorum"      // subject of a generated key
+	hintName      = "zookeeper-quorum-sign" // issuer of a [hint]
 )
 
-// isOurs reports whether the operator made a certificate, with a subject that no other has.
-func isOurs(c *x509.Certificate) bool {
-	return c.Subject.CommonName == ourName && c.Subject.SerialNumber != "" && bytes.Equal(c.RawSubject, c.RawIssuer)
+// isGenerated reports whether the operator generated a certificate, whose subject is then unique.
+func isGenerated(c *x509.Certificate) bool {
+	return c.Subject.CommonName == generatedName && c.Subject.SerialNumber != "" && bytes.Equal(c.RawSubject, c.RawIssuer)
 }
 
-// markOf is the subject that a server names when it accepts a certificate, and only then.
-func markOf(c *x509.Certificate) []byte {
-	if isOurs(c) {
+// markerSubject returns the subject that a server advertises if and only if it trusts c.
+func markerSubject(c *x509.Certificate) []byte {
+	if isGenerated(c) {
 		return c.RawSubject
 	}
-	name := pkix.Name{CommonName: signName, SerialNumber: agentapi.Fingerprint(c.Raw)}
-	mark, _ := asn1.Marshal(name.ToRDNSequence()) // of two strings, which cannot fail
+	name := pkix.Name{CommonName: hintName, SerialNumber: agentapi.Fingerprint(c.Raw)}
+	mark, _ := asn1.Marshal(name.ToRDNSequence()) // cannot fail for two strings
 	return mark
 }
 
-// isTaken reports whether a certificate would push another one out of a file. A server keeps one
-// for each subject, whatever its case.
-func isTaken(accepted [][]byte, c *x509.Certificate) bool {
+// hasSubject reports whether c would replace a trusted certificate. A server keeps one per subject, ignoring case.
+func hasSubject(accepted [][]byte, c *x509.Certificate) bool {
 	return slices.ContainsFunc(parse(accepted), func(other *x509.Certificate) bool {
 		return strings.EqualFold(other.Subject.String(), c.Subject.String())
 	})
 }
 
-// sign is a certificate that puts a further subject among those that a server names in a
-// handshake. It has the public key of the certificate that it is for. So it lets nobody in who
-// lacks the key of the members, and the real owner of the name is never trusted.
-type sign struct {
+// hint is a trust store entry that only adds a subject to the CA names that a server advertises in a handshake. It has the
+// public key of the members' certificate, so it authenticates no other peer, not even the real owner of the name.
+type hint struct {
 	subject []byte
 	of      *x509.Certificate
 }
 
-// signs are those that a ring needs. The certificate of a user needs two: its issuer, since Java
-// shows a certificate only to a server that names the issuer, and its mark.
-func (r Ring) signs() (signs []sign) {
+// hints returns the hints that the ring needs. A user-provided certificate needs two: one for its [markerSubject], and one
+// for its issuer, because Java presents a certificate only to a server that advertises the issuer.
+func (r Ring) hints() (hints []hint) {
 	accepted := parse(r.Accepted)
 	named := map[string]bool{}
 	for _, c := range accepted {
 		named[string(c.RawSubject)] = true
 	}
 	for _, c := range accepted {
-		for _, subject := range [][]byte{c.RawIssuer, markOf(c)} {
+		for _, subject := range [][]byte{c.RawIssuer, markerSubject(c)} {
 			if !named[string(subject)] {
-				signs, named[string(subject)] = append(signs, sign{subject, c}), true
+				hints, named[string(subject)] = append(hints, hint{subject, c}), true
 			}
 		}
 	}
-	return signs
+	return hints
 }
 
-// trusted are the certificates of the trust store. Signs come first, since of two with one name
-// the last counts.
+// trusted returns the trust store. Hints come first, because the last certificate with a given subject takes effect.
 func (r Ring) trusted() (ders [][]byte) {
-	for _, s := range r.signs() {
+	for _, s := range r.hints() {
 		template := &x509.Certificate{SerialNumber: big.NewInt(1), RawSubject: s.subject, NotBefore: s.of.NotBefore, NotAfter: s.of.NotAfter}
-		issuer := &x509.Certificate{Subject: pkix.Name{CommonName: signName}}
-		// It fails for the key of a lying member at most, which nobody needs.
+		issuer := &x509.Certificate{Subject: pkix.Name{CommonName: hintName}}
+		// This can fail only for an invalid key from a compromised member, which needs no hint.
 		if der, err := x509.CreateCertificate(nil, template, issuer, s.of.PublicKey, signer); err == nil {
 			ders = append(ders, der)
 		}
@@ -82,16 +79,16 @@ func (r Ring) trusted() (ders [][]byte) {
 	return append(ders, r.Accepted...)
 }
 
-// signer is no secret: a server never checks the signature of what it is told to trust. Ed25519
-// signs without chance, so that a ring is always written in the same bytes.
+// signer need not be secret, because servers do not verify the signatures of trust anchors. Ed25519 signatures are
+// deterministic, so a ring always has the same encoding.
 var signer = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 
-func isSign(der []byte) bool {
+func isHint(der []byte) bool {
 	c, err := x509.ParseCertificate(der)
-	return err == nil && c.Issuer.CommonName == signName
+	return err == nil && c.Issuer.CommonName == hintName
 }
 
-// parse leaves out what is no certificate.
+// parse skips invalid certificates.
 func parse(ders [][]byte) (certificates []*x509.Certificate) {
 	for _, der := range ders {
 		if c, err := x509.ParseCertificate(der); err == nil {
