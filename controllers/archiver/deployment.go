@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
-// Name names the Deployment of an ensemble's archiver, and its network policy.
+// Name returns the name of the archiver's Deployment and NetworkPolicy.
 func Name(ensemble string) string { return ensemble + "-archiver" }
 
 // Selector selects the Pods of an ensemble's archiver.
@@ -28,14 +28,13 @@ func Selector(ensemble string) map[string]string {
 	return map[string]string{v1alpha1.LabelArchiveOf: ensemble, v1alpha1.LabelComponent: v1alpha1.ComponentArchiver}
 }
 
-// Schedule is when bases are taken.
+// Schedule returns the schedule for base backups.
 func Schedule(b *v1alpha1.Backup) v1alpha1.Schedule { return cmp.Or(b.Schedule, "0 */6 * * *") }
 
 // DefaultRetentionDays is the default of spec.backup.retention.days.
 const DefaultRetentionDays = 14
 
-// Deployment is the archiver of an ensemble that has spec.backup. The old Pod ends before a new
-// one starts: a claim may be for one Pod only.
+// Deployment builds the archiver for spec.backup. It uses the Recreate strategy, because a PVC may allow only one Pod.
 func Deployment(in Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	e, pod := in.Ensemble, in.pod()
 	c := in.container(in.runConfig(), contract.Run)
@@ -43,16 +42,16 @@ func Deployment(in Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
 		FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.uid"},
 	}})
 	c.Ports = []corev1.ContainerPort{{Name: "state", ContainerPort: contract.Port, Protocol: corev1.ProtocolTCP}}
-	answers := corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: contract.ReadyPath, Port: intstr.FromInt32(contract.Port)}}
-	c.ReadinessProbe = &corev1.Probe{ProbeHandler: answers, PeriodSeconds: 5, TimeoutSeconds: 3}
-	c.LivenessProbe = &corev1.Probe{ProbeHandler: answers, PeriodSeconds: 10, TimeoutSeconds: 5, FailureThreshold: 6}
+	handler := corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: contract.ReadyPath, Port: intstr.FromInt32(contract.Port)}}
+	c.ReadinessProbe = &corev1.Probe{ProbeHandler: handler, PeriodSeconds: 5, TimeoutSeconds: 3}
+	c.LivenessProbe = &corev1.Probe{ProbeHandler: handler, PeriodSeconds: 10, TimeoutSeconds: 5, FailureThreshold: 6}
 	mountStore(pod, &c, &e.Spec.Backup.Store)
 	in.mountDigest(pod, &c)
 	pod.Containers = []corev1.Container{c}
 	avoidMembers(pod, e.Name)
 
 	spec, meta := corev1ac.PodSpec(), in.podMeta(v1alpha1.ComponentArchiver)
-	if err := json.Unmarshal(encoded(pod), spec); err != nil {
+	if err := json.Unmarshal(mustJSON(pod), spec); err != nil {
 		return nil, fmt.Errorf("decode the archiver's Pod: %w", err)
 	}
 	return appsv1ac.Deployment(Name(e.Name), e.Namespace).
@@ -79,7 +78,7 @@ func avoidMembers(pod *corev1.PodSpec, ensemble string) {
 func (in Input) runConfig() contract.Config {
 	b := in.Ensemble.Spec.Backup
 	config := in.config(&b.Store)
-	config.Life = uint32(in.life())
+	config.Life = uint32(in.dataGeneration())
 	config.Continuous = b.Archive != v1alpha1.ArchiveNone
 	if schedule := Schedule(b); schedule != v1alpha1.ScheduleNever {
 		config.Schedule = string(schedule)
@@ -95,8 +94,8 @@ func (in Input) runConfig() contract.Config {
 	return config
 }
 
-// NetworkPolicy lets the operator ask the archiver, and nobody else into it or into a Job. It
-// leaves the way out open: a policy cannot name the host of a store, nor of a cloud's identities.
+// NetworkPolicy allows ingress to the archiver and Job Pods only from the operator. Egress is unrestricted, because a policy
+// cannot select a store or a cloud identity service by host name.
 func NetworkPolicy(e *v1alpha1.ZooKeeperEnsemble, operatorNamespace string) *networkingv1ac.NetworkPolicyApplyConfiguration {
 	matching := func(label, value string) *metav1ac.LabelSelectorApplyConfiguration {
 		return metav1ac.LabelSelector().WithMatchLabels(map[string]string{label: value})

@@ -1,10 +1,7 @@
-// Package archiver builds what runs the program zookeeper-archiver: the Deployment that
-// archives an ensemble, and the Jobs that check, restore and verify what it has stored. It
-// reads what came of such a Job as well.
+// Package archiver builds the workloads that run zookeeper-archiver: the Deployment that archives an ensemble, and the Jobs
+// that check, restore and verify backups. It also reads the results of those Jobs.
 //
-// These Pods alone mount the credentials of a store. They get no token for the API server,
-// and never the label by which members are selected.
+// Only these Pods mount store credentials. They have no service account token, and never match the members' selector.
 //
-// Controllers import this package, and it imports none of them. What it needs to know of the
-// members it takes from their StatefulSet.
+// The package imports no controller. It reads the members' settings from their StatefulSet.
 package archiver

@@ -17,15 +17,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// RestoreJob fetches a state from a store, and gives it to the first member while that awaits
-// a backup in a life. The source has a store, or else the ensemble has spec.backup.
-func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, life agentapi.Life) *batchv1.Job {
-	return in.job(name, contract.Restore, in.restorer(source, life))
+// RestoreJob downloads a backup and sends it to the first member, which must be waiting for one in the given data
+// generation. Either source.Store or spec.backup must be set.
+func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, generation agentapi.Life) *batchv1.Job {
+	return in.job(name, contract.Restore, in.restorer(source, generation))
 }
 
-// BootstrapJob restores spec.bootstrap.archive. A manifest outlives its ensemble, and applied again it would bring
-// back a tree of long ago. So the Job fails where the own store has backups of an earlier ensemble of the name,
-// unless the source is named with its UID, or is that very ensemble.
+// BootstrapJob restores spec.bootstrap.archive. Reapplying an old manifest must not restore stale data, so the Job fails if
+// the ensemble's store has backups of an earlier ensemble with the same name. That check is skipped if the source has a UID,
+// or is that earlier ensemble.
 func BootstrapJob(in Input, name string) *batchv1.Job {
 	e, source := in.Ensemble, in.Ensemble.Spec.Bootstrap.Archive
 	pod, of := in.restorer(source, 0), source.Ensemble
@@ -40,16 +40,15 @@ func BootstrapJob(in Input, name string) *batchv1.Job {
 	return in.job(name, contract.Restore, pod)
 }
 
-func (in Input) restorer(source *v1alpha1.ArchiveSource, life agentapi.Life) *corev1.PodSpec {
+func (in Input) restorer(source *v1alpha1.ArchiveSource, generation agentapi.Life) *corev1.PodSpec {
 	pod := in.pod()
-	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()), flag(contract.FlagLife, life.String()))
+	c := in.reader(pod, source, contract.Restore, flag(contract.FlagMember, in.Ensemble.Name+"-0."+in.servers()), flag(contract.FlagLife, generation.String()))
 	in.mountDigest(pod, &c)
 	pod.Containers = []corev1.Container{c}
 	return pod
 }
 
-// CheckJob does all that [RestoreJob] does, but gives the state to nobody. Its result names
-// that state exactly, see [Exactly].
+// CheckJob is a dry run of [RestoreJob]. Its result identifies the restore point; see [Exactly].
 //
 // Deprecated: Use [DownloadJob], which keeps the files for the restore.
 func CheckJob(in Input, name string, source *v1alpha1.ArchiveSource) *batchv1.Job {
@@ -59,19 +58,19 @@ func CheckJob(in Input, name string, source *v1alpha1.ArchiveSource) *batchv1.Jo
 	return in.job(name, contract.Check, pod)
 }
 
-// Own is the latest state in the store of an ensemble's own archiver.
+// Own returns the source for the latest data in an ensemble's own archive.
 func Own(e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ArchiveSource {
 	return &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: e.Name, UID: string(e.UID)}}
 }
 
-// Exactly is a source that names the state of a result again, whatever was archived since.
+// Exactly pins a source to the restore point in result, regardless of what is archived later.
 func Exactly(source *v1alpha1.ArchiveSource, result *contract.Result) *v1alpha1.ArchiveSource {
 	exact := source.DeepCopy()
 	exact.Ensemble.UID, exact.Base, exact.Target = path.Base(result.From), result.Base, v1alpha1.RestoreTarget{Zxid: result.Zxid}
 	return exact
 }
 
-// reader is a container that reads a source, with what it needs for that in its Pod.
+// reader builds a container that reads a source, and adds its volumes and affinity to pod.
 func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, command string, arguments ...string) corev1.Container {
 	of, store := source.Ensemble, cmp.Or(source.Store, &in.backup().Store)
 	arguments = append(arguments, flag(contract.FlagFrom, path.Join(cmp.Or(of.Namespace, in.Ensemble.Namespace), of.Name, of.UID)))
@@ -89,12 +88,12 @@ func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, comm
 	mountIdentity(pod, &c, IdentityOf(in.Ensemble, source))
 	if store.Claim != nil {
 		pod.Affinity = cmp.Or(pod.Affinity, &corev1.Affinity{})
-		pod.Affinity.PodAffinity = besideArchiver(of.Name)
+		pod.Affinity.PodAffinity = archiverAffinity(of.Name)
 	}
 	return c
 }
 
-// IdentityOf names the Secret that decrypts a source, "" for none.
+// IdentityOf returns the name of the Secret that decrypts a source, or "".
 func IdentityOf(e *v1alpha1.ZooKeeperEnsemble, source *v1alpha1.ArchiveSource) v1alpha1.IdentitySecret {
 	if b := e.Spec.Backup; source.IdentitySecret == "" && b != nil && b.Encryption != nil {
 		return b.Encryption.IdentitySecret
@@ -102,8 +101,8 @@ func IdentityOf(e *v1alpha1.ZooKeeperEnsemble, source *v1alpha1.ArchiveSource) v
 	return source.IdentitySecret
 }
 
-// mountIdentity gives a container the private keys. The Pod starts without them too, so that the
-// program says what is missing, and reads what is in clear.
+// mountIdentity mounts the private keys. The Secret is optional, so that the program can report that it is missing, and can
+// still read unencrypted backups.
 func mountIdentity(pod *corev1.PodSpec, c *corev1.Container, name v1alpha1.IdentitySecret) {
 	if name != "" {
 		source := secret(string(name), contract.Identity)
@@ -114,23 +113,22 @@ func mountIdentity(pod *corev1.PodSpec, c *corev1.Container, name v1alpha1.Ident
 
 func flag(name, value string) string { return "--" + name + "=" + value }
 
-// besideArchiver prefers the node of an archiver, the only one where its claim may be mountable.
-// [FollowClaims] makes that a requirement where it is one.
-func besideArchiver(ensemble string) *corev1.PodAffinity {
+// archiverAffinity prefers the archiver's node, which may be the only one that can mount its PVC. [FollowClaims] requires
+// that node if necessary.
+func archiverAffinity(ensemble string) *corev1.PodAffinity {
 	return &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
 		Weight:          100,
 		PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: Selector(ensemble)}},
 	}}}
 }
 
-// hashAnnotation tells a Job from one that would do something else. The API server fills in
-// too much of a Job to compare it.
+// hashAnnotation identifies a Job's spec, which cannot be compared directly after the API server has set defaults.
 const hashAnnotation = "zkensemble.dev/job-hash"
 
-// job runs a Pod until it succeeds, says that another try is of no use, or has failed four times.
-// Evictions count, or a Pod that fills its node's disk would do so indefinitely. The Job stays, as the record of what came of it.
+// job runs a Pod until it succeeds, reports a permanent error, or fails four times. Evictions count, or a Pod that fills its
+// node's disk would be retried forever. The finished Job is kept as the record of the result.
 func (in Input) job(name, component string, pod *corev1.PodSpec) *batchv1.Job {
-	e, hash := in.Ensemble, sha256.Sum256(append(encoded(pod), encoded(in.backup().JobResources)...))
+	e, hash := in.Ensemble, sha256.Sum256(append(mustJSON(pod), mustJSON(in.backup().JobResources)...))
 	pod.RestartPolicy = corev1.RestartPolicyNever
 	job := &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{
@@ -156,7 +154,7 @@ func (in Input) job(name, component string, pod *corev1.PodSpec) *batchv1.Job {
 	return job
 }
 
-// SameWork reports whether two Jobs were built to do the same.
+// SameWork reports whether two Jobs were built from the same Pod spec and resources.
 func SameWork(a, b *batchv1.Job) bool {
 	return a.Annotations[hashAnnotation] == b.Annotations[hashAnnotation]
 }

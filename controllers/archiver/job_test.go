@@ -21,7 +21,7 @@ func claim(name string) *v1alpha1.Store {
 	return &v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: name}}
 }
 
-// input is the ensemble prod/zk, which begins with a source and archives to the claim own.
+// input returns the ensemble prod/zk, which bootstraps from source and archives to the PVC "own".
 func input(source *v1alpha1.ArchiveSource) archiver.Input {
 	in := archiver.Input{Ensemble: &v1alpha1.ZooKeeperEnsemble{}, Members: &appsv1.StatefulSet{}}
 	in.Ensemble.Namespace, in.Ensemble.Name = "prod", "zk"
@@ -30,18 +30,18 @@ func input(source *v1alpha1.ArchiveSource) archiver.Input {
 	return in
 }
 
-func TestABootstrapLooksForNewerBackupsFirst(t *testing.T) {
+func TestBootstrapJobChecksForNewerBackups(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		store *v1alpha1.Store
 		of    v1alpha1.ArchivedEnsemble
-		want  []string // each command, with its claim
+		want  []string // each command and its PVC
 	}{
-		"another name":                   {nil, v1alpha1.ArchivedEnsemble{Name: "old"}, []string{"vacant own", "restore own"}},
-		"another namespace":              {nil, v1alpha1.ArchivedEnsemble{Namespace: "test", Name: "zk"}, []string{"vacant own", "restore own"}},
-		"the own name in another store":  {claim("other"), v1alpha1.ArchivedEnsemble{Name: "zk"}, []string{"vacant own", "restore other"}},
-		"the own name in the own store":  {claim("own"), v1alpha1.ArchivedEnsemble{Namespace: "prod", Name: "zk"}, []string{"restore own"}},
-		"one that is named with its uid": {nil, v1alpha1.ArchivedEnsemble{Name: "old", UID: "1c2d3e4f"}, []string{"restore own"}},
+		"another name":               {nil, v1alpha1.ArchivedEnsemble{Name: "old"}, []string{"vacant own", "restore own"}},
+		"another namespace":          {nil, v1alpha1.ArchivedEnsemble{Namespace: "test", Name: "zk"}, []string{"vacant own", "restore own"}},
+		"same name in another store": {claim("other"), v1alpha1.ArchivedEnsemble{Name: "zk"}, []string{"vacant own", "restore other"}},
+		"same name and store":        {claim("own"), v1alpha1.ArchivedEnsemble{Namespace: "prod", Name: "zk"}, []string{"restore own"}},
+		"explicit UID":               {nil, v1alpha1.ArchivedEnsemble{Name: "old", UID: "1c2d3e4f"}, []string{"restore own"}},
 	} {
 		pod := archiver.BootstrapJob(input(&v1alpha1.ArchiveSource{Store: c.store, Ensemble: c.of}), "job").Spec.Template.Spec
 		claims, mounted := map[string]string{}, map[string]int{}
@@ -49,7 +49,7 @@ func TestABootstrapLooksForNewerBackupsFirst(t *testing.T) {
 			if claim := v.PersistentVolumeClaim; claim != nil {
 				claims[v.Name] = claim.ClaimName
 				if mounted[claim.ClaimName]++; mounted[claim.ClaimName] > 1 {
-					t.Errorf("%s: the claim %s is in two volumes", name, claim.ClaimName)
+					t.Errorf("%s: the PVC %s is in two volumes", name, claim.ClaimName)
 				}
 			}
 		}
@@ -63,7 +63,7 @@ func TestABootstrapLooksForNewerBackupsFirst(t *testing.T) {
 	}
 }
 
-func TestAResultNamesItsStateAgain(t *testing.T) {
+func TestExactlyPinsTheRestorePoint(t *testing.T) {
 	t.Parallel()
 	latest := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "old"}}
 	exact := archiver.Exactly(latest, &contract.Result{From: "prod/old/1c2d3e4f", Base: "old-1", Zxid: "0x500000007"})
@@ -73,11 +73,11 @@ func TestAResultNamesItsStateAgain(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	if archiver.SameWork(job, archiver.CheckJob(input(nil), "job", latest)) || !archiver.SameWork(job, archiver.CheckJob(input(nil), "job", exact)) {
-		t.Error("Jobs are not told apart by what they do")
+		t.Error("SameWork must be true only for equal sources")
 	}
 }
 
-func TestOnlyAContainerThatReadsAStoreHasTheIdentity(t *testing.T) {
+func TestOnlyStoreReadersMountThePrivateKey(t *testing.T) {
 	t.Parallel()
 	for named, want := range map[v1alpha1.IdentitySecret]string{"": "own-key", "other-key": "other-key"} {
 		source := &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "old"}, IdentitySecret: named}
@@ -93,7 +93,7 @@ func TestOnlyAContainerThatReadsAStoreHasTheIdentity(t *testing.T) {
 					continue
 				}
 				if v.Secret.Optional == nil || !*v.Secret.Optional {
-					t.Errorf("without %s the Pod hangs, and nothing names the field", v.Secret.SecretName)
+					t.Errorf("Secret %s must be optional, so that the Pod can report its absence", v.Secret.SecretName)
 				}
 				for _, c := range append(pod.InitContainers, pod.Containers...) {
 					if i := slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name }); i >= 0 {

@@ -16,14 +16,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// Outcome is how far a Job has come. It runs while it has neither succeeded nor failed.
+// Outcome is the state of a Job, which is running unless it has succeeded or failed.
 type Outcome struct {
 	Succeeded, Failed bool
-	// Ended is when it did.
+	// Ended is when the Job finished.
 	Ended time.Time
-	// Result is what its last Pod left, nil where that left nothing or is gone.
+	// Result is the termination message of the last Pod, or nil.
 	Result *contract.Result
-	// Why is why it failed, or what holds it up; "" where nothing does.
+	// Why explains why the Job failed or is blocked. It is empty otherwise.
 	Why string
 }
 
@@ -47,7 +47,7 @@ func OutcomeOf(ctx context.Context, c *kube.Client, job *batchv1.Job) (Outcome, 
 		o.Why = o.Result.Error
 	case exitedCleanly(pod): // the Job is about to complete
 	case pod != nil:
-		if why := c.WhyNotRunning(ctx, pod); !strings.HasSuffix(why, "ContainerCreating") { // which every Pod waits for
+		if why := c.WhyNotRunning(ctx, pod); !strings.HasSuffix(why, "ContainerCreating") { // normal during startup
 			o.Why = cmp.Or(why, o.Why)
 		}
 	case !o.Failed:
@@ -66,8 +66,8 @@ func exitedCleanly(pod *corev1.Pod) bool {
 		})
 }
 
-// lastPod is the newest Pod of a Job, nil where it has none. A Job can be seen to have ended
-// before the cache has the last word of its Pod; then the API server is asked.
+// lastPod returns the newest Pod of a Job, or nil. If the Job has just finished and the cache lacks the termination message,
+// it reads from the API server.
 func lastPod(ctx context.Context, c *kube.Client, job *batchv1.Job, o Outcome) (last *corev1.Pod, err error) {
 	for _, reader := range []client.Reader{c.Client, c.Live} {
 		pods := &corev1.PodList{}
@@ -82,7 +82,7 @@ func lastPod(ctx context.Context, c *kube.Client, job *batchv1.Job, o Outcome) (
 	return last, nil
 }
 
-// resultOf is what the last container of a Pod has left that left anything.
+// resultOf returns the last valid termination message of a Pod's containers, or nil.
 func resultOf(pod *corev1.Pod) *contract.Result {
 	if pod == nil {
 		return nil
@@ -97,7 +97,7 @@ func resultOf(pod *corev1.Pod) *contract.Result {
 	return nil
 }
 
-// Delete deletes a Job, or another object, with its Pods, unless it is another one by now.
+// Delete deletes an object and its dependents, provided that its UID is unchanged.
 func Delete(ctx context.Context, c client.Writer, o client.Object) error {
 	err := c.Delete(ctx, o, client.Preconditions{UID: new(o.GetUID())}, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	return kube.Refused(kube.KindOf(o), o.GetName(), client.IgnoreNotFound(err))

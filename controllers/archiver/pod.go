@@ -19,17 +19,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
-// Input is everything that the objects follow from.
+// Input holds everything needed to build the objects.
 type Input struct {
 	// Ensemble owns the objects.
 	Ensemble *v1alpha1.ZooKeeperEnsemble
 	// Members is the StatefulSet of its voters.
 	Members *appsv1.StatefulSet
-	// Image is the operator's own.
+	// Image is the operator image.
 	Image string
 }
 
-// Labels are those of a Pod of one component, such as [v1alpha1.ComponentArchiver].
+// Labels returns the Pod labels for a component such as [v1alpha1.ComponentArchiver].
 func Labels(ensemble, component string) map[string]string {
 	return map[string]string{
 		"app.kubernetes.io/name":       contract.Program,
@@ -39,36 +39,36 @@ func Labels(ensemble, component string) map[string]string {
 	}
 }
 
-// objectLabels are those of an object that is no Pod.
+// objectLabels returns the labels for objects other than Pods.
 func objectLabels(ensemble, component string) map[string]string {
 	return labels.Merge(Labels(ensemble, component), labels.Set{v1alpha1.LabelEnsemble: ensemble})
 }
 
-// IsOurs reports whether an object is the ensemble's: by its owner, or by its labels where it
-// has none, as after a restore of the namespace.
+// IsOurs reports whether an object belongs to the ensemble. An object without owners, as after a namespace restore, is
+// matched by its labels.
 func IsOurs(e *v1alpha1.ZooKeeperEnsemble, o metav1.Object) bool {
 	ours := labels.SelectorFromSet(Labels(e.Name, o.GetLabels()[v1alpha1.LabelComponent]))
 	return metav1.IsControlledBy(o, e) || len(o.GetOwnerReferences()) == 0 && ours.Matches(labels.Set(o.GetLabels()))
 }
 
-// IsKeptByAnother reports whether the StatefulSet of some members names another operator. Admission may
-// have removed the name; the ensemble is kept all the same then.
+// IsKeptByAnother reports whether another operator manages the members' StatefulSet. It is false if the annotation is
+// missing, because admission may have removed it.
 func IsKeptByAnother(members *appsv1.StatefulSet, operator string) bool {
 	return cmp.Or(members.Annotations[v1alpha1.AnnotationOperator], operator) != operator
 }
 
-// podMeta is the metadata of a Pod of one component. It has the labels of the members that do not select
-// them, and all their labels and annotations for service meshes: beside a proxy an init container has
-// no network, and a Job never ends. spec.backup.pod overrides both.
+// podMeta returns the Pod metadata for a component. It copies the members' labels that do not select them, and their service
+// mesh settings: with a sidecar proxy, init containers have no network and Jobs never finish. spec.backup.pod overrides
+// both.
 func (in Input) podMeta(component string) metav1.ObjectMeta {
-	meta, asked := metav1.ObjectMeta{Labels: Labels(in.Ensemble.Name, component)}, &in.Ensemble.Spec.Pod
+	meta, podSpec := metav1.ObjectMeta{Labels: Labels(in.Ensemble.Name, component)}, &in.Ensemble.Spec.Pod
 	members := &in.Members.Spec.Template
-	for key, value := range labels.Merge(mesh.Only(members.Labels), asked.Labels) {
+	for key, value := range labels.Merge(mesh.Only(members.Labels), podSpec.Labels) {
 		if _, ours := meta.Labels[key]; !ours && !in.selectsMembers(key) {
 			metav1.SetMetaDataLabel(&meta, key, value)
 		}
 	}
-	for key, value := range mesh.Only(labels.Merge(members.Annotations, asked.Annotations)) {
+	for key, value := range mesh.Only(labels.Merge(members.Annotations, podSpec.Annotations)) {
 		metav1.SetMetaDataAnnotation(&meta, key, value)
 	}
 	// A Job keeps its node from being scaled down, so that it can finish.
@@ -83,12 +83,12 @@ func (in Input) podMeta(component string) metav1.ObjectMeta {
 	return meta
 }
 
-// selectsMembers reports whether a label of spec.pod may be taken for the mark of a member: by custom, in
-// the Services and budgets of users, or by a term that would keep members off the node of an archiver.
+// selectsMembers reports whether a spec.pod label may be used to select members: by convention in users' Services and PDBs,
+// or in an anti-affinity term, which would then keep members off the archiver's node.
 func (in Input) selectsMembers(key string) bool {
-	far := cmp.Or(in.Ensemble.Spec.Placement.PodAntiAffinity, &corev1.PodAntiAffinity{})
-	terms := slices.Clone(far.RequiredDuringSchedulingIgnoredDuringExecution)
-	for _, preferred := range far.PreferredDuringSchedulingIgnoredDuringExecution {
+	antiAffinity := cmp.Or(in.Ensemble.Spec.Placement.PodAntiAffinity, &corev1.PodAntiAffinity{})
+	terms := slices.Clone(antiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
+	for _, preferred := range antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
 		terms = append(terms, preferred.PodAffinityTerm)
 	}
 	keys := []string{"app", "component", "role", "app.kubernetes.io/component"}
@@ -102,7 +102,7 @@ func (in Input) selectsMembers(key string) bool {
 	return slices.Contains(keys, key)
 }
 
-// Owner makes an object go with its ensemble.
+// Owner returns a controller reference to the ensemble.
 func Owner(e *v1alpha1.ZooKeeperEnsemble) metav1.OwnerReference {
 	return *metav1.NewControllerRef(e, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 }
@@ -115,14 +115,14 @@ func (in Input) server() *corev1.Container {
 
 const serverContainer = "zookeeper"
 
-// life is that of the members' template.
-func (in Input) life() agentapi.Life {
+// dataGeneration reads the data generation from the members' Pod template.
+func (in Input) dataGeneration() agentapi.Life {
 	text, _ := in.argument(agentapi.FlagLife)
-	life, _ := agentapi.ParseLife(text)
-	return life
+	generation, _ := agentapi.ParseLife(text)
+	return generation
 }
 
-// argument is the value of a flag of the members' agent.
+// argument returns the value of one of the agent's flags.
 func (in Input) argument(name string) (string, bool) {
 	for _, argument := range in.server().Command {
 		if value, is := strings.CutPrefix(argument, flag(name, "")); is {
@@ -132,7 +132,7 @@ func (in Input) argument(name string) (string, bool) {
 	return "", false
 }
 
-// servers is the host name of all members, in the cluster domain that they keep.
+// servers returns the DNS name of the members' headless Service, in the cluster domain that they use.
 func (in Input) servers() string {
 	if suffix, is := in.argument(agentapi.FlagHostSuffix); is {
 		return suffix
@@ -157,8 +157,7 @@ func (in Input) backupPod() *v1alpha1.BackupPod {
 	return pod
 }
 
-// pod is a Pod without containers. It may run on the nodes that the members may, runs as their user, and
-// pulls its images as they do.
+// pod returns a Pod spec without containers, with the members' node placement, security context and pull secrets.
 func (in Input) pod() *corev1.PodSpec {
 	members := in.Members.Spec.Template.Spec.DeepCopy()
 	var affinity *corev1.Affinity
@@ -169,7 +168,7 @@ func (in Input) pod() *corev1.PodSpec {
 		AutomountServiceAccountToken: new(false),
 		EnableServiceLinks:           new(false),
 		ServiceAccountName:           in.backup().ServiceAccountName,
-		DeprecatedServiceAccount:     in.backup().ServiceAccountName, // from which a removed name would come back
+		DeprecatedServiceAccount:     in.backup().ServiceAccountName, // or the API server would restore a removed name from it
 		SecurityContext:              members.SecurityContext,
 		ImagePullSecrets:             members.ImagePullSecrets,
 		Tolerations:                  members.Tolerations,
@@ -194,7 +193,7 @@ func (in Input) container(config contract.Config, command string, arguments ...s
 		Image:           in.Image,
 		ImagePullPolicy: in.Ensemble.Spec.Pod.ImagePullPolicy,
 		Command:         append([]string{"/" + contract.Program, command}, arguments...),
-		Env:             append([]corev1.EnvVar{{Name: contract.EnvConfig, Value: string(encoded(config))}}, in.backupPod().Env...),
+		Env:             append([]corev1.EnvVar{{Name: contract.EnvConfig, Value: string(mustJSON(config))}}, in.backupPod().Env...),
 		Resources:       *resources,
 		SecurityContext: restricted(),
 		VolumeMounts:    []corev1.VolumeMount{{Name: scratchVolume, MountPath: contract.ScratchDir}},
@@ -209,7 +208,7 @@ func restricted() *corev1.SecurityContext {
 	}
 }
 
-// config is what every command is told.
+// config returns the configuration that all commands share.
 func (in Input) config(store *v1alpha1.Store) contract.Config {
 	e := in.Ensemble
 	return contract.Config{
@@ -220,14 +219,13 @@ func (in Input) config(store *v1alpha1.Store) contract.Config {
 	}
 }
 
-// mountDigest gives a container the key to the members' agents, and never the super user's password.
+// mountDigest mounts the superuser digest, which authenticates to the agents. The password is never mounted.
 func (in Input) mountDigest(pod *corev1.PodSpec, c *corev1.Container) {
 	at := corev1.VolumeMount{Name: "superuser", MountPath: contract.SuperuserDir, ReadOnly: true}
 	mount(pod, c, at, secret(in.Ensemble.Name+"-superuser", contract.Digest))
 }
 
-// mount adds a volume to a Pod and to one of its containers. Containers share a volume of one source: a
-// kubelet mounts no claim twice for a Pod.
+// mount adds a volume to a Pod and a container. Equal sources share a volume, because the kubelet cannot mount a PVC twice in one Pod.
 func mount(pod *corev1.PodSpec, c *corev1.Container, at corev1.VolumeMount, source corev1.VolumeSource) {
 	if i := slices.IndexFunc(pod.Volumes, func(v corev1.Volume) bool { return v.VolumeSource.String() == source.String() }); i >= 0 {
 		at.Name = pod.Volumes[i].Name
@@ -238,7 +236,7 @@ func mount(pod *corev1.PodSpec, c *corev1.Container, at corev1.VolumeMount, sour
 	c.VolumeMounts = append(c.VolumeMounts, at)
 }
 
-// secret is some keys of a Secret, or all where none is named.
+// secret returns a volume with the given keys of a Secret, or by default all keys.
 func secret(name string, keys ...string) corev1.VolumeSource {
 	source := &corev1.SecretVolumeSource{SecretName: name}
 	for _, key := range keys {
@@ -247,8 +245,7 @@ func secret(name string, keys ...string) corev1.VolumeSource {
 	return corev1.VolumeSource{Secret: source}
 }
 
-// encoded is the JSON of a value that always has one.
-func encoded(value any) []byte {
+func mustJSON(value any) []byte {
 	text, err := json.Marshal(value)
 	if err != nil {
 		panic(err)

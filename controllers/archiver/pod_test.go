@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// templates are those of the archiver and of each Job, by their components.
+// templates returns the Pod templates of the archiver and each Job, by component.
 func templates(t *testing.T, in archiver.Input) map[string]corev1.PodTemplateSpec {
 	t.Helper()
 	deployment, err := archiver.Deployment(in)
@@ -36,7 +36,7 @@ func templates(t *testing.T, in archiver.Input) map[string]corev1.PodTemplateSpe
 	}
 }
 
-func TestPodsHaveTheLabelsOfMembersThatSelectNone(t *testing.T) {
+func TestPodsInheritMemberLabelsExceptSelectors(t *testing.T) {
 	t.Parallel()
 	in := input(nil)
 	shared := labels.Set{"team": "storage", "azure.workload.identity/use": "true", "sidecar.istio.io/inject": "false"}
@@ -52,12 +52,12 @@ func TestPodsHaveTheLabelsOfMembersThatSelectNone(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", component, diff)
 		}
 		if _, member := pod.Labels[v1alpha1.LabelEnsemble]; member {
-			t.Errorf("%s is taken for a member", component)
+			t.Errorf("%s matches the members' selector", component)
 		}
 	}
 }
 
-func TestPodsRunOnTheNodesOfMembers(t *testing.T) {
+func TestPodsInheritMemberNodeAffinity(t *testing.T) {
 	t.Parallel()
 	in := input(nil)
 	nodes := &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
@@ -72,11 +72,11 @@ func TestPodsRunOnTheNodesOfMembers(t *testing.T) {
 	}
 }
 
-func TestATestOfABackupHasRoomAndKeepsItsTree(t *testing.T) {
+func TestVerifyJobRequestsEphemeralStorage(t *testing.T) {
 	t.Parallel()
 	pod := archiver.VerifyJob(input(nil), &contract.Base{Bytes: 1 << 30}).Spec.Template
-	if room := pod.Spec.InitContainers[0].Resources.Requests.StorageEphemeral(); room.Value() != 10<<30 {
-		t.Errorf("it asks for %s of its node's disk", room)
+	if request := pod.Spec.InitContainers[0].Resources.Requests.StorageEphemeral(); request.Value() != 10<<30 {
+		t.Errorf("the ephemeral storage request is %s, want 10Gi", request)
 	}
 }
 

@@ -13,20 +13,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// VerifyName names the Job that tests a backup of an ensemble.
+// VerifyName returns the name of an ensemble's backup verification Job.
 func VerifyName(ensemble string) string { return ensemble + "-verify" }
 
-// BaseAnnotation names on that Job the base that it tests.
+// BaseAnnotation names the base backup that a Job verifies.
 const BaseAnnotation = "zkensemble.dev/base"
 
 const (
 	unpacked   = contract.ScratchDir + "/data"
 	configFile = "/etc/zookeeper/verify/" + agentapi.ZooCfg
-	// configAnnotation is on the Pod, which reads it as a file: a test needs no ConfigMap.
+	// configAnnotation is mounted through the downward API, so that the Job needs no ConfigMap.
 	configAnnotation = "zkensemble.dev/zoo.cfg"
 )
 
-// zooCfg is that of a server alone, which nobody outside of its Pod reaches.
+// zooCfg configures a standalone server that listens only on loopback.
 const zooCfg = "dataDir=" + unpacked + `
 clientPortAddress=127.0.0.1
 clientPort=2181
@@ -34,8 +34,8 @@ admin.enableServer=false
 4lw.commands.whitelist=srvr,mntr
 `
 
-// VerifyJob unpacks a base with the transactions after it, starts the members' own image from
-// those files, and compares that server with them. Only the container that unpacks sees the store.
+// VerifyJob unpacks a base backup and the later transactions, starts the members' image on those files, and compares the
+// server's data with them. Only the unpack container can access the store.
 func VerifyJob(in Input, base *contract.Base) *batchv1.Job {
 	source, pod := Own(in.Ensemble), in.pod()
 	source.Base, source.Target.Zxid = base.Name, base.UntilZxid
@@ -82,8 +82,7 @@ func (in Input) verifyFlags() []string {
 	}
 }
 
-// verifyServer has the image, the memory and the heap of a member, and runs beside the container
-// that compares.
+// verifyServer builds a sidecar with the image, resources and heap size of a member.
 func (in Input) verifyServer(pod *corev1.PodSpec) corev1.Container {
 	members := in.server().DeepCopy()
 	flags := in.verifyFlags()

@@ -19,13 +19,13 @@ func (r *Reconciler) input(seen *observed) archiver.Input {
 	return archiver.Input{Ensemble: seen.ensemble, Members: seen.members, Image: r.Image}
 }
 
-// keepArchiver writes the archiver's objects where they differ. The first archiver comes when clients
-// do: the tree that an ensemble begins with is whole by then.
-func (r *Reconciler) keepArchiver(ctx context.Context, seen *observed) error {
-	if seen.held() != "" || seen.forming {
+// syncArchiver creates or updates the archiver's objects. It first waits for the client Service, which shows that the
+// ensemble's initial data is complete.
+func (r *Reconciler) syncArchiver(ctx context.Context, seen *observed) error {
+	if seen.readOnlyReason() != "" || seen.forming {
 		return nil
 	}
-	if err := r.keepPolicy(ctx, seen); err != nil {
+	if err := r.syncNetworkPolicy(ctx, seen); err != nil {
 		return err
 	}
 	deployment, err := archiver.Deployment(r.input(seen))
@@ -42,7 +42,7 @@ func (r *Reconciler) keepArchiver(ctx context.Context, seen *observed) error {
 	return r.ensure(ctx, seen, draft, seen.deployment)
 }
 
-func (r *Reconciler) keepPolicy(ctx context.Context, seen *observed) error {
+func (r *Reconciler) syncNetworkPolicy(ctx context.Context, seen *observed) error {
 	live := &networkingv1.NetworkPolicy{}
 	if seen.ensemble.Spec.Network.Policy == v1alpha1.NetworkPolicyDisabled {
 		return r.remove(ctx, seen, archiver.Name, live)
@@ -61,12 +61,12 @@ func (r *Reconciler) keepPolicy(ctx context.Context, seen *observed) error {
 	}
 }
 
-// ensure makes an object what a draft says, unless it is somebody else's.
+// ensure applies a draft, unless the existing object is terminating or has another owner.
 func (r *Reconciler) ensure(ctx context.Context, seen *observed, draft *kube.Draft, live client.Object) error {
 	switch {
 	case live == nil:
 	case !archiver.IsOurs(seen.ensemble, live):
-		return foreign(live)
+		return notOwned(live)
 	case kube.IsTerminating(live):
 		return kube.Terminating(live)
 	}
@@ -75,14 +75,13 @@ func (r *Reconciler) ensure(ctx context.Context, seen *observed, draft *kube.Dra
 	return err
 }
 
-func foreign(o client.Object) error {
+func notOwned(o client.Object) error {
 	return fmt.Errorf("%s %s exists but does not belong to this ensemble: remove or rename it", kube.KindOf(o), o.GetName())
 }
 
-// removeArchiver ends what spec.backup has started. The store and the objects that tell of
-// its bases stay.
+// removeArchiver cleans up after spec.backup is removed. The store and the ZooKeeperBackups are kept.
 func (r *Reconciler) removeArchiver(ctx context.Context, seen *observed) error {
-	if seen.members == nil || seen.held() != "" {
+	if seen.members == nil || seen.readOnlyReason() != "" {
 		return nil
 	}
 	return kube.Join(
@@ -92,7 +91,7 @@ func (r *Reconciler) removeArchiver(ctx context.Context, seen *observed) error {
 	)
 }
 
-// remove deletes an object that is named after the ensemble, where that is the ensemble's.
+// remove deletes the named object if the ensemble owns it.
 func (r *Reconciler) remove(ctx context.Context, seen *observed, name func(string) string, o client.Object) error {
 	if err := r.Get(ctx, seen.keyOf(name), o, client.UnsafeDisableDeepCopy); err != nil || !archiver.IsOurs(seen.ensemble, o) {
 		return client.IgnoreNotFound(err)
@@ -100,7 +99,7 @@ func (r *Reconciler) remove(ctx context.Context, seen *observed, name func(strin
 	return r.discard(ctx, seen, o)
 }
 
-// discard deletes an object as it was seen.
+// discard deletes an observed object, unless the ensemble has changed since.
 func (r *Reconciler) discard(ctx context.Context, seen *observed, o client.Object) error {
 	if kube.IsTerminating(o) {
 		return nil

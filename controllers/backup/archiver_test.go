@@ -31,7 +31,7 @@ func configOf(t *testing.T, c *corev1.Container) (config contract.Config) {
 	return config
 }
 
-// secretsOf are the Secrets that a container mounts, each with its keys where it has not all.
+// secretsOf returns the Secrets that a container mounts, each followed by its selected keys.
 func secretsOf(pod *corev1.PodSpec, c *corev1.Container) (names []string) {
 	for _, v := range pod.Volumes {
 		if v.Secret != nil && slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name }) {
@@ -45,7 +45,7 @@ func secretsOf(pod *corev1.PodSpec, c *corev1.Container) (names []string) {
 	return names
 }
 
-func TestTheArchiverIsAsSpecified(t *testing.T) {
+func TestArchiverDeploymentMatchesSpec(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	pod := h.start("zk-1")
@@ -61,13 +61,13 @@ func TestTheArchiverIsAsSpecified(t *testing.T) {
 		t.Errorf("its Secrets (-want +got):\n%s", diff)
 	}
 	if _, member := pod.Labels[v1alpha1.LabelEnsemble]; member || *pod.Spec.AutomountServiceAccountToken {
-		t.Errorf("it has a token, or is taken for a member: %v", pod.Labels)
+		t.Errorf("the Pod has a service account token or matches the members' selector: %v", pod.Labels)
 	}
 	if len(pod.Spec.ImagePullSecrets) != 1 || pod.Spec.Tolerations[0].Key != "dedicated" {
-		t.Errorf("it cannot start where members can: %+v", pod.Spec)
+		t.Errorf("the Pod lacks the members' pull secrets or tolerations: %+v", pod.Spec)
 	}
 	if policy := (&networkingv1.NetworkPolicy{}); !h.get("zk-archiver", policy) || len(policy.Spec.Ingress) != 1 || len(policy.Spec.Ingress[0].From) != 1 {
-		t.Errorf("others than the operator are let in: %+v", policy.Spec)
+		t.Errorf("the NetworkPolicy must allow only the operator: %+v", policy.Spec)
 	}
 
 	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
@@ -86,11 +86,11 @@ func TestTheArchiverIsAsSpecified(t *testing.T) {
 		t.Errorf("with all switched off (-want +got):\n%s", diff)
 	}
 	if got := secretsOf(spec, &spec.Containers[0]); len(got) != 1 || h.get("zk-archiver", &networkingv1.NetworkPolicy{}) {
-		t.Errorf("the policy stays, or Secrets do: %v", got)
+		t.Errorf("the NetworkPolicy or store Secrets were not removed: %v", got)
 	}
 }
 
-func TestTheArchiverGoesWithItsField(t *testing.T) {
+func TestRemovingSpecBackupDeletesArchiver(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("zk-1")
@@ -104,23 +104,23 @@ func TestTheArchiverGoesWithItsField(t *testing.T) {
 	}
 }
 
-func TestTheArchiverComesWithTheClients(t *testing.T) {
+func TestArchiverWaitsForClientService(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.must(h.Delete(t.Context(), &corev1.Service{ObjectMeta: h.meta("zk")}))
-	h.onlyStatus("before the ensemble is formed")
-	h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "after the ensemble's initial bootstrap")
-	h.letClientsIn()
+	h.expectOnlyStatusWrites("before the ensemble is formed")
+	h.expectBackedUp(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "after the ensemble's initial bootstrap")
+	h.createClientService()
 	h.start()
-	h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "the first base")
+	h.expectBackedUp(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "the first base")
 }
 
-func TestNothingButAStatusIsWritten(t *testing.T) {
+func TestPausedOrInvalidEnsembleGetsOnlyStatusWrites(t *testing.T) {
 	t.Parallel()
 	for name, hold := range map[string]func(*harness){
-		"in a pause":                       func(h *harness) { h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModePause }) },
-		"for a wrong specification":        func(h *harness) { h.judged(v1alpha1.ReasonInvalidSpec) },
-		"for one that was not checked yet": func(h *harness) { h.edit(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Replicas++ }) },
+		"paused":                 func(h *harness) { h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModePause }) },
+		"invalid spec":           func(h *harness) { h.setValidated(v1alpha1.ReasonInvalidSpec) },
+		"spec not validated yet": func(h *harness) { h.edit(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Replicas++ }) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -131,37 +131,37 @@ func TestNothingButAStatusIsWritten(t *testing.T) {
 			h.store("zk-2")
 			h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Schedule = "1 * * * *" })
 			hold(h)
-			h.onlyStatus("with another schedule and other bases")
+			h.expectOnlyStatusWrites("with another schedule and other bases")
 			h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
 			hold(h)
-			h.onlyStatus("without spec.backup")
+			h.expectOnlyStatusWrites("without spec.backup")
 		})
 	}
 }
 
-func TestAnotherOperatorsEnsembleIsLeftToIt(t *testing.T) {
+func TestEnsembleOfAnotherOperatorIsIgnored(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	h.wishFor("now", "zk")
+	h.createBackup("now", "zk")
 	h.r.Operator = "operators/second"
 	if writes := h.settle(); len(writes) > 0 {
-		t.Errorf("it writes %v", writes)
+		t.Errorf("unexpected writes: %v", writes)
 	}
 }
 
-func TestAForeignObjectIsNeverTouched(t *testing.T) {
+func TestUnownedDeploymentIsNotModified(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start()
-	foreign := &appsv1.Deployment{}
-	h.get("zk-archiver", foreign)
-	foreign.OwnerReferences, foreign.Labels = nil, nil
-	h.must(h.Update(t.Context(), foreign))
-	h.onlyStatus("beside a Deployment of its name")
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, "Deployment zk-archiver exists but does not belong to this ensemble")
+	notOwned := &appsv1.Deployment{}
+	h.get("zk-archiver", notOwned)
+	notOwned.OwnerReferences, notOwned.Labels = nil, nil
+	h.must(h.Update(t.Context(), notOwned))
+	h.expectOnlyStatusWrites("with a conflicting Deployment")
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, "Deployment zk-archiver exists but does not belong to this ensemble")
 	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
-	if h.settle(); !h.get("zk-archiver", foreign) {
-		t.Error("it went with spec.backup")
+	if h.settle(); !h.get("zk-archiver", notOwned) {
+		t.Error("removing spec.backup deleted the unowned Deployment")
 	}
 }
 
@@ -178,11 +178,11 @@ func TestARestoredArchiverIsAdopted(t *testing.T) {
 	}
 }
 
-// A manager whose controller watches an unknown kind ends, with all other controllers.
-func TestAnOperatorWaitsForTheDefinition(t *testing.T) {
+// Watching an unknown kind would stop the manager and all other controllers.
+func TestControllerWaitsForCRD(t *testing.T) {
 	t.Parallel()
 	prereq.Envtest(t)
-	env := &envtest.Environment{CRDDirectoryPaths: []string{definitions + "zkensemble.dev_zookeeperensembles.yaml"}, ErrorIfCRDPathMissing: true}
+	env := &envtest.Environment{CRDDirectoryPaths: []string{crdDir + "zkensemble.dev_zookeeperensembles.yaml"}, ErrorIfCRDPathMissing: true}
 	config, err := env.Start()
 	if err != nil {
 		t.Fatal(err)
@@ -194,7 +194,7 @@ func TestAnOperatorWaitsForTheDefinition(t *testing.T) {
 	r := &Reconciler{Client: kube.Client{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}, Recorder: h.r.Recorder, Image: "operator:1", Operator: operator}
 	h.must(r.SetupWithManager(mgr))
 	h.must(mgr.Add(manager.RunnableFunc(func(context.Context) error {
-		_, err := envtest.InstallCRDs(config, envtest.CRDInstallOptions{Paths: []string{definitions + "zkensemble.dev_zookeeperbackups.yaml"}, MaxTime: 3 * time.Minute})
+		_, err := envtest.InstallCRDs(config, envtest.CRDInstallOptions{Paths: []string{crdDir + "zkensemble.dev_zookeeperbackups.yaml"}, MaxTime: 3 * time.Minute})
 		return err
 	})))
 	ended := make(chan error)

@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// The limits of the schema of a backup.
+// Limits in the ZooKeeperBackup schema.
 const (
 	maxName       = 63
 	maxZxid       = 18
@@ -27,26 +27,25 @@ const (
 	maxConditions = 8
 )
 
-// isMirror reports whether the operator made a backup for a base that it found. It is never a
-// wish, also where it was restored without its status and its owner.
+// isMirror reports whether the operator created the object for an existing base backup. A mirror never requests a new
+// backup, even if it was restored without its status and owner.
 func isMirror(b *v1alpha1.ZooKeeperBackup) bool {
 	return b.Labels[v1alpha1.LabelArchiveOf] != ""
 }
 
-func isWish(b v1alpha1.ZooKeeperBackup) bool { return b.Status.EnsembleUID == "" && !isMirror(&b) }
+func isPending(b v1alpha1.ZooKeeperBackup) bool { return b.Status.EnsembleUID == "" && !isMirror(&b) }
 
-// hasWishes reports whether an archiver is at work for a person.
-func (seen *observed) hasWishes() bool {
-	return seen.listed() && slices.ContainsFunc(seen.backups, isWish)
+// hasPendingBackups reports whether the archiver is working on an on-demand backup.
+func (seen *observed) hasPendingBackups() bool {
+	return seen.listed() && slices.ContainsFunc(seen.backups, isPending)
 }
 
-// listed reports whether the archiver knows what its store holds. Only then is a base gone
-// that it does not name.
+// listed reports whether the archiver's listing of the store is reliable. Only then is an unlisted base backup missing.
 func (seen *observed) listed() bool {
 	return seen.state != nil && seen.state.Listed && storeProblem(seen.state) == ""
 }
 
-// base is the newest one of a name that matches, nil where none is known.
+// base returns the newest matching base backup with the given name, or nil.
 func (seen *observed) base(name string, matches func(contract.Base) bool) *contract.Base {
 	if seen.state != nil {
 		if i := slices.IndexFunc(seen.state.Bases, func(b contract.Base) bool { return b.Name == name && matches(b) }); i >= 0 {
@@ -68,7 +67,7 @@ func (seen *observed) baseOf(b *v1alpha1.ZooKeeperBackup) *contract.Base {
 	case isMirror(b):
 		// An earlier operator also mirrored on-demand backups, which kept their names from being reused.
 		return seen.base(b.Name, func(base contract.Base) bool { return isCurrent(base) && !base.OnDemand })
-	case !isWish(*b): // an earlier operator may have completed it without a request
+	case !isPending(*b): // an earlier operator may have completed it without a request
 		return cmp.Or(requested, seen.base(b.Name, func(base contract.Base) bool { return base.Zxid == b.Status.Zxid }))
 	case requested != nil && seen.state.Checking: // the previous archiver may not have read it back
 		return nil
@@ -105,19 +104,19 @@ func (seen *observed) isLost(b *v1alpha1.ZooKeeperBackup) bool {
 	return !isMirror(b) && (missing || seen.base(b.Name, isCurrent) != nil)
 }
 
-// mirrorsAtOnce keeps a pass short, whatever an archiver answers.
-const mirrorsAtOnce = 10
+// maxMirrorsPerReconcile keeps a reconcile short, however many backups the archiver lists.
+const maxMirrorsPerReconcile = 10
 
-// syncBackups has the objects say what the store holds, and passes on the wishes among them.
+// syncBackups updates the ZooKeeperBackups from the store's listing, and sends pending requests to the archiver.
 func (r *Reconciler) syncBackups(ctx context.Context, seen *observed) error {
 	var refused kube.Refusals
 	for i := range seen.backups {
 		refused = append(refused, r.syncBackup(ctx, seen, &seen.backups[i]))
 	}
-	if seen.listed() && seen.held() == "" {
+	if seen.listed() && seen.readOnlyReason() == "" {
 		for _, base := range seen.state.Bases {
 			// With a mirror in its place, applying a deleted on-demand backup again would take no backup.
-			if !base.OnDemand && !seen.taken[base.Name] && seen.mirrored < mirrorsAtOnce && len(base.Name) <= maxName && validation.IsDNS1123Subdomain(base.Name) == nil {
+			if !base.OnDemand && !seen.taken[base.Name] && seen.mirrored < maxMirrorsPerReconcile && len(base.Name) <= maxName && validation.IsDNS1123Subdomain(base.Name) == nil {
 				seen.mirrored++
 				refused = append(refused, r.mirror(ctx, seen, base.Name))
 			}
@@ -126,7 +125,7 @@ func (r *Reconciler) syncBackups(ctx context.Context, seen *observed) error {
 	return kube.Join(refused...)
 }
 
-// mirror creates the object of a base. The next pass gives it its status.
+// mirror creates the ZooKeeperBackup for a base backup. The next reconcile sets its status.
 func (r *Reconciler) mirror(ctx context.Context, seen *observed, name string) error {
 	if err := r.unchanged(ctx, seen); err != nil {
 		return err
@@ -145,14 +144,14 @@ func (r *Reconciler) syncBackup(ctx context.Context, seen *observed, was *v1alph
 	is := was.DeepCopy()
 	switch base := seen.baseOf(was); {
 	case base != nil:
-		stored(is, seen, base)
-	case isWish(*was):
-		reason, why := r.passOn(ctx, seen, was.Name, requestOf(was))
-		complete(is, reason, why)
+		setStored(is, seen, base)
+	case isPending(*was):
+		reason, why := r.ensureRequested(ctx, seen, was.Name, requestOf(was))
+		setComplete(is, reason, why)
 	case !seen.listed():
 	case seen.isLost(was):
-		complete(is, v1alpha1.ReasonBackupLost, "The base backup is missing or corrupt. To take a new backup, delete this object and create it again")
-	case seen.held() == "" && (isMirror(was) || !seen.state.MoreBases || seen.expired(was)):
+		setComplete(is, v1alpha1.ReasonBackupLost, "The base backup is missing or corrupt. To take a new backup, delete this object and create it again")
+	case seen.readOnlyReason() == "" && (isMirror(was) || !seen.state.MoreBases || seen.expired(was)):
 		return r.discard(ctx, seen, was)
 	}
 	is.Status.Conditions = kube.BoundedConditions(is.Status.Conditions, maxConditions,
@@ -163,14 +162,14 @@ func (r *Reconciler) syncBackup(ctx context.Context, seen *observed, was *v1alph
 	return kube.Refused(v1alpha1.BackupKind, was.Name, r.Status().Patch(ctx, is, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{})))
 }
 
-// passOn tells the archiver of a wish that it does not know, and returns what the wish waits for.
-func (r *Reconciler) passOn(ctx context.Context, seen *observed, name, request string) (reason, why string) {
+// ensureRequested requests a backup unless the archiver already has the request, and returns why it is still pending.
+func (r *Reconciler) ensureRequested(ctx context.Context, seen *observed, name, request string) (reason, why string) {
 	const asked = "The base backup was requested from the archiver"
 	if seen.state == nil {
-		return v1alpha1.ReasonNoArchiver, "Waiting because " + seen.silence
+		return v1alpha1.ReasonNoArchiver, "Waiting because " + seen.noStateReason
 	}
 	if i := slices.IndexFunc(seen.state.Wishes, func(w contract.Wish) bool { return w.Name == name && w.Request == request }); i >= 0 {
-		if problem := cmp.Or(steady(seen.state.Wishes[i].Problem), storeProblem(seen.state)); problem != "" {
+		if problem := cmp.Or(stableMessage(seen.state.Wishes[i].Problem), storeProblem(seen.state)); problem != "" {
 			return v1alpha1.ReasonRequested, asked + ", which is retrying: " + problem
 		}
 		return v1alpha1.ReasonRequested, asked
@@ -178,17 +177,17 @@ func (r *Reconciler) passOn(ctx context.Context, seen *observed, name, request s
 	if seen.ensemble.Spec.Mode == v1alpha1.ModePause {
 		return v1alpha1.ReasonNoArchiver, "Waiting because spec.mode is Pause"
 	}
-	if seen.unwished == nil { // each question may wait in vain
-		seen.unwished = r.wish(ctx, seen.pod, name, request)
+	if seen.requestErr == nil { // after one failure, avoid waiting for more timeouts
+		seen.requestErr = r.requestBackup(ctx, seen.pod, name, request)
 	}
-	if seen.unwished != nil {
-		return v1alpha1.ReasonNoArchiver, "Waiting because the archiver did not accept the request: " + seen.unwished.Error()
+	if seen.requestErr != nil {
+		return v1alpha1.ReasonNoArchiver, "Waiting because the archiver did not accept the request: " + seen.requestErr.Error()
 	}
 	return v1alpha1.ReasonRequested, asked
 }
 
-// complete says whether the base is stored, also to tools that wait for Reconciling to end.
-func complete(b *v1alpha1.ZooKeeperBackup, reason, message string) {
+// setComplete sets the Complete condition, and Reconciling for tools that wait on it.
+func setComplete(b *v1alpha1.ZooKeeperBackup, reason, message string) {
 	is := reason == v1alpha1.ReasonStored
 	kube.SetCondition(&b.Status.Conditions, b.Generation, kube.Condition(v1alpha1.ConditionComplete, is, reason, message))
 	if is || reason == v1alpha1.ReasonBackupLost {
@@ -198,26 +197,26 @@ func complete(b *v1alpha1.ZooKeeperBackup, reason, message string) {
 	}
 }
 
-// stored writes down the facts of a base, and the verdict of its test once: a Job outlives the Pod
-// that has the words for it.
-func stored(b *v1alpha1.ZooKeeperBackup, seen *observed, base *contract.Base) {
-	s, verdict := &b.Status, &seen.verdict
-	complete(b, v1alpha1.ReasonStored, "The base backup is in the store")
+// setStored copies a base backup's details to the status. It records each verification result only once, because the Pod
+// with the error message may be deleted before its Job.
+func setStored(b *v1alpha1.ZooKeeperBackup, seen *observed, base *contract.Base) {
+	s, outcome := &b.Status, &seen.outcome
+	setComplete(b, v1alpha1.ReasonStored, "The base backup is in the store")
 	s.EnsembleUID, s.Time, s.Bytes = string(seen.ensemble.UID), timeOf(base.Time), max(0, base.Bytes)
 	s.Zxid, s.Path = kube.Truncated(base.Zxid, maxZxid), kube.Truncated(base.Path, maxPath)
-	if seen.testedBase() != base || s.VerificationTime.Equal(timeOf(verdict.Ended)) {
+	if seen.verifiedBase() != base || s.VerificationTime.Equal(timeOf(outcome.Ended)) {
 		return
 	}
-	s.VerificationTime = timeOf(verdict.Ended)
+	s.VerificationTime = timeOf(outcome.Ended)
 	verified := kube.Condition(v1alpha1.ConditionVerified, true, v1alpha1.ReasonServerStarted,
 		"A server started from the base backup and the later transactions, and had the expected data")
-	if verdict.Failed {
-		verified = kube.Condition(v1alpha1.ConditionVerified, false, v1alpha1.ReasonVerificationFailed, verdict.Why)
+	if outcome.Failed {
+		verified = kube.Condition(v1alpha1.ConditionVerified, false, v1alpha1.ReasonVerificationFailed, outcome.Why)
 	}
 	kube.SetCondition(&s.Conditions, b.Generation, verified)
 }
 
-// timeOf is a time as the API server gives it back, nil for none.
+// timeOf truncates t to the API server's precision. It returns nil for the zero time.
 func timeOf(t time.Time) *metav1.Time {
 	if t.IsZero() {
 		return nil

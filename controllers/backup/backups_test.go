@@ -16,8 +16,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// has settles, and compares the names of all backups.
-func (h *harness) has(when string, want ...string) {
+// expectBackups reconciles and compares the names of all ZooKeeperBackups.
+func (h *harness) expectBackups(when string, want ...string) {
 	h.Helper()
 	h.settle()
 	list := &v1alpha1.ZooKeeperBackupList{}
@@ -31,31 +31,31 @@ func (h *harness) has(when string, want ...string) {
 	}
 }
 
-func TestAnObjectIsAWishForABase(t *testing.T) {
+func TestBackupObjectRequestsBaseBackup(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	h.wishFor("now", "zk")
-	waits := func(reason, words string) {
+	h.createBackup("now", "zk")
+	expectPending := func(reason, words string) {
 		t.Helper()
 		h.settle()
-		h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, reason, words)
-		h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionReconciling, metav1.ConditionTrue, reason, words)
+		h.expectCondition(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, reason, words)
+		h.expectCondition(h.backup("now").Status.Conditions, v1alpha1.ConditionReconciling, metav1.ConditionTrue, reason, words)
 	}
-	waits(v1alpha1.ReasonNoArchiver, "has no Pod")
+	expectPending(v1alpha1.ReasonNoArchiver, "has no Pod")
 	h.start("zk-1")
-	waits(v1alpha1.ReasonRequested, "")
+	expectPending(v1alpha1.ReasonRequested, "")
 	h.state.Wishes = nil // as after a restart
-	waits(v1alpha1.ReasonRequested, "")
+	expectPending(v1alpha1.ReasonRequested, "")
 	if diff := cmp.Diff([]contract.Wish{{Name: "now", Request: requestOf(h.backup("now"))}}, h.state.Wishes); diff != "" {
-		t.Fatalf("the wishes (-want +got):\n%s", diff)
+		t.Fatalf("the requests (-want +got):\n%s", diff)
 	}
 	h.state.Wishes[0].Problem = "the disk is full"
-	waits(v1alpha1.ReasonRequested, "the disk is full")
+	expectPending(v1alpha1.ReasonRequested, "the disk is full")
 
 	h.store("now")
 	h.settle()
 	got := h.backup("now").Status
-	h.is(got.Conditions, v1alpha1.ConditionComplete, metav1.ConditionTrue, v1alpha1.ReasonStored, "")
+	h.expectCondition(got.Conditions, v1alpha1.ConditionComplete, metav1.ConditionTrue, v1alpha1.ReasonStored, "")
 	want := v1alpha1.ZooKeeperBackupStatus{
 		Conditions: got.Conditions[:1], EnsembleUID: string(h.ensemble().UID), Zxid: "0x100000007", Time: timeOf(h.now), Bytes: 4711, Path: "base/now",
 	}
@@ -64,26 +64,26 @@ func TestAnObjectIsAWishForABase(t *testing.T) {
 	}
 }
 
-func TestAWishWithoutAnEnsembleSaysSo(t *testing.T) {
+func TestBackupWithoutArchiverReportsReason(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
 	if writes := h.settle(); len(writes) > 0 {
-		t.Errorf("an ensemble without backups costs %v", writes)
+		t.Errorf("unexpected writes without spec.backup: %v", writes)
 	}
-	h.wishFor("now", "zk")
+	h.createBackup("now", "zk")
 	h.settle()
-	h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonNoArchiver, "has no spec.backup")
+	h.expectCondition(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonNoArchiver, "has no spec.backup")
 	h.must(h.Delete(t.Context(), h.ensemble()))
 	h.settle()
-	h.is(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonNoArchiver, "there is no ZooKeeperEnsemble zk")
+	h.expectCondition(h.backup("now").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonNoArchiver, "there is no ZooKeeperEnsemble zk")
 }
 
-func TestObjectsFollowTheStore(t *testing.T) {
+func TestBackupObjectsMirrorTheStore(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	h.wishFor("mine", "zk")
-	h.wishFor("others", "other")
-	h.wishFor("earlier", "zk")
+	h.createBackup("mine", "zk")
+	h.createBackup("others", "other")
+	h.createBackup("earlier", "zk")
 	earlier := h.backup("earlier")
 	earlier.Status.EnsembleUID = "1c2d3e4f"
 	h.must(h.Status().Update(t.Context(), earlier))
@@ -92,29 +92,29 @@ func TestObjectsFollowTheStore(t *testing.T) {
 	h.must(h.Create(t.Context(), restored))
 	h.start("zk-2", "mine", "others", "No Name", strings.Repeat("a", 64), "zk-1")
 	all := []string{"earlier", "mine", "others", "restored", "zk-1", "zk-2"}
-	h.has("each base has its object", all...)
+	h.expectBackups("each base has its object", all...)
 	h.must(h.Delete(t.Context(), h.backup("zk-1")))
-	h.has("it comes back", all...)
+	h.expectBackups("a deleted mirror is recreated", all...)
 	if status := h.backup("others").Status; status.Path != "" {
-		t.Errorf("the backup of another ensemble says %+v", status)
+		t.Errorf("another ensemble's backup has the status %+v", status)
 	}
 
 	kept := h.state.Bases[:1]
 	h.state.Bases, h.state.Listed = nil, false
-	h.has("while the archiver has not read its store", all...)
+	h.expectBackups("while the archiver has not read its store", all...)
 	h.state.Listed, h.state.Problem = true, &contract.Problem{Kind: contract.StoreNotSafe}
-	h.has("while the store cannot be trusted", all...)
+	h.expectBackups("while the store cannot be trusted", all...)
 	h.state.Bases, h.state.Problem, h.state.MoreBases = kept, nil, true
-	h.has("while the store has more than is told", "earlier", "mine", "others", "restored", "zk-2")
+	h.expectBackups("while the listing is truncated", "earlier", "mine", "others", "restored", "zk-2")
 	h.state.MoreBases = false
 	h.state.OldestZxid, h.now = "0x100000008", h.now.AddDate(0, 0, 15)
-	h.has("after retention", "earlier", "others", "restored", "zk-2")
+	h.expectBackups("after retention", "earlier", "others", "restored", "zk-2")
 	if len(h.state.Wishes) > 0 {
-		t.Errorf("bases that are gone are wished again: %v", h.state.Wishes)
+		t.Errorf("deleted backups were requested again: %v", h.state.Wishes)
 	}
 }
 
-func TestOnlyOneContainerOfATestSeesTheStore(t *testing.T) {
+func TestOnlyUnpackContainerMountsStoreCredentials(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("zk-2", "zk-1")
@@ -132,68 +132,68 @@ func TestOnlyOneContainerOfATestSeesTheStore(t *testing.T) {
 	}
 }
 
-func TestBasesAreTestedOnTheirSchedule(t *testing.T) {
+func TestBackupsAreVerifiedOnSchedule(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.Backup.Schedule, s.Backup.Verify.Schedule = v1alpha1.ScheduleNever, v1alpha1.Schedule(time.Now().UTC().Add(12*time.Hour).Format("4 15 * * *"))
 	})
 	var last *batchv1.Job
-	tests := func(when, base string, anew bool) {
+	expectJob := func(when, base string, recreated bool) {
 		t.Helper()
 		h.settle()
 		job := h.job()
-		if job == nil || job.Annotations[archiver.BaseAnnotation] != base || anew != (last == nil || last.UID != job.UID) {
-			t.Fatalf("%s: the Job is %v, want one of %s, a new one: %t", when, job, base, anew)
+		if job == nil || job.Annotations[archiver.BaseAnnotation] != base || recreated != (last == nil || last.UID != job.UID) {
+			t.Fatalf("%s: the Job is %v, want one of %s, a new one: %t", when, job, base, recreated)
 		}
 		last = job
 	}
 	if h.start(); h.job() != nil {
-		t.Error("nothing is tested")
+		t.Error("a verification Job exists without a backup")
 	}
 	h.store("zk-1")
-	tests("the first base", "zk-1", true)
+	expectJob("the first base", "zk-1", true)
 	h.finish("")
 	h.store("zk-2")
-	tests("before the schedule comes", "zk-1", false)
-	h.is(h.backup("zk-1").Status.Conditions, v1alpha1.ConditionVerified, metav1.ConditionTrue, v1alpha1.ReasonServerStarted, "")
+	expectJob("before the scheduled time", "zk-1", false)
+	h.expectCondition(h.backup("zk-1").Status.Conditions, v1alpha1.ConditionVerified, metav1.ConditionTrue, v1alpha1.ReasonServerStarted, "")
 
 	h.now = h.now.Add(13 * time.Hour)
-	tests("after it", "zk-2", true)
+	expectJob("after it", "zk-2", true)
 	h.now = h.now.Add(-13 * time.Hour) // the API server's clock has stayed behind
 	pod := h.finish("3 znodes are missing")
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonUnverified, "zk-2: 3 znodes are missing; to verify again: kubectl delete job zk-verify")
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonUnverified, "zk-2: 3 znodes are missing; to verify again: kubectl delete job zk-verify")
 	h.must(h.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
-	tests("after a failure", "zk-2", false)
-	h.is(h.backup("zk-2").Status.Conditions, v1alpha1.ConditionVerified, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed, "3 znodes are missing")
+	expectJob("after a failure", "zk-2", false)
+	h.expectCondition(h.backup("zk-2").Status.Conditions, v1alpha1.ConditionVerified, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed, "3 znodes are missing")
 
 	h.store("zk-3")
-	tests("the successor of a base that failed", "zk-3", true)
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonUnverified, "zk-2: 3 znodes are missing")
+	expectJob("the successor of a base that failed", "zk-3", true)
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonUnverified, "zk-2: 3 znodes are missing")
 	h.finish("")
-	h.says(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
+	h.expectBackedUp(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
 	h.state.Bases = nil
 	h.store("zk-4")
-	tests("when the tested base is gone", "zk-4", true)
+	expectJob("when the tested base is gone", "zk-4", true)
 
 	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Verify.Schedule = v1alpha1.ScheduleNever })
 	if h.settle(); h.job() != nil {
-		t.Error("a test runs that nobody wants")
+		t.Error("a verification Job exists although the schedule is Never")
 	}
 }
 
 func TestAReusedNameNeverCompletesWithOldData(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	h.wishFor("reused", "zk")
+	h.createBackup("reused", "zk")
 	h.start("reused")
 	h.finish("")
 	h.must(h.Delete(t.Context(), h.backup("reused")))
-	h.has("no mirror takes the name")
-	h.wishFor("reused", "zk")
+	h.expectBackups("no mirror takes the name")
+	h.createBackup("reused", "zk")
 	complete := func(status metav1.ConditionStatus, reason string) {
 		t.Helper()
 		h.settle()
-		h.is(h.backup("reused").Status.Conditions, v1alpha1.ConditionComplete, status, reason, "")
+		h.expectCondition(h.backup("reused").Status.Conditions, v1alpha1.ConditionComplete, status, reason, "")
 	}
 	complete(metav1.ConditionFalse, v1alpha1.ReasonRequested)
 	h.store("reused")
@@ -211,10 +211,10 @@ func TestAReusedNameNeverCompletesWithOldData(t *testing.T) {
 func TestALostBackupIsNotRestoredAfterItsEnsembleIsDeleted(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	h.wishFor("lost", "zk")
+	h.createBackup("lost", "zk")
 	h.start("zk-2", "lost")
 	h.state.Bases = h.state.Bases[:1]
-	h.wishFor("pending", "zk")
+	h.createBackup("pending", "zk")
 	h.settle()
 	uid := string(h.ensemble().UID)[:8]
 	h.must(h.Delete(t.Context(), h.ensemble()))
@@ -236,16 +236,16 @@ func TestALostBackupIsNotRestoredAfterItsEnsembleIsDeleted(t *testing.T) {
 func TestABackupOfAnEarlierOperatorStaysUntilItExpires(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	h.wishFor("old", "zk")
+	h.createBackup("old", "zk")
 	h.start("zk-2", "old")
 	h.state.Bases[1].Request = ""
 	if writes := h.settle(); len(writes) > 0 || len(h.state.Wishes) > 0 {
 		t.Errorf("got the writes %v and the requests %v", writes, h.state.Wishes)
 	}
 	h.state.Bases, h.state.MoreBases, h.state.OldestZxid = h.state.Bases[:1], true, "0x100000007"
-	h.has("before it expires", "old", "zk-2")
+	h.expectBackups("before it expires", "old", "zk-2")
 	h.state.OldestZxid, h.now = "0x100000008", h.now.AddDate(0, 0, 15)
-	h.has("after retention", "zk-2")
+	h.expectBackups("after retention", "zk-2")
 }
 
 func TestLostOnDemandBackupKeepsItsObject(t *testing.T) {
@@ -261,11 +261,11 @@ func TestLostOnDemandBackupKeepsItsObject(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t)
-			h.wishFor("before-upgrade", "zk")
+			h.createBackup("before-upgrade", "zk")
 			h.start("zk-2", "before-upgrade")
 			h.state.Bases, h.state.OldestZxid, h.state.MoreBases = h.state.Bases[:1], c.oldest, c.more
-			h.has("after the loss", "before-upgrade", "zk-2")
-			h.is(h.backup("before-upgrade").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonBackupLost, "")
+			h.expectBackups("after the loss", "before-upgrade", "zk-2")
+			h.expectCondition(h.backup("before-upgrade").Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, v1alpha1.ReasonBackupLost, "")
 		})
 	}
 }
@@ -274,7 +274,7 @@ func TestMirrorOfAnOnDemandBackupFreesItsName(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("zk-2", "zk-1")
-	h.has("as an earlier operator left them", "zk-1", "zk-2")
+	h.expectBackups("as an earlier operator left them", "zk-1", "zk-2")
 	h.state.Bases[1].OnDemand = true
-	h.has("afterwards", "zk-2")
+	h.expectBackups("afterwards", "zk-2")
 }

@@ -29,100 +29,97 @@ import (
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;list;watch;create;delete
 
-// How long a pass may be followed by none when nothing else wakes the loop.
+// Requeue intervals.
 const (
-	soon         = 2 * time.Second  // a base or the end of a problem is awaited
-	whileSettled = 10 * time.Second // nothing is expected to change
+	shortRequeue = 2 * time.Second  // a backup or a status change is expected
+	idleRequeue  = 10 * time.Second // nothing is expected to change
 )
 
-// Reconciler keeps the backups of ensembles. Its exported fields are set once, before it is started.
+// Reconciler manages the backups of ensembles. Set its exported fields before starting it.
 type Reconciler struct {
-	// Client reads and writes the objects.
 	kube.Client
-	// Recorder writes the events.
 	Recorder events.EventRecorder
-	// Image is the operator's own, which has the archiver.
+	// Image is the operator image, which contains the archiver.
 	Image string
 	// Namespace is where the operator runs.
 	Namespace string
-	// Operator is how the ensembles name it that it keeps, see [v1alpha1.AnnotationOperator].
+	// Operator identifies this operator in [v1alpha1.AnnotationOperator].
 	Operator string
 
-	archivers http.RoundTripper // leads to the archivers; the network where it is nil
-	clock     func() time.Time  // the real one where it is nil
+	archivers http.RoundTripper // replaces the network in tests
+	clock     func() time.Time  // replaces time.Now in tests
 	last      sync.Map          // namespace and name of an ensemble → *report
 }
 
-// Reconcile makes one pass over the backups of an ensemble, which need not exist.
+// Reconcile reconciles the backups of an ensemble, which need not exist.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (ctrl.Result, error) {
 	seen, err := r.observe(ctx, request.NamespacedName)
 	switch {
 	case err != nil:
 		return ctrl.Result{}, err
-	case seen.elsewhere:
+	case seen.ignored:
 		r.last.Delete(request.NamespacedName)
 		return ctrl.Result{}, nil
 	case seen.spec == nil:
 		r.last.Delete(request.NamespacedName)
-		return after(0, kube.Join(r.removeArchiver(ctx, seen), r.syncBackups(ctx, seen), r.setBackedUp(ctx, seen, seen.unkept())))
+		return requeueAfter(0, kube.Join(r.removeArchiver(ctx, seen), r.syncBackups(ctx, seen), r.setBackedUp(ctx, seen, seen.unmanagedCondition())))
 	}
-	archiverRefused := r.keepArchiver(ctx, seen)
+	archiverErr := r.syncArchiver(ctx, seen)
 	err = r.syncBackups(ctx, seen)
-	testRefused := err
-	if err == nil { // the verdict of a Job is written down before the Job goes
-		testRefused = r.keepTest(ctx, seen)
+	verifyErr := err
+	if err == nil { // record a Job's result before deleting the Job
+		verifyErr = r.syncVerifyJob(ctx, seen)
 	}
-	said := r.report(seen, kube.Permanent(archiverRefused, lookAgain), kube.Permanent(testRefused, lookAgain))
-	err = kube.Join(err, r.setBackedUp(ctx, seen, &said.condition))
-	if said.awaited || seen.hasWishes() || lookAgain(archiverRefused) || lookAgain(testRefused) {
-		return after(soon, err)
+	summary := r.report(seen, kube.Permanent(archiverErr, isStale), kube.Permanent(verifyErr, isStale))
+	err = kube.Join(err, r.setBackedUp(ctx, seen, &summary.condition))
+	if summary.changeExpected || seen.hasPendingBackups() || isStale(archiverErr) || isStale(verifyErr) {
+		return requeueAfter(shortRequeue, err)
 	}
-	return after(whileSettled, err)
+	return requeueAfter(idleRequeue, err)
 }
 
-// after looks again in a while, never for 0, and soon where somebody else was faster.
-func after(rest time.Duration, err error) (ctrl.Result, error) {
-	if refused := kube.Permanent(err, lookAgain); refused != nil {
+// requeueAfter requeues after delay, or never if that is 0. An error caused by a stale read is retried soon.
+func requeueAfter(delay time.Duration, err error) (ctrl.Result, error) {
+	if refused := kube.Permanent(err, isStale); refused != nil {
 		return ctrl.Result{}, refused
 	}
 	if err != nil {
-		rest = soon
+		delay = shortRequeue
 	}
-	return ctrl.Result{RequeueAfter: rest}, nil
+	return ctrl.Result{RequeueAfter: delay}, nil
 }
 
-// lookAgain says of an error that somebody else was faster.
-func lookAgain(err error) bool {
+// isStale reports whether an error was caused by a concurrent change.
+func isStale(err error) bool {
 	return errors.Is(err, errChanged) || apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err)
 }
 
-// SetupWithManager starts the reconciler as soon as the API server has the kind ZooKeeperBackup.
+// SetupWithManager starts the reconciler once the ZooKeeperBackup CRD is installed.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return kube.WhenDefined(mgr, v1alpha1.GroupVersion.WithKind(v1alpha1.BackupKind), func() error { return r.watch(mgr) })
 }
 
-// watch registers the reconciler and everything that wakes it.
 func (r *Reconciler) watch(mgr ctrl.Manager) error {
-	wake := handler.EnqueueRequestsFromMapFunc(ensembleOf)
+	enqueue := handler.EnqueueRequestsFromMapFunc(ensembleOf)
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("zookeeperbackup").
 		For(&v1alpha1.ZooKeeperEnsemble{}).
 		Owns(&appsv1.StatefulSet{}).
-		Watches(&v1alpha1.ZooKeeperBackup{}, wake).
-		Watches(&appsv1.Deployment{}, wake).
-		Watches(&networkingv1.NetworkPolicy{}, wake).
-		Watches(&batchv1.Job{}, wake).
-		Watches(&corev1.Pod{}, wake).
+		Watches(&v1alpha1.ZooKeeperBackup{}, enqueue).
+		Watches(&appsv1.Deployment{}, enqueue).
+		Watches(&networkingv1.NetworkPolicy{}, enqueue).
+		Watches(&batchv1.Job{}, enqueue).
+		Watches(&corev1.Pod{}, enqueue).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: 16, // each may wait for an archiver that does not answer
 			ReconciliationTimeout:   30 * time.Second,
 			NewQueue:                kube.NewFairQueue,
-			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](soon, whileSettled),
+			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](shortRequeue, idleRequeue),
 		}).
 		Complete(r)
 }
 
-// ensembleOf finds the ensemble that an object is about.
+// ensembleOf maps an object to its ensemble.
 func ensembleOf(_ context.Context, o client.Object) []reconcile.Request {
 	name := o.GetLabels()[v1alpha1.LabelArchiveOf]
 	if backup, is := o.(*v1alpha1.ZooKeeperBackup); is {

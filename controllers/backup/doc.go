@@ -1,10 +1,9 @@
-// Package backup looks after spec.backup of every ensemble, and after the kind ZooKeeperBackup.
+// Package backup reconciles spec.backup and ZooKeeperBackups.
 //
-// One pass keeps the archiver's Deployment, asks the archiver how it is, has each base in the
-// store stand as a ZooKeeperBackup, starts the test of a base when that is due, and writes the
-// condition BackedUp. The archiver takes and deletes the bases by itself, so backups go on
-// without an operator.
+// A reconcile updates the archiver's Deployment, fetches the archiver's state, mirrors the stored base backups as
+// ZooKeeperBackups, starts a verification Job when one is due, and sets the BackedUp condition. The archiver takes and
+// deletes backups itself, so they continue while the operator is down.
 //
-// It is a controller of its own so that no store, archiver or Job can delay a step of an
-// ensemble. It never reads a Secret and never touches a store.
+// The controller is separate so that a store, archiver or Job cannot delay the ensemble controller. It never reads Secrets
+// or accesses a store.
 package backup

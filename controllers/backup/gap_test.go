@@ -22,7 +22,7 @@ func TestAClosedGapIsInTheStatusAnEventAndAMetric(t *testing.T) {
 	h.r.Recorder = recorder
 	from := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	h.state.Gaps, h.state.LastGap = 1, &contract.Interval{From: from, To: from.Add(time.Minute)}
-	h.says(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "no point between 2026-01-02T03:04:05Z and 2026-01-02T03:05:05Z can be restored")
+	h.expectBackedUp(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "no point between 2026-01-02T03:04:05Z and 2026-01-02T03:05:05Z can be restored")
 	if n := len(recorder.Events); n != 1 {
 		t.Fatalf("got %d events, want 1", n)
 	}

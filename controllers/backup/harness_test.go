@@ -37,15 +37,15 @@ import (
 )
 
 const (
-	definitions = "../../charts/zookeeper-operator/files/crds/"
-	operator    = "operators/first"
-	policy      = "a policy forbids it"
+	crdDir   = "../../charts/zookeeper-operator/files/crds/"
+	operator = "operators/first"
+	policy   = "a policy forbids it"
 )
 
-// apiServer is a real one, shared by all tests; each test has a namespace of its own.
-var apiServer = &apiserver.Shared{Environment: envtest.Environment{CRDDirectoryPaths: []string{definitions}, ErrorIfCRDPathMissing: true}}
+// apiServer is shared by all tests. Each test has its own namespace.
+var apiServer = &apiserver.Shared{Environment: envtest.Environment{CRDDirectoryPaths: []string{crdDir}, ErrorIfCRDPathMissing: true}}
 
-// asOperator reaches it with the permissions that the chart grants.
+// asOperator has the permissions that the chart grants.
 var asOperator kubetest.Account
 
 func TestMain(m *testing.M) {
@@ -56,20 +56,19 @@ func TestMain(m *testing.M) {
 	os.Exit(apiServer.Run(m))
 }
 
-// harness is an ensemble zk in a namespace that enforces the restricted Pod security standard. The
-// test makes each pass, and stands in for the ensemble's controller, for Kubernetes and for the archiver.
+// harness is an ensemble zk in a namespace that enforces the restricted Pod Security Standard. Tests call Reconcile
+// themselves, and simulate the ensemble controller, the Kubernetes controllers and the archiver.
 type harness struct {
 	*testing.T
 	client.Client
 	namespace string
 	r         *Reconciler
 	now       time.Time
-	writes    []string        // the reconciler's requests but for reads
-	refused   string          // how those of them begin that the API server refuses; "" for none
-	state     *contract.State // the archiver's answer; nil for none
+	writes    []string        // the reconciler's write requests
+	refused   string          // if set, writes with this prefix are forbidden
+	state     *contract.State // the archiver's response; nil if it is unreachable
 }
 
-// roundTripper is a function that answers requests.
 type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
@@ -122,7 +121,7 @@ func (h *harness) createEnsemble(changes []func(*v1alpha1.ZooKeeperEnsembleSpec)
 		change(&e.Spec)
 	}
 	h.must(h.Create(h.Context(), e))
-	h.judged(v1alpha1.ReasonAsSpecified)
+	h.setValidated(v1alpha1.ReasonAsSpecified)
 	members := map[string]string{v1alpha1.LabelEnsemble: "zk"}
 	set := &appsv1.StatefulSet{ObjectMeta: h.meta("zk"), Spec: appsv1.StatefulSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: members},
@@ -138,10 +137,10 @@ func (h *harness) createEnsemble(changes []func(*v1alpha1.ZooKeeperEnsembleSpec)
 	}}
 	set.Annotations, set.OwnerReferences = map[string]string{v1alpha1.AnnotationOperator: operator}, []metav1.OwnerReference{archiver.Owner(e)}
 	h.must(h.Create(h.Context(), set))
-	h.letClientsIn()
+	h.createClientService()
 }
 
-func (h *harness) letClientsIn() {
+func (h *harness) createClientService() {
 	h.Helper()
 	h.must(h.Create(h.Context(), &corev1.Service{ObjectMeta: h.meta("zk"), Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 2181}}}}))
 }
@@ -157,7 +156,7 @@ func (h *harness) meta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: h.namespace, Name: name}
 }
 
-// get reads an object and says whether it exists.
+// get reads an object and reports whether it exists.
 func (h *harness) get(name string, into client.Object) bool {
 	h.Helper()
 	err := h.Get(h.Context(), client.ObjectKey{Namespace: h.namespace, Name: name}, into)
@@ -172,15 +171,15 @@ func (h *harness) ensemble() *v1alpha1.ZooKeeperEnsemble {
 	return e
 }
 
-// judged says what the ensemble's controller has made of the specification.
-func (h *harness) judged(reason string) {
+// setValidated sets the Stalled condition as the ensemble controller does after validating the spec.
+func (h *harness) setValidated(reason string) {
 	h.Helper()
 	e := h.ensemble()
 	kube.SetCondition(&e.Status.Conditions, e.Generation, kube.Condition(v1alpha1.ConditionStalled, false, reason, ""))
 	h.must(h.Status().Update(h.Context(), e))
 }
 
-// edit changes the specification, which is not judged yet afterwards.
+// edit changes the spec without marking it as validated.
 func (h *harness) edit(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	h.Helper()
 	e := h.ensemble()
@@ -188,14 +187,14 @@ func (h *harness) edit(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	h.must(h.Update(h.Context(), e))
 }
 
-// change changes the specification for the better.
+// change changes the spec and marks it as valid.
 func (h *harness) change(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	h.Helper()
 	h.edit(change)
-	h.judged(v1alpha1.ReasonAsSpecified)
+	h.setValidated(v1alpha1.ReasonAsSpecified)
 }
 
-// settle makes passes until one writes nothing, and returns what the others wrote.
+// settle reconciles until nothing changes, and returns the writes.
 func (h *harness) settle() []string {
 	h.Helper()
 	h.writes = nil
@@ -206,35 +205,34 @@ func (h *harness) settle() []string {
 			return h.writes
 		}
 	}
-	h.Fatalf("the writes do not end: %v", h.writes)
+	h.Fatalf("reconciles do not converge: %v", h.writes)
 	return nil
 }
 
-// onlyStatus settles, and fails for any other write than that of a status.
-func (h *harness) onlyStatus(when string) {
+func (h *harness) expectOnlyStatusWrites(when string) {
 	h.Helper()
 	if others := slices.DeleteFunc(h.settle(), func(write string) bool { return strings.HasSuffix(write, "/status") }); len(others) > 0 {
 		h.Errorf("%s: %v", when, others)
 	}
 }
 
-// says settles now and once more after the grace, and compares BackedUp.
-func (h *harness) says(status metav1.ConditionStatus, reason, words string) {
+// expectBackedUp reconciles before and after the grace period, and checks the BackedUp condition.
+func (h *harness) expectBackedUp(status metav1.ConditionStatus, reason, words string) {
 	h.Helper()
 	h.settle()
 	h.now = h.now.Add(grace)
 	h.settle()
-	h.is(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, status, reason, words)
+	h.expectCondition(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, status, reason, words)
 }
 
-func (h *harness) is(conditions []metav1.Condition, kind string, status metav1.ConditionStatus, reason, words string) {
+func (h *harness) expectCondition(conditions []metav1.Condition, kind string, status metav1.ConditionStatus, reason, words string) {
 	h.Helper()
 	if c := kube.ConditionIn(conditions, kind); c.Status != status || c.Reason != reason || !strings.Contains(c.Message, words) {
 		h.Errorf("%s is %s, %s: %q; want %s, %s: %q", kind, c.Status, c.Reason, c.Message, status, reason, words)
 	}
 }
 
-// podOf creates a Pod of a template, and gives it a node and a status.
+// podOf creates a scheduled Pod with the given status.
 func (h *harness) podOf(name string, template *corev1.PodTemplateSpec, status corev1.PodStatus) *corev1.Pod {
 	h.Helper()
 	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
@@ -245,7 +243,7 @@ func (h *harness) podOf(name string, template *corev1.PodTemplateSpec, status co
 	return pod
 }
 
-// start has the archiver run, with bases of some names, the newest first.
+// start simulates a running archiver with the given base backups, newest first.
 func (h *harness) start(bases ...string) *corev1.Pod {
 	h.Helper()
 	h.settle()
@@ -265,7 +263,7 @@ func (h *harness) start(bases ...string) *corev1.Pod {
 // store adds the newest base.
 func (h *harness) store(name string) {
 	var request string
-	if b := h.backup(name); b.UID != "" && isWish(*b) {
+	if b := h.backup(name); b.UID != "" && isPending(*b) {
 		request = requestOf(b)
 	}
 	h.state.Bases = slices.Insert(h.state.Bases, 0, contract.Base{
@@ -288,7 +286,7 @@ func (h *harness) answer(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
-// job is the one that tests a base, nil where there is none.
+// job returns the verification Job, or nil.
 func (h *harness) job() *batchv1.Job {
 	h.Helper()
 	if job := (&batchv1.Job{}); h.get("zk-verify", job) {
@@ -297,7 +295,7 @@ func (h *harness) job() *batchv1.Job {
 	return nil
 }
 
-// finish ends that Job as Kubernetes would, with an error of its last container or with none.
+// finish completes the verification Job, or fails it if failure is set.
 func (h *harness) finish(failure string) *corev1.Pod {
 	h.Helper()
 	job := h.job()
@@ -307,7 +305,7 @@ func (h *harness) finish(failure string) *corev1.Pod {
 		Name: contract.Verify, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(message)}},
 	}}})
 	if labels.Set(pod.Labels).Has(v1alpha1.LabelEnsemble) {
-		h.Error("the Pod of a Job would be taken for a member")
+		h.Error("the Job's Pod matches the members' selector")
 	}
 	h.now = h.now.Add(time.Second)
 	now, steps := metav1.NewTime(h.now), []batchv1.JobConditionType{batchv1.JobFailureTarget, batchv1.JobFailed}
@@ -321,7 +319,7 @@ func (h *harness) finish(failure string) *corev1.Pod {
 	return pod
 }
 
-// backup is the one of a name, empty where there is none.
+// backup returns the named ZooKeeperBackup, which is empty if it does not exist.
 func (h *harness) backup(name string) *v1alpha1.ZooKeeperBackup {
 	h.Helper()
 	b := &v1alpha1.ZooKeeperBackup{}
@@ -329,12 +327,11 @@ func (h *harness) backup(name string) *v1alpha1.ZooKeeperBackup {
 	return b
 }
 
-func (h *harness) wishFor(name, ensemble string) {
+func (h *harness) createBackup(name, ensemble string) {
 	h.Helper()
 	h.must(h.Create(h.Context(), &v1alpha1.ZooKeeperBackup{ObjectMeta: h.meta(name), Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: ensemble}}))
 }
 
-// eventually waits for what happens without the test.
 func (h *harness) eventually(what string, holds func() bool) {
 	h.Helper()
 	ctx, cancel := context.WithTimeout(h.Context(), 3*time.Minute)
@@ -342,7 +339,7 @@ func (h *harness) eventually(what string, holds func() bool) {
 	for !holds() {
 		select {
 		case <-ctx.Done():
-			h.Fatalf("waited in vain until %s", what)
+			h.Fatalf("timed out waiting until %s", what)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}

@@ -27,15 +27,14 @@ var (
 	windowTargetDesc = desc("recovery_window_target_seconds", "Length below which retention does not shorten the recovery window.")
 )
 
-// Descriptions are all metrics of backups.
+// Descriptions returns the descriptors of all backup metrics.
 func Descriptions() []*prometheus.Desc {
 	return []*prometheus.Desc{problemDesc, archivedDesc, lagDesc, baseDesc, verifiedDesc, errorsDesc, bytesDesc, gapsDesc, windowDesc, windowStartDesc, windowTargetDesc}
 }
 
-// Collector gives the metrics of the last pass over each ensemble that has spec.backup. No
-// archiver is asked for a scrape, and an operator that is not elected has made no pass.
+// Collector exports the results of the last reconcile of each ensemble with spec.backup. A scrape does not query archivers,
+// and a standby operator exports nothing.
 type Collector struct {
-	// Reconciler makes the passes.
 	Reconciler *Reconciler
 }
 
@@ -50,36 +49,36 @@ func (Collector) Describe(ch chan<- *prometheus.Desc) {
 func (c Collector) Collect(ch chan<- prometheus.Metric) {
 	for name, last := range c.Reconciler.last.Range {
 		key, _ := name.(client.ObjectKey)
-		said, _ := last.(*report)
-		said.collect(func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
+		summary, _ := last.(*report)
+		summary.collect(func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
 			ch <- prometheus.MustNewConstMetric(desc, kind, value, append([]string{key.Namespace, key.Name}, labels...)...)
 		})
 	}
 }
 
-func (said *report) collect(tell func(prometheus.ValueType, *prometheus.Desc, float64, ...string)) {
-	moment := func(desc *prometheus.Desc, t time.Time) {
+func (summary *report) collect(emit func(prometheus.ValueType, *prometheus.Desc, float64, ...string)) {
+	timestamp := func(desc *prometheus.Desc, t time.Time) {
 		if !t.IsZero() {
-			tell(prometheus.GaugeValue, desc, float64(t.Unix()))
+			emit(prometheus.GaugeValue, desc, float64(t.Unix()))
 		}
 	}
 	for _, reason := range problemReasons {
-		tell(prometheus.GaugeValue, problemDesc, float64(min(1, len(said.problems[reason]))), reason)
+		emit(prometheus.GaugeValue, problemDesc, float64(min(1, len(summary.problems[reason]))), reason)
 	}
-	moment(baseDesc, said.lastBase)
-	moment(verifiedDesc, said.verified)
-	if s := said.state; s != nil {
-		moment(archivedDesc, s.Time)
-		tell(prometheus.CounterValue, errorsDesc, float64(s.StoreErrors))
-		tell(prometheus.CounterValue, bytesDesc, float64(s.StoredBytes))
-		tell(prometheus.CounterValue, gapsDesc, float64(s.Gaps))
+	timestamp(baseDesc, summary.lastBase)
+	timestamp(verifiedDesc, summary.verified)
+	if s := summary.state; s != nil {
+		timestamp(archivedDesc, s.Time)
+		emit(prometheus.CounterValue, errorsDesc, float64(s.StoreErrors))
+		emit(prometheus.CounterValue, bytesDesc, float64(s.StoredBytes))
+		emit(prometheus.CounterValue, gapsDesc, float64(s.Gaps))
 		if w := s.Window; w != nil {
-			moment(windowStartDesc, w.From)
-			tell(prometheus.GaugeValue, windowDesc, max(0, w.To.Sub(w.From).Seconds()))
-			tell(prometheus.GaugeValue, windowTargetDesc, said.windowTarget.Seconds())
+			timestamp(windowStartDesc, w.From)
+			emit(prometheus.GaugeValue, windowDesc, max(0, w.To.Sub(w.From).Seconds()))
+			emit(prometheus.GaugeValue, windowTargetDesc, summary.windowTarget.Seconds())
 		}
 		if s.LagSeconds != nil {
-			tell(prometheus.GaugeValue, lagDesc, float64(*s.LagSeconds))
+			emit(prometheus.GaugeValue, lagDesc, float64(*s.LagSeconds))
 		}
 	}
 }

@@ -19,42 +19,41 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// observed is everything that one pass saw. Its objects share memory with the cache.
+// observed is the input of one reconcile. Its objects share memory with the cache.
 type observed struct {
-	key       client.ObjectKey
-	now       time.Time
-	ensemble  *v1alpha1.ZooKeeperEnsemble // nil when there is none
-	members   *appsv1.StatefulSet         // nil when there is none
-	spec      *v1alpha1.Backup            // nil when none of the three is there
-	elsewhere bool                        // another operator keeps the ensemble, or it is being deleted
-	restored  bool                        // its data came from an earlier ensemble of its name
+	key      client.ObjectKey
+	now      time.Time
+	ensemble *v1alpha1.ZooKeeperEnsemble // nil when there is none
+	members  *appsv1.StatefulSet         // nil when there is none
+	spec     *v1alpha1.Backup            // nil if the ensemble, its StatefulSet or spec.backup is missing
+	ignored  bool                        // another operator manages the ensemble, or it is being deleted
+	restored bool                        // its data came from an earlier ensemble of its name
 
-	backups []v1alpha1.ZooKeeperBackup // those of the ensemble's name
-	taken   map[string]bool            // names of all in the namespace
+	backups []v1alpha1.ZooKeeperBackup // this ensemble's backups
+	taken   map[string]bool            // names of all backups in the namespace
 
-	deployment *appsv1.Deployment // nil when there is none; it may be somebody else's
-	forming    bool               // there is none, and clients were never let in
-	pod        *corev1.Pod        // the archiver's, nil when there is none
-	state      *contract.State    // nil when no archiver answers
-	silence    string             // why none does
-	unchecked  time.Duration      // for how long no archiver has had a current check of the store
+	deployment    *appsv1.Deployment // nil if missing; may have another owner
+	forming       bool               // neither the Deployment nor the client Service exists yet
+	pod           *corev1.Pod        // the archiver's, nil when there is none
+	state         *contract.State    // nil when no archiver answers
+	noStateReason string             // why state is nil
+	unchecked     time.Duration      // for how long no archiver has had a current check of the store
 
-	rewritten bool  // the archiver's objects were written in this pass, after it had answered
-	mirrored  int   // how many backups were created in it
-	unwished  error // why the archiver took no wish in it
+	rewritten  bool  // this reconcile changed the archiver's objects after fetching state
+	mirrored   int   // ZooKeeperBackups created by this reconcile
+	requestErr error // why a backup request failed in this reconcile
 
-	test    *batchv1.Job // nil when there is none; it may be somebody else's
-	verdict archiver.Outcome
+	verifyJob *batchv1.Job // nil if missing; may have another owner
+	outcome   archiver.Outcome
 }
 
-// observe looks at the objects, then asks the archiver. An ensemble without spec.backup costs
-// nothing but reads from the cache.
+// observe reads the objects and then the archiver's state. Without spec.backup, it reads only from the cache.
 func (r *Reconciler) observe(ctx context.Context, key client.ObjectKey) (*observed, error) {
 	seen := &observed{key: key, now: time.Now()}
 	if r.clock != nil {
 		seen.now = r.clock()
 	}
-	if err := r.observeEnsemble(ctx, seen); err != nil || seen.elsewhere {
+	if err := r.observeEnsemble(ctx, seen); err != nil || seen.ignored {
 		return seen, err
 	}
 	if err := r.observeBackups(ctx, seen); err != nil || seen.spec == nil {
@@ -67,23 +66,23 @@ func (r *Reconciler) observe(ctx context.Context, key client.ObjectKey) (*observ
 	if seen.restored, err = r.restoredFromEarlier(ctx, seen); err != nil {
 		return nil, err
 	}
-	return seen, r.observeTest(ctx, seen)
+	return seen, r.observeVerifyJob(ctx, seen)
 }
 
 func (r *Reconciler) observeEnsemble(ctx context.Context, seen *observed) error {
 	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
 	if err := r.Get(ctx, seen.key, e, client.UnsafeDisableDeepCopy); err != nil {
-		seen.silence = "there is no ZooKeeperEnsemble " + seen.key.Name
+		seen.noStateReason = "there is no ZooKeeperEnsemble " + seen.key.Name
 		return client.IgnoreNotFound(err)
 	}
-	seen.ensemble, seen.elsewhere = e, kube.IsTerminating(e)
+	seen.ensemble, seen.ignored = e, kube.IsTerminating(e)
 	if err := r.Get(ctx, seen.key, set, client.UnsafeDisableDeepCopy); err != nil || !metav1.IsControlledBy(set, e) {
-		seen.silence = "the ensemble has no members yet"
+		seen.noStateReason = "the ensemble has no members yet"
 		return client.IgnoreNotFound(err)
 	}
-	seen.elsewhere = seen.elsewhere || archiver.IsKeptByAnother(set, r.Operator)
+	seen.ignored = seen.ignored || archiver.IsKeptByAnother(set, r.Operator)
 	seen.members, seen.spec = set, e.Spec.Backup
-	seen.silence = "the ensemble has no spec.backup"
+	seen.noStateReason = "the ensemble has no spec.backup"
 	return nil
 }
 
@@ -96,14 +95,14 @@ func (r *Reconciler) observeBackups(ctx context.Context, seen *observed) error {
 	for i := range list.Items {
 		seen.taken[list.Items[i].Name] = true
 	}
-	seen.backups = slices.DeleteFunc(list.Items, func(b v1alpha1.ZooKeeperBackup) bool { return !seen.has(&b) })
+	seen.backups = slices.DeleteFunc(list.Items, func(b v1alpha1.ZooKeeperBackup) bool { return !seen.owns(&b) })
 	kube.SortByName(seen.backups)
 	return nil
 }
 
-// has reports whether a backup is of this very ensemble, or a wish for one. Those of an
-// earlier ensemble of the name stay as they are: their bases are still in the store.
-func (seen *observed) has(b *v1alpha1.ZooKeeperBackup) bool {
+// owns reports whether a backup belongs to this ensemble or is a request for it. Backups of an earlier ensemble with the
+// same name are left unchanged, because their data is still in the store.
+func (seen *observed) owns(b *v1alpha1.ZooKeeperBackup) bool {
 	switch e := seen.ensemble; {
 	case b.Spec.Ensemble != seen.key.Name || kube.IsTerminating(b):
 		return false
@@ -121,7 +120,7 @@ func (r *Reconciler) observeArchiver(ctx context.Context, seen *observed) error 
 		return err
 	case !exists:
 		err := r.Get(ctx, seen.key, &corev1.Service{}, client.UnsafeDisableDeepCopy)
-		seen.forming, seen.silence = err != nil, "the archiver has not been started yet"
+		seen.forming, seen.noStateReason = err != nil, "the archiver has not been started yet"
 		return client.IgnoreNotFound(err)
 	}
 	seen.deployment = deployment
@@ -130,18 +129,18 @@ func (r *Reconciler) observeArchiver(ctx context.Context, seen *observed) error 
 		return err
 	}
 	seen.pod = kube.NewestPod(slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return kube.IsTerminating(&p) }))
-	seen.state, seen.silence = r.ask(ctx, seen)
+	seen.state, seen.noStateReason = r.fetchState(ctx, seen)
 	return nil
 }
 
-func (r *Reconciler) observeTest(ctx context.Context, seen *observed) error {
+func (r *Reconciler) observeVerifyJob(ctx context.Context, seen *observed) error {
 	job := &batchv1.Job{}
 	err := r.Get(ctx, seen.keyOf(archiver.VerifyName), job, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	if seen.test = job; archiver.IsOurs(seen.ensemble, job) {
-		seen.verdict, err = archiver.OutcomeOf(ctx, &r.Client, job)
+	if seen.verifyJob = job; archiver.IsOurs(seen.ensemble, job) {
+		seen.outcome, err = archiver.OutcomeOf(ctx, &r.Client, job)
 	}
 	return err
 }
@@ -151,9 +150,9 @@ func (seen *observed) keyOf(name func(ensemble string) string) client.ObjectKey 
 	return client.ObjectKey{Namespace: seen.key.Namespace, Name: name(seen.key.Name)}
 }
 
-// held is why nothing but a status may be written, "" where all may. Whether a specification is
-// valid is for the ensemble's own controller to say, and a wrong one changes nothing.
-func (seen *observed) held() string {
+// readOnlyReason returns why only status updates are allowed, or "". Nothing else changes until the ensemble controller has
+// validated the spec.
+func (seen *observed) readOnlyReason() string {
 	e := seen.ensemble
 	switch stalled := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionStalled); {
 	case e.Spec.Mode == v1alpha1.ModePause:
@@ -167,11 +166,11 @@ func (seen *observed) held() string {
 	}
 }
 
-// errChanged says that the ensemble is not as it was when a write was decided.
+// errChanged means that the ensemble changed after it was observed.
 var errChanged = errors.New("changed since it was read")
 
-// unchanged reads from the API server itself that the specification and the operator that keeps it
-// are still the same. It comes before each write but that of a status.
+// unchanged checks, bypassing the cache, that the spec and the managing operator are as observed. It precedes every write
+// except status updates.
 func (r *Reconciler) unchanged(ctx context.Context, seen *observed) error {
 	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
 	if err := kube.Join(r.Live.Get(ctx, seen.key, e), r.Live.Get(ctx, seen.key, set)); err != nil {

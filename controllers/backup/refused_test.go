@@ -12,9 +12,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// Whichever write the API server refuses for good, BackedUp tells it in the server's words, and the
-// write is made once it is allowed. Without spec.backup there is no such condition, and the pass fails.
-func TestARefusedWriteIsToldAndMadeUpFor(t *testing.T) {
+// BackedUp must quote the API server's error. Without spec.backup there is no condition, so Reconcile returns the error.
+func TestForbiddenWriteIsReportedAndRetried(t *testing.T) {
 	t.Parallel()
 	tested := func(h *harness) {
 		h.start("zk-1")
@@ -35,18 +34,18 @@ func TestARefusedWriteIsToldAndMadeUpFor(t *testing.T) {
 		cause       func(*harness)
 		reason      string
 	}{
-		{"the first archiver", "PATCH deployments", func(*harness) {}, v1alpha1.ReasonArchiverDown},
-		{"its policy", "PATCH networkpolicies", func(*harness) {}, v1alpha1.ReasonArchiverDown},
-		{"another archiver", "PATCH deployments", func(h *harness) {
+		{"create archiver", "PATCH deployments", func(*harness) {}, v1alpha1.ReasonArchiverDown},
+		{"create NetworkPolicy", "PATCH networkpolicies", func(*harness) {}, v1alpha1.ReasonArchiverDown},
+		{"update archiver", "PATCH deployments", func(h *harness) {
 			tested(h)
 			h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Store.S3.Bucket = "other" })
 		}, v1alpha1.ReasonArchiverDown},
-		{"a backup", "POST zookeeperbackups", stored, v1alpha1.ReasonUnverified},
-		{"its status", "PATCH zookeeperbackups", stored, v1alpha1.ReasonUnverified},
-		{"its end", "DELETE zookeeperbackups", replaced, v1alpha1.ReasonUnverified},
-		{"a test", "POST jobs", stored, v1alpha1.ReasonUnverified},
-		{"the next test", "DELETE jobs", replaced, v1alpha1.ReasonUnverified},
-		{"the archiver's end", "DELETE deployments", func(h *harness) {
+		{"create backup", "POST zookeeperbackups", stored, v1alpha1.ReasonUnverified},
+		{"update backup status", "PATCH zookeeperbackups", stored, v1alpha1.ReasonUnverified},
+		{"delete backup", "DELETE zookeeperbackups", replaced, v1alpha1.ReasonUnverified},
+		{"create Job", "POST jobs", stored, v1alpha1.ReasonUnverified},
+		{"delete Job", "DELETE jobs", replaced, v1alpha1.ReasonUnverified},
+		{"delete archiver", "DELETE deployments", func(h *harness) {
 			tested(h)
 			h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
 		}, ""},
@@ -57,18 +56,18 @@ func TestARefusedWriteIsToldAndMadeUpFor(t *testing.T) {
 			c.cause(h)
 			h.refused = c.write
 			var err error
-			for range 3 { // the status of a backup is written in the second, and the grace ends in the third
+			for range 3 { // the second reconcile writes the backup's status, and the third is past the grace period
 				_, err = h.r.Reconcile(t.Context(), reconcile.Request{NamespacedName: client.ObjectKey{Namespace: h.namespace, Name: "zk"}})
 				h.now = h.now.Add(grace)
 			}
 			if c.reason != "" {
-				h.is(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionFalse, c.reason, policy)
+				h.expectCondition(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionFalse, c.reason, policy)
 			} else if err == nil || !strings.Contains(err.Error(), policy) {
-				t.Errorf("the pass ends with %v", err)
+				t.Errorf("Reconcile returned %v", err)
 			}
 			h.refused = ""
 			if writes := h.settle(); !slices.ContainsFunc(writes, func(w string) bool { return strings.HasPrefix(w, c.write) }) {
-				t.Errorf("%s is not made up for: %v", c.write, writes)
+				t.Errorf("%s was not retried: %v", c.write, writes)
 			}
 		})
 	}

@@ -24,13 +24,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// problemReasons are the reasons for which BackedUp is false, the gravest first.
+// problemReasons are the reasons for BackedUp=False, most severe first.
 var problemReasons = []string{
 	v1alpha1.ReasonArchiverDown, v1alpha1.ReasonStoreFailing, v1alpha1.ReasonArchiveDamaged,
 	v1alpha1.ReasonNoRecentBase, v1alpha1.ReasonArchiveLagging, v1alpha1.ReasonUnverified,
 }
 
-// grace is how long a problem is no news. An election, or a new Pod of the archiver, takes less.
+// grace is how long a problem must last to be reported. An election or an archiver restart takes less.
 const grace = 15 * time.Second
 
 // While the archiver has not finished checking the store, BackedUp stays true for at most
@@ -40,51 +40,51 @@ const (
 	uncheckedFalse = 10 * time.Minute
 )
 
-// report is what a pass made of an ensemble's backups. The last one is remembered for the metrics, and
-// for since when something is wrong: forgetting that delays the news by [grace].
+// report is the result of a reconcile. The last one is kept in memory for metrics and to time problems. Losing it delays the
+// report of a problem by [grace].
 type report struct {
-	condition metav1.Condition
-	awaited   bool              // the condition is about to change
-	problems  map[string]string // reason → message, for each that there is
-	since     time.Time         // when the first of them was seen
-	state     *contract.State   // without its bases; nil where no archiver answers
-	lastBase  time.Time
-	verified  time.Time
-	gap       string // the last one that an event announced
+	condition      metav1.Condition
+	changeExpected bool              // the condition is about to change
+	problems       map[string]string // reason → message
+	since          time.Time         // when the first of them was seen
+	state          *contract.State   // without its bases; nil where no archiver answers
+	lastBase       time.Time
+	verified       time.Time
+	gap            string // the last one that an event announced
 
 	uncheckedSince time.Time // zero while the check of the store is current
 	windowTarget   time.Duration
 }
 
-// report judges an observation and what was refused of its writes.
-func (r *Reconciler) report(seen *observed, archiverRefused, testRefused error) *report {
+// report evaluates an observation and the errors of its writes.
+func (r *Reconciler) report(seen *observed, archiverErr, verifyErr error) *report {
 	last := &report{}
 	if known, ok := r.last.Load(seen.key); ok {
 		last, _ = known.(*report)
 	}
-	said := &report{verified: seen.lastVerified(), gap: r.announceGap(seen), windowTarget: seen.windowTarget()}
-	said.uncheckedSince = seen.uncheckedSince(last.uncheckedSince)
-	seen.unchecked = seen.now.Sub(cmp.Or(said.uncheckedSince, seen.now))
-	said.problems = problemsOf(seen, archiverRefused, testRefused)
+	summary := &report{verified: seen.lastVerified(), gap: r.announceGap(seen), windowTarget: seen.windowTarget()}
+	summary.uncheckedSince = seen.uncheckedSince(last.uncheckedSince)
+	seen.unchecked = seen.now.Sub(cmp.Or(summary.uncheckedSince, seen.now))
+	summary.problems = problemsOf(seen, archiverErr, verifyErr)
 	if s := seen.state; s != nil {
-		said.state = &contract.State{Time: s.Time, LagSeconds: s.LagSeconds, StoreErrors: s.StoreErrors, StoredBytes: s.StoredBytes, Gaps: s.Gaps, Window: s.Window}
-		said.lastBase = seen.lastBase()
+		summary.state = &contract.State{Time: s.Time, LagSeconds: s.LagSeconds, StoreErrors: s.StoreErrors, StoredBytes: s.StoredBytes, Gaps: s.Gaps, Window: s.Window}
+		summary.lastBase = seen.lastBase()
 	}
-	said.condition = conditionOf(seen, said.problems)
-	said.awaited = said.condition.Reason == v1alpha1.ReasonArchiverStarting
-	if len(said.problems) > 0 {
-		said.since = cmp.Or(last.since, seen.now)
-		_, damaged := said.problems[v1alpha1.ReasonArchiveDamaged] // which is never transient
+	summary.condition = conditionOf(seen, summary.problems)
+	summary.changeExpected = summary.condition.Reason == v1alpha1.ReasonArchiverStarting
+	if len(summary.problems) > 0 {
+		summary.since = cmp.Or(last.since, seen.now)
+		_, damaged := summary.problems[v1alpha1.ReasonArchiveDamaged] // which is never transient
 		was := seen.backedUp()
-		if said.awaited = !damaged && was.Status != metav1.ConditionFalse && seen.now.Sub(said.since) < grace; said.awaited {
-			said.condition = cmp.Or(was, unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the archiver to start"))
+		if summary.changeExpected = !damaged && was.Status != metav1.ConditionFalse && seen.now.Sub(summary.since) < grace; summary.changeExpected {
+			summary.condition = cmp.Or(was, unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the archiver to start"))
 		}
 	}
-	if was := seen.backedUp(); said.condition.Status == metav1.ConditionTrue && (seen.held() != "" || seen.rewritten) {
-		said.condition.ObservedGeneration = was.ObservedGeneration // the archiver that answered is of an earlier specification
+	if was := seen.backedUp(); summary.condition.Status == metav1.ConditionTrue && (seen.readOnlyReason() != "" || seen.rewritten) {
+		summary.condition.ObservedGeneration = was.ObservedGeneration // the responding archiver still runs an earlier spec
 	}
-	r.last.Store(seen.key, said)
-	return said
+	r.last.Store(seen.key, summary)
+	return summary
 }
 
 // uncheckedSince updates since when the check of the store is outstanding. A restart of the archiver
@@ -100,24 +100,24 @@ func (seen *observed) uncheckedSince(before time.Time) time.Time {
 	}
 }
 
-// backedUp is the condition as it was.
+// backedUp returns the observed BackedUp condition.
 func (seen *observed) backedUp() metav1.Condition {
 	return kube.ConditionIn(seen.ensemble.Status.Conditions, v1alpha1.ConditionBackedUp)
 }
 
-// unkept is the condition while no archiver is kept: none, unless only the StatefulSet is missing.
-func (seen *observed) unkept() *metav1.Condition {
+// unmanagedCondition returns BackedUp while no archiver is managed. It is nil unless only the StatefulSet is missing.
+func (seen *observed) unmanagedCondition() *metav1.Condition {
 	if e := seen.ensemble; e == nil || e.Spec.Backup == nil || seen.backedUp().Type == "" {
 		return nil
 	}
-	return new(unknown(v1alpha1.ReasonArchiverDown, "The operator is not managing the archiver, because "+seen.silence))
+	return new(unknown(v1alpha1.ReasonArchiverDown, "The operator is not managing the archiver, because "+seen.noStateReason))
 }
 
 func unknown(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: v1alpha1.ConditionBackedUp, Status: metav1.ConditionUnknown, Reason: reason, Message: message}
 }
 
-// conditionOf tells the gravest problem. Its words hold no number that ticks.
+// conditionOf reports the most severe problem. Messages omit changing numbers, which would cause status updates.
 func conditionOf(seen *observed, problems map[string]string) metav1.Condition {
 	for _, reason := range problemReasons {
 		if message, is := problems[reason]; is {
@@ -138,10 +138,10 @@ func conditionOf(seen *observed, problems map[string]string) metav1.Condition {
 	case len(seen.state.Bases) == 0:
 		return unknown(v1alpha1.ReasonArchiverStarting, "Waiting for the first base backup")
 	case seen.spec.Archive == v1alpha1.ArchiveNone:
-		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base backup"+seen.untested()+seen.warningSuffix())
+		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving, "The store has a recent base backup"+seen.unverifiedKeySuffix()+seen.warningSuffix())
 	default:
 		return kube.Condition(v1alpha1.ConditionBackedUp, true, v1alpha1.ReasonArchiving,
-			"The store has a recent base backup and all later transactions"+seen.untested()+seen.gapSuffix()+seen.warningSuffix())
+			"The store has a recent base backup and all later transactions"+seen.unverifiedKeySuffix()+seen.gapSuffix()+seen.warningSuffix())
 	}
 }
 
@@ -150,37 +150,37 @@ func (seen *observed) warningSuffix() string {
 	if seen.state.Warning == "" {
 		return ""
 	}
-	return "; " + steady(seen.state.Warning)
+	return "; " + stableMessage(seen.state.Warning)
 }
 
-// untested ends a message where backups are encrypted and nothing tries their key, and else is "".
-func (seen *observed) untested() string {
-	if seen.spec.Encryption == nil || testSchedule(seen.spec) != v1alpha1.ScheduleNever {
+// unverifiedKeySuffix returns a note if backups are encrypted and never verified.
+func (seen *observed) unverifiedKeySuffix() string {
+	if seen.spec.Encryption == nil || verifySchedule(seen.spec) != v1alpha1.ScheduleNever {
 		return ""
 	}
 	return "; decryption with a private key is not verified"
 }
 
-// problemsOf finds all that is wrong, each with its words. It is pure.
-func problemsOf(seen *observed, archiverRefused, testRefused error) map[string]string {
+// problemsOf returns the message of each current problem, by reason. It has no side effects.
+func problemsOf(seen *observed, archiverErr, verifyErr error) map[string]string {
 	found := map[string]string{}
-	note := func(reason, beginning, why string) {
+	note := func(reason, prefix, why string) {
 		if why != "" {
-			found[reason] = beginning + why
+			found[reason] = prefix + why
 		}
 	}
-	switch held := seen.held(); {
-	case archiverRefused != nil:
-		note(v1alpha1.ReasonArchiverDown, "The archiver cannot be created or updated: ", archiverRefused.Error())
-	case seen.deployment == nil && held != "" && !seen.forming:
-		note(v1alpha1.ReasonArchiverDown, "The archiver is not started while ", held)
+	switch readOnlyReason := seen.readOnlyReason(); {
+	case archiverErr != nil:
+		note(v1alpha1.ReasonArchiverDown, "The archiver cannot be created or updated: ", archiverErr.Error())
+	case seen.deployment == nil && readOnlyReason != "" && !seen.forming:
+		note(v1alpha1.ReasonArchiverDown, "The archiver is not started while ", readOnlyReason)
 	case !seen.forming:
-		note(v1alpha1.ReasonArchiverDown, "The state of the archive is unknown, because ", seen.silence)
+		note(v1alpha1.ReasonArchiverDown, "The state of the archive is unknown, because ", seen.noStateReason)
 	}
-	if testRefused != nil {
-		note(v1alpha1.ReasonUnverified, "Base backups cannot be verified: ", testRefused.Error())
+	if verifyErr != nil {
+		note(v1alpha1.ReasonUnverified, "Base backups cannot be verified: ", verifyErr.Error())
 	} else {
-		note(v1alpha1.ReasonUnverified, "The last verification failed: ", seen.failedTest())
+		note(v1alpha1.ReasonUnverified, "The last verification failed: ", seen.verifyFailure())
 	}
 	if seen.state == nil {
 		return found
@@ -200,33 +200,33 @@ func problemsOf(seen *observed, archiverRefused, testRefused error) map[string]s
 	return found
 }
 
-// problem is the archiver's, where it is of one of some kinds, and else "".
+// problem returns the archiver's error message if it is of one of the given kinds, or "".
 func problem(s *contract.State, kinds ...contract.Kind) string {
 	if s.Problem == nil || !slices.Contains(kinds, s.Problem.Kind) {
 		return ""
 	}
-	return cmp.Or(steady(s.Problem.Message), string(s.Problem.Kind))
+	return cmp.Or(stableMessage(s.Problem.Message), string(s.Problem.Kind))
 }
 
-// ofOneTry is what an error of a store says anew for each request: its ids, and the name of the object.
-var ofOneTry = regexp.MustCompile(`(?:RequestID|HostID): [^,]*, |\b[0-9a-f]{16}-[-.0-9A-Za-z]+|\d{8}T\d{6}Z-[A-Z2-7]{8}`)
+// requestDetails matches the parts of a store error that differ per request: IDs and object names.
+var requestDetails = regexp.MustCompile(`(?:RequestID|HostID): [^,]*, |\b[0-9a-f]{16}-[-.0-9A-Za-z]+|\d{8}T\d{6}Z-[A-Z2-7]{8}`)
 
-// steady makes words of the archiver stay the same for as long as their cause does.
-func steady(words string) string { return ofOneTry.ReplaceAllString(words, "") }
+// stableMessage removes those parts, so that a message changes only with its cause.
+func stableMessage(text string) string { return requestDetails.ReplaceAllString(text, "") }
 
 func storeProblem(s *contract.State) string {
 	return problem(s, contract.Contradiction, contract.StoreNotSafe, contract.StoreUnreachable)
 }
 
-// missingBase is why there is no recent base, "" where there is one or the first is being taken.
+// missingBase explains why there is no recent base backup. It returns "" if there is one, or the first is in progress.
 func (seen *observed) missingBase() string {
 	why := problem(seen.state, contract.BaseFailed, contract.NoLeader)
 	switch bases := seen.state.Bases; {
-	case len(bases) == 0, why != "" && bases[0].Recipients != seen.recipients(): // the key of before may be lost
+	case len(bases) == 0, why != "" && bases[0].Recipients != seen.recipients(): // the previous key may be lost
 		return why
 	case seen.predatesRestore():
 		return cmp.Or(why, "the first one after the restore or recovery is not stored yet")
-	case hasCome(archiver.Schedule(seen.spec), 2, seen.lastBase(), seen.now):
+	case hasFired(archiver.Schedule(seen.spec), 2, seen.lastBase(), seen.now):
 		return cmp.Or(why, "two scheduled backups were missed since "+bases[0].Name)
 	default:
 		return ""
@@ -245,12 +245,12 @@ func (seen *observed) recipients() string {
 	return keys.Fingerprint()
 }
 
-// lastBase is when the newest base was taken. The time of a base is that of its last transaction, which
-// is long ago where nobody writes; the name of one that the schedule asked for has the hour of that.
+// lastBase returns when the newest base backup was taken. Base.Time is that of the last transaction, which is old on an idle
+// ensemble, so the timestamp in a scheduled backup's name counts too.
 func (seen *observed) lastBase() (last time.Time) {
 	for _, base := range seen.state.Bases {
 		named, _ := time.Parse("20060102-150405", strings.TrimPrefix(base.Name, seen.key.Name+"-"))
-		if named.After(seen.now.Add(time.Hour)) { // a person's choice
+		if named.After(seen.now.Add(time.Hour)) { // a user chose the name
 			named = time.Time{}
 		}
 		last = slices.MaxFunc([]time.Time{last, base.Time, named}, time.Time.Compare)
@@ -258,30 +258,30 @@ func (seen *observed) lastBase() (last time.Time) {
 	return last
 }
 
-// lag is why transactions wait, "" where none does for long.
+// lag explains why the archive is too far behind, or returns "".
 func (seen *observed) lag() string {
-	s, most := seen.state, cmp.Or(seen.spec.MaxLagSeconds, 60)
+	s, limit := seen.state, cmp.Or(seen.spec.MaxLagSeconds, 60)
 	switch {
 	case seen.spec.Archive == v1alpha1.ArchiveNone || len(s.Bases) == 0:
 		return ""
 	case s.LagSeconds == nil:
 		return cmp.Or(problem(s, contract.NoLeader), "no leader responds to the archiver")
-	case *s.LagSeconds > int64(most):
-		return cmp.Or(problem(s, contract.Gap, contract.BaseFailed), fmt.Sprintf("transactions have not been archived for more than %d s", most))
+	case *s.LagSeconds > int64(limit):
+		return cmp.Or(problem(s, contract.Gap, contract.BaseFailed), fmt.Sprintf("transactions have not been archived for more than %d s", limit))
 	default:
 		return ""
 	}
 }
 
-// failedTest is why the last test failed, "" where it did not or none is asked for. While the next
-// one runs, the backups remember.
-func (seen *observed) failedTest() string {
+// verifyFailure returns why the last verification failed, or "" if it passed or is disabled. While the next Job runs, the
+// result comes from the ZooKeeperBackups.
+func (seen *observed) verifyFailure() string {
 	const again = "; to verify again: kubectl delete job "
-	if testSchedule(seen.spec) == v1alpha1.ScheduleNever || seen.verdict.Succeeded {
+	if verifySchedule(seen.spec) == v1alpha1.ScheduleNever || seen.outcome.Succeeded {
 		return ""
 	}
-	if seen.verdict.Failed {
-		return seen.tested() + ": " + seen.verdict.Why + again + seen.test.Name
+	if seen.outcome.Failed {
+		return seen.tested() + ": " + seen.outcome.Why + again + seen.verifyJob.Name
 	}
 	why, last := "", time.Time{}
 	for i := range seen.backups {
@@ -295,10 +295,10 @@ func (seen *observed) failedTest() string {
 	return why
 }
 
-// lastVerified is when a base last passed its test, as far as that base is still there.
+// lastVerified returns the time of the last successful verification of a base backup that still exists.
 func (seen *observed) lastVerified() (last time.Time) {
-	if seen.verdict.Succeeded && seen.testedBase() != nil { // its object may have been deleted
-		last = seen.verdict.Ended
+	if seen.outcome.Succeeded && seen.verifiedBase() != nil { // its object may have been deleted
+		last = seen.outcome.Ended
 	}
 	for i := range seen.backups {
 		s := &seen.backups[i].Status
@@ -326,8 +326,8 @@ func (seen *observed) backupStatus() v1alpha1.BackupStatus {
 	return status
 }
 
-// setBackedUp writes status.backup and the condition, which nil removes, if they changed. The rest of the
-// status is another controller's, so the write fails where anything changed meanwhile.
+// setBackedUp writes status.backup and the condition, which nil removes, if they changed. It uses optimistic locking,
+// because another controller owns the rest of the status.
 func (r *Reconciler) setBackedUp(ctx context.Context, seen *observed, c *metav1.Condition) error {
 	if seen.ensemble == nil {
 		return nil

@@ -17,15 +17,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-func TestBackedUpTellsWhatIsWrong(t *testing.T) {
+func TestBackedUpReportsEachProblem(t *testing.T) {
 	t.Parallel()
-	has := func(kind contract.Kind, lag *int64) func(*harness) {
+	withProblem := func(kind contract.Kind, lag *int64) func(*harness) {
 		return func(h *harness) {
-			h.state.Problem, h.state.LagSeconds = &contract.Problem{Kind: kind, Message: "its words"}, lag
+			h.state.Problem, h.state.LagSeconds = &contract.Problem{Kind: kind, Message: "archiver error"}, lag
 		}
 	}
-	without := func(change func(*v1alpha1.ZooKeeperEnsembleSpec)) func(*harness) {
-		return func(h *harness) { has(contract.NoLeader, nil)(h); h.change(change) }
+	withoutLeader := func(change func(*v1alpha1.ZooKeeperEnsembleSpec)) func(*harness) {
+		return func(h *harness) { withProblem(contract.NoLeader, nil)(h); h.change(change) }
 	}
 	const yes, no, unknown = metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown
 	for _, c := range []struct {
@@ -36,20 +36,20 @@ func TestBackedUpTellsWhatIsWrong(t *testing.T) {
 	}{
 		{"a lag that is allowed", func(h *harness) { *h.state.LagSeconds = 60 }, yes, v1alpha1.ReasonArchiving, "all later transactions"},
 		{"a warning", func(h *harness) { h.state.Warning = "cannot delete" }, yes, v1alpha1.ReasonArchiving, "; cannot delete"},
-		{"a longer one", func(h *harness) { *h.state.LagSeconds = 61 }, no, v1alpha1.ReasonArchiveLagging, "more than 60 s"},
-		{"a store that is down, with its lag", has(contract.StoreUnreachable, new(int64(99))), no, v1alpha1.ReasonStoreFailing, "its words"},
-		{"a store that lies", has(contract.StoreNotSafe, new(int64(0))), no, v1alpha1.ReasonStoreFailing, "its words"},
-		{"a store with another history", has(contract.Contradiction, nil), no, v1alpha1.ReasonStoreFailing, "its words"},
-		{"no leader", has(contract.NoLeader, nil), no, v1alpha1.ReasonArchiveLagging, "its words"},
-		{"a base that failed, after one that did not", has(contract.BaseFailed, new(int64(0))), yes, v1alpha1.ReasonArchiving, ""},
-		{"a first base that failed", func(h *harness) { has(contract.BaseFailed, nil)(h); h.state.Bases = nil }, no, v1alpha1.ReasonNoRecentBase, "its words"},
+		{"excessive lag", func(h *harness) { *h.state.LagSeconds = 61 }, no, v1alpha1.ReasonArchiveLagging, "more than 60 s"},
+		{"a store that is down, with its lag", withProblem(contract.StoreUnreachable, new(int64(99))), no, v1alpha1.ReasonStoreFailing, "archiver error"},
+		{"unsafe store", withProblem(contract.StoreNotSafe, new(int64(0))), no, v1alpha1.ReasonStoreFailing, "archiver error"},
+		{"a store with another history", withProblem(contract.Contradiction, nil), no, v1alpha1.ReasonStoreFailing, "archiver error"},
+		{"no leader", withProblem(contract.NoLeader, nil), no, v1alpha1.ReasonArchiveLagging, "archiver error"},
+		{"a base that failed, after one that did not", withProblem(contract.BaseFailed, new(int64(0))), yes, v1alpha1.ReasonArchiving, ""},
+		{"a first base that failed", func(h *harness) { withProblem(contract.BaseFailed, nil)(h); h.state.Bases = nil }, no, v1alpha1.ReasonNoRecentBase, "archiver error"},
 		{"a base that failed, after one for other keys", func(h *harness) {
-			has(contract.BaseFailed, new(int64(0)))(h)
+			withProblem(contract.BaseFailed, new(int64(0)))(h)
 			h.state.Bases[0].Recipients = "1c2d3e4f"
-		}, no, v1alpha1.ReasonNoRecentBase, "its words"},
-		{"a schedule that came once", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-5 * time.Hour) }, yes, v1alpha1.ReasonArchiving, ""},
-		{"one that came twice", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-12 * time.Hour) }, no, v1alpha1.ReasonNoRecentBase, "two scheduled backups were missed since zk-1"},
-		{"one that came twice since a base for other keys", func(h *harness) {
+		}, no, v1alpha1.ReasonNoRecentBase, "archiver error"},
+		{"one missed backup", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-5 * time.Hour) }, yes, v1alpha1.ReasonArchiving, ""},
+		{"two missed backups", func(h *harness) { h.state.Bases[0].Time = h.now.Add(-12 * time.Hour) }, no, v1alpha1.ReasonNoRecentBase, "two scheduled backups were missed since zk-1"},
+		{"two missed backups after a key change", func(h *harness) {
 			h.state.Bases[0].Time, h.state.Bases[0].Recipients = h.now.Add(-12*time.Hour), "1c2d3e4f"
 		}, no, v1alpha1.ReasonNoRecentBase, "two scheduled backups were missed since zk-1"},
 		{"a new base of an old tree", func(h *harness) {
@@ -57,15 +57,15 @@ func TestBackedUpTellsWhatIsWrong(t *testing.T) {
 		}, yes, v1alpha1.ReasonArchiving, ""},
 		{"no answer", func(h *harness) { h.state = nil }, no, v1alpha1.ReasonArchiverDown, "does not respond on port 8079"},
 		{"the answer of another Pod", func(h *harness) { h.state.PodUID = "other" }, no, v1alpha1.ReasonArchiverDown, "does not respond"},
-		{"no leader in a stop", without(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModeStop }), unknown, v1alpha1.ReasonStopped, ""},
-		{"no leader between bases alone", without(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Archive = v1alpha1.ArchiveNone }), yes, v1alpha1.ReasonArchiving, ""},
+		{"no leader while stopped", withoutLeader(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Mode = v1alpha1.ModeStop }), unknown, v1alpha1.ReasonStopped, ""},
+		{"no leader without continuous archiving", withoutLeader(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Archive = v1alpha1.ArchiveNone }), yes, v1alpha1.ReasonArchiving, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t)
 			h.start("zk-1")
 			c.happens(h)
-			h.says(c.status, c.reason, c.words)
+			h.expectBackedUp(c.status, c.reason, c.words)
 		})
 	}
 }
@@ -74,39 +74,39 @@ func TestBackedUpChangesOnTransitionsOnly(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("zk-1")
-	silent := func(when string) {
+	expectNoWrites := func(when string) {
 		t.Helper()
 		if writes := h.settle(); len(writes) > 0 {
 			t.Errorf("%s: %v", when, writes)
 		}
 	}
 	h.state.Zxid, h.state.Time, h.state.StoredBytes, *h.state.LagSeconds, h.state.Bases[0].UntilZxid = "0x100000010", h.now, 99, 3, "0x100000010"
-	silent("while it archives")
+	expectNoWrites("while it archives")
 	for range 2 {
 		h.state.LagSeconds = nil
-		silent("at the beginning of an election")
+		expectNoWrites("at the beginning of an election")
 		h.now = h.now.Add(grace - time.Second)
-		silent("at its end")
+		expectNoWrites("at its end")
 		h.state.LagSeconds = new(int64(0))
-		silent("after it")
+		expectNoWrites("after it")
 	}
 	*h.state.LagSeconds = 70
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiveLagging, "")
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonArchiveLagging, "")
 	*h.state.LagSeconds = 80
-	silent("while the lag grows")
+	expectNoWrites("while the lag grows")
 	refuses := func(id string) {
 		h.state.Problem = &contract.Problem{Kind: contract.StoreUnreachable, Message: "put log/000000010000000" + id + "-2026.gz: RequestID: " + id + ", api error AccessDenied"}
 	}
 	refuses("1")
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonStoreFailing, "put log/: api error AccessDenied")
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonStoreFailing, "put log/: api error AccessDenied")
 	refuses("2")
-	silent("while the store refuses")
+	expectNoWrites("while the store refuses")
 	h.state.Problem, *h.state.LagSeconds = nil, 0
 	h.settle()
-	h.is(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
+	h.expectCondition(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
 }
 
-func TestBackedUpTellsWhyNoArchiverRuns(t *testing.T) {
+func TestBackedUpReportsWhyArchiverIsDown(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.settle()
@@ -116,16 +116,16 @@ func TestBackedUpTellsWhyNoArchiverRuns(t *testing.T) {
 		Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: `pods "zk-archiver-5d9c-x7k2p" is forbidden: exceeded quota`,
 	}}
 	h.must(h.Status().Update(t.Context(), deployment))
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, `has no Pod: pods "zk-archiver-…" is forbidden: exceeded quota`)
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, `has no Pod: pods "zk-archiver-…" is forbidden: exceeded quota`)
 	h.podOf("zk-archiver", &deployment.Spec.Template, corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 		Name:                 contract.Run,
 		State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
 		LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2, Message: `{"error": "no ca.crt"}`}},
 	}}})
-	h.says(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, "exit code 2, on node node: no ca.crt")
+	h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonArchiverDown, "exit code 2, on node node: no ca.crt")
 }
 
-func TestMetricsTellEveryProblem(t *testing.T) {
+func TestMetricsReportAllProblems(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("zk-1")
@@ -154,8 +154,8 @@ func TestMetricsTellEveryProblem(t *testing.T) {
 	}
 }
 
-// Whoever waits for the condition after a change must not be told of the store of before.
-func TestBackedUpIsOfTheSpecificationThatTheArchiverHas(t *testing.T) {
+// A client that waits for BackedUp after a spec change must not see the result for the previous store.
+func TestBackedUpKeepsObservedGenerationUntilArchiverIsUpdated(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("first")
@@ -165,10 +165,10 @@ func TestBackedUpIsOfTheSpecificationThatTheArchiverHas(t *testing.T) {
 	})
 	h.settle()
 	if is := kube.ConditionIn(h.ensemble().Status.Conditions, v1alpha1.ConditionBackedUp); was.Status != metav1.ConditionTrue || is.ObservedGeneration != was.ObservedGeneration {
-		t.Errorf("it was %+v, and is %+v", was, is)
+		t.Errorf("BackedUp changed from %+v to %+v", was, is)
 	}
 	h.must(h.Delete(t.Context(), &appsv1.StatefulSet{ObjectMeta: h.meta("zk")}))
-	h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverDown, "not managing the archiver")
+	h.expectBackedUp(metav1.ConditionUnknown, v1alpha1.ReasonArchiverDown, "not managing the archiver")
 }
 
 func TestBackedUpExpiresWhileTheStoreIsUnchecked(t *testing.T) {
@@ -179,23 +179,23 @@ func TestBackedUpExpiresWhileTheStoreIsUnchecked(t *testing.T) {
 			h := newHarness(t)
 			h.start("zk-1")
 			h.state.Listed, h.state.Checking = listed, listed
-			h.says(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
+			h.expectBackedUp(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
 			state := h.state
 			h.state = nil // the archiver restarts
 			h.settle()
 			h.state, h.now = state, h.now.Add(uncheckedTrue)
-			h.says(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "check the backups")
+			h.expectBackedUp(metav1.ConditionUnknown, v1alpha1.ReasonArchiverStarting, "check the backups")
 			h.now = h.now.Add(uncheckedFalse)
-			h.says(metav1.ConditionFalse, v1alpha1.ReasonStoreFailing, "has not finished checking")
+			h.expectBackedUp(metav1.ConditionFalse, v1alpha1.ReasonStoreFailing, "has not finished checking")
 			h.state.Listed, h.state.Checking = true, false
-			h.says(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
+			h.expectBackedUp(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "")
 		})
 	}
 }
 
 func TestProbeErrorsAreTheSameForEachAttempt(t *testing.T) {
 	t.Parallel()
-	if got := steady("write probe/20261222T081500Z-ABCDEFG7: denied"); got != "write probe/: denied" {
+	if got := stableMessage("write probe/20261222T081500Z-ABCDEFG7: denied"); got != "write probe/: denied" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -15,15 +15,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// testSchedule is when a base is tested.
-func testSchedule(b *v1alpha1.Backup) v1alpha1.Schedule {
+func verifySchedule(b *v1alpha1.Backup) v1alpha1.Schedule {
 	return cmp.Or(b.Verify.Schedule, "0 4 * * 0")
 }
 
-// hasCome reports whether a schedule has come so many times between two moments.
-func hasCome(text v1alpha1.Schedule, times int, since, now time.Time) bool {
+// hasFired reports whether a schedule fired at least the given number of times between since and now.
+func hasFired(text v1alpha1.Schedule, times int, since, now time.Time) bool {
 	schedule, err := cron.ParseStandard("TZ=UTC " + string(text))
-	if err != nil { // Never, or what the ensemble's status tells of
+	if err != nil { // Never, or an invalid schedule, which the ensemble's status reports
 		return false
 	}
 	for range times {
@@ -34,60 +33,60 @@ func hasCome(text v1alpha1.Schedule, times int, since, now time.Time) bool {
 	return !since.After(now)
 }
 
-// tested names the base of the test that has ended, "" where none has.
+// tested returns the name of the base backup whose verification Job has finished, or "".
 func (seen *observed) tested() string {
-	if seen.verdict.Ended.IsZero() {
+	if seen.outcome.Ended.IsZero() {
 		return ""
 	}
-	return seen.test.Annotations[archiver.BaseAnnotation]
+	return seen.verifyJob.Annotations[archiver.BaseAnnotation]
 }
 
-// requestAnnotation on a test's Job distinguishes bases with the same name.
+// requestAnnotation on a verification Job distinguishes base backups with the same name.
 const requestAnnotation = "zkensemble.dev/base-request"
 
-// testedBase is the base of the test that has ended, nil if there is none or it is gone.
-func (seen *observed) testedBase() *contract.Base {
+// verifiedBase returns the base backup whose verification Job has succeeded or failed, or nil if it no longer exists.
+func (seen *observed) verifiedBase() *contract.Base {
 	if seen.tested() == "" {
 		return nil
 	}
-	return seen.base(seen.tested(), func(b contract.Base) bool { return b.Request == seen.test.Annotations[requestAnnotation] })
+	return seen.base(seen.tested(), func(b contract.Base) bool { return b.Request == seen.verifyJob.Annotations[requestAnnotation] })
 }
 
-// keepTest starts the test of the newest base where there is no Job, and deletes the Job when the
-// next test is due. The Job is all that remembers when the last one was.
-func (r *Reconciler) keepTest(ctx context.Context, seen *observed) error {
+// syncVerifyJob creates a Job for the newest base backup if none exists, and deletes it when the next verification is due.
+// The Job is the only record of when the last one started.
+func (r *Reconciler) syncVerifyJob(ctx context.Context, seen *observed) error {
 	switch {
-	case seen.held() != "":
+	case seen.readOnlyReason() != "":
 		return nil
-	case testSchedule(seen.spec) == v1alpha1.ScheduleNever:
+	case verifySchedule(seen.spec) == v1alpha1.ScheduleNever:
 		return r.remove(ctx, seen, archiver.VerifyName, &batchv1.Job{})
 	case !seen.listed() || seen.state.Checking || len(seen.state.Bases) == 0:
 		return nil
-	case seen.test == nil:
-		return r.startTest(ctx, seen)
-	case !archiver.IsOurs(seen.ensemble, seen.test):
-		return foreign(seen.test)
-	case seen.testDue():
-		return r.discard(ctx, seen, seen.test)
+	case seen.verifyJob == nil:
+		return r.createVerifyJob(ctx, seen)
+	case !archiver.IsOurs(seen.ensemble, seen.verifyJob):
+		return notOwned(seen.verifyJob)
+	case seen.verifyDue():
+		return r.discard(ctx, seen, seen.verifyJob)
 	default:
 		return nil
 	}
 }
 
-// testDue reports whether the schedule has come since the last test. The next one also comes at once
-// where the tested base is gone, or has failed and has a successor, or the newest has other recipients:
-// nothing else shows that anybody has their key.
-func (seen *observed) testDue() bool {
-	base, newest := seen.testedBase(), &seen.state.Bases[0]
-	return seen.tested() != "" && (hasCome(testSchedule(seen.spec), 1, seen.test.CreationTimestamp.Time, seen.now) ||
-		base == nil || seen.verdict.Failed && newest != base || newest.Recipients != base.Recipients)
+// verifyDue reports whether the schedule has fired since the last verification. One is also due if the last backup to be
+// verified is gone, or failed and has a successor, or if the recipients changed: only a verification proves that their
+// private key is available.
+func (seen *observed) verifyDue() bool {
+	base, newest := seen.verifiedBase(), &seen.state.Bases[0]
+	return seen.tested() != "" && (hasFired(verifySchedule(seen.spec), 1, seen.verifyJob.CreationTimestamp.Time, seen.now) ||
+		base == nil || seen.outcome.Failed && newest != base || newest.Recipients != base.Recipients)
 }
 
-func (r *Reconciler) startTest(ctx context.Context, seen *observed) error {
+func (r *Reconciler) createVerifyJob(ctx context.Context, seen *observed) error {
 	base, other := seen.state.Bases[0], &batchv1.Job{}
 	switch exists, err := r.FindLive(ctx, seen.keyOf(archiver.VerifyName), other); {
 	case exists && !archiver.IsOurs(seen.ensemble, other):
-		return foreign(other)
+		return notOwned(other)
 	case exists || err != nil:
 		return err
 	}

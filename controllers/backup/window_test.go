@@ -47,7 +47,7 @@ func TestTheRecoveryWindowIsReported(t *testing.T) {
 	h.state.Damage = "a segment is missing"
 	h.settle()
 	status := h.ensemble().Status
-	h.is(status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonArchiveDamaged, h.state.Damage)
+	h.expectCondition(status.Conditions, v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonArchiveDamaged, h.state.Damage)
 	if !status.Backup.RecoveryWindowStart.Equal(timeOf(window.From)) || !status.Backup.RecoveryWindowEnd.Equal(timeOf(window.To)) {
 		t.Errorf("got %+v, want %+v", status.Backup, window)
 	}

@@ -1,9 +1,8 @@
-// Package restore looks after the kind ZooKeeperRestore.
+// Package restore reconciles ZooKeeperRestores.
 //
-// It has a Job download an archive while the ensemble still serves, and writes down which state that
-// is. It stops no member: the ensemble's own controller begins a new life for a restore that
-// confirms the present one and needs no check any more. What that controller says of the new life
-// becomes the status of the restore.
+// It runs a Job that downloads the backup while the ensemble is still serving, and records the restore point. It never stops
+// members: the ensemble controller starts a new data generation once a restore is verified and confirms the current
+// generation. This controller then copies the ensemble's progress to the restore's status.
 package restore
 
 import (
@@ -34,17 +33,16 @@ const (
 	whileStalled = 10 * time.Second
 )
 
-// Reconciler keeps the status of restores. Its fields are set once, before it is started.
+// Reconciler updates the status of restores. Set its fields before starting it.
 type Reconciler struct {
-	// Client reads and writes the objects.
 	kube.Client
-	// Image is the operator's own, which has the archiver.
+	// Image is the operator image, which contains the archiver.
 	Image string
-	// Operator is how the ensembles name it that it keeps, see [v1alpha1.AnnotationOperator].
+	// Operator identifies this operator in [v1alpha1.AnnotationOperator].
 	Operator string
 }
 
-// Reconcile makes one pass over a restore. One that has ended is never looked at again.
+// Reconcile advances a restore, unless it has finished.
 func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) (ctrl.Result, error) {
 	if hasEnded(restore) || kube.IsTerminating(restore) {
 		return ctrl.Result{}, nil
@@ -54,30 +52,30 @@ func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.ZooKeeperR
 		return ctrl.Result{}, err
 	}
 	if members != nil && archiver.IsKeptByAnother(members, r.Operator) {
-		return ctrl.Result{RequeueAfter: whileStalled}, nil // it may be handed over
+		return ctrl.Result{RequeueAfter: whileStalled}, nil // this operator may take over later
 	}
 	next := restore.DeepCopy()
-	is, err := r.advance(ctx, next, e, members)
+	current, err := r.advance(ctx, next, e, members)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if err := r.releaseDownload(ctx, restore, is); err != nil {
+	if err := r.releaseDownload(ctx, restore, current); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot delete the download Job, which runs until its deadline")
 	}
-	if is.tell(next); !equality.Semantic.DeepEqual(restore.Status, next.Status) {
+	if current.setConditions(next); !equality.Semantic.DeepEqual(restore.Status, next.Status) {
 		err = r.Status().Patch(ctx, next, client.MergeFromWithOptions(restore, client.MergeFromWithOptimisticLock{}))
 	}
 	switch {
 	case client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err):
 		return ctrl.Result{}, err
-	case is.stalled:
+	case current.stalled:
 		return ctrl.Result{RequeueAfter: whileStalled}, nil
 	default:
 		return ctrl.Result{RequeueAfter: whileWorking}, nil
 	}
 }
 
-// findEnsemble finds the ensemble of a restore and the StatefulSet of its voters, each nil where there is none.
+// findEnsemble returns the restore's ensemble and its voter StatefulSet. Each is nil if missing.
 func (r *Reconciler) findEnsemble(ctx context.Context, restore *v1alpha1.ZooKeeperRestore) (*v1alpha1.ZooKeeperEnsemble, *appsv1.StatefulSet, error) {
 	key := client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.Ensemble}
 	e, members := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
@@ -90,7 +88,7 @@ func (r *Reconciler) findEnsemble(ctx context.Context, restore *v1alpha1.ZooKeep
 	return e, members, nil
 }
 
-// SetupWithManager starts the reconciler as soon as the API server has the kind.
+// SetupWithManager starts the reconciler once the ZooKeeperRestore CRD is installed.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return kube.WhenDefined(mgr, v1alpha1.GroupVersion.WithKind(v1alpha1.RestoreKind), func() error {
 		return ctrl.NewControllerManagedBy(mgr).

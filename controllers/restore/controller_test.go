@@ -27,12 +27,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/apiserver"
 )
 
-// apiServer is a real one, shared by all tests; each test has a namespace of its own.
+// apiServer is shared by all tests. Each test has its own namespace.
 var apiServer = &apiserver.Shared{Environment: envtest.Environment{
 	CRDDirectoryPaths: []string{"../../charts/zookeeper-operator/files/crds"}, ErrorIfCRDPathMissing: true,
 }}
 
-// operatorAccount reaches it with the permissions that the chart grants.
+// operatorAccount has the permissions that the chart grants.
 var operatorAccount kubetest.Account
 
 func TestMain(m *testing.M) {
@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 	os.Exit(apiServer.Run(m))
 }
 
-// harness is an ensemble zk. The test makes each pass, and stands in for the ensemble's controller and for Kubernetes.
+// harness is an ensemble zk. Tests call Reconcile themselves, and simulate the ensemble and Kubernetes controllers.
 type harness struct {
 	*testing.T
 	admin, operator client.Client
@@ -81,8 +81,8 @@ func (h *harness) must(err error) {
 	}
 }
 
-// ask creates a restore of the ensemble's own archive, unless it is changed.
-func (h *harness) ask(change func(*v1alpha1.ZooKeeperRestoreSpec)) (*v1alpha1.ZooKeeperRestore, error) {
+// createRestore creates a restore, by default from the ensemble's own archive.
+func (h *harness) createRestore(change func(*v1alpha1.ZooKeeperRestoreSpec)) (*v1alpha1.ZooKeeperRestore, error) {
 	restore := &v1alpha1.ZooKeeperRestore{ObjectMeta: metav1.ObjectMeta{Namespace: h.e.Namespace, GenerateName: "back-"}, Spec: v1alpha1.ZooKeeperRestoreSpec{
 		Ensemble: "zk", Confirm: v1alpha1.Confirmation(h.e, 0), From: v1alpha1.BootstrapArchive,
 		Archive: &v1alpha1.ArchiveSource{Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk"}},
@@ -93,8 +93,8 @@ func (h *harness) ask(change func(*v1alpha1.ZooKeeperRestoreSpec)) (*v1alpha1.Zo
 	return restore, h.admin.Create(h.Context(), restore)
 }
 
-// says makes two passes, of which the second has nothing to write, and compares the status.
-func (h *harness) says(restore *v1alpha1.ZooKeeperRestore, is, reason, words string) {
+// expectStatus reconciles twice and checks the status. The second reconcile must not write.
+func (h *harness) expectStatus(restore *v1alpha1.ZooKeeperRestore, is, reason, words string) {
 	h.Helper()
 	var versions [2]string
 	for i := range versions {
@@ -109,10 +109,9 @@ func (h *harness) says(restore *v1alpha1.ZooKeeperRestore, is, reason, words str
 	}
 }
 
-// reports writes the status of the ensemble.
-func (h *harness) reports(life int32, by *v1alpha1.ZooKeeperRestore, available bool) {
+func (h *harness) setEnsembleStatus(generation int32, by *v1alpha1.ZooKeeperRestore, available bool) {
 	h.Helper()
-	h.e.Status.Life, h.e.Status.RestoreUID, h.e.Status.Activity = life, string(by.UID), "what the ensemble does"
+	h.e.Status.Life, h.e.Status.RestoreUID, h.e.Status.Activity = generation, string(by.UID), "what the ensemble does"
 	kube.SetCondition(&h.e.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionAvailable, available, "Some", ""))
 	h.must(h.admin.Status().Update(h.Context(), h.e))
 }
@@ -150,67 +149,67 @@ func (h *harness) finish(result contract.Result) *batchv1.Job {
 func TestAnArchiveIsCheckedAndThenRestored(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	restore, err := h.ask(nil)
+	restore, err := h.createRestore(nil)
 	h.must(err)
-	h.reports(0, &v1alpha1.ZooKeeperRestore{}, true)
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "the members are not affected")
+	h.setEnsembleStatus(0, &v1alpha1.ZooKeeperRestore{}, true)
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "the members are not affected")
 	failed := h.finish(contract.Result{Error: "a segment is missing after 0x500000001"})
 	if from := "--from=" + h.e.Namespace + "/zk"; !slices.Contains(failed.Spec.Template.Spec.InitContainers[0].Command, from) {
 		t.Errorf("the Job runs %v, without %s", failed.Spec.Template.Spec.InitContainers[0].Command, from)
 	}
-	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "Nothing was changed: a segment is missing after 0x500000001")
+	h.expectStatus(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "Nothing was changed: a segment is missing after 0x500000001")
 	if restore.Status.Source != nil {
 		t.Fatal("the members would be stopped for an archive that cannot be restored")
 	}
 
 	h.must(archiver.Delete(t.Context(), h.admin, failed))
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
 	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007", Bytes: 900, LogBytes: 200, Nodes: 4, TreeBytes: 50, TTLNodes: 2, LargestRecordBytes: 90})
 	h.e.Status.Warnings = []string{"ZooKeeperRestore " + restore.Name + " waits: for a reason."}
 	h.must(h.admin.Status().Update(t.Context(), h.e))
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, "waits: for a reason")
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, "waits: for a reason")
 	if s := restore.Status.Source; s == nil || s.Base != "zk-first" || s.Target.Zxid != "0x500000007" || s.Store == nil {
-		t.Fatalf("the source is %+v, which may be another state tomorrow", s)
+		t.Fatalf("the source is not pinned to a restore point: %+v", s)
 	}
 	if want := (v1alpha1.RestoreSize{SnapshotBytes: 700, LogBytes: 200, Nodes: 4, TreeBytes: 50, TTLNodes: 2, LargestRecordBytes: 90}); restore.Status.Size != want {
 		t.Errorf("the size is %+v, want %+v", restore.Status.Size, want)
 	}
 
-	h.reports(7, restore, false)
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "what the ensemble does")
+	h.setEnsembleStatus(7, restore, false)
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "what the ensemble does")
 	kube.SetCondition(&h.e.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionReady, false, v1alpha1.ReasonEndpointsNotReady, ""))
-	h.reports(7, restore, true)
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "what the ensemble does")
+	h.setEnsembleStatus(7, restore, true)
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "what the ensemble does")
 	kube.SetCondition(&h.e.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionReady, true, v1alpha1.ReasonAsSpecified, ""))
-	h.reports(7, &v1alpha1.ZooKeeperRestore{}, true) // its formation record was lost meanwhile
-	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
-	h.reports(9, &v1alpha1.ZooKeeperRestore{}, false)
-	h.says(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
+	h.setEnsembleStatus(7, &v1alpha1.ZooKeeperRestore{}, true) // its formation record was lost meanwhile
+	h.expectStatus(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
+	h.setEnsembleStatus(9, &v1alpha1.ZooKeeperRestore{}, false)
+	h.expectStatus(restore, v1alpha1.ConditionComplete, v1alpha1.ReasonRestored, "")
 }
 
-// The members are stopped for what a check could decrypt, whatever the ensemble names afterwards.
-func TestARestoreKeepsTheIdentityOfItsCheck(t *testing.T) {
+// The restore must use the key that the check used, even if the ensemble's spec changes later.
+func TestRestoreRecordsItsDecryptionSecret(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.e.Spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient("age1" + strings.Repeat("q", 58))}, IdentitySecret: "age"}
 	h.must(h.admin.Update(t.Context(), h.e))
-	restore, err := h.ask(nil)
+	restore, err := h.createRestore(nil)
 	h.must(err)
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
 	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007"})
-	if h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source.IdentitySecret != "age" {
+	if h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source.IdentitySecret != "age" {
 		t.Errorf("the source is %+v", restore.Status.Source)
 	}
 }
 
 var errPolicy = errors.New("a policy forbids it")
 
-// noJobs is an API server that creates nothing.
+// noJobs rejects all creations.
 type noJobs struct{ client.Client }
 
 func (noJobs) Create(context.Context, client.Object, ...client.CreateOption) error { return errPolicy }
 
-// noStatus is one that takes no status.
+// noStatus rejects status patches.
 type noStatus struct{ client.Client }
 
 func (c noStatus) Status() client.SubResourceWriter { return noPatch{c.Client.Status()} }
@@ -221,32 +220,31 @@ func (noPatch) Patch(context.Context, client.Object, client.Patch, ...client.Sub
 	return errPolicy
 }
 
-// The members stop for the source in the status. A check that is refused gives none, and the result
-// of one that cannot be written down is not lost.
-func TestARefusedWriteStartsNoRestore(t *testing.T) {
+// Setting status.source stops the members, so it needs a successful check. A failed status write must not lose the result.
+func TestRejectedWriteDoesNotStartRestore(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
-	restore, err := h.ask(nil)
+	restore, err := h.createRestore(nil)
 	h.must(err)
 	h.r.Client.Client = noJobs{h.admin}
-	if h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, errPolicy.Error()); restore.Status.Source != nil {
-		t.Fatal("the members would be stopped for an archive that nobody has checked")
+	if h.expectStatus(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, errPolicy.Error()); restore.Status.Source != nil {
+		t.Fatal("status.source is set for an unchecked archive")
 	}
 	h.r.Client.Client = h.operator
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
 
 	h.finish(contract.Result{From: h.e.Namespace + "/zk/" + string(h.e.UID)[:8], Base: "zk-first", Zxid: "0x500000007"})
 	h.r.Client.Client = noStatus{h.admin}
 	if _, err := h.r.Reconcile(t.Context(), restore.DeepCopy()); !errors.Is(err, errPolicy) {
-		t.Errorf("the pass ends with %v", err)
+		t.Errorf("Reconcile returned %v", err)
 	}
 	h.r.Client.Client = h.operator
-	if h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source == nil {
+	if h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonAwaitingEnsemble, ""); restore.Status.Source == nil {
 		t.Error("the result of the check is lost")
 	}
 }
 
-func TestARestoreThatDoesNothing(t *testing.T) {
+func TestInapplicableRestoreStalls(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	for words, change := range map[string]func(*v1alpha1.ZooKeeperRestoreSpec){
@@ -254,11 +252,11 @@ func TestARestoreThatDoesNothing(t *testing.T) {
 		"does not match the current data of zk": func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = v1alpha1.Confirmation(h.e, 1) },
 		"kubectl get zke zk -o go-template":     func(s *v1alpha1.ZooKeeperRestoreSpec) { s.Confirm = "another-ensemble/0" },
 	} {
-		restore, err := h.ask(change)
+		restore, err := h.createRestore(change)
 		h.must(err)
-		h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonConfirmMismatch, words)
+		h.expectStatus(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonConfirmMismatch, words)
 	}
-	restore, err := h.ask(nil)
+	restore, err := h.createRestore(nil)
 	h.must(err)
 	h.r.Operator = "operators/second"
 	_, err = h.r.Reconcile(t.Context(), restore)
@@ -267,16 +265,16 @@ func TestARestoreThatDoesNothing(t *testing.T) {
 	}
 	h.r.Operator, h.e.Spec.Backup = "operators/first", nil
 	h.must(h.admin.Update(t.Context(), h.e))
-	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "has no spec.backup")
+	h.expectStatus(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonCheckFailed, "has no spec.backup")
 
-	h.reports(7, restore, false)
-	h.says(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "")
-	h.reports(8, &v1alpha1.ZooKeeperRestore{}, true)
-	h.says(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonSuperseded, "Data generation 8 began")
+	h.setEnsembleStatus(7, restore, false)
+	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonRestoring, "")
+	h.setEnsembleStatus(8, &v1alpha1.ZooKeeperRestore{}, true)
+	h.expectStatus(restore, v1alpha1.ConditionStalled, v1alpha1.ReasonSuperseded, "Data generation 8 began")
 }
 
 // One object that the operator cannot decode would keep it from listing any of its kind.
-func TestATimeThatGoCannotReadIsRefused(t *testing.T) {
+func TestUnparsableTargetTimeIsRejected(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	for text, good := range map[string]bool{
@@ -295,7 +293,7 @@ func TestATimeThatGoCannotReadIsRefused(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoRestoreIsRefused(t *testing.T) {
+func TestInvalidRestoreSpecIsRejected(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	for want, change := range map[string]func(*v1alpha1.ZooKeeperRestoreSpec){
@@ -303,11 +301,11 @@ func TestWhatIsNoRestoreIsRefused(t *testing.T) {
 		"set both, or set from":              func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From = v1alpha1.BootstrapBackup },
 		"Nothing is not valid for a restore": func(s *v1alpha1.ZooKeeperRestoreSpec) { s.From, s.Archive = v1alpha1.BootstrapNothing, nil },
 	} {
-		if _, err := h.ask(change); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := h.createRestore(change); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q: %v", want, err)
 		}
 	}
-	restore, err := h.ask(nil)
+	restore, err := h.createRestore(nil)
 	h.must(err)
 	restore.Spec.Confirm = v1alpha1.Confirmation(h.e, 7)
 	if err := h.admin.Update(t.Context(), restore); err == nil || !strings.Contains(err.Error(), "spec cannot change") {

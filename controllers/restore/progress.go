@@ -14,14 +14,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// progress is how far a restore has come.
 type progress struct {
 	reason, message string
-	stalled         bool // only a person can help
+	stalled         bool // needs manual action
 }
 
-// tell writes the conditions.
-func (p progress) tell(restore *v1alpha1.ZooKeeperRestore) {
+func (p progress) setConditions(restore *v1alpha1.ZooKeeperRestore) {
 	complete := p.reason == v1alpha1.ReasonRestored
 	for _, c := range []metav1.Condition{
 		kube.Condition(v1alpha1.ConditionComplete, complete, p.reason, kube.Line(p.message)),
@@ -37,7 +35,7 @@ func hasEnded(restore *v1alpha1.ZooKeeperRestore) bool {
 	return reason == v1alpha1.ReasonRestored || reason == v1alpha1.ReasonSuperseded
 }
 
-// advance finds how far a restore has come, and notes in its status what is known by now.
+// advance determines a restore's progress and records new details in its status.
 func (r *Reconciler) advance(
 	ctx context.Context, restore *v1alpha1.ZooKeeperRestore, e *v1alpha1.ZooKeeperEnsemble, members *appsv1.StatefulSet,
 ) (progress, error) {
@@ -46,9 +44,9 @@ func (r *Reconciler) advance(
 		return progress{v1alpha1.ReasonConfirmMismatch, "There is no ZooKeeperEnsemble " + restore.Spec.Ensemble, true}, nil
 	case e.Status.RestoreUID == string(restore.UID):
 		restore.Status.Life = e.Status.Life
-		return progressOfLife(e), nil
-	case restore.Status.Life > 0 && restore.Status.Life == e.Status.Life: // the formation record was made anew
-		return progressOfLife(e), nil
+		return ensembleProgress(e), nil
+	case restore.Status.Life > 0 && restore.Status.Life == e.Status.Life: // the formation record was recreated
+		return ensembleProgress(e), nil
 	case restore.Status.Life > 0:
 		return progress{v1alpha1.ReasonSuperseded, fmt.Sprintf("Data generation %d began before this restore was complete", e.Status.Life), true}, nil
 	case restore.Spec.Confirm == v1alpha1.ConfirmManual && isMismatch(restore, e):
@@ -95,9 +93,9 @@ func verified(restore *v1alpha1.ZooKeeperRestore, e *v1alpha1.ZooKeeperEnsemble)
 	return awaiting(restore, e)
 }
 
-// progressOfLife is what an ensemble says of the life that a restore began. Clients are served in
-// it only once all voters have the data.
-func progressOfLife(e *v1alpha1.ZooKeeperEnsemble) progress {
+// ensembleProgress returns the progress after the new data generation has started. The ensemble becomes available only when
+// all voters have the data.
+func ensembleProgress(e *v1alpha1.ZooKeeperEnsemble) progress {
 	// With either reason the client Service may have no endpoint yet.
 	reason := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionReady).Reason
 	unreachable := reason == v1alpha1.ReasonEndpointsNotReady || reason == v1alpha1.ReasonRevisionUnknown
@@ -107,7 +105,7 @@ func progressOfLife(e *v1alpha1.ZooKeeperEnsemble) progress {
 	return progress{v1alpha1.ReasonRestoring, e.Status.Activity, meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionStalled)}
 }
 
-// awaiting says why an ensemble has not stopped its members yet.
+// awaiting reports why an ensemble has not stopped its members yet.
 func awaiting(restore *v1alpha1.ZooKeeperRestore, e *v1alpha1.ZooKeeperEnsemble) progress {
 	for _, warning := range e.Status.Warnings {
 		if strings.HasPrefix(warning, v1alpha1.RestoreKind+" "+restore.Name+" ") {

@@ -19,15 +19,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// answerTimeout bounds one question to an archiver, with its whole answer.
-const answerTimeout = 3 * time.Second
+// requestTimeout limits a request to an archiver, including the response body.
+const requestTimeout = 3 * time.Second
 
-// network leads to Pods past any proxy. It keeps no connection: an address outlives its Pod.
+// network bypasses proxies. It does not reuse connections, because Pod IPs are reassigned.
 var network http.RoundTripper = &http.Transport{DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: 4 << 10}
 
-// ask returns how the archiver is, or else why it does not say. An answer counts only for the
-// Pod that gave it.
-func (r *Reconciler) ask(ctx context.Context, seen *observed) (state *contract.State, silence string) {
+// fetchState returns the archiver's state, or why it is unavailable. It ignores a response with another Pod's UID.
+func (r *Reconciler) fetchState(ctx context.Context, seen *observed) (state *contract.State, noStateReason string) {
 	if seen.pod == nil {
 		return nil, "the archiver has no Pod" + whyNoPod(seen.deployment)
 	}
@@ -39,25 +38,24 @@ func (r *Reconciler) ask(ctx context.Context, seen *observed) (state *contract.S
 		return state, ""
 	}
 	if why := r.WhyNotRunning(ctx, seen.pod); why != "" {
-		return nil, "the archiver is not running: " + why + lastWords(seen.pod)
+		return nil, "the archiver is not running: " + why + lastExitError(seen.pod)
 	}
 	return nil, fmt.Sprintf("the archiver does not respond on port %d of Pod %s", contract.Port, seen.pod.Name)
 }
 
-// wish asks the archiver for a base of a name.
-func (r *Reconciler) wish(ctx context.Context, pod *corev1.Pod, name, request string) error {
+func (r *Reconciler) requestBackup(ctx context.Context, pod *corev1.Pod, name, request string) error {
 	_, err := r.request(ctx, pod, http.MethodPost, contract.BasesPath+"?"+url.Values{contract.BaseName: {name}, contract.BaseRequest: {request}}.Encode())
 	return err
 }
 
 var errNoAddress = errors.New("the Pod has no address")
 
-// request follows no redirection, and reads no more than an answer can have.
+// request calls the archiver. It does not follow redirects, and limits the response size.
 func (r *Reconciler) request(ctx context.Context, pod *corev1.Pod, method, path string) ([]byte, error) {
 	if pod.Status.PodIP == "" {
 		return nil, errNoAddress
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(contract.Port))+path, nil)
 	if err != nil {
@@ -74,7 +72,7 @@ func (r *Reconciler) request(ctx context.Context, pod *corev1.Pod, method, path 
 	return io.ReadAll(io.LimitReader(response.Body, contract.StateLimit))
 }
 
-// whyNoPod is what refuses the Pod of a Deployment, such as a quota.
+// whyNoPod explains why a Deployment cannot create its Pod, for example because of a quota.
 func whyNoPod(deployment *appsv1.Deployment) string {
 	for _, c := range deployment.Status.Conditions {
 		if c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue {
@@ -84,8 +82,8 @@ func whyNoPod(deployment *appsv1.Deployment) string {
 	return ""
 }
 
-// lastWords is what the archiver said when it last ended, such as that a key of its Secret is missing.
-func lastWords(pod *corev1.Pod) string {
+// lastExitError returns the error in the archiver's last termination message, such as a missing Secret key.
+func lastExitError(pod *corev1.Pod) string {
 	for _, s := range pod.Status.ContainerStatuses {
 		if ended := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); ended != nil {
 			if result, err := contract.ParseResult([]byte(ended.Message)); err == nil && result.Error != "" {
