@@ -12,17 +12,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// nonexistent is a resource version that no object ever has. An apply at that version
-// creates an object, and is refused where there is one already: it may have been created,
-// and have grown, since this one was decided.
+// nonexistent is a resource version that no object has. An apply with it creates a missing object, but cannot overwrite one
+// that was created concurrently.
 const nonexistent = "1"
 
-// Ensure makes an object what a draft says, by server-side apply, where the two differ.
-// live is the object as it was read, nil where there is none. before is called right
-// before a write, which its error prevents.
+// Ensure applies a draft with server-side apply if it differs from live, which is nil for a missing object. It calls before
+// just ahead of the write, and stops if that fails.
 //
-// It reports whether that took a write, however it ended, and warns of what an admission
-// policy makes of the object.
+// It returns whether it attempted a write, and a warning if an admission policy overrides fields.
 func (c *Client) Ensure(
 	ctx context.Context, d *Draft, live client.Object, before func(context.Context) error,
 ) (written bool, warning string, err error) {
@@ -35,12 +32,12 @@ func (c *Client) Ensure(
 	if err != nil {
 		return false, "", err
 	}
-	hash, err := r.mark()
+	hash, err := r.annotateHash()
 	if err != nil {
 		return false, "", err
 	}
-	if settled, warning, err := c.settled(r, live, hash); err != nil || settled {
-		if settled && warning == "" {
+	if upToDate, warning, err := c.upToDate(r, live, hash); err != nil || upToDate {
+		if upToDate && warning == "" {
 			matches.Add(matchOf(d, live), nil)
 		}
 		return false, warning, err
@@ -51,8 +48,7 @@ func (c *Client) Ensure(
 	return true, "", c.apply(ctx, r, live, hash)
 }
 
-// match says that one version of an object is all that one draft asks for. Neither ever changes,
-// so a match stays true.
+// match records that an object version satisfies a draft. Both are immutable, so it never becomes stale.
 type match struct {
 	object  types.UID
 	version string
@@ -63,12 +59,11 @@ func matchOf(d *Draft, live client.Object) match {
 	return match{live.GetUID(), live.GetResourceVersion(), sha256.Sum256(d.text)}
 }
 
-// matches are the latest ones: enough for the objects of some thousand ensembles.
+// matches caches enough entries for several thousand ensembles.
 var matches = lru.New(1 << 15)
 
-// settled reports whether a write would change nothing of an object, and warns of what an
-// admission policy has made of it.
-func (c *Client) settled(r *request, live client.Object, hash string) (settled bool, warning string, err error) {
+// upToDate reports whether a write would have no effect, with a warning if an admission policy overrides fields.
+func (c *Client) upToDate(r *request, live client.Object, hash string) (upToDate bool, warning string, err error) {
 	if live == nil {
 		return false, "", nil
 	}
@@ -76,7 +71,7 @@ func (c *Client) settled(r *request, live client.Object, hash string) (settled b
 	switch {
 	case err != nil, !difference.Any():
 		return err == nil, "", err
-	case difference.Admitted() && live.GetAnnotations()[AppliedAnnotation] == hash, c.futile.contains(live, hash):
+	case difference.Admitted() && live.GetAnnotations()[AppliedAnnotation] == hash, c.noops.contains(live, hash):
 		kind, name := NameOf(r.desired)
 		return true, ChangedByAdmission(kind, name, difference.Fields), nil
 	default:
@@ -84,33 +79,32 @@ func (c *Client) settled(r *request, live client.Object, hash string) (settled b
 	}
 }
 
-// apply creates what is missing and changes what is there, each only if it is still so:
-// nothing is ever taken over that was created or changed meanwhile.
+// apply creates or updates an object. It fails if the object was created or changed concurrently.
 func (c *Client) apply(ctx context.Context, r *request, live client.Object, hash string) error {
-	r.at(live)
+	r.requireVersion(live)
 	kind, name := NameOf(r.desired)
 	err := c.Apply(ctx, r.desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
 	if err != nil || live == nil {
 		return Refused(kind, name, err)
 	}
-	return c.futile.noteApplied(live, hash, r.desired)
+	return c.noops.recordApply(live, hash, r.desired)
 }
 
-// at lets a request be applied to one version of an object only, or where there is none.
-func (r *request) at(live client.Object) {
+// requireVersion makes the request conditional on the version of live, or on the object's absence if live is nil.
+func (r *request) requireVersion(live client.Object) {
 	version, id := nonexistent, types.UID("")
 	if live != nil {
 		version, id = live.GetResourceVersion(), live.GetUID()
 	}
-	r.only(version, id)
+	r.setPreconditions(version, id)
 }
 
-// DryRun has the API server do everything but store a draft.
+// DryRun applies a draft as a server-side dry run.
 func (c *Client) DryRun(ctx context.Context, d *Draft, live client.Object) error {
 	r, err := d.decode()
 	if err != nil {
 		return err
 	}
-	r.at(live)
+	r.requireVersion(live)
 	return c.Apply(ctx, r.desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership, client.DryRunAll)
 }

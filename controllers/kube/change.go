@@ -14,9 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Change makes an object what a copy of it says, where the two differ, unless somebody
-// else has changed it since it was read. A change that an admission policy reverted is
-// not written again on the version that it left, and told as [Reverted] each time.
+// Change patches an object from was to is, with optimistic locking. If an admission policy reverts the patch, Change returns
+// [Reverted], and does not send the patch again until the object changes.
 func (c *Client) Change(ctx context.Context, was, is client.Object) error {
 	if equality.Semantic.DeepEqual(was, is) {
 		return nil
@@ -25,7 +24,7 @@ func (c *Client) Change(ctx context.Context, was, is client.Object) error {
 	if err != nil || len(change) == 0 {
 		return err
 	}
-	if c.futile.contains(was, hash) {
+	if c.noops.contains(was, hash) {
 		return revertedIn(was, change)
 	}
 	unchanged := client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{})
@@ -33,12 +32,11 @@ func (c *Client) Change(ctx context.Context, was, is client.Object) error {
 		return Refused(KindOf(is), is.GetName(), err)
 	}
 	err = revertedIn(is, change)
-	c.futile.note(was, hash, is.GetResourceVersion(), err != nil)
+	c.noops.record(was, hash, is.GetResourceVersion(), err != nil)
 	return err
 }
 
-// changeOf is what a copy of an object says otherwise, as a JSON merge patch, with its
-// hash. The managed fields are no part of it: the API server writes them as well.
+// changeOf returns a JSON merge patch and its hash. It omits managed fields, which the API server also writes.
 func changeOf(was, is client.Object) (change map[string]any, hash string, err error) {
 	text, err := client.MergeFrom(was).Data(is)
 	if err != nil {
@@ -58,14 +56,13 @@ func changeOf(was, is client.Object) (change map[string]any, hash string, err er
 	return change, hashOf(text), nil
 }
 
-// Reverted says which fields of an object an admission policy left as they were, or made
-// something else of, inside a request that the API server accepted.
+// Reverted lists the fields that an admission policy reverted or mutated in an accepted request.
 type Reverted struct {
 	Kind, Name string
 	Fields     []string
 }
 
-// Error tells it as a refusal, for a step that rests on it.
+// Error implements the error interface.
 func (r *Reverted) Error() string {
 	if dropped := explainDropped(r.Fields); dropped != "" {
 		return notStored(r.Kind, r.Name, r.Fields, dropped)
@@ -73,13 +70,13 @@ func (r *Reverted) Error() string {
 	return fmt.Sprintf("%s %s: an admission policy reverts the operator's changes to: %s", r.Kind, r.Name, strings.Join(r.Fields, ", "))
 }
 
-// IsReverted reports whether an error is that an admission policy reverted a change.
+// IsReverted reports whether err wraps [Reverted].
 func IsReverted(err error) bool {
 	_, is := errors.AsType[*Reverted](err)
 	return is
 }
 
-// ChangedByAdmission warns of fields that an admission policy has the last word on.
+// ChangedByAdmission returns a warning about fields that an admission policy overrides.
 func ChangedByAdmission(kind, name string, fields []string) string {
 	if len(fields) == 0 {
 		fields = []string{".metadata.managedFields"}
@@ -91,7 +88,7 @@ func ChangedByAdmission(kind, name string, fields []string) string {
 		kind, name, strings.Join(fields, ", "))
 }
 
-// revertedIn finds what an object does not have of a change, nil where it has all of it.
+// revertedIn returns [Reverted] if the object lacks part of a patch.
 func revertedIn(o client.Object, change map[string]any) error {
 	text, err := json.Marshal(o)
 	if err != nil {
@@ -107,8 +104,7 @@ func revertedIn(o client.Object, change map[string]any) error {
 	return nil
 }
 
-// missingIn names the fields in which a content is not what a JSON merge patch makes of
-// it.
+// missingIn returns the paths at which content does not reflect a JSON merge patch.
 func missingIn(content, change map[string]any, at string) []string {
 	var fields []string
 	for _, key := range slices.Sorted(maps.Keys(change)) {

@@ -9,20 +9,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Client reads and writes the objects of one controller. Its fields are set once, before
-// it is used.
+// Client reads and writes the objects of one controller. Set its fields before using it.
 type Client struct {
 	// Client reads from the cache and writes to the API server.
 	client.Client
-	// Live reads from the API server itself, for decisions that a stale cache must not
-	// take.
+	// Live bypasses the cache, for decisions that are unsafe with stale data.
 	Live client.Reader
 
-	futile futileWrites
+	noops noopWrites
 }
 
-// Find reads an object, from the cache or else live, and reports whether it exists. The object shares
-// its maps and slices with the cache, so only a deep copy of it may be changed or read into.
+// Find reads an object from the cache, or on a miss from the API server, and reports whether it exists. The object shares
+// memory with the cache: deep-copy it before modifying it or decoding into it.
 func (c *Client) Find(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
 	err := c.Get(ctx, key, into, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
@@ -37,8 +35,7 @@ func (c *Client) FindLive(ctx context.Context, key client.ObjectKey, into client
 	return err == nil, client.IgnoreNotFound(err)
 }
 
-// SortByName orders what the cache lists in another order each time, so that what is
-// told of it stays the same.
+// SortByName sorts a list from the cache, whose order is random, so that messages are stable.
 func SortByName[T any, O interface {
 	*T
 	client.Object

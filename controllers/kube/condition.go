@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// unknownReason stands for a reason that is none.
+// unknownReason replaces an empty or invalid reason.
 const unknownReason = "Unknown"
 
 // Condition makes a condition that is true or false.
@@ -21,14 +21,13 @@ func Condition(kind string, is bool, reason, message string) metav1.Condition {
 	return c
 }
 
-// SetCondition sets a condition that is about a generation of the specification, unless it
-// says itself that it is about another one.
+// SetCondition sets a condition, whose ObservedGeneration defaults to generation.
 func SetCondition(conditions *[]metav1.Condition, generation int64, c metav1.Condition) {
 	c.ObservedGeneration = cmp.Or(c.ObservedGeneration, generation)
 	meta.SetStatusCondition(conditions, c)
 }
 
-// ConditionIn is the condition of a type, empty where there is none.
+// ConditionIn returns the condition of a type, or the zero value.
 func ConditionIn(conditions []metav1.Condition, kind string) metav1.Condition {
 	if c := meta.FindStatusCondition(conditions, kind); c != nil {
 		return *c
@@ -36,18 +35,17 @@ func ConditionIn(conditions []metav1.Condition, kind string) metav1.Condition {
 	return metav1.Condition{}
 }
 
-// BoundedConditions brings conditions within what the API server accepts, and keeps ours
-// rather than those that somebody else has added.
-func BoundedConditions(conditions []metav1.Condition, most int, ours []string) []metav1.Condition {
+// BoundedConditions makes conditions valid for the API server. Above the limit, it drops types that are not in ours.
+func BoundedConditions(conditions []metav1.Condition, limit int, ours []string) []metav1.Condition {
 	kept := slices.Clone(conditions)
-	for i := len(kept) - 1; i >= 0 && len(kept) > most; i-- {
+	for i := len(kept) - 1; i >= 0 && len(kept) > limit; i-- {
 		if !slices.Contains(ours, kept[i].Type) {
 			kept = slices.Delete(kept, i, i+1)
 		}
 	}
 	for i := range kept {
 		kept[i].Message = Line(kept[i].Message)
-		kept[i].LastTransitionTime = kept[i].LastTransitionTime.Rfc3339Copy() // as it is read again
+		kept[i].LastTransitionTime = kept[i].LastTransitionTime.Rfc3339Copy() // the API server's precision
 		if !isReason.MatchString(kept[i].Reason) || len(kept[i].Reason) > MaxLine {
 			kept[i].Reason = unknownReason
 		}
@@ -55,5 +53,5 @@ func BoundedConditions(conditions []metav1.Condition, most int, ours []string) [
 	return kept
 }
 
-// isReason is the form of a reason of a condition.
+// isReason matches a valid condition reason.
 var isReason = regexp.MustCompile(`^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$`)

@@ -13,8 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
-// WhenDefined sets a controller up as soon as the API server has its kind. An operator that is
-// newer than its definitions keeps its ensembles meanwhile.
+// WhenDefined calls setup once the CRD is installed, so that an operator with outdated CRDs still manages its ensembles.
 func WhenDefined(mgr manager.Manager, kind schema.GroupVersionKind, setup func() error) error {
 	return when(mgr, "Waiting for a CRD to be installed", kind.Kind, setup, func(context.Context) error {
 		_, err := mgr.GetRESTMapper().RESTMapping(kind.GroupKind(), kind.Version)
@@ -42,11 +41,11 @@ func WhenListable(mgr manager.Manager, list client.ObjectList, namespaces []stri
 // when calls setup as soon as check succeeds, and logs the first failure.
 func when(mgr manager.Manager, message, kind string, setup func() error, check func(context.Context) error) error {
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		var told sync.Once
+		var logged sync.Once
 		err := wait.PollUntilContextCancel(ctx, 10*time.Second, true, func(ctx context.Context) (bool, error) {
 			err := check(ctx)
 			if err != nil {
-				told.Do(func() { mgr.GetLogger().Error(err, message, "kind", kind) })
+				logged.Do(func() { mgr.GetLogger().Error(err, message, "kind", kind) })
 			}
 			return err == nil, nil
 		})
@@ -54,7 +53,7 @@ func when(mgr manager.Manager, message, kind string, setup func() error, check f
 			err = setup()
 		}
 		if ctx.Err() != nil {
-			return nil //nolint:nilerr // The operator ends, which is all that the error says.
+			return nil //nolint:nilerr // The error only means that the operator is shutting down.
 		}
 		return err
 	}))

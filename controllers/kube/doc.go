@@ -1,12 +1,8 @@
-// Package kube is what every controller does to the API server, whatever kind of
-// resource it keeps.
+// Package kube has the API server helpers that all controllers share.
 //
-// An object is read from the cache, and from the API server itself where the cache has
-// none. It is written only where it differs from what is wanted, and only as it was
-// read: a write that was decided on an older version is refused. A field that an
-// admission policy changes inside such a write is left to the policy, and named. A
-// refusal is told with the kind and the name of the object, in words that stay the same
-// for as long as the cause does.
+// Reads use the cache and fall back to the API server. An object is written only if it differs from the desired state and
+// has not changed since it was read. Fields that an admission policy overrides are accepted and reported. Errors include the
+// object's kind and name, and their text changes only with their cause.
 //
-// The package knows no kind of ours. Controllers import it and never one another.
+// The package is not specific to any custom resource. Controllers import it instead of each other.
 package kube

@@ -10,19 +10,17 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Draft is an object as it should be. It is kept as text, and decoded only where a live object may
-// differ from it.
+// Draft is the desired state of an object. It is stored as JSON, and decoded only if the live object may differ.
 type Draft struct {
 	text   []byte
 	decode func() (*request, error)
 }
 
-// request is sent to the API server: a copy of a draft, completed by what holds for this one write.
-// The answer is read into it.
+// request is a copy of a draft for a single write. The response is decoded into it.
 type request struct {
-	desired  runtime.ApplyConfiguration
-	only     func(version string, id types.UID) // lets it be applied to this object only
-	annotate func(key, value string)
+	desired          runtime.ApplyConfiguration
+	setPreconditions func(version string, id types.UID)
+	annotate         func(key, value string)
 }
 
 // Configuration is an apply configuration of any kind.
@@ -34,7 +32,7 @@ type Configuration[E, T any] interface {
 	WithAnnotations(annotations map[string]string) T
 }
 
-// DraftOf makes a draft of a configuration, which stays as it is.
+// DraftOf creates a draft without modifying the configuration.
 func DraftOf[E any, T Configuration[E, T]](of T) (*Draft, error) {
 	text, err := json.Marshal(of)
 	if err != nil {
@@ -50,7 +48,7 @@ func requestOf[E any, T Configuration[E, T]](text []byte) (*request, error) {
 	}
 	return &request{
 		desired: desired,
-		only: func(version string, id types.UID) {
+		setPreconditions: func(version string, id types.UID) {
 			if desired.WithResourceVersion(version); id != "" {
 				desired.WithUID(id)
 			}
@@ -59,17 +57,13 @@ func requestOf[E any, T Configuration[E, T]](text []byte) (*request, error) {
 	}, nil
 }
 
-// AppliedAnnotation keeps on every object that is applied a hash of what was wanted of
-// it. A field that differs although it is still owned as it was applied, while the same
-// is wanted, was changed inside the operator's own request: by an admission policy. To
-// write it again would change nothing, in every pass. A person who edits a field takes
-// its ownership away; a person who deletes the annotation has everything written once
-// more.
+// AppliedAnnotation holds a hash of the desired state on every applied object. If the hash is current and a field that the
+// operator still owns differs, an admission policy mutated the request, and repeating it would have no effect. A manual
+// edit, in contrast, takes ownership of the field. Deleting the annotation forces another apply.
 const AppliedAnnotation = "zkensemble.dev/applied-hash"
 
-// mark has an object carry the hash of what is wanted of it. A field that is immutable in
-// a StatefulSet is taken from the live one, so it is no part of the hash.
-func (r *request) mark() (string, error) {
+// annotateHash sets [AppliedAnnotation]. The hash omits volumeClaimTemplates, which are immutable and copied from the live object.
+func (r *request) annotateHash() (string, error) {
 	r.annotate(AppliedAnnotation, "")
 	text, err := json.Marshal(r.desired)
 	if err != nil {
@@ -90,7 +84,6 @@ func (r *request) mark() (string, error) {
 	return hash, nil
 }
 
-// hashOf tells one text from the next in ten hexadecimal digits.
 func hashOf(text []byte) string {
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:])[:10]

@@ -10,13 +10,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// NewestEvent is the newest of the events about an object that are asked for, nil where
-// there is none or none can be read.
+// NewestEvent returns the newest matching event about an object, or nil if there is none or listing fails.
 func (c *Client) NewestEvent(ctx context.Context, about client.Object, wanted func(*corev1.Event) bool) *corev1.Event {
 	return Newest(c.Events(ctx, about), wanted)
 }
 
-// Events are those about an object, none where they cannot be read.
+// Events lists the events about an object. It returns nil on error.
 func (c *Client) Events(ctx context.Context, about client.Object) []corev1.Event {
 	list := &corev1.EventList{}
 	err := c.Live.List(ctx, list, client.InNamespace(about.GetNamespace()),
@@ -27,7 +26,7 @@ func (c *Client) Events(ctx context.Context, about client.Object) []corev1.Event
 	return list.Items
 }
 
-// Newest is the newest of some events that is wanted, see [Client.NewestEvent].
+// Newest returns the newest matching event, or nil.
 func Newest(events []corev1.Event, wanted func(*corev1.Event) bool) *corev1.Event {
 	var newest *corev1.Event
 	for i := range events {
@@ -42,8 +41,7 @@ func Newest(events []corev1.Event, wanted func(*corev1.Event) bool) *corev1.Even
 	return newest
 }
 
-// isNewer reports whether an event was seen last after another one. Many are told by the second
-// only, and of two in one second the API server wrote the newer one later.
+// isNewer reports whether e was last seen after other. Many timestamps have only seconds, so the resource version breaks ties.
 func isNewer(e, other *corev1.Event) bool {
 	seen, before := lastSeen(e).Truncate(time.Second), lastSeen(other).Truncate(time.Second)
 	if !seen.Equal(before) {

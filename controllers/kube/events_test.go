@@ -9,9 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Of events that were seen in one second, the one that was written last is the newest, in
-// whatever order they are listed.
-func TestTheNewestEventOfASecond(t *testing.T) {
+func TestNewestBreaksTiesByResourceVersion(t *testing.T) {
 	t.Parallel()
 	second := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
 	event := func(name, version string, after time.Duration) corev1.Event {
@@ -23,11 +21,11 @@ func TestTheNewestEventOfASecond(t *testing.T) {
 	for want, events := range map[string][]corev1.Event{
 		"written later": {event("first", "999", 0), event("written later", "1000", 0)},
 		"a second on":   {event("written later", "1000", 0), event("a second on", "999", time.Second)},
-		"told in parts": {event("told in parts", "1001", 0), event("whole", "1000", 900*time.Millisecond)},
+		"same second":   {event("same second", "1001", 0), event("whole", "1000", 900*time.Millisecond)},
 	} {
 		for range 2 {
 			if got := Newest(events, func(*corev1.Event) bool { return true }); got.Name != want {
-				t.Errorf("%q is taken for newer than %q", got.Name, want)
+				t.Errorf("got %q, want %q", got.Name, want)
 			}
 			slices.Reverse(events)
 		}

@@ -12,15 +12,13 @@ import (
 )
 
 const (
-	// RootCertificates is a ConfigMap that the controllers of a cluster keep in every
-	// namespace.
+	// RootCertificates is the ConfigMap that Kubernetes maintains in every namespace.
 	RootCertificates = "kube-root-ca.crt"
-	// ControllerManager is the field manager of those controllers nearly everywhere.
+	// ControllerManager is the usual field manager of the built-in controllers.
 	ControllerManager = "kube-controller-manager"
 )
 
-// ManagerOf is the one field manager that wrote a field of an object itself, such as
-// "f:data", "" where there is none or there are several.
+// ManagerOf returns the manager of a field such as "f:data", ignoring subresources. It returns "" unless there is exactly one.
 func ManagerOf(o metav1.Object, field string) string {
 	manager := ""
 	for _, f := range o.GetManagedFields() {
@@ -35,7 +33,7 @@ func ManagerOf(o metav1.Object, field string) string {
 	return manager
 }
 
-// LastWritten is when somebody last wrote an object, to the second.
+// LastWritten returns the time of the last write to an object, to the second.
 func LastWritten(o metav1.Object) time.Time {
 	last := o.GetCreationTimestamp().Time
 	for _, f := range o.GetManagedFields() {
@@ -46,10 +44,9 @@ func LastWritten(o metav1.Object) time.Time {
 	return last
 }
 
-// ControllerManagerOf is the field manager of the cluster's own controllers, that of
-// StatefulSets among them. It is the name of their program, which is another one where
-// several programs are one. The ConfigMap that they keep in every namespace tells it; an
-// edit of that is put right by them.
+// ControllerManagerOf returns the field manager of the built-in controllers, including the StatefulSet controller. That is
+// the name of their binary, which differs in single-binary distributions. It is read from [RootCertificates], where the
+// controllers revert any edit.
 func (c *Client) ControllerManagerOf(ctx context.Context, namespace string) (string, error) {
 	kept := &corev1.ConfigMap{}
 	err := c.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: RootCertificates}, kept)

@@ -12,9 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// WhyDown is why Kubernetes says that a Pod does not run, "" where it says nothing. The container
-// of the given name is not meant to end. The words are the same for as long as the cause is: a Pod in
-// back-off goes through several states again and again.
+// WhyDown explains from its status why a Pod is not running, or returns "". The named container should never exit. The text
+// is stable while a Pod cycles through the states of a back-off.
 func WhyDown(pod *corev1.Pod, container string) string {
 	switch {
 	case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
@@ -24,7 +23,7 @@ func WhyDown(pod *corev1.Pod, container string) string {
 	}
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if container != "" && s.Name != container && !isInit(pod, s.Name) {
-			continue // somebody else's
+			continue // a sidecar
 		}
 		if why := whyNotRunning(pod, &s, s.Name == container); why != "" {
 			return why
@@ -37,7 +36,7 @@ func isInit(pod *corev1.Pod, name string) bool {
 	return slices.ContainsFunc(pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
 }
 
-// WhyNotRunning is why a Pod of a Job or a Deployment has failed or does not start, "" where nothing is wrong with it.
+// WhyNotRunning explains why a Pod of a Job or Deployment failed or cannot start, or returns "".
 func (c *Client) WhyNotRunning(ctx context.Context, pod *corev1.Pod) string {
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if why := whyNotRunning(pod, &s, false); why != "" && s.State.Terminated != nil {
@@ -51,7 +50,7 @@ func (c *Client) WhyNotRunning(ctx context.Context, pod *corev1.Pod) string {
 	return why
 }
 
-// NewestPod is the one of some Pods that was created last, nil where there is none.
+// NewestPod returns the most recently created Pod, or nil.
 func NewestPod(pods []corev1.Pod) *corev1.Pod {
 	if len(pods) == 0 {
 		return nil
@@ -61,13 +60,12 @@ func NewestPod(pods []corev1.Pod) *corev1.Pod {
 	}))
 }
 
-// WithoutGeneratedName takes out of a refusal the name that each try to create a Pod of an owner makes anew.
+// WithoutGeneratedName removes the random suffix of the owner's Pod names from an error message.
 func WithoutGeneratedName(message, owner string) string {
 	return regexp.MustCompile(`"`+regexp.QuoteMeta(owner)+`-[-a-z0-9]*"`).ReplaceAllString(message, `"`+owner+`-…"`)
 }
 
-// whyFinished is why a Pod is over: evicted by its node, preempted, or its
-// process ended.
+// whyFinished explains why a Pod terminated: eviction, preemption or process exit.
 func whyFinished(pod *corev1.Pod) string {
 	why := pod.Status.Reason
 	if why == "" {
@@ -79,7 +77,7 @@ func whyFinished(pod *corev1.Pod) string {
 	return why + OnNode(pod)
 }
 
-// OnNode names the node of a Pod at the end of a line, where it has one.
+// OnNode returns a message suffix with the Pod's node, or "" if it is unscheduled.
 func OnNode(pod *corev1.Pod) string {
 	if pod.Spec.NodeName == "" {
 		return ""
@@ -87,8 +85,7 @@ func OnNode(pod *corev1.Pod) string {
 	return ", on node " + pod.Spec.NodeName
 }
 
-// whyUnscheduled is what the scheduler says, without how many nodes it says it
-// of: that changes with every Pod of everybody.
+// whyUnscheduled returns the scheduler's message without its node counts, which change often.
 func whyUnscheduled(pod *corev1.Pod) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type != corev1.PodScheduled || c.Status != corev1.ConditionFalse || c.Message == "" {
@@ -102,7 +99,7 @@ func whyUnscheduled(pod *corev1.Pod) string {
 		}
 		each := strings.Split(reasons, ", ")
 		for i := range each {
-			each[i] = countOf.ReplaceAllString(each[i], "")
+			each[i] = nodeCount.ReplaceAllString(each[i], "")
 		}
 		slices.Sort(each)
 		return ": " + strings.Join(slices.Compact(each), ", ")
@@ -110,12 +107,11 @@ func whyUnscheduled(pod *corev1.Pod) string {
 	return ""
 }
 
-// countOf is the number of nodes at the beginning of a reason of the scheduler.
-var countOf = regexp.MustCompile(`^\d+ `)
+var nodeCount = regexp.MustCompile(`^\d+ `)
 
-// whyNotRunning is why a container does not run, "" while it does, has done what
-// it is there for, or waits for another one. One that lasts is never done.
-func whyNotRunning(pod *corev1.Pod, s *corev1.ContainerStatus, lasts bool) string {
+// whyNotRunning explains why a container is not running. It returns "" if the container is running, is waiting for an init
+// container, or has succeeded and is not longRunning.
+func whyNotRunning(pod *corev1.Pod, s *corev1.ContainerStatus, longRunning bool) string {
 	waiting, ended := s.State.Waiting, s.State.Terminated
 	if waiting != nil && waiting.Reason == "CrashLoopBackOff" && s.LastTerminationState.Terminated != nil {
 		waiting, ended = nil, s.LastTerminationState.Terminated
@@ -129,21 +125,20 @@ func whyNotRunning(pod *corev1.Pod, s *corev1.ContainerStatus, lasts bool) strin
 			why += ": " + waiting.Message
 		}
 		return why
-	case ended != nil && (lasts || ended.ExitCode != 0):
+	case ended != nil && (longRunning || ended.ExitCode != 0):
 		return fmt.Sprintf("the container %q exited: %s%s", s.Name, HowEnded(ended), OnNode(pod))
 	default:
 		return ""
 	}
 }
 
-// Reasons for which a container waits. Those of an image take turns, and their
-// messages with them.
+// Reasons of waiting containers. The image reasons and their messages alternate during a back-off.
 var (
 	imageReasons  = []string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "ImageInspectError", "RegistryUnavailable"}
 	configReasons = []string{"CreateContainerConfigError"}
 )
 
-// HowEnded is how a container ended.
+// HowEnded describes how a container exited.
 func HowEnded(t *corev1.ContainerStateTerminated) string {
 	if t.Reason == "OOMKilled" {
 		return "out of memory (OOMKilled)"
@@ -151,8 +146,7 @@ func HowEnded(t *corev1.ContainerStateTerminated) string {
 	return fmt.Sprintf("exit code %d", t.ExitCode)
 }
 
-// imageOf is the image as it was asked for: the status of a container that never
-// ran may not have it.
+// imageOf prefers the image in the spec, because the status may lack it if the container never ran.
 func imageOf(pod *corev1.Pod, s *corev1.ContainerStatus) string {
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if c.Name == s.Name {
@@ -162,10 +156,10 @@ func imageOf(pod *corev1.Pod, s *corev1.ContainerStatus) string {
 	return s.Image
 }
 
-// StartTime is how long a Pod may have a node and no container before somebody is asked why.
+// StartTime is how long a Pod may be without containers before its events are checked for the cause.
 const StartTime = 30 * time.Second
 
-// Hangs reports whether a Pod has had a node for a while, and no container was ever made.
+// Hangs reports whether a Pod is older than [StartTime] and none of its containers was ever created.
 func Hangs(pod *corev1.Pod) bool {
 	if pod == nil || time.Since(pod.CreationTimestamp.Time) < StartTime {
 		return false
@@ -175,8 +169,7 @@ func Hangs(pod *corev1.Pod) bool {
 	})
 }
 
-// hangingReasons are those of events that tell what keeps a Pod's containers from being
-// made, from the cause to its consequences, and that of the event which ends it.
+// hangingReasons pairs each event that blocks container creation with the event that resolves it. Root causes come first.
 var hangingReasons = []struct{ failed, done string }{
 	{"FailedAttachVolume", "SuccessfulAttachVolume"},
 	{"FailedMapVolume", "SuccessfulMountVolume"},
@@ -184,8 +177,7 @@ var hangingReasons = []struct{ failed, done string }{
 	{"FailedCreatePodSandBox", "Pulling"},
 }
 
-// WhyHanging is what keeps the containers of a Pod from being made, "" where nobody says so.
-// The names of sandboxes are left out: each try has another one.
+// WhyHanging explains from its events why a Pod has no containers, or returns "". It omits sandbox IDs, which differ per attempt.
 func (c *Client) WhyHanging(ctx context.Context, pod *corev1.Pod) string {
 	events := c.Events(ctx, pod)
 	for _, reason := range hangingReasons {

@@ -12,37 +12,34 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// fairQueue gives the next free worker to the ensemble whose passes took least time
-// lately. Ensembles whose servers answer as late as they can share what the others
-// leave, however many they are, and nobody waits while a worker is free. The event that
-// wakes an ensemble makes no difference: its owner could have its Pods change all the
-// time. Forgetting all of it, as a restarted operator does, makes them equal.
+// fairQueue prioritizes the ensembles whose recent reconciles were fastest. Any number of slow ensembles share the remaining
+// capacity, and no request waits while a worker is idle. The priority of the triggering event is ignored, because a tenant
+// could generate events constantly. An operator restart resets all priorities.
 type fairQueue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 	now func() time.Time
 
 	mu      sync.Mutex
-	began   map[reconcile.Request]time.Time               // those that have a worker, since when
-	later   map[reconcile.Request][]priorityqueue.AddOpts // what is to be added of them
+	began   map[reconcile.Request]time.Time               // start times of running reconciles
+	later   map[reconcile.Request][]priorityqueue.AddOpts // additions deferred until Done
 	took    map[reconcile.Request]cost
-	waiting map[reconcile.Request]int // the requests that wait behind others, with their priority
+	waiting map[reconcile.Request]int // queued requests with a reduced priority
 }
 
-// cost is how many seconds the longest pass of late took, and when it ended.
+// cost is the duration and end time of the longest recent reconcile.
 type cost struct {
 	seconds float64
 	at      time.Time
 }
 
-// fading is the time in which a long pass comes to count for half as much.
-const fading = 5 * time.Minute
+// halfLife is the time in which a cost decays by half.
+const halfLife = 5 * time.Minute
 
-// left is what counts of it now.
-func (c cost) left(now time.Time) float64 {
-	return c.seconds * math.Exp2(-now.Sub(c.at).Seconds()/fading.Seconds())
+func (c cost) decayed(now time.Time) float64 {
+	return c.seconds * math.Exp2(-now.Sub(c.at).Seconds()/halfLife.Seconds())
 }
 
-// NewFairQueue makes the queue of a controller, see [fairQueue].
+// NewFairQueue creates a work queue that prioritizes ensembles with fast reconciles.
 func NewFairQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	return &fairQueue{
 		PriorityQueue: priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter }),
@@ -54,13 +51,13 @@ func NewFairQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Requ
 	}
 }
 
-// AddWithOpts adds requests, each with the priority of its ensemble. That of one that has
-// a worker is known when its pass is over: the queue raises a priority and never lowers it.
+// AddWithOpts adds requests with their ensemble's priority. For a running reconcile it defers that until the cost is known,
+// because the underlying queue never lowers a priority.
 func (q *fairQueue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.Request) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, request := range requests {
-		if _, works := q.began[request]; works {
+		if _, running := q.began[request]; running {
 			q.later[request] = append(q.later[request], o)
 		} else {
 			q.add(o, request, q.priority(request))
@@ -77,10 +74,9 @@ func (q *fairQueue) add(o priorityqueue.AddOpts, request reconcile.Request, prio
 	q.PriorityQueue.AddWithOpts(o, request)
 }
 
-// priority is how an ensemble stands: 0 where its passes take less than a second, and one
-// less for each doubling.
+// priority is 0 for a cost below one second, and drops by one for each doubling.
 func (q *fairQueue) priority(request reconcile.Request) int {
-	return -bits.Len(uint(q.took[request].left(q.now())))
+	return -bits.Len(uint(q.took[request].decayed(q.now())))
 }
 
 // GetWithPriority waits for the next request.
@@ -95,13 +91,13 @@ func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, 
 	return request, priority, shutdown
 }
 
-// Done takes a worker from an ensemble.
+// Done records the cost of a finished reconcile.
 func (q *fairQueue) Done(request reconcile.Request) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	now := q.now()
-	maps.DeleteFunc(q.took, func(_ reconcile.Request, c cost) bool { return c.left(now) < 1 })
-	if is := (cost{now.Sub(q.began[request]).Seconds(), now}); is.seconds > q.took[request].left(now) {
+	maps.DeleteFunc(q.took, func(_ reconcile.Request, c cost) bool { return c.decayed(now) < 1 })
+	if is := (cost{now.Sub(q.began[request]).Seconds(), now}); is.seconds > q.took[request].decayed(now) {
 		q.took[request] = is
 	}
 	q.age()
@@ -113,12 +109,11 @@ func (q *fairQueue) Done(request reconcile.Request) {
 	delete(q.later, request)
 }
 
-// age lets those go forward that wait, the longer they do, so that nobody waits permanently
-// behind others. The queue keeps the earlier one of two times.
+// age raises the priority of waiting requests to prevent starvation. It delays none, because the queue keeps the earlier due time.
 func (q *fairQueue) age() {
 	for request, was := range q.waiting {
 		if now := q.priority(request); now > was {
-			q.add(priorityqueue.AddOpts{After: fading}, request, now)
+			q.add(priorityqueue.AddOpts{After: halfLife}, request, now)
 		}
 	}
 }
@@ -133,7 +128,7 @@ func (q *fairQueue) AddAfter(request reconcile.Request, after time.Duration) {
 	q.AddWithOpts(priorityqueue.AddOpts{After: after}, request)
 }
 
-// AddRateLimited adds a request again that failed.
+// AddRateLimited requeues a failed request.
 func (q *fairQueue) AddRateLimited(request reconcile.Request) {
 	q.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, request)
 }

@@ -11,13 +11,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// worker takes ensembles from a queue, one after the other, by a clock of its own.
+// worker processes a queue sequentially with a fake clock.
 type worker struct {
 	*testing.T
 	queue *fairQueue
 	now   time.Time
-	costs map[reconcile.Request]time.Duration // what a pass takes
-	quiet reconcile.Request                   // wants nothing after its pass
+	costs map[reconcile.Request]time.Duration // duration of a reconcile
+	quiet reconcile.Request                   // is not requeued
 }
 
 func newWorker(t *testing.T) *worker {
@@ -26,23 +26,22 @@ func newWorker(t *testing.T) *worker {
 	w := &worker{T: t, now: time.Now(), costs: map[reconcile.Request]time.Duration{}}
 	queue, ok := NewFairQueue(t.Name(), limiter).(*fairQueue)
 	if !ok {
-		t.Fatal("the queue is another one")
+		t.Fatal("NewFairQueue did not return a *fairQueue")
 	}
 	w.queue, queue.now = queue, func() time.Time { return w.now }
 	t.Cleanup(queue.ShutDown)
 	return w
 }
 
-// waits adds an ensemble whose passes take so long.
-func (w *worker) waits(name string, pass time.Duration) reconcile.Request {
+// add queues an ensemble whose reconciles have the given duration.
+func (w *worker) add(name string, duration time.Duration) reconcile.Request {
 	request := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: name, Name: "zk"}}
-	w.costs[request] = pass
+	w.costs[request] = duration
 	w.queue.Add(request)
 	return request
 }
 
-// next makes a pass of the next ensemble, of which something changes meanwhile, so that
-// it waits again at once.
+// next reconciles the next ensemble, which an event requeues meanwhile.
 func (w *worker) next() reconcile.Request {
 	request, _, _ := w.queue.GetWithPriority()
 	w.now = w.now.Add(w.costs[request])
@@ -54,22 +53,20 @@ func (w *worker) next() reconcile.Request {
 	return request
 }
 
-// Ensembles whose servers take all the time that they are given keep no worker from
-// others, however many they are and whatever wakes them.
-func TestTheLongestPassesComeLast(t *testing.T) {
+func TestSlowEnsemblesDoNotDelayFastOnes(t *testing.T) {
 	t.Parallel()
 	w := newWorker(t)
-	const liars = 50
-	for i := range liars {
-		w.waits("liar-"+strconv.Itoa(i), 10*time.Second)
+	const slowCount = 50
+	for i := range slowCount {
+		w.add("slow-"+strconv.Itoa(i), 10*time.Second)
 	}
-	for range liars {
+	for range slowCount {
 		w.next()
 	}
-	w.quiet = w.waits("healthy", 50*time.Millisecond)
-	for pass := range 10 {
+	w.quiet = w.add("healthy", 50*time.Millisecond)
+	for round := range 10 {
 		if got := w.next(); got != w.quiet {
-			t.Fatalf("in pass %d a healthy ensemble waits for %s", pass, got)
+			t.Fatalf("in round %d a healthy ensemble waits for %s", round, got)
 		}
 		for range 5 {
 			w.next()
@@ -78,45 +75,43 @@ func TestTheLongestPassesComeLast(t *testing.T) {
 	}
 }
 
-// Who waits behind others comes forward, although these never end.
-func TestNobodyWaitsForEver(t *testing.T) {
+func TestSlowEnsembleIsNotStarved(t *testing.T) {
 	t.Parallel()
 	w := newWorker(t)
-	slow := w.waits("slow", 4*time.Second)
+	slow := w.add("slow", 4*time.Second)
 	w.next()
 	for i := range 20 {
-		w.waits("quick-"+strconv.Itoa(i), 900*time.Millisecond)
+		w.add("quick-"+strconv.Itoa(i), 900*time.Millisecond)
 	}
 	for range 3 {
 		began := w.now
 		for w.next() != slow {
-			if waits := w.now.Sub(began); waits > 3*fading {
-				t.Fatalf("it waits for %v", waits)
+			if waited := w.now.Sub(began); waited > 3*halfLife {
+				t.Fatalf("the slow ensemble is still queued after %v", waited)
 			}
 		}
-		if waits := w.now.Sub(began); waits < fading {
-			t.Errorf("it waits for %v only, and others are quicker", waits)
+		if waited := w.now.Sub(began); waited < halfLife {
+			t.Errorf("the slow ensemble overtook faster ones after only %v", waited)
 		}
 	}
 }
 
-// A long pass is forgotten in time.
-func TestALongPassIsForgotten(t *testing.T) {
+func TestReconcileCostDecays(t *testing.T) {
 	t.Parallel()
 	w := newWorker(t)
-	slow := w.waits("slow", 10*time.Second)
+	slow := w.add("slow", 10*time.Second)
 	w.next()
 	if got := w.queue.priority(slow); got != -4 {
-		t.Errorf("an ensemble whose pass took 10 s stands at %d", got)
+		t.Errorf("priority after a 10 s reconcile = %d, want -4", got)
 	}
 	w.costs[slow] = 0
 	w.next()
 	if got := w.queue.priority(slow); got != -4 {
-		t.Errorf("a short pass makes no long one forgotten, and it stands at %d", got)
+		t.Errorf("priority after a further short reconcile = %d, want -4", got)
 	}
-	w.now = w.now.Add(5 * fading)
+	w.now = w.now.Add(5 * halfLife)
 	w.next()
 	if got := w.queue.priority(slow); got != 0 || len(w.queue.took) > 1 {
-		t.Errorf("it stands at %d, and %v are remembered", got, w.queue.took)
+		t.Errorf("priority after decay = %d, want 0; costs: %v", got, w.queue.took)
 	}
 }

@@ -11,22 +11,22 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Refusals are what was refused of the writes of a pass, each told for itself.
+// Refusals collects the errors of the writes in one reconcile.
 type Refusals []error
 
-// Error tells all of them in one line.
+// Error joins the messages on one line.
 func (all Refusals) Error() string {
-	words := make([]string, 0, len(all))
+	messages := make([]string, 0, len(all))
 	for _, err := range all {
-		words = append(words, err.Error())
+		messages = append(messages, err.Error())
 	}
-	return strings.Join(words, "; ")
+	return strings.Join(messages, "; ")
 }
 
-// Unwrap returns each of them.
+// Unwrap returns the individual errors.
 func (all Refusals) Unwrap() []error { return all }
 
-// Join makes one error of several, and none of none.
+// Join flattens errors into [Refusals]. It returns nil if all are nil.
 func Join(errs ...error) error {
 	var all Refusals
 	for _, err := range errs {
@@ -40,7 +40,7 @@ func Join(errs ...error) error {
 	return all
 }
 
-// Each returns the refusals that an error is made of, or else the error alone.
+// Each returns the elements of [Refusals], or any other error as a single element.
 func Each(err error) []error {
 	var all Refusals
 	if !errors.As(err, &all) {
@@ -49,8 +49,7 @@ func Each(err error) []error {
 	return all
 }
 
-// Permanent is what remains of an error without everything that is transient, nil where
-// nothing does. That a namespace is being deleted is told once.
+// Permanent removes transient errors and repeats of [ErrNamespaceTerminating]. It returns nil if no error remains.
 func Permanent(err error, transient func(error) bool) error {
 	var remains Refusals
 	for _, err := range Each(err) {
@@ -62,14 +61,13 @@ func Permanent(err error, transient func(error) bool) error {
 	return Join(remains...)
 }
 
-// Refused names the object that a write was about: the API server's own words do not
-// always.
+// Refused adds the object's kind and name to a write error, because the API server sometimes omits them.
 func Refused(kind, name string, err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case isNamespaceTerminating(err):
-		return ErrNamespaceTerminating // whatever it was
+		return ErrNamespaceTerminating // the same for all objects
 	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot set an ownerRef"):
 		return fmt.Errorf("%s %s: this cluster requires the delete permission to adopt it; set rbac.adoption=true in the operator's chart: %w", kind, name, err)
 	default:
@@ -77,7 +75,7 @@ func Refused(kind, name string, err error) error {
 	}
 }
 
-// KindOf is the kind of an object, as people call it.
+// KindOf returns the kind of an object.
 func KindOf(o runtime.Object) string {
 	if _, is := o.(runtime.Unstructured); is {
 		return o.GetObjectKind().GroupVersionKind().Kind
@@ -97,9 +95,8 @@ func NameOf(desired runtime.ApplyConfiguration) (kind, name string) {
 	return *named.GetKind(), *named.GetName()
 }
 
-// InvalidFields are the fields that the API server itself finds invalid, each with the
-// reason. An admission policy answers with the same code and names no field: what it
-// forbids today may be allowed tomorrow.
+// InvalidFields returns the fields that failed API validation, with the reasons. It ignores admission policy denials, which
+// have the same status code but name no field, and may be temporary.
 func InvalidFields(err error) []string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || !apierrors.IsInvalid(err) || status.Status().Details == nil {
@@ -108,15 +105,14 @@ func InvalidFields(err error) []string {
 	var found []string
 	for _, cause := range status.Status().Details.Causes {
 		if cause.Field != "" && cause.Type != metav1.CauseTypeFieldManagerConflict {
-			found = append(found, cause.Field+": "+bothEnds(cause.Message))
+			found = append(found, cause.Field+": "+elideMiddle(cause.Message))
 		}
 	}
 	return found
 }
 
-// bothEnds shortens a message in its middle: what is wrong is said at its end, after a
-// value of any length.
-func bothEnds(message string) string {
+// elideMiddle shortens a validation message but keeps its end, where the reason follows a value of any length.
+func elideMiddle(message string) string {
 	const head, tail = 80, 240
 	if len(message) <= head+tail {
 		return message

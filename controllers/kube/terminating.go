@@ -10,9 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// An object that is being deleted is not written any more: Kubernetes takes no
-// deletion back, so that whatever is written goes with it. It is told until it is
-// gone, and then made anew. Nothing is made in a namespace that is being deleted.
+// A terminating object is not updated, because a deletion cannot be undone. It is reported until it is gone, and then
+// recreated. Nothing is created in a terminating namespace.
 var (
 	ErrTerminating          = errors.New("is being deleted, and will be recreated afterwards")
 	ErrNamespaceTerminating = errors.New("the namespace is being deleted: no objects can be created in it")
@@ -21,7 +20,7 @@ var (
 // IsTerminating reports whether an object is being deleted.
 func IsTerminating(o client.Object) bool { return o.GetDeletionTimestamp() != nil }
 
-// Terminating tells of an object that is being deleted, and of what holds it.
+// Terminating returns [ErrTerminating] with the object's name and finalizers.
 func Terminating(o client.Object) error {
 	err := ErrTerminating
 	if held := o.GetFinalizers(); len(held) > 0 {
@@ -30,8 +29,7 @@ func Terminating(o client.Object) error {
 	return Refused(KindOf(o), o.GetName(), err)
 }
 
-// IsWaiting reports whether all that is left of an error is that something has to be
-// gone first. That takes as long as it takes, and trying again sooner is of no use.
+// IsWaiting reports whether err is caused only by pending deletions, so that an early retry would not help.
 func IsWaiting(err error) bool {
 	for _, err := range Each(err) {
 		if !errors.Is(err, ErrTerminating) && !errors.Is(err, ErrNamespaceTerminating) {
@@ -41,8 +39,6 @@ func IsWaiting(err error) bool {
 	return true
 }
 
-// isNamespaceTerminating reports whether the API server refused to create something
-// because the namespace is being deleted.
 func isNamespaceTerminating(err error) bool {
 	return apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
 }

@@ -8,18 +8,16 @@ import (
 	"k8s.io/utils/lru"
 )
 
-// MaxLine is how many bytes a line for people has at most, as the API server accepts it in
-// the message of a condition and in the note of an event.
+// MaxLine is the byte limit of a message, which fits both a condition and an event.
 const MaxLine = 1024
 
-// Line makes one line for people of a text, whatever program wrote it. It stays the same
-// for as long as what it says does, so that waiting writes nothing.
+// Line converts any text to one printable line. It removes volatile details, so that a persistent error causes no status updates.
 func Line(text string) string {
 	if _, is := lines.Get(text); is {
 		return text
 	}
 	line := text
-	for _, c := range changing {
+	for _, c := range volatilePatterns {
 		line = c.ReplaceAllString(line, "$1")
 	}
 	if line = Truncated(Printable(line), MaxLine); line == text {
@@ -28,35 +26,34 @@ func Line(text string) string {
 	return line
 }
 
-// lines are the latest texts that were such a line already. Most statuses consist of the same few.
+// lines caches texts that [Line] leaves unchanged. Most statuses use the same few.
 var lines = lru.New(1 << 10)
 
-// anyID is one of a request or an object.
+// anyID matches the UUID of a request or object.
 const anyID = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`
 
-// anyPointer is an address of a program or of Go's heap. Only the zxids of the epochs 64, and 192 to 65,535
-// look like one, and namedZxid keeps those that a person needs to go on.
+// anyPointer matches a code or Go heap address. Zxids of epochs 64 and 192 to 65,535 match too, so namedZxid preserves those
+// that users need.
 const (
 	anyPointer = `0x(?:[0-9a-f]{6,8}|(?:40|[c-f][0-9a-f])[0-9a-f]{8}|[0-9a-f]{11,12})\b`
 	namedZxid  = `((?:@|\b(?:up to|ends at|begin with|zxid) )0x[0-9a-f]+)`
 )
 
-// changing are the parts of other people's messages that change each time they
-// are said, but for a first group that stays. An id in a longer name, such as
-// that of a volume, is none.
-var changing = []*regexp.Regexp{
-	regexp.MustCompile(`\[?[0-9a-fA-F.:]+\]?:\d+->`), // the port that a connection was made from
-	regexp.MustCompile(`, used: [^ ]+`),              // what others use of a quota
+// volatilePatterns match the parts of external messages that differ on each attempt. The first capture group is kept. UUIDs
+// inside longer names, such as volume names, do not match.
+var volatilePatterns = []*regexp.Regexp{
+	regexp.MustCompile(`\[?[0-9a-fA-F.:]+\]?:\d+->`), // source address and port
+	regexp.MustCompile(`, used: [^ ]+`),              // quota usage
 	regexp.MustCompile(`(?:^|\(| \(?)` + anyID + `\)?`),
 	regexp.MustCompile(`(["':=/])` + anyID),
-	regexp.MustCompile(`(?i)\battempt \d+\b`),            // how often it was tried
-	regexp.MustCompile(` ?\bcurrent time [^ ]+`),         // now, beside when a certificate expired
-	regexp.MustCompile(`\bLastStreamID=\d+,? ?`),         // how much a connection carried
-	regexp.MustCompile(namedZxid + `| ?\b` + anyPointer), // where something is in memory
-	regexp.MustCompile(` ?\b(?:\d+m)?\d+\.\d+[mµn]?s\b`), // how long something took
+	regexp.MustCompile(`(?i)\battempt \d+\b`),
+	regexp.MustCompile(` ?\bcurrent time [^ ]+`),         // in certificate expiry errors
+	regexp.MustCompile(`\bLastStreamID=\d+,? ?`),         // in HTTP/2 errors
+	regexp.MustCompile(namedZxid + `| ?\b` + anyPointer), // memory address
+	regexp.MustCompile(` ?\b(?:\d+m)?\d+\.\d+[mµn]?s\b`), // duration
 }
 
-// Printable keeps the printable characters of a text and puts its lines into one.
+// Printable joins lines and replaces unprintable characters with spaces.
 func Printable(text string) string {
 	text = strings.ReplaceAll(strings.TrimSpace(text), "\n", "; ")
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
@@ -67,10 +64,10 @@ func Printable(text string) string {
 	}, text))
 }
 
-// Truncated cuts a text that is too long, between two characters.
-func Truncated(text string, most int) string {
-	if len(text) <= most {
+// Truncated shortens text to limit bytes, at a character boundary.
+func Truncated(text string, limit int) string {
+	if len(text) <= limit {
 		return text
 	}
-	return strings.ToValidUTF8(text[:most-len("...")], "") + "..."
+	return strings.ToValidUTF8(text[:limit-len("...")], "") + "..."
 }

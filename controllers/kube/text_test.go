@@ -2,7 +2,7 @@ package kube
 
 import "testing"
 
-func TestALineKeepsZxidsAndLosesPointers(t *testing.T) {
+func TestLineKeepsZxidsAndRemovesPointers(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"between 0x100000001 and 0xbf00000007":          "",

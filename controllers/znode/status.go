@@ -18,7 +18,7 @@ import (
 // state is what the conditions of an object report.
 type state struct {
 	reason, message string
-	// stalled means that a person has to act.
+	// stalled means that manual action is needed.
 	stalled bool
 	// retry means that the next attempt may succeed although nothing else has changed.
 	retry bool

@@ -31,11 +31,9 @@ func applyAt(t *testing.T, p pair, version, uid string) error {
 	return server.Client(t).Apply(t.Context(), client.ApplyConfigurationFromUnstructured(clone), client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
 }
 
-// TestAnApplyCanOnlyCreate holds the API server to what creating rests on: an
-// apply at version 1, which no object ever has, creates what is missing and
-// refuses what exists, whoever made it; one at the version and UID of an object
-// that is gone creates nothing.
-func TestAnApplyCanOnlyCreate(t *testing.T) {
+// The operator relies on this API server behavior. An apply at resource version 1 creates a missing object and rejects an
+// existing one. An apply with the version and UID of a deleted object does not recreate it.
+func TestApplyPreconditions(t *testing.T) {
 	for kind, p := range pairs(t, ensembleOf(namespace(t))) {
 		if err := applyAt(t, p, "1", ""); err != nil {
 			t.Errorf("%s: creating it: %v", kind, err)

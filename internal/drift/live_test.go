@@ -15,7 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// sets are the two StatefulSets of an input, applied and read back into it.
+// sets applies both StatefulSets and stores the live objects in the input.
 func sets(t *testing.T, in *workload.Input) (servers, observers pair) {
 	t.Helper()
 	o := build(t, *in)
@@ -26,9 +26,8 @@ func sets(t *testing.T, in *workload.Input) (servers, observers pair) {
 	return servers, observers
 }
 
-// TestLargerVolumesLeaveTheStatefulSetsAlone raises the sizes, which no
-// StatefulSet can take over: its claims grow one by one.
-func TestLargerVolumesLeaveTheStatefulSetsAlone(t *testing.T) {
+// PVC templates are immutable, so PVCs are expanded individually.
+func TestVolumeExpansionDoesNotChangeStatefulSets(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.ZooKeeperEnsembleSpec){
 		"default": func(*v1alpha1.ZooKeeperEnsembleSpec) {},
 		"full":    full,
@@ -58,16 +57,14 @@ func TestLargerVolumesLeaveTheStatefulSetsAlone(t *testing.T) {
 	}
 }
 
-// TestTemplatesChangeBesideLargerVolumes applies a new template together with
-// larger volumes: the one must not keep the other away.
-func TestTemplatesChangeBesideLargerVolumes(t *testing.T) {
+func TestVolumeExpansionDoesNotBlockTemplateChange(t *testing.T) {
 	in := ensembleOf(namespace(t), full)
 	servers, _ := sets(t, &in)
 	in.Ensemble.Spec.Storage.Data.Size = resource.MustParse("100Gi")
 	in.Ensemble.Spec.Config = map[string]string{"snapCount": "70000"}
 	p := pair{build(t, in).StatefulSet, servers.live}
 	if !differs(t, p) {
-		t.Fatal("another property is no drift")
+		t.Fatal("a changed property is not detected as drift")
 	}
 	apply(t, p)
 	if differs(t, p) {
@@ -75,7 +72,7 @@ func TestTemplatesChangeBesideLargerVolumes(t *testing.T) {
 	}
 }
 
-// withhold is what is applied to a live StatefulSet while updates are paused.
+// withhold returns what is applied while updates are paused.
 func withhold(t *testing.T, desired *appsv1ac.StatefulSetApplyConfiguration, live client.Object) (pair, bool) {
 	t.Helper()
 	held, differs, err := workload.Withhold(desired, set(live))
@@ -85,8 +82,7 @@ func withhold(t *testing.T, desired *appsv1ac.StatefulSetApplyConfiguration, liv
 	return pair{held, live}, differs
 }
 
-// TestWithhold pauses updates and changes the spec: nothing but the size of the
-// StatefulSets changes, and what was held back comes when the pause ends.
+// While updates are paused, only the replicas change. The new template is applied afterwards.
 func TestWithhold(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.ZooKeeperEnsembleSpec){
 		"default": func(*v1alpha1.ZooKeeperEnsembleSpec) {},
@@ -117,12 +113,12 @@ func checkWithheld(t *testing.T, kind string, wanted pair) {
 		t.Fatalf("%s: a new template is not seen as one", kind)
 	}
 	if differs(t, p) {
-		t.Errorf("%s: what is ours of the live object differs from it", kind)
+		t.Errorf("%s: the extracted fields differ from the live object", kind)
 	}
 	template := set(p.live).Spec.Template.DeepCopy()
 	p.desired.(*appsv1ac.StatefulSetApplyConfiguration).Spec.WithReplicas(7)
 	if !differs(t, p) {
-		t.Errorf("%s: another size is no drift", kind)
+		t.Errorf("%s: changed replicas are not detected as drift", kind)
 	}
 	apply(t, p)
 	if differs(t, p) {
@@ -135,7 +131,7 @@ func checkWithheld(t *testing.T, kind string, wanted pair) {
 		t.Errorf("%s: a paused update changed the template (-before +after):\n%s", kind, diff)
 	}
 	if got := workload.VersionOf(set(p.live)); got != "3.9.5" {
-		t.Errorf("%s: the template that is held back makes the StatefulSet one of version %s", kind, got)
+		t.Errorf("%s: the withheld template changed the version to %s", kind, got)
 	}
 	apply(t, wanted)
 	if _, held := withhold(t, desired, wanted.live); held || differs(t, wanted) {
@@ -143,9 +139,7 @@ func checkWithheld(t *testing.T, kind string, wanted pair) {
 	}
 }
 
-// TestWithholdOnlyTemplates checks what is not held back: an edited template is
-// put right, and a size is a size.
-func TestWithholdOnlyTemplates(t *testing.T) {
+func TestWithholdAllowsScalingAndDriftCorrection(t *testing.T) {
 	in := ensembleOf(namespace(t))
 	servers, _ := sets(t, &in)
 	in.Replicas = 5
@@ -167,9 +161,8 @@ func TestWithholdOnlyTemplates(t *testing.T) {
 	}
 }
 
-// TestWithholdFromAStranger covers a StatefulSet of ours whose managed fields
-// somebody removed: its size must still be ours to set.
-func TestWithholdFromAStranger(t *testing.T) {
+// The operator must still be able to scale the StatefulSet.
+func TestWithholdWithoutManagedFields(t *testing.T) {
 	in := ensembleOf(namespace(t))
 	servers, _ := sets(t, &in)
 	in.Ensemble.Spec.Version = "3.9.6"

@@ -10,8 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// The API server allocates ports and addresses, and keeps some that are no longer asked for. Each
-// change must be seen, and be over after one write.
+// The API server keeps some allocated ports and addresses that are no longer requested. Each change must still converge in one write.
 func TestAServiceChangesTypeAndFamiliesInPlace(t *testing.T) {
 	ns, service := namespace(t), &corev1.Service{}
 	apply(t, pair{build(t, ensembleOf(ns)).ClientService, service})
@@ -44,7 +43,7 @@ func TestAServiceChangesTypeAndFamiliesInPlace(t *testing.T) {
 	}
 }
 
-// The API server refuses a list of families that is shorter than the Service's, but for SingleStack.
+// Except with SingleStack, the API server rejects a list of IP families that is shorter than the current one.
 func TestAServiceKeepsTheChosenFamilyFirst(t *testing.T) {
 	for _, families := range [][]corev1.IPFamily{{"IPv6", "IPv4"}, {"IPv4", "IPv6"}} {
 		ns := namespace(t)

@@ -8,10 +8,8 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
-// TakeOver gives owner the fields of an object that others wrote, but for its
-// metadata, as if owner had applied them. A tool that restores an object writes all of
-// it, and a field that owner then no longer wants would stay permanently as that of
-// another manager. Where owner has applied something already it is left as it is.
+// TakeOver transfers all managed fields except metadata to owner, unless owner has already applied some. A restore tool owns
+// every field of the objects that it creates, so owner could otherwise never remove one.
 func TakeOver(o metav1.Object, owner string) error {
 	if owned, err := ownedBy(o, owner); err != nil || !owned.Empty() {
 		return err
@@ -47,7 +45,7 @@ func TakeOver(o metav1.Object, owner string) error {
 	return nil
 }
 
-// split parts what an entry owns into the content of the object and its metadata.
+// split separates an entry's metadata fields from the rest.
 func split(entry metav1.ManagedFieldsEntry) (content, metadata *fieldpath.Set, err error) {
 	all := fieldpath.NewSet()
 	if err := all.FromJSON(bytes.NewReader(entry.FieldsV1.GetRawBytes())); err != nil {

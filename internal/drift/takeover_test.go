@@ -10,10 +10,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// TestWhatIsTakenOverIsAsIfApplied restores each object under other hands and takes it
-// over: after one apply nothing differs, nobody else owns any of it but the metadata,
-// and a StatefulSet keeps its template.
-func TestWhatIsTakenOverIsAsIfApplied(t *testing.T) {
+// After a restore by another field manager, a takeover and one apply, there must be no drift or template change, and the
+// other manager may own only metadata.
+func TestTakeOverTransfersFieldOwnership(t *testing.T) {
 	in := ensembleOf(namespace(t), full)
 	for name, p := range pairs(t, in) {
 		t.Run(name, func(t *testing.T) {
@@ -46,17 +45,17 @@ func TestWhatIsTakenOverIsAsIfApplied(t *testing.T) {
 				t.Errorf("taking over what is as desired changed it: generation %d, was %d", now, generation)
 			}
 			if p.live.GetAnnotations()["theirs"] != "stays" {
-				t.Error("an annotation of somebody else is gone")
+				t.Error("another manager's annotation was removed")
 			}
 			for _, entry := range p.live.GetManagedFields() {
 				owns := string(entry.FieldsV1.GetRawBytes())
 				if entry.Manager == "restore" && (strings.Contains(owns, `"f:spec"`) || strings.Contains(owns, `"f:data"`)) {
-					t.Errorf("who restored it still owns %s", owns)
+					t.Errorf("the restore tool still owns %s", owns)
 				}
 			}
 			before := p.live.GetResourceVersion()
 			if err := drift.TakeOver(p.live, v1alpha1.FieldOwner); err != nil || p.live.GetResourceVersion() != before {
-				t.Errorf("what is owned already is left alone: %v", err)
+				t.Errorf("a second takeover must change nothing: %v", err)
 			}
 		})
 	}
