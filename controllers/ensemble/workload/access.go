@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// CredentialsHashAnnotation is on the Pod template, so that other users of SASL make every member outdated.
+// CredentialsHashAnnotation is on the Pod template, so that a change of the SASL credentials triggers a rolling update.
 const CredentialsHashAnnotation = "zkensemble.dev/sasl-hash" //nolint:gosec // It is a name.
 
 const (
@@ -22,7 +22,7 @@ const (
 	tunnelPort = "tunnel"
 )
 
-// WantedAccess is how an ensemble is to let clients in.
+// WantedAccess returns the client access that the spec requests.
 func WantedAccess(e *v1alpha1.ZooKeeperEnsemble) zkconfig.ClientAccess {
 	clients := secureClients(e)
 	if clients == nil {
@@ -33,7 +33,7 @@ func WantedAccess(e *v1alpha1.ZooKeeperEnsemble) zkconfig.ClientAccess {
 	}
 }
 
-// AccessOf is how the server of a Pod lets clients in. With TLS its agent has a tunnel for the operator.
+// AccessOf returns the client access that a Pod is configured for. The agent's tunnel flag indicates TLS.
 func AccessOf(pod *corev1.PodSpec) zkconfig.ClientAccess {
 	access := zkconfig.ClientAccess{
 		TLS:           argument(pod, agentapi.FlagTunnel) != "",
@@ -46,13 +46,13 @@ func AccessOf(pod *corev1.PodSpec) zkconfig.ClientAccess {
 	return access
 }
 
-// WantsCertificates reports whether members are to complete no handshake with a client that has no certificate.
+// WantsCertificates reports whether the spec requires client certificates.
 func WantsCertificates(e *v1alpha1.ZooKeeperEnsemble) bool {
 	clients := secureClients(e)
 	return clients != nil && clients.ClientCertificates == v1alpha1.ClientCertificatesRequired
 }
 
-// ClientPort is the port of clients that are not told which one to take.
+// ClientPort returns the default port for clients.
 func (in Input) ClientPort() int32 {
 	if in.PlaintextClosed {
 		return v1alpha1.SecurePort
@@ -60,7 +60,7 @@ func (in Input) ClientPort() int32 {
 	return v1alpha1.ClientPort
 }
 
-// clientPorts are the ports of a Service for clients. Each leads to the Pods that have it.
+// clientPorts returns the ports of a client Service. Each routes only to the Pods that declare it.
 func (in Input) clientPorts() (ports []*corev1ac.ServicePortApplyConfiguration) {
 	if !in.PlaintextClosed {
 		ports = append(ports, servicePort(clientPort, v1alpha1.ClientPort))
@@ -75,9 +75,9 @@ func addFlag(server *corev1ac.ContainerApplyConfiguration, flag, value string) {
 	server.WithCommand("--" + flag + "=" + value)
 }
 
-// addAccess tells the agent whom its server lets in.
+// addAccess configures the agent's client access flags and ports.
 func addAccess(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
-	server, asked := &spec.Containers[0], &in.Ensemble.Spec.Authentication
+	server, auth := &spec.Containers[0], &in.Ensemble.Spec.Authentication
 	if WantsClientTLS(in.Ensemble) {
 		addFlag(server, agentapi.FlagTunnel, fmt.Sprintf(":%d", agentapi.TunnelPort))
 		server.WithPorts(containerPort(tunnelPort, agentapi.TunnelPort))
@@ -85,22 +85,22 @@ func addAccess(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	if in.Access.TLSOnly {
 		addFlag(server, agentapi.FlagTLSOnly, "true")
 	}
-	if in.Access.TLSOnly || in.Access.Unadvertised { // Services and the network policy know the port by its name
+	if in.Access.TLSOnly || in.Access.Unadvertised { // Services and the NetworkPolicy refer to the port by name
 		server.Ports = slices.DeleteFunc(server.Ports, func(p corev1ac.ContainerPortApplyConfiguration) bool { return *p.Name == clientPort })
 	}
 	if in.Access.Authenticated {
-		schemes := "x509" // by which the agent comes
-		if slices.Contains(asked.RequireAnyOf, v1alpha1.SchemeSASL) {
+		schemes := "x509" // used by the agent
+		if slices.Contains(auth.RequireAnyOf, v1alpha1.SchemeSASL) {
 			schemes = "sasl,x509"
 		}
 		addFlag(server, agentapi.FlagRequire, schemes)
 	}
-	if asked.SASL != nil {
-		addSASL(spec, asked.SASL)
+	if auth.SASL != nil {
+		addSASL(spec, auth.SASL)
 	}
 }
 
-// addSASL mounts what a server checks logins with. A Pod is started also while that is missing.
+// addSASL mounts the SASL credentials. They are optional, so the Pod starts without them.
 func addSASL(spec *corev1ac.PodSpecApplyConfiguration, sasl *v1alpha1.SASL) {
 	server, secret := &spec.Containers[0], corev1ac.SecretProjection().WithOptional(true)
 	sources := corev1ac.ProjectedVolumeSource().WithSources(corev1ac.VolumeProjection().WithSecret(secret))
@@ -118,7 +118,7 @@ func addSASL(spec *corev1ac.PodSpecApplyConfiguration, sasl *v1alpha1.SASL) {
 	server.WithVolumeMounts(mount(saslVolume, agentapi.SASLDir).WithReadOnly(true))
 }
 
-// saslFlags tell the JVM where the files of SASL are.
+// saslFlags returns the JVM flags that locate the SASL files.
 func saslFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	sasl := e.Spec.Authentication.SASL
 	if sasl == nil {
@@ -131,7 +131,7 @@ func saslFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	return flags
 }
 
-// checkSASL refuses names that no object has, versions that mix users up, and flags that would replace the files of SASL.
+// checkSASL rejects invalid object names, versions that allow impersonation, and flags that override the SASL files.
 func checkSASL(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	path, sasl := spec.Child("authentication", "sasl"), e.Spec.Authentication.SASL
 	if sasl == nil {
@@ -155,8 +155,8 @@ func checkSASL(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList 
 	return found
 }
 
-// checkAgentsTLS refuses properties with which the agent might complete no handshake with its
-// server. Where credentials are required the operator would have no session, not even to put them right.
+// checkAgentsTLS rejects properties that could break the agent's TLS handshake with its server. If authentication is
+// required, the operator would then have no session, which it also needs to revert the change.
 func checkAgentsTLS(config *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found field.ErrorList) {
 	if wanted := WantedAccess(e); !wanted.Authenticated && (!wanted.TLSOnly || !WantsCertificates(e)) {
 		return nil

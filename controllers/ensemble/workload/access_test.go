@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func TestWhatWouldUndoAuthenticationIsRefused(t *testing.T) {
+func TestSettingsThatBreakAuthenticationAreRejected(t *testing.T) {
 	t.Parallel()
 	type spec = v1alpha1.ZooKeeperEnsembleSpec
 	for want, change := range map[string]func(*spec){

@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-func TestAMemberIsAskedInItsFamily(t *testing.T) {
+func TestMemberAddressMatchesIPFamily(t *testing.T) {
 	t.Parallel()
 	both := []corev1.PodIP{{IP: "10.0.0.1"}, {IP: "fd00::1"}}
 	for _, c := range []struct {
@@ -25,7 +25,7 @@ func TestAMemberIsAskedInItsFamily(t *testing.T) {
 			Status: corev1.PodStatus{PodIP: c.ips[0].IP, PodIPs: c.ips},
 		}
 		if got := workload.AddressOf(pod); got != c.want {
-			t.Errorf("%s with %v is asked at %s, want %s", c.flag, c.ips, got, c.want)
+			t.Errorf("%s with %v: got address %s, want %s", c.flag, c.ips, got, c.want)
 		}
 	}
 }

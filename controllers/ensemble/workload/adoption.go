@@ -13,10 +13,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// CheckAdoption says what of a StatefulSet is not as the ensemble's own would be,
-// of all that Kubernetes never changes: which Pods it has, how they are named, and
-// on which volumes they run. Any other difference is put right once it is the ensemble's.
-// Sizes and StorageClasses may differ, because they change PVC by PVC.
+// CheckAdoption rejects a StatefulSet whose selector, Pod names, server IDs or volumes do not match the ensemble. Other
+// differences are corrected after adoption. Sizes and StorageClasses may differ, because they change PVC by PVC.
 func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) error {
 	g := voters(e.Name)
 	if live.Name == ObserversName(e.Name) {
@@ -45,9 +43,8 @@ func CheckAdoption(e *v1alpha1.ZooKeeperEnsemble, live *appsv1.StatefulSet) erro
 		"delete it, which keeps its PVCs unless its retention policy is Delete, or correct spec.storage", live.Name, differs)
 }
 
-// sameClaims reports whether a StatefulSet makes the claims that the ensemble's own
-// would make, of any size and class. One that asks for a block device, for a copy of something
-// or for certain volumes would give a new member what is not blank.
+// sameClaims reports whether the PVC templates match the ensemble's, ignoring size and class. It rejects block devices, data
+// sources and preselected volumes, because a new member needs an empty file system.
 func sameClaims(e *v1alpha1.ZooKeeperEnsemble, g group, live []corev1.PersistentVolumeClaim) bool {
 	wanted := newClaims(e, g)
 	if len(live) != len(wanted) {
@@ -57,16 +54,15 @@ func sameClaims(e *v1alpha1.ZooKeeperEnsemble, g group, live []corev1.Persistent
 		have := &live[i]
 		if have.Name != *want.Name || !maps.Equal(have.Labels, want.Labels) ||
 			!equality.Semantic.DeepEqual(have.Spec.AccessModes, want.Spec.AccessModes) ||
-			!asksForAnyFileSystem(&have.Spec) {
+			!isPlainFilesystem(&have.Spec) {
 			return false
 		}
 	}
 	return true
 }
 
-// asksForAnyFileSystem reports whether a claim asks for a file system, and for none in
-// particular.
-func asksForAnyFileSystem(claim *corev1.PersistentVolumeClaimSpec) bool {
+// isPlainFilesystem reports whether a PVC requests a file system without selecting a volume or data source.
+func isPlainFilesystem(claim *corev1.PersistentVolumeClaimSpec) bool {
 	return (claim.VolumeMode == nil || *claim.VolumeMode == corev1.PersistentVolumeFilesystem) &&
 		claim.VolumeName == "" && claim.Selector == nil && claim.DataSource == nil && claim.DataSourceRef == nil
 }

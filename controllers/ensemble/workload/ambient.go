@@ -13,7 +13,7 @@ import (
 )
 
 // ambientIngress returns the rules that Istio's ambient mode needs beside the given ones. Its tunnel
-// leads to every port of a member. So it is open to everybody only while the client ports are, and
+// leads to every port of a member. So it is open to all sources only while the client ports are, and
 // otherwise to the peers that some rule names.
 func ambientIngress(
 	in Input, rules []*networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration,

@@ -19,15 +19,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// BootstrapName names the Job that gives an ensemble the tree of spec.bootstrap.archive.
+// BootstrapName returns the name of the Job that restores spec.bootstrap.archive.
 func BootstrapName(ensemble string) string { return ensemble + "-bootstrap" }
 
-// hasStore reports whether an archiver or a Job comes to the members' agents.
+// hasStore reports whether an archiver or a restore Job connects to the agents.
 func hasStore(e *v1alpha1.ZooKeeperEnsemble) bool {
 	return e.Spec.Backup != nil || e.Spec.Bootstrap.Archive != nil
 }
 
-// archiveIngress lets the ensemble's own archiver and Jobs to the agents.
+// archiveIngress allows the ensemble's archiver and Jobs to reach the agents.
 func archiveIngress(ensemble string) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
 	return networkingv1ac.NetworkPolicyIngressRule().
 		WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(agentapi.ArchivePort))).
@@ -35,7 +35,7 @@ func archiveIngress(ensemble string) *networkingv1ac.NetworkPolicyIngressRuleApp
 			WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(map[string]string{v1alpha1.LabelArchiveOf: ensemble})))
 }
 
-// checkBackup refuses what no archiver could run with, and servers whose files it could not read.
+// checkBackup rejects invalid backup settings, and server properties that make the data files unreadable for the archiver.
 func checkBackup(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) (found field.ErrorList) {
 	if source := e.Spec.Bootstrap.Archive; source != nil && source.Store != nil {
 		found = checkStore(spec.Child("bootstrap", "archive", "store"), source.Store)
@@ -78,7 +78,7 @@ func checkStore(path *field.Path, store *v1alpha1.Store) field.ErrorList {
 	)
 }
 
-// checkEncryption finds what no pattern does, such as a key with one wrong character.
+// checkEncryption finds errors that the schema's pattern cannot, such as a bad key checksum.
 func checkEncryption(path *field.Path, e *v1alpha1.BackupEncryption) field.ErrorList {
 	if e == nil {
 		return nil

@@ -15,7 +15,7 @@ func bucket() v1alpha1.Store {
 
 func backedUp(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = &v1alpha1.Backup{Store: bucket()} }
 
-func TestMembersOpenOnePortForAStoreAndKnowNothingOfIt(t *testing.T) {
+func TestMembersOpenArchivePortWithoutStoreSettings(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(*v1alpha1.ZooKeeperEnsembleSpec)
@@ -46,7 +46,7 @@ func TestMembersOpenOnePortForAStoreAndKnowNothingOfIt(t *testing.T) {
 	}
 }
 
-func TestWrongBackups(t *testing.T) {
+func TestInvalidBackupSpecIsRejected(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*v1alpha1.ZooKeeperEnsembleSpec){
 		`spec.backup.schedule: Invalid value: "0 24 * * *": end of range (24) above maximum (23)`: func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup.Schedule = "0 24 * * *" },

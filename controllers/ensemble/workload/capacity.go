@@ -9,33 +9,32 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// What a znode takes at least beside its path and its data. A restore that is refused in a disaster
-// is worse than one that fails, so nothing is added for growth, requests or the garbage collector.
+// Minimum bytes per znode, excluding its path and data. There is no margin for growth, requests or garbage collection,
+// because in a disaster a wrongly rejected restore is worse than a failed one.
 const (
-	inSnapshot = 76  // two lengths, the key of its ACL and its stat
-	inHeap     = 200 // 3.7.2 and 3.9.5 take 267 bytes or more for one without data, with compressed pointers
+	snapshotOverhead = 76  // two lengths, the key of its ACL and its stat
+	heapOverhead     = 200 // 3.7.2 and 3.9.5 take 267 bytes or more for one without data, with compressed pointers
 )
 
-// Capacity is what the members of an ensemble have for a tree beside their data.
+// Capacity describes the resources that are available for a restore.
 type Capacity struct {
-	// Config is that of the ensemble.
 	Config *Config
-	// Serves says that clients are served, or may be in a moment. Otherwise there is no service to lose, and only the
-	// first member has to take the tree.
+	// Serves is true if the ensemble is serving clients or may be soon. Otherwise a restore causes no outage, and the data only
+	// has to fit on the first member.
 	Serves bool
-	// Free is what the agents tell, by the names of their Pods. A member that tells nothing lacks nothing.
+	// Free is the free disk space by Pod name. A member without an entry is assumed to have enough.
 	Free map[string]*agentapi.Free
 }
 
-// Lack says why a state certainly does not fit and what a person can do, or "".
+// Lack explains why a backup cannot fit and how to fix that. It returns "" if the backup may fit.
 func (c Capacity) Lack(size v1alpha1.RestoreSize) string {
 	lacks := []string{c.Config.Limits().Lack(size.TTLNodes, size.LargestRecordBytes), c.lackOfHeap(size), c.lackOfDisk(size)}
 	return strings.Join(slices.DeleteFunc(lacks, func(lack string) bool { return lack == "" }), "; and ")
 }
 
-// lackOfHeap goes by the specification, since all members of a new life start with it.
+// lackOfHeap uses the heap in the spec, because a restore restarts all members with it.
 func (c Capacity) lackOfHeap(size v1alpha1.RestoreSize) string {
-	e, needed := c.Config.ensemble, size.TreeBytes+inHeap*size.Nodes
+	e, needed := c.Config.ensemble, size.TreeBytes+heapOverhead*size.Nodes
 	const lack = "the tree takes at least %d MiB of heap, and the %s have %d MiB: raise %s, or the memory in %s, to well above that"
 	switch voters, observers := heapMiB(e), heapMiB(forObservers(e)); {
 	case needed > voters*mebi:
@@ -47,12 +46,11 @@ func (c Capacity) lackOfHeap(size v1alpha1.RestoreSize) string {
 	}
 }
 
-// lackOfDisk counts one snapshot of the tree for each member, and the files of the backup as well for the
-// first. The preallocation of a log takes no blocks.
+// lackOfDisk requires space for one snapshot on each member, plus the backup's files on the first. Log preallocation is sparse.
 func (c Capacity) lackOfDisk(size v1alpha1.RestoreSize) string {
-	e, snapshot := c.Config.ensemble, size.TreeBytes+inSnapshot*size.Nodes
+	e, snapshot := c.Config.ensemble, size.TreeBytes+snapshotOverhead*size.Nodes
 	if method, _ := c.Config.Properties.Get("snapshot.compression.method"); method != "" {
-		snapshot = 0 // nobody knows how small it gets
+		snapshot = 0 // the compressed size is unknown
 	}
 	first := agentapi.Free{Data: snapshot + size.SnapshotBytes, Log: size.LogBytes}
 	if e.Spec.Storage.Log == nil {
@@ -101,7 +99,7 @@ func (c Capacity) shortVolumes(pod string, needed agentapi.Free) (short []string
 
 func inMiB(bytes int64) int64 { return (bytes + mebi - 1) / mebi }
 
-// roughly keeps two digits of a number that changes with every write, so that a status seldom does.
+// roughly rounds down to two significant digits, so that the status does not change with every write.
 func roughly(n int64) int64 {
 	if n < 100 {
 		return n
@@ -109,11 +107,11 @@ func roughly(n int64) int64 {
 	return roughly(n/10) * 10
 }
 
-// Some lists the first three of some texts, so that what follows them still fits into a line of the status.
+// Some joins the first three texts and counts the rest, to keep status messages short.
 func Some(texts []string) string {
-	const most = 3
-	if len(texts) <= most {
+	const limit = 3
+	if len(texts) <= limit {
 		return strings.Join(texts, ", ")
 	}
-	return fmt.Sprintf("%s (and %d more)", strings.Join(texts[:most], ", "), len(texts)-most)
+	return fmt.Sprintf("%s (and %d more)", strings.Join(texts[:limit], ", "), len(texts)-limit)
 }

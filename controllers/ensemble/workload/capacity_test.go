@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
+func TestCapacityRejectsOnlyRestoresThatCannotFit(t *testing.T) {
 	t.Parallel()
 	// Its snapshot has 176 MiB, and it takes 300 MiB of heap.
 	size := v1alpha1.RestoreSize{SnapshotBytes: 150 * mebi, LogBytes: 40 * mebi, TreeBytes: 100 * mebi, Nodes: mebi}
@@ -24,7 +24,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 	}{
 		"just enough":       {func(*v1alpha1.ZooKeeperEnsembleSpec, *Capacity) {}, ""},
 		"older agents":      {func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Free = nil }, ""},
-		"a voter that goes": {func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Free["zk-3"] = &agentapi.Free{} }, ""},
+		"a departing voter": {func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Free["zk-3"] = &agentapi.Free{} }, ""},
 		"the first member": {
 			func(_ *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) { r.Serves = false; r.Free["zk-0"].Data-- },
 			"zk-0 needs at least 366 MiB on its data volume and has 360 MiB free: raise the size in spec.storage, or delete version-2.before-*",
@@ -36,7 +36,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 				free.Data = 0
 			}
 		}, "zk-2 needs at least 176 MiB on its data volume and has 0 MiB free (and 1 more): raise"},
-		"others, while nobody is served": {func(s *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) {
+		"other members of an unavailable ensemble": {func(s *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) {
 			r.Serves, r.Free["zk-1"].Data, s.Observers.HeapMiB = false, 0, 64
 		}, ""},
 		"compressed snapshots": {func(s *v1alpha1.ZooKeeperEnsembleSpec, r *Capacity) {
@@ -50,7 +50,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 			"at least 300 MiB of heap, and the voters have 299 MiB: raise spec.jvm.heapMiB",
 		},
 		"the observers' heap": {func(s *v1alpha1.ZooKeeperEnsembleSpec, _ *Capacity) { s.Observers.HeapMiB = 299 }, "the observers have 299 MiB: raise spec.observers.heapMiB"},
-		"that of no observer": {func(s *v1alpha1.ZooKeeperEnsembleSpec, _ *Capacity) {
+		"the observers' heap without observers": {func(s *v1alpha1.ZooKeeperEnsembleSpec, _ *Capacity) {
 			s.Observers.Replicas, s.Observers.HeapMiB = 0, 64
 		}, ""},
 	} {
@@ -62,7 +62,7 @@ func TestOnlyATreeThatCannotFitIsRefused(t *testing.T) {
 		c.change(&e.Spec, &room)
 		room.Config = ConfigOf(e)
 		if got := room.Lack(size); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%s: it lacks %q, want %q", name, got, c.want)
+			t.Errorf("%s: Lack() = %q, want %q", name, got, c.want)
 		}
 	}
 }

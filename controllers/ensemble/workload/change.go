@@ -12,8 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// CheckVersion refuses a version that servers of one of the given versions cannot
-// be replaced by, one at a time. A server's answer that is no version is ignored.
+// CheckVersion rejects a version that a rolling update cannot reach from one of the running versions. It ignores unparsable versions.
 func CheckVersion(from []string, to string) error {
 	target, err := zkconfig.ParseVersion(to)
 	if err != nil {
@@ -32,9 +31,8 @@ func CheckVersion(from []string, to string) error {
 	return nil
 }
 
-// CheckChange refuses properties that cannot follow those of a live
-// ConfigMap on volumes that hold data, or that servers of before and after could
-// not talk to each other with.
+// CheckChange rejects changes from a live ConfigMap that are incompatible with existing data, or with servers that still run
+// the old properties.
 func (c *Config) CheckChange(live *corev1.ConfigMap) error {
 	if live.Data[agentapi.ZooCfg] == c.rendered()[agentapi.ZooCfg] {
 		return nil
@@ -64,7 +62,7 @@ func (c *Config) CheckChange(live *corev1.ConfigMap) error {
 	return found.ToAggregate()
 }
 
-// PropertiesOf are those that a live ConfigMap gives to its servers.
+// PropertiesOf parses the zoo.cfg in a ConfigMap.
 func PropertiesOf(live *corev1.ConfigMap) (zkconfig.Properties, error) {
 	properties, err := zkconfig.Parse(live.Data[agentapi.ZooCfg])
 	if err != nil {
@@ -73,7 +71,7 @@ func PropertiesOf(live *corev1.ConfigMap) (zkconfig.Properties, error) {
 	return properties, nil
 }
 
-// pathOf is the field by which a property is set.
+// pathOf returns the spec field that sets a property.
 func pathOf(key string) *field.Path {
 	if definition, ok := catalogue.Lookup(key); ok && FieldOf(definition) != "" {
 		return field.NewPath(FieldOf(definition))

@@ -10,8 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// TestCheckVersion judges a version by those that run, in the middle of a roll
-// by both.
+// During a rolling update, the target must be compatible with both running versions.
 func TestCheckVersion(t *testing.T) {
 	t.Parallel()
 	cases := []struct {
@@ -22,14 +21,14 @@ func TestCheckVersion(t *testing.T) {
 	}{
 		{"nothing runs yet", nil, "3.7.2", ""},
 		{"the version that runs", []string{"3.9.5"}, "3.9.5", ""},
-		{"the next line", []string{"3.7.2"}, "3.8.6", ""},
-		{"one line back", []string{"3.9.5"}, "3.8.6", ""},
-		{"a line left out", []string{"3.7.2"}, "3.9.5", "spec.version: Invalid value: \"3.9.5\": cannot change from the running version 3.7.2: only consecutive minor versions are tested together: change to 3.8 first"},
-		{"two lines back", []string{"3.9.5"}, "3.7.2", "change to 3.8 first"},
-		{"on before the roll to the line below is over", []string{"3.8.6", "3.7.2", "3.8.6"}, "3.9.5", "cannot change from the running version 3.7.2"},
-		{"back from the middle of a roll", []string{"3.8.6", "3.7.2", "3.7.2"}, "3.7.2", ""},
-		{"from a build that says no version", []string{"nightly", ""}, "3.9.5", ""},
-		{"from a line that nobody knows", []string{"3.4.14"}, "3.7.2", "ZooKeeper 3.4.14 is unknown"},
+		{"the next minor version", []string{"3.7.2"}, "3.8.6", ""},
+		{"one minor version back", []string{"3.9.5"}, "3.8.6", ""},
+		{"a skipped minor version", []string{"3.7.2"}, "3.9.5", "spec.version: Invalid value: \"3.9.5\": cannot change from the running version 3.7.2: only consecutive minor versions are tested together: change to 3.8 first"},
+		{"two minor versions back", []string{"3.9.5"}, "3.7.2", "change to 3.8 first"},
+		{"a second upgrade during a rolling update", []string{"3.8.6", "3.7.2", "3.8.6"}, "3.9.5", "cannot change from the running version 3.7.2"},
+		{"a rollback during a rolling update", []string{"3.8.6", "3.7.2", "3.7.2"}, "3.7.2", ""},
+		{"from an unparsable version", []string{"nightly", ""}, "3.9.5", ""},
+		{"from an unknown minor version", []string{"3.4.14"}, "3.7.2", "ZooKeeper 3.4.14 is unknown"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -39,7 +38,6 @@ func TestCheckVersion(t *testing.T) {
 	}
 }
 
-// TestCheckConfigChange judges properties by those that run.
 func TestCheckConfigChange(t *testing.T) {
 	t.Parallel()
 	config := func(pairs ...string) func(*v1alpha1.ZooKeeperEnsembleSpec) {
@@ -58,11 +56,11 @@ func TestCheckConfigChange(t *testing.T) {
 	}{
 		{"nothing", config(), config(), ""},
 		{"everything the same", everything, everything, ""},
-		{"a property that a restart brings in", config(), config("snapCount", "50000", "tickTime", "3000"), ""},
+		{"a property that needs a restart", config(), config("snapCount", "50000", "tickTime", "3000"), ""},
 		{"a property taken out", config("snapCount", "50000"), config(), ""},
 		{"the log moved to another volume", config(), withLog, "spec.storage.log: Invalid value: \"/datalog\": cannot change from \"/data\": If it is changed without moving the log files"},
-		{"a property that no roll can change", config(), config("emulate353TTLNodes", "true"), "spec.config[emulate353TTLNodes]"},
-		{"such a property written out as it was", config(), config("emulate353TTLNodes", "false"), ""},
+		{"an immutable property", config(), config("emulate353TTLNodes", "true"), "spec.config[emulate353TTLNodes]"},
+		{"an immutable property set to its default", config(), config("emulate353TTLNodes", "false"), ""},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -90,8 +88,7 @@ func configMap(t *testing.T, in workload.Input) *corev1.ConfigMap {
 	return config
 }
 
-// expectRefusal compares an error with what it should say; empty when there should be
-// none.
+// expectRefusal checks that err contains want, or is nil if want is empty.
 func expectRefusal(t *testing.T, err error, want string) {
 	t.Helper()
 	switch {

@@ -10,19 +10,19 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// Annotations of a volume claim that list the keys which came from the spec. Only these keys are
-// ever removed: Kubernetes and other controllers keep theirs on the same claim.
+// These PVC annotations list the keys that came from the spec. Only those are ever removed, because other controllers also
+// set labels and annotations.
 const (
 	addedLabelsAnnotation      = "zkensemble.dev/added-labels"
 	addedAnnotationsAnnotation = "zkensemble.dev/added-annotations"
 )
 
-// SetClaimMetadata gives a claim of a volume, data or log, the labels and annotations of the spec,
-// and removes those of an earlier spec. The StatefulSet cannot do that: its templates never change.
+// SetClaimMetadata sets the spec's labels and annotations on a data or log PVC, and removes those of an earlier spec. The
+// StatefulSet cannot do that, because its PVC templates are immutable.
 func SetClaimMetadata(e *v1alpha1.ZooKeeperEnsemble, volume string, claim *metav1.ObjectMeta) {
 	replace := func(list string, has, wants map[string]string, set func(*metav1.ObjectMeta, string, string)) {
 		for key := range strings.SplitSeq(claim.Annotations[list], ",") {
-			if !strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/") && key != managedByLabel { // anybody may have edited the list
+			if !strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/") && key != managedByLabel { // the list is untrusted
 				delete(has, key)
 			}
 		}

@@ -5,10 +5,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// newest is the release that the tests of properties judge for.
+// newest is the ZooKeeper version that the property tests use.
 const newest = "3.9.5"
 
-// ensembleWith is an ensemble of three with some properties.
+// ensembleWith returns a three-member ensemble with the given spec.config.
 func ensembleWith(properties map[string]string) *v1alpha1.ZooKeeperEnsemble {
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	e.Name, e.Namespace = "zk", "default"
@@ -16,7 +16,6 @@ func ensembleWith(properties map[string]string) *v1alpha1.ZooKeeperEnsemble {
 	return e
 }
 
-// configFindings are those about the properties of such an ensemble.
 func configFindings(properties map[string]string) []lint.Finding {
 	return ConfigOf(ensembleWith(properties)).Findings
 }

@@ -155,7 +155,7 @@ const (
 
 // NextDefaults returns the defaults for the next Pod template of an ensemble whose StatefulSet
 // exists. They stay as they are unless the members are restarted anyway: because the template
-// changes, or because somebody ran kubectl rollout restart.
+// changes, or because a user ran kubectl rollout restart.
 func NextDefaults(in Input, restart RolloutRestart) DefaultSet {
 	recorded, held := DefaultsOf(in.Live), ParseDefaults(in.Live.Annotations[heldDefaultsAnnotation])
 	heldHash := in.Live.Annotations[heldHashAnnotation]

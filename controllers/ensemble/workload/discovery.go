@@ -9,9 +9,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// discovery tells applications where the ensemble is, in words that they can take over as
-// environment variables. All of it follows from names and the specification, and only the list
-// of the voters changes when the ensemble is scaled.
+// discovery builds the ConfigMap with connection settings, whose keys are valid environment variable names. Scaling changes
+// only the voter lists.
 func discovery(in Input) *corev1ac.ConfigMapApplyConfiguration {
 	e := in.Ensemble
 	host := fmt.Sprintf("%s.%s.svc", e.Name, e.Namespace)

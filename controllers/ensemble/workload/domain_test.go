@@ -9,7 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// TestDomainOf holds that a domain is read off our own servers only.
+// Only the host names of this ensemble's members yield a cluster domain.
 func TestDomainOf(t *testing.T) {
 	t.Parallel()
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Name: "zk", Namespace: "ns"}}
@@ -29,6 +29,6 @@ func TestDomainOf(t *testing.T) {
 	}
 	in := Input{Ensemble: e, Replicas: 3, ClusterDomain: "k8s.example"}
 	if got := DomainOf(e, FormationMembership(in)); got != "k8s.example" {
-		t.Errorf("what we write we read: %q", got)
+		t.Errorf("a generated host name yields the domain %q", got)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-// The keys to remove are listed in an annotation. A claim without its labels would be a foreign one.
-func TestAnEditedListTakesNoIdentityFromAClaim(t *testing.T) {
+// An annotation lists the keys to remove. Without its labels, the operator would no longer recognize the PVC.
+func TestEditedKeyListCannotRemoveOperatorLabelsFromPVC(t *testing.T) {
 	t.Parallel()
 	identity := workload.Selector("zk")
 	maps.Copy(identity, workload.ManagedLabels())
@@ -28,11 +28,11 @@ func TestAnEditedListTakesNoIdentityFromAClaim(t *testing.T) {
 	}
 	e.Spec.Storage.Data.Labels = nil
 	if workload.SetClaimMetadata(e, workload.DataVolume, claim); !maps.Equal(claim.Labels, identity) || len(claim.Annotations) > 0 {
-		t.Errorf("the claim has %v and %v", claim.Labels, claim.Annotations)
+		t.Errorf("the PVC has %v and %v", claim.Labels, claim.Annotations)
 	}
 }
 
-func TestTheServiceOfAMemberSelectsItsPodAlone(t *testing.T) {
+func TestMemberServiceSelectsOnlyItsPod(t *testing.T) {
 	t.Parallel()
 	in := input()
 	in.Ensemble.Spec.Services.Members = &v1alpha1.ClientService{}

@@ -15,8 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// check refuses the properties that a server would not accept, would
-// silently ignore, or that are not the user's to set.
+// check rejects properties that are invalid, have no effect, or are reserved for the operator.
 func (c *Config) check(path *field.Path) field.ErrorList {
 	var found field.ErrorList
 	for _, finding := range c.Findings {
@@ -34,21 +33,21 @@ func (c *Config) check(path *field.Path) field.ErrorList {
 		if finding.Rule == lint.OperatorOwned {
 			found = append(found, field.Forbidden(where, text))
 		} else {
-			found = append(found, field.Invalid(where, c.shown(finding.Key), text))
+			found = append(found, field.Invalid(where, c.redacted(finding.Key), text))
 		}
 	}
 	return append(found, c.checkSize(path)...)
 }
 
-// shown is the value of a property for a status and a log, which many read.
-func (c *Config) shown(key string) any {
+// redacted returns a property's value for the status and the log, unless it is secret.
+func (c *Config) redacted(key string) any {
 	if catalogue.IsSecret(key) {
 		return field.OmitValueType{}
 	}
 	return c.ensemble.Spec.Config[key]
 }
 
-// Warnings are what in the whole specification is accepted, but unwise, one line each.
+// Warnings returns one line for each valid but risky setting in the spec.
 func (c *Config) Warnings() []string {
 	var warnings []string
 	for _, finding := range c.Findings {
@@ -61,8 +60,7 @@ func (c *Config) Warnings() []string {
 	return slices.Concat(warnings, HeapWarnings(c.ensemble), ignoredMaxBuffer(c.ensemble), missingFixes(c.ensemble))
 }
 
-// unprotected says what a specification gives up by its own choice. With encrypted, members
-// accept nobody else.
+// unprotected warns about protections that the spec disables. encrypted means that quorum TLS authenticates the members.
 func unprotected(s *v1alpha1.ZooKeeperEnsembleSpec, encrypted bool) []string {
 	context := cmp.Or(s.Pod.SecurityContext, &corev1.PodSecurityContext{})
 	var warnings []string
@@ -110,17 +108,16 @@ func unprotected(s *v1alpha1.ZooKeeperEnsembleSpec, encrypted bool) []string {
 	return warnings
 }
 
-// enablesJMX reports whether a variable of a specification turns JMX on, or may: the
-// start script leaves it off only for a value that is neither empty nor "false", and
-// the value of another object, or of another variable, is not known here.
+// enablesJMX reports whether a variable may enable JMX. The start script disables JMX only if JMXDISABLE is neither empty
+// nor "false", and values from other objects or variables are unknown here.
 func enablesJMX(v corev1.EnvVar) bool {
 	return v.Name == jmxDisable && (v.Value == "" || v.Value == "false" || strings.Contains(v.Value, "$("))
 }
 
-// opensPort reports whether a flag lets others into the Java virtual machine.
+// opensPort reports whether a flag enables remote JMX or a debugger.
 func opensPort(flag string) bool {
-	return slices.ContainsFunc([]string{"-Dcom.sun.management.jmxremote", "-agentlib:jdwp", "-Xrunjdwp"}, func(door string) bool {
-		return strings.HasPrefix(flag, door)
+	return slices.ContainsFunc([]string{"-Dcom.sun.management.jmxremote", "-agentlib:jdwp", "-Xrunjdwp"}, func(prefix string) bool {
+		return strings.HasPrefix(flag, prefix)
 	})
 }
 

@@ -11,11 +11,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// group is one of the two kinds of members. Each has a StatefulSet and a budget
-// of its own, both of the same name. The members are alike but for [forObservers].
+// group is either the voters or the observers. Each has its own StatefulSet and PDB. Their specs differ only by [forObservers].
 type group struct {
 	ensemble  string
-	name      string // of the StatefulSet and the budget
+	name      string // of the StatefulSet and the PDB
 	component string // the value of the component label
 	role      zkconfig.Role
 }
@@ -38,7 +37,7 @@ func (g group) id(e *v1alpha1.ZooKeeperEnsemble, ordinal int32) int64 {
 	return VoterID(e, ordinal)
 }
 
-// selection selects the Pods and volume claims of the group.
+// selection returns the labels that select the group's Pods and PVCs.
 func (g group) selection() map[string]string {
 	return map[string]string{
 		v1alpha1.LabelEnsemble:  g.ensemble,
@@ -51,9 +50,7 @@ func (g group) selector() *metav1ac.LabelSelectorApplyConfiguration {
 	return metav1ac.LabelSelector().WithMatchLabels(g.selection())
 }
 
-// claimLabels are the labels of the group's volume claims: what the operator
-// knows them by, and nothing that means something to others. Kubernetes never
-// changes them in a StatefulSet.
+// claimLabels returns only the labels that identify the group's PVCs, because PVC templates are immutable.
 func (g group) claimLabels() map[string]string {
 	labels := ManagedLabels()
 	maps.Copy(labels, g.selection())
@@ -83,7 +80,7 @@ func (g group) replicas(in Input) int32 {
 	return in.Replicas
 }
 
-// live is the group's StatefulSet as it is, nil when there is none.
+// live returns the group's existing StatefulSet, or nil.
 func (g group) live(in Input) *appsv1.StatefulSet {
 	if g.role == zkconfig.Observer {
 		return in.LiveObservers

@@ -16,10 +16,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// withObservers asks for two observers.
 func withObservers(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Observers.Replicas = 2 }
 
-// TestNames holds the names that are kept permanently.
+// Released names must never change.
 func TestNames(t *testing.T) {
 	t.Parallel()
 	want := map[string]string{
@@ -44,12 +43,10 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestWhichNamesCollide finds every ensemble whose objects have names of another
-// one's: those that the API server refuses, and no others. An ensemble has its bare
-// name on a StatefulSet, a Service, a budget and a network policy only, and its
-// neighbour has a longer name on the observers' StatefulSet and budget and on the
-// servers' Service; Secrets and ConfigMaps never have the bare name.
-func TestWhichNamesCollide(t *testing.T) {
+// The API server must reject exactly the ensemble names whose objects could collide with another ensemble's. Only the
+// StatefulSet, Service, PDB and NetworkPolicy have no suffix, so only the observers' StatefulSet and PDB and the headless
+// Service can collide with them.
+func TestObjectNameCollisions(t *testing.T) {
 	t.Parallel()
 	own := namesOf(t, "zk")
 	others := map[string]bool{"zk-observers": true, "zk-servers": true} // whether they collide
@@ -72,8 +69,7 @@ func TestWhichNamesCollide(t *testing.T) {
 	}
 }
 
-// namesOf are the names, with the kind before them, of all objects that there may
-// be because of an ensemble.
+// namesOf returns the kind and name of every object that an ensemble can have.
 func namesOf(t *testing.T, ensemble string) map[string]bool {
 	t.Helper()
 	in := input(everything)
@@ -99,7 +95,6 @@ func namesOf(t *testing.T, ensemble string) map[string]bool {
 	return names
 }
 
-// TestJoiningServers checks the lines by which members join.
 func TestJoiningServers(t *testing.T) {
 	t.Parallel()
 	join := func(observer bool, ordinals ...int32) string {
@@ -117,12 +112,11 @@ server.5=zk-4.zk-servers.default.svc.cluster.local:2888:3888:participant;0.0.0.0
 	}
 	founders := workload.FormationMembership(input()).Lines()
 	if diff := cmp.Diff(founders, join(false, 0, 1, 2)); diff != "" {
-		t.Errorf("the founders would join by other lines than they were formed with (-formed +joining):\n%s", diff)
+		t.Errorf("the initial and the joining server lines differ (-formed +joining):\n%s", diff)
 	}
 }
 
-// TestObserversComeAndStay checks when the observers have objects.
-func TestObserversComeAndStay(t *testing.T) {
+func TestObserverObjectsAreCreatedAndKept(t *testing.T) {
 	t.Parallel()
 	left := input()
 	left.LiveObservers = &appsv1.StatefulSet{}
@@ -154,9 +148,7 @@ func TestObserversComeAndStay(t *testing.T) {
 	}
 }
 
-// TestObserversLeaveTheVotersAlone checks that neither adding observers nor their
-// number changes what the voters are.
-func TestObserversLeaveTheVotersAlone(t *testing.T) {
+func TestObserversDoNotChangeVoterObjects(t *testing.T) {
 	t.Parallel()
 	want, err := workload.Build(input())
 	if err != nil {
@@ -172,7 +164,6 @@ func TestObserversLeaveTheVotersAlone(t *testing.T) {
 	}
 }
 
-// TestClaimSize checks the sizes that claims are compared with.
 func TestClaimSize(t *testing.T) {
 	t.Parallel()
 	sizes := func(data, log string) func(*v1alpha1.ZooKeeperEnsembleSpec) {
@@ -186,7 +177,7 @@ func TestClaimSize(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ name, data, log, wantData, wantLog string }{
-		{"nothing said", "", "", "10Gi", "10Gi"},
+		{"defaults", "", "", "10Gi", "10Gi"},
 		{"the data's size", "1Gi", "", "1Gi", "10Gi"},
 		{"both sizes", "1Gi", "2Gi", "1Gi", "2Gi"},
 	} {
@@ -199,8 +190,7 @@ func TestClaimSize(t *testing.T) {
 	}
 }
 
-// TestWhatTheLiveObjectsSay reads back what Build wrote.
-func TestWhatTheLiveObjectsSay(t *testing.T) {
+func TestVersionAndConfigMapAreReadFromLiveObjects(t *testing.T) {
 	t.Parallel()
 	objects, err := workload.Build(input())
 	if err != nil {
@@ -218,7 +208,7 @@ func TestWhatTheLiveObjectsSay(t *testing.T) {
 		workload.VersionOf(&appsv1.StatefulSet{}), workload.ConfigMapOf(&appsv1.StatefulSet{}), workload.ConfigMapOfPod(&corev1.Pod{}),
 	} {
 		if nothing != "" {
-			t.Errorf("an object that says nothing says %q", nothing)
+			t.Errorf("got %q from empty objects", nothing)
 		}
 	}
 }

@@ -9,14 +9,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// CertificateSecretName names the Secret with the certificate that members show to clients.
-// spec.tls.client must be set.
+// CertificateSecretName returns the name of the Secret with the server certificate for client TLS. spec.tls.client must be set.
 func CertificateSecretName(e *v1alpha1.ZooKeeperEnsemble) string {
 	return cmp.Or(e.Spec.TLS.Client.SecretName, e.Name+"-tls-issued")
 }
 
-// Certificate asks cert-manager for what members show to clients. It is nil where the spec names
-// no issuer. It has no type, so that the operator does not depend on cert-manager.
+// Certificate builds the cert-manager Certificate for client TLS, or returns nil if the spec has no issuer. It is
+// unstructured to avoid a dependency on cert-manager.
 func Certificate(in Input) *unstructured.Unstructured {
 	e := in.Ensemble
 	clients := secureClients(e)

@@ -11,8 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// VersionOf is the ZooKeeper version for which a StatefulSet's template was made,
-// empty where nothing says so.
+// VersionOf returns the ZooKeeper version of a StatefulSet's template, or "" if it is unknown.
 func VersionOf(live *appsv1.StatefulSet) string {
 	if live == nil {
 		return ""
@@ -20,8 +19,8 @@ func VersionOf(live *appsv1.StatefulSet) string {
 	return live.Annotations[versionAnnotation]
 }
 
-// HeldVersionOf is the ZooKeeper version of the template that all members ran last, where
-// a StatefulSet has a newer one, and else empty.
+// HeldVersionOf returns the ZooKeeper version of the held template, which is the last one that all members ran. It returns
+// "" unless the StatefulSet has a newer template.
 func HeldVersionOf(live *appsv1.StatefulSet) string {
 	if live == nil {
 		return ""
@@ -29,7 +28,7 @@ func HeldVersionOf(live *appsv1.StatefulSet) string {
 	return live.Annotations[heldVersionAnnotation]
 }
 
-// HeldConfigMapOf names the ConfigMap of that template.
+// HeldConfigMapOf returns the ConfigMap name of the held template.
 func HeldConfigMapOf(live *appsv1.StatefulSet) string {
 	if live == nil {
 		return ""
@@ -37,11 +36,10 @@ func HeldConfigMapOf(live *appsv1.StatefulSet) string {
 	return live.Annotations[heldConfigAnnotation]
 }
 
-// accessFormat is how an annotation tells whom a template with TLS lets in.
+// accessFormat encodes the client access of a template with TLS in an annotation.
 const accessFormat = "tls-only=%t unadvertised=%t authenticated=%t"
 
-// HeldAccessOf is how that template lets clients in, and whether there is one. What cannot be
-// read counts as open.
+// HeldAccessOf returns the client access of the held template, and whether one exists. An invalid annotation means unrestricted access.
 func HeldAccessOf(live *appsv1.StatefulSet) (access zkconfig.ClientAccess, held bool) {
 	_, err := fmt.Sscanf(live.Annotations[heldAccessAnnotation], accessFormat, &access.TLSOnly, &access.Unadvertised, &access.Authenticated)
 	access.TLS = err == nil
@@ -74,8 +72,7 @@ func configMapOf(volumes []corev1.Volume) string {
 	return ""
 }
 
-// NewTemplate returns the name of a desired template, and whether it is another one
-// than the live StatefulSet was last given.
+// NewTemplate returns the hash of the desired template, and whether it differs from the last applied one.
 func NewTemplate(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) (string, bool) {
 	if desired == nil {
 		return "", false
@@ -84,26 +81,22 @@ func NewTemplate(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.S
 	return hash, live == nil || live.Annotations[templateHashAnnotation] != hash
 }
 
-// IsHeld reports whether a desired template is the one that all members of a live
-// StatefulSet ran last, before the newest.
+// IsHeld reports whether the desired template is the held one, which all members ran before the latest change.
 func IsHeld(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) bool {
 	hash, _ := NewTemplate(desired, live)
 	return hash != "" && live != nil && live.Annotations[heldHashAnnotation] == hash
 }
 
-// Written reports whether a live StatefulSet was last given the Pod template, and the
-// agent, of a desired one, whatever has become of it.
+// Written reports whether the desired Pod template and agent image were the last ones applied. It ignores later edits.
 func Written(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) bool {
 	_, isNew := NewTemplate(desired, live)
 	return !isNew && live.Annotations[agentImageAnnotation] == desired.Annotations[agentImageAnnotation]
 }
 
-// Withhold returns what is to be applied instead of desired while updates are
-// paused, and whether a new template is held back by that. It is then what the
-// operator already owns of the live object, to which the caller adds the size.
+// Withhold returns what to apply while updates are paused, and whether a new template is withheld. In that case the result
+// has the live fields that the operator owns, and the caller sets the replicas.
 //
-// As everywhere, the annotation tells what the template should be, so that an
-// edited template is still put right.
+// Templates are compared by their hash annotation, so manual edits are still reverted.
 func Withhold(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApplyConfiguration, bool, error) {
 	if _, differs := NewTemplate(desired, live); live == nil || !differs {
 		return desired, false, nil

@@ -28,12 +28,11 @@ var (
 	logback = &logLibrary{"logback.xml", "-Dlogback.configurationFile=", renderLogback}
 )
 
-// flagFor leads the JVM to the library's file in a folder.
+// flagFor returns the JVM flag that selects the library's configuration file in folder.
 func (l *logLibrary) flagFor(folder string) string { return l.flag + "file:" + folder + "/" + l.file }
 
-// LoggingFrom makes a program of any release of ZooKeeper log from a level up. It returns the
-// texts of the files that belong in folder, by their names, and the flags of the JVM that lead
-// there. Each library ignores the flag of the other.
+// LoggingFrom configures a log level for any ZooKeeper release. It returns the files to write to folder, by name, and the
+// JVM flags that select them. Each library ignores the other's flag.
 func LoggingFrom(level v1alpha1.LogLevel, folder string) (files map[string]string, flags []string) {
 	files = map[string]string{}
 	for _, library := range []*logLibrary{log4j, logback} {
@@ -43,7 +42,7 @@ func LoggingFrom(level v1alpha1.LogLevel, folder string) (files map[string]strin
 	return files, flags
 }
 
-// logLibraryOf is the library to configure, nil where the spec leaves logging to the image.
+// logLibraryOf returns the library to configure, or nil to keep the image's configuration.
 func logLibraryOf(e *v1alpha1.ZooKeeperEnsemble) *logLibrary {
 	switch l := &e.Spec.Logging; {
 	case l.Level == "" && l.Format == "" && len(l.Loggers) == 0 && l.ConfigMapKeyRef == nil:
@@ -55,8 +54,7 @@ func logLibraryOf(e *v1alpha1.ZooKeeperEnsemble) *logLibrary {
 	}
 }
 
-// loggingFiles are the files that spec.logging adds to the ConfigMap. The order of the loggers
-// means nothing, so it restarts nobody.
+// loggingFiles returns the ConfigMap entries for spec.logging. Loggers are sorted, so that reordering them causes no restart.
 func loggingFiles(e *v1alpha1.ZooKeeperEnsemble, defaults DefaultSet) map[string]string {
 	library := logLibraryOf(e)
 	if library == nil || e.Spec.Logging.ConfigMapKeyRef != nil {
@@ -89,7 +87,7 @@ func withoutRequestDumps(l v1alpha1.Logging) []v1alpha1.Logger {
 	return append(others, v1alpha1.Logger{Name: nettyLogger, Level: "DEBUG"})
 }
 
-// loggingFlags lead the JVM to these files, or to the one of the spec.
+// loggingFlags returns the JVM flag that selects the generated or user-provided configuration.
 func loggingFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	library := logLibraryOf(e)
 	if library == nil {
@@ -102,14 +100,13 @@ func loggingFlags(e *v1alpha1.ZooKeeperEnsemble) []string {
 	return []string{library.flagFor(folder)}
 }
 
-// The volume with a configuration of the user's own, and where it is mounted.
+// The volume for a user-provided logging configuration.
 const (
 	loggingVolume = "logging-config"
 	loggingDir    = "/etc/zookeeper/logging"
 )
 
-// addLogging mounts that configuration. It gets the name that the library expects, because
-// logback and log4j tell the syntax by the file's extension.
+// addLogging mounts a user-provided configuration under the library's file name, because the extension determines the syntax.
 func addLogging(spec *corev1ac.PodSpecApplyConfiguration, e *v1alpha1.ZooKeeperEnsemble) {
 	own := e.Spec.Logging.ConfigMapKeyRef
 	if own == nil {
@@ -121,10 +118,10 @@ func addLogging(spec *corev1ac.PodSpecApplyConfiguration, e *v1alpha1.ZooKeeperE
 	spec.Containers[0].WithVolumeMounts(mount(loggingVolume, loggingDir).WithReadOnly(true))
 }
 
-// logPattern gives the lines of the official image, in both libraries.
+// logPattern is the official image's format, and works in both libraries.
 const logPattern = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
 
-// renderLogback escapes nothing: the schema allows no character that means something in XML.
+// renderLogback needs no escaping, because the schema forbids XML special characters.
 func renderLogback(l v1alpha1.Logging) string {
 	encoder := "<encoder><pattern>" + logPattern + "</pattern></encoder>"
 	if l.Format == v1alpha1.LogFormatJSON {
@@ -156,7 +153,7 @@ func renderLog4j(l v1alpha1.Logging) string {
 	return zkconfig.PropertiesOf(values).Render()
 }
 
-// checkLogging refuses settings with which a server would start, and log nothing or something else.
+// checkLogging rejects settings that a server would silently fail to apply.
 func checkLogging(spec *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	library := logLibraryOf(e)
 	if library == nil {

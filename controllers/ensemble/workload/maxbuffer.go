@@ -169,14 +169,14 @@ func (in Input) capped() Input {
 }
 
 // CheckBufferLimits refuses a record limit that is too small for what servers with the running
-// limits accept, or may have stored. Only a person can know the stored sizes, and confirms them
+// limits accept, or may have stored. Only the user can know the stored sizes, and confirms them
 // with an annotation on the ensemble.
 func CheckBufferLimits(e *v1alpha1.ZooKeeperEnsemble, wanted BufferLimits, running []BufferLimits) error {
 	var accepted, stored int64
 	for _, l := range running {
 		accepted = max(accepted, l.largestWrite())
 		stored = max(stored, l.largestWrite(), min(l.Record, leastBuffer+defaultExtraSize))
-		if l.Record-l.Request > extraSizeFor(l.Request) { // somebody raised it for records that exist
+		if l.Record-l.Request > extraSizeFor(l.Request) { // the user raised it for records that exist
 			stored = max(stored, l.Record)
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 )
 
-func TestMetricsAreForTheirReadersAlone(t *testing.T) {
+func TestNetworkPolicyRestrictsMetricsPort(t *testing.T) {
 	t.Parallel()
-	const readers, everybody = "10.1.0.0/16", ""
+	const readers, anySource = "10.1.0.0/16", ""
 	network := func(cidr string) []networkingv1.NetworkPolicyPeer {
 		return []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: cidr}}}
 	}
@@ -26,13 +26,13 @@ func TestMetricsAreForTheirReadersAlone(t *testing.T) {
 			}
 			for _, port := range rule.Ports {
 				if len(rule.From) == 0 {
-					ports[everybody] = append(ports[everybody], port.Port.String())
+					ports[anySource] = append(ports[anySource], port.Port.String())
 				} else if block := rule.From[0].IPBlock; block != nil {
 					ports[*block.CIDR] = append(ports[*block.CIDR], port.Port.String())
 				}
 			}
 		}
-		if !slices.Equal(ports[everybody], c.open) || !slices.Equal(ports[readers], []string{"metrics"}) {
+		if !slices.Equal(ports[anySource], c.open) || !slices.Equal(ports[readers], []string{"metrics"}) {
 			t.Errorf("with the clients %v, the ports by network are %v", c.clients, ports)
 		}
 	}

@@ -9,7 +9,7 @@ func TestParseClaimName(t *testing.T) {
 		"log-zk-8":            {LogVolume, false, 8},
 		"data-zk-observers-0": {DataVolume, true, 0},
 		"log-zk-observers-19": {LogVolume, true, 19},
-		"data-zk-15":          {}, // the sixteenth voter, and fifteen are the most
+		"data-zk-15":          {}, // above the limit of 15 voters
 		"data-zk-65537":       {}, // would be 1 in sixteen bits
 		"data-zk-01":          {},
 		"data-zk-":            {},

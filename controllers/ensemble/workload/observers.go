@@ -8,8 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// forObservers is a shallow copy of an ensemble in which the overrides of the observers have
-// replaced the fields of all members.
+// forObservers returns a shallow copy of an ensemble with the observer overrides applied.
 func forObservers(e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ZooKeeperEnsemble {
 	changed, own := *e, &e.Spec.Observers
 	changed.Spec.Pod.Resources = *cmp.Or(own.Resources, &e.Spec.Pod.Resources)
@@ -18,7 +17,7 @@ func forObservers(e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ZooKeeperEnsemble {
 	return &changed
 }
 
-// checkOverrides holds the overrides of the observers to the rules of the fields that they replace.
+// checkOverrides validates the observer overrides like the fields that they replace.
 func checkOverrides(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	var found field.ErrorList
 	own := &e.Spec.Observers

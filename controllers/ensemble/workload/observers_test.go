@@ -21,8 +21,8 @@ func mustBuild(t *testing.T, in workload.Input) workload.Objects {
 	return objects
 }
 
-// An override gives the observers what the field of all members would, and the voters nothing.
-func TestOverridesReachTheObserversAlone(t *testing.T) {
+// An override must have the same effect on observers as the field that it replaces.
+func TestObserverOverridesDoNotAffectVoters(t *testing.T) {
 	t.Parallel()
 	type spec = v1alpha1.ZooKeeperEnsembleSpec
 	base := func(s *spec) { s.Observers.Replicas, s.Placement.NodeSelector = 1, map[string]string{"disk": "fast"} }
@@ -40,7 +40,7 @@ func TestOverridesReachTheObserversAlone(t *testing.T) {
 	}
 }
 
-func TestANewAgentOfTheVotersRestartsNoObserver(t *testing.T) {
+func TestVoterAgentUpdateDoesNotRestartObservers(t *testing.T) {
 	t.Parallel()
 	in := input(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Observers = v1alpha1.Observers{Replicas: 1, HeapMiB: 300} })
 	before := mustBuild(t, in)

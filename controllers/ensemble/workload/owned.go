@@ -12,8 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// fields are what to use in a ZooKeeperEnsemble instead of properties that the
-// operator sets.
+// fields maps operator-managed properties to the spec fields that control them.
 var fields = map[string]string{
 	"server.N": "spec.replicas", "peerType": "spec.replicas",
 	"dataDir": "spec.storage.data", "dataLogDir": "spec.storage.log",
@@ -26,8 +25,7 @@ var fields = map[string]string{
 	"sessionRequireClientSASLAuth": "spec.authentication.requireAnyOf",
 }
 
-// FieldOf names the field of a ZooKeeperEnsemble to use instead of a property of
-// spec.config, "" where there is none.
+// FieldOf returns the spec field to use instead of a spec.config property, or "".
 func FieldOf(d catalogue.Definition) string {
 	if d.Source == catalogue.CommandLine && d.Name != maxBufferKey {
 		return "spec.jvm.flags"
@@ -35,11 +33,9 @@ func FieldOf(d catalogue.Definition) string {
 	return fields[d.Name]
 }
 
-// findings judges the properties of spec.config together with what the
-// operator sets itself. It is stricter than [zkconfig.Validate]: keys that the
-// operator owns, keys that nobody knows, and numbers that leave no room for the
-// agent's and the operator's own questions are errors. Findings are sorted by key
-// and have no lines.
+// findings validates spec.config together with the operator's properties. Unlike [lint.Validate], it rejects
+// operator-managed keys, unknown keys, and limits that would block health checks. Findings are sorted by key and have no
+// line numbers.
 func (c *Config) findings() []lint.Finding {
 	e := c.ensemble
 	version, err := zkconfig.ParseVersion(e.Spec.Version)
@@ -49,21 +45,21 @@ func (c *Config) findings() []lint.Finding {
 	var findings []lint.Finding
 	accepted := map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(e.Spec.Config)) {
-		if finding, refused := refuse(key, version); refused {
+		if finding, refused := rejectKey(key, version); refused {
 			findings = append(findings, finding)
 			continue
 		}
 		accepted[key] = e.Spec.Config[key]
 	}
 	findings = append(findings, validateProperties(e, accepted, version)...)
-	findings = append(findings, checkRoom(withProfile(e, accepted))...)
+	findings = append(findings, checkClientLimits(withProfile(e, accepted))...)
 	findings = append(findings, maxBufferFindings(e)...)
 	slices.SortStableFunc(findings, func(a, b lint.Finding) int { return strings.Compare(a.Key, b.Key) })
 	return findings
 }
 
-// refuse judges a key without its value.
-func refuse(key string, version zkconfig.Version) (lint.Finding, bool) {
+// rejectKey returns a finding if a key is not allowed, regardless of its value.
+func rejectKey(key string, version zkconfig.Version) (lint.Finding, bool) {
 	finding := lint.Finding{Rule: lint.OperatorOwned, Severity: lint.Error, File: lint.StaticFile, Key: key}
 	trimmed := strings.TrimFunc(key, zkconfig.IsJavaBlank)
 	definition, known := catalogue.Lookup(trimmed)
@@ -83,7 +79,7 @@ func refuse(key string, version zkconfig.Version) (lint.Finding, bool) {
 			finding.Fix = fmt.Sprintf("Did you mean %s?", finding.Nearest)
 		}
 	case !known:
-		return refusePrefixed(key, version)
+		return rejectPrefixed(key, version)
 	case definition.Owner == catalogue.Operator:
 		finding.Message = "The operator sets this property itself: " + definition.Breaks
 		finding.Fix = "Remove the key; there is no field for it."
@@ -101,8 +97,8 @@ func refuse(key string, version zkconfig.Version) (lint.Finding, bool) {
 	return finding, true
 }
 
-// refusePrefixed rejects a key with the prefix "zookeeper.", and says how to set the property without it.
-func refusePrefixed(key string, version zkconfig.Version) (lint.Finding, bool) {
+// rejectPrefixed rejects a key with the prefix "zookeeper.", and says how to set the property without it.
+func rejectPrefixed(key string, version zkconfig.Version) (lint.Finding, bool) {
 	bare := strings.TrimPrefix(key, catalogue.PropertyPrefix)
 	finding := lint.Finding{
 		Rule: lint.WrongPrefix, Severity: lint.Error, File: lint.StaticFile, Key: key,
@@ -120,16 +116,14 @@ func refusePrefixed(key string, version zkconfig.Version) (lint.Finding, bool) {
 	return finding, true
 }
 
-// prefixed reports whether a key is that of a system property, with the prefix
-// that the server adds by itself.
+// prefixed reports whether a key is a known property with a redundant "zookeeper." prefix.
 func prefixed(key string) bool {
 	name, is := strings.CutPrefix(key, "zookeeper.")
 	_, known := catalogue.Lookup(name)
 	return is && known
 }
 
-// validateProperties validates properties on top of the operator's own and returns what is
-// due to them.
+// validateProperties returns the findings that the user's properties add to those of the operator's defaults.
 func validateProperties(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, version zkconfig.Version) []lint.Finding {
 	already := map[lint.Finding]bool{}
 	for _, finding := range lint.Validate(withServers(e, propertiesWith(e, nil, 0)), version) {

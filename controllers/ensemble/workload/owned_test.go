@@ -30,7 +30,7 @@ func TestConfigFindings(t *testing.T) {
 			[]string{"error foo.bar: ZooKeeper 3.9.5 has no such property; the server would accept it silently and nothing would read it. Fix: Remove the key."},
 		},
 		{
-			"what the operator owns names the field",
+			"an operator-managed key suggests the field",
 			map[string]string{"dataDir": "/x", "db.autocreate": "true", "server.1": "a:1:2"},
 			[]string{
 				"error dataDir: The operator sets this property itself. Fix: Use spec.storage.data instead.",
@@ -39,7 +39,7 @@ func TestConfigFindings(t *testing.T) {
 			},
 		},
 		{
-			"what zoo.cfg cannot set names the flag",
+			"a system property suggests the flag",
 			map[string]string{"readonlymode.enabled": "true"},
 			[]string{"error readonlymode.enabled: The server reads the system property readonlymode.enabled, which zoo.cfg cannot set. Fix: Use spec.jvm.flags with -Dreadonlymode.enabled=…."},
 		},
@@ -62,7 +62,7 @@ func TestConfigFindings(t *testing.T) {
 			[]string{"error testingonly.initialZxid: It breaks the order of transactions and is for tests only. Fix: Remove the line."},
 		},
 		{
-			"the prefix is the server's",
+			"a redundant prefix",
 			map[string]string{"zookeeper.snapCount": "1"},
 			[]string{"error zookeeper.snapCount: The server adds the prefix to the key again and sets zookeeper.zookeeper.snapCount, which nothing reads. Fix: Write snapCount without the prefix."},
 		},
@@ -82,9 +82,8 @@ func TestConfigFindings(t *testing.T) {
 	}
 }
 
-// TestOperatorDefaultsAreGood holds the operator to its own rules, in every
-// version that it supports. A log without a volume of its own is the user's choice.
-func TestOperatorDefaultsAreGood(t *testing.T) {
+// The defaults must be valid for every supported version. A separate log volume is optional.
+func TestOperatorDefaultsAreValid(t *testing.T) {
 	e := ensembleWith(nil)
 	e.Spec.Storage.Log = &v1alpha1.Volume{}
 	for _, release := range []string{"3.7.2", "3.8.6", "3.9.5"} {
@@ -98,7 +97,7 @@ func TestOperatorDefaultsAreGood(t *testing.T) {
 	}
 }
 
-func TestEveryOwnedPropertyHasItsField(t *testing.T) {
+func TestManagedPropertiesMapToSpecFields(t *testing.T) {
 	owned := map[string]string{}
 	for _, definition := range catalogue.All() {
 		if definition.Owner != catalogue.User || definition.Source == catalogue.CommandLine {
@@ -112,7 +111,7 @@ func TestEveryOwnedPropertyHasItsField(t *testing.T) {
 	}
 	for _, name := range []string{"tickTime", "initLimit", "syncLimit", "maxClientCnxns", "snapCount"} {
 		if _, ok := owned[name]; ok {
-			t.Errorf("%s is the user's to set", name)
+			t.Errorf("%s must be configurable by users", name)
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// template is the Pod template of the voters that a spec gives.
+// template returns the voters' Pod template.
 func template(t *testing.T, in workload.Input) corev1.PodTemplateSpec {
 	t.Helper()
 	objects, err := workload.Build(in)
@@ -28,8 +28,7 @@ func template(t *testing.T, in workload.Input) corev1.PodTemplateSpec {
 	return liveSet(t, objects.StatefulSet).Spec.Template
 }
 
-// TestEveryContainerHasTheServersResources holds the Pod to one answer: what a
-// quota, a minimum or a ratio says of the server, it says of the Pod.
+// A quota or LimitRange that admits the server container must admit the whole Pod.
 func TestEveryContainerHasTheServersResources(t *testing.T) {
 	t.Parallel()
 	list := func(cpu, memory string) corev1.ResourceList {
@@ -42,11 +41,11 @@ func TestEveryContainerHasTheServersResources(t *testing.T) {
 		return l
 	}
 	for name, asked := range map[string]corev1.ResourceRequirements{
-		"nothing asked":             {},
-		"a quota on everything":     {Requests: list("1", "2Gi"), Limits: list("2", "2Gi")},
-		"a ratio of one":            {Requests: list("1", "1Gi"), Limits: list("1", "1Gi")},
-		"no limit":                  {Requests: list("", "2Gi")},
-		"something else altogether": {Limits: corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("1Gi")}},
+		"no resources":           {},
+		"a quota on everything":  {Requests: list("1", "2Gi"), Limits: list("2", "2Gi")},
+		"a ratio of one":         {Requests: list("1", "1Gi"), Limits: list("1", "1Gi")},
+		"no limit":               {Requests: list("", "2Gi")},
+		"only ephemeral storage": {Limits: corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("1Gi")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -60,8 +59,7 @@ func TestEveryContainerHasTheServersResources(t *testing.T) {
 	}
 }
 
-// TestSecurityContextIsMerged sets each field of a Pod's security context alone:
-// every other one keeps its safe default.
+// Setting one field must keep the safe defaults of the others.
 func TestSecurityContextIsMerged(t *testing.T) {
 	t.Parallel()
 	safe := fields(t, template(t, input()).Spec.SecurityContext)
@@ -95,7 +93,7 @@ func TestSecurityContextIsMerged(t *testing.T) {
 	}
 }
 
-// fields are what is set in a security context.
+// fields returns the fields that are set in a security context.
 func fields(t *testing.T, c *corev1.PodSecurityContext) map[string]any {
 	t.Helper()
 	text, err := json.Marshal(c)
@@ -109,9 +107,7 @@ func fields(t *testing.T, c *corev1.PodSecurityContext) map[string]any {
 	return set
 }
 
-// TestSafePropertiesAreAlwaysWritten holds every zoo.cfg to the values without
-// which the promises about data and reconfiguration do not hold: a system
-// property has no effect where zoo.cfg has the key.
+// Data safety and reconfiguration depend on these values. Setting them in zoo.cfg keeps system properties from overriding them.
 func TestSafePropertiesAreAlwaysWritten(t *testing.T) {
 	t.Parallel()
 	for name, in := range map[string]workload.Input{"default": input(), "everything": input(everything), "least": input(least)} {
@@ -133,15 +129,11 @@ func TestSafePropertiesAreAlwaysWritten(t *testing.T) {
 	}
 }
 
-// instanceLabel is the mark by which a tool that delivers applications knows
-// what is part of one.
+// instanceLabel is the label that GitOps tools use to track an application's objects.
 const instanceLabel = "app.kubernetes.io/instance"
 
-// TestNoObjectIsMarkedAsDelivered looks at every object that there is because of
-// an ensemble, those that Kubernetes makes from templates included: none carries
-// the mark of those that somebody delivered, because what was not delivered and
-// has it is deleted.
-func TestNoObjectIsMarkedAsDelivered(t *testing.T) {
+// A GitOps tool prunes objects that have its label but are not in its manifests. That includes Pods and PVCs.
+func TestNoObjectHasTheInstanceLabel(t *testing.T) {
 	t.Parallel()
 	for name, in := range map[string]workload.Input{"default": input(), "everything": input(everything), "least": input(least)} {
 		for what, o := range everyObject(t, in) {
@@ -152,9 +144,8 @@ func TestNoObjectIsMarkedAsDelivered(t *testing.T) {
 	}
 }
 
-// TestClaimsAreKnownByTheirLabels holds the volume claim templates, which never
-// change, to the labels by which a claim is this ensemble's, and to no others.
-func TestClaimsAreKnownByTheirLabels(t *testing.T) {
+// PVC templates are immutable, so they must have no other labels.
+func TestPVCTemplatesHaveOnlyIdentifyingLabels(t *testing.T) {
 	t.Parallel()
 	objects, err := workload.Build(input(everything))
 	if err != nil {
@@ -162,7 +153,7 @@ func TestClaimsAreKnownByTheirLabels(t *testing.T) {
 	}
 	for component, set := range map[string]*appsv1ac.StatefulSetApplyConfiguration{"server": objects.StatefulSet, "observer": objects.Observers} {
 		want := map[string]string{
-			"app.kubernetes.io/managed-by": "zookeeper-operator", // the cache holds nothing else
+			"app.kubernetes.io/managed-by": "zookeeper-operator", // the cache filters on this label
 			"zkensemble.dev/ensemble":      "zk",
 			"zkensemble.dev/component":     component,
 		}
@@ -174,8 +165,7 @@ func TestClaimsAreKnownByTheirLabels(t *testing.T) {
 	}
 }
 
-// everyObject are the objects of an ensemble by what they are, with what the
-// StatefulSets make Pods and claims from.
+// everyObject returns the metadata of an ensemble's objects and of its Pod and PVC templates.
 func everyObject(t *testing.T, in workload.Input) map[string]object {
 	t.Helper()
 	built, err := workload.Build(in)
@@ -198,15 +188,13 @@ func everyObject(t *testing.T, in workload.Input) map[string]object {
 	return all
 }
 
-// object is what is told of an object in its metadata.
 type object struct {
-	Kind   string            `json:"-"` // empty for what is no object yet
+	Kind   string            `json:"-"` // empty for a template
 	Name   string            `json:"name"`
 	Labels map[string]string `json:"labels"`
 }
 
-// collect takes the metadata of an object, if there is one, and of the templates
-// in it.
+// collect adds the metadata of an object, unless it is nil, and of its templates.
 func collect(t *testing.T, all map[string]object, kind string, o any) {
 	t.Helper()
 	text, err := json.Marshal(o)

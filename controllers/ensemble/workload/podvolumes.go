@@ -14,8 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// addVolumes gives the server the volumes that the spec adds. It can write to those alone that
-// begin empty.
+// addVolumes mounts spec.pod.volumes in the server container. Only emptyDir volumes are writable.
 func addVolumes(spec *corev1ac.PodSpecApplyConfiguration, e *v1alpha1.ZooKeeperEnsemble) error {
 	for _, v := range e.Spec.Pod.Volumes {
 		volume, err := applyConfiguration[corev1ac.VolumeApplyConfiguration](corev1.Volume{
@@ -40,18 +39,17 @@ var ownVolumes = []string{
 	stagedTLSVolume, clientTLSVolume, tlsVolume, saslVolume, loggingVolume,
 }
 
-// taken are folders that the server's container needs as they are: those of the operator, of the
-// image, and of the system.
-var taken = []string{
+// reservedPaths are used by the operator, the image or the system.
+var reservedPaths = []string{
 	agentapi.DataDir, agentapi.LogDir, "/etc/zookeeper", agentapi.ProgramDir, agentapi.StateDir, agentapi.TLSDir, agentapi.ServerLogDir, agentapi.TempDir,
 	"/conf", "/bin", "/dev", "/lib", "/lib64", "/proc", "/sbin", "/sys", "/usr", "/opt/java",
 	"/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/etc/passwd", "/etc/group",
 }
 
-// checkVolumes refuses volumes that would hide what the server, or the operator, needs.
+// checkVolumes rejects invalid volumes, and those that would hide a reserved path.
 func checkVolumes(at *field.Path, volumes []v1alpha1.PodVolume) field.ErrorList {
 	var found field.ErrorList
-	used := slices.Clone(taken)
+	used := slices.Clone(reservedPaths)
 	for i, v := range volumes {
 		item := at.Index(i)
 		for _, problem := range validation.IsDNS1123Label(v.Name) {
@@ -74,8 +72,8 @@ func checkVolumes(at *field.Path, volumes []v1alpha1.PodVolume) field.ErrorList 
 	return found
 }
 
-// checkProjected refuses credentials of the service account. Whoever may edit an ensemble names the
-// account and the image, and would get the rights of any account in the namespace.
+// checkProjected rejects service account credentials. A user who can edit an ensemble chooses its account and image, and
+// could gain the permissions of any account in the namespace.
 func checkProjected(at *field.Path, projected *corev1.ProjectedVolumeSource) field.ErrorList {
 	if projected == nil {
 		return nil
@@ -90,7 +88,7 @@ func checkProjected(at *field.Path, projected *corev1.ProjectedVolumeSource) fie
 	return found
 }
 
-// overlap reports whether one of two folders is in the other, or is the other.
+// overlap reports whether two paths are equal or one contains the other.
 func overlap(a, b string) bool {
 	return a == b || strings.HasPrefix(a, strings.TrimSuffix(b, "/")+"/") || strings.HasPrefix(b, strings.TrimSuffix(a, "/")+"/")
 }

@@ -7,8 +7,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// The API tells everybody the ports by which operator and agent know a member.
-func TestThePortsOfTheAPIAreTheMembers(t *testing.T) {
+func TestAPIPortsMatchAgentPorts(t *testing.T) {
 	t.Parallel()
 	for name, ports := range map[string][2]int32{
 		"client":   {v1alpha1.ClientPort, agentapi.ClientPort},

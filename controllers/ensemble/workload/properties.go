@@ -13,9 +13,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// Defaults returns what the operator sets in every zoo.cfg, paths and members
-// aside. Those that the catalogue gives to users can be set otherwise. The values
-// never change within an API version: a change would restart servers.
+// Defaults returns the properties of every zoo.cfg, except paths and members. Users can override those that the catalogue
+// allows. The values are fixed within an API version, because a change would restart servers.
 func Defaults() zkconfig.Properties {
 	return zkconfig.PropertiesOf(map[string]string{
 		"tickTime":                  "2000",
@@ -23,47 +22,40 @@ func Defaults() zkconfig.Properties {
 		"syncLimit":                 "5",
 		"autopurge.snapRetainCount": "3",
 		"autopurge.purgeInterval":   "6",
-		// A member that was cut off asks for the leader at least this often; the
-		// server's own minute would be added to every repair.
+		// A partitioned member looks for the leader at least this often. The default would delay each recovery by up to a minute.
 		"fastleader.maxNotificationInterval": "5000",
-		// A leader whose voters have given up on it would wait for them for
-		// initLimit × tickTime, and nothing is committed meanwhile (ZOOKEEPER-3109).
+		// A leader that its voters have abandoned would otherwise block writes for initLimit × tickTime (ZOOKEEPER-3109).
 		"leader.maxTimeToWaitForEpoch": "2000",
-		// The address of a Pod that is gone answers nothing at all, so whoever
-		// still takes it for the leader's would try for initLimit × tickTime.
+		// Connections to a deleted leader's Pod IP time out, and would otherwise be retried for initLimit × tickTime.
 		"connectToLearnerMasterLimit": "2",
-		// A blank disk must never vote unless its member was granted that.
+		// A member with an empty disk must not vote unless the operator allows it.
 		"db.autocreate": "false",
-		// These three are the server's own defaults. A system property that comes in
-		// by another way than zoo.cfg has no effect where zoo.cfg sets it too.
+		// These three are ZooKeeper's defaults. Setting them here keeps system properties from overriding them.
 		"forceSync":            "yes",   // or acknowledged writes are not on disk
 		"skipACL":              "no",    // or everyone may reconfigure
 		"snapshot.trust.empty": "false", // or lost snapshots go unnoticed
 		// A single standalone server could neither be reconfigured nor grow.
 		"standaloneEnabled": "false",
 		"reconfigEnabled":   "true",
-		// By its default access rule, anyone could replace the database.
+		// With the default ACL, any client could replace the database through the admin server.
 		"admin.enableServer":     "false",
 		"4lw.commands.whitelist": "srvr,mntr,ruok,isro",
 	})
 }
 
-// Config is the zoo.cfg of an ensemble. It is composed once for a specification; what is
-// checked, compared, rendered and measured is this one.
+// Config is the zoo.cfg of an ensemble. It is built once per spec, and then used for validation, comparison and rendering.
 type Config struct {
-	// Properties are what the ConfigMap holds: the operator's defaults, the profile and the user's own
-	// over them, and over those what no user may set. The server list, the super-user's
-	// digest, the place of the dynamic file and TLS among the members are added by the agent
-	// inside the Pod.
+	// Properties are the ConfigMap's contents. In rising precedence: defaults, profile, spec.config, operator-managed
+	// properties. The agent adds the server list, the superuser digest, the dynamic file's path and quorum TLS.
 	Properties zkconfig.Properties
-	// Findings are what is wrong or unwise in spec.config, see [findings].
+	// Findings are the errors and warnings for spec.config.
 	Findings []lint.Finding
 
 	ensemble *v1alpha1.ZooKeeperEnsemble
 	defaults DefaultSet
 	// variants holds the results of [Config.With], and is shared by all of them.
 	variants *sync.Map
-	// These are computed once, since the loop keeps a Config for as long as its spec.
+	// These are computed once, because the controller reuses a Config until the spec changes.
 	checked  func() error
 	rendered func() map[string]string
 }
@@ -122,13 +114,11 @@ func propertiesWith(e *v1alpha1.ZooKeeperEnsemble, users map[string]string, late
 	return zkconfig.PropertiesOf(values)
 }
 
-// Effective is the configuration that the servers read: the properties and a server
-// list. The list is that of a new ensemble; which servers there are now is the servers'
-// own business, and makes no difference to the properties.
+// Effective returns the properties with a server list. It uses the list of a new ensemble, because the current membership
+// does not affect the properties.
 func (c *Config) Effective() lint.Config { return withServers(c.ensemble, c.Properties) }
 
-// withServers completes properties, which alone are no configuration of one of
-// several servers.
+// withServers adds server lines, without which the properties would describe a standalone server.
 func withServers(e *v1alpha1.ZooKeeperEnsemble, properties zkconfig.Properties) lint.Config {
 	static := append(zkconfig.Properties{}, properties...)
 	for _, server := range FormationMembership(Input{Ensemble: e, Replicas: e.Spec.Replicas}).Servers {

@@ -6,29 +6,26 @@ import (
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 )
 
-// everyone is a partition above every ordinal: Kubernetes replaces no Pod by
-// itself, and makes anew those that anybody deletes with the last revision that all
-// of them ran.
-const everyone = 1000
+// holdPartition exceeds every ordinal, so Kubernetes updates no Pod, and recreates deleted Pods at the current revision.
+const holdPartition = 1000
 
-// UpdateStrategy is how a StatefulSet makes Pods anew: held, with the last revision
-// that all of them ran, or open, with the newest. RollingUpdate is never without a
-// partition, which would be 0: Kubernetes would roll by itself, whoever leads. A
-// maxUnavailable that the API server set is owned, since it refuses OnDelete with
-// what would stay behind. live may be nil.
+// UpdateStrategy selects the revision of recreated Pods: the newest if open, otherwise the last one that all Pods ran. live may be nil.
+//
+// RollingUpdate always has a partition, or Kubernetes would restart Pods regardless of the leader. The operator takes
+// ownership of a defaulted maxUnavailable, because the API server rejects OnDelete while that field remains.
 func UpdateStrategy(live *appsv1.StatefulSet, open bool) *appsv1ac.StatefulSetUpdateStrategyApplyConfiguration {
 	strategy := appsv1ac.StatefulSetUpdateStrategy()
 	if open {
 		return strategy.WithType(appsv1.OnDeleteStatefulSetStrategyType)
 	}
-	rolling := appsv1ac.RollingUpdateStatefulSetStrategy().WithPartition(everyone)
+	rolling := appsv1ac.RollingUpdateStatefulSetStrategy().WithPartition(holdPartition)
 	if live != nil && live.Spec.UpdateStrategy.RollingUpdate != nil && live.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable != nil {
 		rolling.WithMaxUnavailable(intstr.FromInt32(1))
 	}
 	return strategy.WithType(appsv1.RollingUpdateStatefulSetStrategyType).WithRollingUpdate(rolling)
 }
 
-// IsOpen reports whether a StatefulSet makes Pods anew with its newest template.
+// IsOpen reports whether a StatefulSet recreates Pods from its newest template.
 func IsOpen(live *appsv1.StatefulSet) bool {
 	return live.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
 }

@@ -17,14 +17,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// Names of the volumes that only members which speak TLS have.
+// Names of the TLS volumes.
 const (
 	stagedTLSVolume = "staged-tls"
 	clientTLSVolume = "client-tls"
 	tlsVolume       = "tls"
 )
 
-// WantedQuorumTLS is how the members of an ensemble are to speak with one another.
+// WantedQuorumTLS returns the quorum TLS stage that the spec requests.
 func WantedQuorumTLS(e *v1alpha1.ZooKeeperEnsemble) zkconfig.QuorumTLS {
 	if quorum := e.Spec.TLS.Quorum; quorum != nil && quorum.Mode == v1alpha1.QuorumTLSRequired {
 		return zkconfig.QuorumOnly
@@ -32,8 +32,7 @@ func WantedQuorumTLS(e *v1alpha1.ZooKeeperEnsemble) zkconfig.QuorumTLS {
 	return zkconfig.QuorumPlain
 }
 
-// QuorumSecretName names the Secret of a user with the key of the members, "" where the operator
-// makes the key.
+// QuorumSecretName returns the name of the user's quorum key Secret, or "" if the operator generates the key.
 func QuorumSecretName(e *v1alpha1.ZooKeeperEnsemble) string {
 	if WantedQuorumTLS(e) == zkconfig.QuorumPlain {
 		return ""
@@ -41,17 +40,15 @@ func QuorumSecretName(e *v1alpha1.ZooKeeperEnsemble) string {
 	return e.Spec.TLS.Quorum.SecretName
 }
 
-// QuorumTLSOf is how the server of a Pod speaks with the others. An unreadable setting counts
-// as plain text: no agent starts a server with it.
-func QuorumTLSOf(pod *corev1.PodSpec) (way zkconfig.QuorumTLS) {
-	if err := way.UnmarshalText([]byte(argument(pod, agentapi.FlagQuorumTLS))); err != nil {
+// QuorumTLSOf returns a Pod's quorum TLS stage. An invalid value counts as plaintext; the agent starts no server with it.
+func QuorumTLSOf(pod *corev1.PodSpec) (stage zkconfig.QuorumTLS) {
+	if err := stage.UnmarshalText([]byte(argument(pod, agentapi.FlagQuorumTLS))); err != nil {
 		return zkconfig.QuorumPlain
 	}
-	return way
+	return stage
 }
 
-// argument is the value of a flag that the agent of a Pod is started with, "" where it has
-// none.
+// argument returns the value of one of the agent's flags, or "".
 func argument(pod *corev1.PodSpec, flag string) string {
 	for i := range pod.Containers {
 		for _, argument := range pod.Containers[i].Command {
@@ -68,12 +65,11 @@ func StagedTLSSecret(e *v1alpha1.ZooKeeperEnsemble, data map[string][]byte) *cor
 	return &corev1.Secret{ObjectMeta: objectMeta(e, StagedTLSName(e.Name)), Type: corev1.SecretTypeOpaque, Data: data}
 }
 
-// addTLS gives a Pod what its server needs to speak TLS. Nothing is changed where it does
-// not, so that the template of an ensemble without TLS stays as it is.
+// addTLS adds the TLS volumes and flags. It must not change the template of an ensemble that needs none.
 func addTLS(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	server, size := &spec.Containers[0], "1Mi"
-	among, clients := in.QuorumTLS != zkconfig.QuorumPlain, secureClients(in.Ensemble)
-	if among {
+	quorumTLS, clients := in.QuorumTLS != zkconfig.QuorumPlain, secureClients(in.Ensemble)
+	if quorumTLS {
 		staged := corev1ac.SecretVolumeSource().WithSecretName(StagedTLSName(in.Ensemble.Name)).WithOptional(true)
 		for _, name := range []string{agentapi.QuorumPair, agentapi.QuorumTrust} {
 			staged.WithItems(corev1ac.KeyToPath().WithKey(name).WithPath(name))
@@ -91,9 +87,9 @@ func addTLS(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	}
 	users := clients != nil || in.Ensemble.Spec.Authentication.SASL != nil
 	if users {
-		size = "8Mi" // an object of a user holds up to 1 MiB, of which there are three kinds and a next one of two
+		size = "8Mi" // three user objects of up to 1 MiB each, and updates of two of them
 	}
-	if among || users {
+	if quorumTLS || users {
 		memory := scratch(tlsVolume, size)
 		memory.EmptyDir.WithMedium(corev1.StorageMediumMemory)
 		spec.WithVolumes(memory)
@@ -101,8 +97,7 @@ func addTLS(spec *corev1ac.PodSpecApplyConfiguration, in Input) {
 	}
 }
 
-// secureClients is what the specification says of TLS for clients, nil where they are not
-// offered it.
+// secureClients returns spec.tls.client, or nil if client TLS is disabled.
 func secureClients(e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ClientTLS {
 	if clients := e.Spec.TLS.Client; clients != nil && clients.Mode != v1alpha1.ClientTLSDisabled {
 		return clients
@@ -110,13 +105,13 @@ func secureClients(e *v1alpha1.ZooKeeperEnsemble) *v1alpha1.ClientTLS {
 	return nil
 }
 
-// offersTLS reports whether clients are to reach the port at which they speak TLS.
+// offersTLS reports whether the TLS client port should be exposed.
 func (in Input) offersTLS() bool { return in.ClientTLS || WantsClientTLS(in.Ensemble) }
 
-// WantsClientTLS reports whether members are to speak TLS with clients.
+// WantsClientTLS reports whether the spec enables client TLS.
 func WantsClientTLS(e *v1alpha1.ZooKeeperEnsemble) bool { return secureClients(e) != nil }
 
-// HasClientTLS reports whether the server of a Pod speaks TLS with clients.
+// HasClientTLS reports whether a Pod has client TLS enabled.
 func HasClientTLS(pod *corev1.PodSpec) bool { return argument(pod, agentapi.FlagClientTLS) == "true" }
 
 // MountsCertificate reports whether a Pod gets its certificate for clients from the Secret that is specified.
@@ -127,8 +122,7 @@ func MountsCertificate(e *v1alpha1.ZooKeeperEnsemble, pod *corev1.PodSpec) bool 
 	})
 }
 
-// clientTLSSources are the certificate that members show to clients and the authorities of
-// theirs, in one mount. A Pod is started also while they are missing.
+// clientTLSSources projects the server certificate and the client CAs into one volume. The Pod starts even if they are missing.
 func clientTLSSources(e *v1alpha1.ZooKeeperEnsemble) *corev1ac.ProjectedVolumeSourceApplyConfiguration {
 	certificate := corev1ac.SecretProjection().WithName(CertificateSecretName(e)).WithOptional(true)
 	for _, name := range []string{agentapi.Certificate, agentapi.PrivateKey} {
@@ -139,23 +133,22 @@ func clientTLSSources(e *v1alpha1.ZooKeeperEnsemble) *corev1ac.ProjectedVolumeSo
 	if bundle == nil {
 		return sources
 	}
-	item, authorities := corev1ac.KeyToPath().WithKey(cmp.Or(bundle.Key, agentapi.ClientCAs)).WithPath(agentapi.ClientCAs), corev1ac.VolumeProjection()
+	item, cas := corev1ac.KeyToPath().WithKey(cmp.Or(bundle.Key, agentapi.ClientCAs)).WithPath(agentapi.ClientCAs), corev1ac.VolumeProjection()
 	if bundle.Kind == v1alpha1.BundleSecret {
-		authorities.WithSecret(corev1ac.SecretProjection().WithName(bundle.Name).WithOptional(true).WithItems(item))
+		cas.WithSecret(corev1ac.SecretProjection().WithName(bundle.Name).WithOptional(true).WithItems(item))
 	} else {
-		authorities.WithConfigMap(corev1ac.ConfigMapProjection().WithName(bundle.Name).WithOptional(true).WithItems(item))
+		cas.WithConfigMap(corev1ac.ConfigMapProjection().WithName(bundle.Name).WithOptional(true).WithItems(item))
 	}
-	return sources.WithSources(authorities)
+	return sources.WithSources(cas)
 }
 
-// clientTLSProperties are those with which servers speak TLS with clients.
 func clientTLSProperties(e *v1alpha1.ZooKeeperEnsemble) map[string]string {
 	clients := secureClients(e)
 	if clients == nil {
 		return nil
 	}
 	properties := map[string]string{
-		"serverCnxnFactory":       "org.apache.zookeeper.server.NettyServerCnxnFactory", // the one that speaks TLS
+		"serverCnxnFactory":       "org.apache.zookeeper.server.NettyServerCnxnFactory", // required for TLS
 		"secureClientPort":        strconv.Itoa(agentapi.SecurePort),
 		"client.certReload":       "true",
 		"ssl.keyStore.location":   agentapi.TLSDir + "/" + agentapi.ClientPair,
@@ -163,15 +156,15 @@ func clientTLSProperties(e *v1alpha1.ZooKeeperEnsemble) map[string]string {
 		"ssl.clientAuth":          clientAuth[clients.ClientCertificates],
 	}
 	if WantedAccess(e).Authenticated && clients.ClientCAs == nil {
-		properties["ssl.clientAuth"] = "want" // of the agent, and nobody else has one that is accepted
+		properties["ssl.clientAuth"] = "want" // only the agent has a trusted certificate
 	}
 	if version, err := zkconfig.ParseVersion(e.Spec.Version); err == nil && !version.Before(zkconfig.Version{Major: 3, Minor: 9}) {
-		properties["ssl.authProvider"] = "x509" // or it reads the files anew for each connection, one after the other
+		properties["ssl.authProvider"] = "x509" // avoids rereading the files, serially, for every connection
 	}
 	return properties
 }
 
-// clientAuth are the server's own words.
+// clientAuth maps the API's values to those of ssl.clientAuth.
 var clientAuth = map[v1alpha1.ClientCertificates]string{
 	"":                                  "none",
 	v1alpha1.ClientCertificatesIgnored:  "none",
@@ -179,9 +172,8 @@ var clientAuth = map[v1alpha1.ClientCertificates]string{
 	v1alpha1.ClientCertificatesRequired: "need",
 }
 
-// clientProtocols are what servers speak with clients unless spec.config says otherwise. By
-// default 3.8 takes nothing but TLS 1.2 and 3.9 nothing but 1.3, so that an upgrade would cut
-// clients off.
+// clientProtocols are defaults that spec.config can override. Without them, 3.8 accepts only TLS 1.2 and 3.9 only TLS 1.3,
+// so an upgrade would disconnect clients.
 var clientProtocols = map[string]string{
 	"ssl.enabledProtocols": "TLSv1.2,TLSv1.3",
 	"ssl.ciphersuites": "TLS_AES_256_GCM_SHA384,TLS_AES_128_GCM_SHA256," +
@@ -189,7 +181,7 @@ var clientProtocols = map[string]string{
 		"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
 }
 
-// checkClientTLS refuses versions that take another certificate only when they are restarted.
+// checkClientTLS rejects invalid object names, and versions that cannot reload certificates.
 func checkClientTLS(path *field.Path, e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	clients := secureClients(e)
 	if clients == nil {

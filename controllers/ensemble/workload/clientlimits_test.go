@@ -22,9 +22,8 @@ func errorAbout(properties map[string]string, key string) string {
 	return ""
 }
 
-// TestRoomIsLeft finds for each limit the nearest value that works: it is what the
-// message names, it is accepted, and the one beside it is not.
-func TestRoomIsLeft(t *testing.T) {
+// The suggested value must be accepted, and the adjacent one rejected.
+func TestClientLimitErrorsSuggestNearestValidValue(t *testing.T) {
 	for _, c := range []struct {
 		key, bad, best, worse string
 		others                map[string]string
@@ -63,21 +62,18 @@ func TestRoomIsLeft(t *testing.T) {
 	}
 }
 
-// TestEveryLimitIsInTheTable keeps the rules and the table above together, and
-// the rules to properties that there are.
-func TestEveryLimitIsInTheTable(t *testing.T) {
-	for _, narrow := range narrows {
-		if definition, known := catalogue.Lookup(narrow.key); !known || definition.Owner != catalogue.User {
-			t.Errorf("%s is no property of a user", narrow.key)
+func TestLimitRulesCoverUserPropertiesAndAcceptDefaults(t *testing.T) {
+	for _, rule := range limitRules {
+		if definition, known := catalogue.Lookup(rule.key); !known || definition.Owner != catalogue.User {
+			t.Errorf("%s is not a user property", rule.key)
 		}
-		if narrow.bad(numbersWithout) {
-			t.Errorf("%s has no room in an ensemble that sets nothing", narrow.key)
+		if rule.bad(defaultNumbers) {
+			t.Errorf("the default of %s is rejected", rule.key)
 		}
 	}
 }
 
-// TestUnlimitedLeavesRoom checks the values that lift a limit.
-func TestUnlimitedLeavesRoom(t *testing.T) {
+func TestUnlimitedValuesAreAccepted(t *testing.T) {
 	for key, values := range map[string][]string{
 		"maxClientCnxns": {"0", "-1", "60"}, "maxCnxns": {"0", "100000"}, "clientPortListenBacklog": {"-1", "0"}, "throttled_op_wait_time": {"0"},
 	} {
@@ -88,19 +84,17 @@ func TestUnlimitedLeavesRoom(t *testing.T) {
 		}
 	}
 	if got := errorAbout(map[string]string{"maxCnxns": "1000", "maxClientCnxns": "0"}, "maxCnxns"); !strings.Contains(got, "would block the operator") {
-		t.Errorf("a total that one address may use up is answered with %q", got)
+		t.Errorf("a maxCnxns that one address can exhaust: got %q", got)
 	}
 	if findings := configFindings(map[string]string{"maxCnxns": "1000"}); !slices.ContainsFunc(findings, func(f lint.Finding) bool {
 		return f.Rule == lint.NoRoom && f.Severity == lint.Warning
 	}) {
-		t.Errorf("nobody is warned of a total that clients can use up: %v", findings)
+		t.Errorf("no warning that clients can exhaust maxCnxns: %v", findings)
 	}
 }
 
-// TestWhatBlindsIsRefused tries everything of which it is known that the leader
-// does not start or does not answer with it, or that nobody who has a digest gets
-// in.
-func TestWhatBlindsIsRefused(t *testing.T) {
+// These properties keep the leader from starting or responding, or disable digest authentication.
+func TestPropertiesThatLockOutTheOperatorAreRejected(t *testing.T) {
 	for key, value := range map[string]string{
 		"leaderServes": "no", "sessionRequireClientSASLAuth": "true", "enforce.auth.enabled": "true", "enforce.auth.schemes": "sasl",
 		"4lw.commands.whitelist": "ruok", "DigestAuthenticationProvider.enabled": "false", "DigestAuthenticationProvider.digestAlg": "SHA-256",
@@ -116,9 +110,7 @@ func TestWhatBlindsIsRefused(t *testing.T) {
 	}
 }
 
-// TestOwnedPropertiesSayWhy goes over the whole catalogue: what nobody may set is
-// refused with a reason and a way out.
-func TestOwnedPropertiesSayWhy(t *testing.T) {
+func TestReservedPropertiesAreRejectedWithReasonAndFix(t *testing.T) {
 	for _, d := range catalogue.All() {
 		if d.Owner != catalogue.Operator {
 			continue
@@ -130,8 +122,7 @@ func TestOwnedPropertiesSayWhy(t *testing.T) {
 	}
 }
 
-// FuzzUserConfig lets users write what they like: what is accepted is read by the
-// server as it is written, and changes nothing that the operator sets.
+// Accepted properties must survive rendering and parsing, and must not change operator-managed ones.
 func FuzzUserConfig(f *testing.F) {
 	f.Add("tickTime", "3000", "snapCount", "1000")
 	f.Add(" tickTime ", "abc", "\u00a0skipACL", "yes")
@@ -155,7 +146,7 @@ func FuzzUserConfig(f *testing.F) {
 		}
 		for key, n := range lines {
 			if n != 1 {
-				t.Errorf("%q: chance decides between %s values of %q", properties, strconv.Itoa(n), key)
+				t.Errorf("%q: there are %s conflicting values of %q", properties, strconv.Itoa(n), key)
 			}
 		}
 		for _, d := range catalogue.All() {

@@ -10,31 +10,25 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// The room that the agent and the operator need of a server that is to be asked.
+// Server limits that the agent and the operator need.
 const (
-	// ownConnections are those that the agent, for two probes, and the operator,
-	// for a question, a session and its predecessor, may have at one server; as
-	// many again because a server counts a connection until it has closed it.
-	ownConnections = 10
-	// ownPatience is how long, in milliseconds, an answer or a commit may be held
-	// back for without the operator taking the server for a hung one.
-	ownPatience = 1000
-	// ownSession is the shortest session, in milliseconds, that outlives a slow
-	// write to disk.
-	ownSession = 2000
-	// ownRequests is the size in bytes of the largest request that a server must
-	// take from the operator; it is what any client may send.
-	ownRequests = 1 << 20
-	// javaBacklog is the queue of connections that Java gives a port by itself.
+	// reservedConnections covers two agent probes, and the operator's health check, session and previous session. The sum is
+	// doubled, because a server also counts connections that are closing.
+	reservedConnections = 10
+	// maxDelayMs is how long a response or commit can be delayed without the operator considering the server hung.
+	maxDelayMs = 1000
+	// minSessionMs is the shortest session timeout that survives a slow disk write.
+	minSessionMs = 2000
+	// maxRequestBytes is the largest request of the operator, and the default limit for any client.
+	maxRequestBytes = 1 << 20
+	// javaBacklog is Java's default listen backlog.
 	javaBacklog = 50
 )
 
-// numbers are what the properties hold that the rules look at: what is set, or
-// else what the operator or the server would take. A boolean is 0 or 1.
+// numbers holds the effective values of numeric properties. A boolean is 0 or 1.
 type numbers map[string]int64
 
-// numbersWithout are the numbers of an ensemble that sets none.
-var numbersWithout = numbers{
+var defaultNumbers = numbers{
 	"tickTime":                                  2000,
 	"maxClientCnxns":                            defaultClientConnections,
 	"clientPortListenBacklog":                   -1,
@@ -49,10 +43,9 @@ var numbersWithout = numbers{
 
 const defaultClientConnections = 60
 
-// numbersOf reads the numbers of properties. A value that is no number is left for
-// another check to refuse.
+// numbersOf parses properties over the defaults. It skips invalid values, which another check rejects.
 func numbersOf(properties map[string]string) numbers {
-	n := maps.Clone(numbersWithout)
+	n := maps.Clone(defaultNumbers)
 	for key, value := range properties {
 		value = strings.TrimFunc(value, zkconfig.IsJavaBlank)
 		if strings.EqualFold(value, "true") {
@@ -64,8 +57,7 @@ func numbersOf(properties map[string]string) numbers {
 	return n
 }
 
-// numberOf reads a number as the server reads that property: most are decimal, and some
-// octal behind a zero.
+// numberOf parses a value as the server does. For some properties, a leading zero means octal.
 func numberOf(key, value string) (int64, error) {
 	if definition := catalogue.Find(key); definition != nil {
 		number, _, err := definition.ParseNumber(value)
@@ -75,9 +67,8 @@ func numberOf(key, value string) (int64, error) {
 	return number, err
 }
 
-// narrow is a number with which the server runs, and the agent or the operator
-// can no longer ask it.
-type narrow struct {
+// limitRule detects a value that the server accepts, but that locks out the agent or the operator.
+type limitRule struct {
 	key  string
 	bad  func(numbers) bool
 	why  string
@@ -86,23 +77,22 @@ type narrow struct {
 
 func always(n int64) func(numbers) int64 { return func(numbers) int64 { return n } }
 
-// narrows are the numbers that leave no room. A limit of clients is none of those
-// of the agent and the operator: to the server, these are clients.
-var narrows = []narrow{
+// limitRules are needed because client limits also apply to the agent and the operator.
+var limitRules = []limitRule{
 	{
 		key:  "maxClientCnxns",
-		bad:  func(n numbers) bool { return n["maxClientCnxns"] > 0 && n["maxClientCnxns"] < ownConnections },
+		bad:  func(n numbers) bool { return n["maxClientCnxns"] > 0 && n["maxClientCnxns"] < reservedConnections },
 		why:  "so few connections per address leave none for the agent's probes and the operator's health checks, which come from one address each",
-		best: always(ownConnections),
+		best: always(reservedConnections),
 	},
 	{
 		key: "maxCnxns",
 		bad: func(n numbers) bool {
-			return n["maxCnxns"] > 0 && (n["maxClientCnxns"] <= 0 || n["maxCnxns"] < roomFor(n))
+			return n["maxCnxns"] > 0 && (n["maxClientCnxns"] <= 0 || n["maxCnxns"] < minTotalConnections(n))
 		},
 		why: "the clients of one address can use all connections, leaving none for the agent's probes and the operator's health checks: " +
 			"the member counts as not ready, and the operator cannot manage it",
-		best: roomFor,
+		best: minTotalConnections,
 	},
 	{
 		key: "clientPortListenBacklog",
@@ -114,43 +104,43 @@ var narrows = []narrow{
 	},
 	{
 		key:  "nio.sessionlessCnxnTimeout",
-		bad:  func(n numbers) bool { return n["nio.sessionlessCnxnTimeout"] < ownPatience },
+		bad:  func(n numbers) bool { return n["nio.sessionlessCnxnTimeout"] < maxDelayMs },
 		why:  "probes and health checks have no session, and would be disconnected before the response",
-		best: always(ownPatience),
+		best: always(maxDelayMs),
 	},
 	{
 		key:  "maxSessionTimeout",
-		bad:  func(n numbers) bool { return n["maxSessionTimeout"] != -1 && n["maxSessionTimeout"] < ownSession },
+		bad:  func(n numbers) bool { return n["maxSessionTimeout"] != -1 && n["maxSessionTimeout"] < minSessionMs },
 		why:  "the operator's sessions would expire while a server writes to its disk",
-		best: always(ownSession),
+		best: always(minSessionMs),
 	},
 	{
 		key:  "tickTime",
-		bad:  func(n numbers) bool { return n["maxSessionTimeout"] == -1 && n["tickTime"]*20 < ownSession },
+		bad:  func(n numbers) bool { return n["maxSessionTimeout"] == -1 && n["tickTime"]*20 < minSessionMs },
 		why:  "sessions last 20 ticks at most, and the operator's would expire while a server writes to its disk",
-		best: always(ownSession / 20),
+		best: always(minSessionMs / 20),
 	},
 	{
 		key:  "flushDelay",
-		bad:  func(n numbers) bool { return n["flushDelay"] > ownPatience },
+		bad:  func(n numbers) bool { return n["flushDelay"] > maxDelayMs },
 		why:  "every write waits for it on every server, including the operator's write check",
-		best: always(ownPatience),
+		best: always(maxDelayMs),
 	},
 	{
 		key: "throttled_op_wait_time",
 		bad: func(n numbers) bool {
-			return n["throttled_op_wait_time"] > 0 && n["throttled_op_wait_time"] < ownPatience
+			return n["throttled_op_wait_time"] > 0 && n["throttled_op_wait_time"] < maxDelayMs
 		},
 		why:  "the operator's requests would fail whenever the server is busy",
-		best: always(ownPatience),
+		best: always(maxDelayMs),
 	},
 	{
 		key: "largeRequestMaxBytes",
 		bad: func(n numbers) bool {
-			return n["largeRequestThreshold"] != -1 && n["largeRequestMaxBytes"] < ownRequests
+			return n["largeRequestThreshold"] != -1 && n["largeRequestMaxBytes"] < maxRequestBytes
 		},
 		why:  "with largeRequestThreshold, a change of the membership may be too large for it",
-		best: always(ownRequests),
+		best: always(maxRequestBytes),
 	},
 	{
 		key: "connection_throttle_tokens",
@@ -171,21 +161,20 @@ var narrows = []narrow{
 	{
 		key: "connection_throttle_fill_time",
 		bad: func(n numbers) bool {
-			return n["connection_throttle_tokens"] != 0 && (n["connection_throttle_fill_time"] < 1 || n["connection_throttle_fill_time"] > ownPatience)
+			return n["connection_throttle_tokens"] != 0 && (n["connection_throttle_fill_time"] < 1 || n["connection_throttle_fill_time"] > maxDelayMs)
 		},
 		why:  "tokens are refilled too late or never, and once they are spent no client can open a session",
 		best: always(1),
 	},
 }
 
-// roomFor is the least number of connections in all that one address cannot use
-// up.
-func roomFor(n numbers) int64 {
+// minTotalConnections returns the lowest maxCnxns that a single address cannot exhaust.
+func minTotalConnections(n numbers) int64 {
 	perAddress := n["maxClientCnxns"]
 	if perAddress <= 0 {
 		perAddress = defaultClientConnections
 	}
-	return max(perAddress, ownConnections) + ownConnections
+	return max(perAddress, reservedConnections) + reservedConnections
 }
 
 // sessionWeight is how many tokens a new session costs.
@@ -196,19 +185,18 @@ func sessionWeight(n numbers) int64 {
 	return max(1, n["connection_throttle_global_session_weight"])
 }
 
-// checkRoom refuses numbers with which the server runs and the agent or the
-// operator could not ask it, and warns of the limit that clients can use up.
-func checkRoom(properties map[string]string) []lint.Finding {
+// checkClientLimits applies [limitRules], and warns that clients can exhaust maxCnxns.
+func checkClientLimits(properties map[string]string) []lint.Finding {
 	n := numbersOf(properties)
 	var findings []lint.Finding
-	for _, narrow := range narrows {
-		if !narrow.bad(n) {
+	for _, rule := range limitRules {
+		if !rule.bad(n) {
 			continue
 		}
 		findings = append(findings, lint.Finding{
-			Rule: lint.NoRoom, Severity: lint.Error, File: lint.StaticFile, Key: narrow.key,
-			Message: fmt.Sprintf("%d would block the operator: %s.", n[narrow.key], narrow.why),
-			Fix:     fmt.Sprintf("The nearest value that works is %d.", narrow.best(n)),
+			Rule: lint.NoRoom, Severity: lint.Error, File: lint.StaticFile, Key: rule.key,
+			Message: fmt.Sprintf("%d would block the operator: %s.", n[rule.key], rule.why),
+			Fix:     fmt.Sprintf("The nearest value that works is %d.", rule.best(n)),
 		})
 	}
 	if total := n["maxCnxns"]; total > 0 && findings == nil {
