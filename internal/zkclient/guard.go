@@ -9,36 +9,31 @@ import (
 	"sync"
 )
 
-// guarded is the connection of a session. It hands an answer on only when it has
-// all of it, and only one that the client library can take.
+// guarded wraps a session's connection, and passes only complete, valid responses to the client library.
 //
-// The library believes every length and time-out that a server sends. It does so
-// in goroutines of its own, where a panic ends the process, and makes room for
-// what a length claims before it looks at anything.
+// The library trusts every length and timeout from the server. It allocates before validating, in its own goroutines, where
+// a panic would crash the process.
 type guarded struct {
 	net.Conn
-	limit  int    // of an answer
-	answer []byte // what the library has not read yet
-	buffer []byte
+	limit    int    // maximum response size
+	response []byte // what the library has not read yet
+	buffer   []byte
 
-	mu        sync.Mutex // requests are written while answers are read
+	mu        sync.Mutex // Read and Write run concurrently
 	connected bool       // the connect request was sent
-	asked     []request  // and not answered yet; a server answers in order
+	pending   []request  // the server responds in this order
 }
 
-// request is a request of the client protocol.
 type request struct{ xid, op int32 }
 
 const (
-	// answerLimit bounds an answer. The longest is the configuration of 47
-	// servers whose names are as long as names can be, which has 15 KiB.
+	// answerLimit is the maximum response size. The largest membership, 47 servers with the longest names, has 15 KiB.
 	answerLimit = 20 << 10
-	// requestLimit bounds a request. The longest has as many server lines.
+	// requestLimit is the maximum request size, which must fit the same membership.
 	requestLimit = 20 << 10
 )
 
-// The operations that a session uses, and the length of what every answer to
-// one starts with.
+// Opcodes and fixed lengths in the client protocol.
 const (
 	opError      = -1
 	opCreate     = 1
@@ -57,45 +52,41 @@ const (
 	statLength   = 68
 )
 
-// The connect answer holds a version, the time-out, the session's id and its
-// password, and says since 3.4 whether the server is read-only.
+// A connect response has a version, a timeout, the session ID and password, and since 3.4 a read-only flag.
 const (
 	connectLength  = 4 + 4 + 8 + 4
 	passwordLength = 16
 )
 
-// leastTimeout is the shortest time-out of a session in milliseconds that is
-// taken from a server. The library sends a ping in each third of it.
-const leastTimeout = 100
+// minTimeoutMs is the shortest accepted session timeout. The library pings three times per timeout.
+const minTimeoutMs = 100
 
-// errNotZooKeeper means that an answer is none that a server gives.
 var errNotZooKeeper = errors.New("the response is not from a ZooKeeper server")
 
-// Write sends a request, which the library always hands over as a whole, and
-// notes that it will be answered.
+// Write sends a request and records it as pending. The library always writes whole requests.
 func (g *guarded) Write(p []byte) (int, error) {
 	g.mu.Lock()
 	if g.connected && len(p) >= 12 {
-		g.asked = append(g.asked, request{xid: int32At(p, 4), op: int32At(p, 8)})
+		g.pending = append(g.pending, request{xid: int32At(p, 4), op: int32At(p, 8)})
 	}
 	g.connected = true
 	g.mu.Unlock()
 	return g.Conn.Write(p)
 }
 
-// Read hands on a part of an answer that is plausible.
+// Read returns bytes from validated responses.
 func (g *guarded) Read(p []byte) (int, error) {
-	if len(g.answer) == 0 {
+	if len(g.response) == 0 {
 		if err := g.receive(); err != nil {
 			return 0, err
 		}
 	}
-	n := copy(p, g.answer)
-	g.answer = g.answer[n:]
+	n := copy(p, g.response)
+	g.response = g.response[n:]
 	return n, nil
 }
 
-// receive reads the next answer whole.
+// receive reads and validates the next response.
 func (g *guarded) receive() error {
 	first := g.buffer == nil
 	if first {
@@ -108,34 +99,32 @@ func (g *guarded) receive() error {
 	if int64(length) > int64(g.limit) {
 		return fmt.Errorf("%w: it claims to have %d bytes", errNotZooKeeper, length)
 	}
-	answer := g.buffer[:4+length]
-	if _, err := io.ReadFull(g.Conn, answer[4:]); err != nil {
+	response := g.buffer[:4+length]
+	if _, err := io.ReadFull(g.Conn, response[4:]); err != nil {
 		return err
 	}
-	if first && !connectAnswer(answer[4:]) || !first && !g.expected(answer[4:]) {
+	if first && !isConnectResponse(response[4:]) || !first && !g.expected(response[4:]) {
 		return errNotZooKeeper
 	}
-	g.answer = answer
+	g.response = response
 	return nil
 }
 
-// connectAnswer reports whether an answer gives a session.
-func connectAnswer(answer []byte) bool {
-	return len(answer) >= connectLength+passwordLength && len(answer) <= connectLength+passwordLength+1 &&
-		int32At(answer, 4) >= leastTimeout && int32At(answer, connectLength-4) == passwordLength
+func isConnectResponse(response []byte) bool {
+	return len(response) >= connectLength+passwordLength && len(response) <= connectLength+passwordLength+1 &&
+		int32At(response, 4) >= minTimeoutMs && int32At(response, connectLength-4) == passwordLength
 }
 
-// expected reports whether an answer is the one to the oldest request, and has
-// what the library reads from it. Nothing is watched, so no server has anything
-// to say unasked.
-func (g *guarded) expected(answer []byte) bool {
+// expected reports whether a response is complete and matches the oldest pending request. No watches are set, so unsolicited
+// messages are invalid.
+func (g *guarded) expected(response []byte) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(answer) < headerLength || len(g.asked) == 0 || int32At(answer, 0) != g.asked[0].xid {
+	if len(response) < headerLength || len(g.pending) == 0 || int32At(response, 0) != g.pending[0].xid {
 		return false
 	}
-	op, failed, body := g.asked[0].op, int32At(answer, 12) != 0, answer[headerLength:]
-	g.asked = g.asked[1:]
+	op, failed, body := g.pending[0].op, int32At(response, 12) != 0, response[headerLength:]
+	g.pending = g.pending[1:]
 	return failed || isComplete(op, body) // after an error, the library reads no further
 }
 
@@ -143,25 +132,25 @@ func (g *guarded) expected(answer []byte) bool {
 func isComplete(op int32, body []byte) bool {
 	switch op {
 	case opGetData, opReconfig:
-		return holds(body, statLength)
+		return hasString(body, statLength)
 	case opSync, opContainer, opCreateTTL:
-		return holds(body, 0)
+		return hasString(body, 0)
 	case opSetACL:
 		return len(body) >= statLength
 	case opGetACL:
-		return holdsList(body, 4, 2) // the permissions, then the scheme and the ID
+		return hasList(body, 4, 2) // the permissions, then the scheme and the ID
 	case opChildren:
-		return holdsList(body, 0, 1)
+		return hasList(body, 0, 1)
 	case opMulti:
-		return holdsResults(body)
+		return hasMultiResults(body)
 	default:
-		return true // a ping, a proof of identity and a farewell are answered with a header alone
+		return true // ping, auth and close responses have only a header
 	}
 }
 
-// holdsList reports whether a body has as many items as it claims, followed by a stat. Each item has
+// hasList reports whether a body has as many items as it claims, followed by a stat. Each item has
 // a fixed number of bytes and then a number of strings.
-func holdsList(body []byte, fixed, texts int) bool {
+func hasList(body []byte, fixed, texts int) bool {
 	if len(body) < 4 || int32At(body, 0) < 0 {
 		return false
 	}
@@ -172,7 +161,7 @@ func holdsList(body []byte, fixed, texts int) bool {
 		}
 		rest = rest[fixed:]
 		for range texts {
-			if !holds(rest, 0) {
+			if !hasString(rest, 0) {
 				return false
 			}
 			rest = rest[4+int32At(rest, 0):]
@@ -181,14 +170,14 @@ func holdsList(body []byte, fixed, texts int) bool {
 	return len(rest) >= statLength
 }
 
-// holdsResults reports whether a body has the results of a multi, and their end. Each begins with its
-// operation, whether it is the end, and an error.
-func holdsResults(body []byte) bool {
+// hasMultiResults reports whether a body has the results of a multi and their terminator. Each starts with an opcode, a done
+// flag and an error code.
+func hasMultiResults(body []byte) bool {
 	const head = 9
 	for len(body) >= head && body[4] == 0 {
 		op, rest := int32At(body, 0), body[head:]
 		length, known := map[int32]int{opError: 4, opDelete: 0, opSetData: statLength}[op]
-		if op == opCreate && holds(rest, 0) {
+		if op == opCreate && hasString(rest, 0) {
 			length, known = 4+int(int32At(rest, 0)), true
 		}
 		if !known || length > len(rest) {
@@ -199,14 +188,13 @@ func holdsResults(body []byte) bool {
 	return len(body) >= head
 }
 
-// holds reports whether a body has a text of the length that it claims, and so
-// many bytes behind it.
-func holds(body []byte, more int) bool {
+// hasString reports whether a body starts with a complete length-prefixed string, followed by at least trailing bytes.
+func hasString(body []byte, trailing int) bool {
 	if len(body) < 4 {
 		return false
 	}
 	length := int32At(body, 0)
-	return length >= 0 && int(length) <= len(body)-4-more
+	return length >= 0 && int(length) <= len(body)-4-trailing
 }
 
 func int32At(p []byte, at int) int32 { return int32(binary.BigEndian.Uint32(p[at:])) }

@@ -17,8 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// numbers are the parts of an answer: int32 has 4 bytes, int64 has 8.
-func numbers(all ...any) []byte {
+// encode serializes the fields of a response.
+func encode(all ...any) []byte {
 	var b []byte
 	for _, n := range all {
 		switch n := n.(type) {
@@ -34,29 +34,29 @@ func numbers(all ...any) []byte {
 }
 
 // token is the password of a session, with its length.
-var token = string(numbers(16, strings.Repeat("p", 16)))
+var token = string(encode(16, strings.Repeat("p", 16)))
 
-// accepted is an honest answer to a connect request.
-var accepted = zkclienttest.Packet(numbers(0, 10_000, int64(1), token))
+// accepted is a valid connect response.
+var accepted = zkclienttest.Packet(encode(0, 10_000, int64(1), token))
 
-const most = 1<<31 - 1 // the largest length there is
+const maxLength = 1<<31 - 1
 
-// reply is an answer to whatever was asked, with a body.
+// reply responds to every request with the given body.
 func reply(body ...any) func(int32, int32) []byte {
 	return func(xid, _ int32) []byte {
-		return zkclienttest.Packet(zkclienttest.ReplyHeader(xid, 1, 0), numbers(body...))
+		return zkclienttest.Packet(zkclienttest.ReplyHeader(xid, 1, 0), encode(body...))
 	}
 }
 
-// instead is an answer that does not depend on what was asked.
-func instead(bytes []byte) func(int32, int32) []byte {
+// rawReply responds to every request with fixed bytes.
+func rawReply(bytes []byte) func(int32, int32) []byte {
 	return func(int32, int32) []byte { return bytes }
 }
 
-// only is a reply to one kind of request.
-func only(lied int32, reply func(int32, int32) []byte) func(int32, int32) []byte {
+// only restricts a reply to one opcode.
+func only(target int32, reply func(int32, int32) []byte) func(int32, int32) []byte {
 	return func(xid, op int32) []byte {
-		if op != lied {
+		if op != target {
 			return nil
 		}
 		return reply(xid, op)
@@ -65,41 +65,38 @@ func only(lied int32, reply func(int32, int32) []byte) func(int32, int32) []byte
 
 const getData = 4
 
-// hostile are answers of a server that would end the process or fill its memory
-// if they were believed.
+// hostile are responses that would crash the process or exhaust its memory without validation.
 var hostile = map[string]zkclienttest.Lies{
-	"a connect answer of 2 GiB":             {Connect: numbers(most)},
-	"a connect answer of a negative length": {Connect: numbers(-1)},
-	"a connect answer of nothing":           {Connect: numbers(0)},
-	"half a connect answer":                 {Connect: zkclienttest.Packet(numbers(0, 10_000))},
-	"a time-out of 0":                       {Connect: zkclienttest.Packet(numbers(0, 0, int64(1), token))},
-	"a negative time-out":                   {Connect: zkclienttest.Packet(numbers(0, -1, int64(1), token))},
-	"a time-out of a millisecond":           {Connect: zkclienttest.Packet(numbers(0, 1, int64(1), token))},
-	"a password of 2 GiB":                   {Connect: zkclienttest.Packet(numbers(0, 10_000, int64(1), most, strings.Repeat("p", 16)))},
-	"a password of a negative length":       {Connect: zkclienttest.Packet(numbers(0, 10_000, int64(1), -1, strings.Repeat("p", 16)))},
-	"an event of four bytes":                {Connect: append(slices.Clip(accepted), numbers(4, -1)...)},
-	"an event instead of an answer":         {Reply: instead(zkclienttest.Packet(zkclienttest.ReplyHeader(-1, -1, 0), numbers(1, 3, 1, "/")))},
-	"an answer of 2 GiB":                    {Reply: instead(numbers(most))},
-	"an answer of a negative length":        {Reply: instead(numbers(-1))},
-	"an answer of nothing":                  {Reply: instead(numbers(0))},
-	"an answer of eight bytes":              {Reply: func(xid, _ int32) []byte { return zkclienttest.Packet(numbers(int(xid), 0)) }},
+	"a connect answer of 2 GiB":             {Connect: encode(maxLength)},
+	"a connect answer of a negative length": {Connect: encode(-1)},
+	"a connect answer of nothing":           {Connect: encode(0)},
+	"half a connect answer":                 {Connect: zkclienttest.Packet(encode(0, 10_000))},
+	"a time-out of 0":                       {Connect: zkclienttest.Packet(encode(0, 0, int64(1), token))},
+	"a negative time-out":                   {Connect: zkclienttest.Packet(encode(0, -1, int64(1), token))},
+	"a time-out of a millisecond":           {Connect: zkclienttest.Packet(encode(0, 1, int64(1), token))},
+	"a password of 2 GiB":                   {Connect: zkclienttest.Packet(encode(0, 10_000, int64(1), maxLength, strings.Repeat("p", 16)))},
+	"a password of a negative length":       {Connect: zkclienttest.Packet(encode(0, 10_000, int64(1), -1, strings.Repeat("p", 16)))},
+	"an event of four bytes":                {Connect: append(slices.Clip(accepted), encode(4, -1)...)},
+	"an event instead of an answer":         {Reply: rawReply(zkclienttest.Packet(zkclienttest.ReplyHeader(-1, -1, 0), encode(1, 3, 1, "/")))},
+	"an answer of 2 GiB":                    {Reply: rawReply(encode(maxLength))},
+	"an answer of a negative length":        {Reply: rawReply(encode(-1))},
+	"an answer of nothing":                  {Reply: rawReply(encode(0))},
+	"an answer of eight bytes":              {Reply: func(xid, _ int32) []byte { return zkclienttest.Packet(encode(int(xid), 0)) }},
 	"an answer to another request":          {Reply: func(xid, _ int32) []byte { return zkclienttest.Packet(zkclienttest.ReplyHeader(xid+1, 1, 0)) }},
-	"an answer to a ping that was not sent": {Reply: instead(zkclienttest.Packet(zkclienttest.ReplyHeader(-2, 1, 0)))},
+	"an answer to a ping that was not sent": {Reply: rawReply(zkclienttest.Packet(zkclienttest.ReplyHeader(-2, 1, 0)))},
 	"an answer without a body":              {Reply: reply()},
-	"a body of 2 GiB":                       {Reply: reply(most, "text")},
-	"a znode of 2 GiB":                      {Reply: only(getData, reply(most, "text"))},
-	"a znode without what belongs to it":    {Reply: only(getData, reply(4, "text"))},
+	"a body of 2 GiB":                       {Reply: reply(maxLength, "text")},
+	"a znode of 2 GiB":                      {Reply: only(getData, reply(maxLength, "text"))},
+	"a znode without a stat":                {Reply: only(getData, reply(4, "text"))},
 	"a body of a negative length":           {Reply: reply(-2, "text")},
 	"a body that ends in its length":        {Reply: reply("\x00\x00")},
-	"another protocol":                      {Connect: []byte("HTTP/1.1 400 Bad Request\r\n\r\n"), Reply: instead([]byte("HTTP/1.1 200 OK\r\n\r\n"))},
+	"another protocol":                      {Connect: []byte("HTTP/1.1 400 Bad Request\r\n\r\n"), Reply: rawReply([]byte("HTTP/1.1 200 OK\r\n\r\n"))},
 }
 
-// truthful are the lies that a proof does not ask for.
-var truthful = map[string]bool{"a znode of 2 GiB": true, "a znode without what belongs to it": true}
+// getDataFaults affect only getData, which the write check does not use.
+var getDataFaults = map[string]bool{"a znode of 2 GiB": true, "a znode without a stat": true}
 
-// TestHostileServer holds that no answer ends the process, or makes it allocate
-// what a length claims. It does not run beside other tests, whose allocations it
-// would count.
+// No response may cause a crash or a large allocation. The test measures allocations, so it cannot run in parallel.
 func TestHostileServer(t *testing.T) { //nolint:paralleltest // See above.
 	brief := &zkclient.Client{SessionTimeout: time.Second}
 	for name, lies := range hostile {
@@ -118,11 +115,11 @@ func TestHostileServer(t *testing.T) { //nolint:paralleltest // See above.
 					t.Errorf("%s: got %v", asked, err)
 				}
 			}
-			if err := brief.ProveCommit(t.Context(), e.ClientAddr(1)); err == nil && !truthful[name] {
-				t.Error("it proves a commit")
+			if err := brief.ProveCommit(t.Context(), e.ClientAddr(1)); err == nil && !getDataFaults[name] {
+				t.Error("the write check succeeded")
 			}
 			runtime.ReadMemStats(&after)
-			// The library makes 1.5 MiB of room for a session that it never uses.
+			// The library allocates an unused 1.5 MiB buffer per session.
 			if grown := after.TotalAlloc - before.TotalAlloc; grown > 3*(2<<20) {
 				t.Errorf("%d MiB were allocated", grown>>20)
 			}
@@ -132,8 +129,7 @@ func TestHostileServer(t *testing.T) { //nolint:paralleltest // See above.
 
 func second(_ zkconfig.Membership, err error) error { return err }
 
-// TestLongestMembership holds that the bound on an answer leaves room for the
-// largest ensemble with the longest names.
+// The response limit must fit the largest ensemble with the longest names.
 func TestLongestMembership(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 1)
@@ -157,9 +153,8 @@ func TestLongestMembership(t *testing.T) {
 	}
 }
 
-// TestLyingMembersFillNoMemory asks as many members as there can be, each of which
-// sends as much as is taken from it and then keeps the connection.
-func TestLyingMembersFillNoMemory(t *testing.T) { //nolint:paralleltest // It measures the heap.
+// Every member of the largest ensemble sends unlimited data and keeps its connection open.
+func TestEndlessResponsesUseBoundedMemory(t *testing.T) { //nolint:paralleltest // It measures the heap.
 	const members, each = 47, 64 << 10
 	endless := strings.Repeat("zk_sum_lock\t1.0\n", 1<<16)
 	line := strings.Repeat("x", 1<<20)
@@ -173,7 +168,7 @@ func TestLyingMembersFillNoMemory(t *testing.T) { //nolint:paralleltest // It me
 		t.Run(name, func(t *testing.T) {
 			var all []zkclient.Target
 			for range members {
-				all = append(all, zkclient.Target{ClientAddr: talker(t, say.server), AgentAddr: talker(t, say.agent)})
+				all = append(all, zkclient.Target{ClientAddr: endlessServer(t, say.server), AgentAddr: endlessServer(t, say.agent)})
 			}
 			before := heap()
 			done := make(chan []zkclient.Report)
@@ -207,8 +202,8 @@ func heap() uint64 {
 	return m.HeapAlloc
 }
 
-// talker says the same to everybody, again and again, and never hangs up.
-func talker(t *testing.T, words string) (addr string) {
+// endlessServer repeats a text on every connection and never closes it.
+func endlessServer(t *testing.T, words string) (addr string) {
 	t.Helper()
 	bytes := []byte(words)
 	return serve(t, func(conn net.Conn) {
@@ -222,7 +217,7 @@ func talker(t *testing.T, words string) (addr string) {
 	})
 }
 
-// serve lets a function have every connection, and closes it then.
+// serve passes each connection to handle, and then closes it.
 func serve(tb testing.TB, handle func(net.Conn)) (addr string) {
 	tb.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -245,7 +240,7 @@ func serve(tb testing.TB, handle func(net.Conn)) (addr string) {
 	return listener.Addr().String()
 }
 
-// FuzzSession answers the requests of a real session with anything at all.
+// FuzzSession sends arbitrary responses to a real session.
 func FuzzSession(f *testing.F) {
 	for _, lies := range hostile {
 		first, then := lies.Connect, []byte(nil)
@@ -274,7 +269,7 @@ func FuzzSession(f *testing.F) {
 		brief := &zkclient.Client{SessionTimeout: 50 * time.Millisecond}
 		start := time.Now()
 		if _, err := brief.Membership(t.Context(), addr); err == nil {
-			t.Error("two answers are no membership")
+			t.Error("a membership was returned after only two responses")
 		}
 		_ = brief.ProveCommit(t.Context(), addr)
 		if took := time.Since(start); took > 5*time.Second {

@@ -83,7 +83,7 @@ func (p *pipeline) connect() error {
 	p.in.begin()
 	p.in.int32()
 	p.timeout = time.Duration(p.in.int32()) * time.Millisecond
-	p.in.require(p.timeout >= leastTimeout*time.Millisecond && p.in.left <= connectLength+passwordLength)
+	p.in.require(p.timeout >= minTimeoutMs*time.Millisecond && p.in.left <= connectLength+passwordLength)
 	if err := p.in.end(); err != nil {
 		return fmt.Errorf("%w: %w", ErrNoSession, err)
 	}

@@ -10,29 +10,23 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Change is an incremental reconfiguration: the servers that leave, the servers that
-// join, and the configuration as it was when this was decided.
+// Change is an incremental reconfiguration.
 type Change struct {
-	// Version is that of the configuration that the change was decided on. The
-	// servers refuse the change if another one was committed since.
+	// Version is the expected configuration version. The servers reject the change if another one was committed since.
 	Version uint64
-	// Joining are added, each in the role that its line says. The line of a
-	// server that is listed already replaces the listed one.
+	// Joining are the server lines to add. A line with an existing ID replaces the current one.
 	Joining []zkconfig.Server
-	// Leaving are the ids of servers that are no longer listed.
+	// Leaving are the IDs of the servers to remove.
 	Leaving []int64
 }
 
-// Reconfig makes the server at addr, which should be the leader, commit a
-// change with the rights of the super-user, and returns what is committed then.
+// Reconfig commits a change as the superuser and returns the new membership. addr should be the leader.
 //
-// Nothing is tried twice. [ErrUnknownOutcome] means that the change may have
-// been committed and may still be: a change that moves the leadership ends the
-// connection that asks for it about as often as not. A caller that gets it looks at
-// [Client.Membership] again. After every other error that this package names, the change
-// was not made.
+// It never retries. After [ErrUnknownOutcome], the change may be committed already or later, so the caller must read
+// [Client.Membership] again. That is common when a change moves the leadership, which often closes the connection. After any
+// other error defined in this package, the change was not made.
 func (c *Client) Reconfig(ctx context.Context, addr, password string, change Change) (zkconfig.Membership, error) {
-	// A negative version would mean any.
+	// A negative version would match any configuration.
 	if change.Version > math.MaxInt64 {
 		return zkconfig.Membership{}, fmt.Errorf("%w: no configuration has the version %x", ErrBadVersion, change.Version)
 	}
@@ -46,7 +40,7 @@ func (c *Client) Reconfig(ctx context.Context, addr, password string, change Cha
 		}
 		var err error
 		if membership, err = s.committed(); err != nil {
-			return fmt.Errorf("%w: read back: %v", ErrUnknownOutcome, err) //nolint:errorlint // It must not pass for a refusal.
+			return fmt.Errorf("%w: read back: %v", ErrUnknownOutcome, err) //nolint:errorlint // It must not match the errors of a rejected change.
 		}
 		return nil
 	})
@@ -56,8 +50,7 @@ func (c *Client) Reconfig(ctx context.Context, addr, password string, change Cha
 	return membership, nil
 }
 
-// becomeSuper gives the session the super-user's rights if the password is
-// right; otherwise the server refuses what needs them.
+// becomeSuper authenticates as the superuser. A wrong password only shows when a later request is denied.
 func (s *session) becomeSuper(password string) error {
 	return translate(s.conn.AddAuth("digest", []byte("super:"+password)))
 }
@@ -78,15 +71,14 @@ func (s *session) reconfig(change Change) error {
 	return translate(err)
 }
 
-// replaceAll makes a change by naming all servers that there are after it. That is the only way in
-// which the servers take a line without a client port.
+// replaceAll uses a non-incremental reconfiguration, the only kind that accepts lines without a client port.
 func (s *session) replaceAll(change Change, lines []string) error {
 	before, err := s.committed()
 	if err != nil {
 		return err
 	}
 	if before.Version != change.Version {
-		return ErrBadVersion // this server may be behind, and the leader would take its old lines
+		return ErrBadVersion // this server may lag, and its stale lines must not be committed
 	}
 	for _, server := range before.Servers {
 		if _, replaced := (zkconfig.Membership{Servers: change.Joining}).Server(server.ID); !replaced && !slices.Contains(change.Leaving, server.ID) {
@@ -97,9 +89,8 @@ func (s *session) replaceAll(change Change, lines []string) error {
 	return translate(err)
 }
 
-// committed is the configuration that the server knows. The answer to a
-// reconfiguration carries it too, but the client library drops that; the server
-// has it by the time that it answers.
+// committed reads the server's configuration. The reconfig response contains it too, but the client library discards that.
+// The server has applied a change by the time it responds.
 func (s *session) committed() (zkconfig.Membership, error) {
 	text, err := s.get(configPath)
 	if err != nil {

@@ -34,7 +34,7 @@ func joining(e *zkclienttest.Ensemble, role zkconfig.Role, ids ...int64) []zkcon
 	return servers
 }
 
-// moved is a listed server with another quorum port.
+// moved returns an existing server line with another quorum port.
 func moved(e *zkclienttest.Ensemble, id int64) []zkconfig.Server {
 	servers := joining(e, zkconfig.Participant, id)
 	servers[0].Addresses[0].QuorumPort = 2889
@@ -49,7 +49,6 @@ func ids(servers []zkconfig.Server) []int64 {
 	return all
 }
 
-// TestReconfig goes through every kind of change, always asking the leader.
 func TestReconfig(t *testing.T) {
 	t.Parallel()
 	type change = zkclient.Change
@@ -72,7 +71,7 @@ func TestReconfig(t *testing.T) {
 			3,
 		},
 		{
-			"a voter joins that is not in sync, for the others are a majority",
+			"an unsynced voter joins a synced majority",
 			func(e *zkclienttest.Ensemble) { e.Start(4); e.Set(4, zkclienttest.Syncing) },
 			func(e *zkclienttest.Ensemble) change {
 				return change{Joining: joining(e, zkconfig.Participant, 4)}
@@ -187,7 +186,7 @@ func TestReconfig(t *testing.T) {
 	}
 }
 
-// TestReconfigIsRefused holds that every refusal is named, and changes nothing.
+// Each rejection must return a specific error and change nothing.
 func TestReconfigIsRefused(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -198,16 +197,16 @@ func TestReconfigIsRefused(t *testing.T) {
 	}{
 		{"a wrong password", func(*zkclienttest.Ensemble, *zkclient.Change) {}, "guess", zkclient.ErrNoAuth},
 		{"no password", func(*zkclienttest.Ensemble, *zkclient.Change) {}, "", zkclient.ErrNoAuth},
-		{"somebody was first", func(e *zkclienttest.Ensemble, _ *zkclient.Change) {
+		{"a concurrent change", func(e *zkclienttest.Ensemble, _ *zkclient.Change) {
 			e.SetMembership(e.Membership())
 		}, password, zkclient.ErrBadVersion},
 		{"never committed", func(_ *zkclienttest.Ensemble, change *zkclient.Change) {
 			change.Version = 0
 		}, password, zkclient.ErrBadVersion},
-		{"a version that would mean any", func(_ *zkclienttest.Ensemble, change *zkclient.Change) {
+		{"a wildcard version", func(_ *zkclienttest.Ensemble, change *zkclient.Change) {
 			change.Version = math.MaxUint64
 		}, password, zkclient.ErrBadVersion},
-		{"nobody would vote", func(_ *zkclienttest.Ensemble, change *zkclient.Change) {
+		{"no remaining voters", func(_ *zkclienttest.Ensemble, change *zkclient.Change) {
 			change.Leaving = []int64{1, 2, 3}
 		}, password, zkclient.ErrBadArguments},
 		{"too few would be in sync", func(e *zkclienttest.Ensemble, change *zkclient.Change) {
@@ -248,7 +247,7 @@ func TestReconfigIsRefused(t *testing.T) {
 				t.Errorf("got %v, %v", got, err)
 			}
 			if c.password != "" && strings.Contains(err.Error(), c.password) {
-				t.Errorf("the error tells the password: %v", err)
+				t.Errorf("the error contains the password: %v", err)
 			}
 			if diff := cmp.Diff(before, e.Membership()); diff != "" || e.Reconfigs() != 0 {
 				t.Errorf("a refused change was made: %s", diff)
@@ -257,9 +256,8 @@ func TestReconfigIsRefused(t *testing.T) {
 	}
 }
 
-// TestReconfigWithoutAnswer holds that a lost answer says nothing, whether the
-// change was made or not.
-func TestReconfigWithoutAnswer(t *testing.T) {
+// The outcome must be unknown, whether or not the change was committed.
+func TestReconfigWithLostResponse(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name    string
@@ -291,8 +289,7 @@ func TestReconfigWithoutAnswer(t *testing.T) {
 	}
 }
 
-// TestReconfigThroughFollower holds that a follower, which loses its clients
-// with the leader, cannot tell that the change was made.
+// A follower disconnects its clients when the leader changes, so the outcome is unknown.
 func TestReconfigThroughFollower(t *testing.T) {
 	t.Parallel()
 	e := newReconfigurable(t)

@@ -84,7 +84,7 @@ func (t *Tree) Commit(writes []Write) error {
 		return nil
 	}
 	for i := range writes {
-		if len(writes) > 1 && writes[i].alone() {
+		if len(writes) > 1 && writes[i].needsOwnRequest() {
 			return errors.New("a transaction cannot include a change of an ACL, a container or a TTL znode")
 		}
 	}

@@ -27,7 +27,7 @@ func withResponse(t *testing.T, op int32, response func(int32, int32) []byte, do
 
 func TestTreeReadsMetadata(t *testing.T) {
 	t.Parallel()
-	stat := string(numbers(int64(7), int64(0), int64(0), int64(0), 2, 0, 3, int64(9), 4, 5, int64(0)))
+	stat := string(encode(int64(7), int64(0), int64(0), int64(0), 2, 0, 3, int64(9), 4, 5, int64(0)))
 	want := &zkclient.Node{
 		ACL:   []zkclient.ACL{{Perms: 1, Scheme: "world", ID: "anyone"}, {Perms: 31, Scheme: "sasl", ID: "a"}},
 		Czxid: 7, Version: 2, ACLVersion: 3, Ephemeral: true, Size: 4, Children: 5,
@@ -51,8 +51,8 @@ func TestTreeRejectsMalformedLists(t *testing.T) {
 	for name, body := range map[string][]any{
 		"no body":               {},
 		"a negative count":      {-1, stat},
-		"a huge count":          {most, stat},
-		"a huge string":         {1, most, most, stat},
+		"a huge count":          {maxLength, stat},
+		"a huge string":         {1, maxLength, maxLength, stat},
 		"a negative length":     {1, -2, -2, stat},
 		"a truncated item":      {1, "\x00\x00"},
 		"no stat":               {0},

@@ -10,7 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// Op is what a write does.
+// Op is the type of a write.
 type Op string
 
 // The operations, by the names of ZooKeeper's protocol.
@@ -27,7 +27,7 @@ type ACL struct {
 	Scheme, ID string
 }
 
-// Write changes one znode. Fields that its operation does not take are ignored.
+// Write changes one znode. Fields that do not apply to its operation are ignored.
 type Write struct {
 	Op        Op
 	Path      string
@@ -35,34 +35,32 @@ type Write struct {
 	ACL       []ACL
 	Container bool
 	TTL       time.Duration // 0 for none
-	// Version is the one that data or ACL must still have.
+	// Version is the expected version of the data or ACL.
 	Version int32
 }
 
 const (
-	// writeTimeout bounds one session of [Client.Write]. An agent ends a tunnel after a minute.
+	// writeTimeout limits one session of [Client.Write]. The agent closes a tunnel after a minute.
 	writeTimeout = 40 * time.Second
-	// batchBytes bounds the writes of one request, far below the megabyte that every server takes.
+	// batchBytes limits a batch, well below the 1 MiB that every server accepts.
 	batchBytes = 256 << 10
-	// frameBytes is more than request or answer have for a write beside its path, data and ACL.
+	// frameBytes is an upper bound for the per-write overhead in a request or response.
 	frameBytes = 96
 )
 
-// Write makes writes in their order through the server at addr, with the rights of the super user,
-// and returns how many were made. It tells progress that number after each request.
+// Write applies writes in order as the superuser, and returns how many succeeded. It calls progress after each request.
 //
-// It ends at the first one that is refused, and tries nothing twice. Neighbours share a transaction,
-// so some before the refused one may not be made either. After [ErrUnknownOutcome] the next ones may
-// have been made.
+// It stops at the first error and never retries. Consecutive writes share a transaction, so a failure can also roll back
+// some preceding ones. After [ErrUnknownOutcome], further writes may have been applied.
 func (c *Client) Write(ctx context.Context, addr, password string, writes []Write, progress func(done int)) (done int, err error) {
-	patient := *c
-	patient.SessionTimeout = writeTimeout
+	writer := *c
+	writer.SessionTimeout = writeTimeout
 	for i := range writes {
-		patient.largestRequest = max(patient.largestRequest, batchBytes+frameBytes+writes[i].Size())
-		patient.largestAnswer = max(patient.largestAnswer, headerLength+2*frameBytes+len(writes[i].Path))
+		writer.largestRequest = max(writer.largestRequest, batchBytes+frameBytes+writes[i].Size())
+		writer.largestAnswer = max(writer.largestAnswer, headerLength+2*frameBytes+len(writes[i].Path))
 	}
 	for done < len(writes) && err == nil {
-		err = patient.withSession(ctx, addr, func(s *session) error {
+		err = writer.withSession(ctx, addr, func(s *session) error {
 			if err := s.becomeSuper(password); err != nil {
 				return err
 			}
@@ -88,26 +86,28 @@ func (w *Write) Size() int {
 	return size
 }
 
-// alone reports whether a write needs a request of its own. A multi takes no change of an ACL, and
-// the client library would make a plain node of a container or a TTL node.
-func (w *Write) alone() bool { return w.Op == SetACL || w.Op == Create && (w.Container || w.TTL > 0) }
+// needsOwnRequest reports whether a write cannot be batched. A multi does not support setACL, and the client library would
+// create container and TTL znodes as persistent ones.
+func (w *Write) needsOwnRequest() bool {
+	return w.Op == SetACL || w.Op == Create && (w.Container || w.TTL > 0)
+}
 
-// nextBatch returns the first write, and those after it that fit into its request and its answer.
+// nextBatch returns the leading writes that fit in one request and response, at least one.
 func nextBatch(writes []Write) []Write {
-	request, answer := 0, headerLength+frameBytes
+	request, response := 0, headerLength+frameBytes
 	for i := range writes {
-		request, answer = request+writes[i].Size(), answer+frameBytes+len(writes[i].Path)
-		if i > 0 && (writes[0].alone() || writes[i].alone() || request > batchBytes || answer > answerLimit) {
+		request, response = request+writes[i].Size(), response+frameBytes+len(writes[i].Path)
+		if i > 0 && (writes[0].needsOwnRequest() || writes[i].needsOwnRequest() || request > batchBytes || response > answerLimit) {
 			return writes[:i]
 		}
 	}
 	return writes
 }
 
-// write sends one request. With an error of the library it returns the index of the write that it is about.
+// write sends one request. On error, it returns the index of the failed write.
 func (s *session) write(batch []Write) (failed int, err error) {
 	switch w := &batch[0]; {
-	case !w.alone():
+	case !w.needsOwnRequest():
 		return s.multi(batch)
 	case w.Op == SetACL:
 		_, err = s.conn.SetACL(w.Path, w.acl(), w.Version)
@@ -133,11 +133,11 @@ func (s *session) multi(batch []Write) (failed int, err error) {
 			return i, errors.New("no such operation")
 		}
 	}
-	answers, err := s.conn.Multi(requests...)
-	if at := slices.IndexFunc(answers, func(a zk.MultiResponse) bool { return a.Error != nil }); at >= 0 && at < len(batch) {
-		return at, answers[at].Error
+	responses, err := s.conn.Multi(requests...)
+	if at := slices.IndexFunc(responses, func(a zk.MultiResponse) bool { return a.Error != nil }); at >= 0 && at < len(batch) {
+		return at, responses[at].Error
 	}
-	if err == nil && len(answers) != len(batch) {
+	if err == nil && len(responses) != len(batch) {
 		err = errNotZooKeeper
 	}
 	return 0, err

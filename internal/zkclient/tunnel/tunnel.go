@@ -1,9 +1,8 @@
-// Package tunnel leads the operator to a server through the agent beside it.
+// Package tunnel connects the operator to a server through the agent in its Pod.
 //
-// A server may take no plain text from the network, and no client without credentials. Its agent
-// reaches it all the same, and lets through whoever has the password of the super user. The
-// connection is TLS 1.3. The agent's key is derived from the digest of that password, so there is
-// nothing to issue or renew, and the password is sent to nobody who lacks the digest.
+// A server may reject plaintext or unauthenticated clients. Its agent can still connect, and relays for callers that have
+// the superuser password. The tunnel uses TLS 1.3. The agent's key is derived from the password's digest, so no certificate
+// needs issuing or renewal, and the password is sent only to a peer that has the digest.
 package tunnel
 
 import (
@@ -34,7 +33,7 @@ const (
 	Session Purpose = 's'
 )
 
-// The agent's answer to a request is one byte.
+// The agent's one-byte responses.
 const (
 	connected = 'c'
 	refused   = 'r' // the server does not listen
@@ -44,11 +43,10 @@ const (
 // Dialer connects to the server of a member.
 type Dialer func(context.Context, Purpose) (net.Conn, error)
 
-// ErrStranger means that the other side does not know the super user, as for some time after the
-// Secret was made anew.
+// ErrStranger means that the agent has other superuser credentials, as happens briefly after the Secret is recreated.
 var ErrStranger = errors.New("the agent does not have the superuser credentials in the Secret")
 
-// ErrNoPassword means that there is no super user. Anybody could pose as the agent of an empty password.
+// ErrNoPassword means that the password is empty, which would let any peer impersonate the agent.
 var ErrNoPassword = errors.New("the superuser Secret is missing")
 
 func keyOf(digest string) ed25519.PrivateKey {
@@ -57,8 +55,8 @@ func keyOf(digest string) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(seed.Sum(nil))
 }
 
-// Dial connects to a server through the agent at addr. The error is [syscall.ECONNREFUSED] where
-// either does not listen. The context bounds the call, not the connection.
+// Dial connects to a server through the agent at addr. It returns [syscall.ECONNREFUSED] if either is not listening. The
+// context applies only to dialing.
 func Dial(ctx context.Context, addr, password string, purpose Purpose) (net.Conn, error) {
 	if password == "" {
 		return nil, ErrNoPassword
@@ -66,7 +64,7 @@ func Dial(ctx context.Context, addr, password string, purpose Purpose) (net.Conn
 	known, _ := keyOf(agentapi.SuperuserDigest(password)).Public().(ed25519.PublicKey)
 	dialer := tls.Dialer{NetDialer: &net.Dialer{KeepAlive: -1}, Config: &tls.Config{
 		MinVersion:         tls.VersionTLS13,
-		InsecureSkipVerify: true, //nolint:gosec // The key is compared below; no authority signed it.
+		InsecureSkipVerify: true, //nolint:gosec // The key has no CA, and is compared below.
 		VerifyConnection: func(state tls.ConnectionState) error {
 			if !known.Equal(state.PeerCertificates[0].PublicKey) {
 				return ErrStranger
@@ -110,12 +108,11 @@ const (
 	lifetime       = time.Minute     // of a connection; the operator needs seconds
 )
 
-// Serve answers one connection and closes it. digest is that of the super user; without one
-// nobody is let through.
+// Serve handles one connection and closes it. It rejects all callers if the superuser digest is empty.
 func Serve(ctx context.Context, raw net.Conn, digest string, dial Dialer) {
 	defer raw.Close()
 	if digest == "" {
-		return // anybody can derive the key of no digest
+		return // the key would be predictable
 	}
 	conn := tls.Server(raw, &tls.Config{
 		MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
@@ -127,13 +124,13 @@ func Serve(ctx context.Context, raw net.Conn, digest string, dial Dialer) {
 	})
 	_ = conn.SetDeadline(time.Now().Add(requestTimeout))
 	in := bufio.NewReader(conn)
-	asked, err := in.ReadSlice(0) // which ends with the buffer
-	if err != nil || len(asked) < 2 || !hmac.Equal([]byte(digest), []byte(agentapi.SuperuserDigest(string(asked[1:len(asked)-1])))) {
+	header, err := in.ReadSlice(0) // limited by the buffer size
+	if err != nil || len(header) < 2 || !hmac.Equal([]byte(digest), []byte(agentapi.SuperuserDigest(string(header[1:len(header)-1])))) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	switch server, err := dial(ctx, Purpose(asked[0])); {
+	switch server, err := dial(ctx, Purpose(header[0])); {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		_, _ = conn.Write([]byte{refused})
 	case err != nil:
@@ -143,7 +140,7 @@ func Serve(ctx context.Context, raw net.Conn, digest string, dial Dialer) {
 	}
 }
 
-// relay passes bytes both ways until either side ends. Each side sees a failure as that end.
+// relay copies bytes in both directions until either side closes or fails.
 func relay(conn net.Conn, in io.Reader, server net.Conn) {
 	defer server.Close()
 	_ = conn.SetDeadline(time.Now().Add(lifetime))

@@ -18,7 +18,7 @@ const password = "of the super user"
 
 var digest = agentapi.SuperuserDigest(password)
 
-// listening gives the first connection to a function.
+// listening passes the first connection to handle.
 func listening(t *testing.T, handle func(net.Conn)) (addr string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -40,7 +40,7 @@ func agent(t *testing.T, digest string, dial Dialer) (addr string) {
 	return listening(t, func(conn net.Conn) { Serve(t.Context(), conn, digest, dial) })
 }
 
-// echo is a server that answers four bytes with the purpose and themselves.
+// echo reads four bytes, and responds with the purpose and those bytes.
 func echo(_ context.Context, purpose Purpose) (net.Conn, error) {
 	ours, theirs := net.Pipe()
 	go func() {
@@ -51,7 +51,7 @@ func echo(_ context.Context, purpose Purpose) (net.Conn, error) {
 	return ours, nil
 }
 
-func TestTheSuperUserIsLetThrough(t *testing.T) {
+func TestSuperuserCanConnect(t *testing.T) {
 	t.Parallel()
 	for purpose, want := range map[Purpose]string{Word: "wruok", Session: "sruok"} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -68,8 +68,8 @@ func TestTheSuperUserIsLetThrough(t *testing.T) {
 	}
 }
 
-// The digest lies on every volume. It must not be as good as the password.
-func TestNobodyElseIsLetThrough(t *testing.T) {
+// The digest is stored on every volume, so it must not work as a password.
+func TestWrongCredentialsAreRejected(t *testing.T) {
 	t.Parallel()
 	for _, asked := range []string{"\x00", "s\x00", "sguess\x00", "s" + digest + "\x00", "s" + password + "x\x00", strings.Repeat("s", 1<<13)} {
 		conn, err := tls.Dial("tcp", agent(t, digest, echo), &tls.Config{InsecureSkipVerify: true})
@@ -84,8 +84,8 @@ func TestNobodyElseIsLetThrough(t *testing.T) {
 	}
 }
 
-// A refused connection is evidence that a server has not started. Nothing else may look like it.
-func TestWhyThereIsNoConnection(t *testing.T) {
+// The operator takes ECONNREFUSED as evidence that a server has not started, so no other failure may return it.
+func TestDialErrors(t *testing.T) {
 	t.Parallel()
 	failing := func(err error) Dialer { return func(context.Context, Purpose) (net.Conn, error) { return nil, err } }
 	hanging := func(ctx context.Context, _ Purpose) (net.Conn, error) { <-ctx.Done(); return nil, ctx.Err() }
@@ -112,7 +112,7 @@ func TestWhyThereIsNoConnection(t *testing.T) {
 	}
 }
 
-func TestNobodyIsBelievedWithoutAPassword(t *testing.T) {
+func TestDialRequiresPassword(t *testing.T) {
 	t.Parallel()
 	impostor := agent(t, agentapi.SuperuserDigest(""), echo)
 	if _, err := Dial(t.Context(), impostor, "", Word); !errors.Is(err, ErrNoPassword) {

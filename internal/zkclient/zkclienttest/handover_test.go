@@ -35,8 +35,7 @@ func reconfig(t *testing.T, e *zkclienttest.Ensemble, id int64, line string, lea
 	}
 }
 
-// TestHandover holds that a leader whose quorum port changes goes on as a voter
-// that follows the one with the lowest id, without an election.
+// Changing the leader's quorum port moves the leadership to the lowest ID without an election. The old leader stays a voter.
 func TestHandover(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
@@ -56,8 +55,7 @@ func TestHandover(t *testing.T) {
 	}
 }
 
-// TestRemovedLeaderFollows holds that it does so without a vote.
-func TestRemovedLeaderFollows(t *testing.T) {
+func TestRemovedLeaderBecomesNonVotingFollower(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	reconfig(t, e, 3, "", "3")
@@ -69,9 +67,7 @@ func TestRemovedLeaderFollows(t *testing.T) {
 	}
 }
 
-// TestObserversAreCountedNowhere holds what a leader says with observers that
-// are listed, and with one that is not yet.
-func TestObserversAreCountedNowhere(t *testing.T) {
+func TestLeaderDoesNotCountObservers(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	e.Start(101)
@@ -112,21 +108,21 @@ func TestVersions(t *testing.T) {
 func TestOnReconfig(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
-	var told [][]zkconfig.Server
+	var notified [][]zkconfig.Server
 	e.OnReconfig(func(before, after zkconfig.Membership) {
-		told = append(told, before.Servers, after.Servers)
+		notified = append(notified, before.Servers, after.Servers)
 		e.Start(4) // a hook may use the ensemble
 	})
 	reconfig(t, e, 3, "", "1")
-	if len(told) != 2 || len(told[0]) != 3 || len(told[1]) != 2 || e.Reconfigs() != 1 {
-		t.Errorf("told %v of %d", told, e.Reconfigs())
+	if len(notified) != 2 || len(notified[0]) != 3 || len(notified[1]) != 2 || e.Reconfigs() != 1 {
+		t.Errorf("the hook saw %v of %d changes", notified, e.Reconfigs())
 	}
 	if monitor(t, e, 4).ServerState != "follower" {
 		t.Error("the new member does not follow")
 	}
 }
 
-func agentSays(t *testing.T, e *zkclienttest.Ensemble, id int64) agentapi.State {
+func agentState(t *testing.T, e *zkclienttest.Ensemble, id int64) agentapi.State {
 	t.Helper()
 	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Get("http://" + e.AgentAddr(id) + "/state")
@@ -141,8 +137,7 @@ func agentSays(t *testing.T, e *zkclienttest.Ensemble, id int64) agentapi.State 
 	return state
 }
 
-// TestConfigVersion holds that a member saves what is committed while it is in
-// sync, and keeps the older version otherwise.
+// A member saves a committed configuration only while it is in sync.
 func TestConfigVersion(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
@@ -151,16 +146,16 @@ func TestConfigVersion(t *testing.T) {
 	reconfig(t, e, 3, "server.2="+e.Host(2)+":2889:3888:participant;2181")
 	second := strconv.FormatUint(e.Membership().Version, 16)
 	for id, want := range map[int64]string{1: first, 2: second, 3: second} {
-		if got := agentSays(t, e, id).ConfigVersion; got != want {
+		if got := agentState(t, e, id).ConfigVersion; got != want {
 			t.Errorf("member %d has %q, want %q", id, got, want)
 		}
 	}
 	e.Set(1, zkclienttest.Up)
-	if got := agentSays(t, e, 1).ConfigVersion; got != second {
+	if got := agentState(t, e, 1).ConfigVersion; got != second {
 		t.Errorf("in sync again: %q, want %q", got, second)
 	}
 	e.SetAgent(1, &agentapi.State{ID: 1, ConfigVersion: "abc"})
-	if got := agentSays(t, e, 1).ConfigVersion; got != "abc" {
-		t.Errorf("what the test says is changed to %q", got)
+	if got := agentState(t, e, 1).ConfigVersion; got != "abc" {
+		t.Errorf("the version set by the test changed to %q", got)
 	}
 }

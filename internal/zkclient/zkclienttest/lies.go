@@ -2,35 +2,31 @@ package zkclienttest
 
 import "strings"
 
-// Lies are what a member says instead of the truth. A field that is left out is answered
-// truthfully.
+// Lies overrides a member's responses. Unset fields leave them unchanged.
 type Lies struct {
-	// Connect is sent instead of the answer to a connect request, with its length.
+	// Connect replaces the connect response, including its length prefix.
 	Connect []byte
-	// Reply is sent instead of the answer to a request of a session, with its
-	// length. It is told the number of the request and what is asked for, and
-	// returns nil for the truth.
+	// Reply returns a replacement response, including its length prefix, or nil for the normal one.
 	Reply func(xid, op int32) []byte
-	// Monitor stands before what the word mntr is answered with.
+	// Monitor is prepended to the mntr response.
 	Monitor string
-	// Role is claimed in the answer to mntr.
+	// Role replaces the role in the mntr response.
 	Role string
-	// Mute makes it say that it does not serve while it leads, and let nobody in, as
-	// with leaderServes=no.
+	// Mute makes a leader reject clients and report that it is not serving, as with leaderServes=no.
 	Mute bool
 }
 
-// Lie makes a member lie from now on.
+// Lie sets a member's response overrides.
 func (e *Ensemble) Lie(id int64, lies Lies) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.running(id).lies = lies
 }
 
-// mute reports whether a member leads and does not say so.
+// mute reports whether a member is the leader and has [Lies.Mute] set.
 func (e *Ensemble) mute(m *fakeMember) bool { return m.lies.Mute && m.id == e.leader }
 
-// lie is what a member answers to a request instead of the truth, or nil.
+// lie returns the replacement response for a request, or nil.
 func (m *fakeMember) lie(xid, op int32) []byte {
 	m.ensemble.mu.Lock()
 	reply := m.lies.Reply
@@ -41,7 +37,7 @@ func (m *fakeMember) lie(xid, op int32) []byte {
 	return reply(xid, op)
 }
 
-// TopLevel is what mntr says of so many top-level znodes.
+// TopLevel returns the mntr lines for the given number of top-level znodes.
 func TopLevel(znodes int) string {
 	var b strings.Builder
 	for range znodes {
@@ -52,8 +48,8 @@ func TopLevel(znodes int) string {
 	return b.String()
 }
 
-// Packet is a packet of the client protocol: its length and its parts.
+// Packet joins parts and adds the client protocol's length prefix.
 func Packet(parts ...[]byte) []byte { return packet(parts...) }
 
-// ReplyHeader starts the answer to a request.
+// ReplyHeader encodes a response header.
 func ReplyHeader(xid int32, zxid int64, code int32) []byte { return header(xid, zxid, code) }

@@ -11,8 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// connect opens a session as the client library does it, so that these tests
-// hold the fake against an implementation that is not ours.
+// connect uses the client library directly, to test the fake against an independent implementation.
 func connect(t *testing.T, e *zkclienttest.Ensemble, id int64, password string) *zk.Conn {
 	t.Helper()
 	conn, _, err := zk.Connect([]string{e.ClientAddr(id)}, 5*time.Second, zk.WithLogInfo(false))
@@ -44,7 +43,7 @@ func TestReconfigChecks(t *testing.T) {
 		{"an old version", super, nil, []string{"1"}, version - 1, zk.ErrBadVersion.Error()},
 		{"an unreadable joiner", super, []string{"server.4=nowhere"}, nil, version, zk.ErrBadArguments.Error()},
 		{"an unreadable leaver", super, nil, []string{"one"}, version, zk.ErrBadArguments.Error()},
-		{"nobody would be left", super, nil, []string{"1", "2", "3"}, version, zk.ErrBadArguments.Error()},
+		{"no remaining servers", super, nil, []string{"1", "2", "3"}, version, zk.ErrBadArguments.Error()},
 		{"joiners without a quorum", super, []string{
 			"server.4=a:2888:3888:participant;2181", "server.5=b:2888:3888:participant;2181",
 			"server.6=c:2888:3888:participant;2181",
@@ -88,7 +87,6 @@ func TestReconfigAddsAndRemoves(t *testing.T) {
 	}
 }
 
-// TestElection holds what the members' states mean for all of them.
 func TestElection(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 5)
@@ -103,7 +101,7 @@ func TestElection(t *testing.T) {
 		{func() { e.Stop(1); e.Set(3, zkclienttest.Closed) }, 2},
 		{func() { e.Set(4, zkclienttest.Electing) }, 0},
 		{func() { e.Start(1) }, 5},
-		{func() { e.Start(6); e.Stop(1) }, 0}, // one that does not vote makes no quorum
+		{func() { e.Start(6); e.Stop(1) }, 0}, // a non-voter does not count for the quorum
 		{func() { e.SetMembership(zkconfig.Membership{Servers: e.Membership().Servers[1:4]}) }, 0},
 		{func() { e.Set(4, zkclienttest.Up) }, 4},
 	} {
