@@ -55,7 +55,7 @@ func ValidateUser(properties map[string]string, version Version) []Finding {
 		}
 		accepted[key] = properties[key]
 	}
-	findings = append(findings, judge(accepted, version)...)
+	findings = append(findings, validateProperties(accepted, version)...)
 	slices.SortStableFunc(findings, func(a, b Finding) int { return strings.Compare(a.Key, b.Key) })
 	return findings
 }
@@ -88,9 +88,9 @@ func refuse(key string, version Version) (Finding, bool) {
 	return finding, true
 }
 
-// judge validates properties on top of the operator's own and returns the findings
+// validateProperties validates properties on top of the operator's own and returns the findings
 // that they cause.
-func judge(properties map[string]string, version Version) []Finding {
+func validateProperties(properties map[string]string, version Version) []Finding {
 	already := map[Finding]bool{}
 	for _, finding := range Validate(managed(nil), version) {
 		already[finding] = true

@@ -6,52 +6,47 @@ import (
 	"strconv"
 )
 
-// QuorumTLS is how a server speaks with the others of its ensemble, from plain text to TLS
-// alone.
+// QuorumTLS is a server's stage in the migration of quorum traffic from plaintext to TLS.
 //
-// Two servers always find each other where theirs are the same or neighbours. Further
-// apart one of them is shut out, whoever connects first: of two servers the one with the
-// higher id keeps the connection that it opened itself, so each must be able to open one
-// to the other. An ensemble therefore changes by one step at a time, in a rolling update
-// for each.
+// Two servers can communicate only at equal or adjacent stages. Each must be able to connect to the other, because only the
+// connection opened by the higher ID is kept. An ensemble therefore advances one stage per rolling update.
 type QuorumTLS int8
 
-// Ways in which a server speaks with the others.
+// Quorum TLS stages.
 const (
-	QuorumPlain  QuorumTLS = iota // speaks plain text, accepts plain text
-	QuorumAccept                  // speaks plain text, accepts TLS as well
-	QuorumSpeak                   // speaks TLS, accepts plain text as well
-	QuorumOnly                    // speaks TLS, accepts TLS
+	QuorumPlain  QuorumTLS = iota // connects in plaintext, accepts plaintext
+	QuorumAccept                  // connects in plaintext, accepts both
+	QuorumSpeak                   // connects with TLS, accepts both
+	QuorumOnly                    // connects with TLS, accepts TLS
 )
 
-var quorumTLSWords = []string{"Plain", "Accept", "Speak", "Only"}
+var quorumTLSNames = []string{"Plain", "Accept", "Speak", "Only"}
 
 // String is Plain, Accept, Speak or Only.
 func (q QuorumTLS) String() string {
-	if int(q) < 0 || int(q) >= len(quorumTLSWords) {
+	if int(q) < 0 || int(q) >= len(quorumTLSNames) {
 		return "QuorumTLS(" + strconv.Itoa(int(q)) + ")"
 	}
-	return quorumTLSWords[q]
+	return quorumTLSNames[q]
 }
 
-// MarshalText returns the word of String.
+// MarshalText returns the name of the stage.
 func (q QuorumTLS) MarshalText() ([]byte, error) { return []byte(q.String()), nil }
 
-// UnmarshalText reads a word of String.
+// UnmarshalText parses the name of a stage.
 func (q *QuorumTLS) UnmarshalText(text []byte) error {
-	i := slices.Index(quorumTLSWords, string(text))
+	i := slices.Index(quorumTLSNames, string(text))
 	if i < 0 {
-		return fmt.Errorf("%q is not one of %q", text, quorumTLSWords)
+		return fmt.Errorf("%q is not one of %q", text, quorumTLSNames)
 	}
 	*q = QuorumTLS(i)
 	return nil
 }
 
-// Understands reports whether two servers that speak so always find each other.
+// Understands reports whether servers at the two stages can communicate.
 func (q QuorumTLS) Understands(other QuorumTLS) bool { return max(q, other)-min(q, other) <= 1 }
 
-// Properties are those of zoo.cfg that make a server speak so. Key and trust store are
-// needed as well from [QuorumAccept] on.
+// Properties returns the zoo.cfg properties for the stage. From [QuorumAccept] on, a key store and a trust store are also needed.
 func (q QuorumTLS) Properties() Properties {
 	return PropertiesOf(map[string]string{
 		"sslQuorum":       strconv.FormatBool(q >= QuorumSpeak),
@@ -59,14 +54,14 @@ func (q QuorumTLS) Properties() Properties {
 	})
 }
 
-// ClientAccess is how a server lets clients in. The zero value is plain text, for anybody.
+// ClientAccess describes which clients a server accepts. The zero value is plaintext without authentication.
 type ClientAccess struct {
-	// TLS says that it has a secureClientPort.
+	// TLS means that secureClientPort is set.
 	TLS bool
-	// TLSOnly says that its clientPort is on the loopback alone.
+	// TLSOnly means that clientPort listens only on loopback.
 	TLSOnly bool
-	// Unadvertised says that its clientPort is on the network yet, but clients are not led there.
+	// Unadvertised means that clientPort is still reachable, but Services do not route to it.
 	Unadvertised bool
-	// Authenticated says that it refuses clients without credentials: enforce.auth.enabled.
+	// Authenticated means that enforce.auth.enabled is set.
 	Authenticated bool
 }

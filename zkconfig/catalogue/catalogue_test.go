@@ -20,7 +20,7 @@ func TestCatalogueIsWellFormed(t *testing.T) {
 		}
 		names[d.Name] = true
 		if !strings.HasSuffix(d.Breaks, ".") || len(d.Breaks) < 20 {
-			t.Errorf("%s: what a bad value breaks is no sentence: %q", d.Name, d.Breaks)
+			t.Errorf("%s: Breaks is not a sentence: %q", d.Name, d.Breaks)
 		}
 		if d.Type == Word && len(d.Allowed) == 0 {
 			t.Errorf("%s: a word needs a list of allowed words", d.Name)
@@ -39,8 +39,7 @@ func TestCatalogueIsWellFormed(t *testing.T) {
 	}
 }
 
-// TestDefaultsAreWellFormed checks that the defaults which are values, and not
-// words for people, have the type and the bounds that they are for.
+// Literal defaults must match their property's type and bounds.
 func TestDefaultsAreWellFormed(t *testing.T) {
 	for _, d := range All() {
 		number, _, err := d.ParseNumber(d.Default)
@@ -113,20 +112,20 @@ func TestNearest(t *testing.T) {
 	}
 }
 
-// TestNearestFindsEverySlip drops, doubles and swaps letters of each name.
-func TestNearestFindsEverySlip(t *testing.T) {
+// The test drops, doubles and swaps the letters of each name.
+func TestNearestCorrectsTypos(t *testing.T) {
 	for _, d := range All() {
 		if len(d.Name) < 8 || strings.Contains(d.Name, "<") {
 			continue
 		}
 		for i := 1; i < len(d.Name)-1; i += 4 {
-			for _, slip := range []string{
+			for _, typo := range []string{
 				d.Name[:i] + d.Name[i+1:],
 				d.Name[:i] + d.Name[i:i+1] + d.Name[i:],
 				d.Name[:i] + d.Name[i+1:i+2] + d.Name[i:i+1] + d.Name[i+2:],
 			} {
-				if Find(slip) == nil && Nearest(slip) == "" {
-					t.Errorf("%q does not remind of %s", slip, d.Name)
+				if Find(typo) == nil && Nearest(typo) == "" {
+					t.Errorf("the typo %q is not corrected to %s", typo, d.Name)
 				}
 			}
 		}

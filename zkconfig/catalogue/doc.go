@@ -1,5 +1,3 @@
-// Package catalogue knows every property of the ZooKeeper server: its type, default
-// and bounds, the releases that have it, what a malformed value does, what a
-// change needs; which key a misspelled one most likely stands for; and which
-// release may follow which.
+// Package catalogue describes every ZooKeeper server property: its type, default, bounds and releases, the effect of a
+// malformed value, and how it can be changed. It also suggests corrections for misspelled keys, and checks upgrade paths.
 package catalogue

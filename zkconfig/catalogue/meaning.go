@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Meaning brings values that mean the same to the server to the same form.
+// Meaning normalizes a value, so that values that are equivalent for the server compare equal.
 func (d *Definition) Meaning(value string) string {
 	switch {
 	case d.Type == Boolean && d.Malformed == MeansTrue:

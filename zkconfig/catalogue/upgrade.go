@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// Verdict is the answer to whether an ensemble may change its version.
+// Verdict states whether a version change is allowed.
 type Verdict string
 
 // Verdicts about a change of version.
@@ -18,29 +18,25 @@ const (
 	Denied           Verdict = "refused"
 )
 
-// Advice is what to know before an ensemble changes its version.
+// Advice describes a version change.
 type Advice struct {
 	Verdict Verdict `json:"verdict"`
 	Reason  string  `json:"reason"`
-	// Steps are to be done in this order; the roll itself is one of them.
+	// Steps are the required actions in order, including the rolling update.
 	Steps []string `json:"steps,omitempty"`
 	// Bugs are those that the new version still has.
 	Bugs []Bug `json:"bugs,omitempty"`
 }
 
-// Bug is a way in which ZooKeeper loses data, cannot read its own, or shows or
-// trusts what it must not.
+// Bug is a known data loss bug or vulnerability in ZooKeeper.
 type Bug struct {
 	ID      string `json:"id"`
 	Summary string `json:"summary"`
-	// Scope is the part of the server without which there is no such bug; empty
-	// when every server has it.
+	// Scope is the affected feature, or empty if all servers are affected.
 	Scope Scope `json:"scope,omitempty"`
-	// Affects is the first release of a bug that an older release does not
-	// have; zero when every release since 3.5 has it.
+	// Affects is the release that introduced the bug, or zero if it dates from 3.5 or earlier.
 	Affects zkconfig.Version `json:"affects,omitzero"`
-	// FixedIn holds the first release of each line with the fix; other lines
-	// before the last of them never get it.
+	// FixedIn lists the first fixed release of each minor version. Unlisted older minor versions have no fix.
 	FixedIn []zkconfig.Version `json:"fixedIn"`
 }
 
@@ -135,15 +131,14 @@ func KnownBugs(v zkconfig.Version) []Bug {
 	})
 }
 
-// rolling is how servers change their version, whichever it is.
+// rolling is the last step of every version change.
 const rolling = "Replace one server at a time, followers first and the leader last; wait until it follows in sync before the next."
 
-// newestMinor and oldestMinor bound what is known.
+// The range of known minor versions.
 const oldestMinor, newestMinor = 5, 9
 
-// Upgrade says whether an ensemble may go from one version to another, up or
-// down, and how. It looks at the versions only; whether zoo.cfg suits the new
-// version is what lint.Validate says.
+// Upgrade reports whether and how an ensemble can be upgraded or downgraded. It considers only the versions; use
+// lint.Validate to check zoo.cfg.
 func Upgrade(from, to zkconfig.Version) Advice {
 	advice := Advice{Bugs: KnownBugs(to)}
 	deny := func(format string, arguments ...any) Advice {
@@ -180,7 +175,7 @@ func Upgrade(from, to zkconfig.Version) Advice {
 	return advice
 }
 
-// lostFixes names the bugs that going back brings back.
+// lostFixes lists the bugs that a downgrade reintroduces.
 func lostFixes(from, to zkconfig.Version) string {
 	var ids []string
 	for _, bug := range KnownBugs(to) {
@@ -194,7 +189,7 @@ func lostFixes(from, to zkconfig.Version) string {
 	return "; the downgrade reintroduces " + strings.Join(ids, " and ")
 }
 
-// stepsUp holds what to do before the first server gets the line of the key.
+// stepsUp lists the preparations for an upgrade, by target minor version.
 var stepsUp = map[int][]string{
 	6: {
 		"Remove electionAlg: every value but 3 stops the server.",
@@ -213,8 +208,7 @@ var stepsUp = map[int][]string{
 	},
 }
 
-// stepsDown holds what to do before the first server goes back from the line of
-// the key.
+// stepsDown lists the preparations for a downgrade, by current minor version.
 var stepsDown = map[int][]string{
 	6: {
 		"Do not downgrade if snapshot.compression.method was ever set: 3.5 cannot read compressed snapshots.",

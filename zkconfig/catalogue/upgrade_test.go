@@ -9,8 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// TestUpgradeGolden holds the advice for the newest releases of all lines, in
-// both directions.
+// The golden file covers the newest release of each minor version, in both directions.
 func TestUpgradeGolden(t *testing.T) {
 	var got strings.Builder
 	for from := 4; from <= 10; from++ {
@@ -26,8 +25,7 @@ func TestUpgradeGolden(t *testing.T) {
 	golden.Compare(t, "testdata/upgrade.golden", got.String())
 }
 
-// TestUpgradeBetweenAllVersions checks for any two releases that only
-// neighbouring lines mix, and that every answer has a reason.
+// Only equal or consecutive minor versions may be mixed, and every verdict needs a reason.
 func TestUpgradeBetweenAllVersions(t *testing.T) {
 	var all []zkconfig.Version
 	for minor := oldestMinor; minor <= newestMinor; minor++ {
@@ -43,7 +41,7 @@ func TestUpgradeBetweenAllVersions(t *testing.T) {
 				t.Errorf("%s to %s: %s", from, to, advice.Verdict)
 			}
 			if advice.Reason == "" || (advice.Verdict == AllowedWithSteps) != (distance == 1) || distance == 1 && len(advice.Steps) < 2 {
-				t.Errorf("%s to %s: an answer needs a reason, and a new line needs steps: %+v", from, to, advice)
+				t.Errorf("%s to %s: the reason or the steps are missing: %+v", from, to, advice)
 			}
 		}
 	}
@@ -86,7 +84,7 @@ func TestKnownBugs(t *testing.T) {
 	}
 }
 
-func TestGoingBackNamesTheBugsThatReturn(t *testing.T) {
+func TestDowngradeListsReintroducedBugs(t *testing.T) {
 	advice := Upgrade(release("3.9.5"), release("3.9.3"))
 	for _, id := range []string{"ZOOKEEPER-4846", "ZOOKEEPER-4925"} {
 		if !strings.Contains(advice.Reason, id) {

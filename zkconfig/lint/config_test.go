@@ -6,14 +6,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// The reader and the catalogue know the same keys.
-func TestTheReadersKeysAreInTheCatalogue(t *testing.T) {
+func TestCatalogueDefinesAllParsedKeys(t *testing.T) {
 	for name := range explicitKeys {
 		switch definition, known := catalogue.Lookup(name); {
 		case !known:
 			t.Errorf("the reader knows %s, the catalogue does not", name)
 		case definition.Source != catalogue.ZooCfg:
-			t.Errorf("%s: the server names the key, so it is no %s", name, definition.Source)
+			t.Errorf("%s is parsed from zoo.cfg, but has the source %s", name, definition.Source)
 		}
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// KeyChange is one property with two values, and what the change needs.
+// KeyChange describes one changed property.
 type KeyChange struct {
 	Key string `json:"key"`
-	// Old and New are empty where the key is missing, and do not show secrets.
+	// Old and New are empty if the key is missing. Secrets are redacted.
 	Old    string         `json:"old,omitempty"`
 	New    string         `json:"new,omitempty"`
 	Needs  catalogue.Need `json:"needs"`
@@ -25,19 +25,17 @@ type KeyChange struct {
 type Changes struct {
 	// Keys is sorted by key; keys that differ in spelling only are left out.
 	Keys []KeyChange `json:"keys,omitempty"`
-	// Needs is the most that any key needs. A rolling restart may include a
-	// reconfig, which Keys then shows; Never means that the change is refused.
+	// Needs is the most disruptive action that any key requires. Keys shows whether a rolling restart also needs a reconfig.
+	// Never means that the change is rejected.
 	Needs catalogue.Need `json:"needs"`
 	// Reason says why a change is refused.
 	Reason string `json:"reason,omitempty"`
 }
 
-// Diff compares what two configurations mean to servers of a version.
+// Diff compares the effective values of two configurations for a server version.
 //
-// A key that is spelled differently, or that now says what the default said
-// before, needs nothing. A change with which servers of the old and of the new
-// configuration could not talk to each other is refused, because a rolling
-// restart mixes them; the reason names the step to take first.
+// Equivalent spellings and explicit defaults are not changes. Diff rejects a change if old and new servers could not
+// communicate during a rolling restart, and the reason gives the intermediate step.
 func Diff(old, updated Config, version zkconfig.Version) Changes {
 	before, after := newReader(old, version), newReader(updated, version)
 	changes := Changes{Needs: catalogue.Nothing}
@@ -113,7 +111,7 @@ func (r *reader) change(after *reader, key string) KeyChange {
 	return change
 }
 
-// shown returns the value of a key for people to read.
+// shown returns the value of a key, with secrets redacted.
 func (r *reader) shown(key string) string {
 	e, ok := r.get(key)
 	switch {
@@ -126,8 +124,7 @@ func (r *reader) shown(key string) string {
 	}
 }
 
-// meaning returns the value that the server works with: the default where the
-// key is missing or malformed in the way that falls back to it.
+// meaning returns the effective value of a key, including fallbacks to the default.
 func (r *reader) meaning(key string) string {
 	definition := catalogue.Find(key)
 	e, ok := r.get(key)
@@ -178,8 +175,8 @@ func memberValue(server zkconfig.Server) string {
 	return server.Value()
 }
 
-// cannotMix returns why servers of the two configurations cannot run side by
-// side, or "". Changes of TLS and SASL between servers take three rolls each.
+// cannotMix returns why servers with the two configurations cannot communicate, or "". Changing quorum TLS or SASL takes
+// three rolling restarts.
 func cannotMix(before, after *Settings) string {
 	if !before.Distributed() && !after.Distributed() {
 		return ""

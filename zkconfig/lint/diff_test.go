@@ -26,7 +26,7 @@ func TestDiff(t *testing.T) {
 		{"a malformed value that means the default", base, base + "snapCount=10k\n", catalogue.Nothing, "", nil},
 		{"a duplicate that is overridden", base, "syncLimit=7\n" + base, catalogue.Nothing, "", nil},
 		{"a limit", base, base + "maxClientCnxns=100\n", catalogue.Restart, "", []string{"maxClientCnxns rolling restart"}},
-		{"a key that nobody knows", base, base + "my.plugin=1\n", catalogue.Restart, "", []string{"my.plugin rolling restart"}},
+		{"an unknown key", base, base + "my.plugin=1\n", catalogue.Restart, "", []string{"my.plugin rolling restart"}},
 		{"a key that zoo.cfg cannot set", base, base + "jute.maxbuffer=1\n", catalogue.Nothing, "", []string{"jute.maxbuffer nothing"}},
 		{"a new member", base, base + "server.4=d:2888:3888;2181\n", catalogue.Reconfig, "", []string{"server.4 reconfig"}},
 		{"a member that leaves", base + "server.4=d:2888:3888;2181\n", base, catalogue.Reconfig, "", []string{"server.4 reconfig"}},
@@ -103,8 +103,7 @@ func TestDiffShowsValues(t *testing.T) {
 	}
 }
 
-// TestDiffIsNothingForItself holds for every file of the golden tests.
-func TestDiffIsNothingForItself(t *testing.T) {
+func TestDiffOfIdenticalConfigsIsEmpty(t *testing.T) {
 	config, version := readValidateCase(t, "testdata/validate/values.cfg")
 	if got := Diff(config, config, version); len(got.Keys) > 0 {
 		t.Errorf("a configuration differs from itself: %+v", got)

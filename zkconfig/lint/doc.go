@@ -1,11 +1,8 @@
-// Package lint reads a configuration as the server does, and then says what the
-// server would not say.
+// Package lint reads a configuration as the server does, and reports the problems that the server ignores.
 //
-// ZooKeeper reads its configuration leniently. A key that it does not know
-// becomes a Java system property that nothing reads, many malformed numbers
-// silently become the default, and several values that look harmless keep a
-// server from ever serving. [Read] answers what the server would see, [Validate]
-// whether that is a good idea, and [Diff] what a change needs.
+// ZooKeeper is lenient: unknown keys become unused Java system properties, many malformed numbers fall back to the default,
+// and some plausible values keep a server from serving. [Read] returns the effective settings, [Validate] finds problems,
+// and [Diff] reports what a change requires.
 //
-// Everything here is pure: no clock, no network, no files.
+// The package does not use the clock, the network or the file system.
 package lint

@@ -13,15 +13,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// proseFixes are the rules whose fix is a decision that no program can make: a
-// host, a directory, a member, a class.
+// proseFixes are the rules whose fix needs a user's choice, such as a host, directory, member or class.
 var proseFixes = []Rule{
 	Template, Encoding, ServerLine, ServerID, SharedAddress, LocalAddress, VoterCount, MultiAddresses, DynamicMembership,
 	PortCollision, UnknownClass, TLSWithoutStore, PlaintextSecret, NoEffect, NoClientPort, AddressWithoutPort, LostBackslash, Directories,
 	DuplicateKey, Hierarchical, SessionTimeouts,
 }
 
-// proseBeginnings begin fixes that leave a value to people.
+// proseBeginnings are the prefixes of fixes that give no exact value.
 var proseBeginnings = []string{
 	"Write a plain number", "Write a host name", "Write a positive number", "Write a decimal number", "Write the lines of three servers.", "End the server lines with", "Set ssl.", "Register its class", "Use a number",
 }
@@ -31,10 +30,8 @@ var (
 	meantInFix   = regexp.MustCompile(`Did you mean ([^?]+)\?|Write (\S+) without the prefix`)
 )
 
-// TestFixesAreClean applies the fix of each finding of each file, and checks
-// that the finding is gone and no other one has come. Fixes in prose must be of
-// the rules that are listed for that.
-func TestFixesAreClean(t *testing.T) {
+// Applying a fix must remove its finding and add no other. Only the listed fixes may be impossible to apply automatically.
+func TestSuggestedFixesResolveFindings(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/validate/*.cfg")
 	if err != nil || len(files) == 0 {
@@ -70,7 +67,7 @@ func TestFixesAreClean(t *testing.T) {
 	}
 }
 
-// applyFix does what the text of a fix says, where it can be read.
+// applyFix applies a fix if its text can be parsed.
 func applyFix(static zkconfig.Properties, f Finding) (zkconfig.Properties, bool) {
 	static = slices.Clone(static)
 	remove := func(key string) {
@@ -120,11 +117,8 @@ func applyFix(static zkconfig.Properties, f Finding) (zkconfig.Properties, bool)
 	return static, len(settings) > 0
 }
 
-// TestValidateIsLinear judges what somebody appended to a thousand times, and
-// what has as many keys, in less time than a quadratic reader needs by far.
-//
-// It runs alone and counts the time of the processor, which other programs do
-// not stretch.
+// The time limit is far below what a quadratic algorithm would need. It applies to CPU time, which other processes do not
+// affect, so the test cannot run in parallel.
 func TestValidateIsLinear(t *testing.T) {
 	prereq.Slow(t, "validates very large files")
 	const lines = 100_000
@@ -142,7 +136,7 @@ func TestValidateIsLinear(t *testing.T) {
 		"weights": func(i int) string {
 			return "weight." + zkconfig.FormatMyID(int64(i))[:len(zkconfig.FormatMyID(int64(i)))-1] + "=1"
 		},
-		"promising keys": func(i int) string {
+		"security-related keys": func(i int) string {
 			return "secure.auth" + zkconfig.FormatMyID(int64(i))[:len(zkconfig.FormatMyID(int64(i)))-1] + "=x"
 		},
 	} {
@@ -167,7 +161,7 @@ func TestValidateIsLinear(t *testing.T) {
 	}
 }
 
-// processorTime is what this process has used so far.
+// processorTime returns the CPU time of this process.
 func processorTime(t *testing.T) time.Duration {
 	t.Helper()
 	var usage syscall.Rusage

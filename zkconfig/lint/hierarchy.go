@@ -13,14 +13,13 @@ import (
 // hierarchy holds the groups and weights of a server list. With any of them a
 // quorum is more than half of the weight in more than half of the groups.
 type hierarchy struct {
-	groups  map[int64]groupLine // by the server that is in it
+	groups  map[int64]groupLine // by server ID
 	weights map[int64]weightLine
-	// lines counts the group lines, which the server does not tell apart by id.
+	// lines counts the group lines. The server does not deduplicate them by ID.
 	lines int
-	first zkconfig.Property // the first line, where findings about all of them go
+	first zkconfig.Property // the location of findings about the whole hierarchy
 	file  File
-	// refused says that a line could not be read, so that what is missing is not
-	// known.
+	// refused means that a line was invalid, so the hierarchy is incomplete.
 	refused bool
 }
 
@@ -35,7 +34,7 @@ type weightLine struct {
 	line   int
 }
 
-// weight returns how much a server counts: 1, unless its line says otherwise.
+// weight returns a server's weight, which defaults to 1.
 func (h *hierarchy) weight(id int64) int64 {
 	if w, ok := h.weights[id]; ok {
 		return w.weight
@@ -43,8 +42,7 @@ func (h *hierarchy) weight(id int64) int64 {
 	return 1
 }
 
-// isQuorum reports whether the servers that are up can elect and commit. The
-// divisions are those of the server.
+// isQuorum reports whether the servers that are up form a quorum. It rounds as the server does.
 func (h *hierarchy) isQuorum(up func(id int64) bool) bool {
 	total, present := map[string]int64{}, map[string]int64{}
 	for id, group := range h.groups {
@@ -99,7 +97,7 @@ func (r *reader) readHierarchical(property zkconfig.Property, file File) {
 	h.lines++
 	members := strings.TrimRight(property.Value, ":")
 	if members == "" && property.Value != "" {
-		return // Java cuts nothing but colons into nothing at all
+		return // Java's split returns no elements for a string of colons
 	}
 	for text := range strings.SplitSeq(members, ":") {
 		member, err := strconv.ParseInt(text, 10, 64)
@@ -120,7 +118,7 @@ func numberOfKey(key string) (int64, error) {
 	return strconv.ParseInt(key[strings.IndexByte(key, '.')+1:], 10, 64)
 }
 
-// finishHierarchy stops where the groups do not fit the server list.
+// finishHierarchy reports a fatal error if the groups do not match the server list.
 func (r *reader) finishHierarchy() {
 	h := r.hierarchy
 	if h == nil || h.refused {

@@ -8,9 +8,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/syntax"
 )
 
-// reportRepeated reports the keys that stand in several lines. Those with
-// different values are errors, because one of the lines is not what holds; those
-// with the same value have one cause, and one finding for all.
+// reportRepeated reports duplicate keys. Conflicting values are errors, because one is ignored. Equal values usually have a
+// common cause, so they share one finding.
 func (r *reader) reportRepeated() {
 	var equal []*entry
 	for i := range r.static {
@@ -55,7 +54,7 @@ func differing(e *entry) Finding {
 	return finding
 }
 
-// lineList names lines, the first few of them.
+// lineList formats the first few line numbers.
 func lineList(lines []int) string {
 	const named = 3
 	var b strings.Builder

@@ -7,7 +7,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// resolve does what the server does once all lines are read.
+// resolve applies the defaults and checks that the server applies after parsing.
 func (r *reader) resolve() {
 	s := &r.settings
 	s.SnapRetainCount = max(s.SnapRetainCount, minSnapRetainCount)
@@ -41,8 +41,7 @@ func (r *reader) resolve() {
 	}
 }
 
-// checkShortPath foresees a crash of the server in its check for relative
-// paths.
+// checkShortPath detects paths that crash the server's check for relative paths.
 func (r *reader) checkShortPath(key, path string) {
 	if r.has(key) && len(path) < 2 && path != "/" {
 		r.stop(Directories, StaticFile, r.line(key), key, "The server crashes on a relative path of fewer than two characters.", "Write the full path.")
@@ -83,7 +82,7 @@ func (r *reader) resolvePort(portKey string, port *int, addressKey string, addre
 		*port = RandomPort
 	}
 	switch {
-	case r.stopped(portKey): // it is there, and its value is the cause
+	case r.stopped(portKey): // already reported as invalid
 	case *port == 0 && r.has(addressKey):
 		r.stop(AddressWithoutPort, StaticFile, r.line(addressKey), addressKey,
 			fmt.Sprintf("There is no %s for it, and the server exits with code 2.", portKey),
@@ -122,7 +121,7 @@ func (r *reader) resolveAuthProvider() {
 	r.settings.SystemProperties = append(r.settings.SystemProperties, zkconfig.Property{Key: provider, Value: x509Provider})
 }
 
-// matchOwnLine lets the own server line win over clientPort and peerType.
+// matchOwnLine overrides clientPort and peerType with the server's own line.
 func (r *reader) matchOwnLine() {
 	s := &r.settings
 	if r.unknownMembership() {
@@ -150,8 +149,7 @@ func (r *reader) matchOwnLine() {
 	s.ClientAddress, s.ClientPort = own.ClientHost, own.ClientPort
 }
 
-// matchAnyLine looks for a client address in zoo.cfg that contradicts every server line:
-// whichever server reads the file, it stops.
+// matchAnyLine reports a client address that conflicts with every server line, which is fatal for any myid.
 func (r *reader) matchAnyLine() {
 	s := &r.settings
 	if s.ClientPort == 0 || len(s.Membership.Servers) == 0 || !s.Distributed() || r.stopped("clientPort") {

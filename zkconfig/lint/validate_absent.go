@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// checkAbsent says in one hint what the file leaves out and most ensembles set.
-// Each alone would be a finding that every short file has.
+// checkAbsent reports missing common settings. They share one hint, because most short files lack several.
 func (c checker) checkAbsent() {
 	if c.config.Static == nil || c.unknownMembership() {
 		return
@@ -37,10 +36,10 @@ func (c checker) checkAbsent() {
 	})
 }
 
-// sets reports whether a key stands in the file, be it misspelled.
+// sets reports whether the file has a key, or a misspelling of it.
 func (c checker) sets(key string) bool { return c.has(key) || c.meant[key] }
 
-// lowered makes a sentence the part of another one.
+// lowered converts a sentence to a clause.
 func lowered(sentence string) string {
 	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(sentence[1:], ".")
 }

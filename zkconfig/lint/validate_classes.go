@@ -51,8 +51,7 @@ func sameClass(class, name string) bool {
 	return strings.EqualFold(short, name) || catalogue.TypingDistance(class, name, 2) <= 2
 }
 
-// meantClass returns the full name of a class of ZooKeeper, and any other value
-// as it is.
+// meantClass corrects a short or misspelled name of a ZooKeeper class. Other values are returned unchanged.
 func meantClass(d *catalogue.Definition, value string) string {
 	if d.Type != catalogue.Class {
 		return value
@@ -65,7 +64,7 @@ func meantClass(d *catalogue.Definition, value string) string {
 	return value
 }
 
-// unquoted takes the quotes off that some put around a value.
+// unquoted removes matching quotes around a value.
 func unquoted(value string) (bare string, quotes bool) {
 	if len(value) < 2 || value[0] != value[len(value)-1] || value[0] != '"' && value[0] != '\'' {
 		return value, false

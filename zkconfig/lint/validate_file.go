@@ -8,8 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// wholeFile finds what is true of the file as a whole and makes a judgement of
-// its lines worthless.
+// wholeFile detects problems that make checking individual lines pointless: UTF-16 and unrendered templates.
 func wholeFile(config Config) (Finding, bool) {
 	for _, part := range []struct {
 		file       File
@@ -28,7 +27,7 @@ func wholeFile(config Config) (Finding, bool) {
 	return Finding{}, false
 }
 
-// isUTF16 looks for its byte order mark, as Latin-1 shows it.
+// isUTF16 detects a UTF-16 byte order mark that was decoded as Latin-1.
 func isUTF16(key string) bool {
 	return strings.HasPrefix(key, "\u00ff\u00fe") || strings.HasPrefix(key, "\u00fe\u00ff")
 }
@@ -60,8 +59,7 @@ func template(file File, properties zkconfig.Properties) (Finding, bool) {
 	}, true
 }
 
-// isPlaceholder knows the marks of Go, Helm and Jinja templates, of shells and
-// envsubst, of ERB, and of Windows.
+// isPlaceholder detects Go, Helm, Jinja and ERB template syntax, and shell and Windows variables.
 func isPlaceholder(text string) bool {
 	for _, mark := range [...]string{"{{", "{%", "${", "$(", "<%"} {
 		if strings.Contains(text, mark) {
@@ -83,12 +81,11 @@ func isPlaceholder(text string) bool {
 	}
 }
 
-// utf8Mark is the byte order mark of UTF-8, as Latin-1 shows it.
+// utf8Mark is the UTF-8 byte order mark, decoded as Latin-1.
 const utf8Mark = "\u00ef\u00bb\u00bf"
 
-// byteOrderMark reports the mark that some editors put before the first key. In
-// front of a comment it makes a key of it, and nothing more; the file of the members may
-// hold no such key.
+// byteOrderMark reports a UTF-8 byte order mark. Before a comment it only creates an unknown key, but that is fatal in the
+// membership file.
 func byteOrderMark(config Config, version zkconfig.Version) (Finding, bool) {
 	const fix = "Save the file without a byte order mark."
 	if isMarked(config.Dynamic) {

@@ -8,8 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// checkHierarchy looks for the server, and then for the group, without which the
-// others can do nothing.
+// checkHierarchy reports a server, or else a group, that is a single point of failure.
 func (c checker) checkHierarchy() {
 	h := c.hierarchy
 	voters := c.settings.Membership.Voters()
@@ -20,16 +19,16 @@ func (c checker) checkHierarchy() {
 		c.hierarchical(Error, h.first.Line, h.first.Key, "Even with every server there is no quorum, and no leader is ever elected.", "List the servers without group and weight lines.")
 		return
 	}
-	if alone := h.decisive(voters); len(alone) > 0 {
+	if critical := h.criticalServers(voters); len(critical) > 0 {
 		if len(voters) <= 2 {
-			return // what is said about so few voters holds
+			return // the voter count rule covers this
 		}
-		line, key := h.lineOf(alone[0])
+		line, key := h.lineOf(critical[0])
 		c.hierarchical(Error, line, key,
-			fmt.Sprintf("Losing only %s loses the quorum: %d of %d servers are up but serve no clients.", serverList(alone), len(voters)-1, len(voters)), h.evenly(voters))
+			fmt.Sprintf("Losing only %s loses the quorum: %d of %d servers are up but serve no clients.", serverList(critical), len(voters)-1, len(voters)), h.suggestFix(voters))
 		return
 	}
-	if groups := h.decisiveGroups(); len(groups) > 0 {
+	if groups := h.criticalGroups(); len(groups) > 0 {
 		c.hierarchical(Warning, h.first.Line, h.first.Key,
 			fmt.Sprintf("If all of %s is lost, the others have no quorum.", strings.Join(groups, " or ")), "Spread the servers over three groups, or list them without group and weight lines.")
 	}
@@ -39,8 +38,8 @@ func (c checker) hierarchical(severity Severity, line int, key, message, fix str
 	c.report(Finding{Rule: Hierarchical, Severity: severity, File: c.hierarchy.file, Line: line, Key: key, Message: message, Fix: fix})
 }
 
-// decisive returns the servers without each of which there is no quorum.
-func (h *hierarchy) decisive(voters []zkconfig.Server) []int64 {
+// criticalServers returns the servers whose individual loss breaks the quorum.
+func (h *hierarchy) criticalServers(voters []zkconfig.Server) []int64 {
 	var ids []int64
 	for _, voter := range voters {
 		if !h.isQuorum(func(id int64) bool { return id != voter.ID }) {
@@ -50,9 +49,8 @@ func (h *hierarchy) decisive(voters []zkconfig.Server) []int64 {
 	return ids
 }
 
-// decisiveGroups returns the groups without each of which there is no quorum,
-// when there is more than one group.
-func (h *hierarchy) decisiveGroups() []string {
+// criticalGroups returns the groups whose individual loss breaks the quorum, if there are several groups.
+func (h *hierarchy) criticalGroups() []string {
 	if h.lines < 2 {
 		return nil
 	}
@@ -67,17 +65,17 @@ func (h *hierarchy) decisiveGroups() []string {
 	return keys
 }
 
-// evenly says how no server decides alone.
-func (h *hierarchy) evenly(voters []zkconfig.Server) string {
+// suggestFix explains how to remove the single points of failure.
+func (h *hierarchy) suggestFix(voters []zkconfig.Server) string {
 	unweighted := *h
 	unweighted.weights = nil
-	if len(h.weights) > 0 && len(unweighted.decisive(voters)) == 0 && (h.lines < 2 || len(unweighted.decisiveGroups()) == 0) {
+	if len(h.weights) > 0 && len(unweighted.criticalServers(voters)) == 0 && (h.lines < 2 || len(unweighted.criticalGroups()) == 0) {
 		return "Remove the weight lines."
 	}
 	return "List the servers without group and weight lines."
 }
 
-// lineOf returns the line that makes a server count as much as it does.
+// lineOf returns a server's weight line, or else its group line.
 func (h *hierarchy) lineOf(id int64) (line int, key string) {
 	if weight, ok := h.weights[id]; ok {
 		return weight.line, weight.key

@@ -15,8 +15,7 @@ func (c checker) checkAddresses() {
 	c.checkShared()
 }
 
-// checkHosts looks for hosts that no name service can know. The parser of server
-// lines is more lenient, because it must read whatever a server has accepted.
+// checkHosts reports invalid host names. The server line parser is more lenient, because it must read whatever a server accepts.
 func (c checker) checkHosts() {
 	for _, member := range c.members {
 		hosts := make([]string, 0, 2)
@@ -46,7 +45,7 @@ func (c checker) checkHosts() {
 
 const maxLabel, maxName = 63, 253
 
-// hostProblem says why a host can be no name and no address, or "".
+// hostProblem explains why a host is invalid, or returns "".
 func hostProblem(host string) string {
 	if _, ok := syntax.IPOf(host); ok {
 		return ""
@@ -77,10 +76,8 @@ func hostProblem(host string) string {
 	return ""
 }
 
-// checkOwnAddresses judges lines that name no address that others could reach.
-// A server may have that in its own line: it listens there, and the others have
-// lines of their own for it. Only on a test machine, where all servers are on
-// the loopback address, may everybody have it.
+// checkOwnAddresses reports loopback and wildcard addresses. A server may use one in its own line, because its peers have
+// their own lists. All lines may use loopback only on a test machine.
 func (c checker) checkOwnAddresses() {
 	if c.settings.ReconfigEnabled {
 		c.checkSharedList()
@@ -106,7 +103,7 @@ func (c checker) checkOwnAddresses() {
 	c.about(local[0], LocalAddress, Error, message, "Write the host name of the server.")
 }
 
-// checkUnreachable judges a voter that listens where no other server reaches it.
+// checkUnreachable reports a voter that listens only on loopback.
 func (c checker) checkUnreachable() {
 	if c.settings.QuorumListenOnAllIPs {
 		return
@@ -121,9 +118,7 @@ func (c checker) checkUnreachable() {
 	}
 }
 
-// checkSharedList judges the wildcard in the own line of a server that can be
-// reconfigured: the list of the leader is then committed, and replaces that of
-// everybody else.
+// checkSharedList reports a wildcard in a server's own line. With reconfiguration enabled, the leader's list replaces all others.
 func (c checker) checkSharedList() {
 	for _, member := range c.members {
 		own := c.config.MyID == nil || c.settings.ServerID == member.server.ID
@@ -140,8 +135,7 @@ func isLocal(address zkconfig.Address) bool {
 	return isWildcard(address.Host) || isLoopback(address.Host)
 }
 
-// onTestMachine reports whether all servers are on the loopback address, but for
-// the own one, which may listen everywhere.
+// onTestMachine reports whether all servers use loopback, except that the own line may use the wildcard.
 func (c checker) onTestMachine() bool {
 	wildcards := 0
 	for _, member := range c.members {
@@ -156,14 +150,13 @@ func (c checker) onTestMachine() bool {
 	return wildcards <= 1
 }
 
-// checkShared compares each server with those before it on the same host. On a
-// test machine sharing the host is the purpose.
+// checkShared reports servers that share a port, or that share a host outside a test machine.
 func (c checker) checkShared() {
 	testMachine := c.onTestMachine()
 	byHost, byPort := map[string]zkconfig.Server{}, map[socket]zkconfig.Server{}
 	for _, member := range c.members {
 		if !testMachine && isLocal(member.server.Addresses[0]) {
-			continue // judged as such
+			continue // see checkOwnAddresses
 		}
 		host := hostIdentity(member.server.Addresses[0].Host)
 		other, taken := takenPort(byPort, host, member.server)
@@ -189,7 +182,7 @@ type socket struct {
 	port int
 }
 
-// takenPort returns the other server of a host that wants a port of this one.
+// takenPort returns another server on the host that uses one of this server's ports.
 func takenPort(byPort map[socket]zkconfig.Server, host string, server zkconfig.Server) (zkconfig.Server, bool) {
 	for _, port := range serverPorts(server) {
 		if other, taken := byPort[socket{host, port}]; taken && other.ID != server.ID {
@@ -199,7 +192,7 @@ func takenPort(byPort map[socket]zkconfig.Server, host string, server zkconfig.S
 	return zkconfig.Server{}, false
 }
 
-// hostIdentity is the same for hosts that [sameHost] takes for one.
+// hostIdentity normalizes a host consistently with [sameHost].
 func hostIdentity(host string) string {
 	if address, ok := syntax.IPOf(host); ok {
 		return address.String()
@@ -207,8 +200,7 @@ func hostIdentity(host string) string {
 	return strings.ToLower(host)
 }
 
-// serverPorts returns what a server listens on at the host that the others know. An observer
-// listens for elections only: its quorum port is never opened.
+// serverPorts returns the ports that a server opens on its advertised host. An observer does not open its quorum port.
 func serverPorts(s zkconfig.Server) []int {
 	address := s.Addresses[0]
 	ports := append(make([]int, 0, 3), address.ElectionPort)

@@ -8,16 +8,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
 
-// checkNoProtection judges a key that no version reads and that people write to
-// be safe. A key of a plugin may be about security too, and is left to those who
-// registered a class of their own.
+// checkNoProtection reports unknown keys that look like security settings. It allows them if the configuration registers a
+// custom class, which may read them.
 func (c checker) checkNoProtection(e *entry, bare, nearest string) bool {
 	switch {
 	case slices.Contains(clientKeys, bare):
 		c.risky(NoEffect, e.Key, "Clients read the key, servers do not.", "Remove the line, and give the clients -D"+catalogue.PropertyPrefix+bare+".")
 	case strings.EqualFold(bare, requireScheme):
 		c.wrong(NoProtection, e.Key, "No version of ZooKeeper reads the key, although many guides mention it: no client is required to authenticate.", c.requireAuthentication(e.Value))
-	case nearest == "" && promisesProtection(bare) && !c.ownClass:
+	case nearest == "" && looksLikeSecurityKey(bare) && !c.ownClass:
 		c.wrong(NoProtection, e.Key, "No version of ZooKeeper reads the key, and it protects nothing.", "Remove the line, and see the authentication and encryption properties for one that does.")
 	default:
 		return false
@@ -25,13 +24,13 @@ func (c checker) checkNoProtection(e *entry, bare, nearest string) bool {
 	return true
 }
 
-// clientKeys are those of the Java client that found their way into files of servers.
+// clientKeys are Java client settings that often appear in server configurations.
 var clientKeys = []string{"client.secure", "clientCnxnSocket"}
 
-// requireScheme is the key of the guides.
+// requireScheme appears in many guides, but no server reads it.
 const requireScheme = "requireClientAuthScheme"
 
-// requireAuthentication says what makes the version ask its clients.
+// requireAuthentication explains how to require client authentication in this version.
 func (c checker) requireAuthentication(scheme string) string {
 	if scheme == "" {
 		scheme = "sasl"
@@ -51,10 +50,9 @@ func (c checker) requireAuthentication(scheme string) string {
 	return fix + "."
 }
 
-// protecting are the words of keys that promise protection.
-var protecting = []string{"auth", "sasl", "ssl", "tls", "acl", "secur", "kerberos", "encrypt", "password", "digest"}
+var securityWords = []string{"auth", "sasl", "ssl", "tls", "acl", "secur", "kerberos", "encrypt", "password", "digest"}
 
-func promisesProtection(key string) bool {
+func looksLikeSecurityKey(key string) bool {
 	key = strings.ToLower(key)
-	return slices.ContainsFunc(protecting, func(word string) bool { return strings.Contains(key, word) })
+	return slices.ContainsFunc(securityWords, func(word string) bool { return strings.Contains(key, word) })
 }

@@ -12,9 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// TestValidateGolden holds the findings about whole files, word by word. The
-// first line of each file names the version and, where known, the myid and the
-// membership file.
+// The first line of each test file gives the version, and optionally the myid and the membership file.
 func TestValidateGolden(t *testing.T) {
 	files, err := filepath.Glob("testdata/validate/*.cfg")
 	if err != nil || len(files) == 0 {
@@ -45,7 +43,7 @@ func readValidateCase(t *testing.T, file string) (Config, zkconfig.Version) {
 	text := readFile(t, file)
 	header, _, _ := strings.Cut(text, "\n")
 	var config Config
-	version := zkconfig.Version{Major: 3, Minor: 9, Patch: 5} // where the mark of an encoding takes the place of the header
+	version := zkconfig.Version{Major: 3, Minor: 9, Patch: 5} // for files that start with a byte order mark instead of a header
 	var err error
 	if config.Static, err = zkconfig.Parse(text); err != nil {
 		t.Fatal(err)
@@ -89,7 +87,7 @@ func readFile(t *testing.T, name string) string {
 	return string(content)
 }
 
-func TestValidateSaysNothingAboutAGoodConfiguration(t *testing.T) {
+func TestValidConfigHasNoFindings(t *testing.T) {
 	if text := readFile(t, "testdata/validate/clean.golden"); text != "" {
 		t.Errorf("findings about a good configuration:\n%s", text)
 	}
@@ -105,7 +103,7 @@ func TestRulesAreUnique(t *testing.T) {
 	}
 }
 
-// TestValidateAllocatesLittle keeps a check in every reconcile cheap.
+// Validation runs during reconciles, so it must be cheap.
 func TestValidateAllocatesLittle(t *testing.T) {
 	config, version := readValidateCase(t, "testdata/validate/clean.cfg")
 	if got := testing.AllocsPerRun(100, func() { Validate(config, version) }); got > 60 {
@@ -145,9 +143,8 @@ func BenchmarkParse(b *testing.B) {
 	}
 }
 
-// TestMarkedFiles puts a byte order mark before each of the files: it is found, in that
-// file, and nothing else is said for it.
-func TestMarkedFiles(t *testing.T) {
+// A byte order mark must add exactly one finding, in the affected file.
+func TestByteOrderMarkIsReported(t *testing.T) {
 	const members = "server.1=a:2888:3888;2181\nserver.2=b:2888:3888;2181\nserver.3=c:2888:3888;2181\n"
 	read := func(text string) zkconfig.Properties {
 		properties, err := zkconfig.Parse(text)
@@ -171,8 +168,7 @@ func TestMarkedFiles(t *testing.T) {
 	}
 }
 
-// TestSecretsAreNeverShown writes each secret under its name, and under names that stand
-// for it by mistake.
+// Secrets must also be redacted under misspelled keys.
 func TestSecretsAreNeverShown(t *testing.T) {
 	const secret = "open sesame"
 	for _, definition := range catalogue.All() {

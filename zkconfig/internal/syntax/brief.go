@@ -8,7 +8,7 @@ import (
 // briefLimit is how much of a text an error quotes.
 const briefLimit = 100
 
-// Brief is the beginning of a text, on one line, for an error that names it.
+// Brief truncates text for use in an error message.
 func Brief(text string) string {
 	if len(text) <= briefLimit {
 		return text
@@ -17,12 +17,12 @@ func Brief(text string) string {
 	return quoted[1:min(len(quoted)-1, 1+briefLimit)] + "…"
 }
 
-// Shortened is an error whose text may quote all of a file, cut in the middle.
+// Shortened wraps an error to elide the middle of a long message.
 func Shortened(err error) error { return shortened{err} }
 
 type shortened struct{ error }
 
-// Error is the beginning and the end of the text.
+// Error returns the shortened message.
 func (s shortened) Error() string {
 	text := s.error.Error()
 	if len(text) <= 3*briefLimit {
@@ -31,5 +31,5 @@ func (s shortened) Error() string {
 	return strings.ToValidUTF8(text[:briefLimit], "") + "…" + strings.ToValidUTF8(text[len(text)-briefLimit:], "")
 }
 
-// Unwrap returns the error as it was.
+// Unwrap returns the original error.
 func (s shortened) Unwrap() error { return s.error }

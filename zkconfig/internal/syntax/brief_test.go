@@ -8,8 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// TestErrorsAreBrief holds that an error about what a server said is no longer
-// for being about a line of three megabytes.
+// Errors must stay short even if a server sends a line of several megabytes.
 func TestErrorsAreBrief(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("a:é", 1<<20)

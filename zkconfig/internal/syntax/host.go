@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// CheckHost refuses what is no name and no address, such as a host with a blank
-// or a bracket in it. The server finds out when it looks the name up.
+// CheckHost rejects a host that is neither a name nor an IP address. The server would fail only when resolving it.
 func CheckHost(host string) error {
 	if _, ok := IPOf(host); !ok && strings.Trim(host, "0123456789.") == "" {
 		return Tolerated("the host looks like an IPv4 address but is not valid")
@@ -21,7 +20,7 @@ func CheckHost(host string) error {
 	return nil
 }
 
-// CanonicalIP shortens an IPv6 address, of which the server shows the long form.
+// CanonicalIP compresses an IPv6 address, which the server prints in full.
 func CanonicalIP(host string) string {
 	if address, err := netip.ParseAddr(host); err == nil {
 		return address.String()
@@ -29,8 +28,7 @@ func CanonicalIP(host string) string {
 	return host
 }
 
-// IPOf returns the address that a host is, if it is not a name. Names are told
-// apart first, because trying to parse them costs an error each.
+// IPOf parses a host as an IP address. It rules out names first, because each failed parse allocates an error.
 func IPOf(host string) (netip.Addr, bool) {
 	if !strings.Contains(host, ":") && strings.Trim(host, "0123456789.") != "" {
 		return netip.Addr{}, false
@@ -39,7 +37,7 @@ func IPOf(host string) (netip.Addr, bool) {
 	return address.Unmap(), err == nil
 }
 
-// Bracketed is a host as it stands before a port.
+// Bracketed encloses an IPv6 address in brackets.
 func Bracketed(host string) string {
 	if strings.Contains(host, ":") {
 		return "[" + host + "]"

@@ -1,5 +1,4 @@
-// Package syntax is what reading a line and judging it share: the parts of server
-// lines and of hosts, and how errors quote them.
+// Package syntax has the helpers for server lines, hosts and error messages that the parser and the linter share.
 package syntax
 
 import (
@@ -12,7 +11,7 @@ import (
 // ServerPrefix starts the key of every server line.
 const ServerPrefix = "server."
 
-// AnyHost is what a client part without a host means.
+// AnyHost is the default client address.
 const AnyHost = "0.0.0.0"
 
 // MaxPort is the highest port.
@@ -21,8 +20,7 @@ const MaxPort = 65535
 // VersionKey is the key of a membership's version.
 const VersionKey = "version"
 
-// IsHierarchical tells the keys that switch the server to hierarchical quorums.
-// It looks at the beginning of the key only, as the server does.
+// IsHierarchical reports whether a key enables hierarchical quorums. Like the server, it checks only the prefix.
 func IsHierarchical(key string) bool {
 	return strings.HasPrefix(key, "group") || strings.HasPrefix(key, "weight")
 }
@@ -30,7 +28,7 @@ func IsHierarchical(key string) bool {
 // Tolerated is a mistake that the server accepts.
 type Tolerated string
 
-// Error returns what is wrong.
+// Error implements the error interface.
 func (t Tolerated) Error() string { return string(t) }
 
 // ServerID is the id in the key of a server line.
