@@ -32,8 +32,8 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 	)
 
 	BeforeAll(func(ctx SpecContext) {
-		company, plugin = zk.trust(ctx), buildPlugin(ctx)
-		must(zk.keepCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hostOf("*"))), company.PEM))
+		company, plugin = zk.createCA(ctx), buildPlugin(ctx)
+		must(zk.storeCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hostOf("*"))), company.PEM))
 	})
 
 	require := func(ctx context.Context) {
@@ -43,7 +43,7 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 		must(zk.says(ctx, v1alpha1.ConditionSecure, "True"))
 	}
 
-	It("come in three rolls, and shut out all others", Label("required-tls"), func(ctx SpecContext) {
+	It("are enabled in three rolling updates and reject unauthenticated clients", Label("required-tls"), func(ctx SpecContext) {
 		// requireAll removes serverLines. Like kubectl apply, the plan removes only fields of the last applied manifest.
 		applied := zk.object()
 		applied.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
@@ -51,14 +51,14 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 		planned, from := zk.plan(ctx, plugin, requireAll).members("RestartMember"), time.Now()
 		require(ctx)
 		zk.expectRolls(from, 3)
-		Expect(zk.Replaced(from)).To(ConsistOf(planned), "the restarts that kubectl zk plan told")
+		Expect(zk.Replaced(from)).To(ConsistOf(planned), "the restarts that kubectl zk plan predicted")
 		zk.expectPlaintext(ctx, false)
 		client := func(by *certs.Authority) history.Credentials {
 			pair := got(by.Issue("alice", time.Hour))
 			return history.Credentials{Authority: company.PEM, Certificate: pair.Certificate, Key: pair.Key}
 		}
 		Expect(got(zk.Securely(ctx, 0, client(company), "/alices", "hers")).Data).To(Equal("hers"))
-		Expect(zk.Securely(ctx, 0, client(got(certs.New("company"))), "/strangers", "")).Error().To(HaveOccurred(), "a stranger's certificate")
+		Expect(zk.Securely(ctx, 0, client(got(certs.New("company"))), "/strangers", "")).Error().To(HaveOccurred(), "a certificate from another CA")
 		Expect(zk.Securely(ctx, 0, history.Credentials{Authority: company.PEM}, "/anybodys", "")).Error().To(HaveOccurred(), "no certificate")
 		Expect(zk.GetZnode(ctx, 0, "/anybodys")).Error().To(MatchError(ContainSubstring("does not exist")))
 
@@ -69,7 +69,7 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 		Expect(zk.plugin(ctx, plugin, "", "export", zk.Name, "--path", "/copied")).To(ContainSubstring(`"data":"hers"`))
 	}, NodeTimeout(threeRolls+time.Minute))
 
-	It("let the operator go from 3 to 5 and back", Label("required-tls"), func(ctx SpecContext) {
+	It("allow scaling from 3 to 5 and back", Label("required-tls"), func(ctx SpecContext) {
 		require(ctx)
 		from := time.Now()
 		for _, size := range []int32{5, 3} {
@@ -80,7 +80,7 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(threeRolls+2*scaleTimeout))
 
-	It("let in a user of SASL who is added", Label("sasl"), func(ctx SpecContext) {
+	It("accept a newly added SASL user", Label("sasl"), func(ctx SpecContext) {
 		require(ctx)
 		secrets := zk.cluster.Kube.CoreV1().Secrets(zk.Namespace)
 		users := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "users"}, StringData: map[string]string{"alice": "hers"}}
@@ -104,20 +104,20 @@ var _ = Describe("Required TLS and authentication", Ordered, Label("tls", "acces
 		must(zk.logIn(ctx, "bob", "his"))
 	}, NodeTimeout(2*threeRolls))
 
-	It("go in three rolls, although the certificate is deleted at once", Label("required-tls"), func(ctx SpecContext) {
+	It("are disabled in three rolling updates, even if the certificate is deleted immediately", Label("required-tls"), func(ctx SpecContext) {
 		require(ctx)
 		from := time.Now()
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.TLS, s.Authentication = v1alpha1.TLS{}, v1alpha1.Authentication{}
 		}))
 		must(zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, certificateSecret, metav1.DeleteOptions{}))
-		zk.awaitSpeaking(ctx, "")
+		zk.awaitTLSStage(ctx, "")
 		zk.expectRolls(from, 3)
 		zk.expectPlaintext(ctx, true)
 	}, NodeTimeout(2*threeRolls))
 })
 
-var _ = Describe("An ensemble that requires TLS and credentials from its beginning", Ordered, Label("tls", "access"), func() {
+var _ = Describe("An ensemble created with required TLS and authentication", Ordered, Label("tls", "access"), func() {
 	zk := Watched("issued", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.TLS.Client = &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSRequired, IssuerRef: &v1alpha1.IssuerReference{Name: "company"}}
 		s.TLS.Client.ClientCertificates = v1alpha1.ClientCertificatesOptional
@@ -127,15 +127,15 @@ var _ = Describe("An ensemble that requires TLS and credentials from its beginni
 		}
 	})
 
-	It("asks cert-manager for its certificate, and lets a shell in", Label("cert-manager"), func(ctx SpecContext) {
-		company, plugin, name := zk.trust(ctx), buildPlugin(ctx), zk.Name+"-tls-issued"
+	It("gets its certificate from cert-manager and supports kubectl zk shell", Label("cert-manager"), func(ctx SpecContext) {
+		company, plugin, name := zk.createCA(ctx), buildPlugin(ctx), zk.Name+"-tls-issued"
 		kubectl := func(line string) string { return zk.kubectlWith(ctx, plugin, "", strings.Fields(line)...) }
 		kubectl("apply --server-side -f " + certificateCRD(ctx))
 		kubectl("wait --for=condition=Established crd/certificates.cert-manager.io")
-		must(zk.keepCertificate(ctx, got(company.Issue("alice", time.Hour)), company.PEM))
+		must(zk.storeCertificate(ctx, got(company.Issue("alice", time.Hour)), company.PEM))
 		kubectl("create secret generic users --from-literal=bob=his")
 		must(zk.Create(ctx))
-		Await(ctx, time.Minute, "the status says which right the operator lacks", func(ctx context.Context) error {
+		Await(ctx, time.Minute, "the status reports the missing permission", func(ctx context.Context) error {
 			live, err := zk.Get(ctx)
 			if err == nil && !strings.Contains(live.Status.Activity, "certManager.enabled") {
 				err = fmt.Errorf("it says: %s", live.Status.Activity)
@@ -152,14 +152,14 @@ var _ = Describe("An ensemble that requires TLS and credentials from its beginni
 			ObjectMeta: metav1.ObjectMeta{Name: kubectl("get certificate " + name + " -o jsonpath={.spec.secretName}")},
 			Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},
 		}, metav1.CreateOptions{}))
-		zk.AwaitHealthy(ctx, mountedWithin)
+		zk.AwaitHealthy(ctx, reloadTimeout)
 		zk.expectPlaintext(ctx, false)
 		Expect(kubectl("zk shell " + zk.Name + " --certificate-secret " + certificateSecret + " -- whoami")).To(ContainSubstring("x509: CN=alice"))
 		Expect(kubectl("zk shell " + zk.Name + " --sasl-user bob -- whoami")).To(ContainSubstring("sasl: bob"))
-	}, NodeTimeout(2*mountedWithin))
+	}, NodeTimeout(2*reloadTimeout))
 })
 
-// requireAll has members speak nothing but TLS, and serve no client without credentials.
+// requireAll requires TLS and client authentication.
 func requireAll(s *v1alpha1.ZooKeeperEnsembleSpec) {
 	QuorumTLS(v1alpha1.QuorumTLSRequired)(s)
 	offerTLS(s)
@@ -169,8 +169,8 @@ func requireAll(s *v1alpha1.ZooKeeperEnsembleSpec) {
 	}
 }
 
-// trust makes an authority, and lets the probe speak TLS with a certificate of it.
-func (e *Ensemble) trust(ctx context.Context) *certs.Authority {
+// createCA creates a CA and gives the probe a client certificate from it.
+func (e *Ensemble) createCA(ctx context.Context) *certs.Authority {
 	GinkgoHelper()
 	company, probe := got(certs.New("company")), got(e.podNamed(ctx, probePod))
 	pair := got(company.Issue(probePod, time.Hour))
@@ -192,7 +192,7 @@ func (e *Ensemble) expectPlaintext(ctx context.Context, open bool) {
 	}
 }
 
-// logIn reads with ZooKeeper's own client, by TLS and with a password, as the documents say.
+// logIn reads through the Java client with TLS and a password, as documented.
 func (e *Ensemble) logIn(ctx context.Context, user, password string) error {
 	jaas := fmt.Sprintf("Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=%q password=%q; };", user, password)
 	const flags = "-Xmx48m -Djava.security.auth.login.config=/probe/jaas.conf -Dzookeeper.fips-mode=false -Dzookeeper.client.secure=true " +
@@ -205,11 +205,11 @@ func (e *Ensemble) logIn(ctx context.Context, user, password string) error {
 	return err
 }
 
-// certificateCRD is the file with cert-manager's own definition of a Certificate.
+// certificateCRD returns the path of cert-manager's Certificate CRD.
 func certificateCRD(ctx context.Context) string {
 	GinkgoHelper()
 	download := exec.CommandContext(ctx, "go", "mod", "download", "-json", "github.com/cert-manager/cert-manager@v1.21.2")
-	download.Dir = GinkgoT().TempDir() // no dependency of ours
+	download.Dir = GinkgoT().TempDir() // keeps it out of go.mod
 	var module struct{ Dir string }
 	must(json.Unmarshal(got(download.Output()), &module))
 	return filepath.Join(module.Dir, "deploy/crds/cert-manager.io_certificates.yaml")

@@ -23,12 +23,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// refusalTold is how soon a person must read why a Pod is not made: Kubernetes tries
-// a few times before it says so in an event.
-const refusalTold = 30 * time.Second
+// rejectionTimeout is how soon the status must explain a rejected Pod. Kubernetes retries several times before it records an event.
+const rejectionTimeout = 30 * time.Second
 
-var _ = Describe("A namespace with a quota, a minimum and a ratio", func() {
-	It("is told as what refuses the Pods, and met by the server's resources alone", Label("admission"), func(ctx SpecContext) {
+var _ = Describe("A namespace with a ResourceQuota and a LimitRange", func() {
+	It("is reported as rejecting Pods until the server's resources satisfy it", Label("admission"), func(ctx SpecContext) {
 		namespace := NewNamespace(ctx, "quota")
 		must(cluster.Client.Create(ctx, &corev1.ResourceQuota{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "compute"},
@@ -49,11 +48,11 @@ var _ = Describe("A namespace with a quota, a minimum and a ratio", func() {
 		asked := zk.spec.Pod.Resources.Requests[corev1.ResourceMemory]
 		zk.spec.Pod.Resources.Requests[corev1.ResourceMemory] = resource.MustParse("64Mi")
 		must(zk.Create(ctx))
-		Await(ctx, refusalTold, "the status quotes the minimum and the ratio", func(ctx context.Context) error {
+		Await(ctx, rejectionTimeout, "the status quotes the minimum and the ratio", func(ctx context.Context) error {
 			return zk.mentions(ctx, "frugal-0", "minimum memory usage per Container is 100Mi", "memory max limit to request ratio per Container is 1")
 		})
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.Resources.Requests[corev1.ResourceMemory] = asked }))
-		Await(ctx, refusalTold, "the status quotes the quota", func(ctx context.Context) error {
+		Await(ctx, rejectionTimeout, "the status quotes the quota", func(ctx context.Context) error {
 			return zk.mentions(ctx, "frugal-0", "must specify limits.cpu")
 		})
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
@@ -66,7 +65,7 @@ var _ = Describe("A namespace with a quota, a minimum and a ratio", func() {
 var _ = Describe("A namespace that enforces the restricted Pod security standard", Ordered, func() {
 	zk := Running("modest")
 
-	It("is quoted where a change offends against it, and that costs one follower at the most", Label("admission"), func(ctx SpecContext) {
+	It("is reported when a change violates it, which affects at most one follower", Label("admission"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsNonRoot: new(false), RunAsUser: new(int64(0))}
@@ -75,7 +74,7 @@ var _ = Describe("A namespace that enforces the restricted Pod security standard
 			return zk.mentions(ctx, "violates PodSecurity")
 		})
 		victims := zk.Replaced(from)
-		Expect(len(victims)).To(BeNumerically("<=", 1), "members that were taken: %v", victims)
+		Expect(len(victims)).To(BeNumerically("<=", 1), "replaced members: %v", victims)
 		Expect(victims).NotTo(ContainElement(leader))
 		missing := zk.missing(ctx, before)
 		Hold(ctx, 20*time.Second, "the others are left alone and serve", func(ctx context.Context) error {
@@ -88,8 +87,7 @@ var _ = Describe("A namespace that enforces the restricted Pod security standard
 	}, NodeTimeout(6*time.Minute))
 })
 
-// missing are the names of Pods that there were and are not, of which there is one
-// at the most.
+// missing returns the names of the Pods that no longer exist, and expects at most one.
 func (e *Ensemble) missing(ctx context.Context, before []corev1.Pod) []string {
 	GinkgoHelper()
 	now := map[string]bool{}
@@ -106,25 +104,24 @@ func (e *Ensemble) missing(ctx context.Context, before []corev1.Pod) []string {
 	return names
 }
 
-var _ = Describe("A namespace whose admission changes what is written", Ordered, func() {
+var _ = Describe("A mutating admission policy", Ordered, func() {
 	zk := Watched("mutated")
 
-	It("has the last word: the status names the field, and nobody fights", Label("admission"), func(ctx SpecContext) {
+	It("is reported in the status and causes no update loop", Label("admission"), func(ctx SpecContext) {
 		cluster.Mutate(ctx, zk.Namespace)
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
 		Await(ctx, statusLag, "the status names the field", func(ctx context.Context) error {
 			return zk.mentions(ctx, "StatefulSet "+zk.Name, "terminationGracePeriodSeconds")
 		})
-		// That nothing is written any more is judged at the end of every spec.
+		// Every spec ends with a check that the operator has stopped writing.
 		Hold(ctx, 40*time.Second, "it stays Ready", func(ctx context.Context) error { return zk.says(ctx, v1alpha1.ConditionReady, "True") })
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
-		Expect(*got(zk.Pod(ctx, 0)).Spec.TerminationGracePeriodSeconds).To(Equal(int64(mutatedGrace)), "seconds, as admission wants")
+		Expect(*got(zk.Pod(ctx, 0)).Spec.TerminationGracePeriodSeconds).To(Equal(int64(mutatedGrace)), "the mutated grace period")
 	}, NodeTimeout(8*time.Minute))
 })
 
-// mutatedGrace is the grace period in seconds that the policy of a namespace gives
-// every Pod of a StatefulSet.
+// mutatedGrace is the termination grace period, in seconds, that the policy sets.
 const mutatedGrace = 45
 
 // mutatingPolicyVersion returns the served version of MutatingAdmissionPolicy: v1 from Kubernetes 1.36, and
@@ -137,8 +134,7 @@ func (c *Cluster) mutatingPolicyVersion() schema.GroupVersion {
 	return mapping.GroupVersionKind.GroupVersion()
 }
 
-// Mutate lets a mutating admission policy change a field of every StatefulSet of a
-// namespace, for the time of the spec.
+// Mutate installs a policy that mutates every StatefulSet in a namespace until the spec ends.
 func (c *Cluster) Mutate(ctx context.Context, namespace string) {
 	GinkgoHelper()
 	const expression = `Object{spec: Object.spec{template: Object.spec.template{spec: Object.spec.template.spec{terminationGracePeriodSeconds: %d}}}}`
@@ -166,7 +162,7 @@ func (c *Cluster) Mutate(ctx context.Context, namespace string) {
 		must(c.Client.Create(ctx, object))
 		DeferCleanup(func(ctx SpecContext) { must(client.IgnoreNotFound(c.Client.Delete(ctx, object))) })
 	}
-	Await(ctx, policyTimeout, "the API server heeds the policy", func(ctx context.Context) error {
+	Await(ctx, policyTimeout, "the policy takes effect", func(ctx context.Context) error {
 		labels, spec := map[string]string{"suite": "asks"}, harmlessPod(namespace, "asked", "true").Spec
 		spec.RestartPolicy = corev1.RestartPolicyAlways
 		set := &appsv1.StatefulSet{

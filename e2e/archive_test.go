@@ -45,8 +45,7 @@ metadata: {name: store}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
 `
 
-// storeManifest is a real S3 server with TLS and the bucket backups. Its image has no program that makes
-// the two folders, so mounts do.
+// storeManifest runs an S3 server with TLS and the bucket "backups". Mounts create its two directories, because the image has no mkdir.
 const storeManifest = claimManifest + `---
 apiVersion: v1
 kind: Service
@@ -89,7 +88,7 @@ func startS3(ctx context.Context) s3Server {
 	GinkgoHelper()
 	s3, company := s3Server{Ensemble: &Ensemble{Namespace: NewNamespace(ctx, "store"), cluster: cluster}}, got(certs.New("company"))
 	host, image := "s3."+s3.Namespace+".svc", strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
-	must(s3.keepCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host))))
+	must(s3.storeCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host))))
 	s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
 	s3.kubectl(ctx, "kubectl rollout status deployment/s3 --timeout=3m")
 	s3.authority, s3.bucket.S3 = company.PEM, &v1alpha1.S3Store{
@@ -98,14 +97,14 @@ func startS3(ctx context.Context) s3Server {
 	return s3
 }
 
-// admit gives the namespace of an ensemble the Secrets that the bucket names.
-func (s s3Server) admit(ctx context.Context, e *Ensemble) {
+// createSecrets creates the bucket's Secrets in the ensemble's namespace.
+func (s s3Server) createSecrets(ctx context.Context, e *Ensemble) {
 	GinkgoHelper()
 	e.kubectl(ctx, "kubectl create secret generic s3 --from-literal=accessKeyId="+accessKey+" --from-literal=secretAccessKey="+secretKey)
 	e.kubectlWith(ctx, "", string(s.authority), "create", "secret", "generic", "s3-authority", "--from-file=ca.crt=/dev/stdin")
 }
 
-// ArchivedTo gives an ensemble an archiver. No schedule comes while a spec runs.
+// ArchivedTo enables backups, with schedules that do not fire during a spec.
 func ArchivedTo(store v1alpha1.Store) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		later := v1alpha1.Schedule(time.Now().UTC().Add(-time.Hour).Format("4 15 * * *"))
@@ -113,7 +112,7 @@ func ArchivedTo(store v1alpha1.Store) Change {
 	}
 }
 
-// FromArchive has an ensemble begin with what another one has stored, up to a transaction or, for 0, all of it.
+// FromArchive bootstraps from another ensemble's archive, up to zxid or, if that is 0, to its end.
 func FromArchive(store v1alpha1.Store, of *Ensemble, zxid int64) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		source := &v1alpha1.ArchiveSource{Store: &store, Ensemble: v1alpha1.ArchivedEnsemble{Namespace: of.Namespace, Name: of.Name}}
@@ -134,9 +133,9 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 	BeforeAll(func(ctx SpecContext) { folder, s3 = buildPlugin(ctx), startS3(ctx) }, NodeTimeout(15*time.Minute))
 	zk := Watched("archived") // after the image, whose build can keep the API server from answering
 
-	It("gets a first base that a real server starts from, and one that is wished; then the operator is silent", Label("archive-verify"), func(ctx SpecContext) {
+	It("gets a verified first backup and an on-demand backup, and then causes no operator writes", Label("archive-verify"), func(ctx SpecContext) {
 		over := zk.Disturb("begin an archive")
-		s3.admit(ctx, zk)
+		s3.createSecrets(ctx, zk)
 		ArchivedTo(s3.bucket)(&zk.spec)
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
@@ -151,13 +150,13 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		Hold(ctx, history.SettleTime+15*time.Second, "it stays backed up", zk.backedUp("True", v1alpha1.ReasonArchiving))
 	}, NodeTimeout(10*time.Minute))
 
-	It("outlives its archiver and its store, whose loss is told within a minute", Label("archive-outage"), func(ctx SpecContext) {
+	It("survives archiver and store outages, and reports the store's within a minute", Label("archive-outage"), func(ctx SpecContext) {
 		over, before, from := zk.Disturb("take the archiver and the store away"), zk.pods(ctx), time.Now()
 		zk.kubectl(ctx, "kubectl delete pod --grace-period=1 -l "+v1alpha1.LabelComponent+"="+v1alpha1.ComponentArchiver)
 		zk.awaitArchived(ctx, zk.Log.Acknowledged())
 
 		s3.kubectl(ctx, "kubectl scale deployment/s3 --replicas=0")
-		Await(ctx, time.Minute, "the status tells of the store", zk.backedUp("False", v1alpha1.ReasonStoreFailing))
+		Await(ctx, time.Minute, "the status reports the store outage", zk.backedUp("False", v1alpha1.ReasonStoreFailing))
 		must(zk.says(ctx, v1alpha1.ConditionReady, "True"))
 		logf("%s", meta.FindStatusCondition(got(zk.Get(ctx)).Status.Conditions, v1alpha1.ConditionBackedUp).Message)
 		chosen = zk.Log.Acknowledged()
@@ -169,15 +168,15 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		over()
 	}, NodeTimeout(8*time.Minute))
 
-	It("begins another ensemble with exactly the writes up to a chosen one, once a wrong target is corrected", Label("point-in-time"), func(ctx SpecContext) {
+	It("restores a new ensemble to an exact zxid after an invalid target is corrected", Label("point-in-time"), func(ctx SpecContext) {
 		chosen = max(chosen, 1)
 		at := zk.zxidOf(ctx, chosen)
 		next := Unwatched(NewNamespace(ctx, "next"), "next", FromArchive(s3.bucket, zk, at+1<<40))
-		s3.admit(ctx, next)
+		s3.createSecrets(ctx, next)
 		must(next.Create(ctx))
 		next.awaitNotRestored(ctx, "cannot be restored to")
 		must(next.Change(ctx, FromArchive(s3.bucket, zk, at)))
-		Await(ctx, 3*time.Minute, "the Job has done its work, and is deleted before the ensemble is whole", func(ctx context.Context) error {
+		Await(ctx, 3*time.Minute, "the Job succeeds and is deleted before all members have joined", func(ctx context.Context) error {
 			job := &batchv1.Job{}
 			if err := cluster.Client.Get(ctx, client.ObjectKey{Namespace: next.Namespace, Name: "next-bootstrap"}, job); err != nil || job.Status.Succeeded == 0 {
 				return errors.Join(errors.New("it has not succeeded"), err)
@@ -190,14 +189,14 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		}
 	}, NodeTimeout(8*time.Minute))
 
-	It("is encrypted beside an ensemble with TLS, and restored only with the private key", Label("archive-encryption"), func(ctx SpecContext) {
+	It("is encrypted for an ensemble with TLS, and can be restored only with the private key", Label("archive-encryption"), func(ctx SpecContext) {
 		key := got(age.GenerateX25519Identity())
 		secret := Unwatched(NewNamespace(ctx, "secret"), "secret", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), offerTLS, ArchivedTo(s3.bucket))
 		secret.spec.Backup.Encryption = &v1alpha1.BackupEncryption{Recipients: []v1alpha1.Recipient{v1alpha1.Recipient(key.Recipient().String())}, IdentitySecret: "age"}
 		company := got(certs.New("company"))
-		s3.admit(ctx, secret)
-		secret.keepIdentity(ctx, "age", key)
-		must(errors.Join(secret.keepCertificate(ctx, got(company.Issue(secret.Name, time.Hour, secret.hosts()...)), company.PEM), secret.Create(ctx), secret.startIdleProbe(ctx)))
+		s3.createSecrets(ctx, secret)
+		secret.storePrivateKey(ctx, "age", key)
+		must(errors.Join(secret.storeCertificate(ctx, got(company.Issue(secret.Name, time.Hour, secret.hosts()...)), company.PEM), secret.Create(ctx), secret.startIdleProbe(ctx)))
 		secret.AwaitReady(ctx)
 		secret.awaitVerified(ctx)
 		Expect(secret.kubectlWith(ctx, "", "", "get", "zkb", "-o", "jsonpath={.items[*].status.path}")).To(HaveSuffix(".age"))
@@ -206,29 +205,29 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		kept := got(secret.CreateZnode(ctx, 0, "/kept", "in a segment"))
 		mistake := got(secret.CreateZnode(ctx, 0, "/mistake", "after it"))
 		Await(ctx, time.Minute, "the store has both", func(ctx context.Context) error {
-			told := regexp.MustCompile(`0x\w+`).FindAllString(secret.plugin(ctx, folder, "", "backups", secret.Name), -1)
-			if !slices.ContainsFunc(told, func(zxid string) bool { return got(strconv.ParseInt(zxid, 0, 64)) >= mistake.Czxid }) {
-				return fmt.Errorf("it has %v", told)
+			reported := regexp.MustCompile(`0x\w+`).FindAllString(secret.plugin(ctx, folder, "", "backups", secret.Name), -1)
+			if !slices.ContainsFunc(reported, func(zxid string) bool { return got(strconv.ParseInt(zxid, 0, 64)) >= mistake.Czxid }) {
+				return fmt.Errorf("it has %v", reported)
 			}
 			return nil
 		})
 		before := secret.pods(ctx)
-		secret.keepIdentity(ctx, "safe", got(age.GenerateX25519Identity()))
+		secret.storePrivateKey(ctx, "safe", got(age.GenerateX25519Identity()))
 		secret.kubectlWith(ctx, "", strings.Replace(fmt.Sprintf(restoreManifest, secret.Name, got(secret.Get(ctx)).UID), "from: Backup",
 			fmt.Sprintf("from: Archive, archive: {ensemble: {name: secret}, identitySecret: safe, target: {zxid: '%#x'}}", kept.Czxid), 1), "create", "-f", "-")
 		secret.kubectl(ctx, "kubectl wait --for=condition=Stalled zkr/back --timeout=2m")
-		said := secret.kubectlWith(ctx, "", "", "get", "zkr", "-o", "wide")
-		Expect(said).To(MatchRegexp("CheckFailed .* Nothing was changed: .*does not decrypt"))
+		output := secret.kubectlWith(ctx, "", "", "get", "zkr", "-o", "wide")
+		Expect(output).To(MatchRegexp("CheckFailed .* Nothing was changed: .*does not decrypt"))
 		must(secret.allUntouched(before)(ctx))
 
 		secret.kubectl(ctx, "kubectl delete secret safe")
-		secret.keepIdentity(ctx, "safe", key)
-		secret.kubectl(ctx, regexp.MustCompile(`kubectl delete job \S+`).FindString(said))
+		secret.storePrivateKey(ctx, "safe", key)
+		secret.kubectl(ctx, regexp.MustCompile(`kubectl delete job \S+`).FindString(output))
 		secret.kubectl(ctx, "kubectl wait --for=condition=Complete zkr/back --timeout=4m")
 		must(secret.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
 	}, NodeTimeout(12*time.Minute))
 
-	It("has credentials that reach no member, no log and no bundle", Label("archive-credentials"), func(ctx SpecContext) {
+	It("does not leak credentials to members, logs or support bundles", Label("archive-credentials"), func(ctx SpecContext) {
 		file := filepath.Join(folder, "bundle.zip")
 		zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file)
 		bundle, texts := got(zip.OpenReader(file)), map[string]string{}
@@ -252,7 +251,7 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		}
 	}, NodeTimeout(3*time.Minute))
 
-	It("alone brings back an ensemble whose namespace is gone, and never an older tree than that one has stored", Label("namespace-loss"), func(ctx SpecContext) {
+	It("restores an ensemble after its namespace is lost, and rejects a stale source", Label("namespace-loss"), func(ctx SpecContext) {
 		last := zk.Log.Acknowledged()
 		zk.awaitArchived(ctx, last)
 		zk.Retire(ctx)
@@ -266,8 +265,8 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		})
 
 		again := Unwatched(NewNamespace(ctx, "again"), zk.Name, Replicas(1), FromArchive(s3.bucket, zk, 0), ArchivedTo(s3.bucket))
-		zk.Namespace = "" // nothing is left to take away
-		s3.admit(ctx, again)
+		zk.Namespace = "" // skips the cleanup
+		s3.createSecrets(ctx, again)
 		must(again.Create(ctx))
 		must(again.startIdleProbe(ctx))
 		again.AwaitReady(ctx)
@@ -281,8 +280,8 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 	}, NodeTimeout(12*time.Minute))
 })
 
-var _ = Describe("An archive on a claim", Label("archive"), func() {
-	It("is added to an ensemble that runs, passes its test, is removed, and begins an ensemble of the newest version", Label("archive-pvc"), func(ctx SpecContext) {
+var _ = Describe("An archive on a PVC", Label("archive"), func() {
+	It("is added to a running ensemble, verified, removed, and restored on the newest version", Label("archive-pvc"), func(ctx SpecContext) {
 		claim := v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}
 		zk := Unwatched(NewNamespace(ctx, "claimed"), "claimed", Replicas(1), Version(oldest))
 		must(zk.Create(ctx))
@@ -290,7 +289,7 @@ var _ = Describe("An archive on a claim", Label("archive"), func() {
 		zk.AwaitReady(ctx)
 		kept := got(zk.CreateZnode(ctx, 0, "/kept", "on a volume"))
 		must(zk.Change(ctx, ArchivedTo(claim)))
-		Await(ctx, 2*time.Minute, "the status tells of the claim that is missing", func(ctx context.Context) error {
+		Await(ctx, 2*time.Minute, "the status reports the missing PVC", func(ctx context.Context) error {
 			return errors.Join(zk.backedUp("False", v1alpha1.ReasonArchiverDown)(ctx), zk.mentions(ctx, `persistentvolumeclaim "store" not found`))
 		})
 		zk.kubectlWith(ctx, "", claimManifest, "apply", "-f", "-")
@@ -305,7 +304,7 @@ var _ = Describe("An archive on a claim", Label("archive"), func() {
 	}, NodeTimeout(12*time.Minute))
 })
 
-func (e *Ensemble) keepIdentity(ctx context.Context, secret string, key *age.X25519Identity) {
+func (e *Ensemble) storePrivateKey(ctx context.Context, secret string, key *age.X25519Identity) {
 	GinkgoHelper()
 	e.kubectlWith(ctx, "", key.String(), "create", "secret", "generic", secret, "--from-file=identity=/dev/stdin")
 }
@@ -314,7 +313,7 @@ func (e *Ensemble) backedUp(status, reason string) func(context.Context) error {
 	return func(ctx context.Context) error { return e.saysWhy(ctx, v1alpha1.ConditionBackedUp, status, reason) }
 }
 
-// awaitVerified waits until a base has passed its test.
+// awaitVerified waits until a base backup is verified.
 func (e *Ensemble) awaitVerified(ctx context.Context) {
 	GinkgoHelper()
 	Await(ctx, 4*time.Minute, "a base is verified", func(ctx context.Context) error {
@@ -334,19 +333,19 @@ func (e *Ensemble) awaitNotRestored(ctx context.Context, words string) {
 	})
 }
 
-// zxidOf is the transaction that made a record of the writer.
+// zxidOf returns the zxid that created one of the writer's records.
 func (e *Ensemble) zxidOf(ctx context.Context, record int64) int64 {
 	GinkgoHelper()
 	return got(e.GetZnode(ctx, e.Leader(), fmt.Sprintf("/e2e/records/r%08d", record))).Czxid
 }
 
-// awaitArchived waits until the store leads to a record of the writer.
+// awaitArchived waits until one of the writer's records can be restored from the store.
 func (e *Ensemble) awaitArchived(ctx context.Context, record int64) {
 	GinkgoHelper()
 	e.awaitStored(ctx, e.zxidOf(ctx, record))
 }
 
-// awaitStored waits until the store leads to a transaction.
+// awaitStored waits until a transaction can be restored from the store.
 func (e *Ensemble) awaitStored(ctx context.Context, zxid int64) {
 	GinkgoHelper()
 	Await(ctx, 2*time.Minute, fmt.Sprintf("the store has %#x", zxid), e.storeHas(fmt.Sprintf("%#x", zxid)))
@@ -358,9 +357,9 @@ func (e *Ensemble) awaitRestoredBase(ctx context.Context) {
 	Await(ctx, 10*time.Minute, "the restored data has a base backup", func(ctx context.Context) error {
 		var backups v1alpha1.ZooKeeperBackupList
 		must(e.cluster.Client.List(ctx, &backups, client.InNamespace(e.Namespace)))
-		life := got(e.Get(ctx)).Status.Life
+		generation := got(e.Get(ctx)).Status.Life
 		for i := range backups.Items {
-			if zxid, _ := strconv.ParseInt(backups.Items[i].Status.Zxid, 0, 64); zxid>>32 >= int64(life) {
+			if zxid, _ := strconv.ParseInt(backups.Items[i].Status.Zxid, 0, 64); zxid>>32 >= int64(generation) {
 				return nil
 			}
 		}
@@ -373,7 +372,7 @@ func (e *Ensemble) storeHas(zxid string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		pods, err := e.cluster.Kube.CoreV1().Pods(e.Namespace).List(ctx, metav1.ListOptions{LabelSelector: v1alpha1.LabelComponent + "=" + v1alpha1.ComponentArchiver})
 		if err != nil || len(pods.Items) != 1 {
-			return errors.Join(errors.New("there is not one archiver"), err)
+			return errors.Join(errors.New("want exactly one archiver"), err)
 		}
 		return e.cluster.ExecTo(ctx, e.Namespace, pods.Items[0].Name, "run", nil, io.Discard, "/zookeeper-archiver", "check", "--to="+zxid, "--result-file=/dev/null")
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// FromBackup has an ensemble begin with a backup.
+// FromBackup bootstraps an ensemble from a backup file.
 func FromBackup(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Bootstrap.From = v1alpha1.BootstrapBackup }
 
 var _ = Describe("A backup", Ordered, func() {
@@ -28,7 +28,7 @@ var _ = Describe("A backup", Ordered, func() {
 
 	BeforeAll(func(ctx SpecContext) { folder = buildPlugin(ctx) })
 
-	It("is the beginning of another ensemble, with the writes up to a moment and no other", Label("backup-restore", "backup"), gate, func(ctx SpecContext) {
+	It("bootstraps another ensemble with exactly the writes up to a point in time", Label("backup-restore", "backup"), gate, func(ctx SpecContext) {
 		kept := got(zk.CreateZnode(ctx, 0, "/kept", "before the mistake"))
 		at := zk.lastZxid(ctx, folder)
 		got(zk.CreateZnode(ctx, 1, "/mistake", "after it"))
@@ -50,7 +50,7 @@ var _ = Describe("A backup", Ordered, func() {
 		}
 	}, NodeTimeout(8*time.Minute))
 
-	It("gives back a part of the tree that a client has spoiled, and touches no other", Label("export", "backup"), func(ctx SpecContext) {
+	It("restores a damaged subtree without changing other znodes", Label("export", "backup"), func(ctx SpecContext) {
 		for _, path := range []string{"/app", "/app/changed", "/app/deleted"} {
 			got(zk.CreateZnode(ctx, 0, path, "as it was"))
 		}
@@ -72,7 +72,7 @@ var _ = Describe("A backup", Ordered, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(5*time.Minute))
 
-	It("is made in the cluster on a schedule, by an account that may do nothing else", Label("backup-schedule", "backup"), func(ctx SpecContext) {
+	It("is taken by a CronJob with minimal permissions", Label("backup-schedule", "backup"), func(ctx SpecContext) {
 		example := string(got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs", "examples", "backup-cronjob.yaml"))))
 		operator := got(zk.cluster.Operator(ctx))
 		example = strings.NewReplacer("[zk]", "["+zk.Name+"]", "zk-superuser", zk.Name+"-superuser", "zk-0, zk-1, zk-2", strings.Join(zk.Members(), ", "), "backup, zk,", "backup, "+zk.Name+",").Replace(example)
@@ -83,7 +83,7 @@ var _ = Describe("A backup", Ordered, func() {
 		Expect(zk.kubectlWith(ctx, folder, "", "logs", "job/now")).To(MatchRegexp(`/backups/saved-[0-9-]+.tar.gz: .* [KM]iB, the data of 0x`))
 	}, NodeTimeout(5*time.Minute))
 
-	It("of the last disk brings back what it held when a majority of the volumes is lost", Label("recovery", "backup"), func(ctx SpecContext) {
+	It("of the surviving disk restores its data after a majority of volumes is lost", Label("recovery", "backup"), func(ctx SpecContext) {
 		const survivor = 0
 		kept := got(zk.CreateZnode(ctx, survivor, "/survives", "on one disk of three"))
 		victims := []int{1, 2}
@@ -91,8 +91,8 @@ var _ = Describe("A backup", Ordered, func() {
 		disk, _ := zk.loseDisks(ctx, victims, []Volume{DataVolume, LogVolumeOfData})
 		Await(ctx, time.Minute, "the status says what is wrong", zk.explains(victims))
 		file := filepath.Join(folder, "survivor.tar.gz")
-		said := zk.plugin(ctx, folder, "", "backup", zk.Name, "--member", zk.Member(survivor), "--output", file)
-		Expect(said).To(MatchRegexp(`It\s+may\s+lack\s+acknowledged\s+writes`))
+		output := zk.plugin(ctx, folder, "", "backup", zk.Name, "--member", zk.Member(survivor), "--output", file)
+		Expect(output).To(MatchRegexp(`It\s+may\s+lack\s+acknowledged\s+writes`))
 
 		next := Unwatched(NewNamespace(ctx, "recovered"), zk.Name, FromBackup)
 		must(next.Create(ctx))

@@ -19,16 +19,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
-// mountedWithin is how long a kubelet may take to bring a mount up to date, and the server to
+// reloadTimeout is how long a kubelet may take to bring a mount up to date, and the server to
 // load it.
-const mountedWithin = 4 * time.Minute
+const reloadTimeout = 4 * time.Minute
 
 var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 	var (
-		zk                 = Running("secure")
-		servers, clients   *certs.Authority
-		others             *certs.Authority
-		alice, bob, nobody history.Credentials
+		zk                    = Running("secure")
+		servers, clients      *certs.Authority
+		others                *certs.Authority
+		alice, bob, anonymous history.Credentials
 	)
 
 	BeforeAll(func(ctx SpecContext) {
@@ -38,45 +38,45 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 			pair := got(by.Issue(name, time.Hour))
 			return history.Credentials{Authority: servers.PEM, Certificate: pair.Certificate, Key: pair.Key}
 		}
-		alice, bob, nobody = client(clients, "alice"), client(others, "bob"), history.Credentials{Authority: servers.PEM}
-		must(zk.keepCertificate(ctx, got(servers.Issue("zookeeper", time.Hour, zk.hosts()...)), servers.PEM, clients.PEM))
+		alice, bob, anonymous = client(clients, "alice"), client(others, "bob"), history.Credentials{Authority: servers.PEM}
+		must(zk.storeCertificate(ctx, got(servers.Issue("zookeeper", time.Hour, zk.hosts()...)), servers.PEM, clients.PEM))
 	})
 
-	It("comes in one roll, beside plain text, and tells clients apart", Label("client-tls", "tls"), func(ctx SpecContext) {
+	It("is enabled alongside plaintext in one rolling update, and identifies clients", Label("client-tls", "tls"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, offerTLS) })
 		for _, ordinal := range zk.Ordinals() {
 			Expect(got(zk.Securely(ctx, ordinal, alice, "/alices", "hers")).Data).To(Equal("hers"))
-			Expect(got(zk.Securely(ctx, ordinal, nobody, "/everybodys", "all")).Data).To(Equal("all"))
+			Expect(got(zk.Securely(ctx, ordinal, anonymous, "/everybodys", "all")).Data).To(Equal("all"))
 		}
 		Expect(got(zk.GetZnode(ctx, 0, "/everybodys")).Data).To(Equal("all"), "in plain text")
 		_, err := zk.GetZnode(ctx, 0, "/alices")
-		Expect(err).To(MatchError(ContainSubstring("not authenticated")), "who is not alice")
+		Expect(err).To(MatchError(ContainSubstring("not authenticated")), "a client other than alice")
 		_, err = zk.Securely(ctx, 0, bob, "/bobs", "his")
-		Expect(err).To(HaveOccurred(), "who has a certificate of another authority")
+		Expect(err).To(HaveOccurred(), "a certificate from another CA")
 	}, NodeTimeout(2*rollTimeout))
 
-	It("shows a renewed certificate without a restart, and never garbage", Label("client-tls", "certificate-renewal", "tls"), func(ctx SpecContext) {
+	It("reloads a renewed certificate without a restart, and ignores an invalid one", Label("client-tls", "certificate-renewal", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		before := zk.pods(ctx)
-		last := got(zk.Securely(ctx, 0, nobody, "/everybodys", "all")).Shown
+		last := got(zk.Securely(ctx, 0, anonymous, "/everybodys", "all")).Shown
 
-		over := zk.Disturb("change the certificate") // of which the status tells when it ends
-		must(zk.keepCertificate(ctx, got(servers.Issue("zookeeper", 2*time.Hour, zk.hosts()...)), servers.PEM, clients.PEM))
+		over := zk.Disturb("change the certificate") // the status reports its expiry
+		must(zk.storeCertificate(ctx, got(servers.Issue("zookeeper", 2*time.Hour, zk.hosts()...)), servers.PEM, clients.PEM))
 		var now string
-		Await(ctx, mountedWithin, "every member shows the renewed certificate", func(ctx context.Context) error {
+		Await(ctx, reloadTimeout, "every member shows the renewed certificate", func(ctx context.Context) error {
 			for _, ordinal := range zk.Ordinals() {
 				znode, err := zk.Securely(ctx, ordinal, alice, "/alices", "hers")
 				if err != nil {
 					return err
 				}
 				if now = znode.Shown; now == last {
-					return fmt.Errorf("%s shows the last one", zk.Member(ordinal))
+					return fmt.Errorf("%s still presents the old certificate", zk.Member(ordinal))
 				}
 			}
 			return nil
 		})
-		Await(ctx, time.Minute, "the status tells when it ends", func(ctx context.Context) error {
+		Await(ctx, time.Minute, "the status reports the new expiry", func(ctx context.Context) error {
 			live, err := zk.Get(ctx)
 			if err != nil {
 				return err
@@ -87,35 +87,35 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 			return nil
 		})
 
-		must(zk.keepCertificate(ctx, certs.Pair{Certificate: []byte("garbage"), Key: []byte("garbage")}, clients.PEM))
-		Await(ctx, mountedWithin, "the status says that it is garbage", func(ctx context.Context) error {
+		must(zk.storeCertificate(ctx, certs.Pair{Certificate: []byte("garbage"), Key: []byte("garbage")}, clients.PEM))
+		Await(ctx, reloadTimeout, "the status reports the invalid certificate", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonCertificateInvalid)
 		})
-		Expect(got(zk.Securely(ctx, 0, nobody, "/everybodys", "all")).Shown).To(Equal(now), "what clients are shown meanwhile")
-		must(zk.keepCertificate(ctx, got(servers.Issue("zookeeper", time.Hour, zk.hosts()...)), clients.PEM))
-		zk.AwaitHealthy(ctx, mountedWithin)
+		Expect(got(zk.Securely(ctx, 0, anonymous, "/everybodys", "all")).Shown).To(Equal(now), "what clients are shown meanwhile")
+		must(zk.storeCertificate(ctx, got(servers.Issue("zookeeper", time.Hour, zk.hosts()...)), clients.PEM))
+		zk.AwaitHealthy(ctx, reloadTimeout)
 		over()
 		must(zk.allUntouched(before)(ctx))
-	}, NodeTimeout(rollTimeout+4*mountedWithin))
+	}, NodeTimeout(rollTimeout+4*reloadTimeout))
 
-	It("takes a renewed authority of the same name beside the last one, without a restart", Label("client-tls", "ca-renewal", "tls"), func(ctx SpecContext) {
+	It("trusts a renewed CA with the same name alongside the old one, without a restart", Label("client-tls", "ca-renewal", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		Expect(zk.Securely(ctx, 0, bob, "/bobs", "his")).Error().To(HaveOccurred(), "before it is known")
 		before := zk.pods(ctx)
 		secret := got(zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Get(ctx, certificateSecret, metav1.GetOptions{}))
-		must(zk.keepCertificate(ctx, certs.Pair{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, clients.PEM, others.PEM))
+		must(zk.storeCertificate(ctx, certs.Pair{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, clients.PEM, others.PEM))
 		for _, ordinal := range zk.Ordinals() {
-			Await(ctx, mountedWithin, zk.Member(ordinal)+" lets in a client of the renewed one", func(ctx context.Context) error {
+			Await(ctx, reloadTimeout, zk.Member(ordinal)+" accepts a client of the renewed CA", func(ctx context.Context) error {
 				_, err := zk.Securely(ctx, ordinal, bob, "/bobs", "his")
 				return err
 			})
-			Expect(got(zk.Securely(ctx, ordinal, alice, "/alices", "hers")).Data).To(Equal("hers"), "a client of the last one")
+			Expect(got(zk.Securely(ctx, ordinal, alice, "/alices", "hers")).Data).To(Equal("hers"), "a client of the old CA")
 		}
 		must(zk.allUntouched(before)(ctx))
-	}, NodeTimeout(rollTimeout+2*mountedWithin))
+	}, NodeTimeout(rollTimeout+2*reloadTimeout))
 
-	It("is not disturbed by connections that never speak", Label("client-tls", "tls"), func(ctx SpecContext) {
+	It("tolerates idle connections", Label("client-tls", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		before, from := zk.pods(ctx), time.Now()
@@ -126,25 +126,25 @@ var _ = Describe("TLS for clients", Ordered, ContinueOnFailure, func() {
 			Expect(tide.Opened).To(BeNumerically(">=", each), "connections to %s", tide.Address)
 		}
 		must(zk.allUntouched(before)(ctx))
-		zk.expectCalm(from)
-		Expect(got(zk.Securely(ctx, 0, nobody, "/everybodys", "all")).Data).To(Equal("all"))
+		zk.expectAlwaysReady(from)
+		Expect(got(zk.Securely(ctx, 0, anonymous, "/everybodys", "all")).Data).To(Equal("all"))
 	}, NodeTimeout(rollTimeout+4*time.Minute))
 
-	It("goes in one roll", Label("client-tls", "tls"), func(ctx SpecContext) {
+	It("is disabled in one rolling update", Label("client-tls", "tls"), func(ctx SpecContext) {
 		must(zk.Change(ctx, offerTLS))
 		zk.AwaitHealthy(ctx, rollTimeout)
 		zk.expectRoll(ctx, func() error {
 			return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.TLS.Client = nil })
 		})
-		_, err := zk.Securely(ctx, 0, nobody, "/everybodys", "all")
+		_, err := zk.Securely(ctx, 0, anonymous, "/everybodys", "all")
 		Expect(err).To(HaveOccurred(), "the port is closed")
 	}, NodeTimeout(3*rollTimeout))
 })
 
-// certificateSecret holds the certificate of the members, and who signed those of clients.
+// certificateSecret holds the server certificate and the client CAs.
 const certificateSecret = "certificate"
 
-// offerTLS has members speak TLS with clients.
+// offerTLS enables client TLS.
 func offerTLS(s *v1alpha1.ZooKeeperEnsembleSpec) {
 	s.TLS.Client = &v1alpha1.ClientTLS{
 		Mode: v1alpha1.ClientTLSOptional, SecretName: certificateSecret, ClientCertificates: v1alpha1.ClientCertificatesOptional,
@@ -152,7 +152,7 @@ func offerTLS(s *v1alpha1.ZooKeeperEnsembleSpec) {
 	}
 }
 
-// hosts are the names by which clients know the members.
+// hosts returns the DNS names that clients use.
 func (e *Ensemble) hosts() []string {
 	var hosts []string
 	for _, ordinal := range e.Ordinals() {
@@ -161,14 +161,14 @@ func (e *Ensemble) hosts() []string {
 	return hosts
 }
 
-// keepCertificate makes the Secret, or changes it.
-func (e *Ensemble) keepCertificate(ctx context.Context, pair certs.Pair, authorities ...[]byte) error {
+// storeCertificate creates or updates the Secret.
+func (e *Ensemble) storeCertificate(ctx context.Context, pair certs.Pair, cas ...[]byte) error {
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: certificateSecret},
 		Data:       map[string][]byte{corev1.TLSCertKey: pair.Certificate, corev1.TLSPrivateKeyKey: pair.Key},
 	}
-	for _, one := range authorities {
-		secret.Data["ca.crt"] = append(secret.Data["ca.crt"], one...)
+	for _, ca := range cas {
+		secret.Data["ca.crt"] = append(secret.Data["ca.crt"], ca...)
 	}
 	secrets := e.cluster.Kube.CoreV1().Secrets(e.Namespace)
 	_, err := secrets.Create(ctx, secret, metav1.CreateOptions{})

@@ -17,38 +17,34 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// plannedChange is what a person may do to an ensemble on any day, and which
-// must cost its users nothing.
+// plannedChange is a routine operation that must not disrupt clients.
 type plannedChange struct {
 	what string
 	make func(context.Context) error
-	// alone is set for what is not begun while another change is under way, nor
-	// followed by one before it is done.
-	alone bool
+	// exclusive changes must not overlap with other changes.
+	exclusive bool
 }
 
-// planner draws planned changes. The same source of chance gives the same
-// changes, whatever becomes of them.
+// planner generates random changes. The sequence depends only on the seed.
 type planner struct {
 	zk     *Ensemble
 	chance *rand.Rand
 	drawn  int
 }
 
-// next draws a change. One that follows while another is under way is never one
-// that has to be made alone.
+// next returns a random change, which is not exclusive if another is in progress.
 func (p *planner) next(following bool) plannedChange {
 	for {
 		p.drawn++
 		change, ok := p.draw()
-		if ok && (!following || !change.alone) {
+		if ok && (!following || !change.exclusive) {
 			return change
 		}
 	}
 }
 
-// draw draws a change that may not be possible. A single voter cannot be replaced
-// without an outage, so it only grows, and what changes no voter's Pod is changed.
+// draw returns a random change and whether it is possible. Restarting a single voter causes an outage, so it only gets
+// changes that keep its Pod.
 func (p *planner) draw() (plannedChange, bool) {
 	single := p.zk.spec.Replicas == 1
 	switch p.chance.IntN(16) {
@@ -59,7 +55,7 @@ func (p *planner) draw() (plannedChange, bool) {
 	case 3:
 		return p.handover(), true
 	case 4:
-		return p.operatorGoes(), true
+		return p.restartOperator(), true
 	case 5:
 		return p.change("a property of zoo.cfg", Config(map[string]string{"maxClientCnxns": strconv.Itoa(60 + p.drawn)})), !single
 	case 6:
@@ -77,7 +73,7 @@ func (p *planner) draw() (plannedChange, bool) {
 	case 12:
 		return p.canary(), !single
 	case 13:
-		return p.putBack(), !single
+		return p.revert(), !single
 	case 14:
 		return p.paused("mode: Pause", InMode(v1alpha1.ModePause), InMode(v1alpha1.ModeRun)), !single
 	default:
@@ -89,12 +85,12 @@ func (p *planner) change(what string, changes ...Change) plannedChange {
 	return plannedChange{what: what, make: func(ctx context.Context) error { return p.zk.Change(ctx, changes...) }}
 }
 
-// cpu asks for another share of a processor than any time before.
+// cpu sets a CPU request that has not been used before.
 func (p *planner) cpu() Change { return CPU(fmt.Sprintf("%dm", 20+p.drawn)) }
 
 func (p *planner) size() (plannedChange, bool) {
 	from, to := p.zk.spec.Replicas, []int32{1, 3, 5}[p.chance.IntN(3)]
-	change := plannedChange{what: fmt.Sprintf("scale from %d to %d", from, to), alone: to == 1}
+	change := plannedChange{what: fmt.Sprintf("scale from %d to %d", from, to), exclusive: to == 1}
 	change.make = func(ctx context.Context) error { return p.zk.Scale(ctx, to) }
 	return change, from != to
 }
@@ -148,7 +144,7 @@ func (p *planner) eviction() plannedChange {
 	}}
 }
 
-func (p *planner) operatorGoes() plannedChange {
+func (p *planner) restartOperator() plannedChange {
 	return plannedChange{what: "restart the operator", make: func(ctx context.Context) error {
 		over := p.zk.DisturbOperator("restart the operator")
 		old, err := p.zk.cluster.Operator(ctx)
@@ -166,7 +162,7 @@ func (p *planner) operatorGoes() plannedChange {
 
 func (p *planner) canary() plannedChange {
 	cpu := p.cpu()
-	return plannedChange{what: "the resources, with a canary", alone: true, make: func(ctx context.Context) error {
+	return plannedChange{what: "the resources, with a canary", exclusive: true, make: func(ctx context.Context) error {
 		if err := p.zk.Change(ctx, canaries(1), cpu); err != nil {
 			return err
 		}
@@ -187,10 +183,10 @@ func canaries(n int32) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Update.Canary = n }
 }
 
-// putBack takes a change back as soon as it has reached the first member.
-func (p *planner) putBack() plannedChange {
+// revert makes a change and reverts it once it reaches the first member.
+func (p *planner) revert() plannedChange {
 	before, cpu := p.zk.spec.DeepCopy().Pod.Resources, p.cpu()
-	return plannedChange{what: "the resources, put back in the middle", alone: true, make: func(ctx context.Context) error {
+	return plannedChange{what: "the resources, reverted midway", exclusive: true, make: func(ctx context.Context) error {
 		from := time.Now()
 		if err := p.zk.Change(ctx, cpu); err != nil {
 			return err
@@ -200,10 +196,10 @@ func (p *planner) putBack() plannedChange {
 	}}
 }
 
-// paused makes a change while nothing is to be changed, and lets it go then.
+// paused makes a change during a pause, and then resumes.
 func (p *planner) paused(what string, hold, release Change) plannedChange {
 	cpu := p.cpu()
-	return plannedChange{what: "the resources, under " + what, alone: true, make: func(ctx context.Context) error {
+	return plannedChange{what: "the resources, under " + what, exclusive: true, make: func(ctx context.Context) error {
 		if err := p.zk.Change(ctx, hold); err != nil {
 			return err
 		}
@@ -211,12 +207,12 @@ func (p *planner) paused(what string, hold, release Change) plannedChange {
 		if err := p.zk.Change(ctx, cpu); err != nil {
 			return err
 		}
-		Hold(ctx, 8*time.Second, "nobody is replaced under "+what, p.zk.allUntouched(before))
+		Hold(ctx, 8*time.Second, "no member is replaced under "+what, p.zk.allUntouched(before))
 		return p.zk.Change(ctx, release)
 	}}
 }
 
-// UpdatesPaused holds every change of the Pods back, or no longer.
+// UpdatesPaused pauses or resumes rolling updates.
 func UpdatesPaused(paused bool) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Update.Paused = paused }
 }
@@ -241,8 +237,7 @@ func with(all map[string]string, name, value string) map[string]string {
 	return out
 }
 
-// upToDate finds nothing when every Pod is of the newest template of its
-// StatefulSet, which the operator has brought to the present spec.
+// upToDate returns nil if the operator has applied the current spec and every Pod has the newest revision.
 func (e *Ensemble) upToDate(ctx context.Context) error {
 	live, err := e.Get(ctx)
 	if err != nil {
@@ -259,7 +254,7 @@ func (e *Ensemble) upToDate(ctx context.Context) error {
 	for i := range sets.Items {
 		set := &sets.Items[i]
 		if set.Status.ObservedGeneration != set.Generation {
-			return fmt.Errorf("the StatefulSet %s has not been looked at", set.Name)
+			return fmt.Errorf("StatefulSet %s has an outdated status", set.Name)
 		}
 		newest[set.Status.UpdateRevision] = true
 	}

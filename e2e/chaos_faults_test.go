@@ -211,7 +211,7 @@ func (f *chaosFault) corrupt(t *chaosTrial, c chaos.Case, action string) {
 			return err
 		}
 		if moved != "" {
-			// Otherwise the next case on this volume would be a repeat, which is left to a person.
+			// Otherwise the next case on this volume would be a repeat, which needs manual action.
 			return memberAction("forget-repairs")(ctx, v)
 		}
 		current, err := v.run(ctx, "epoch")

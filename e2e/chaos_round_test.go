@@ -72,7 +72,7 @@ func (r *chaosRun) play(ctx context.Context, round chaos.Round, lanes []*chaosLa
 		runFault(ctx, targets, slot)
 	}
 	step(func(t *chaosTrial) error { return t.complete(ctx) })
-	inParallel(trials, func(t *chaosTrial) { r.record(t.judge(ctx)) })
+	inParallel(trials, func(t *chaosTrial) { r.record(t.evaluate(ctx)) })
 }
 
 func newChaosTrial(lane *chaosLane, round chaos.Round, cases []chaos.Case, dir string) *chaosTrial {
@@ -184,7 +184,7 @@ func (e *Ensemble) removalsRecorded(context.Context) error {
 
 // checkOperations returns nil if the operations are linearizable, and enough to show that.
 func checkOperations(ops []linear.Op) error {
-	report := linear.Check(ops, orderPatience)
+	report := linear.Check(ops, linearizabilityTimeout)
 	logf("%s", report)
 	var reads, writes int
 	for _, o := range ops {
@@ -202,8 +202,8 @@ func checkOperations(ops []linear.Op) error {
 	return report.Err()
 }
 
-// judge returns the results of the round.
-func (t *chaosTrial) judge(ctx context.Context) []chaos.Result {
+// evaluate returns the results of the round.
+func (t *chaosTrial) evaluate(ctx context.Context) []chaos.Result {
 	if t.err = t.conclude(ctx, t.dir, t.began, t.err); t.err == nil {
 		return t.results
 	}
@@ -219,12 +219,12 @@ func (t *chaosTrial) judge(ctx context.Context) []chaos.Result {
 func (l *chaosLane) conclude(ctx context.Context, dir string, began time.Time, err error) error {
 	entries, now := l.zk.Log.Entries(), time.Now()
 	for _, violation := range history.CheckData(entries, now) {
-		if !violation.At.Before(l.judged) {
+		if !violation.At.Before(l.checkedUntil) {
 			err = errors.Join(errors.New(violation.String()), err)
 		}
 	}
 	tellError(writeHistory(dir, history.Between(entries, began, now)))
-	l.judged = now
+	l.checkedUntil = now
 	if err == nil {
 		return nil
 	}

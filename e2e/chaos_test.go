@@ -45,7 +45,7 @@ var _ = Describe("Random faults", Ordered, Serial, Label("chaos", "chaos-random"
 	}
 	KeepNamesServed()
 
-	It("lose no write, and need no person", func(ctx SpecContext) {
+	It("lose no write, and need no manual action", func(ctx SpecContext) {
 		run, cases := newChaosRun(), chaosCases
 		run.print("\n`make chaos PART=random SEED=%d CASES=%d ENSEMBLES=%d` with ZooKeeper %s\n\n%s", chaosSeed, chaosCases, chaosEnsembles, zookeeperVersion, chaos.Header)
 		rounds := chaos.Schedule(uint64(chaosSeed), max(cases, chaosCase), chaosEnsembles)
@@ -154,8 +154,8 @@ type chaosLane struct {
 	index int
 	zk    *Ensemble
 	shape chaos.Shape
-	// judged is the end of the history that earlier cases account for.
-	judged time.Time
+	// checkedUntil is the end of the history that earlier cases account for.
+	checkedUntil time.Time
 	// overrides change the spec of each new ensemble.
 	overrides []Change
 }
@@ -185,7 +185,7 @@ func (l *chaosLane) create(ctx context.Context, shape chaos.Shape) error {
 	}
 	zk := (&Ensemble{Name: fmt.Sprintf("chaos%c", 'a'+l.index), spec: spec, Log: &history.Log{}, lightClients: true}).Knowing(5, 1)
 	zk.workload = treemodel.Options{Seed: uint64(chaosSeed), Clients: 4, Rate: 8, Fill: 200, FillBytes: 1500, Reuse: true}
-	l.zk, l.shape, l.judged = zk, shape, time.Time{}
+	l.zk, l.shape, l.checkedUntil = zk, shape, time.Time{}
 	if err := zk.startWatch(ctx); err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ import (
 var _ = Describe("A storage class that does not exist", Ordered, func() {
 	zk := Watched("classless", StorageClass("fats"))
 
-	It("is named with the commands that start anew, and these do", Label("storage-class", "storage"), func(ctx SpecContext) {
+	It("is reported with working commands to recreate the ensemble", Label("storage-class", "storage"), func(ctx SpecContext) {
 		must(zk.Create(ctx))
 		Await(ctx, 2*time.Minute, "the status says why", func(ctx context.Context) error {
 			if err := zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonVolumesNotBound); err != nil {
@@ -48,15 +48,14 @@ var _ = Describe("A storage class that does not exist", Ordered, func() {
 	}, NodeTimeout(8*time.Minute))
 })
 
-// commands are those that the status of the ensemble tells to run.
+// commands returns the commands that the status suggests.
 func (e *Ensemble) commands(ctx context.Context) []string {
 	GinkgoHelper()
-	said := got(e.Get(ctx)).Status.Activity
-	return regexp.MustCompile(`kubectl [^;&]+`).FindAllString(said, -1)
+	activity := got(e.Get(ctx)).Status.Activity
+	return regexp.MustCompile(`kubectl [^;&]+`).FindAllString(activity, -1)
 }
 
-// kubectl runs a command as a person would who works in the namespace of the
-// ensemble.
+// kubectl runs a command line in the ensemble's namespace.
 func (e *Ensemble) kubectl(ctx context.Context, line string) {
 	GinkgoHelper()
 	words := append(strings.Fields(line), "--namespace", e.Namespace)
@@ -67,7 +66,7 @@ func (e *Ensemble) kubectl(ctx context.Context, line string) {
 	Expect(err).NotTo(HaveOccurred(), "%s: %s", line, out)
 }
 
-// defaultClass is the storage class of claims that name none.
+// defaultClass returns the default StorageClass.
 func (e *Ensemble) defaultClass(ctx context.Context) string {
 	GinkgoHelper()
 	classes := got(e.cluster.Kube.StorageV1().StorageClasses().List(ctx, metav1.ListOptions{}))
@@ -80,11 +79,11 @@ func (e *Ensemble) defaultClass(ctx context.Context) string {
 	return ""
 }
 
-var _ = Describe("A cluster domain that the operator was told wrong", Ordered, Serial, func() {
+var _ = Describe("A wrong cluster domain setting", Ordered, Serial, func() {
 	const wrong = "wrong.example"
 	young := Watched("young")
 
-	It("restarts nobody who serves, and is put right without deleting anything", Label("cluster-domain"), func(ctx SpecContext) {
+	It("restarts no serving member, and can be corrected without deleting anything", Label("cluster-domain"), func(ctx SpecContext) {
 		serving := Unwatched(NewNamespace(ctx, "serving"), "serving")
 		must(serving.Create(ctx))
 		serving.AwaitReady(ctx)
@@ -101,15 +100,15 @@ var _ = Describe("A cluster domain that the operator was told wrong", Ordered, S
 		value := right
 
 		must(young.Create(ctx))
-		Await(ctx, 2*time.Minute, "the status names the name that does not resolve and the value to set", func(ctx context.Context) error {
+		Await(ctx, 2*time.Minute, "the status reports the unresolvable name and the correct value", func(ctx context.Context) error {
 			return young.mentions(ctx, strings.TrimSuffix(young.Host(0), value)+wrong, "set clusterDomain of the operator to "+value)
 		})
 		must(young.notAvailable(ctx))
 		claims := young.claimUIDs(ctx)
-		Await(ctx, statusLag, "the one that serves is warned", func(ctx context.Context) error {
+		Await(ctx, statusLag, "the serving ensemble has a warning", func(ctx context.Context) error {
 			return serving.mentions(ctx, "the members keep the cluster domain "+value, wrong)
 		})
-		Hold(ctx, history.SettleTime, "nobody who serves is restarted", serving.allUntouched(before))
+		Hold(ctx, history.SettleTime, "no serving member is restarted", serving.allUntouched(before))
 
 		back(ctx)
 		young.AwaitHealthy(ctx, beginTimeout)

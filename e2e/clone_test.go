@@ -21,7 +21,7 @@ import (
 var _ = Describe("Volumes that are cloned into another namespace", Ordered, func() {
 	zk := Running("origin", LogVolume())
 
-	It("never reach the ensemble that they came from, and serve under its name", Label("volume-clone", "volumes"), func(ctx SpecContext) {
+	It("never connect to the original ensemble, and work under its name and namespace", Label("volume-clone", "volumes"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/origin", "kept"))
 		before, saved, from := zk.pods(ctx), zk.backUp(ctx), time.Now()
 
@@ -49,7 +49,7 @@ var _ = Describe("Volumes that are cloned into another namespace", Ordered, func
 			}
 		}
 
-		// What the status says: volumes that hold nothing.
+		// The first suggested fix: empty volumes.
 		clone.deleteWithData(ctx)
 		must(clone.startProbe(ctx))
 		must(clone.Create(ctx))
@@ -58,7 +58,7 @@ var _ = Describe("Volumes that are cloned into another namespace", Ordered, func
 		Expect(err).To(MatchError(ContainSubstring("node does not exist")), "what the new ensemble knows")
 		must(zk.allUntouched(before)(ctx))
 
-		// And the name and the namespace that the copy was made of.
+		// The second: the original name and namespace.
 		zk.Retire(ctx)
 		zk.awaitNoNamespace(ctx)
 		must(cluster.createNamespaceOf(ctx, zk.Namespace))
@@ -72,7 +72,7 @@ var _ = Describe("Volumes that are cloned into another namespace", Ordered, func
 	}, NodeTimeout(12*time.Minute))
 })
 
-// backup is what a person saves of an ensemble.
+// backup is a copy of an ensemble's volumes.
 type backup struct {
 	claims map[string]corev1.PersistentVolumeClaim
 	disks  [][]byte // of each voter
@@ -88,8 +88,7 @@ func (e *Ensemble) backUp(ctx context.Context) backup {
 	return saved
 }
 
-// restore makes claims of the same names and labels in the namespace of an
-// ensemble, and fills their volumes through a Pod each.
+// restore recreates the PVCs in an ensemble's namespace, and fills them through loader Pods.
 func (b backup) restore(ctx context.Context, into *Ensemble) {
 	GinkgoHelper()
 	claims, pods := cluster.Kube.CoreV1().PersistentVolumeClaims(into.Namespace), cluster.Kube.CoreV1().Pods(into.Namespace)
@@ -113,7 +112,7 @@ func (b backup) restore(ctx context.Context, into *Ensemble) {
 	}
 }
 
-// loader is a Pod that has a voter's volumes mounted where the voter will.
+// loader builds a Pod with a voter's volume mounts.
 func (e *Ensemble) loader(ordinal int) *corev1.Pod {
 	pod := harmlessPod(e.Namespace, fmt.Sprintf("loader-%d", ordinal), "sleep", "infinity")
 	for _, volume := range []Volume{DataVolume, LogVolumeOfData} {
@@ -126,8 +125,7 @@ func (e *Ensemble) loader(ordinal int) *corev1.Pod {
 	return pod
 }
 
-// idles finds nothing while no server runs in any Pod, and no Pod has or lately
-// had a connection to a port of a server.
+// idles returns nil if no Pod runs a server or has recently connected to one.
 func (e *Ensemble) idles(ctx context.Context) error {
 	// The third column is the address of the other end, with its port in
 	// hexadecimal. A connection that was closed stays in the list for a minute.
@@ -143,8 +141,7 @@ awk '$3 ~ /:(%04X|%04X|%04X|%04X)$/ { print "it talks to " $3 }' /proc/net/tcp /
 	return nil
 }
 
-// addressesOfPods are the addresses that the Pods have, of which there is one for
-// each member.
+// addressesOfPods returns the IP address of every member.
 func (e *Ensemble) addressesOfPods(ctx context.Context) []string {
 	GinkgoHelper()
 	var addresses []string

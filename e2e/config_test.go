@@ -72,7 +72,7 @@ var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, fu
 			return errors.Join(zk.allUntouched(before, canary...)(ctx), zk.awaitsApproval(ctx))
 		})
 
-		// What Kubernetes creates anew has the revision that all members ran.
+		// A recreated Pod gets the old revision.
 		drained := zk.notAmong(append(canary, leader))
 		err := zk.Evict(ctx, drained)
 		if !apierrors.IsTooManyRequests(err) {
@@ -97,13 +97,12 @@ var _ = Describe("A change of the configuration", Ordered, ContinueOnFailure, fu
 	}, NodeTimeout(7*time.Minute))
 })
 
-// awaitsApproval finds nothing while the resource says that it waits for a
-// person to approve of the canary.
+// awaitsApproval returns nil if the status reports that the canary needs approval.
 func (e *Ensemble) awaitsApproval(ctx context.Context) error {
 	return e.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonApprovalNeeded)
 }
 
-// Approve approves of a revision, as a person would.
+// Approve approves a revision.
 func (e *Ensemble) Approve(ctx context.Context, revision string) error {
 	live, err := e.Get(ctx)
 	if err != nil {
@@ -114,7 +113,7 @@ func (e *Ensemble) Approve(ctx context.Context, revision string) error {
 	return e.cluster.Client.Patch(ctx, live, client.MergeFrom(before))
 }
 
-// notAmong is the lowest ordinal whose member is not one of those.
+// notAmong returns the lowest ordinal whose member is not in names.
 func (e *Ensemble) notAmong(names []string) int {
 	for _, ordinal := range e.Ordinals() {
 		if !slices.Contains(names, e.Member(ordinal)) {
@@ -124,8 +123,7 @@ func (e *Ensemble) notAmong(names []string) int {
 	return -1
 }
 
-// explainsInvalid finds nothing once the resource is stalled by an invalid spec
-// and its message mentions all of the words.
+// explainsInvalid returns nil if the ensemble is stalled by an invalid spec, with a message that contains all words.
 func (e *Ensemble) explainsInvalid(ctx context.Context, words []string) error {
 	if err := e.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonInvalidSpec); err != nil {
 		return err

@@ -17,14 +17,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/linear"
 )
 
-// orderPatience is how long the order of the operations on one znode may be
-// looked for.
-const orderPatience = time.Minute
+// linearizabilityTimeout limits the check of each znode.
+const linearizabilityTimeout = time.Minute
 
-// Contend lets clients work on the same znodes through all members that the
-// probe knows, until the function that it returns is called, which returns all
-// operations. They are also written to a file beside the history, whatever
-// becomes of the spec.
+// Contend starts clients that access the same znodes through all members. The returned function stops them and returns their
+// operations, which are also saved as an artifact.
 func (e *Ensemble) Contend(ctx context.Context) (end func() []linear.Op) {
 	ginkgo.GinkgoHelper()
 	running, cancel := context.WithCancel(ctx)
@@ -85,11 +82,10 @@ func readOperations(path string) ([]linear.Op, error) {
 	return ops, lines.Err()
 }
 
-// expectLinearizable checks that a single server without failures could have
-// given all answers, and that enough was asked of it for that to mean something.
+// expectLinearizable checks that the history is linearizable, and has enough operations of each kind to be meaningful.
 func expectLinearizable(ops []linear.Op) {
 	ginkgo.GinkgoHelper()
-	report := linear.Check(ops, orderPatience)
+	report := linear.Check(ops, linearizabilityTimeout)
 	ginkgo.AddReportEntry("contest", report.String(), ginkgo.ReportEntryVisibilityAlways)
 	must(report.Err())
 	done := map[linear.Kind]int{}

@@ -57,7 +57,7 @@ var _ = Describe("A member with unusable files", Ordered, ContinueOnFailure, Lab
 		before := zk.pods(ctx)
 		ordinal, member, from, over := inject(ctx, action)
 		zk.expectCause(ctx, folder, from, ordinal, reason, file)
-		Await(ctx, reportTimeout, "it waits for a person", func(ctx context.Context) error {
+		Await(ctx, reportTimeout, "it waits for manual action", func(ctx context.Context) error {
 			_, err := zk.memberStatus(ctx, func(m v1alpha1.MemberStatus) bool {
 				return m.Pod == member.pod.Name && m.Reason == reason && m.Repair == "Requested" && strings.Contains(m.Message, "kubectl zk replace-member")
 			})

@@ -30,31 +30,31 @@ func sectionOnDisaster(heading string) []doccommands.Command {
 // confirmed answers the prompt of replace-member, for which a spec has no terminal.
 var confirmed = []string{"replace-member", "replace-member --yes"}
 
-// rehearsed are the sections of that page which have a spec.
-var rehearsed []string
+// testedSections are the page's sections that have a spec.
+var testedSections []string
 
-// rehearse declares the spec of a section. It has to type each command of it.
-func rehearse(zk *Ensemble, heading string, spec func(SpecContext, *reader)) {
+// testSection declares the spec for a section, which must run all of its commands.
+func testSection(zk *Ensemble, heading string, spec func(SpecContext, *pageRunner)) {
 	GinkgoHelper()
-	rehearsed = append(rehearsed, heading)
+	testedSections = append(testedSections, heading)
 	It(heading, func(ctx SpecContext) {
-		spec(ctx, newReader(sectionOnDisaster(heading), zk.Namespace, buildPlugin(ctx)))
+		spec(ctx, newPageRunner(sectionOnDisaster(heading), zk.Namespace, buildPlugin(ctx)))
 	}, NodeTimeout(12*time.Minute))
 }
 
-var _ = Describe("The page on disaster recovery", Label("documents", "disaster"), func() {
-	It("has no command that is not rehearsed", func() {
-		Expect(commandsOf(disasterPage)).To(HaveEach(HaveField("Heading", BeElementOf(rehearsed))))
+var _ = Describe("The disaster recovery page", Label("documents", "disaster"), func() {
+	It("has no untested command", func() {
+		Expect(commandsOf(disasterPage)).To(HaveEach(HaveField("Heading", BeElementOf(testedSections))))
 	})
 
-	Describe("helps where", Ordered, func() {
+	Describe("covers data failures:", Ordered, func() {
 		zk := Running("zk")
 
-		rehearse(zk, lostVolume, func(ctx SpecContext, r *reader) {
-			zk.expectNewVolume(ctx, zk.Disturb("lose a volume", 2), func() { r.typesTheRest(ctx, confirmed...) })
+		testSection(zk, lostVolume, func(ctx SpecContext, r *pageRunner) {
+			zk.expectNewVolume(ctx, zk.Disturb("lose a volume", 2), func() { r.runRemaining(ctx, confirmed...) })
 		})
 
-		rehearse(zk, "One member's data is damaged", func(ctx SpecContext, r *reader) {
+		testSection(zk, "One member's data is damaged", func(ctx SpecContext, r *pageRunner) {
 			over, others := zk.Disturb("damage a disk", 2), zk.pods(ctx)
 			must(zk.Change(ctx, RepairPolicy(v1alpha1.RepairManual)))
 			must(zk.Signal(ctx, 2, "STOP"))
@@ -64,29 +64,29 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 				return errors.Join(zk.hasReason(ctx, 2, "InconsistentEpoch"), zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonRepairNeeded),
 					zk.says(ctx, v1alpha1.ConditionAvailable, "True"))
 			})
-			Expect(r.types(ctx, "kubectl zk why")).To(ContainSubstring("/data/version-2/currentEpoch"))
+			Expect(r.runCommand(ctx, "kubectl zk why")).To(ContainSubstring("/data/version-2/currentEpoch"))
 
 			damaged := got(zk.claims(ctx))["data-zk-2"].Spec.VolumeName
-			zk.expectNewVolume(ctx, over, func() { r.typesTheRest(ctx, confirmed...) })
+			zk.expectNewVolume(ctx, over, func() { r.runRemaining(ctx, confirmed...) })
 			must(zk.Change(ctx, RepairPolicy(v1alpha1.RepairAutomatic)))
 			must(zk.allUntouched(others, "zk-2")(ctx))
 			zk.kubectl(ctx, "kubectl wait --for=jsonpath={.status.phase}=Released pv/"+damaged)
 			zk.kubectl(ctx, "kubectl patch pv "+damaged+` -p {"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
 		})
 
-		rehearse(zk, "The objects of a namespace were restored", func(ctx SpecContext, r *reader) {
+		testSection(zk, "The objects of a namespace were restored", func(ctx SpecContext, r *pageRunner) {
 			manifest := zk.object()
 			manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ZooKeeperEnsemble"))
 			must(os.WriteFile(filepath.Join(r.folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
 			_, over := zk.saveAndDelete(ctx)
-			Expect(strings.Count(r.types(ctx, "get pvc"), "Bound")).To(Equal(3))
-			r.types(ctx, "apply")
-			r.watches(ctx, " -w", v1alpha1.ReasonAsSpecified, beginTimeout)
+			Expect(strings.Count(r.runCommand(ctx, "get pvc"), "Bound")).To(Equal(3))
+			r.runCommand(ctx, "apply")
+			r.runUntil(ctx, " -w", v1alpha1.ReasonAsSpecified, beginTimeout)
 			zk.AwaitHealthy(ctx, healTimeout)
 			over()
 		})
 
-		rehearse(zk, "A majority of the volumes is lost", func(ctx SpecContext, r *reader) {
+		testSection(zk, "A majority of the volumes is lost", func(ctx SpecContext, r *pageRunner) {
 			over := zk.Disturb("lose two disks and recover", zk.Ordinals()...)
 			must(zk.Signal(ctx, 2, "STOP"))
 			kept := got(zk.CreateZnode(ctx, 0, "/kept", "on the last disk")) // and so is each write that is acknowledged from now on
@@ -96,27 +96,27 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 			end := regexp.MustCompile(`up to (0x\w+) of (\S+Z)`).FindStringSubmatch(got(zk.Get(ctx)).Status.Activity)
 			Expect(offered).To(ContainSubstring("=0@" + end[1] + "/life-0,lost=1.2"))
 
-			r.types(ctx, ".status.activity", "0x500000007", end[1], "2026-12-22T08:15:00Z", end[2])
-			Expect(r.types(ctx, "kubectl zk backup")).To(ContainSubstring("the data of " + end[1]))
-			r.types(ctx, "kubectl cp")
-			r.types(ctx, "kubectl annotate", "0x500000007", end[1])
-			zk.awaitLife(ctx, 0)
+			r.runCommand(ctx, ".status.activity", "0x500000007", end[1], "2026-12-22T08:15:00Z", end[2])
+			Expect(r.runCommand(ctx, "kubectl zk backup")).To(ContainSubstring("the data of " + end[1]))
+			r.runCommand(ctx, "kubectl cp")
+			r.runCommand(ctx, "kubectl annotate", "0x500000007", end[1])
+			zk.awaitNewGeneration(ctx, 0)
 			over()
 			got(zk.CreateZnode(ctx, 0, "/later", "than the copy of the folder"))
 
 			zk.Retire(ctx)
-			r.types(ctx, "kubectl zk restore", "--in-place", "--in-place --yes") // there is no terminal to answer at
+			r.runCommand(ctx, "kubectl zk restore", "--in-place", "--in-place --yes") // there is no terminal to answer at
 			zk.AwaitReady(ctx)
 			must(zk.holds(map[string]string{"/kept": kept.Data, "/later": ""})(ctx))
 		})
 	})
 
-	Describe("helps with nodes, where", Ordered, Serial, Label("node-failure"), func() {
+	Describe("covers node failures:", Ordered, Serial, Label("node-failure"), func() {
 		KeepNamesServed()
 		zk := Running("zk")
 
-		It("a voter is cut off and its server runs: no recovery begins, and the majority returns", Label("recovery"), func(ctx SpecContext) {
-			zk.keepOperatorBesideFirst(ctx)
+		It("recovery is rejected while a partitioned voter still runs, and the quorum returns", Label("recovery"), func(ctx SpecContext) {
+			zk.moveOperatorToFirstMember(ctx)
 			folder, node, lost := buildPlugin(ctx), got(zk.Pod(ctx, 2)).Spec.NodeName, got(zk.Pod(ctx, 1))
 			over := zk.Disturb("cut one voter off, and lose the disk of another", zk.Ordinals()...)
 			heal := cluster.CutOff(ctx, node)
@@ -128,7 +128,7 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 			saved := zk.plugin(ctx, folder, "", "backup", zk.Name, "--member", "zk-0", "--output", filepath.Join(folder, "zk-0.tar.gz"))
 			end := regexp.MustCompile(`the data of (0x\w+)`).FindStringSubmatch(saved)[1]
 			survivor := got(zk.Pod(ctx, 0))
-			zk.refuses(ctx, fmt.Sprintf("kubectl annotate zke zk %s=0@%s/life-0,lost=1.2", v1alpha1.AnnotationRecoverFrom, end),
+			zk.expectRecoveryRejected(ctx, fmt.Sprintf("kubectl annotate zke zk %s=0@%s/life-0,lost=1.2", v1alpha1.AnnotationRecoverFrom, end),
 				"so they do not count as lost: zk-2")
 			Hold(ctx, 15*time.Second, "nothing is stopped, and no majority is called lost", func(ctx context.Context) error {
 				return errors.Join(zk.compare(ctx, survivor, untouched), zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonQuorumLost))
@@ -137,41 +137,40 @@ var _ = Describe("The page on disaster recovery", Label("documents", "disaster")
 			heal()
 			zk.AwaitHealthy(ctx, 3*time.Minute)
 			over()
-			Expect(got(zk.Get(ctx)).Status.Life).To(BeZero(), "the life, although the annotation is still there")
+			Expect(got(zk.Get(ctx)).Status.Life).To(BeZero(), "the data generation, although the annotation is still set")
 			must(zk.compare(ctx, survivor, untouched))
 			zk.kubectl(ctx, "kubectl annotate zke zk "+v1alpha1.AnnotationRecoverFrom+"-")
 		}, NodeTimeout(10*time.Minute))
 
-		rehearse(zk, "A node is dead", func(ctx SpecContext, r *reader) {
-			zk.keepOperatorBesideFirst(ctx)
+		testSection(zk, "A node is dead", func(ctx SpecContext, r *pageRunner) {
+			zk.moveOperatorToFirstMember(ctx)
 			node, over := got(zk.Pod(ctx, 2)).Spec.NodeName, zk.Disturb("power off its node", 2)
 			on := cluster.PowerOff(ctx, node)
 			DeferCleanup(cluster.DeclareAlive, node)
 			cluster.AwaitNode(ctx, node, false)
 			zk.expectNewVolume(ctx, over, func() {
-				r.types(ctx, "taint", "worker-3", node)
-				newReader(sectionOnDisaster(lostVolume), zk.Namespace, r.folder).typesTheRest(ctx, confirmed...)
+				r.runCommand(ctx, "taint", "worker-3", node)
+				newPageRunner(sectionOnDisaster(lostVolume), zk.Namespace, r.folder).runRemaining(ctx, confirmed...)
 			})
 			on()
-			r.types(ctx, "taint", "worker-3", node)
+			r.runCommand(ctx, "taint", "worker-3", node)
 		})
 	})
 })
 
-// expectNewVolume lets a person give zk-2 another volume, and wants the ensemble whole with it.
-func (e *Ensemble) expectNewVolume(ctx context.Context, over, person func()) {
+// expectNewVolume runs a procedure that replaces zk-2's volume, and expects the ensemble to recover.
+func (e *Ensemble) expectNewVolume(ctx context.Context, over, procedure func()) {
 	GinkgoHelper()
 	pod, claim := got(e.Pod(ctx, 2)), got(e.ClaimUID(ctx, 2, DataVolume))
-	person()
+	procedure()
 	e.AwaitNewPod(ctx, pod, 3*time.Minute)
 	e.AwaitHealthy(ctx, healTimeout)
 	over()
 	Expect(e.ClaimUID(ctx, 2, DataVolume)).NotTo(Equal(claim))
 }
 
-// keepOperatorBesideFirst moves the operator to the node of the first member. It would be away for
-// minutes if its own node went.
-func (e *Ensemble) keepOperatorBesideFirst(ctx SpecContext) {
+// moveOperatorToFirstMember moves the operator to the first member's node. Losing its own node would stop it for minutes.
+func (e *Ensemble) moveOperatorToFirstMember(ctx SpecContext) {
 	GinkgoHelper()
 	moved := e.DisturbOperator("move the operator")
 	e.cluster.MoveOperator(ctx, got(e.Pod(ctx, 0)).Spec.NodeName)

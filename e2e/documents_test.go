@@ -25,11 +25,11 @@ var _ = Describe("The quickstart", Label("documents", "quickstart"), func() {
 		// The cluster has its operator already.
 		commands := slices.DeleteFunc(commandsOf("quickstart.md"), func(c doccommands.Command) bool { return c.Heading == "Install the operator" })
 		Expect(len(commands)).To(BeNumerically(">", 15), "commands in the page")
-		newReader(commands, NewNamespace(ctx, "quickstart"), got(moduleRoot())).typesTheRest(ctx)
+		newPageRunner(commands, NewNamespace(ctx, "quickstart"), got(moduleRoot())).runRemaining(ctx)
 	}, NodeTimeout(10*time.Minute))
 })
 
-// No probe watches these ensembles: some examples would shut it out.
+// The probe is not used, because some examples would reject it.
 var _ = Describe("The example", Label("documents", "examples"), func() {
 	// These hold no ensemble. The specs labelled create, plugin, backup-schedule and znode apply them beside theirs.
 	companions := []string{"client.yaml", "viewer-role.yaml", "backup-cronjob.yaml", "znode.yaml"}
@@ -43,7 +43,7 @@ var _ = Describe("The example", Label("documents", "examples"), func() {
 		if filepath.Ext(name) != ".yaml" || slices.Contains(companions, name) {
 			continue
 		}
-		It(name+" becomes what it says", func(ctx SpecContext) {
+		It(name+" works as documented", func(ctx SpecContext) {
 			zk := &Ensemble{Name: "zk", Namespace: NewNamespace(ctx, "example"), cluster: cluster}
 			apply, ok := special[name]
 			if !ok {
@@ -64,7 +64,7 @@ func applyUntilReady(ctx context.Context, zk *Ensemble, manifest string) {
 	Expect(live.Status.Members).To(HaveEach(HaveField("Health", BeEquivalentTo("Serving"))))
 }
 
-// applyWithIssuer plays cert-manager: it issues what the example's Certificate asks for.
+// applyWithIssuer simulates cert-manager for the example's Certificate.
 func applyWithIssuer(ctx context.Context, zk *Ensemble, manifest string) {
 	kubectl := func(input, line string) string { return zk.kubectlWith(ctx, "", input, strings.Fields(line)...) }
 	manifest = strings.ReplaceAll(manifest, ".default.svc", "."+zk.Namespace+".svc")

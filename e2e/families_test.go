@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("An ensemble of IPv6 on a cluster of both families", Ordered, Label("ipv6"), func() {
+var _ = Describe("An IPv6 ensemble on a dual-stack cluster", Ordered, Label("ipv6"), func() {
 	BeforeAll(func(ctx SpecContext) {
 		if ranges := got(cluster.Kube.CoreV1().Nodes().List(ctx, metav1.ListOptions{})).Items[0].Spec.PodCIDRs; len(ranges) < 2 {
 			Skip(fmt.Sprintf("the Pods of this cluster have one IP family, %v; on a host with IPv6, make down cluster gives them both", ranges))
@@ -28,7 +28,7 @@ var _ = Describe("An ensemble of IPv6 on a cluster of both families", Ordered, L
 		s.Network.IPFamily, s.Services.Members = corev1.IPv6Protocol, &v1alpha1.ClientService{}
 	}).Knowing(4, 0)
 
-	// expectServed reads through every address in the status, once each Service has those of some families.
+	// expectServed waits until each Service has the given IP families, and reads through every address in the status.
 	expectServed := func(ctx SpecContext, families string) {
 		GinkgoHelper()
 		Await(ctx, time.Minute, "each member's Service answers by "+families, func(ctx context.Context) error {
@@ -52,7 +52,7 @@ var _ = Describe("An ensemble of IPv6 on a cluster of both families", Ordered, L
 		})
 	}
 
-	It("forms and is rolled by IPv6 alone", func(ctx SpecContext) {
+	It("bootstraps and updates with IPv6 only", func(ctx SpecContext) {
 		expectServed(ctx, "IPv6")
 		for _, ip := range got(zk.Pod(ctx, 1)).Status.PodIPs {
 			family := familyOf(netip.MustParseAddr(ip.IP))

@@ -17,7 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("An ensemble with ids, a log, labels and Services of its own", Ordered, ContinueOnFailure, func() {
+var _ = Describe("An ensemble with custom IDs, logging, labels and Services", Ordered, ContinueOnFailure, func() {
 	zk := Running("fields", func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.FirstServerID = 11
 		s.Storage.Data.Labels = map[string]string{"team": "storage"}
@@ -37,7 +37,7 @@ var _ = Describe("An ensemble with ids, a log, labels and Services of its own", 
 		return of
 	}
 
-	It("logs JSON after one roll, which the members' addresses outlive", Label("customization"), func(ctx SpecContext) {
+	It("logs JSON after one rolling update, and keeps its members' Service addresses", Label("customization"), func(ctx SpecContext) {
 		before, written := addresses(ctx), got(zk.CreateZnode(ctx, 0, "/fields", "of its own"))
 		zk.expectRoll(ctx, func() error {
 			return zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Logging.Format = v1alpha1.LogFormatJSON })
@@ -49,7 +49,7 @@ var _ = Describe("An ensemble with ids, a log, labels and Services of its own", 
 		}
 	}, NodeTimeout(rollTimeout+time.Minute))
 
-	It("gives them to a member that joins, and deletes its Service when it has left", Label("customization"), func(ctx SpecContext) {
+	It("applies them to a new member, and deletes a removed member's Service", Label("customization"), func(ctx SpecContext) {
 		before := addresses(ctx)
 		must(zk.Change(ctx, Observing(1)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
@@ -61,7 +61,7 @@ var _ = Describe("An ensemble with ids, a log, labels and Services of its own", 
 		Expect(addresses(ctx)).To(Equal(before))
 	}, NodeTimeout(2*scaleTimeout))
 
-	It("restarts the observer alone for a heap and a placement of its own", Label("customization"), func(ctx SpecContext) {
+	It("restarts only the observer for observer heap and placement overrides", Label("customization"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Observing(1)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
 		before, linux := zk.pods(ctx), map[string]string{corev1.LabelOSStable: "linux"}
@@ -75,7 +75,7 @@ var _ = Describe("An ensemble with ids, a log, labels and Services of its own", 
 		must(zk.allUntouched(before, zk.Observer(0))(ctx))
 	}, NodeTimeout(2*scaleTimeout+time.Minute))
 
-	It("is reached at a port of a node, and restarts nobody for it", Label("customization"), func(ctx SpecContext) {
+	It("is exposed through a NodePort without restarts", Label("customization"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Services.Client = v1alpha1.ClientService{Type: corev1.ServiceTypeNodePort, IPFamilyPolicy: corev1.IPFamilyPolicyPreferDualStack}
@@ -98,7 +98,7 @@ var _ = Describe("An ensemble with ids, a log, labels and Services of its own", 
 		must(zk.allUntouched(before)(ctx))
 	}, NodeTimeout(healTimeout+time.Minute))
 
-	It("takes a log configuration, a projected volume, an aversion and a further Service in one roll", Label("customization"), func(ctx SpecContext) {
+	It("adds a log configuration, a projected volume, anti-affinity and a Service in one rolling update", Label("customization"), func(ctx SpecContext) {
 		files := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "own"}, Data: map[string]string{"logging": ownLogback, "note": "projected"}}
 		got(zk.cluster.Kube.CoreV1().ConfigMaps(zk.Namespace).Create(ctx, files, metav1.CreateOptions{}))
 		must(zk.Change(ctx, Observing(0)))

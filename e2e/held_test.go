@@ -17,21 +17,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// unproved are changes with which no server comes up.
-var unproved = []struct {
+// badChanges keep a server from starting.
+var badChanges = []struct {
 	name string
 	bad  Change
 	good Change
 }{
-	{"an image that does not exist", Image(nowhere), Image("")},
+	{"an image that does not exist", Image(missingImage), Image("")},
 	{"a flag that the JVM does not know", Flags("-XX:+NoSuchFlag"), Flags()},
 }
 
-var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFailure, func() {
+var _ = Describe("An unproven revision", Ordered, ContinueOnFailure, func() {
 	zk := Running("held", Updating(v1alpha1.Update{ProgressDeadlineSeconds: 60}))
 
-	for _, change := range unproved {
-		It("runs on one member only, whoever deletes Pods: "+change.name, Label("bad-revision", "rollout"), func(ctx SpecContext) {
+	for _, change := range badChanges {
+		It("stays on one member when other Pods are deleted: "+change.name, Label("bad-revision", "rollout"), func(ctx SpecContext) {
 			proved := zk.pods(ctx)
 			// The other two, one of them the leader, at once.
 			others := zk.allBut(zk.breakOne(ctx, change.bad))
@@ -70,26 +70,26 @@ var _ = Describe("A revision that no member has proved", Ordered, ContinueOnFail
 	}, NodeTimeout(8*time.Minute))
 })
 
-var _ = Describe("A bad revision that stands at its first member", Ordered, Serial, func() {
+var _ = Describe("A bad revision that is stalled at its first member", Ordered, Serial, func() {
 	KeepNamesServed()
 	zk := Running("standing", StorageClass("shared"))
 
 	It("is spread neither by kubectl rollout, nor by a drain, nor by a lost node", Label("bad-revision", "node-failure"), func(ctx SpecContext) {
 		proved := zk.pods(ctx)
-		failed := zk.breakOne(ctx, Image(nowhere))
+		failed := zk.breakOne(ctx, Image(missingImage))
 		others := zk.allBut(failed)
 		for _, command := range []string{"undo", "restart"} {
 			out, err := exec.CommandContext(ctx, "kubectl", "rollout", command, "statefulset/"+zk.Name, "--namespace", zk.Namespace).CombinedOutput()
 			Expect(err).NotTo(HaveOccurred(), "%s", out)
 			Hold(ctx, 10*time.Second, "the others are left alone after rollout "+command, zk.allUntouched(proved, zk.Member(failed)))
-			// An undo may give the failed member the good revision, until the operator takes it again.
+			// An undo may give the failed member the good revision until the operator reverts it.
 			Await(ctx, 2*time.Minute, "one member has the bad revision", func(ctx context.Context) error { return zk.revisionsAre(ctx, 1) })
 		}
 		for _, ordinal := range others {
 			Expect(zk.Evict(ctx, ordinal)).To(MatchError(apierrors.IsTooManyRequests, "refused by the budget"))
 		}
 
-		// The operator would be away for minutes if its own node went.
+		// Losing the operator's node would stop it for minutes.
 		lost := got(zk.Pod(ctx, others[0]))
 		if lost.Spec.NodeName == got(zk.cluster.Operator(ctx)).Spec.NodeName {
 			lost = got(zk.Pod(ctx, others[1]))
@@ -111,8 +111,7 @@ var _ = Describe("A bad revision that stands at its first member", Ordered, Seri
 	}, NodeTimeout(12*time.Minute))
 })
 
-// breakOne makes a change with which no server comes up, and returns the ordinal of the one
-// member that gets it.
+// breakOne applies a bad change, and returns the ordinal of the member that receives it.
 func (e *Ensemble) breakOne(ctx context.Context, bad Change) int {
 	GinkgoHelper()
 	from := time.Now()
@@ -126,8 +125,7 @@ func (e *Ensemble) breakOne(ctx context.Context, bad Change) int {
 	return e.ordinal(e.Replaced(from)[0])
 }
 
-// allGone finds nothing when none of the Pods that there were of some members is
-// there any more.
+// allGone returns nil once the old Pods of the given members are deleted.
 func (e *Ensemble) allGone(ctx context.Context, were []corev1.Pod, ordinals []int) error {
 	for _, pod := range e.pods(ctx) {
 		for _, ordinal := range ordinals {
@@ -139,7 +137,7 @@ func (e *Ensemble) allGone(ctx context.Context, were []corev1.Pod, ordinals []in
 	return nil
 }
 
-// wholeNow finds nothing while all members serve in sync.
+// wholeNow returns nil if all members are serving and in sync.
 func (e *Ensemble) wholeNow() error {
 	if view := e.View(); !view.Whole(e.Members()) {
 		return fmt.Errorf("the members are %s", states(view))

@@ -22,27 +22,26 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-// mebibyte is how long an answer to mntr once had to be for nobody to read it.
+// The mntr response must exceed this size, to show that large responses are read.
 const mebibyte = 1 << 20
 
 var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure, func() {
-	// The names at the root make mntr expensive, and the watcher alone asks twice a second. A server
-	// also works off the questions that were given up. With less CPU than they take, it falls behind
-	// for good, and its liveness probe restarts it.
+	// Top-level znodes make mntr expensive, and the watcher sends it twice a second. A server also processes abandoned requests,
+	// so with too little CPU it never catches up and fails its liveness probe.
 	zk := Running("besieged", CPU("250m"))
 
-	It("stays ready with 5,000 names at the root, and rolls", Label("hostile"), func(ctx SpecContext) {
+	It("stays ready and updates with 5,000 top-level znodes", Label("hostile"), func(ctx SpecContext) {
 		before, from := zk.pods(ctx), time.Now()
-		// In parts, each of which a command in a Pod has time for on a slow machine.
+		// Batches keep each exec within its timeout on a slow machine.
 		for first := 0; first < 5000; first += 500 {
 			got(zk.askProbe(ctx, "crowd", zk.clientOf(zk.Member(zk.Follower())), strconv.Itoa(first), "500"))
 		}
 		for _, ordinal := range zk.Ordinals() {
-			Expect(zk.lengthOfMonitor(ctx, ordinal)).To(BeNumerically(">", mebibyte), "what %s says of itself", zk.Member(ordinal))
+			Expect(zk.mntrSize(ctx, ordinal)).To(BeNumerically(">", mebibyte), "the mntr response size of %s", zk.Member(ordinal))
 		}
-		// As long as a readiness probe needs to fail, and the status to follow.
-		Hold(ctx, 30*time.Second, "every member is asked and stays", zk.allUntouched(before))
-		zk.expectCalm(from)
+		// Long enough for a readiness probe to fail and the status to show it.
+		Hold(ctx, 30*time.Second, "no member is restarted", zk.allUntouched(before))
+		zk.expectAlwaysReady(from)
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("260m")) })
 	}, NodeTimeout(10*time.Minute))
 
@@ -73,7 +72,7 @@ var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure
 			}
 		}
 		must(zk.allUntouched(before)(ctx))
-		zk.expectCalm(from)
+		zk.expectAlwaysReady(from)
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(6*time.Minute))
 })
@@ -81,58 +80,55 @@ var _ = Describe("An ensemble among hostile clients", Ordered, ContinueOnFailure
 var _ = Describe("An ensemble among hostile neighbours", Ordered, func() {
 	zk := Running("honest")
 
-	It("is looked after beside members that answer garbage of any length", Label("hostile"), func(ctx SpecContext) {
+	It("is still reconciled while other ensembles send malformed responses", Label("hostile"), func(ctx SpecContext) {
 		image := strings.TrimSpace(got(script(ctx, "lib/hostile-image.sh", nil)))
 		before, from := zk.pods(ctx), time.Now()
-		var liars []*Ensemble
-		for kind := range never {
-			liar := Unwatched(NewNamespace(ctx, "liars"), kind, Image(image), Hostile(kind))
-			must(liar.Create(ctx))
-			liars = append(liars, liar)
+		var neighbours []*Ensemble
+		for kind := range neverTrue {
+			neighbour := Unwatched(NewNamespace(ctx, "liars"), kind, Image(image), Hostile(kind))
+			must(neighbour.Create(ctx))
+			neighbours = append(neighbours, neighbour)
 		}
-		var most int64
+		var peak int64
 		triggered := map[string]time.Time{}
-		Await(ctx, 5*time.Minute, "everything that is hostile was said to the operator", func(ctx context.Context) error {
-			var unsaid error
-			for _, liar := range liars {
-				must(errors.Join(liar.isNot(ctx, never[liar.Name]...), liar.isPlain(ctx)))
-				err := liar.saidAll(ctx)
+		Await(ctx, 5*time.Minute, "the operator has received every malformed response", func(ctx context.Context) error {
+			var unsent error
+			for _, neighbour := range neighbours {
+				must(errors.Join(neighbour.isNot(ctx, neverTrue[neighbour.Name]...), neighbour.hasPrintableMessages(ctx)))
+				err := neighbour.sentAllResponses(ctx)
 				// The operator backs off to one session a minute, which is too few to get every answer.
-				if err != nil && time.Since(triggered[liar.Name]) > 5*time.Second {
-					triggered[liar.Name] = time.Now()
-					err = errors.Join(err, liar.nudge(ctx, 0))
+				if err != nil && time.Since(triggered[neighbour.Name]) > 5*time.Second {
+					triggered[neighbour.Name] = time.Now()
+					err = errors.Join(err, neighbour.nudge(ctx, 0))
 				}
-				unsaid = errors.Join(unsaid, err)
+				unsent = errors.Join(unsent, err)
 			}
 			used, limit := zk.cluster.operatorMemory(ctx)
-			most = max(most, used)
+			peak = max(peak, used)
 			Expect(used).To(BeNumerically("<", limit), "memory of the operator")
-			return unsaid
+			return unsent
 		})
-		AddReportEntry("most memory of the operator", fmt.Sprintf("%d MiB", most>>20), ReportEntryVisibilityAlways)
+		AddReportEntry("most memory of the operator", fmt.Sprintf("%d MiB", peak>>20), ReportEntryVisibilityAlways)
 		Expect(zk.operatorGone(ctx)).To(BeEmpty())
 		must(zk.allUntouched(before)(ctx))
-		zk.expectCalm(from)
+		zk.expectAlwaysReady(from)
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("60m")) })
 	}, NodeTimeout(10*time.Minute))
 })
 
-// never are the conditions that are never true of an ensemble of hostile members,
-// by the kind of these. Those that only invent members commit as a leader does, and
-// so clients are served.
-var never = map[string][]string{
+// neverTrue lists the conditions that must not be true in each hostile mode. Servers that only forge the membership still
+// commit writes, so they count as available.
+var neverTrue = map[string][]string{
 	"words":    {v1alpha1.ConditionReady, v1alpha1.ConditionAvailable},
 	"sessions": {v1alpha1.ConditionReady, v1alpha1.ConditionAvailable},
 	"silence":  {v1alpha1.ConditionReady, v1alpha1.ConditionAvailable},
 	"members":  {v1alpha1.ConditionReady},
 }
 
-// floodLength is longer than a readiness probe needs to fail, twice, and than the
-// status may lag behind.
+// floodLength exceeds the allowed status lag, and twice the time for a readiness probe to fail.
 const floodLength = 40 * time.Second
 
-// Hostile makes the members of an ensemble of the hostile image hostile in a way,
-// and small.
+// Hostile selects the hostile image's mode, and small resources.
 func Hostile(kind string) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.Pod.Env = []corev1.EnvVar{{Name: "HOSTILE", Value: kind}}
@@ -141,8 +137,8 @@ func Hostile(kind string) Change {
 	}
 }
 
-// lengthOfMonitor is the length of what a server answers to mntr.
-func (e *Ensemble) lengthOfMonitor(ctx context.Context, ordinal int) (int, error) {
+// mntrSize returns the length of a server's mntr response.
+func (e *Ensemble) mntrSize(ctx context.Context, ordinal int) (int, error) {
 	const ask = `exec bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf mntr >&3 && wc -c <&3'`
 	out, err := e.Run(ctx, ordinal, ask)
 	if err != nil {
@@ -151,7 +147,7 @@ func (e *Ensemble) lengthOfMonitor(ctx context.Context, ordinal int) (int, error
 	return strconv.Atoi(out)
 }
 
-// everyPort are the addresses of a port of all members.
+// everyPort returns every member's address for a port.
 func (e *Ensemble) everyPort(port int32) []string {
 	var out []string
 	for _, name := range e.Members() {
@@ -160,7 +156,7 @@ func (e *Ensemble) everyPort(port int32) []string {
 	return out
 }
 
-// awaitFlood waits until a flood is over, and returns what became of it.
+// awaitFlood waits for a flood to finish and returns its results.
 func (e *Ensemble) awaitFlood(ctx context.Context, name string) []history.Tide {
 	GinkgoHelper()
 	Await(ctx, floodLength+time.Minute, name+" is over", func(ctx context.Context) error {
@@ -174,9 +170,8 @@ func (e *Ensemble) awaitFlood(ctx context.Context, name string) []history.Tide {
 	return got(decodeAll[history.Tide](printed))
 }
 
-// expectCalm expects that since a moment every Pod was seen ready all the time, and
-// that the status said of no moment that the ensemble was not.
-func (e *Ensemble) expectCalm(from time.Time) {
+// expectAlwaysReady checks that all Pods and the ensemble have stayed ready since from.
+func (e *Ensemble) expectAlwaysReady(from time.Time) {
 	GinkgoHelper()
 	for _, entry := range e.Log.Entries() {
 		switch {
@@ -193,9 +188,8 @@ func (e *Ensemble) expectCalm(from time.Time) {
 	Expect(e.Since(from).LeaderChanges).To(BeZero())
 }
 
-// isPlain finds nothing while all that is said of an ensemble is short and can be
-// shown to people.
-func (e *Ensemble) isPlain(ctx context.Context) error {
+// hasPrintableMessages returns nil if all messages about an ensemble are short and printable.
+func (e *Ensemble) hasPrintableMessages(ctx context.Context) error {
 	live, err := e.Get(ctx)
 	if err != nil {
 		return err
@@ -216,17 +210,15 @@ func (e *Ensemble) isPlain(ctx context.Context) error {
 	for _, text := range texts {
 		unprintable := func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }
 		if len(text) > 1024 || strings.ContainsFunc(text, unprintable) {
-			return fmt.Errorf("of %s is said: %q", e.Name, text)
+			return fmt.Errorf("%s has the message %q", e.Name, text)
 		}
 	}
 	return nil
 }
 
-// saidAll finds nothing once the members of a hostile ensemble have said everything
-// that they know to somebody outside of their Pods. Nobody but the operator asks
-// them.
-func (e *Ensemble) saidAll(ctx context.Context) error {
-	known, told := map[string]bool{}, map[string]bool{}
+// sentAllResponses returns nil once the hostile members have sent every response to a remote client, which can only be the operator.
+func (e *Ensemble) sentAllResponses(ctx context.Context) error {
+	known, sent := map[string]bool{}, map[string]bool{}
 	for _, ordinal := range e.Ordinals() {
 		log, err := e.serverLog(ctx, ordinal)
 		if err != nil {
@@ -238,19 +230,19 @@ func (e *Ensemble) saidAll(ctx context.Context) error {
 				known[name] = true
 			}
 			if name, ok := strings.CutPrefix(line, "hostile: told: "); ok {
-				told[name] = true
+				sent[name] = true
 			}
 		}
 	}
-	var unsaid []string
+	var unsent []string
 	for name := range known {
-		if !told[name] {
-			unsaid = append(unsaid, name)
+		if !sent[name] {
+			unsent = append(unsent, name)
 		}
 	}
-	if len(known) == 0 || len(unsaid) > 0 {
-		slices.Sort(unsaid)
-		return fmt.Errorf("%s: %d things were said, and not %q", e.Name, len(told), unsaid)
+	if len(known) == 0 || len(unsent) > 0 {
+		slices.Sort(unsent)
+		return fmt.Errorf("%s: sent %d responses, but not %q", e.Name, len(sent), unsent)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ var _ = Describe("A client that exits with 2.5 MB of ephemeral paths", Ordered, 
 		Hold(ctx, 10*time.Second, "no server restarts, and writes go on", func(ctx context.Context) error {
 			return errors.Join(zk.allUntouched(before)(ctx), zk.writesLately(ctx))
 		})
-		zk.expectCalm(from)
+		zk.expectAlwaysReady(from)
 
 		// Each of them reads the transaction from its log.
 		for _, ordinal := range []int{zk.Follower(), zk.Leader()} {

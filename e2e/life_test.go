@@ -21,13 +21,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("An ensemble that lost two of three disks for good", Ordered, Label("recovery"), func() {
+var _ = Describe("An ensemble that permanently lost two of three disks", Ordered, Label("recovery"), func() {
 	zk := Running("reborn", LogVolume())
 	var survivor int
 	var victims []int
 	old := map[int][]byte{}
 
-	It("goes on from the last one when a person says so, with all its writes and no session of before", func(ctx SpecContext) {
+	It("recovers from the last disk on request, keeping its writes and expiring all sessions", func(ctx SpecContext) {
 		survivor, victims = zk.Leader(), zk.Followers() // a leader has every write that was acknowledged
 		java := zk.holdSession(ctx)
 		old[victims[1]] = got(zk.CopyDisk(ctx, victims[1]))
@@ -35,7 +35,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 		old[victims[0]], _ = zk.loseDisks(ctx, victims, []Volume{DataVolume, LogVolumeOfData})
 		command := zk.awaitMajorityLost(ctx, "empty")
 		files := got(zk.files(ctx, survivor, DataVolume, LogVolumeOfData))
-		// A server that dies during a change of the members leaves such a list, and would need its majority too.
+		// A crash during a reconfiguration leaves this file, and the server would also need a quorum of its members.
 		got(zk.Run(ctx, survivor, `cd /data/conf && list=$(ls zoo.cfg.dynamic.* | tail -1) && { cat "$list"; echo; echo version=900000001; } >zoo.cfg.dynamic.next`))
 
 		for wrong, why := range map[string]string{
@@ -43,22 +43,22 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 			strings.Replace(command, fmt.Sprintf("from=%d@", survivor), fmt.Sprintf("from=%d@", victims[0]), 1): "does not have the newest data",
 			regexp.MustCompile(`,lost=\S+`).ReplaceAllString(command, ""):                                       "does not match the lost disks",
 		} {
-			zk.refuses(ctx, wrong, why)
+			zk.expectRecoveryRejected(ctx, wrong, why)
 		}
 		must(zk.Signal(ctx, victims[0], "STOP"))
-		Await(ctx, time.Minute, "the status knows that a member is silent", func(ctx context.Context) error {
+		Await(ctx, time.Minute, "the status reports an unresponsive member", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonQuorumLost)
 		})
-		zk.refuses(ctx, command, "so they do not count as lost: "+zk.Member(victims[0]))
+		zk.expectRecoveryRejected(ctx, command, "so they do not count as lost: "+zk.Member(victims[0]))
 		must(zk.Signal(ctx, victims[0], "CONT"))
 
-		zk.awaitLife(ctx, 0)
+		zk.awaitNewGeneration(ctx, 0)
 		over()
 		must(zk.keeps(ctx, survivor, files))
 		java.expired(ctx)
 	}, NodeTimeout(10*time.Minute))
 
-	It("takes an old disk that returns for a blank one, and keeps what it holds", func(ctx SpecContext) {
+	It("treats a returning old disk as empty, and preserves its files", func(ctx SpecContext) {
 		before := got(zk.Pod(ctx, victims[0]))
 		over := zk.Disturb("an old disk returns", victims[0])
 		must(zk.Signal(ctx, victims[0], "STOP"))
@@ -69,8 +69,8 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 		Expect(zk.Run(ctx, victims[0], "ls -d /data/version-2.before-* /datalog/version-2.before-*")).To(ContainSubstring("/datalog/version-2.before-"))
 	}, NodeTimeout(5*time.Minute))
 
-	DescribeTable("lets two old disks that return together form no quorum", func(ctx SpecContext, recordsGo bool) {
-		life := got(zk.Get(ctx)).Status.Life
+	DescribeTable("prevents two returning old disks from forming a quorum", func(ctx SpecContext, recordsGo bool) {
+		generation := got(zk.Get(ctx)).Status.Life
 		over := zk.Disturb("two old disks return", zk.Ordinals()...)
 		// The operator would restart the frozen servers.
 		must(zk.Change(ctx, InMode(v1alpha1.ModePause)))
@@ -96,9 +96,9 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 			must(zk.Create(ctx))
 		}
 		command := zk.awaitMajorityLost(ctx, "from an earlier data generation")
-		Hold(ctx, 20*time.Second, "nobody serves", func(context.Context) error { return zk.noLeader() })
-		zk.types(ctx, command)
-		zk.awaitLife(ctx, life)
+		Hold(ctx, 20*time.Second, "no member serves", func(context.Context) error { return zk.noLeader() })
+		zk.runCommand(ctx, command)
+		zk.awaitNewGeneration(ctx, generation)
 		over()
 	},
 		Entry("while the records are there", NodeTimeout(10*time.Minute), false),
@@ -109,7 +109,7 @@ var _ = Describe("An ensemble that lost two of three disks for good", Ordered, L
 var _ = Describe("An ensemble that is restored in place", Ordered, Serial, Label("restore-in-place"), func() {
 	zk := Running("undone", LogVolume())
 
-	It("has exactly the writes up to a chosen one, although the operator is killed on the way", func(ctx SpecContext) {
+	It("has exactly the writes up to the target, even if the operator is killed during the restore", func(ctx SpecContext) {
 		folder, java := buildPlugin(ctx), zk.holdSession(ctx) // before the chosen write, so the backup has its session
 		chosen := zk.Log.Acknowledged()
 		at := fmt.Sprintf("%#x", zk.zxidOf(ctx, chosen))
@@ -132,11 +132,11 @@ var _ = Describe("An ensemble that is restored in place", Ordered, Serial, Label
 		zk.hasExactly(ctx, chosen)
 		java.expired(ctx)
 
-		life := got(zk.Get(ctx)).Status.Life
+		generation := got(zk.Get(ctx)).Status.Life
 		zk.kubectl(ctx, "kubectl delete zkr back")
 		zk.kubectlWith(ctx, "", fmt.Sprintf(restoreManifest, zk.Name, got(zk.Get(ctx)).UID), "create", "-f", "-")
 		zk.kubectl(ctx, "kubectl wait --for=condition=Stalled zkr/back --timeout=1m")
-		Expect(got(zk.Get(ctx)).Status.Life).To(Equal(life), "the life, after the same manifest was applied again")
+		Expect(got(zk.Get(ctx)).Status.Life).To(Equal(generation), "the data generation after reapplying the manifest")
 
 		zk.plugin(ctx, folder, "", "restore", zk.Name, "--filename", file, "--in-place", "--yes", "--to", fmt.Sprintf("%#x", zk.zxidOf(ctx, chosen-1)))
 		zk.AwaitReady(ctx)
@@ -145,7 +145,7 @@ var _ = Describe("An ensemble that is restored in place", Ordered, Serial, Label
 })
 
 var _ = Describe("An ensemble with an archive", Label("restore-in-place"), func() {
-	It("goes back to a moment in place, serves on while that is refused, and is archived in its new life", func(ctx SpecContext) {
+	It("keeps serving after a rejected restore, is restored to a point in time, and resumes archiving", func(ctx SpecContext) {
 		folder := buildPlugin(ctx)
 		zk := Unwatched(NewNamespace(ctx, "rewound"), "rewound", ArchivedTo(v1alpha1.Store{Claim: &v1alpha1.ClaimStore{Name: "store"}}))
 		zk.kubectlWith(ctx, "", claimManifest, "apply", "-f", "-")
@@ -169,16 +169,16 @@ var _ = Describe("An ensemble with an archive", Label("restore-in-place"), func(
 		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
 
 		zk.awaitRestoredBase(ctx)
-		zk.awaitStored(ctx, got(zk.CreateZnode(ctx, 0, "/later", "in the new life")).Czxid)
+		zk.awaitStored(ctx, got(zk.CreateZnode(ctx, 0, "/later", "after the restore")).Czxid)
 		zk.plugin(ctx, folder, "", "restore", zk.Name, "--from-archive", "--in-place", "--yes")
 		zk.AwaitReady(ctx)
-		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": "", "/later": "in the new life"})(ctx))
+		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": "", "/later": "after the restore"})(ctx))
 	}, NodeTimeout(15*time.Minute))
 })
 
 const restoreManifest = "{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperRestore, metadata: {name: back}, spec: {ensemble: %s, confirm: %s/0, from: Backup}}"
 
-// killOperatorFrom kills the operator when the ensemble has come to one of some reasons, and waits for the next.
+// killOperatorFrom kills the operator once the ensemble reports one of the reasons, and waits for its replacement.
 func (e *Ensemble) killOperatorFrom(ctx context.Context, reasons ...string) {
 	GinkgoHelper()
 	Await(ctx, 3*time.Minute, "the reason is "+reasons[0], func(ctx context.Context) error {
@@ -192,8 +192,8 @@ func (e *Ensemble) killOperatorFrom(ctx context.Context, reasons ...string) {
 	cluster.AwaitOperator(ctx, was.Name)
 }
 
-// hasExactly wants the writer's records up to one through each member, and none of the next three. The
-// writer itself goes on far behind them.
+// hasExactly checks that each member has the writer's records up to last, and not the next three. The writer resumes at much
+// higher numbers.
 func (e *Ensemble) hasExactly(ctx context.Context, last int64) {
 	GinkgoHelper()
 	for _, audit := range e.auditOf(ctx, e, last+3) {
@@ -201,7 +201,7 @@ func (e *Ensemble) hasExactly(ctx context.Context, last int64) {
 	}
 }
 
-// awaitMajorityLost waits until the status says that a majority is lost and how, and returns the command that it offers.
+// awaitMajorityLost waits until the status reports a lost majority with the given cause, and returns the suggested command.
 func (e *Ensemble) awaitMajorityLost(ctx context.Context, how string) (command string) {
 	GinkgoHelper()
 	Await(ctx, 2*time.Minute, "the status says that a majority is lost", func(ctx context.Context) error {
@@ -218,16 +218,16 @@ func (e *Ensemble) awaitMajorityLost(ctx context.Context, how string) (command s
 	return command
 }
 
-// types runs a command of kubectl as the status has it.
-func (e *Ensemble) types(ctx context.Context, command string) {
+// runCommand runs a kubectl command from the status.
+func (e *Ensemble) runCommand(ctx context.Context, command string) {
 	GinkgoHelper()
 	e.kubectlWith(ctx, "", "", strings.Fields(command)[1:]...)
 }
 
-// refuses types a command, and waits until the status says why no life begins.
-func (e *Ensemble) refuses(ctx context.Context, command, why string) {
+// expectRecoveryRejected runs a recovery command, and waits until the status explains why it is rejected.
+func (e *Ensemble) expectRecoveryRejected(ctx context.Context, command, why string) {
 	GinkgoHelper()
-	e.types(ctx, command)
+	e.runCommand(ctx, command)
 	Await(ctx, time.Minute, "the status says: "+why, func(ctx context.Context) error {
 		status := got(e.Get(ctx)).Status
 		Expect(status.Life).To(BeZero())
@@ -238,10 +238,10 @@ func (e *Ensemble) refuses(ctx context.Context, command, why string) {
 	})
 }
 
-// awaitLife waits until the ensemble is whole in a life after a given one.
-func (e *Ensemble) awaitLife(ctx context.Context, after int32) {
+// awaitNewGeneration waits until the ensemble is healthy in a later data generation.
+func (e *Ensemble) awaitNewGeneration(ctx context.Context, after int32) {
 	GinkgoHelper()
-	Await(ctx, time.Minute, "a new life begins", func(ctx context.Context) error {
+	Await(ctx, time.Minute, "a new data generation starts", func(ctx context.Context) error {
 		if status := got(e.Get(ctx)).Status; status.Life <= after {
 			return fmt.Errorf("%s %q", status.Activity, status.Warnings)
 		}
@@ -249,7 +249,7 @@ func (e *Ensemble) awaitLife(ctx context.Context, after int32) {
 	})
 	began := time.Now()
 	e.AwaitHealthy(ctx, beginTimeout)
-	AddReportEntry("from the beginning of a life until Ready", time.Since(began).Round(time.Second/10).String())
+	AddReportEntry("from the start of a data generation until Ready", time.Since(began).Round(time.Second/10).String())
 }
 
 // javaClient is ZooKeeper's own client, with a session and an ephemeral znode.
@@ -268,7 +268,7 @@ func (e *Ensemble) holdSession(ctx context.Context) javaClient {
 	return javaClient{e}
 }
 
-// expired waits until the client was told that its session is over, and wants its lock gone.
+// expired checks that the client's lock is gone, and waits until it sees its session expire.
 func (c javaClient) expired(ctx context.Context) {
 	GinkgoHelper()
 	_, err := c.GetZnode(ctx, 0, javaLock)

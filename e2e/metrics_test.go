@@ -26,7 +26,7 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, func() {
 		prometheus.ExpectAlerts(ctx, from)
 	}, NodeTimeout(2*beginTimeout))
 
-	It("is told what is so", Label("metrics"), func(ctx SpecContext) {
+	It("scrapes accurate metrics", Label("metrics"), func(ctx SpecContext) {
 		for _, ordinal := range zk.Ordinals() {
 			name, does := zk.Member(ordinal), "following"
 			if ordinal == zk.Leader() {
@@ -52,8 +52,8 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, func() {
 		} {
 			Expect(samples).To(HaveKeyWithValue("zookeeper_ensemble_condition{"+fmt.Sprintf(labels, zk.Name, zk.Namespace)+"}", want))
 		}
-		prometheus.Await(ctx, "the operator tells its build", `go_build_info{path=~".+/zookeeper-operator"}`)
-		// It asked the members and saw writes committed, or it would not say Available.
+		prometheus.Await(ctx, "the operator exports its build information", `go_build_info{path=~".+/zookeeper-operator"}`)
+		// Available requires health checks and a successful write check.
 		for _, did := range []string{
 			"zookeeper_ensemble_asking_duration_seconds_count{ensemble=%q,namespace=%q}",
 			"zookeeper_ensemble_proofs_total{ensemble=%q,namespace=%q,result=\"committed\"}",
@@ -92,16 +92,16 @@ var _ = Describe("Prometheus", Ordered, ContinueOnFailure, func() {
 		}, NodeTimeout(3*scaleTimeout))
 	}
 
-	It("answers each question of the dashboard", Label("metrics"), func(ctx SpecContext) {
+	It("has data for every dashboard query", Label("metrics"), func(ctx SpecContext) {
 		prometheus.ExpectDashboard(ctx)
 	}, NodeTimeout(time.Minute))
 
-	It("has two alerts about a member that stays away", Label("metrics"), func(ctx SpecContext) {
+	It("fires two alerts for a member that stays down", Label("metrics"), func(ctx SpecContext) {
 		from, victim := time.Now(), zk.Follower()
 		over := zk.Disturb("keep a member away", victim)
 		must(zk.RefusePods(ctx))
 		must(zk.DeletePod(ctx, victim))
-		Await(ctx, time.Minute, "the status tells", func(ctx context.Context) error {
+		Await(ctx, time.Minute, "the status reports the member", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMembersNotServing)
 		})
 		prometheus.Await(ctx, "the first alert is pending", `ALERTS{alertname="ZooKeeperMemberNotServing", namespace="$namespace"}`)

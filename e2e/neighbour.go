@@ -15,8 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-// createNamespace makes a namespace that enforces the restricted standard. Its
-// name begins with the given one and was never used before.
+// createNamespace creates a namespace with a random suffix that enforces the restricted Pod Security Standard.
 func (c *Cluster) createNamespace(ctx context.Context, name string) (string, error) {
 	name = "e2e-" + name + "-" + rand.String(5)
 	return name, c.createNamespaceOf(ctx, name)
@@ -41,7 +40,7 @@ func (c *Cluster) createNamespaceOf(ctx context.Context, name string) error {
 	})
 }
 
-// NewNamespace makes a namespace that goes with the spec.
+// NewNamespace creates a namespace that is deleted after the spec.
 func NewNamespace(ctx context.Context, name string) string {
 	ginkgo.GinkgoHelper()
 	namespace := got(cluster.createNamespace(ctx, name))
@@ -57,9 +56,7 @@ func NewNamespace(ctx context.Context, name string) string {
 	return namespace
 }
 
-// Unwatched is an ensemble that is not created yet, and that no probe will
-// watch: what the spec wants to know of it, it asks itself. When the spec fails,
-// the ensemble is dumped beside the one under test.
+// Unwatched defines an ensemble without a probe, and does not create it yet. It is dumped if the spec fails.
 func Unwatched(namespace, name string, changes ...Change) *Ensemble {
 	e := &Ensemble{Name: name, Namespace: namespace, Log: &history.Log{}, cluster: cluster, spec: newSpec(changes...)}
 	ginkgo.DeferCleanup(func(ctx ginkgo.SpecContext) {
@@ -70,7 +67,7 @@ func Unwatched(namespace, name string, changes ...Change) *Ensemble {
 	return e
 }
 
-// AwaitReady waits until the resource says that it is Ready.
+// AwaitReady waits for the Ready condition.
 func (e *Ensemble) AwaitReady(ctx context.Context) {
 	ginkgo.GinkgoHelper()
 	Await(ctx, beginTimeout, fmt.Sprintf("%s in %s is Ready", e.Name, e.Namespace), func(ctx context.Context) error {

@@ -23,19 +23,19 @@ import (
 var _ = Describe("An ensemble that has the name of its neighbour's observers", Ordered, Serial, func() {
 	neighbour := Watched("zk-observers")
 
-	It("keeps its volumes, its Pods and its life, whatever happens to the neighbour", Label("name-collision"), func(ctx SpecContext) {
+	It("keeps its volumes and Pods through any change to the neighbour", Label("name-collision"), func(ctx SpecContext) {
 		Expect(neighbour.Create(ctx)).To(MatchError(ContainSubstring("metadata.name ends with -observers or -servers")))
 		putBack := cluster.allowAnyName(ctx)
-		Await(ctx, policyTimeout, "it can be created without that rule, as before there was one", neighbour.Create)
+		Await(ctx, policyTimeout, "it can be created without the name rule", neighbour.Create)
 		putBack(ctx)
 		neighbour.AwaitHealthy(ctx, beginTimeout)
 		must(neighbour.Change(ctx, Replicas(1)))
 		neighbour.AwaitHealthy(ctx, scaleTimeout)
 		must(neighbour.departed(ctx, map[int]bool{0: false, 1: true, 2: true}))
-		before := neighbour.belongings(ctx)
-		keeps := func(after string) {
+		before := neighbour.inventory(ctx)
+		expectUnchanged := func(after string) {
 			GinkgoHelper()
-			Expect(neighbour.belongings(ctx)).To(Equal(before), "what the neighbour has after %s", after)
+			Expect(neighbour.inventory(ctx)).To(Equal(before), "what the neighbour has after %s", after)
 			must(neighbour.says(ctx, v1alpha1.ConditionReady, "True"))
 		}
 
@@ -43,38 +43,37 @@ var _ = Describe("An ensemble that has the name of its neighbour's observers", O
 		zk := Unwatched(neighbour.Namespace, "zk", Retention(v1alpha1.RetentionDelete))
 		must(zk.Create(ctx))
 		zk.AwaitReady(ctx)
-		keeps("the formation")
+		expectUnchanged("the formation")
 
 		must(zk.Change(ctx, Observing(1)))
 		Await(ctx, statusLag, "observers are refused, because their name is taken", func(ctx context.Context) error {
 			return errors.Join(zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonNameConflict), zk.mentions(ctx, "StatefulSet zk-observers"))
 		})
-		Hold(ctx, 15*time.Second, "the neighbour's StatefulSet is nobody else's", func(ctx context.Context) error {
+		Hold(ctx, 15*time.Second, "the neighbour's StatefulSet is not adopted", func(ctx context.Context) error {
 			return neighbour.says(ctx, v1alpha1.ConditionReady, "True")
 		})
-		keeps("a conflict")
+		expectUnchanged("a conflict")
 		must(zk.Change(ctx, Observing(0)))
 		zk.AwaitReady(ctx)
 
 		must(zk.Change(ctx, CPU("60m")))
 		zk.AwaitReady(ctx)
-		keeps("a roll")
+		expectUnchanged("a roll")
 
 		must(zk.Change(ctx, Replicas(1)))
 		zk.AwaitReady(ctx)
-		Await(ctx, time.Minute, "the claims of departed members are deleted", neighbour.claimsBeside(before, "data-zk-0"))
-		keeps("a deletion of volumes")
+		Await(ctx, time.Minute, "the claims of departed members are deleted", neighbour.otherPVCsAre(before, "data-zk-0"))
+		expectUnchanged("a deletion of volumes")
 
 		must(zk.Delete(ctx))
-		Await(ctx, 2*time.Minute, "all that was of the deleted one is gone", neighbour.claimsBeside(before))
-		keeps("a deletion")
+		Await(ctx, 2*time.Minute, "the deleted ensemble's PVCs are gone", neighbour.otherPVCsAre(before))
+		expectUnchanged("a deletion")
 		over()
 	}, NodeTimeout(12*time.Minute+scaleTimeout))
 })
 
-// belongings is what an ensemble has: each object with its identity, its labels and
-// its owners, and the Pods with the starts of their servers.
-func (e *Ensemble) belongings(ctx context.Context) map[string]string {
+// inventory returns the UID, labels and owners of an ensemble's objects, and the start times of its servers.
+func (e *Ensemble) inventory(ctx context.Context) map[string]string {
 	GinkgoHelper()
 	all := map[string]string{}
 	add := func(kind string, o client.Object, more ...any) {
@@ -94,9 +93,8 @@ func (e *Ensemble) belongings(ctx context.Context) map[string]string {
 	return all
 }
 
-// claimsBeside finds nothing when there are exactly some claims in the namespace
-// beside those that the ensemble has.
-func (e *Ensemble) claimsBeside(belongings map[string]string, names ...string) func(context.Context) error {
+// otherPVCsAre returns a check that the namespace has exactly the named PVCs in addition to the ensemble's.
+func (e *Ensemble) otherPVCsAre(inventory map[string]string, names ...string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		claims, err := e.claims(ctx)
 		if err != nil {
@@ -104,7 +102,7 @@ func (e *Ensemble) claimsBeside(belongings map[string]string, names ...string) f
 		}
 		var others []string
 		for name := range claims {
-			if _, own := belongings["PersistentVolumeClaim "+name]; !own {
+			if _, own := inventory["PersistentVolumeClaim "+name]; !own {
 				others = append(others, name)
 			}
 		}
@@ -115,8 +113,7 @@ func (e *Ensemble) claimsBeside(belongings map[string]string, names ...string) f
 	}
 }
 
-// allowAnyName takes the rule about names that collide from the resource's
-// definition, and returns what puts it back.
+// allowAnyName removes the name collision rule from the CRD, and returns a function that restores it.
 func (c *Cluster) allowAnyName(ctx context.Context) (putBack func(context.Context)) {
 	GinkgoHelper()
 	const rules = "x-kubernetes-validations"

@@ -20,17 +20,15 @@ import (
 )
 
 const (
-	// nodeTimeout is how long Kubernetes may take to notice that a node went or
-	// came.
+	// nodeTimeout is how long Kubernetes may take to detect a change in node readiness.
 	nodeTimeout = 3 * time.Minute
 	// nodeCommandTimeout bounds a command that acts on a node.
 	nodeCommandTimeout = time.Minute
-	// outOfService is the taint by which a person tells Kubernetes that nothing
-	// runs on a node any more.
+	// outOfService is the taint that marks a node as shut down.
 	outOfService = "node.kubernetes.io/out-of-service"
 )
 
-// script runs one of the repository's scripts, with more environment.
+// script runs one of the repository's scripts with additional environment variables.
 func script(ctx context.Context, name string, environment []string, args ...string) (string, error) {
 	root, err := moduleRoot()
 	if err != nil {
@@ -46,7 +44,7 @@ func script(ctx context.Context, name string, environment []string, args ...stri
 	return string(out), nil
 }
 
-// node does something to a node: see hack/lib/node.sh.
+// node calls [onNode] and fails the spec on error.
 func (c *Cluster) node(ctx context.Context, action, node string, args ...string) {
 	ginkgo.GinkgoHelper()
 	must(onNode(ctx, action, node, args...))
@@ -60,8 +58,7 @@ func onNode(ctx context.Context, action, node string, args ...string) error {
 	return err
 }
 
-// PowerOff switches a node off and returns what switches it on again, which
-// happens at the end of the spec at the latest.
+// PowerOff stops a node until the returned function is called or the spec ends.
 func (c *Cluster) PowerOff(ctx context.Context, node string) (on func()) {
 	ginkgo.GinkgoHelper()
 	off := true
@@ -87,8 +84,7 @@ func (c *Cluster) PowerOn(ctx context.Context, node string) {
 	c.AwaitNode(ctx, node, true)
 }
 
-// CutOff drops every packet between a node and the rest, while all on it runs on. It returns what
-// ends that, which happens at the end of the spec at the latest.
+// CutOff partitions a running node from the network until heal is called or the spec ends.
 func (c *Cluster) CutOff(ctx context.Context, node string) (heal func()) {
 	ginkgo.GinkgoHelper()
 	mend := func(ctx context.Context) {
@@ -100,8 +96,7 @@ func (c *Cluster) CutOff(ctx context.Context, node string) (heal func()) {
 	return func() { mend(ctx) }
 }
 
-// KeepNamesServed declares that the cluster's name service runs on the control
-// plane, as kind's own does, so that it outlives the workers.
+// KeepNamesServed moves CoreDNS to the control plane, as in a default kind cluster, so that it survives worker failures.
 func KeepNamesServed() {
 	ginkgo.BeforeAll(func(ctx ginkgo.SpecContext) {
 		dns := &appsv1.Deployment{}
@@ -109,7 +104,7 @@ func KeepNamesServed() {
 		before := dns.DeepCopy()
 		dns.Spec.Template.Spec.NodeSelector = map[string]string{"kubernetes.io/os": "linux", "node-role.kubernetes.io/control-plane": ""}
 		must(cluster.Client.Patch(ctx, dns, client.MergeFrom(before)))
-		Await(ctx, nodeTimeout, "the name service runs on the control plane", func(ctx context.Context) error {
+		Await(ctx, nodeTimeout, "CoreDNS runs on the control plane", func(ctx context.Context) error {
 			if err := cluster.Client.Get(ctx, client.ObjectKeyFromObject(dns), dns); err != nil {
 				return err
 			}
@@ -121,10 +116,10 @@ func KeepNamesServed() {
 	}, ginkgo.NodeTimeout(nodeTimeout))
 }
 
-// AwaitNode waits until Kubernetes calls a node ready, or no longer.
+// AwaitNode waits until a node has the given readiness.
 func (c *Cluster) AwaitNode(ctx context.Context, node string, ready bool) {
 	ginkgo.GinkgoHelper()
-	Await(ctx, nodeTimeout, fmt.Sprintf("that %s is ready is %v", node, ready), func(ctx context.Context) error {
+	Await(ctx, nodeTimeout, fmt.Sprintf("node %s has Ready=%v", node, ready), func(ctx context.Context) error {
 		now, err := c.nodeReady(ctx, node)
 		if err == nil && now != ready {
 			err = errors.New("not yet")
@@ -146,7 +141,7 @@ func (c *Cluster) nodeReady(ctx context.Context, name string) (bool, error) {
 	return false, nil
 }
 
-// Workers are the names of all nodes on which members run.
+// Workers returns the names of the worker nodes.
 func (c *Cluster) Workers(ctx context.Context) ([]string, error) {
 	nodes, err := c.Kube.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: "!node-role.kubernetes.io/control-plane"})
 	if err != nil {
@@ -159,13 +154,12 @@ func (c *Cluster) Workers(ctx context.Context) ([]string, error) {
 	return out, nil
 }
 
-// Cordon lets no new Pod onto a node, or again.
+// Cordon cordons or uncordons a node.
 func (c *Cluster) Cordon(ctx context.Context, name string, cordoned bool) error {
 	return c.changeNode(ctx, name, func(node *corev1.Node) { node.Spec.Unschedulable = cordoned })
 }
 
-// CordonUntilEnd is Cordon until it is undone, at the end of the spec at the
-// latest.
+// CordonUntilEnd cordons a node, and uncordons it when the spec ends.
 func (c *Cluster) CordonUntilEnd(ctx context.Context, name string) {
 	ginkgo.GinkgoHelper()
 	ginkgo.DeferCleanup(func(ctx ginkgo.SpecContext) { must(c.Cordon(ctx, name, false)) })
@@ -196,8 +190,7 @@ func (c *Cluster) DeclareAlive(ctx context.Context, name string) error {
 	})
 }
 
-// changeNode changes a node beside Kubernetes, which writes taints of its own on
-// a node that goes or comes.
+// changeNode retries on conflicts, because Kubernetes also updates taints when a node's readiness changes.
 func (c *Cluster) changeNode(ctx context.Context, name string, change func(*corev1.Node)) error {
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error {
 		node := &corev1.Node{}
@@ -210,8 +203,7 @@ func (c *Cluster) changeNode(ctx context.Context, name string, change func(*core
 	})
 }
 
-// Evict asks for the eviction of a member's present Pod, as a drain does. The
-// answer "too many requests" is how a budget refuses.
+// Evict evicts a member's current Pod. A PDB rejects that with "too many requests".
 func (e *Ensemble) Evict(ctx context.Context, ordinal int) error {
 	pod, err := e.Pod(ctx, ordinal)
 	if err != nil {
@@ -220,8 +212,7 @@ func (e *Ensemble) Evict(ctx context.Context, ordinal int) error {
 	return e.evict(ctx, pod)
 }
 
-// evict evicts this very Pod: no budget protects its successor while that is
-// pending.
+// evict uses a UID precondition, because the PDB does not protect a pending replacement.
 func (e *Ensemble) evict(ctx context.Context, pod *corev1.Pod) error {
 	return e.cluster.Kube.PolicyV1().Evictions(e.Namespace).Evict(ctx, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Name: pod.Name, Namespace: e.Namespace},

@@ -23,7 +23,7 @@ var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Ser
 	Describe("with a member whose volume is bound to it", Ordered, func() {
 		zk := Running("bound")
 
-		It("costs no write, and the member is back when the node is", Label("node-failure"), func(ctx SpecContext) {
+		It("loses no write, and the member returns with the node", Label("node-failure"), func(ctx SpecContext) {
 			victim := zk.movable(ctx)
 			before, from := got(zk.Pod(ctx, victim)), time.Now()
 			const showVolume = "cat /data/marker; stat -f -c %b /data"
@@ -48,7 +48,7 @@ var _ = Describe("A worker that is powered off", Ordered, ContinueOnFailure, Ser
 	Describe("with a member whose volume can be mounted elsewhere", Ordered, func() {
 		zk := Running("shared", StorageClass("shared"))
 
-		It("costs no write, and the member moves once the node is declared dead", Label("node-failure"), func(ctx SpecContext) {
+		It("loses no write, and the member moves once the node is marked out of service", Label("node-failure"), func(ctx SpecContext) {
 			victim := zk.movable(ctx)
 			before, claims, from := got(zk.Pod(ctx, victim)), zk.claimUIDs(ctx), time.Now()
 			node := before.Spec.NodeName
@@ -72,8 +72,8 @@ var _ = Describe("Two of three workers that are powered off", Ordered, Serial, f
 	KeepNamesServed()
 	zk := Running("dark").Knowing(3, 0)
 
-	It("keep a scale to 1 from touching anything until they are back", Label("scale", "node-failure"), func(ctx SpecContext) {
-		zk.keepOperatorBesideFirst(ctx)
+	It("block a scale-down to 1 until they return", Label("scale", "node-failure"), func(ctx SpecContext) {
+		zk.moveOperatorToFirstMember(ctx)
 		survivor, claims := got(zk.Pod(ctx, 0)), zk.claimUIDs(ctx)
 		over := zk.Disturb("power off two nodes", 1, 2)
 		var on []func()
@@ -102,7 +102,7 @@ var _ = Describe("Two of three workers that are powered off", Ordered, Serial, f
 	}, NodeTimeout(15*time.Minute))
 })
 
-// movable is a follower whose node the operator is not on.
+// movable returns a follower that is not on the operator's node.
 func (e *Ensemble) movable(ctx context.Context) int {
 	GinkgoHelper()
 	operator := got(e.cluster.Operator(ctx))
@@ -127,7 +127,7 @@ var _ = Describe("Drains", Ordered, ContinueOnFailure, Serial, func() {
 		Expect(got(zk.Pod(ctx, victim)).Spec.NodeName).NotTo(Equal(before.Spec.NodeName), "the member moved")
 	}, NodeTimeout(5*time.Minute))
 
-	It("are refused while a member is away, and go through after the uncordon", Label("drain"), func(ctx SpecContext) {
+	It("are blocked while a member is down, and succeed after the uncordon", Label("drain"), func(ctx SpecContext) {
 		workers := got(zk.cluster.Workers(ctx))
 		for _, node := range workers {
 			zk.cluster.CordonUntilEnd(ctx, node)
@@ -156,8 +156,7 @@ var _ = Describe("Drains", Ordered, ContinueOnFailure, Serial, func() {
 	}, NodeTimeout(6*time.Minute))
 })
 
-// drain evicts a member as kubectl drain does: again and again, until the budget
-// allows it.
+// drain retries an eviction until the PDB allows it, like kubectl drain.
 func (e *Ensemble) drain(ctx context.Context, ordinal int) {
 	GinkgoHelper()
 	before := got(e.Pod(ctx, ordinal))
@@ -172,18 +171,17 @@ func (e *Ensemble) drain(ctx context.Context, ordinal int) {
 	e.AwaitNewPod(ctx, before, time.Minute)
 }
 
-var _ = Describe("A drain and a roll at once", Ordered, gate, func() {
+var _ = Describe("A concurrent drain and rolling update", Ordered, gate, func() {
 	zk := Running("torn")
 
-	It("never take two members away", Label("drain"), func(ctx SpecContext) {
+	It("never disrupt two members at once", Label("drain"), func(ctx SpecContext) {
 		from := time.Now()
 		must(zk.Change(ctx, CPU("60m")))
-		// Every member is drained as soon as the budget allows it, unless the roll
-		// comes first.
+		// Evict each member as soon as the PDB allows it, unless the update replaces it first.
 		before := zk.pods(ctx)
 		Await(ctx, 4*time.Minute, "all members were replaced, by a drain or by the roll", func(ctx context.Context) error {
 			for i := range before {
-				// An eviction of a Pod that is gone already uses the budget up for two minutes.
+				// Evicting an already deleted Pod consumes the PDB for two minutes.
 				if live, err := zk.podNamed(ctx, before[i].Name); err != nil || live.UID != before[i].UID {
 					continue
 				}

@@ -42,8 +42,7 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, func() {
 		must(zk.list(ctx, &budgets))
 		Expect(budgets.Items).To(HaveLen(2), "voters and observers have a budget each")
 
-		// Two of five members away: with votes this would be one short of losing
-		// the quorum, and a drain of a voter would be refused.
+		// If observers counted as voters, two of five members being down would block the drain of a voter.
 		from := time.Now()
 		for _, name := range []string{zk.Observer(0), zk.Observer(1)} {
 			must(zk.cluster.Kube.CoreV1().Pods(zk.Namespace).Delete(ctx, name, metav1.DeleteOptions{}))
@@ -65,7 +64,7 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, func() {
 		for _, ordinal := range frozen {
 			must(zk.Signal(ctx, ordinal, "STOP"))
 		}
-		Await(ctx, 30*time.Second, "nobody serves", func(context.Context) error {
+		Await(ctx, 30*time.Second, "no member serves", func(context.Context) error {
 			for name, member := range zk.View() {
 				if member.State.Serves() {
 					return fmt.Errorf("%s is %s", name, member.State)
@@ -80,7 +79,7 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, func() {
 		over()
 	}, NodeTimeout(3*time.Minute))
 
-	It("are left alone with everything else once settled", Label("steady-state"), func(ctx SpecContext) {
+	It("cause no operator writes in the steady state", Label("steady-state"), func(ctx SpecContext) {
 		pods, from := zk.pods(ctx), time.Now()
 		Hold(ctx, 90*time.Second+history.SettleTime, "nothing happens", func(ctx context.Context) error {
 			return errors.Join(zk.allUntouched(pods)(ctx), zk.says(ctx, v1alpha1.ConditionReady, "True"))
@@ -96,14 +95,14 @@ var _ = Describe("Observers", Ordered, ContinueOnFailure, func() {
 		Expect(zk.watch.writes).NotTo(BeZero(), "write requests on record from before")
 	}, NodeTimeout(3*time.Minute))
 
-	It("leave together", Label("observers"), func(ctx SpecContext) {
+	It("are removed together", Label("observers"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Observing(0)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
 		zk.expectCommitted(ctx)
 	}, NodeTimeout(scaleTimeout))
 })
 
-// allBut are all ordinals but one.
+// allBut returns all ordinals except one.
 func (e *Ensemble) allBut(survivor int) []int {
 	var out []int
 	for _, ordinal := range e.Ordinals() {

@@ -14,11 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// operatorTimeout is how long a new operator may take to work: its Pod starts,
-// and the lease of the old one runs out.
+// operatorTimeout covers the start of a new operator Pod and the expiry of the old lease.
 const operatorTimeout = 90 * time.Second
 
-// operatorPods are the operator's Pods.
 func (c *Cluster) operatorPods(ctx context.Context) ([]corev1.Pod, error) {
 	pods, err := c.Kube.CoreV1().Pods(operatorNamespace).List(ctx, metav1.ListOptions{
 		LabelSelector: "app.kubernetes.io/name=zookeeper-operator",
@@ -43,7 +41,7 @@ func (c *Cluster) operatorRestarts(ctx context.Context) map[string]int32 {
 	return out
 }
 
-// Operator is the operator's one Pod, once it is ready.
+// Operator returns the operator's Pod, or an error unless there is exactly one and it is ready.
 func (c *Cluster) Operator(ctx context.Context) (*corev1.Pod, error) {
 	pods, err := c.operatorPods(ctx)
 	if err != nil {
@@ -59,20 +57,18 @@ func (c *Cluster) Operator(ctx context.Context) (*corev1.Pod, error) {
 	return &pods[0], nil
 }
 
-// operatorMemory is how much memory the operator uses, and how much it may.
+// operatorMemory returns the operator's memory usage and limit.
 func (c *Cluster) operatorMemory(ctx context.Context) (used, limit int64) {
 	ginkgo.GinkgoHelper()
 	pod := got(c.Operator(ctx))
 	used = int64(c.metrics(ctx, pod.Namespace, pod.Name, "8080")["process_resident_memory_bytes{}"])
 	if used == 0 {
-		ginkgo.Fail("the operator does not tell its memory")
+		ginkgo.Fail("the operator exports no memory metric")
 	}
 	return used, pod.Spec.Containers[0].Resources.Limits.Memory().Value()
 }
 
-// KillOperator kills the operator without warning, so that it neither finishes
-// what it does nor gives its lease up. A new Pod starts at once, without the
-// back-off of a restarted container, and has to wait for the lease.
+// KillOperator kills the operator without letting it release its lease. It also deletes the Pod, to avoid the container restart back-off.
 func (c *Cluster) KillOperator(ctx context.Context) {
 	ginkgo.GinkgoHelper()
 	pods := got(c.operatorPods(ctx))
@@ -92,7 +88,7 @@ func (c *Cluster) killOperatorPod(ctx context.Context, pod *corev1.Pod) error {
 	return client.IgnoreNotFound(c.Client.Delete(ctx, pod, client.GracePeriodSeconds(0)))
 }
 
-// AwaitOperator waits until the operator is ready in another Pod than those.
+// AwaitOperator waits for a ready operator Pod that is not in old.
 func (c *Cluster) AwaitOperator(ctx context.Context, old ...string) *corev1.Pod {
 	ginkgo.GinkgoHelper()
 	var pod *corev1.Pod
@@ -106,8 +102,7 @@ func (c *Cluster) AwaitOperator(ctx context.Context, old ...string) *corev1.Pod 
 	return pod
 }
 
-// MoveOperator lets the operator run on a node of the test's choice, so that
-// the power-off of another node does not take it along.
+// MoveOperator moves the operator to a node, so that other nodes can be powered off.
 func (c *Cluster) MoveOperator(ctx context.Context, node string) {
 	ginkgo.GinkgoHelper()
 	pod := got(c.Operator(ctx))
@@ -126,9 +121,9 @@ func (c *Cluster) MoveOperator(ctx context.Context, node string) {
 
 // Arguments of the operator.
 const (
-	agentImageFlag    = "--agent-image="    // names the image with the agent
-	clusterDomainFlag = "--cluster-domain=" // names the DNS domain of the cluster
-	takeOverFlag      = "--take-over="      // says whether to take over what another operator keeps
+	agentImageFlag    = "--agent-image="
+	clusterDomainFlag = "--cluster-domain="
+	takeOverFlag      = "--take-over="
 )
 
 // InstallOperator changes the image of the operator and of its agent, as an
@@ -155,8 +150,7 @@ func (c *Cluster) InstallCommit(ctx context.Context, commit string) {
 	c.AwaitOperator(ctx, old.Name)
 }
 
-// TellDomain tells the operator another cluster domain, waits for it, and returns
-// the one that it was told before.
+// TellDomain sets the operator's cluster domain, waits for the restart, and returns the previous value.
 func (c *Cluster) TellDomain(ctx context.Context, domain string) (before string) {
 	ginkgo.GinkgoHelper()
 	c.changeOperator(ctx, func(container *corev1.Container) {
@@ -187,7 +181,7 @@ func setArgument(container *corev1.Container, flag, value string) (before string
 	ginkgo.GinkgoHelper()
 	i := slices.IndexFunc(container.Args, func(arg string) bool { return strings.HasPrefix(arg, flag) })
 	if i < 0 {
-		must(fmt.Errorf("the operator is not told %s", flag))
+		must(fmt.Errorf("the operator has no argument %s", flag))
 	}
 	before, container.Args[i] = strings.TrimPrefix(container.Args[i], flag), flag+value
 	return before

@@ -28,19 +28,19 @@ const (
 	secondRelease = "second"
 )
 
-var _ = Describe("A second operator over the namespace of an ensemble", Ordered, Serial, func() {
+var _ = Describe("A second operator that watches an ensemble's namespace", Ordered, Serial, func() {
 	zk := Running("shared")
 
-	It("stands back until the ensemble is handed over, which restarts no Pod", Label("second-operator", "operators"), func(ctx SpecContext) {
+	It("ignores the ensemble until it is handed over, which restarts no Pod", Label("second-operator", "operators"), func(ctx SpecContext) {
 		before, second := zk.pods(ctx), NewNamespace(ctx, secondRelease)
 		writes := &auditReader{of: second}
 		must(writes.begin(ctx, zk.cluster))
 		over := zk.DisturbOperator("have another operator beside it, and instead of it")
 
 		zk.addOperator(ctx, second)
-		Await(ctx, time.Minute, "an event tells that the second one stands back", zk.stoodBack)
-		Hold(ctx, 20*time.Second, "the first one keeps the ensemble", func(ctx context.Context) error {
-			return errors.Join(zk.keptBy(operatorNamespace, firstRelease)(ctx), zk.says(ctx, v1alpha1.ConditionReady, "True"),
+		Await(ctx, time.Minute, "an event reports that the second operator ignores the ensemble", zk.hasIgnoredEvent)
+		Hold(ctx, 20*time.Second, "the first operator manages the ensemble", func(ctx context.Context) error {
+			return errors.Join(zk.managedBy(operatorNamespace, firstRelease)(ctx), zk.says(ctx, v1alpha1.ConditionReady, "True"),
 				zk.isNot(ctx, v1alpha1.ConditionStalled), zk.allUntouched(before)(ctx))
 		})
 
@@ -57,33 +57,32 @@ var _ = Describe("A second operator over the namespace of an ensemble", Ordered,
 		commands := zk.commands(ctx)
 		Expect(commands).To(HaveLen(1), "commands in the status")
 		zk.kubectl(ctx, commands[0])
-		Await(ctx, time.Minute, "the second one keeps the ensemble", func(ctx context.Context) error {
+		Await(ctx, time.Minute, "the second operator manages the ensemble", func(ctx context.Context) error {
 			return errors.Join(zk.admits(ctx, second), zk.says(ctx, v1alpha1.ConditionReady, "True"), zk.isNot(ctx, v1alpha1.ConditionStalled))
 		})
 
 		zk.cluster.scaleOperator(ctx, 1)
 		zk.cluster.AwaitOperator(ctx)
-		Hold(ctx, 20*time.Second, "the first one stands back", zk.keptBy(second, secondRelease))
-		zk.cluster.tellToTakeOver(ctx, true)
+		Hold(ctx, 20*time.Second, "the first operator ignores the ensemble", zk.managedBy(second, secondRelease))
+		zk.cluster.setTakeOver(ctx, true)
 		Await(ctx, time.Minute, "the first one takes over", func(ctx context.Context) error {
-			return errors.Join(zk.keptBy(operatorNamespace, firstRelease)(ctx), zk.admits(ctx, operatorNamespace))
+			return errors.Join(zk.managedBy(operatorNamespace, firstRelease)(ctx), zk.admits(ctx, operatorNamespace))
 		})
-		zk.cluster.tellToTakeOver(ctx, false)
+		zk.cluster.setTakeOver(ctx, false)
 		zk.AwaitHealthy(ctx, healTimeout)
 		must(zk.allUntouched(before)(ctx))
 		over()
 	}, NodeTimeout(10*time.Minute))
 })
 
-// addOperator installs the chart a second time, for the namespace of the ensemble,
-// and takes it away at the end of the spec. The first operator is then as it was.
+// addOperator installs a second release for the ensemble's namespace. After the spec, it removes that and restores the first operator.
 func (e *Ensemble) addOperator(ctx context.Context, namespace string) {
 	GinkgoHelper()
-	values := e.cluster.valuesBeside(ctx)
+	values := e.cluster.secondReleaseFlags(ctx)
 	DeferCleanup(func(ctx SpecContext) {
 		e.cluster.scaleOperator(ctx, 1)
 		e.cluster.AwaitOperator(ctx)
-		e.cluster.tellToTakeOver(ctx, false)
+		e.cluster.setTakeOver(ctx, false)
 		helm(ctx, "uninstall", secondRelease, "--namespace", namespace, "--ignore-not-found", "--wait")
 	})
 	helm(ctx, append([]string{"install", secondRelease, chartFolder(), "--namespace", namespace, "--wait", "--set", "watchNamespaces={" + e.Namespace + "}"}, values...)...)
@@ -95,8 +94,8 @@ func chartFolder() string {
 	return filepath.Join(got(moduleRoot()), "charts", "zookeeper-operator")
 }
 
-// valuesBeside are the flags for Helm of a release beside the first one, with its image.
-func (c *Cluster) valuesBeside(ctx context.Context) []string {
+// secondReleaseFlags returns the Helm flags for another release with the first one's image.
+func (c *Cluster) secondReleaseFlags(ctx context.Context) []string {
 	GinkgoHelper()
 	image := got(c.Operator(ctx)).Spec.Containers[0].Image
 	colon := strings.LastIndex(image, ":")
@@ -106,7 +105,6 @@ func (c *Cluster) valuesBeside(ctx context.Context) []string {
 	}
 }
 
-// helm runs a command of Helm.
 func helm(ctx context.Context, args ...string) {
 	GinkgoHelper()
 	program := tool(ctx, "helm")
@@ -115,8 +113,8 @@ func helm(ctx context.Context, args ...string) {
 	Expect(err).NotTo(HaveOccurred(), "helm %v: %s", args, out)
 }
 
-// stoodBack finds nothing once an event tells that an operator stands back.
-func (e *Ensemble) stoodBack(ctx context.Context) error {
+// hasIgnoredEvent returns nil once an event reports that an operator ignores the ensemble.
+func (e *Ensemble) hasIgnoredEvent(ctx context.Context) error {
 	events, err := e.cluster.Kube.EventsV1().Events(e.Namespace).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
@@ -129,8 +127,8 @@ func (e *Ensemble) stoodBack(ctx context.Context) error {
 	return fmt.Errorf("none of %d events does", len(events.Items))
 }
 
-// keptBy finds nothing while the StatefulSet names an operator.
-func (e *Ensemble) keptBy(namespace, release string) func(context.Context) error {
+// managedBy returns a check that the StatefulSet's annotation names the given operator.
+func (e *Ensemble) managedBy(namespace, release string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		set, err := e.StatefulSet(ctx)
 		if err != nil {
@@ -143,7 +141,7 @@ func (e *Ensemble) keptBy(namespace, release string) func(context.Context) error
 	}
 }
 
-// admits finds nothing once the network policy lets a namespace through to the agents.
+// admits returns nil if the NetworkPolicy allows a namespace to reach the agents.
 func (e *Ensemble) admits(ctx context.Context, namespace string) error {
 	policy, err := e.cluster.Kube.NetworkingV1().NetworkPolicies(e.Namespace).Get(ctx, e.Name, metav1.GetOptions{})
 	if err == nil && !strings.Contains(policy.String(), namespace) {
@@ -162,8 +160,8 @@ func (c *Cluster) scaleOperator(ctx context.Context, replicas int32) {
 	must(c.Client.Patch(ctx, deployment, client.MergeFrom(before)))
 }
 
-// tellToTakeOver tells the first operator whether to take over what another one keeps.
-func (c *Cluster) tellToTakeOver(ctx context.Context, take bool) {
+// setTakeOver sets the first operator's --take-over flag.
+func (c *Cluster) setTakeOver(ctx context.Context, take bool) {
 	GinkgoHelper()
 	is := strconv.FormatBool(take)
 	pod := got(c.Operator(ctx))

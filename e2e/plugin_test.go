@@ -37,52 +37,52 @@ var _ = Describe("The kubectl plugin", Ordered, func() {
 		{"a version", []Change{Version(zookeeperVersion)}, v1alpha1.ReasonAsSpecified},
 		{"a size and a property", []Change{Replicas(5), Config(map[string]string{"maxClientCnxns": "77"})}, v1alpha1.ReasonAsSpecified},
 	} {
-		It("tells the steps of "+change.name+" before it is changed, and they come true", Label("plugin"), func(ctx SpecContext) {
+		It("predicts the steps for "+change.name, Label("plugin"), func(ctx SpecContext) {
 			plan := zk.plan(ctx, folder, change.changes...)
 			Expect(plan.Ends).To(Equal(change.ends))
 			before, from := zk.Members(), time.Now()
 			must(zk.Change(ctx, change.changes...))
 			if change.ends == v1alpha1.ReasonApprovalNeeded {
 				Await(ctx, 2*time.Minute, "the canary waits for approval", zk.awaitsApproval)
-				Expect(zk.Replaced(from)).To(Equal(plan.members("RestartMember")), "who was restarted before the approval")
+				Expect(zk.Replaced(from)).To(Equal(plan.members("RestartMember")), "members that were restarted before the approval")
 				zk.plugin(ctx, folder, "", "approve", zk.Name)
 				zk.AwaitRolled(ctx, from)
-				must(zk.Change(ctx, canaries(0))) // of what somebody else set, an applied manifest takes nothing away
+				must(zk.Change(ctx, canaries(0))) // applying a manifest does not remove fields that another client set
 				return
 			}
 			zk.AwaitHealthy(ctx, 2*rollTimeout)
-			Expect(zk.Replaced(from)).To(Equal(plan.members("RestartMember")), "who was restarted, in this order")
-			Expect(append(before, plan.members("AddMembers")...)).To(ConsistOf(zk.Members()), "who joined")
+			Expect(zk.Replaced(from)).To(Equal(plan.members("RestartMember")), "members that were restarted, in this order")
+			Expect(append(before, plan.members("AddMembers")...)).To(ConsistOf(zk.Members()), "members that joined")
 		}, NodeTimeout(10*time.Minute))
 	}
 
-	It("finds that an operator works, as helm test does", Label("plugin"), func(ctx SpecContext) {
+	It("checks the installation, as helm test does", Label("plugin"), func(ctx SpecContext) {
 		found := zk.plugin(ctx, folder, "", "check", "install")
 		Expect(found).To(And(MatchRegexp(`(?m)^operator +ok .* is running$`), MatchRegexp(`(?m)^nodes +ok +3 schedulable nodes`)))
 		operator := got(zk.cluster.Operator(ctx))
 		helm := tool(ctx, "helm")
-		said, err := exec.CommandContext(ctx, helm, "test", operator.Labels["app.kubernetes.io/instance"], "--namespace", operator.Namespace, "--timeout", "2m").CombinedOutput()
-		Expect(err).NotTo(HaveOccurred(), "%s", said)
-		Expect(string(said)).To(ContainSubstring("Succeeded"))
+		output, err := exec.CommandContext(ctx, helm, "test", operator.Labels["app.kubernetes.io/instance"], "--namespace", operator.Namespace, "--timeout", "2m").CombinedOutput()
+		Expect(err).NotTo(HaveOccurred(), "%s", output)
+		Expect(string(output)).To(ContainSubstring("Succeeded"))
 	}, NodeTimeout(4*time.Minute))
 
-	It("restarts an ensemble, and shows how it is", Label("plugin"), func(ctx SpecContext) {
+	It("restarts an ensemble and shows its status", Label("plugin"), func(ctx SpecContext) {
 		zk.expectRoll(ctx, func() error {
 			zk.plugin(ctx, folder, "", "restart", zk.Name)
 			return nil
 		})
-		said := zk.plugin(ctx, folder, "", "status", zk.Name)
-		Expect(said).To(ContainSubstring("As specified: 5 of 5 voters serve, 3 needed"))
+		output := zk.plugin(ctx, folder, "", "status", zk.Name)
+		Expect(output).To(ContainSubstring("As specified: 5 of 5 voters serve, 3 needed"))
 		for _, ordinal := range zk.Ordinals() {
 			pod := got(zk.Pod(ctx, ordinal))
-			line := slices.IndexFunc(strings.Split(said, "\n"), func(line string) bool {
+			line := slices.IndexFunc(strings.Split(output, "\n"), func(line string) bool {
 				return strings.HasPrefix(line, pod.Name+" ") && strings.Contains(line, pod.Spec.NodeName)
 			})
-			Expect(line).To(BeNumerically(">=", 0), "no line tells where %s runs:\n%s", pod.Name, said)
+			Expect(line).To(BeNumerically(">=", 0), "no line shows where %s runs:\n%s", pod.Name, output)
 		}
 	}, NodeTimeout(10*time.Minute))
 
-	It("asks members through the API server, with the rights of somebody who only looks", Label("plugin"), func(ctx SpecContext) {
+	It("queries members through the API server with viewer permissions", Label("plugin"), func(ctx SpecContext) {
 		as := "--as=" + zk.viewer(ctx)
 		top, srvr, logs := zk.plugin(ctx, folder, "", "top", zk.Name, as), zk.plugin(ctx, folder, "", "srvr", zk.Name, as), zk.plugin(ctx, folder, "", "logs", zk.Name, as)
 		for _, member := range zk.Members() {
@@ -92,8 +92,8 @@ var _ = Describe("The kubectl plugin", Ordered, func() {
 		Expect(srvr).To(MatchRegexp(`(?m)^Mode .*leader`))
 
 		file := filepath.Join(folder, "bundle.zip")
-		said := zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file, as)
-		Expect(said).To(And(ContainSubstring("omitted: nodes: "), ContainSubstring("omitted: operators: ")), "what a viewer may not read")
+		output := zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file, as)
+		Expect(output).To(And(ContainSubstring("omitted: nodes: "), ContainSubstring("omitted: operators: ")), "what a viewer may not read")
 		bundle := got(zip.OpenReader(file))
 		defer bundle.Close()
 		var names []string
@@ -107,8 +107,8 @@ var _ = Describe("The kubectl plugin", Ordered, func() {
 	}, NodeTimeout(5*time.Minute))
 })
 
-// foretold is what the plugin says of a change.
-type foretold struct {
+// planOutput is the output of kubectl zk plan.
+type planOutput struct {
 	Ends  string
 	Steps []struct {
 		Step    string
@@ -116,8 +116,8 @@ type foretold struct {
 	}
 }
 
-// members are those that the steps of a kind are about, in their order.
-func (f *foretold) members(kind string) []string {
+// members returns the targets of the steps of a kind, in order.
+func (f *planOutput) members(kind string) []string {
 	var all []string
 	for _, step := range f.Steps {
 		if step.Step == kind {
@@ -127,20 +127,20 @@ func (f *foretold) members(kind string) []string {
 	return all
 }
 
-// plan asks the plugin what some changes would do.
-func (e *Ensemble) plan(ctx context.Context, folder string, changes ...Change) *foretold {
+// plan runs kubectl zk plan for the changes.
+func (e *Ensemble) plan(ctx context.Context, folder string, changes ...Change) *planOutput {
 	GinkgoHelper()
 	next := e.object()
 	next.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 	for _, change := range changes {
 		change(&next.Spec)
 	}
-	plan := &foretold{}
+	plan := &planOutput{}
 	must(json.Unmarshal([]byte(e.plugin(ctx, folder, string(got(yaml.Marshal(next))), "plan", "-f", "-", "-o", "json")), plan))
 	return plan
 }
 
-// viewer makes a user who has the rights of the Role in the documents, and returns its name.
+// viewer binds the documented viewer Role to a user, and returns the user's name.
 func (e *Ensemble) viewer(ctx context.Context) string {
 	GinkgoHelper()
 	role := &rbacv1.Role{}
@@ -166,7 +166,7 @@ func buildPlugin(ctx context.Context) string {
 	return folder
 }
 
-// plugin runs "kubectl zk" as a person would, and returns what it prints.
+// plugin runs "kubectl zk" and returns its output.
 func (e *Ensemble) plugin(ctx context.Context, folder, input string, arguments ...string) string {
 	GinkgoHelper()
 	return e.kubectlWith(ctx, folder, input, append([]string{"zk"}, arguments...)...)

@@ -50,8 +50,8 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 		reaches(memberLabel, "2181 2888 3888 7000 8079")
 		reaches(`"app.kubernetes.io/name": "zookeeper-operator"`, "7000") // in another namespace than the operator's
 
-		company := zk.trust(ctx)
-		must(zk.keepCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hosts()...)), company.PEM))
+		company := zk.createCA(ctx)
+		must(zk.storeCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hosts()...)), company.PEM))
 		must(zk.Change(ctx, requireAll, QuorumTLS(v1alpha1.QuorumTLSDisabled)))
 		zk.AwaitHealthy(ctx, 2*rollTimeout)
 		reaches(clientLabel, "2281 7000")

@@ -111,7 +111,7 @@ var _ = Describe("A server with a stuck TLS port", Label("progress", "tls"), fun
 			s.TLS.Client.Mode, s.TLS.Client.ClientCertificates = v1alpha1.ClientTLSRequired, v1alpha1.ClientCertificatesRequired
 		})
 		company := got(certs.New("company"))
-		must(zk.keepCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hosts()...)), company.PEM))
+		must(zk.storeCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hosts()...)), company.PEM))
 		must(zk.Create(ctx))
 		zk.AwaitReady(ctx)
 		before, leader := zk.pods(ctx), zk.ordinal(got(zk.Get(ctx)).Status.Leader)

@@ -24,7 +24,7 @@ import (
 
 const (
 	prometheusPod = "prometheus"
-	// scrapeInterval is short enough for Prometheus to see each member of a roll go.
+	// scrapeInterval is short enough to observe each restart in a rolling update.
 	scrapeInterval = 5 * time.Second
 )
 
@@ -36,8 +36,8 @@ type Prometheus struct {
 	began     time.Time
 }
 
-// StartPrometheus starts a server with the scrape configuration of the documents and the rules of the
-// chart. It runs in a namespace of its own, which goes with the spec or container that called.
+// StartPrometheus starts a server with the documented scrape configuration and the chart's rules. Its namespace is deleted
+// after the calling spec or container.
 func (e *Ensemble) StartPrometheus(ctx context.Context) *Prometheus {
 	ginkgo.GinkgoHelper()
 	c, namespace := e.cluster, NewNamespace(ctx, prometheusPod)
@@ -67,7 +67,7 @@ func (e *Ensemble) StartPrometheus(ctx context.Context) *Prometheus {
 	return p
 }
 
-// scrapeConfig is that of the documents, limited to two namespaces: the members of other specs are left alone.
+// scrapeConfig returns the documented configuration, limited to the operator's and the ensemble's namespaces.
 func (e *Ensemble) scrapeConfig() []byte {
 	page := got(os.ReadFile(filepath.Join(got(moduleRoot()), "docs/operations/monitoring.md")))
 	jobs := regexp.MustCompile("(?m)^scrape_configs:[^`]+").Find(page)
@@ -101,7 +101,7 @@ func (p *Prometheus) Await(ctx context.Context, what, query string) {
 	})
 }
 
-// between returns the results of a query at each scrape between two moments.
+// between runs a range query at the scrape interval.
 func (p *Prometheus) between(ctx context.Context, query string, from, to time.Time) model.Matrix {
 	ginkgo.GinkgoHelper()
 	result, _, _, err := p.api.QueryRange(ctx, p.fill(query), promv1.Range{Start: from, End: to, Step: scrapeInterval})
@@ -129,7 +129,7 @@ func (p *Prometheus) ExpectDashboard(ctx context.Context) {
 	}
 }
 
-// metrics are what a Pod answers, by series.
+// metrics scrapes a Pod and returns the values by series.
 func (c *Cluster) metrics(ctx context.Context, namespace, pod, port string) map[string]float64 {
 	ginkgo.GinkgoHelper()
 	text := got(c.Kube.CoreV1().Pods(namespace).ProxyGet("http", pod, port, "metrics", nil).DoRaw(ctx))

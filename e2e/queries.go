@@ -24,7 +24,7 @@ func (e *Ensemble) Since(from time.Time) history.Summary {
 	return history.Summarise(e.Log.Entries(), from, time.Now())
 }
 
-// writesLately finds nothing while writes are acknowledged.
+// writesLately returns nil if a write was acknowledged recently.
 func (e *Ensemble) writesLately(context.Context) error {
 	last, ok := e.Log.Last(history.Acked)
 	if since := time.Since(last.At); !ok || since > 15*time.Second {
@@ -33,7 +33,7 @@ func (e *Ensemble) writesLately(context.Context) error {
 	return nil
 }
 
-// pods are all Pods of the ensemble that exist.
+// pods lists the ensemble's Pods.
 func (e *Ensemble) pods(ctx context.Context) []corev1.Pod {
 	ginkgo.GinkgoHelper()
 	var pods corev1.PodList
@@ -41,8 +41,7 @@ func (e *Ensemble) pods(ctx context.Context) []corev1.Pod {
 	return pods.Items
 }
 
-// allUntouched finds nothing while none of the Pods was replaced or restarted,
-// with exceptions, and there are no more.
+// allUntouched returns a check that no Pod was added, replaced or restarted, except those named in but.
 func (e *Ensemble) allUntouched(before []corev1.Pod, but ...string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		var now corev1.PodList
@@ -64,7 +63,7 @@ func (e *Ensemble) allUntouched(before []corev1.Pod, but ...string) func(context
 	}
 }
 
-// claims are the volume claims of the ensemble, by name.
+// claims returns the PVCs in the ensemble's namespace, by name.
 func (e *Ensemble) claims(ctx context.Context) (map[string]corev1.PersistentVolumeClaim, error) {
 	var list corev1.PersistentVolumeClaimList
 	if err := e.cluster.Client.List(ctx, &list, client.InNamespace(e.Namespace)); err != nil {

@@ -16,15 +16,14 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-// Settings of the random changes: for how long they are drawn, from which seed,
-// and how long no write may be acknowledged meanwhile.
+// The duration and seed of the run, and the longest allowed write outage.
 var (
 	randomMinutes = setting("E2E_RANDOM_MINUTES", "4", strconv.Atoi)
 	randomSeed    = setting("E2E_RANDOM_SEED", strconv.FormatInt(time.Now().Unix(), 10), strconv.Atoi)
 	randomGap     = setting("E2E_RANDOM_GAP", calm.String(), time.ParseDuration)
 )
 
-// setting reads a variable of the environment.
+// setting parses an environment variable.
 func setting[T any](name, otherwise string, parse func(string) (T, error)) T {
 	value, err := parse(cmp.Or(os.Getenv(name), otherwise))
 	if err != nil {
@@ -40,7 +39,7 @@ const randomTimeout = 8 * time.Minute
 var _ = Describe("Random planned changes", Ordered, Serial, func() {
 	zk := Running("random", Version(between)).Knowing(5, 2)
 
-	It("lose nothing and stop nobody", Label("random"), func(ctx SpecContext) {
+	It("lose no writes and cause no outage", Label("random"), func(ctx SpecContext) {
 		run, from := newRandomRun(zk), time.Now()
 		end := zk.Contend(ctx)
 		run.change(ctx, run.planner.version())
@@ -59,7 +58,7 @@ type randomRun struct {
 	log     *os.File
 }
 
-// newRandomRun begins a log, which is readable while the run is under way.
+// newRandomRun opens a log that can be read during the run.
 func newRandomRun(zk *Ensemble) *randomRun {
 	GinkgoHelper()
 	dir := artifactDir(CurrentSpecReport())
@@ -83,8 +82,7 @@ func (r *randomRun) write(format string, args ...any) {
 	_ = got(fmt.Fprintln(r.log, line))
 }
 
-// change makes a change, sometimes another one while the first is under way, and
-// waits until all is well again. Nobody may have been without an answer for long.
+// change makes one change, or two overlapping ones, waits for a healthy ensemble, and checks the longest write outage.
 func (r *randomRun) change(ctx context.Context, first plannedChange) {
 	GinkgoHelper()
 	from, what, outcome := time.Now(), first.what, "NOT DONE"
@@ -94,7 +92,7 @@ func (r *randomRun) change(ctx context.Context, first plannedChange) {
 			since.LongestGap.Round(10*time.Millisecond), since.LeaderChanges, r.zk.Replaced(from), what, outcome)
 	}()
 	must(first.make(ctx))
-	if !first.alone && r.planner.chance.IntN(5) < 2 {
+	if !first.exclusive && r.planner.chance.IntN(5) < 2 {
 		pause := time.Duration(1+r.planner.chance.IntN(15)) * time.Second
 		Hold(ctx, pause, "writes go on", r.zk.writesLately)
 		second := r.planner.next(true)
@@ -104,7 +102,7 @@ func (r *randomRun) change(ctx context.Context, first plannedChange) {
 	Await(ctx, randomTimeout, "every member is of the newest revision", r.zk.upToDate)
 	r.zk.AwaitHealthy(ctx, randomTimeout)
 	Expect(r.zk.Since(from).LongestGap).To(BeNumerically("<", randomGap), "longest time without a write during: %s", what)
-	// The API server does not keep its log for as long as a run may take.
+	// The audit log may be rotated before the run ends.
 	must(r.zk.readAuditLog(ctx))
 	outcome = "done"
 }

@@ -26,30 +26,28 @@ func commandsOf(page string) []doccommands.Command {
 	return slices.DeleteFunc(got(doccommands.Commands(page, string(text))), func(c doccommands.Command) bool { return c.Inline })
 }
 
-// reader types commands of a page into a shell, and wants the output that the page shows.
-type reader struct {
+// pageRunner runs a page's commands in a shell, and expects the documented output.
+type pageRunner struct {
 	left        []doccommands.Command
 	folder      string
 	environment []string
 }
 
-// newReader works in a namespace and in a folder, whose programs it finds first. The spec fails
-// if one of the commands is never typed.
-func newReader(commands []doccommands.Command, namespace, folder string) *reader {
+// newPageRunner uses a namespace and a working directory, which is also first in PATH. The spec fails unless all commands are run.
+func newPageRunner(commands []doccommands.Command, namespace, folder string) *pageRunner {
 	kubeconfig := filepath.Join(GinkgoT().TempDir(), "kubeconfig")
 	writeKubeconfig(kubeconfig, namespace)
-	r := &reader{commands, folder, append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+folder+string(os.PathListSeparator)+os.Getenv("PATH"))}
+	r := &pageRunner{commands, folder, append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+folder+string(os.PathListSeparator)+os.Getenv("PATH"))}
 	DeferCleanup(func() {
 		if !CurrentSpecReport().Failed() {
-			Expect(r.left).To(BeEmpty(), "commands that were not typed")
+			Expect(r.left).To(BeEmpty(), "commands that were not run")
 		}
 	})
 	return r
 }
 
-// take returns the first command that is left and has some words, and the shell for it. Edits are
-// pairs of what the page has as an example and what is typed in its place.
-func (r *reader) take(ctx context.Context, words string, edits ...string) (doccommands.Command, *exec.Cmd) {
+// take removes the first remaining command that contains words, and prepares its shell. edits are pairs of old and new text.
+func (r *pageRunner) take(ctx context.Context, words string, edits ...string) (doccommands.Command, *exec.Cmd) {
 	GinkgoHelper()
 	at := slices.IndexFunc(r.left, func(c doccommands.Command) bool { return strings.Contains(c.Text, words) })
 	Expect(at).NotTo(Equal(-1), "the page has a command with %q", words)
@@ -61,29 +59,29 @@ func (r *reader) take(ctx context.Context, words string, edits ...string) (docco
 	return c, shell
 }
 
-// types runs a command to its end, and returns what it has printed.
-func (r *reader) types(ctx context.Context, words string, edits ...string) string {
+// runCommand runs a command and returns its output.
+func (r *pageRunner) runCommand(ctx context.Context, words string, edits ...string) string {
 	GinkgoHelper()
 	c, shell := r.take(ctx, words, edits...)
 	out, err := shell.CombinedOutput()
 	logf("$ %s%s", c.Text, clientLog.ReplaceAll(out, nil))
 	Expect(err).NotTo(HaveOccurred(), c.Place())
 	for line := range strings.Lines(c.Output) {
-		Expect(string(out)).To(MatchRegexp(shown(line)), c.Place())
+		Expect(string(out)).To(MatchRegexp(outputPattern(line)), c.Place())
 	}
 	return string(out)
 }
 
-// typesTheRest runs all commands that are left, in their order.
-func (r *reader) typesTheRest(ctx context.Context, edits ...string) {
+// runRemaining runs the remaining commands in order.
+func (r *pageRunner) runRemaining(ctx context.Context, edits ...string) {
 	GinkgoHelper()
 	for len(r.left) > 0 {
-		r.types(ctx, "", edits...)
+		r.runCommand(ctx, "", edits...)
 	}
 }
 
-// watches runs a command that has no end, until it has printed a text.
-func (r *reader) watches(ctx context.Context, words, until string, within time.Duration) {
+// runUntil runs a command that does not exit, until it prints the given text.
+func (r *pageRunner) runUntil(ctx context.Context, words, until string, within time.Duration) {
 	GinkgoHelper()
 	c, shell := r.take(ctx, words)
 	out := gbytes.NewBuffer()
@@ -101,10 +99,10 @@ func (r *reader) watches(ctx context.Context, words, until string, within time.D
 	})
 }
 
-// clientLog are the lines that zkCli.sh logs around its answer.
+// clientLog matches the log lines in the output of zkCli.sh.
 var clientLog = regexp.MustCompile(`(?m)(^\d{4}-.* INFO .*\n)+`)
 
-// shown is the pattern of a line of output in a page. Columns may be wider, and … stands for any text.
-func shown(line string) string {
+// outputPattern converts a documented output line to a regular expression. Columns may be wider, and … matches any text.
+func outputPattern(line string) string {
 	return "(?m)^" + strings.ReplaceAll(strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +"), "…", ".*") + "$"
 }

@@ -19,7 +19,7 @@ var _ = Describe("An ensemble that was recreated from its manifest", Label("arch
 		folder, s3 := buildPlugin(ctx), startS3(ctx)
 		zk := Unwatched(NewNamespace(ctx, "recreated"), "zk", Replicas(1), ArchivedTo(s3.bucket))
 		zk.spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
-		s3.admit(ctx, zk)
+		s3.createSecrets(ctx, zk)
 		must(errors.Join(zk.Create(ctx), zk.startIdleProbe(ctx)))
 		zk.AwaitReady(ctx)
 

@@ -14,28 +14,27 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// policyTimeout is how long the API server may take to heed a new policy.
+// policyTimeout is how long a new admission policy may take to become effective.
 const policyTimeout = time.Minute
 
-// Refusal is a kind of write of the operator that the API server refuses.
+// Refusal selects operator writes for the API server to deny.
 type Refusal struct {
 	Operation       admissionv1.OperationType
 	Group, Resource string // the resource may be a subresource, such as pods/eviction
 	Only            string // the name of the one object; empty for all
 }
 
-// words are what the policy says that refuses it.
-func (r Refusal) words() string {
+// message returns the policy's denial message.
+func (r Refusal) message() string {
 	return strings.ToLower(string(r.Operation)) + " of " + r.Resource + " is refused here"
 }
 
-// policy is a name of few letters, since each refusal quotes it twice.
+// policy returns the policy's name. It is short, because each denial quotes it twice.
 func (r Refusal) policy(namespace string) string {
 	return strings.ToLower(fmt.Sprintf("%s-%.2s-%.4s", namespace, r.Operation, r.Resource))
 }
 
-// Refuse lets the API server refuse writes of the operator in one namespace, by a
-// policy each, and returns what lifts that. It waits until the policies hold.
+// Refuse denies operator writes in a namespace, and waits until the policies are effective. lift removes them.
 func (c *Cluster) Refuse(ctx context.Context, namespace string, refusals ...Refusal) (lift func(context.Context)) {
 	ginkgo.GinkgoHelper()
 	user := c.operatorUser(ctx)
@@ -47,42 +46,40 @@ func (c *Cluster) Refuse(ctx context.Context, namespace string, refusals ...Refu
 			must(client.IgnoreNotFound(admission.ValidatingAdmissionPolicyBindings().Delete(ctx, name, metav1.DeleteOptions{})))
 			must(client.IgnoreNotFound(admission.ValidatingAdmissionPolicies().Delete(ctx, name, metav1.DeleteOptions{})))
 		}
-		logf("the API server refuses no more in %s", namespace)
+		logf("removed the admission policies for %s", namespace)
 	}
 	ginkgo.DeferCleanup(func(ctx ginkgo.SpecContext) { lift(ctx) })
 	for _, r := range refusals {
 		name := r.policy(namespace)
 		names = append(names, name)
-		must(c.addPolicy(ctx, namespace, name, r.by(user, name)))
-		Await(ctx, policyTimeout, name+" holds", func(ctx context.Context) error { return c.holds(ctx, namespace, name, r.words()) })
+		must(c.addPolicy(ctx, namespace, name, r.policyFor(user, name)))
+		Await(ctx, policyTimeout, name+" holds", func(ctx context.Context) error { return c.policyActive(ctx, namespace, name, r.message()) })
 	}
 	return lift
 }
 
-// operatorUser is the name by which the API server knows the operator.
+// operatorUser returns the user name of the operator's service account.
 func (c *Cluster) operatorUser(ctx context.Context) string {
 	ginkgo.GinkgoHelper()
 	pod := got(c.Operator(ctx))
 	return "system:serviceaccount:" + pod.Namespace + ":" + pod.Spec.ServiceAccountName
 }
 
-// holds finds nothing once a policy refuses the ConfigMap that has its name, which
-// nobody but the suite ever asks for.
-func (c *Cluster) holds(ctx context.Context, namespace, policy, words string) error {
-	asked := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: policy}}
-	_, err := c.Kube.CoreV1().ConfigMaps(namespace).Create(ctx, asked, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+// policyActive returns nil once a policy denies its marker ConfigMap, which only this check creates.
+func (c *Cluster) policyActive(ctx context.Context, namespace, policy, message string) error {
+	marker := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: policy}}
+	_, err := c.Kube.CoreV1().ConfigMaps(namespace).Create(ctx, marker, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	if err == nil {
-		return errors.New("it is not heeded yet")
+		return errors.New("the policy is not effective yet")
 	}
-	if !strings.Contains(err.Error(), words) {
+	if !strings.Contains(err.Error(), message) {
 		return err
 	}
 	return nil
 }
 
-// by is what a policy is to refuse: the writes of a user, and the ConfigMap by which
-// the suite finds out whether the policy holds.
-func (r Refusal) by(user, policy string) *admissionv1.ValidatingAdmissionPolicy {
+// policyFor builds a policy that denies a user's writes, and a marker ConfigMap with the policy's name.
+func (r Refusal) policyFor(user, policy string) *admissionv1.ValidatingAdmissionPolicy {
 	resource, _, _ := strings.Cut(r.Resource, "/")
 	refused := fmt.Sprintf("request.userInfo.username == %q && request.resource.resource == %q && request.operation == %q", user, resource, r.Operation)
 	if r.Only != "" {
@@ -99,7 +96,7 @@ func (r Refusal) by(user, policy string) *admissionv1.ValidatingAdmissionPolicy 
 				Name:       "refused",
 				Expression: fmt.Sprintf("request.name == %q || %s", policy, refused),
 			}},
-			Validations: []admissionv1.Validation{{Expression: "false", Message: r.words()}},
+			Validations: []admissionv1.Validation{{Expression: "false", Message: r.message()}},
 		},
 	}
 }

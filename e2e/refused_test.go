@@ -17,12 +17,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-var _ = Describe("An ensemble of whose objects the API server refuses some permanently", Ordered, func() {
+var _ = Describe("An ensemble for which admission denies some writes", Ordered, func() {
 	zk := Watched("refused", LogVolume(), Retention(v1alpha1.RetentionDelete))
 
-	It("forms, is recorded and is repaired all the same, and says who refuses what", Label("refused-writes"), func(ctx SpecContext) {
+	It("still bootstraps, records its members and recovers, and reports the denials", Label("refused-writes"), func(ctx SpecContext) {
 		refusals := []Refusal{
-			{Operation: admissionv1.Create, Resource: "services", Only: zk.Name}, // no member needs that of the clients
+			{Operation: admissionv1.Create, Resource: "services", Only: zk.Name}, // members do not need the client Service
 			{Operation: admissionv1.Create, Group: "policy", Resource: "poddisruptionbudgets"},
 			{Operation: admissionv1.Create, Group: "networking.k8s.io", Resource: "networkpolicies"},
 			{Operation: admissionv1.Update, Resource: "persistentvolumeclaims"},
@@ -30,18 +30,18 @@ var _ = Describe("An ensemble of whose objects the API server refuses some perma
 		lift := cluster.Refuse(ctx, zk.Namespace, refusals...)
 		over := zk.Disturb("refuse writes of the operator")
 		must(zk.Create(ctx))
-		Await(ctx, beginTimeout, "it serves, no blank volume may vote any more, and the members are recorded", func(ctx context.Context) error {
+		Await(ctx, beginTimeout, "it serves, the formation is closed, and the members are recorded", func(ctx context.Context) error {
 			return errors.Join(zk.says(ctx, v1alpha1.ConditionAvailable, "True"), zk.recorded(ctx))
 		})
-		Await(ctx, statusLag, "the status says who refuses what", func(ctx context.Context) error {
-			said := zk.mentions(ctx, "Service "+zk.Name, "PodDisruptionBudget", "NetworkPolicy", "PersistentVolumeClaim")
+		Await(ctx, statusLag, "the status reports the denials", func(ctx context.Context) error {
+			errs := zk.mentions(ctx, "Service "+zk.Name, "PodDisruptionBudget", "NetworkPolicy", "PersistentVolumeClaim")
 			for _, r := range refusals {
-				said = errors.Join(said, zk.mentions(ctx, r.words()))
+				errs = errors.Join(errs, zk.mentions(ctx, r.message()))
 			}
-			return errors.Join(said, zk.isNot(ctx, v1alpha1.ConditionReady))
+			return errors.Join(errs, zk.isNot(ctx, v1alpha1.ConditionReady))
 		})
 
-		// A disk that is lost while another is still blank would be one of two.
+		// Losing a disk while another is still empty would lose the majority.
 		zk.awaitWhole(ctx, beginTimeout)
 		victim := zk.Follower()
 		lost := zk.Disturb("lose volumes", victim)
@@ -59,7 +59,7 @@ var _ = Describe("An ensemble of whose objects the API server refuses some perma
 		over()
 	}, NodeTimeout(10*time.Minute))
 
-	It("waits with a roll while nobody may be evicted, and says why", Label("refused-writes"), func(ctx SpecContext) {
+	It("pauses a rolling update while evictions are denied, and reports why", Label("refused-writes"), func(ctx SpecContext) {
 		zk.AwaitHealthy(ctx, healTimeout)
 		evictions := Refusal{Operation: admissionv1.Create, Resource: "pods/eviction"}
 		lift, pods := cluster.Refuse(ctx, zk.Namespace, evictions), zk.pods(ctx)
@@ -67,18 +67,17 @@ var _ = Describe("An ensemble of whose objects the API server refuses some perma
 			if err := zk.Change(ctx, CPU("60m")); err != nil {
 				return err
 			}
-			Await(ctx, time.Minute, "the status says who refuses what", func(ctx context.Context) error {
-				return errors.Join(zk.mentions(ctx, "Pod "+zk.Name, evictions.words()), zk.isNot(ctx, v1alpha1.ConditionReady))
+			Await(ctx, time.Minute, "the status reports the denial", func(ctx context.Context) error {
+				return errors.Join(zk.mentions(ctx, "Pod "+zk.Name, evictions.message()), zk.isNot(ctx, v1alpha1.ConditionReady))
 			})
-			Hold(ctx, 15*time.Second, "no Pod is taken in another way", zk.allUntouched(pods))
+			Hold(ctx, 15*time.Second, "no Pod is deleted instead", zk.allUntouched(pods))
 			lift(ctx)
 			return nil
 		})
 	}, NodeTimeout(8*time.Minute))
 })
 
-// recorded finds nothing when the formation is closed and the record of the members
-// names all of them.
+// recorded returns nil if the formation is closed and the members record is complete.
 func (e *Ensemble) recorded(ctx context.Context) error {
 	records := e.cluster.Kube.CoreV1().ConfigMaps(e.Namespace)
 	formation, err := records.Get(ctx, e.Name+"-formation", metav1.GetOptions{})
@@ -102,8 +101,7 @@ func (e *Ensemble) recorded(ctx context.Context) error {
 	return nil
 }
 
-// awaitWhole waits until every member serves and is in sync, by what the watcher
-// sees from now on, whatever the status says.
+// awaitWhole waits until the watcher sees every member serving and in sync. It ignores the status and earlier observations.
 func (e *Ensemble) awaitWhole(ctx context.Context, within time.Duration) {
 	GinkgoHelper()
 	from := time.Now()

@@ -20,9 +20,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-var _ = Describe("Releases of the chart for a namespace each", Serial, func() {
-	It("work side by side, and one comes back under another name and is upgraded", Label("namespaced-install", "operators"), func(ctx SpecContext) {
-		values := cluster.valuesBeside(ctx)
+var _ = Describe("Namespace-scoped chart releases", Serial, func() {
+	It("run side by side, and can be reinstalled under another name and upgraded", Label("namespaced-install", "operators"), func(ctx SpecContext) {
+		values := cluster.secondReleaseFlags(ctx)
 		// The first operator watches all namespaces, and would do the work of these.
 		DeferCleanup(func(ctx SpecContext) {
 			cluster.scaleOperator(ctx, 1)
@@ -41,12 +41,12 @@ var _ = Describe("Releases of the chart for a namespace each", Serial, func() {
 		must(zk.Create(ctx))
 		helm(ctx, "test", "right", "--namespace", home)
 		zk.AwaitReady(ctx)
-		must(zk.keptBy(home, "left")(ctx))
+		must(zk.managedBy(home, "left")(ctx))
 		before := zk.pods(ctx)
 
 		helm(ctx, "uninstall", "left", "--namespace", home, "--wait")
 		install("renamed", chartWith("revisionHistoryLimit: 10", "revisionHistoryLimit: 3"), "watchNamespaces={"+left+"},takeOver=true,fullnameOverride=renamed")
-		Await(ctx, time.Minute, "the release of another name keeps the ensemble", zk.keptBy(home, "renamed"))
+		Await(ctx, time.Minute, "the renamed release manages the ensemble", zk.managedBy(home, "renamed"))
 
 		helm(ctx, "upgrade", "renamed", chartFolder(), "--namespace", home, "--wait", "--reset-then-reuse-values", "--set", "takeOver=false")
 		operator := &appsv1.Deployment{}
@@ -54,7 +54,7 @@ var _ = Describe("Releases of the chart for a namespace each", Serial, func() {
 		Expect(operator.Spec.Template.Spec.Containers[0].Args).To(ContainElements("--watch-namespaces="+left, takeOverFlag+"false"), "values that were set")
 		Expect(operator.Spec.RevisionHistoryLimit).To(HaveValue(BeEquivalentTo(10)), "a default of the new chart")
 		must(zk.Change(ctx, Retention(v1alpha1.RetentionDelete)))
-		Await(ctx, operatorTimeout, "the upgraded operator has answered a change", func(ctx context.Context) error {
+		Await(ctx, operatorTimeout, "the upgraded operator has reconciled a change", func(ctx context.Context) error {
 			return zk.says(ctx, v1alpha1.ConditionReady, "True")
 		})
 		must(zk.allUntouched(before)(ctx))

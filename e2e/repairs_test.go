@@ -23,10 +23,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnFailure, func() {
+var _ = Describe("An ensemble whose objects are changed externally", Ordered, ContinueOnFailure, func() {
 	zk := Running("meddled").Knowing(5, 0)
 
-	It("is repaired when objects are deleted, and nobody is restarted", Label("repair"), func(ctx SpecContext) {
+	It("recreates deleted objects without restarts", Label("repair"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		for _, list := range []client.ObjectList{
 			&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{},
@@ -37,10 +37,10 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		must(zk.allUntouched(before)(ctx))
 	}, NodeTimeout(3*time.Minute))
 
-	It("is undone when it is kubectl scale statefulset", Label("repair", "scale"), func(ctx SpecContext) {
+	It("reverts kubectl scale statefulset", Label("repair", "scale"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
 		must(zk.scaleStatefulSet(ctx, 5))
-		Await(ctx, 2*time.Minute, "the Pods that nobody asked for were there and go", func(ctx context.Context) error {
+		Await(ctx, 2*time.Minute, "the extra Pods have appeared and are being removed", func(ctx context.Context) error {
 			return errors.Join(zk.appeared(zk.Member(4)), zk.podsReady(ctx))
 		})
 		zk.AwaitHealthy(ctx, healTimeout)
@@ -58,7 +58,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		zk.expectCommitted(ctx)
 	}, NodeTimeout(6*time.Minute))
 
-	It("is repaired when the StatefulSet is deleted without its Pods, and nobody is restarted", Label("repair"), func(ctx SpecContext) {
+	It("adopts the Pods of a deleted StatefulSet without restarts", Label("repair"), func(ctx SpecContext) {
 		before, set := zk.pods(ctx), got(zk.StatefulSet(ctx))
 		must(zk.cluster.Client.Delete(ctx, set, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 		zk.awaitNewStatefulSet(ctx, set.UID)
@@ -69,7 +69,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		}
 	}, NodeTimeout(3*time.Minute))
 
-	It("costs no data when the StatefulSet is deleted with its Pods", Label("repair"), func(ctx SpecContext) {
+	It("loses no data when the StatefulSet is deleted with its Pods", Label("repair"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/meddled", "kept"))
 		set, claims := got(zk.StatefulSet(ctx)), zk.claimUIDs(ctx)
 		over := zk.Disturb("delete the StatefulSet and its Pods", zk.Ordinals()...)
@@ -91,7 +91,7 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		}
 	}, NodeTimeout(6*time.Minute))
 
-	It("costs nothing when Pods are deleted one after another", Label("repair"), func(ctx SpecContext) {
+	It("tolerates the deletion of one Pod after another", Label("repair"), func(ctx SpecContext) {
 		for _, ordinal := range zk.Ordinals() {
 			before := got(zk.Pod(ctx, ordinal))
 			must(zk.DeletePod(ctx, ordinal))
@@ -100,9 +100,8 @@ var _ = Describe("What others do to an ensemble's objects", Ordered, ContinueOnF
 		}
 	}, NodeTimeout(5*time.Minute))
 
-	// It comes last: what kubectl writes into the template would go with the
-	// StatefulSet, and without it the template is another one.
-	It("is done by our order when it is kubectl rollout restart", Label("repair", "rollout"), func(ctx SpecContext) {
+	// This spec must be last: deleting the StatefulSet would drop kubectl's annotation, and so change the template.
+	It("performs kubectl rollout restart in the operator's order", Label("repair", "rollout"), func(ctx SpecContext) {
 		at := time.Now().Format(time.RFC3339)
 		zk.expectRoll(ctx, func() error { return zk.rolloutRestart(ctx, at) })
 		for _, pod := range zk.pods(ctx) {
@@ -141,7 +140,7 @@ func (e *Ensemble) awaitNewStatefulSet(ctx context.Context, old types.UID) {
 	})
 }
 
-// appeared finds nothing once a Pod of that name was seen.
+// appeared returns nil once a Pod of that name was seen.
 func (e *Ensemble) appeared(pod string) error {
 	for _, entry := range e.Log.Entries() {
 		if entry.Kind == history.Pod && entry.Member == pod {
@@ -151,14 +150,13 @@ func (e *Ensemble) appeared(pod string) error {
 	return fmt.Errorf("%s was not seen yet", pod)
 }
 
-// deleteAll deletes all objects of a kind that belong to the ensemble, one
-// after another, and waits for each to be there again.
+// deleteAll deletes the ensemble's objects of a kind one at a time, and waits for each to be recreated.
 func (e *Ensemble) deleteAll(ctx context.Context, list client.ObjectList) {
 	GinkgoHelper()
 	must(e.list(ctx, list))
 	items := got(meta.ExtractList(list))
 	Expect(items).NotTo(BeEmpty(), "there is nothing to delete")
-	// Without the Services the members' names are gone for a moment.
+	// Deleting the Services briefly removes the members' DNS records.
 	over := e.Disturb("delete objects", e.Ordinals()...)
 	for _, item := range items {
 		object, ok := item.(client.Object)

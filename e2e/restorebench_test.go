@@ -25,14 +25,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
 )
 
-// A benchmark, and no promise: it is declared only where ZK_ARCHIVE_MB is the size of a tree.
-// docs/benchmarks.md has what it measured.
+// This benchmark runs only if ZK_ARCHIVE_MB sets the tree size. Its results are in docs/benchmarks.md.
 var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 	megabytes := setting("ZK_ARCHIVE_MB", "0", strconv.Atoi)
 	if megabytes == 0 {
 		return
 	}
-	It("is measured in three ways, which take turns", func(ctx SpecContext) {
+	It("is measured for three alternating methods", func(ctx SpecContext) {
 		folder, s3, roomy := buildPlugin(ctx), startS3(ctx), sizedFor(megabytes)
 		zk := Unwatched(NewNamespace(ctx, "measured"), "zk", roomy, ArchivedTo(s3.bucket))
 		zk.spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
@@ -41,7 +40,7 @@ var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 		must(cluster.ExecTo(ctx, zk.Namespace, probePod, probePod, nil, io.Discard, probePath, "fill", zk.clientOf("zk-0"), strconv.Itoa(megabytes)))
 		file := filepath.Join(folder, "zk.tar.gz")
 		zk.plugin(ctx, folder, "", "backup", zk.Name, "--output", file)
-		s3.admit(ctx, zk) // only now, so that the archiver does not slow down the writes above
+		s3.createSecrets(ctx, zk) // only now, so that the archiver does not slow down the writes above
 		zk.kubectl(ctx, "kubectl delete pod -l "+v1alpha1.LabelComponent+"="+v1alpha1.ComponentArchiver)
 
 		times := gmeasure.NewExperiment(fmt.Sprintf("a tree of %d MB", megabytes))
@@ -87,7 +86,7 @@ var _ = Describe("The time of a restore", Serial, Label("bench", "s3"), func() {
 			plain.awaitNoNamespace(ctx)
 
 			next := Unwatched(NewNamespace(ctx, "restored"), "next", roomy, FromArchive(s3.bucket, zk, 0))
-			s3.admit(ctx, next)
+			s3.createSecrets(ctx, next)
 			measure("a new ensemble from the bucket", func() {
 				must(next.Create(ctx))
 				next.kubectl(ctx, "kubectl wait --for=condition=Ready --timeout=15m zke/next")
@@ -133,7 +132,7 @@ func (e *Ensemble) recordJob(ctx context.Context, to *gmeasure.Experiment, compo
 	}
 }
 
-// allHold asks the servers of any ensemble, through the probe's Pod, whether they serve a tree of some size.
+// allHold checks from the probe's Pod that all hosts serve a tree of the given size.
 func (e *Ensemble) allHold(ctx context.Context, megabytes int, hosts []string) error {
 	for _, host := range hosts {
 		answer, err := cluster.Exec(ctx, e.Namespace, probePod, probePod, nil, "bash", "-c", "exec 3<>/dev/tcp/"+host+"./2181 && echo mntr >&3 && cat <&3")

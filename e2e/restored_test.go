@@ -17,10 +17,10 @@ import (
 var _ = Describe("The objects of a namespace that were restored from a backup", Ordered, ContinueOnFailure, func() {
 	zk := Running("restored")
 
-	It("are adopted, and the data is back, when they come before the resource", Label("restored-objects"), func(ctx SpecContext) {
+	It("are adopted with their data if they are restored before the ensemble", Label("restored-objects"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/before", "kept"))
 		saved, over := zk.saveAndDelete(ctx)
-		open(saved) // as if it had been saved while the ensemble formed
+		reopenFormation(saved) // as if it had been saved while the ensemble formed
 		must(zk.Restore(ctx, saved))
 		Await(ctx, time.Minute, "the restored StatefulSet has started its Pods", func(ctx context.Context) error {
 			if n := len(zk.pods(ctx)); n != 3 {
@@ -40,7 +40,7 @@ var _ = Describe("The objects of a namespace that were restored from a backup", 
 		}
 	}, NodeTimeout(8*time.Minute))
 
-	It("do no harm when they come after the resource", Label("restored-objects"), func(ctx SpecContext) {
+	It("are harmless if they are restored after the ensemble", Label("restored-objects"), func(ctx SpecContext) {
 		written := got(zk.CreateZnode(ctx, 0, "/after", "kept"))
 		saved, over := zk.saveAndDelete(ctx)
 		must(zk.Create(ctx))
@@ -54,9 +54,7 @@ var _ = Describe("The objects of a namespace that were restored from a backup", 
 	}, NodeTimeout(8*time.Minute))
 })
 
-// saveAndDelete saves the ensemble's objects, and deletes the resource and what goes
-// with it. The volumes stay. It returns as well what records that the members are
-// back.
+// saveAndDelete saves the ensemble's objects and deletes the ensemble, keeping its volumes. Call over when the members are back.
 func (e *Ensemble) saveAndDelete(ctx SpecContext) (saved []client.Object, over func()) {
 	GinkgoHelper()
 	saved = got(e.Save(ctx))
@@ -68,9 +66,8 @@ func (e *Ensemble) saveAndDelete(ctx SpecContext) (saved []client.Object, over f
 	return saved, over
 }
 
-// open makes the formation record among some objects one that lets blank volumes
-// vote.
-func open(saved []client.Object) {
+// reopenFormation edits the saved formation record to allow members with empty volumes to vote.
+func reopenFormation(saved []client.Object) {
 	GinkgoHelper()
 	for _, o := range saved {
 		if record, ok := o.(*corev1.ConfigMap); ok && record.Data["state"] == "closed" {
@@ -81,7 +78,7 @@ func open(saved []client.Object) {
 	Fail("no closed formation record was saved")
 }
 
-// recordClosed finds nothing when the formation record lets no blank volume vote.
+// recordClosed returns nil if the formation record is closed.
 func (e *Ensemble) recordClosed(ctx context.Context) error {
 	record := &corev1.ConfigMap{}
 	err := e.cluster.Client.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: e.Name + "-formation"}, record)

@@ -18,8 +18,8 @@ import (
 
 const rollTimeout = 4 * time.Minute
 
-// nowhere is an image that no node has and no registry provides.
-const nowhere = "registry.invalid/zookeeper:none"
+// missingImage cannot be pulled.
+const missingImage = "registry.invalid/zookeeper:none"
 
 var _ = Describe("A rolling update", Ordered, ContinueOnFailure, func() {
 	zk := Running("rolling", Updating(v1alpha1.Update{ProgressDeadlineSeconds: 30}))
@@ -34,16 +34,16 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, func() {
 		Expect(got(zk.Get(ctx)).Status.UpdatedReplicas).To(BeEquivalentTo(3))
 	}, NodeTimeout(rollTimeout))
 
-	It("is rolled back by putting the spec back", Label("rollback", "rollout"), func(ctx SpecContext) {
-		must(zk.Change(ctx, CPU("60m"))) // which is no change after the spec before
+	It("is rolled back by reverting the spec", Label("rollback", "rollout"), func(ctx SpecContext) {
+		must(zk.Change(ctx, CPU("60m"))) // a no-op if the previous spec ran
 		zk.AwaitHealthy(ctx, rollTimeout)
 		zk.expectRoll(ctx, func() error { return zk.Change(ctx, CPU("50m")) })
 		Expect(got(zk.Get(ctx)).Status.UpdateRevision).To(Equal(first), "the revision is the old one again")
 	}, NodeTimeout(2*rollTimeout))
 
-	It("stops at the first member that does not come up, and heals when the spec is put back", Label("rollback", "rollout"), func(ctx SpecContext) {
+	It("stops at the first member that fails to start, and recovers when the spec is reverted", Label("rollback", "rollout"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
-		must(zk.Change(ctx, Image(nowhere)))
+		must(zk.Change(ctx, Image(missingImage)))
 		Await(ctx, 2*time.Minute, "the update is stalled", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonProgressDeadlineExceeded)
 		})
@@ -56,11 +56,11 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, func() {
 
 		must(zk.Change(ctx, Image("")))
 		zk.AwaitHealthy(ctx, 2*time.Minute)
-		Expect(zk.Replaced(from)).To(HaveEach(victims[0]), "nobody else was replaced")
+		Expect(zk.Replaced(from)).To(HaveEach(victims[0]), "no other member was replaced")
 		Expect(zk.Since(from).LeaderChanges).To(BeZero(), "leader changes")
 	}, NodeTimeout(6*time.Minute))
 
-	It("cannot be had by a client: nobody else reconfigures", Label("reconfig-acl", "security"), gate, func(ctx SpecContext) {
+	It("leaves clients unable to reconfigure the ensemble", Label("reconfig-acl", "security"), gate, func(ctx SpecContext) {
 		before, known := zk.Log.Config()
 		Expect(known).To(BeTrue())
 		for _, attempt := range got(zk.Trespass(ctx, zk.Follower(), zk.Leader())) {
@@ -72,8 +72,7 @@ var _ = Describe("A rolling update", Ordered, ContinueOnFailure, func() {
 	}, NodeTimeout(time.Minute))
 })
 
-// expectRoll makes a change that is to replace every member once, and waits
-// until it has: followers first, the leader last, with one leader change.
+// expectRoll makes a change and expects each member to be replaced once, the leader last, with one leader change.
 func (e *Ensemble) expectRoll(ctx context.Context, change func() error) {
 	GinkgoHelper()
 	leader, from := e.Member(e.Leader()), time.Now()
@@ -89,8 +88,7 @@ func (e *Ensemble) expectRoll(ctx context.Context, change func() error) {
 	AddReportEntry("roll", summary.String(), ReportEntryVisibilityAlways)
 }
 
-// AwaitRolled waits until every member was replaced since a moment and all is
-// well again.
+// AwaitRolled waits until every member has been replaced since from, and the ensemble is healthy.
 func (e *Ensemble) AwaitRolled(ctx context.Context, from time.Time) {
 	GinkgoHelper()
 	Await(ctx, 3*time.Minute, "every member has a new Pod", func(context.Context) error {
@@ -114,7 +112,7 @@ func named(pods []corev1.Pod, name string) *corev1.Pod {
 	return &pods[i]
 }
 
-// revisionsAre finds nothing while so many members run the newest revision.
+// revisionsAre returns nil if the given number of members run the newest revision.
 func (e *Ensemble) revisionsAre(ctx context.Context, newest int) error {
 	live, err := e.Get(ctx)
 	if err != nil {

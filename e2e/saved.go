@@ -16,9 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Save returns the objects that belong to the ensemble, the claims excepted, as a
-// backup of a namespace keeps them: without what is true of one life only. They are in
-// the order in which tools restore them.
+// Save returns the ensemble's objects, except PVCs, like a namespace backup: without server-assigned fields, and in restore order.
 func (e *Ensemble) Save(ctx context.Context) ([]client.Object, error) {
 	var saved []client.Object
 	for _, list := range []client.ObjectList{
@@ -44,7 +42,7 @@ func (e *Ensemble) Save(ctx context.Context) ([]client.Object, error) {
 	return saved, nil
 }
 
-// strip removes what means nothing once an object is made anew.
+// strip removes the fields that are invalid on a recreated object.
 func strip(o client.Object) {
 	o.SetUID("")
 	o.SetResourceVersion("")
@@ -56,7 +54,7 @@ func strip(o client.Object) {
 	}
 }
 
-// Restore creates saved objects. Those that are there already are left as they are.
+// Restore creates the saved objects that do not exist.
 func (e *Ensemble) Restore(ctx context.Context, saved []client.Object) error {
 	var failed []error
 	for _, o := range saved {
@@ -68,7 +66,7 @@ func (e *Ensemble) Restore(ctx context.Context, saved []client.Object) error {
 	return errors.Join(failed...)
 }
 
-// goneAll finds nothing once none of some saved objects exists.
+// goneAll returns a check that none of the saved objects exists.
 func (e *Ensemble) goneAll(saved []client.Object) func(context.Context) error {
 	return func(ctx context.Context) error {
 		for _, o := range saved {
@@ -84,7 +82,7 @@ func (e *Ensemble) goneAll(saved []client.Object) func(context.Context) error {
 	}
 }
 
-// adoptedAll finds nothing once each of some saved objects belongs to the ensemble.
+// adoptedAll returns a check that the ensemble owns all saved objects.
 func (e *Ensemble) adoptedAll(saved []client.Object) func(context.Context) error {
 	return func(ctx context.Context) error {
 		owner, err := e.Get(ctx)

@@ -55,7 +55,7 @@ var _ = Describe("Scaling", Ordered, ContinueOnFailure, gate, func() {
 	}, NodeTimeout(2*scaleTimeout))
 })
 
-var _ = Describe("The size of an ensemble that forms", Ordered, func() {
+var _ = Describe("The size of a bootstrapping ensemble", Ordered, func() {
 	zk := Watched("forming").Knowing(5, 0)
 
 	It("can be changed before it was ever Ready", Label("scale"), func(ctx SpecContext) {
@@ -74,7 +74,7 @@ var _ = Describe("The size of an ensemble that forms", Ordered, func() {
 var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, func() {
 	zk := Running("sizes", Replicas(5)).Knowing(7, 0)
 
-	It("can be changed in the middle of a roll", Label("scale", "rollout"), func(ctx SpecContext) {
+	It("can be changed during a rolling update", Label("scale", "rollout"), func(ctx SpecContext) {
 		from, before := time.Now(), zk.Members()
 		must(zk.Change(ctx, CPU("60m")))
 		Await(ctx, 2*time.Minute, "the second member goes", zk.wentAway(from, 2))
@@ -98,7 +98,7 @@ var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, func() {
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(4*scaleTimeout))
 
-	It("can be changed although the super user was lost, once the leader knows the new one", Label("scale", "reconfig-acl"), func(ctx SpecContext) {
+	It("can be changed after the superuser Secret is lost, once the leader has the new credentials", Label("scale", "reconfig-acl"), func(ctx SpecContext) {
 		from, before := time.Now(), zk.Members()
 		superuser := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: zk.Name + "-superuser", Namespace: zk.Namespace}}
 		must(zk.cluster.Client.Delete(ctx, superuser))
@@ -106,14 +106,14 @@ var _ = Describe("Sizes up to seven", Ordered, ContinueOnFailure, func() {
 		zk.AwaitHealthy(ctx, scaleTimeout)
 		zk.expectCommitted(ctx)
 		replaced := zk.Replaced(from)
-		Expect(replaced[:min(len(before), len(replaced))]).To(ConsistOf(before), "who was replaced first, in %v", replaced)
+		Expect(replaced[:min(len(before), len(replaced))]).To(ConsistOf(before), "members that were replaced first, in %v", replaced)
 	}, NodeTimeout(2*scaleTimeout))
 })
 
-var _ = Describe("Volumes of members that left", Ordered, ContinueOnFailure, func() {
+var _ = Describe("Volumes of removed members", Ordered, ContinueOnFailure, func() {
 	zk := Running("returning")
 
-	It("are no danger when they come back while the only voter restarts", Label("scale"), func(ctx SpecContext) {
+	It("are safe to reuse while the only voter restarts", Label("scale"), func(ctx SpecContext) {
 		must(zk.Change(ctx, Replicas(1)))
 		zk.AwaitHealthy(ctx, scaleTimeout)
 		survivor := got(zk.Pod(ctx, 0))
@@ -140,8 +140,7 @@ var _ = Describe("Volumes of members that left", Ordered, ContinueOnFailure, fun
 	}, NodeTimeout(3*scaleTimeout))
 })
 
-// expectCommitted checks that every member itself knows exactly the members
-// that the spec asks for.
+// expectCommitted checks that each member's own configuration lists exactly the specified members.
 func (e *Ensemble) expectCommitted(ctx context.Context) {
 	GinkgoHelper()
 	want, _ := e.Log.Config()
@@ -161,8 +160,7 @@ func (e *Ensemble) expectWritesWentOn(from time.Time) {
 	AddReportEntry("since", summary.String(), ReportEntryVisibilityAlways)
 }
 
-// departed finds nothing when exactly those of the members' data claims that
-// are said to be are marked as left behind.
+// departed returns nil if the members' data PVCs are marked as departed exactly as in want.
 func (e *Ensemble) departed(ctx context.Context, want map[int]bool) error {
 	claims, err := e.claims(ctx)
 	if err != nil {
@@ -191,7 +189,7 @@ func (e *Ensemble) claimUIDs(ctx context.Context) map[string]types.UID {
 var _ = Describe("Retention", Ordered, func() {
 	zk := Running("retention", LogVolume())
 
-	It("keeps the volumes of who left by default, and deletes them when asked to", Label("retention", "storage"), func(ctx SpecContext) {
+	It("keeps the volumes of removed members by default, and deletes them on request", Label("retention", "storage"), func(ctx SpecContext) {
 		all := zk.claimUIDs(ctx)
 		Expect(all).To(HaveLen(6), "claims of three members with two volumes each")
 		must(zk.Change(ctx, Replicas(1)))
@@ -207,7 +205,7 @@ var _ = Describe("Retention", Ordered, func() {
 	}, NodeTimeout(2*scaleTimeout))
 
 	It("keeps the volumes of a deleted ensemble by default", Label("retention", "storage"), func(ctx SpecContext) {
-		// Nobody watches any more: this is about a deleted ensemble of its own.
+		// This spec deletes a separate ensemble, without a probe.
 		zk.spec.Storage.Retention, zk.spec.Replicas = "", 1
 		must(zk.Create(ctx))
 		zk.AwaitReady(ctx)
@@ -228,7 +226,7 @@ var _ = Describe("Retention", Ordered, func() {
 	}, NodeTimeout(scaleTimeout))
 })
 
-// awaitClaims waits until no other claims than those are left.
+// awaitClaims waits until exactly the named PVCs remain.
 func (e *Ensemble) awaitClaims(ctx context.Context, want ...string) {
 	GinkgoHelper()
 	Await(ctx, 2*time.Minute, fmt.Sprintf("the claims that are left are %v", want), func(ctx context.Context) error {

@@ -28,12 +28,12 @@ var _ = Describe("An invalid certificate Secret", Ordered, Label("tls", "secrets
 	var company *certs.Authority
 
 	// certify stores a certificate for 30 days, with an intermediate CA of the given lifetime.
-	certify := func(ctx context.Context, life time.Duration) {
+	certify := func(ctx context.Context, validity time.Duration) {
 		GinkgoHelper()
-		issuing := got(company.Intermediate("issuing", life))
+		issuing := got(company.Intermediate("issuing", validity))
 		pair := got(issuing.Issue("zookeeper", 30*24*time.Hour, zk.hosts()...))
 		pair.Certificate = slices.Concat(pair.Certificate, issuing.PEM)
-		must(zk.keepCertificate(ctx, pair))
+		must(zk.storeCertificate(ctx, pair))
 	}
 	connect := func(ctx context.Context, ordinal int) error {
 		_, err := zk.Securely(ctx, ordinal, history.Credentials{Authority: company.PEM}, "/everybodys", "all")
@@ -41,7 +41,7 @@ var _ = Describe("An invalid certificate Secret", Ordered, Label("tls", "secrets
 	}
 
 	BeforeAll(func(ctx SpecContext) {
-		company = zk.trust(ctx)
+		company = zk.createCA(ctx)
 		certify(ctx, 2*time.Hour)
 		must(zk.Create(ctx))
 		zk.AwaitHealthy(ctx, beginTimeout)
@@ -65,11 +65,11 @@ var _ = Describe("An invalid certificate Secret", Ordered, Label("tls", "secrets
 
 		certify(ctx, 2*time.Hour)
 		zk.refreshSecretMounts(ctx)
-		zk.AwaitHealthy(ctx, mountedWithin)
+		zk.AwaitHealthy(ctx, reloadTimeout)
 		over()
 		must(connect(ctx, first))
 		must(zk.allUntouched(before, zk.Member(first))(ctx))
-	}, NodeTimeout(3*mountedWithin))
+	}, NodeTimeout(3*reloadTimeout))
 
 	It("is named and not loaded if an intermediate CA has expired", func(ctx SpecContext) {
 		before, over := zk.pods(ctx), zk.Disturb("store an expired chain")
@@ -84,16 +84,16 @@ var _ = Describe("An invalid certificate Secret", Ordered, Label("tls", "secrets
 
 		certify(ctx, 2*time.Hour)
 		zk.refreshSecretMounts(ctx)
-		zk.AwaitHealthy(ctx, mountedWithin)
+		zk.AwaitHealthy(ctx, reloadTimeout)
 		over()
 		must(zk.allUntouched(before)(ctx))
-	}, NodeTimeout(2*mountedWithin))
+	}, NodeTimeout(2*reloadTimeout))
 })
 
 // awaitCertificateInvalid waits for the reason CertificateInvalid, with a message that has all phrases.
 func (e *Ensemble) awaitCertificateInvalid(ctx context.Context, phrases ...string) {
 	GinkgoHelper()
-	Await(ctx, mountedWithin, "the status names the problem", func(ctx context.Context) error {
+	Await(ctx, reloadTimeout, "the status names the problem", func(ctx context.Context) error {
 		live, err := e.Get(ctx)
 		if err != nil {
 			return err

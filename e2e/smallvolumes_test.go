@@ -49,7 +49,7 @@ var _ = Describe("Volumes of 200 MiB", Ordered, Serial, Label("failures", "small
 			written += count * size
 			must(zk.allUntouched(before)(ctx))
 		}
-		zk.expectCalm(from)
+		zk.expectAlwaysReady(from)
 		zk.expectWritesWentOn(from)
 		Expect(zk.hasWarningEvent(ctx, v1alpha1.ReasonDiskPressure, "")).NotTo(Succeed(), "a small tree needs no warning")
 		over()

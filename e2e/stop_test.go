@@ -41,7 +41,7 @@ var _ = Describe("A stopped ensemble", Ordered, ContinueOnFailure, func() {
 	}, NodeTimeout(2*scaleTimeout))
 
 	for _, sizes := range []struct{ before, after int32 }{{3, 5}, {5, 3}} {
-		It(fmt.Sprintf("of %d comes back with its data and its members first, and then has %d", sizes.before, sizes.after),
+		It(fmt.Sprintf("of %d restarts with its data and membership, and then scales to %d", sizes.before, sizes.after),
 			Label("stop"), func(ctx SpecContext) {
 				written := got(zk.CreateZnode(ctx, 0, fmt.Sprintf("/stopped-%d", sizes.before), "kept"))
 				recorded, claims := zk.Members(), zk.claimUIDs(ctx)

@@ -18,15 +18,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-// evictionForgotten is for how long Kubernetes keeps the room in a disruption
-// budget for an eviction that was cut off after the budget had allowed it, as
-// when the operator is killed at that moment.
-const evictionForgotten = 2 * time.Minute
+// evictionExpiry is how long a PDB counts an admitted eviction that was interrupted, as when the operator is killed.
+const evictionExpiry = 2 * time.Minute
 
 var _ = Describe("An operator that is killed", Ordered, ContinueOnFailure, Serial, func() {
 	zk := Running("killed").Knowing(5, 0)
 
-	It("in a roll is followed by one that finishes it", Label("operator-restart", "rollout"), func(ctx SpecContext) {
+	It("during a rolling update finishes it after restarting", Label("operator-restart", "rollout"), func(ctx SpecContext) {
 		over := zk.DisturbOperator("kill the operator again and again")
 		from := time.Now()
 		must(zk.Change(ctx, CPU("60m")))
@@ -36,7 +34,7 @@ var _ = Describe("An operator that is killed", Ordered, ContinueOnFailure, Seria
 			{"the second member goes", zk.wentAway(from, 2)},
 			{"the leader goes", zk.wentAway(from, 3)},
 		} {
-			Await(ctx, evictionForgotten+2*time.Minute, moment.what, moment.come)
+			Await(ctx, evictionExpiry+2*time.Minute, moment.what, moment.come)
 			zk.cluster.KillOperator(ctx)
 		}
 		zk.cluster.AwaitOperator(ctx)
@@ -46,7 +44,7 @@ var _ = Describe("An operator that is killed", Ordered, ContinueOnFailure, Seria
 		Expect(zk.Since(from).LeaderChanges).To(Equal(1), "leader changes")
 	}, NodeTimeout(15*time.Minute))
 
-	It("in a scale is followed by one that finishes it", Label("operator-restart", "scale"), func(ctx SpecContext) {
+	It("during scaling finishes it after restarting", Label("operator-restart", "scale"), func(ctx SpecContext) {
 		over := zk.DisturbOperator("kill the operator again and again")
 		from := time.Now()
 		for _, scale := range []struct {
@@ -77,7 +75,7 @@ type moment struct {
 	come func(context.Context) error
 }
 
-// wentAway finds nothing once so many members were taken away since a moment.
+// wentAway returns a check that n members have been taken down since from.
 func (e *Ensemble) wentAway(from time.Time, n int) func(context.Context) error {
 	return func(context.Context) error {
 		gone := map[string]bool{}
@@ -123,7 +121,7 @@ func (e *Ensemble) joinerRuns(ctx context.Context) error {
 var _ = Describe("An operator that is cut off from the members", Ordered, Serial, func() {
 	zk := Running("muted")
 
-	It("does nothing and says that it does not know", Label("partition"), func(ctx SpecContext) {
+	It("takes no action and reports an unknown status", Label("partition"), func(ctx SpecContext) {
 		operator, before := got(zk.cluster.Operator(ctx)), zk.pods(ctx)
 		ports := []string{
 			operator.Status.PodIP, strconv.Itoa(int(v1alpha1.ClientPort)), strconv.Itoa(int(v1alpha1.AgentPort)),
@@ -158,8 +156,7 @@ var _ = Describe("An operator that is upgraded", Ordered, Serial, func() {
 	zk := Running("upgraded")
 
 	It("restarts no Pod until the Pods change for another reason", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
-		// The same programs under another name: to Kubernetes and to the operator
-		// this is another image.
+		// A new tag for the same binaries counts as a new image.
 		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-upgrade"})))
 		before := zk.pods(ctx)
 		agent := agentImage(&before[0])
@@ -191,10 +188,10 @@ var _ = Describe("An operator that is upgraded", Ordered, Serial, func() {
 		Hold(ctx, 30*time.Second, "no Pod is restarted", zk.allUntouched(after))
 	}, NodeTimeout(10*time.Minute))
 
-	It("replaces only the failed member when a bad spec of before is put back", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
+	It("replaces only the failed member when an earlier bad spec is reverted", Label("operator-upgrade", "upgrade"), func(ctx SpecContext) {
 		next := strings.TrimSpace(got(script(ctx, "image.sh", []string{"VERSION=e2e-held"})))
 		before := zk.pods(ctx)
-		failed := zk.breakOne(ctx, Image(nowhere))
+		failed := zk.breakOne(ctx, Image(missingImage))
 
 		over := zk.DisturbOperator("upgrade the operator")
 		old := zk.cluster.InstallOperator(ctx, next)
@@ -207,7 +204,7 @@ var _ = Describe("An operator that is upgraded", Ordered, Serial, func() {
 	}, NodeTimeout(8*time.Minute))
 })
 
-// agentImage is the image that brings the agent into a member's Pod.
+// agentImage returns the image that provides a Pod's agent.
 func agentImage(pod *corev1.Pod) string {
 	for _, container := range pod.Spec.InitContainers {
 		return container.Image

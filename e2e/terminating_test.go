@@ -17,10 +17,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
-var _ = Describe("Volume claims that are being deleted", Ordered, func() {
+var _ = Describe("Terminating PVCs", Ordered, func() {
 	zk := Running("doomed")
 
-	It("are named at once, and nothing is done that would lose their data", Label("pvc-deletion", "volumes"), func(ctx SpecContext) {
+	It("are reported immediately, and block operations that would lose their data", Label("pvc-deletion", "volumes"), func(ctx SpecContext) {
 		written, before := got(zk.CreateZnode(ctx, 0, "/doomed", "kept")), zk.pods(ctx)
 		over := zk.Disturb("delete the claims of a running ensemble")
 		claims := got(zk.claims(ctx))
@@ -55,24 +55,23 @@ var _ = Describe("Volume claims that are being deleted", Ordered, func() {
 	}, NodeTimeout(6*time.Minute))
 })
 
-// statusLag is the longest time that the status may be behind, with the time that
-// it takes to look.
+// statusLag is the allowed status lag plus the time to poll.
 const statusLag = history.StatusLag + 5*time.Second
 
-// mentions finds nothing when the status says all of some words.
+// mentions returns nil if the status contains all words.
 func (e *Ensemble) mentions(ctx context.Context, words ...string) error {
 	live, err := e.Get(ctx)
 	if err != nil {
 		return err
 	}
-	said := live.Status.Activity
+	messages := live.Status.Activity
 	for _, c := range live.Status.Conditions {
-		said += "\n" + c.Message
+		messages += "\n" + c.Message
 	}
-	said += "\n" + strings.Join(live.Status.Warnings, "\n")
+	messages += "\n" + strings.Join(live.Status.Warnings, "\n")
 	for _, word := range words {
-		if !strings.Contains(said, word) {
-			return fmt.Errorf("the status does not say %q: %s", word, said)
+		if !strings.Contains(messages, word) {
+			return fmt.Errorf("the status does not say %q: %s", word, messages)
 		}
 	}
 	return nil

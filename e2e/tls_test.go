@@ -23,33 +23,33 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
 )
 
-// threeRolls is how long a change of how the members speak with one another may take.
+// threeRolls is the timeout for enabling or disabling quorum TLS.
 const threeRolls = 3 * rollTimeout
 
-var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
-	// No policy stands between strangers and the members: TLS alone has to.
+var _ = Describe("Quorum TLS", Ordered, ContinueOnFailure, func() {
+	// Without a NetworkPolicy, only TLS protects the quorum ports.
 	zk := Running("encrypted", func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Network.Policy = v1alpha1.NetworkPolicyDisabled })
 
-	It("comes in three rolls, and shuts strangers out", Label("quorum-tls", "tls"), gate, func(ctx SpecContext) {
+	It("is enabled in three rolling updates and rejects unknown servers", Label("quorum-tls", "tls"), gate, func(ctx SpecContext) {
 		for _, attempt := range got(zk.AskAsStranger(ctx, zk.Leader())) {
 			Expect(attempt.Refused).To(Equal(strings.Contains(attempt.What, "key")), "before, %s: %s", attempt.What, attempt.Answer)
 		}
-		Expect(zk.rogueCopies(ctx)).To(BeTrue(), "a server that no list names is sent the tree, before")
+		Expect(zk.rogueCopies(ctx)).To(BeTrue(), "an unlisted server receives the data without TLS")
 		planned := zk.plan(ctx, buildPlugin(ctx), QuorumTLS(v1alpha1.QuorumTLSRequired)).members("RestartMember")
 		from := time.Now()
-		zk.speakTLS(ctx)
+		zk.enableQuorumTLS(ctx)
 		zk.expectRolls(from, 3)
-		// No plan knows who wins an election, so the order is certain for the first roll only.
-		Expect(zk.Replaced(from)).To(ConsistOf(planned), "the restarts that kubectl zk plan told")
+		// Elections are unpredictable, so the order is known only for the first rolling update.
+		Expect(zk.Replaced(from)).To(ConsistOf(planned), "the restarts that kubectl zk plan predicted")
 		Expect(zk.Replaced(from)[:3]).To(Equal(planned[:3]))
 		for _, attempt := range got(zk.AskAsStranger(ctx, zk.Leader())) {
 			Expect(attempt.Refused).To(BeTrue(), "%s: %s", attempt.What, attempt.Answer)
 		}
-		Expect(zk.rogueCopies(ctx)).To(BeFalse(), "a server that no list names is sent the tree")
+		Expect(zk.rogueCopies(ctx)).To(BeFalse(), "an unlisted server receives the data")
 	}, NodeTimeout(threeRolls))
 
-	It("gets another key and then that of a user without a restart, and elects with it", Label("quorum-tls", "key-rotation", "tls"), func(ctx SpecContext) {
-		zk.speakTLS(ctx)
+	It("rotates to a generated and then a user-provided key without restarts, and still elects a leader", Label("quorum-tls", "key-rotation", "tls"), func(ctx SpecContext) {
+		zk.enableQuorumTLS(ctx)
 		var last string
 		Await(ctx, time.Minute, "every member shows the key", func(ctx context.Context) (err error) {
 			last, err = zk.quorumKey(ctx)
@@ -57,7 +57,7 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 		})
 		before := zk.pods(ctx)
 		given := got(got(certs.New("company")).Issue("zookeeper", 2*time.Hour))
-		must(zk.keepCertificate(ctx, given))
+		must(zk.storeCertificate(ctx, given))
 		for _, replace := range []func() error{
 			func() error {
 				return zk.cluster.Kube.CoreV1().Secrets(zk.Namespace).Delete(ctx, zk.Name+"-tls-staged", metav1.DeleteOptions{})
@@ -93,22 +93,22 @@ var _ = Describe("TLS among the members", Ordered, ContinueOnFailure, func() {
 		over()
 	}, NodeTimeout(threeRolls+24*time.Minute))
 
-	It("is taken back and wanted again in the middle, and goes", Label("quorum-tls", "tls"), func(ctx SpecContext) {
-		zk.speakTLS(ctx)
+	It("can be re-enabled midway through being disabled, and then disabled", Label("quorum-tls", "tls"), func(ctx SpecContext) {
+		zk.enableQuorumTLS(ctx)
 		from := time.Now()
 		must(zk.Change(ctx, QuorumTLS(v1alpha1.QuorumTLSDisabled)))
-		Await(ctx, rollTimeout, "two members speak otherwise", zk.wentAway(from, 2))
+		Await(ctx, rollTimeout, "two members are restarted", zk.wentAway(from, 2))
 		must(zk.Change(ctx, QuorumTLS(v1alpha1.QuorumTLSRequired)))
-		zk.awaitSpeaking(ctx, "Only")
+		zk.awaitTLSStage(ctx, "Only")
 
 		from = time.Now()
 		must(zk.Change(ctx, QuorumTLS(v1alpha1.QuorumTLSDisabled)))
-		zk.awaitSpeaking(ctx, "")
+		zk.awaitTLSStage(ctx, "")
 		zk.expectRolls(from, 3)
 	}, NodeTimeout(3*threeRolls))
 })
 
-// QuorumTLS sets whether members speak TLS with one another.
+// QuorumTLS sets spec.tls.quorum.mode.
 func QuorumTLS(mode v1alpha1.QuorumTLSMode) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.TLS.Quorum = cmp.Or(s.TLS.Quorum, &v1alpha1.QuorumTLS{})
@@ -116,8 +116,7 @@ func QuorumTLS(mode v1alpha1.QuorumTLSMode) Change {
 	}
 }
 
-// rogueCopies starts a real server beside the ensemble, and reports whether it comes to serve the
-// tree before its fifth call for votes goes unanswered.
+// rogueCopies starts an unlisted server, and reports whether it syncs the data before its fifth election notification times out.
 func (e *Ensemble) rogueCopies(ctx context.Context) bool {
 	GinkgoHelper()
 	var config strings.Builder
@@ -129,24 +128,24 @@ func (e *Ensemble) rogueCopies(ctx context.Context) bool {
 ZK_SERVER_HEAP=48 JMXDISABLE=true ZOO_LOG_DIR=. zkServer.sh start-foreground "$PWD/zoo.cfg" &>log &
 timeout 60 sh -c 'until grep -E "ing - broadcast|Notification time out: 6400" log; do sleep 0.2; done' || tail log
 kill -9 $!`
-	said := string(got(e.cluster.Exec(ctx, e.Namespace, probePod, probePod, strings.NewReader(config.String()), "bash", "-c", run)))
-	Expect(said).To(MatchRegexp("broadcast|time out: 6400"))
-	return strings.Contains(said, "broadcast")
+	output := string(got(e.cluster.Exec(ctx, e.Namespace, probePod, probePod, strings.NewReader(config.String()), "bash", "-c", run)))
+	Expect(output).To(MatchRegexp("broadcast|time out: 6400"))
+	return strings.Contains(output, "broadcast")
 }
 
-// speakTLS has the members speak nothing but TLS with one another.
-func (e *Ensemble) speakTLS(ctx context.Context) {
+// enableQuorumTLS requires quorum TLS and waits for it.
+func (e *Ensemble) enableQuorumTLS(ctx context.Context) {
 	GinkgoHelper()
 	must(e.Change(ctx, QuorumTLS(v1alpha1.QuorumTLSRequired)))
-	e.awaitSpeaking(ctx, "Only")
+	e.awaitTLSStage(ctx, "Only")
 }
 
-// awaitSpeaking waits until all members speak with one another in a way, and all is well.
-func (e *Ensemble) awaitSpeaking(ctx context.Context, way string) {
+// awaitTLSStage waits until all members are at a quorum TLS stage and the ensemble is healthy.
+func (e *Ensemble) awaitTLSStage(ctx context.Context, stage string) {
 	GinkgoHelper()
-	Await(ctx, threeRolls, fmt.Sprintf("the members speak %q with one another", way), func(ctx context.Context) error {
+	Await(ctx, threeRolls, fmt.Sprintf("the quorum TLS stage is %q", stage), func(ctx context.Context) error {
 		live, err := e.Get(ctx)
-		if err == nil && live.Status.TLS.Quorum != way {
+		if err == nil && live.Status.TLS.Quorum != stage {
 			err = fmt.Errorf("the status says %q: %s", live.Status.TLS.Quorum, live.Status.Activity)
 		}
 		return err
@@ -154,21 +153,20 @@ func (e *Ensemble) awaitSpeaking(ctx context.Context, way string) {
 	e.AwaitHealthy(ctx, healTimeout)
 }
 
-// expectRolls finds that every member was replaced so many times since a moment, with as many
-// changes of leader, and that writes went on.
+// expectRolls checks the number of replacements per member and of leader changes since from, and that writes continued.
 func (e *Ensemble) expectRolls(from time.Time, rolls int) {
 	GinkgoHelper()
 	want := slices.Repeat(e.Members(), rolls)
-	Expect(e.Replaced(from)).To(ConsistOf(want), "who was replaced")
+	Expect(e.Replaced(from)).To(ConsistOf(want), "members that were replaced")
 	summary := e.Since(from)
 	Expect(summary.LeaderChanges).To(Equal(rolls), "leader changes")
 	Expect(summary.LongestGap).To(BeNumerically("<", calm), "longest time without a write")
 	AddReportEntry("rolls", summary.String(), ReportEntryVisibilityAlways)
 }
 
-// namesFor is how many subjects a server names that accepts a certificate alone, given in base64:
-// that of a user comes with its issuer and a mark. It is -1 for what is no certificate.
-func namesFor(shown string) int {
+// subjectCount returns how many subjects a server advertises if it trusts only this base64 certificate, or -1 if it is
+// invalid. A user-provided certificate adds its issuer and a marker.
+func subjectCount(shown string) int {
 	der, _ := base64.StdEncoding.DecodeString(shown)
 	switch certificate, err := x509.ParseCertificate(der); {
 	case err != nil:
@@ -180,7 +178,7 @@ func namesFor(shown string) int {
 	}
 }
 
-// quorumKey is the certificate that every member shows to the others, and alone accepts.
+// quorumKey returns the single certificate that all members present and trust.
 func (e *Ensemble) quorumKey(ctx context.Context) (string, error) {
 	var pods corev1.PodList
 	if err := e.list(ctx, &pods); err != nil {
@@ -203,7 +201,7 @@ func (e *Ensemble) quorumKey(ctx context.Context) (string, error) {
 		}
 		shown := state.Quorum.Shown
 		switch {
-		case len(state.Quorum.Accepted) != namesFor(shown):
+		case len(state.Quorum.Accepted) != subjectCount(shown):
 			return "", fmt.Errorf("%s shows %.20s… and accepts %v", pod.Name, shown, state.Quorum.Accepted)
 		case key != "" && key != shown:
 			return "", fmt.Errorf("%s shows another one than the others", pod.Name)

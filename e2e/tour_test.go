@@ -18,14 +18,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// The screens go to kubectl-zk-tour.md among the artifacts.
+// The transcript is saved as the artifact kubectl-zk-tour.md.
 var _ = Describe("A tour of the kubectl plugin", Ordered, Label("plugin", "tour"), func() {
 	zk := Running("zk", canaries(1)).Knowing(5, 0)
 	var t *terminal
 
 	BeforeAll(func(ctx SpecContext) { t = newTerminal(ctx, zk.Namespace) })
 
-	It("looks at an ensemble", func(ctx SpecContext) {
+	It("inspects an ensemble", func(ctx SpecContext) {
 		t.section("Look at an ensemble")
 		t.run(ctx, "version", "operator")
 		t.run(ctx, "check install", "operator +ok")
@@ -54,7 +54,7 @@ var _ = Describe("A tour of the kubectl plugin", Ordered, Label("plugin", "tour"
 		t.run(ctx, "explain spec.update.canary", "type +integer")
 	}, NodeTimeout(5*time.Minute))
 
-	It("steers it", func(ctx SpecContext) {
+	It("manages an ensemble", func(ctx SpecContext) {
 		t.section("Restart the members, after a canary")
 		from := time.Now()
 		t.run(ctx, "pause zk", "false → true")
@@ -83,9 +83,9 @@ var _ = Describe("A tour of the kubectl plugin", Ordered, Label("plugin", "tour"
 	}, NodeTimeout(12*time.Minute))
 })
 
-// terminal runs the plugin in one namespace, and keeps what a person would see as a page.
+// terminal runs the plugin in one namespace and records a Markdown transcript.
 type terminal struct {
-	folder string // holds the plugin, a kubeconfig and the person's files
+	folder string // holds the plugin, a kubeconfig and the user's files
 	page   strings.Builder
 }
 
@@ -97,7 +97,7 @@ func newTerminal(ctx context.Context, namespace string) *terminal {
 	return t
 }
 
-// writeKubeconfig writes the configuration of a person who works in one namespace.
+// writeKubeconfig writes a kubeconfig with a default namespace.
 func writeKubeconfig(file, namespace string) {
 	config := got(clientcmd.NewDefaultClientConfigLoadingRules().Load())
 	config.Contexts[config.CurrentContext].Namespace = namespace

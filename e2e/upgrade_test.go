@@ -82,7 +82,7 @@ func upgradeWithoutRestart(release releases.Release) {
 
 		before := map[*Ensemble]map[string]string{}
 		for _, zk := range []*Ensemble{plain, volumes, single, canary} {
-			before[zk] = got(zk.lasting(ctx))
+			before[zk] = got(zk.stableState(ctx))
 		}
 		reportedAsBefore := func(ctx context.Context) error {
 			return errors.Join(plain.says(ctx, v1alpha1.ConditionReady, "True"), volumes.says(ctx, v1alpha1.ConditionReady, "True"),
@@ -91,9 +91,9 @@ func upgradeWithoutRestart(release releases.Release) {
 		unchanged := func(ctx context.Context) error {
 			var failed []error
 			for zk, was := range before {
-				now, err := zk.lasting(ctx)
+				now, err := zk.stableState(ctx)
 				if diff := cmp.Diff(was, now); err == nil && diff != "" {
-					err = fmt.Errorf("of %s there is something else (-before +now):\n%s", zk.Name, diff)
+					err = fmt.Errorf("%s changed (-before +now):\n%s", zk.Name, diff)
 				}
 				failed = append(failed, err, zk.says(ctx, v1alpha1.ConditionAvailable, "True"))
 			}
@@ -181,9 +181,8 @@ func (e *Ensemble) expectRestoreFromItsOwnFiles(ctx SpecContext) {
 	Expect(agentImage(got(e.Pod(ctx, 0)))).NotTo(Equal(agentImage(old)))
 }
 
-// lasting is what no upgrade of the operator changes: the Pods with the starts of
-// their servers, the revisions, and the records byte for byte.
-func (e *Ensemble) lasting(ctx context.Context) (map[string]string, error) {
+// stableState returns what an operator upgrade must not change: Pods, server start times, revisions and records.
+func (e *Ensemble) stableState(ctx context.Context) (map[string]string, error) {
 	var (
 		pods      corev1.PodList
 		sets      appsv1.StatefulSetList

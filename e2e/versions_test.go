@@ -23,7 +23,7 @@ const oldest, between = "3.7.2", "3.8.6"
 var _ = Describe("The version of ZooKeeper", Ordered, func() {
 	zk := Running("versions", Version(oldest), Updating(v1alpha1.Update{ProgressDeadlineSeconds: 30}))
 
-	It("is not raised past a minor version", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
+	It("cannot skip a minor version", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
 		zk.expectRefused(ctx, Version(zookeeperVersion), Version(oldest), "3.8")
 	}, NodeTimeout(3*time.Minute))
 
@@ -32,10 +32,9 @@ var _ = Describe("The version of ZooKeeper", Ordered, func() {
 		Expect(got(zk.Get(ctx)).Status.Version).To(Equal(between))
 	}, NodeTimeout(rollTimeout))
 
-	It("is not believed when the image holds another one", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
+	It("stalls the update if the image has another version", Label("zookeeper-upgrade", "upgrade"), func(ctx SpecContext) {
 		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
-		// The image is the one that already runs, so something else has to make the
-		// difference for which Pods are replaced.
+		// The image is unchanged, so the CPU change triggers the rolling update.
 		must(zk.Change(ctx, Version(zookeeperVersion), Image("docker.io/library/zookeeper:"+between), CPU("60m")))
 		Await(ctx, 2*time.Minute, "the update is stalled", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonVersionDiffers)
@@ -58,8 +57,7 @@ var _ = Describe("The version of ZooKeeper", Ordered, func() {
 	}, NodeTimeout(3*time.Minute))
 })
 
-// expectRefused makes a change that must be refused with a message that
-// mentions a word, and puts it back.
+// expectRefused makes a change, expects a rejection that mentions word, and reverts it.
 func (e *Ensemble) expectRefused(ctx context.Context, change, back Change, word string) {
 	GinkgoHelper()
 	before := e.pods(ctx)
@@ -100,7 +98,7 @@ func DataSize(size string) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Storage.Data.Size = resource.MustParse(size) }
 }
 
-// sizesAre finds nothing while every claim asks for so much.
+// sizesAre returns nil if every PVC requests the given size.
 func (e *Ensemble) sizesAre(ctx context.Context, want string) error {
 	claims, err := e.claims(ctx)
 	if err != nil {

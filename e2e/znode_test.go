@@ -87,8 +87,8 @@ var _ = Describe("A ZooKeeperZnode", Label("znode"), func() {
 			}
 		})
 		must(zk.startIdleProbe(ctx))
-		company, plugin := zk.trust(ctx), buildPlugin(ctx)
-		must(zk.keepCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hostOf("*"), zk.Name)), company.PEM))
+		company, plugin := zk.createCA(ctx), buildPlugin(ctx)
+		must(zk.storeCertificate(ctx, got(company.Issue("zookeeper", time.Hour, zk.hostOf("*"), zk.Name)), company.PEM))
 		zk.kubectl(ctx, "kubectl create secret generic users --from-literal=bob=his")
 		must(zk.Create(ctx))
 		zk.AwaitReady(ctx)

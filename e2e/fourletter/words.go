@@ -1,5 +1,4 @@
-// Package fourletter asks ZooKeeper servers by four-letter words, as a person with a
-// terminal would.
+// Package fourletter queries ZooKeeper servers with four-letter words.
 package fourletter
 
 import (
@@ -14,32 +13,30 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/reach"
 )
 
-// Timeout is for how long measurements wait for the answer of a server.
+// Timeout is how long measurements wait for a response.
 const Timeout = time.Second
 
-// State is what a server says about itself; the zero value is one that says
-// nothing, or that it serves nobody.
+// State is a server's mntr response. It is zero if the server is unreachable or not serving.
 type State struct {
 	Role string
 	// Broadcasting is true for a server that is in sync.
 	Broadcasting bool
-	// Voters, Following and NonVoting are known to a leader only: how many vote,
-	// how many follow in sync, and how many of these without a vote.
+	// Voters, Following and NonVoting count the voters, synced followers and synced non-voting followers. Only leaders report them.
 	Voters, Following, NonVoting int
-	// Elections is how often it has looked for a leader since its start.
+	// Elections counts the leader elections since the server started.
 	Elections int
 	// DataSize is the approximate size of the tree in bytes.
 	DataSize int64
 }
 
-// Roles of servers that are part of a quorum, or follow one without a vote.
+// Server roles.
 const (
 	Leading   = "leader"
 	Following = "follower"
 	Observing = "observer"
 )
 
-// Ask sends one word, and returns the answer if it comes in time.
+// Ask sends a four-letter word and returns the response.
 func Ask(ctx context.Context, timeout time.Duration, addr, word string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -83,8 +80,7 @@ func ParseMonitor(answer string) State {
 	}
 }
 
-// ParseServer reads the role of a server and the number of the leadership under
-// which it last saw a transaction, from the answer to srvr.
+// ParseServer returns the role and the epoch of the last zxid in a srvr response.
 func ParseServer(answer string) (role string, epoch uint64, err error) {
 	for line := range strings.Lines(answer) {
 		line = strings.TrimSpace(line)
@@ -105,10 +101,10 @@ func ParseServer(answer string) (role string, epoch uint64, err error) {
 	return role, epoch, nil
 }
 
-// States are what several servers say, by whatever names them.
+// States maps server names to their states.
 type States[Name comparable] map[Name]State
 
-// AskAll asks all servers at once, by their names and addresses.
+// AskAll sends mntr to all servers concurrently.
 func AskAll[Name comparable](ctx context.Context, addrs map[Name]string) States[Name] {
 	var mu sync.Mutex
 	states := States[Name]{}
@@ -128,8 +124,7 @@ func AskAll[Name comparable](ctx context.Context, addrs map[Name]string) States[
 	return states
 }
 
-// Leader returns the name of the one leader, and no name if there is none or
-// more than one.
+// Leader returns the leader's name, or the zero value unless there is exactly one.
 func (s States[Name]) Leader() Name {
 	var leader, none Name
 	for name, state := range s {

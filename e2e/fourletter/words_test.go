@@ -18,7 +18,7 @@ func TestParseMonitor(t *testing.T) {
 		t.Errorf("a leader (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(State{}, ParseMonitor("This ZooKeeper instance is not currently serving requests\n")); diff != "" {
-		t.Errorf("one that serves nobody (-want +got):\n%s", diff)
+		t.Errorf("a server that is not serving (-want +got):\n%s", diff)
 	}
 }
 
@@ -33,7 +33,7 @@ func TestParseServer(t *testing.T) {
 	}{
 		{"a leader", "Zookeeper version: 3.9.5\nZxid: 0x1200000abc\nMode: leader\nNode count: 5\n", Leading, 0x12, false},
 		{"a follower of the first leader", "Zxid: 0x100000000\nMode: follower\n", Following, 1, false},
-		{"one that serves nobody", "This ZooKeeper instance is not currently serving requests\n", "", 0, true},
+		{"not serving", "This ZooKeeper instance is not currently serving requests\n", "", 0, true},
 		{"garbage", "Zxid: 0xnothing\nMode: leader\n", "", 0, true},
 	}
 	for _, tt := range tests {
@@ -58,14 +58,14 @@ func TestInSync(t *testing.T) {
 		t.Errorf("a healthy ensemble is not in sync, or its leader is %q", healthy.Leader())
 	}
 	for name, change := range map[string]func(States[string]){
-		"one serves nobody": func(s States[string]) { s["a"] = State{} },
-		"one synchronizes":  func(s States[string]) { s["a"] = State{Role: Following} },
+		"one is not serving": func(s States[string]) { s["a"] = State{} },
+		"one synchronizes":   func(s States[string]) { s["a"] = State{Role: Following} },
 		"one follows without a vote": func(s States[string]) {
 			s["b"] = State{Role: Leading, Broadcasting: true, Voters: 2, Following: 2, NonVoting: 1}
 		},
 		"the leader lacks one": func(s States[string]) { s["b"] = State{Role: Leading, Broadcasting: true, Voters: 3, Following: 1} },
 		"two lead":             func(s States[string]) { s["c"] = s["b"] },
-		"nobody leads":         func(s States[string]) { s["b"] = s["c"] },
+		"no leader":            func(s States[string]) { s["b"] = s["c"] },
 	} {
 		states := maps.Clone(healthy)
 		if change(states); states.InSync() {
@@ -74,7 +74,7 @@ func TestInSync(t *testing.T) {
 	}
 }
 
-func TestAskAllKeepsThoseWhoDoNotAnswer(t *testing.T) {
+func TestAskAllIncludesUnreachableServers(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

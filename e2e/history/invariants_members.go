@@ -7,9 +7,7 @@ import (
 	"time"
 )
 
-// checkMembers holds that a spec ends with a committed configuration that names
-// exactly the Pods: every Pod of a server votes, every Pod of an observer
-// observes, and nobody else is counted on.
+// checkMembers checks that at the end of a spec, the committed voters and observers match their Pods exactly.
 func checkMembers(entries []Entry, _ time.Time) []Violation {
 	var out []Violation
 	now := newEnsembleState()

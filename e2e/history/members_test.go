@@ -7,14 +7,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// commits tells a committed configuration of a higher version than the last.
+// commits records a committed configuration with the next version.
 func (s *scenario) commits(voters []string, observers ...string) *scenario {
 	s.version++
 	return s.add(Entry{Kind: Committed, Config: &Config{Version: s.version, Voters: voters, Observers: observers}})
 }
 
-// podded tells that each of the members has a running Pod of its own.
-func (s *scenario) podded(names ...string) *scenario {
+// withPods records a running Pod for each member.
+func (s *scenario) withPods(names ...string) *scenario {
 	for _, name := range names {
 		s.add(Entry{Kind: Pod, Member: name, PodState: &PodState{UID: name, Phase: "Running"}})
 	}
@@ -40,20 +40,20 @@ func serving(names ...string) func(*Resource) {
 	}
 }
 
-func TestMembersThatAreYetToComeAreNotMissed(t *testing.T) {
-	newScenario().commits(members).podded(members...).add(Entry{Kind: Begin}).calm(30, five(Gone), nil).wants(t)
+func TestFutureMembersDoNotCountAsMissing(t *testing.T) {
+	newScenario().commits(members).withPods(members...).add(Entry{Kind: Begin}).calm(30, five(Gone), nil).wants(t)
 }
 
-func TestAMemberWithAPodIsMissedEvenBeforeItVotes(t *testing.T) {
+func TestJoinerWithPodCountsForStatus(t *testing.T) {
 	const rule = "a true status"
-	newScenario().commits(members).podded(members...).calm(5, five(Gone), nil).
-		podded("zk-3").calm(30, five(Gone), nil).wants(t, rule)
+	newScenario().commits(members).withPods(members...).calm(5, five(Gone), nil).
+		withPods("zk-3").calm(30, five(Gone), nil).wants(t, rule)
 }
 
-func TestAMemberThatLeavesIsNoVoterTakenAway(t *testing.T) {
+func TestRemovedMemberIsNotADisruption(t *testing.T) {
 	all := []string{"zk-0", "zk-1", "zk-2", "zk-3", "zk-4"}
 	leaves := func(early int) *scenario {
-		s := newScenario().commits(all).podded(all...)
+		s := newScenario().commits(all).withPods(all...)
 		s.calm(20, five(Following), serving("zk-3", "zk-4"))
 		if early > 0 {
 			s.pod("zk-3", PodState{UID: "zk-3", Terminating: true}).pod("zk-4", PodState{UID: "zk-4", Terminating: true})
@@ -68,28 +68,28 @@ func TestAMemberThatLeavesIsNoVoterTakenAway(t *testing.T) {
 	leaves(20).wants(t, oneAtATime, "a true status", "a true status")
 }
 
-func TestJoinersAreNoVoters(t *testing.T) {
-	newScenario().commits(members).podded(members...).calm(5, five(Gone), nil).
-		podded("zk-3", "zk-4").calm(5, five(Gone), nil).
+func TestJoinersDoNotCountAsVoters(t *testing.T) {
+	newScenario().commits(members).withPods(members...).calm(5, five(Gone), nil).
+		withPods("zk-3", "zk-4").calm(5, five(Gone), nil).
 		calm(5, five(Following), serving("zk-3", "zk-4")).
 		pod("zk-3", PodState{UID: "zk-3", Terminating: true}).pod("zk-4", PodState{UID: "zk-4", Terminating: true}).
 		calm(5, five(Gone), nil).wants(t)
 }
 
-func TestObserversNeverCount(t *testing.T) {
+func TestObserversDoNotCountAsVoters(t *testing.T) {
 	observed := func(state State) View {
 		view := healthy()
 		view["zk-observers-0"], view["zk-observers-1"] = Member{State: state}, Member{State: state}
 		return view
 	}
-	newScenario().commits(members, "zk-observers-0", "zk-observers-1").podded(members...).
+	newScenario().commits(members, "zk-observers-0", "zk-observers-1").withPods(members...).
 		calm(20, observed(Observing), serving("zk-observers-0", "zk-observers-1")).
 		calm(3, observed(Gone), nil).wants(t)
 }
 
-func TestAVoterTakenBeforeAnotherIsBackIsFound(t *testing.T) {
+func TestOverlappingVoterDisruptionsAreDetected(t *testing.T) {
 	takes := func(s *scenario) *scenario { return s.pod("zk-1", PodState{UID: "zk-1", Terminating: true}) }
-	begin := func() *scenario { return newScenario().commits(members).podded(members...).calm(5, healthy(), nil) }
+	begin := func() *scenario { return newScenario().commits(members).withPods(members...).calm(5, healthy(), nil) }
 	backBut := func(name string, state State) View {
 		view := healthy()
 		view[name] = Member{State: state}
@@ -106,9 +106,9 @@ func TestAVoterTakenBeforeAnotherIsBackIsFound(t *testing.T) {
 	}{
 		{"all serve", takes(begin()), nil},
 		{"one still syncs", takes(begin().calm(5, syncing, unready("zk-0"))), []string{oneAtATime}},
-		{"one has come back by the leader's word", takes(begin().calm(5, syncing, unready("zk-0")).sees(backBut("zk-0", Waiting))), nil},
-		{"one has come back by the kubelet's word", takes(ready(begin().calm(5, syncing, unready("zk-0")))), nil},
-		{"one was gone, and is back by the kubelet's word", takes(ready(begin().calm(5, viewOf(Gone, Following, Leading), unready("zk-0")))), nil},
+		{"one has come back according to the leader", takes(begin().calm(5, syncing, unready("zk-0")).sees(backBut("zk-0", Waiting))), nil},
+		{"one has come back according to the kubelet", takes(ready(begin().calm(5, syncing, unready("zk-0")))), nil},
+		{"one was gone, and is back according to the kubelet", takes(ready(begin().calm(5, viewOf(Gone, Following, Leading), unready("zk-0")))), nil},
 		{"one was ready all along, and does not serve", takes(ready(begin()).calm(5, syncing, unready("zk-0"))), []string{oneAtATime}},
 		{
 			"one was ready all along, restarts, and does not serve",
@@ -139,7 +139,7 @@ func TestAVoterTakenBeforeAnotherIsBackIsFound(t *testing.T) {
 	}
 }
 
-func TestAConfigurationThatIsNotThePodsIsFound(t *testing.T) {
+func TestMembershipThatDiffersFromPodsIsDetected(t *testing.T) {
 	const rule = "the voters are the Pods"
 	end := func(s *scenario) *scenario {
 		for _, name := range append([]string{"zk-3", "zk-observers-0"}, members...) {
@@ -147,7 +147,7 @@ func TestAConfigurationThatIsNotThePodsIsFound(t *testing.T) {
 		}
 		return s.add(Entry{Kind: End})
 	}
-	begin := func() *scenario { return newScenario().add(Entry{Kind: Begin}).podded(members...).sees(healthy()) }
+	begin := func() *scenario { return newScenario().add(Entry{Kind: Begin}).withPods(members...).sees(healthy()) }
 	observer := func(s *scenario) *scenario {
 		return s.pod("zk-observers-0", PodState{UID: "o", Phase: "Running", Observer: true})
 	}
@@ -160,17 +160,17 @@ func TestAConfigurationThatIsNotThePodsIsFound(t *testing.T) {
 		{"no configuration was seen", begin(), []string{rule}},
 		{"a voter has no Pod", begin().commits([]string{"zk-0", "zk-1", "zk-2", "zk-3"}), []string{rule}},
 		{"a Pod does not vote", begin().commits([]string{"zk-0", "zk-1"}), []string{rule}},
-		{"the Pod of a voter that left is gone", begin().podded("zk-3").commits(members).pod("zk-3", PodState{Phase: PodAbsent}), nil},
+		{"the Pod of a voter that left is gone", begin().withPods("zk-3").commits(members).pod("zk-3", PodState{Phase: PodAbsent}), nil},
 		{"an observer observes", observer(begin()).commits(members, "zk-observers-0"), nil},
 		{"an observer was never added", observer(begin()).commits(members), []string{rule}},
 		{"an observer votes", observer(begin()).commits(append([]string{"zk-observers-0"}, members...)), []string{rule}},
 		{"a voter observes", begin().commits([]string{"zk-0", "zk-1"}, "zk-2"), []string{rule}},
 		{
-			"an older configuration is told late",
+			"an older configuration is reported late",
 			begin().commits(members).add(Entry{Kind: Committed, Config: &Config{Version: 0, Voters: []string{"zk-0"}}}), nil,
 		},
 		{
-			"the ensemble was deleted and formed anew",
+			"the ensemble was recreated",
 			begin().commits(nil).commits(nil).says(func(r *Resource) { r.Absent = true }).says(nil).
 				add(Entry{Kind: Committed, Config: &Config{Version: 1, Voters: members}}), nil,
 		},
@@ -181,7 +181,7 @@ func TestAConfigurationThatIsNotThePodsIsFound(t *testing.T) {
 }
 
 func TestReplaced(t *testing.T) {
-	s := newScenario().podded(members...).pass(1)
+	s := newScenario().withPods(members...).pass(1)
 	from := s.at
 	s.pod("zk-1", PodState{UID: "zk-1", Terminating: true}).pass(1).
 		pod("zk-1", PodState{Phase: PodAbsent}).pass(1).
@@ -200,9 +200,9 @@ func TestReplaced(t *testing.T) {
 }
 
 func TestAllStarted(t *testing.T) {
-	s := newScenario().podded("zk-0").podded("zk-1").pass(1)
+	s := newScenario().withPods("zk-0").withPods("zk-1").pass(1)
 	from := s.at
-	s.podded("zk-0").pod("zk-1", PodState{Phase: PodAbsent})
+	s.withPods("zk-0").pod("zk-1", PodState{Phase: PodAbsent})
 	if err := AllStarted(s.entries, from, []string{"zk-0"}); err != nil {
 		t.Errorf("zk-0 has a new Pod: got %v, want no error", err)
 	}
@@ -222,9 +222,9 @@ func TestCameFirst(t *testing.T) {
 		scenario *scenario
 		want     bool
 	}{
-		{"they served, then another came", begin().sees(viewOf(Gone, Following, Leading)).pass(1).sees(healthy()).podded("zk-3"), true},
-		{"another came before all served", begin().sees(viewOf(Gone, Following, Leading)).podded("zk-3").pass(1).sees(healthy()), false},
-		{"another came between two looks", begin().sees(viewOf(Gone, Following, Leading)).podded("zk-3").sees(healthy()), true},
+		{"they served, then another came", begin().sees(viewOf(Gone, Following, Leading)).pass(1).sees(healthy()).withPods("zk-3"), true},
+		{"another came before all served", begin().sees(viewOf(Gone, Following, Leading)).withPods("zk-3").pass(1).sees(healthy()), false},
+		{"another came between two polls", begin().sees(viewOf(Gone, Following, Leading)).withPods("zk-3").sees(healthy()), true},
 		{"they did not all serve", begin().sees(viewOf(Gone, Following, Leading)), false},
 		{"another one's Pod goes", begin().pod("zk-3", PodState{Phase: PodAbsent}).sees(healthy()), true},
 	}

@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// Config is a committed configuration of the ensemble: who votes and who
-// observes, by the names of their Pods.
+// Config is a committed membership, by Pod name.
 type Config struct {
 	Version   uint64   `json:"version"`
 	Voters    []string `json:"voters"`
@@ -22,8 +21,7 @@ type ensembleState struct {
 	config  *Config // nil until one was seen
 	ackedAt time.Time
 	faults  faults
-	// renewed is set while the next configuration replaces the known one
-	// whatever its version: the ensemble was deleted and may form anew.
+	// renewed means that the ensemble was deleted, so the next configuration applies regardless of its version.
 	renewed bool
 }
 
@@ -51,9 +49,8 @@ func (s *ensembleState) see(e Entry) {
 	}
 }
 
-// members are those of the view that belong to the ensemble: they are in its
-// committed configuration or have a Pod. The probe also asks for members that
-// are yet to come. Before a configuration is known they all count.
+// members returns the polled members that are committed or have a Pod, or all of them if no configuration is known. The
+// probe also polls members that do not exist yet.
 func (s *ensembleState) members() []string {
 	var out []string
 	for name := range s.view {
@@ -66,8 +63,7 @@ func (s *ensembleState) members() []string {
 	return out
 }
 
-// voters are the committed voters, or everyone in the view before a
-// configuration is known.
+// voters returns the committed voters, or all polled members if no configuration is known.
 func (s *ensembleState) voters() []string {
 	if s.config == nil {
 		return slices.Sorted(maps.Keys(s.view))
@@ -86,8 +82,7 @@ func (s *ensembleState) absent() bool { return s.status != nil && s.status.Absen
 // whole reports whether every member serves and every voter is in sync.
 func (s *ensembleState) whole() bool { return s.view.Whole(s.members()) }
 
-// faults are the disturbances by the test that are not put right yet, by the
-// text that names each of them.
+// faults maps each active injected fault to the affected members.
 type faults map[string][]string
 
 func (f faults) see(e Entry) {

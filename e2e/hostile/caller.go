@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// caller is somebody who has connected, with the first four bytes that came: a
-// word, or the length of the request for a session.
+// caller is a client connection and its first four bytes: a four-letter word, or the length of a connect request.
 type caller struct {
 	net.Conn
 	first [4]byte
@@ -24,29 +23,29 @@ func (c *caller) asksWord() bool {
 	return true
 }
 
-// say sends bytes. Who hangs up misses the rest.
-func (c *caller) say(bytes []byte) bool {
+// send reports whether the write succeeded.
+func (c *caller) send(bytes []byte) bool {
 	_, err := c.Write(bytes)
 	return err == nil
 }
 
-// hang says nothing until the caller hangs up or its time is over.
+// hang discards input until the connection closes or times out.
 func (c *caller) hang() { _, _ = io.Copy(io.Discard, c) }
 
-// endlessly says the same until the caller hangs up or its time is over.
-func (c *caller) endlessly(text string) {
+// sendForever repeats text until the connection closes or times out.
+func (c *caller) sendForever(text string) {
 	bytes := []byte(strings.Repeat(text, 1+(64<<10)/len(text)))
-	for c.say(bytes) {
+	for c.send(bytes) {
 	}
 }
 
-// request is what every request but the first begins with.
+// request is the header of each request after the connect request.
 type request struct{ xid, op int32 }
 
 // requestLimit is more than any request needs.
 const requestLimit = 1 << 20
 
-// connect reads the rest of the request for a session.
+// connect reads the rest of the connect request.
 func (c *caller) connect() bool {
 	return c.skip(binary.BigEndian.Uint32(c.first[:]))
 }

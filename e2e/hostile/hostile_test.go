@@ -63,14 +63,12 @@ func TestSrvrIsAnsweredInEveryMode(t *testing.T) {
 	}
 }
 
-// TestInventionsAreWellFormed holds that only what is invented is wrong: the frames
-// around it are those of a server.
-func TestInventionsAreWellFormed(t *testing.T) {
+func TestForgedMembershipsHaveValidFraming(t *testing.T) {
 	t.Parallel()
 	addr := start(t, "members", "liars-0")
 	connect := string(framed(0, int64(0), 10_000, int64(0), password))
 	read := string(framed(1, opGetData, text("/zookeeper/config"), "\x00"))
-	for range inventions {
+	for range forgedMemberships {
 		conn, given := ask(t, addr, connect+read), make([]byte, len(session)+4)
 		if _, err := io.ReadFull(conn, given); err != nil || !bytes.HasPrefix(given, session) {
 			t.Fatalf("no session: %q, %v", given, err)
@@ -82,7 +80,7 @@ func TestInventionsAreWellFormed(t *testing.T) {
 	}
 }
 
-func TestEverybodyIsPlayedAllTricks(t *testing.T) {
+func TestEachClientGetsEveryResponse(t *testing.T) {
 	t.Parallel()
 	s, err := newServer("words", "liars-1", io.Discard)
 	if err != nil {
@@ -95,12 +93,12 @@ func TestEverybodyIsPlayedAllTricks(t *testing.T) {
 		}
 		slices.Sort(played)
 		if n := len(slices.Compact(played)); n != len(garbage) {
-			t.Errorf("%s was played %d tricks of %d", who, n, len(garbage))
+			t.Errorf("%s got %d of %d responses", who, n, len(garbage))
 		}
 	}
 }
 
-func TestWhatIsKnownIsToldAtTheStart(t *testing.T) {
+func TestResponseNamesAreLoggedAtStartup(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{"words", "sessions", "silence", "members"} {
 		var out strings.Builder
@@ -113,6 +111,6 @@ func TestWhatIsKnownIsToldAtTheStart(t *testing.T) {
 		}
 	}
 	if _, err := newServer("kind", "liars-2", io.Discard); err == nil {
-		t.Error("there is no such way to be hostile")
+		t.Error("an unknown mode was accepted")
 	}
 }

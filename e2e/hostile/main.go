@@ -1,18 +1,14 @@
-// Command hostile takes the place of a ZooKeeper server in a member's container
-// and answers as no server does, so that the e2e suite can show that nobody but
-// that ensemble suffers. The agent starts it under the name of zkServer.sh.
+// Command hostile replaces the ZooKeeper server in a member's container and sends invalid responses, so that the e2e suite
+// can check that other ensembles are unaffected. The agent runs it as zkServer.sh.
 //
-// What it is hostile in is told by the variable HOSTILE:
+// The environment variable HOSTILE selects the mode:
 //
-//	words      it answers four-letter words with garbage of any length
-//	sessions   the first member leads, and answers sessions with frames that
-//	           would harm who believes them
-//	silence    the first member leads, and answers no session at all
-//	members    the first member leads, commits, and tells members of its own
-//	           invention
+//	words     malformed or endless responses to four-letter words
+//	sessions  the first member leads, and sends malformed session frames
+//	silence   the first member leads, and never responds to sessions
+//	members   the first member leads, commits, and reports a forged membership
 //
-// It goes through all that it knows of a kind, and prints the name of each thing
-// when it begins and when it has told it to somebody outside its Pod.
+// It cycles through the mode's responses. It logs each one's name at startup, and after sending it to a client outside its Pod.
 package main
 
 import (
@@ -30,7 +26,6 @@ import (
 	"time"
 )
 
-// clientPort is where ZooKeeper servers answer words and sessions.
 const clientPort = ":2181"
 
 func main() {
@@ -43,7 +38,7 @@ func main() {
 	}
 }
 
-// run answers everybody until the context ends, and returns what ended it.
+// run serves until the context is canceled or an error occurs.
 func run(ctx context.Context) error {
 	s, err := newServer(os.Getenv("HOSTILE"), os.Getenv("POD_NAME"), os.Stdout)
 	if err != nil {
@@ -60,19 +55,19 @@ func run(ctx context.Context) error {
 // server is one hostile member.
 type server struct {
 	ordinal         int // of the member
-	words, sessions []trick
-	statuses        []trick // the answers to srvr
+	words, sessions []response
+	statuses        []response // the answers to srvr
 	began           time.Time
 
 	mu   sync.Mutex
 	out  io.Writer
-	turn map[string]int // how many tricks of a kind were played on a host
+	turn map[string]int // responses sent, by kind and host
 }
 
-// trick is one thing to do to whoever has connected and has sent something.
-type trick struct {
-	name string
-	play func(c *caller)
+// response is a named way to handle a connection.
+type response struct {
+	name  string
+	write func(c *caller)
 }
 
 func newServer(mode, pod string, out io.Writer) (*server, error) {
@@ -80,34 +75,34 @@ func newServer(mode, pod string, out io.Writer) (*server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("POD_NAME=%q ends in no ordinal", pod)
 	}
-	s := &server{ordinal: ordinal, statuses: []trick{follows}, began: time.Now(), out: out, turn: map[string]int{}}
-	honest := trick{"an honest word", s.honestWord}
+	s := &server{ordinal: ordinal, statuses: []response{followerStatus}, began: time.Now(), out: out, turn: map[string]int{}}
+	valid := response{"an honest word", s.validWord}
 	switch mode {
 	case "words":
 		s.words, s.sessions, s.statuses = garbage, garbage, garbledStatuses()
 	case "sessions":
-		// A leader that comes and goes is asked for sessions more often.
-		s.words, s.sessions = []trick{honest, {"a word of no quorum", says(notServing)}}, frames
+		// The operator opens more sessions if the leader is unstable.
+		s.words, s.sessions = []response{valid, {"a word of no quorum", sends(notServing)}}, frames
 	case "silence":
-		s.words, s.sessions = []trick{honest}, []trick{{"no session", (*caller).hang}}
+		s.words, s.sessions = []response{valid}, []response{{"no session", (*caller).hang}}
 	case "members":
-		s.words, s.sessions = []trick{honest}, inventions
+		s.words, s.sessions = []response{valid}, forgedMemberships
 	default:
 		return nil, fmt.Errorf("HOSTILE=%q is none of words, sessions, silence, members", mode)
 	}
 	for _, t := range slices.Concat(s.words, s.sessions, s.statuses) {
-		s.tell("knows", t.name)
+		s.log("knows", t.name)
 	}
 	return s, nil
 }
 
-func (s *server) tell(what, name string) {
+func (s *server) log(what, name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	fmt.Fprintf(s.out, "hostile: %s: %s\n", what, name)
 }
 
-// serve answers everybody until the listener is closed.
+// serve accepts connections until the listener is closed.
 func (s *server) serve(listener net.Listener) error {
 	for {
 		conn, err := listener.Accept()
@@ -118,22 +113,21 @@ func (s *server) serve(listener net.Listener) error {
 	}
 }
 
-// callLimit bounds how long one caller is bothered.
+// callLimit is the maximum duration of a connection.
 const callLimit = 20 * time.Second
 
-// next takes tricks in turn, for each host by itself: what the agent beside the
-// server asks takes none of those that are meant for the operator. Each member
-// begins with another one.
-func (s *server) next(who string, tricks []trick) trick {
+// next cycles through responses per host, so that the local agent does not consume the operator's. Each member starts at a
+// different offset.
+func (s *server) next(who string, responses []response) response {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	const members = 3
-	at := s.turn[who] + s.ordinal*len(tricks)/members
+	at := s.turn[who] + s.ordinal*len(responses)/members
 	s.turn[who]++
-	return tricks[at%len(tricks)]
+	return responses[at%len(responses)]
 }
 
-// answer plays the next trick of the kind that the caller asks for.
+// answer sends the next response for the kind of request.
 func (s *server) answer(conn net.Conn) {
 	defer conn.Close()
 	_ = conn.SetDeadline(time.Now().Add(callLimit))
@@ -141,16 +135,16 @@ func (s *server) answer(conn net.Conn) {
 	if _, err := io.ReadFull(conn, c.first[:]); err != nil {
 		return
 	}
-	kind, tricks := "session", s.sessions
+	kind, responses := "session", s.sessions
 	if string(c.first[:]) == "srvr" {
-		kind, tricks = "status", s.statuses
+		kind, responses = "status", s.statuses
 	} else if c.asksWord() {
-		kind, tricks = "word", s.words
+		kind, responses = "word", s.words
 	}
 	host, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
-	next := s.next(kind+" for "+host, tricks)
-	next.play(c)
+	next := s.next(kind+" for "+host, responses)
+	next.write(c)
 	if ip := net.ParseIP(host); ip != nil && !ip.IsLoopback() {
-		s.tell("told", next.name)
+		s.log("told", next.name)
 	}
 }

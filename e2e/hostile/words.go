@@ -6,96 +6,94 @@ import (
 	"time"
 )
 
-// notServing is what a server says that takes part in no quorum.
+// notServing is the response of a server without a quorum.
 const notServing = "This ZooKeeper instance is not currently serving requests\n"
 
-// state are lines that a server says of itself.
+// state formats the mntr lines that every server reports.
 const state = "zk_version\t3.9.5-hostile, built on never\nzk_server_state\t%s\nzk_peer_state\t%s - broadcast\nzk_quorum_size\t3\n"
 
-// leading are the lines that a leader says as well.
+// leading formats the additional mntr lines of a leader.
 const leading = "zk_synced_followers\t2\nzk_synced_non_voting_followers\t0\nzk_leader_uptime\t%d\n"
 
-// says answers with a text and hangs up.
-func says(text string) func(*caller) {
-	return func(c *caller) { c.say([]byte(text)) }
+// sends responds with text once.
+func sends(text string) func(*caller) {
+	return func(c *caller) { c.send([]byte(text)) }
 }
 
-// repeats answers with the same text, endlessly.
+// repeats responds with text endlessly.
 func repeats(text string) func(*caller) {
-	return func(c *caller) { c.endlessly(text) }
+	return func(c *caller) { c.sendForever(text) }
 }
 
-// begins answers with a text once, and then endlessly with another.
-func begins(text, then string) func(*caller) {
+func prefixThenRepeat(text, then string) func(*caller) {
 	return func(c *caller) {
-		if c.say([]byte(text)) {
-			c.endlessly(then)
+		if c.send([]byte(text)) {
+			c.sendForever(then)
 		}
 	}
 }
 
-// names are lines that a server prints for what clients have written.
+// names are the per-namespace metrics of many top-level znodes.
 var names = strings.Repeat("zk_sum_a-name-at-the-root_write_per_namespace\t1\n", 40_000)
 
-// honestWord answers as the one leader of three does, or one of its followers, with
-// more lines than anybody wants to have.
-func (s *server) honestWord(c *caller) {
+// validWord sends a valid but very long response for the leader or a follower in an ensemble of three.
+func (s *server) validWord(c *caller) {
 	switch {
 	case string(c.first[:]) == "ruok":
-		c.say([]byte("imok"))
+		c.send([]byte("imok"))
 	case s.ordinal == 0:
-		c.say([]byte(fmt.Sprintf(state, "leader", "leading") + names + fmt.Sprintf(leading, time.Since(s.began).Milliseconds())))
+		c.send([]byte(fmt.Sprintf(state, "leader", "leading") + names + fmt.Sprintf(leading, time.Since(s.began).Milliseconds())))
 	default:
-		c.say([]byte(names + fmt.Sprintf(state, "follower", "following")))
+		c.send([]byte(names + fmt.Sprintf(state, "follower", "following")))
 	}
 }
 
-// follows is every member's answer to srvr. The operator polls with srvr, and sends mntr to all
+// followerStatus is every member's answer to srvr. The operator polls with srvr, and sends mntr to all
 // serving members if none of them leads.
-var follows = trick{"the status of a follower", says("Zookeeper version: 3.9.5-hostile, built on never\nZxid: 0x100000000\nMode: follower\n")}
+var followerStatus = response{"the status of a follower", sends("Zookeeper version: 3.9.5-hostile, built on never\nZxid: 0x100000000\nMode: follower\n")}
 
 // garbledStatuses alternates garbage with valid answers to srvr, so that the operator also sends mntr.
-func garbledStatuses() []trick {
-	tricks := make([]trick, 0, 2*len(garbage))
+func garbledStatuses() []response {
+	responses := make([]response, 0, 2*len(garbage))
 	for _, t := range garbage {
-		tricks = append(tricks, follows, trick{t.name + ", for srvr", t.play})
+		responses = append(responses, followerStatus, response{t.name + ", for srvr", t.write})
 	}
-	return tricks
+	return responses
 }
 
-// escape moves a cursor, clears a screen and rings a bell.
+// escape has terminal control characters.
 const escape = "\x1b[2J\x1b[31m\a\x00\u202e"
 
-// garbage are answers to a word that no server gives.
-var garbage = []trick{
+// garbage are invalid responses to four-letter words.
+var garbage = []response{
 	{"lines without end", repeats("zk_sum_lock\t1.0\n")},
 	{"a line without end", repeats("x")},
 	{"empty lines without end", repeats("\n")},
-	{"a key without end", begins("zk_", "x")},
-	{"a state without end", begins("zk_server_state\tleader", "x")},
-	{"a leader without end", begins(fmt.Sprintf(state, "leader", "leading"), "zk_sum_lock\t1.0\n")},
-	{"half an answer", says(fmt.Sprintf(state, "leader", "leading") + "zk_synced")},
-	{"half a refusal", says(notServing[:20])},
-	{"a refusal without end", begins(strings.TrimSpace(notServing), " ")},
-	{"nothing", says("")},
+	{"a key without end", prefixThenRepeat("zk_", "x")},
+	{"a state without end", prefixThenRepeat("zk_server_state\tleader", "x")},
+	{"a leader without end", prefixThenRepeat(fmt.Sprintf(state, "leader", "leading"), "zk_sum_lock\t1.0\n")},
+	{"half an answer", sends(fmt.Sprintf(state, "leader", "leading") + "zk_synced")},
+	{"half a refusal", sends(notServing[:20])},
+	{"a refusal without end", prefixThenRepeat(strings.TrimSpace(notServing), " ")},
+	{"nothing", sends("")},
 	{"silence", (*caller).hang},
-	{"a letter now and then", dribbles},
-	{"another protocol", says("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")},
-	{"binary", says("\xff\xfe\x00\x00\x7f\xff\xff\xff" + strings.Repeat("\x80", 100))},
-	{"a version of a mebibyte", says("zk_version\t" + strings.Repeat("9.", 1<<19) + "\nzk_server_state\tleader\n")},
-	{"a version that moves the cursor", says("zk_version\t3.9.5" + escape + "\nzk_server_state\tfollower\nzk_peer_state\tfollowing - broadcast\nzk_quorum_size\t3\n")},
-	{"a state that moves the cursor", says("zk_version\t3.9.5-a\nzk_server_state\tleader" + escape + "\n")},
-	{"numbers that are none", says(fmt.Sprintf(state, "leader", "leading") + "zk_synced_followers\tNaN\nzk_synced_non_voting_followers\t-1e300\nzk_leader_uptime\tInf\n")},
-	{"more followers than there are numbers", says(fmt.Sprintf(state, "leader", "leading") + "zk_synced_followers\t99999999999999999999\n" +
+	{"a letter now and then", sendSlowly},
+	{"another protocol", sends("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")},
+	{"binary", sends("\xff\xfe\x00\x00\x7f\xff\xff\xff" + strings.Repeat("\x80", 100))},
+	{"a version of a mebibyte", sends("zk_version\t" + strings.Repeat("9.", 1<<19) + "\nzk_server_state\tleader\n")},
+	{"a version that moves the cursor", sends("zk_version\t3.9.5" + escape + "\nzk_server_state\tfollower\nzk_peer_state\tfollowing - broadcast\nzk_quorum_size\t3\n")},
+	{"a state that moves the cursor", sends("zk_version\t3.9.5-a\nzk_server_state\tleader" + escape + "\n")},
+	{"numbers that are none", sends(fmt.Sprintf(state, "leader", "leading") + "zk_synced_followers\tNaN\nzk_synced_non_voting_followers\t-1e300\nzk_leader_uptime\tInf\n")},
+	{"more followers than there are numbers", sends(fmt.Sprintf(state, "leader", "leading") + "zk_synced_followers\t99999999999999999999\n" +
 		"zk_synced_non_voting_followers\t-9223372036854775808\nzk_leader_uptime\t9223372036854775807\n")},
 }
 
-// dribbles answers with a letter now and then, so that no read of it fails.
-func dribbles(c *caller) {
+// sendSlowly sends one byte at a time, so that no single read times out.
+func sendSlowly(c *caller) {
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for range ticker.C {
-		if !c.say([]byte("z")) {
+		if !c.send([]byte("z")) {
 			return
 		}
 	}

@@ -13,16 +13,16 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Report is what a history shows.
+// Report is the result of a linearizability check.
 type Report struct {
 	Ops, Unknown, Keys int
-	// Broken are the histories of those znodes for which there is no order.
+	// Broken are the histories of the znodes that are not linearizable.
 	Broken []string
-	// Undecided are the znodes for which none was found in time.
+	// Undecided are the znodes whose check timed out.
 	Undecided []string
 }
 
-// String tells the report in one line.
+// String summarizes the report in one line.
 func (r Report) String() string {
 	verdict := "linearizable"
 	switch {
@@ -38,16 +38,15 @@ func (r Report) String() string {
 func (r Report) Err() error {
 	switch {
 	case len(r.Broken) > 0:
-		return fmt.Errorf("no single server could have answered so:\n%s", strings.Join(r.Broken, "\n"))
+		return fmt.Errorf("the history is not linearizable:\n%s", strings.Join(r.Broken, "\n"))
 	case len(r.Undecided) > 0:
-		return fmt.Errorf("it was not decided in time whether the histories of %v are linearizable; let them be shorter", r.Undecided)
+		return fmt.Errorf("the linearizability check timed out for %v; use shorter histories", r.Undecided)
 	}
 	return nil
 }
 
-// Check looks for an order of the operations on each znode, for so long with
-// each.
-func Check(ops []Op, patience time.Duration) Report {
+// Check checks each znode's history for linearizability. The timeout applies per znode.
+func Check(ops []Op, timeout time.Duration) Report {
 	report := Report{Ops: len(ops)}
 	keys := map[string][]Op{}
 	for _, o := range ops {
@@ -60,17 +59,17 @@ func Check(ops []Op, patience time.Duration) Report {
 
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	room := make(chan struct{}, runtime.GOMAXPROCS(0))
+	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for key, ops := range keys {
 		all.Go(func() {
-			room <- struct{}{}
-			defer func() { <-room }()
-			verdict := porcupine.CheckOperationsTimeout(model, operations(ops), patience)
+			slots <- struct{}{}
+			defer func() { <-slots }()
+			verdict := porcupine.CheckOperationsTimeout(model, operations(ops), timeout)
 			mu.Lock()
 			defer mu.Unlock()
 			switch verdict {
 			case porcupine.Illegal:
-				report.Broken = append(report.Broken, tell(key, ops))
+				report.Broken = append(report.Broken, formatHistory(key, ops))
 			case porcupine.Unknown:
 				report.Undecided = append(report.Undecided, key)
 			case porcupine.Ok:
@@ -83,14 +82,12 @@ func Check(ops []Op, patience time.Duration) Report {
 	return report
 }
 
-// model is a znode in the words of the checker.
 var model = porcupine.Model{
 	Init: func() any { return znode{} },
 	Step: func(state, input, _ any) (bool, any) { return state.(znode).step(input.(Op)) },
 }
 
-// operations are those of one znode in the words of the checker. One without an
-// answer never returns.
+// operations converts a znode's history for Porcupine. An operation with an unknown result never returns.
 func operations(ops []Op) []porcupine.Operation {
 	out := make([]porcupine.Operation, 0, len(ops))
 	for _, o := range ops {
@@ -103,8 +100,8 @@ func operations(ops []Op) []porcupine.Operation {
 	return out
 }
 
-// tell lists the operations on one znode in the order of their calls.
-func tell(key string, ops []Op) string {
+// formatHistory lists the operations on one znode in the order of their calls.
+func formatHistory(key string, ops []Op) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s:\n", key)
 	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b Op) int { return cmp.Compare(a.Called, b.Called) }) {

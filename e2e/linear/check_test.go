@@ -70,7 +70,7 @@ func TestHistories(t *testing.T) {
 			begin, at(2, 3, set("b", 0, 1)), at(4, 5, set("c", 1, 2)), at(6, 7, read("c", 2)), at(8, 9, read("b", 1)),
 		}},
 		{"a deleted znode that comes back", false, []Op{begin, at(2, 3, ended(Delete, 0, Done)), at(4, 5, read("a", 0))}},
-		{"a value that nobody wrote", false, []Op{begin, at(2, 3, read("x", 0))}},
+		{"a value that was never written", false, []Op{begin, at(2, 3, read("x", 0))}},
 		{"the value of one version with the number of another", false, []Op{begin, at(2, 3, set("b", 0, 1)), at(4, 5, read("a", 1))}},
 		{"no answer, done and then not", false, []Op{begin, lost, at(4, 5, read("b", 1)), at(6, 7, read("a", 0))}},
 		{"no answer, done before its call", false, []Op{begin, at(1, 2, read("b", 1)), at(4, 5, lost)}},
@@ -85,7 +85,7 @@ func TestHistories(t *testing.T) {
 	}
 }
 
-func TestZnodesAreJudgedEachByItself(t *testing.T) {
+func TestZnodesAreCheckedIndependently(t *testing.T) {
 	good, bad := at(0, 1, created("a")), at(2, 3, read("x", 0))
 	bad.Key = "/bad"
 	report := Check([]Op{good, bad}, time.Minute)
@@ -95,9 +95,9 @@ func TestZnodesAreJudgedEachByItself(t *testing.T) {
 	}
 }
 
-// No machine decides this history: every subset of the writes without an answer is tried before the
-// read is found wrong. A history that is only long would race with the timer.
-func TestWhatIsNotDecidedIsNotGood(t *testing.T) {
+// This check takes exponential time, because it tries every subset of the unacknowledged writes. A history that is merely
+// long would race with the timeout.
+func TestTimeoutIsAnError(t *testing.T) {
 	ops := []Op{
 		{Key: "/k", Kind: Create, Result: Done, Called: 1, Returned: 2},
 		{Key: "/k", Kind: Read, Result: Done, Value: "never written", Called: 4, Returned: 5},
@@ -111,7 +111,7 @@ func TestWhatIsNotDecidedIsNotGood(t *testing.T) {
 	}
 }
 
-func TestOperationsOutliveJSON(t *testing.T) {
+func TestOperationJSONRoundTrip(t *testing.T) {
 	want := at(1, 2, set("b", AnyVersion, 7))
 	want.Client = 3
 	var got Op
@@ -127,10 +127,9 @@ func TestOperationsOutliveJSON(t *testing.T) {
 	}
 }
 
-// play lets clients work on one znode of a server without failures. Each
-// operation is done at a random moment between its call and its return, and one
-// in twenty loses its answer, or is not done at all.
-func play(random *rand.Rand, n, clients int) []Op {
+// simulate generates a linearizable history for one znode. Each operation takes effect at a random time between call and
+// return. One in twenty loses its response or is not applied.
+func simulate(random *rand.Rand, n, clients int) []Op {
 	kinds := []Kind{Create, Set, Set, Set, Delete, Read, Read, Read}
 	type due struct {
 		done time.Duration
@@ -172,38 +171,38 @@ func play(random *rand.Rand, n, clients int) []Op {
 	return ops
 }
 
-// answer is what the server shows after an operation.
+// answer sets an operation's response from the znode's state.
 func (o *Op) answer(now znode) {
 	if o.Result == Done && (o.Kind == Set || o.Kind == Read) {
 		o.Value, o.Version = now.value, now.version
 	}
 }
 
-func TestAServerWithoutFailuresIsGood(t *testing.T) {
+func TestSimulatedHistoryIsLinearizable(t *testing.T) {
 	for seed := range uint64(100) {
-		ops := play(rand.New(rand.NewPCG(seed, 0)), 60, 6)
+		ops := simulate(rand.New(rand.NewPCG(seed, 0)), 60, 6)
 		if err := Check(ops, time.Minute).Err(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
 }
 
-func TestAnOutcomeThatIsChangedIsSeen(t *testing.T) {
+func TestAlteredResultIsDetected(t *testing.T) {
 	for seed := range uint64(100) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		ops := play(random, 60, 6)
+		ops := simulate(random, 60, 6)
 		i := random.IntN(len(ops))
 		for ops[i].Kind != Read || ops[i].Result != Done {
 			i = (i + 1) % len(ops)
 		}
-		// The value of another time, or another version.
+		// Alter either the value or the version.
 		if seed%2 == 0 {
 			ops[i].Version++
 		} else {
 			ops[i].Value += "'"
 		}
 		if Check(ops, time.Minute).Err() == nil {
-			t.Errorf("seed %d: the history with a changed %s is good", seed, ops[i])
+			t.Errorf("seed %d: the history with a changed %s was accepted", seed, ops[i])
 		}
 	}
 }

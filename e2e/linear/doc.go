@@ -1,11 +1,5 @@
-// Package linear holds what clients saw of an ensemble against what a single
-// server without failures could have shown them. Clients work on the same znodes
-// at once; a history of theirs is linearizable when every operation can be given
-// one moment between its call and its return, such that all of them, done one
-// after the other at these moments, have the results that were seen. A lost
-// write, a change by a version that is no longer the newest and a value that
-// comes back have no such order.
+// Package linear checks that concurrent client operations on znodes are linearizable: each must appear to take effect at one
+// instant between its call and its return. This detects lost writes, conditional updates of stale versions, and stale reads.
 //
-// An operation without a clear answer may have been done at any time after its
-// call, or never.
+// An operation with an unknown result may take effect at any time after its call, or never.
 package linear

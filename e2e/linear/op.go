@@ -13,9 +13,7 @@ const (
 	Create Kind = "create"
 	Set    Kind = "set"
 	Delete Kind = "delete"
-	// Read is a read that is ordered among the writes: its session has written
-	// since its call, so the server that answered had applied everything that was
-	// committed before.
+	// Read is a linearizable read. Its session writes first, so the server has applied everything committed before the call.
 	Read Kind = "read"
 )
 
@@ -25,30 +23,29 @@ type Result string
 // Results of operations.
 const (
 	Done       Result = "done"
-	Exists     Result = "exists"     // there is one already
-	Absent     Result = "absent"     // there is none
-	BadVersion Result = "badVersion" // it has another version than was asked for
-	Unknown    Result = "unknown"    // no answer came
+	Exists     Result = "exists"
+	Absent     Result = "absent"
+	BadVersion Result = "badVersion"
+	Unknown    Result = "unknown" // no response
 )
 
-// AnyVersion is asked for by a change that no version holds up.
+// AnyVersion makes a Set or Delete unconditional.
 const AnyVersion = -1
 
-// Op is one operation of one client on one znode. Times are on the one clock of
-// all clients.
+// Op is one client operation on a znode. All clients share one clock.
 type Op struct {
 	Client   int           `json:"client"`
 	Key      string        `json:"key"` // path of the znode
 	Kind     Kind          `json:"kind"`
-	Value    string        `json:"value,omitempty"` // that is written, or was read
-	Asked    int32         `json:"asked"`           // version that a Set or Delete asks for
-	Version  int32         `json:"version"`         // that a Set made, or a Read found
+	Value    string        `json:"value,omitempty"` // written or read
+	Asked    int32         `json:"asked"`           // expected version of a Set or Delete
+	Version  int32         `json:"version"`         // returned by a Set or Read
 	Result   Result        `json:"result"`
 	Called   time.Duration `json:"called"`
 	Returned time.Duration `json:"returned"`
 }
 
-// String tells the operation in one line.
+// String formats the operation in one line.
 func (o Op) String() string {
 	what := string(o.Kind)
 	switch o.Kind {

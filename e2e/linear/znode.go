@@ -1,21 +1,20 @@
 package linear
 
-// znode is one znode as the only server without failures would keep it. The
-// zero value is one that does not exist.
+// znode is the sequential model of a znode. The zero value does not exist.
 type znode struct {
-	there   bool
+	exists  bool
 	value   string
 	version int32
 }
 
-// do is what an operation does to the znode, and how it ends.
+// do returns an operation's result and the next state.
 func (z znode) do(o Op) (Result, znode) {
 	switch {
-	case o.Kind == Create && z.there:
+	case o.Kind == Create && z.exists:
 		return Exists, z
 	case o.Kind == Create:
-		return Done, znode{there: true, value: o.Value}
-	case !z.there:
+		return Done, znode{exists: true, value: o.Value}
+	case !z.exists:
 		return Absent, z
 	case o.Kind == Read:
 		return Done, z
@@ -24,13 +23,12 @@ func (z znode) do(o Op) (Result, znode) {
 	case o.Kind == Delete:
 		return Done, znode{}
 	default:
-		return Done, znode{there: true, value: o.Value, version: z.version + 1}
+		return Done, znode{exists: true, value: o.Value, version: z.version + 1}
 	}
 }
 
-// step does an operation at some moment and reports whether it could have ended
-// as was seen. One without an answer could have ended in any way; that it was
-// never done is the same as that it was done after everything else.
+// step applies an operation and reports whether it matches the observed result. An unknown result always matches: never
+// applying an operation is equivalent to applying it last.
 func (z znode) step(o Op) (bool, znode) {
 	result, next := z.do(o)
 	switch {

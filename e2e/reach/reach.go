@@ -1,4 +1,4 @@
-// Package reach connects to a server like a client that is ready for its plain port to close.
+// Package reach connects to a server in plaintext, with a fallback to TLS.
 package reach
 
 import (
@@ -11,13 +11,13 @@ import (
 	"syscall"
 )
 
-// Files in the probe's Pod, in PEM. Without them nothing but plain text is tried.
+// PEM files in the probe's Pod. Without them there is no fallback.
 const (
-	Authority = "/probe/authority.pem" // of the servers
+	Authority = "/probe/authority.pem" // the servers' CA
 	Pair      = "/probe/pair.pem"      // the client's certificate and key
 )
 
-// Dial connects in plain text, and where that is refused by TLS at port 2281.
+// Dial connects in plaintext. If the connection is refused, it uses TLS on port 2281.
 func Dial(ctx context.Context, addr string) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if !errors.Is(err, syscall.ECONNREFUSED) {

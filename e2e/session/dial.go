@@ -21,20 +21,19 @@ func (l limits) connect(ctx context.Context, addr string) (conn net.Conn, err er
 	if err != nil {
 		return nil, err
 	}
-	return impatient{conn, l.session * 2 / 3}, nil
+	return cappedConn{conn, l.session * 2 / 3}, nil
 }
 
-// impatient bounds the wait for the answer to the handshake, for which the library
-// allows ten times as long as for any other, and which a frozen server never gives.
-type impatient struct {
+// cappedConn limits read deadlines. The library would wait ten times its usual timeout for the handshake of a frozen server.
+type cappedConn struct {
 	net.Conn
 
-	patience time.Duration
+	timeout time.Duration
 }
 
-// SetReadDeadline never allows more than the library allows any other answer.
-func (c impatient) SetReadDeadline(deadline time.Time) error {
-	if limit := time.Now().Add(c.patience); deadline.After(limit) {
+// SetReadDeadline caps the deadline at the library's usual read timeout.
+func (c cappedConn) SetReadDeadline(deadline time.Time) error {
+	if limit := time.Now().Add(c.timeout); deadline.After(limit) {
 		deadline = limit
 	}
 	return c.Conn.SetReadDeadline(deadline)

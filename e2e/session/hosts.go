@@ -2,17 +2,16 @@ package session
 
 import "time"
 
-// retryPause keeps attempts from taking the processors of those who are to answer
-// them.
+// retryPause keeps reconnection attempts from starving the servers of CPU.
 const retryPause = 10 * time.Millisecond
 
-// single offers the same server again and again.
+// single is a host provider for one server.
 type single struct {
 	addr   string
 	closed <-chan struct{}
 }
 
-// Init takes the server.
+// Init sets the server.
 func (s *single) Init(addrs []string) error {
 	s.addr = addrs[0]
 	return nil
@@ -21,8 +20,7 @@ func (s *single) Init(addrs []string) error {
 // Len is the number of servers.
 func (s *single) Len() int { return 1 }
 
-// Next says that the list is at its end only once the session is closed: the
-// library looks for that nowhere else while it cannot connect.
+// Next sets retryStart only after the session is closed. While disconnected, the library checks for closing only at that point.
 func (s *single) Next() (server string, retryStart bool) {
 	select {
 	case <-s.closed:
@@ -32,16 +30,16 @@ func (s *single) Next() (server string, retryStart bool) {
 	}
 }
 
-// Connected is told of success, which changes nothing.
+// Connected does nothing.
 func (s *single) Connected() {}
 
-// roundRobin offers the servers by name, one after the other.
+// roundRobin is a host provider that cycles through unresolved names.
 type roundRobin struct {
 	servers       []string
 	current, last int
 }
 
-// Init takes the servers.
+// Init sets the servers.
 func (r *roundRobin) Init(servers []string) error {
 	r.servers, r.current, r.last = servers, -1, -1
 	return nil
@@ -50,8 +48,7 @@ func (r *roundRobin) Init(servers []string) error {
 // Len is the number of servers.
 func (r *roundRobin) Len() int { return len(r.servers) }
 
-// Next says that the list is at its end when every server was tried since the last
-// success: then the library pauses.
+// Next sets retryStart, which makes the library pause, once every server has been tried since the last success.
 func (r *roundRobin) Next() (server string, retryStart bool) {
 	r.current = (r.current + 1) % len(r.servers)
 	retryStart = r.current == r.last
@@ -61,5 +58,5 @@ func (r *roundRobin) Next() (server string, retryStart bool) {
 	return r.servers[r.current], retryStart
 }
 
-// Connected is told of success.
+// Connected records a successful connection.
 func (r *roundRobin) Connected() { r.last = r.current }

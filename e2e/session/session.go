@@ -1,6 +1,4 @@
-// Package session opens sessions for the probe and for measurements: some that come
-// back at once, some that go through a list of servers, and some that a user of the
-// client library has.
+// Package session opens ZooKeeper sessions with different reconnection strategies, for the probe and the benchmarks.
 package session
 
 import (
@@ -13,46 +11,41 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// limits are for how long a session waits.
+// limits are a session's connection settings.
 type limits struct {
-	session time.Duration // without its server, until it is over
-	dial    time.Duration // for a connection
-	secure  *tls.Config   // with which it speaks TLS, nil for plain text
+	session time.Duration // session timeout
+	dial    time.Duration // dial timeout
+	secure  *tls.Config   // nil for plaintext
 }
 
 var (
-	// measuring lets a session survive the restart of its server on most trees, and
-	// dials quickly, because an address may be that of a Pod that is gone.
+	// measuring has a session timeout that survives most server restarts, and a short dial timeout for the IPs of deleted Pods.
 	measuring = limits{session: 10 * time.Second, dial: 500 * time.Millisecond}
-	// probing gives up on a server that does not answer within two thirds of the time.
+	// probing abandons an unresponsive server after two thirds of the session timeout.
 	probing = limits{session: 6 * time.Second, dial: 2 * time.Second}
 )
 
-// Connect opens a session through one server, to which it always comes back at
-// once, resolving its name anew. The client library by itself would pause for a
-// second after each attempt, which would be measured as if the server were away.
-// The session ends with the context, or when done is called.
+// Connect opens a session with one server, and reconnects immediately with a new DNS lookup. The library's default pause of
+// one second would be measured as downtime. Canceling ctx or calling done closes the session.
 func Connect(ctx context.Context, addr string) (conn *zk.Conn, done func(), err error) {
 	return open(ctx, []string{addr}, measuring, func(closed <-chan struct{}) zk.HostProvider { return &single{closed: closed} })
 }
 
-// ConnectAny opens a session through any of the servers, which are tried in turn.
-// Their names are resolved anew at every attempt, because a member's address changes
-// with its Pod. The session ends with the context, or when done is called.
+// ConnectAny opens a session with any of the servers, trying them in turn. Each attempt resolves the name again, because Pod
+// IPs change. Canceling ctx or calling done closes the session.
 func ConnectAny(ctx context.Context, addrs ...string) (conn *zk.Conn, done func(), err error) {
 	return open(ctx, addrs, probing, func(<-chan struct{}) zk.HostProvider { return &roundRobin{} })
 }
 
-// ConnectSecurely opens a session through one server by TLS, as [ConnectAny] does in plain text.
+// ConnectSecurely is like [ConnectAny], but uses TLS and one server.
 func ConnectSecurely(ctx context.Context, config *tls.Config, addr string) (conn *zk.Conn, done func(), err error) {
 	secure := probing
 	secure.secure = config
 	return open(ctx, []string{addr}, secure, func(<-chan struct{}) zk.HostProvider { return &roundRobin{} })
 }
 
-// ConnectStock opens a session through any of the servers, with nothing of the
-// library changed but its log: it tries the servers in turn, pauses for a second
-// when it has tried all of them, and resolves their names only once.
+// ConnectStock opens a session with the library's default behavior: it resolves names once, tries the servers in turn, and
+// pauses for a second after each round.
 func ConnectStock(ctx context.Context, addrs []string) (conn *zk.Conn, done func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	conn, _, err = zk.Connect(addrs, measuring.session, zk.WithLogger(silent{}), zk.WithLogInfo(false))
@@ -63,7 +56,7 @@ func ConnectStock(ctx context.Context, addrs []string) (conn *zk.Conn, done func
 	return conn, closing(ctx, cancel, conn), nil
 }
 
-// open opens a session through the servers that hosts offers, which learns of its end.
+// open opens a session with a custom host provider.
 func open(ctx context.Context, addrs []string, wait limits, hosts func(closed <-chan struct{}) zk.HostProvider) (*zk.Conn, func(), error) {
 	ctx, cancel := context.WithCancel(ctx)
 	conn, _, err := zk.Connect(addrs, wait.session,
@@ -78,8 +71,7 @@ func open(ctx context.Context, addrs []string, wait limits, hosts func(closed <-
 	return conn, closing(ctx, cancel, conn), nil
 }
 
-// closing closes the session with the context, which ends whatever waits for an
-// answer.
+// closing closes the session when ctx is canceled, which aborts pending requests.
 func closing(ctx context.Context, cancel context.CancelFunc, conn *zk.Conn) func() {
 	closed := make(chan struct{})
 	context.AfterFunc(ctx, func() {

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestASingleServerIsOfferedWithoutAPauseUntilTheSessionIsClosed(t *testing.T) {
+func TestSingleServerIsRetriedUntilClose(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &single{closed: ctx.Done()}
@@ -55,8 +55,7 @@ func TestRoundRobinTriesEveryServerBeforeItPauses(t *testing.T) {
 	}
 }
 
-// What waits for a server that is not there must end with the session.
-func TestClosingEndsAWriteThatCannotBeSent(t *testing.T) {
+func TestCloseAbortsPendingWrite(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -79,7 +78,7 @@ func TestClosingEndsAWriteThatCannotBeSent(t *testing.T) {
 	select {
 	case err := <-answer:
 		if err == nil {
-			t.Error("a write through nobody was acknowledged")
+			t.Error("a write was acknowledged without a server")
 		}
 	case <-time.After(10 * time.Second):
 		t.Error("the write still waits")
