@@ -26,7 +26,6 @@ const (
 	dashboardFile = chart + "/files/dashboard.json"
 )
 
-// alert is a rule of Prometheus.
 type alert struct {
 	Alert       string
 	Labels      map[string]string
@@ -65,8 +64,7 @@ func readFile(t *testing.T, path string) string {
 	return string(text)
 }
 
-// TestAlertsOfServers has Prometheus itself try the rules.
-func TestAlertsOfServers(t *testing.T) {
+func TestAlertRulesPassPromtoolTests(t *testing.T) {
 	t.Parallel()
 	promtool(t, "check", "rules", "--lint=all", "--lint-fatal", alertsFile)
 	promtool(t, "test", "rules", alertsTests)
@@ -85,8 +83,7 @@ func promtool(t *testing.T, args ...string) {
 	}
 }
 
-// Whoever is woken finds the page that the alert names, with the same four questions
-// answered for each.
+// Each alert must link to its own section, and all sections have the same four parts.
 func TestEveryAlertHasItsRunbook(t *testing.T) {
 	t.Parallel()
 	sections := map[string]string{}
@@ -115,8 +112,8 @@ func TestEveryAlertHasItsRunbook(t *testing.T) {
 	}
 }
 
-// An alert on what is never exported never fires.
-func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
+// An alert on a metric that is not exported never fires.
+func TestRulesAndDocsUseExistingMetricsAndReasons(t *testing.T) {
 	t.Parallel()
 	exported := map[string]bool{}
 	for _, description := range slices.Concat(ensemble.Descriptions(), backup.Descriptions(), metrics.Descriptions()) {
@@ -125,7 +122,7 @@ func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 		exported[name] = true
 	}
 	texts := documents(t)
-	delete(texts, "../CHANGELOG.md") // which names what was there before
+	delete(texts, "../CHANGELOG.md") // it mentions former metrics
 	texts[alertsFile], texts[dashboardFile] = readFile(t, alertsFile), readFile(t, dashboardFile)
 	named := 0
 	for path, text := range texts {
@@ -133,7 +130,7 @@ func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 			named++
 			name = strings.TrimSuffix(strings.TrimSuffix(name, "_sum"), "_count")
 			if !exported[name] && !strings.HasSuffix(name, "_") {
-				t.Errorf("%s names %s, which nobody exports", path, name)
+				t.Errorf("%s uses %s, which is not exported", path, name)
 			}
 		}
 	}
@@ -154,8 +151,7 @@ func TestRulesAndPagesNameWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestMonitoring holds what the Prometheus operator is given: the rules as they are in
-// the file, and monitors of ports that the Pods have.
+// The PrometheusRule must match the rules file, and the PodMonitors must use existing ports.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	const both = "metrics.podMonitor.enabled=true"
@@ -188,6 +184,6 @@ func TestMonitoring(t *testing.T) {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	if silent := kinds(render(t, both, "metrics.enabled=false")); slices.Contains(silent, "operators/PodMonitor/zookeeper-operator") {
-		t.Errorf("an operator without metrics is asked for them: %v", silent)
+		t.Errorf("the operator is scraped although its metrics are disabled: %v", silent)
 	}
 }

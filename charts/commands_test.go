@@ -16,13 +16,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// foreign are the programs that the documents call and whose arguments no test checks.
-var foreign = strings.Fields(`age age-keygen aws base64 cat cd curl date dirname docker echo gcloud ginkgo git go grep k3d keytool ln minikube mkdir mktemp openssl
+// uncheckedPrograms appear in the docs, but their arguments are not validated.
+var uncheckedPrograms = strings.Fields(`age age-keygen aws base64 cat cd curl date dirname docker echo gcloud ginkgo git go grep k3d keytool ln minikube mkdir mktemp openssl
 	rm sed sha256sum ssh-keygen tail tar`)
 
-// Every command of the documents is one that a shell and the real program take. The plugin's
-// commands are checked in its own package.
-func TestCommandsOfDocuments(t *testing.T) {
+// The plugin's commands are checked in its own package.
+func TestDocumentedCommandsAreValid(t *testing.T) {
 	t.Parallel()
 	commands, err := doccommands.All("..")
 	if err != nil {
@@ -31,7 +30,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 	if len(commands) < 300 {
 		t.Errorf("only %d commands found in the documents", len(commands))
 	}
-	r := newReader(t)
+	r := newCommandChecker(t)
 	for _, c := range commands {
 		for _, call := range c.Calls {
 			if err := r.check(c, call); err != nil {
@@ -41,9 +40,9 @@ func TestCommandsOfDocuments(t *testing.T) {
 	}
 
 	for line, want := range map[string]string{
-		"kubctl get zke":                                                          "no test knows",
+		"kubctl get zke":                                                          "unknown program",
 		"kubectl gte zke":                                                         "unknown command",
-		"kubectl rollout restrat statefulset/zk":                                  "no whole command",
+		"kubectl rollout restrat statefulset/zk":                                  "incomplete command",
 		"kubectl get zke --wach":                                                  "unknown flag",
 		"kubectl get zek":                                                         "resource type",
 		"kubectl wait zke/zk --timeout=5":                                         "missing unit",
@@ -57,7 +56,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 		"helm upgrade zk charts/zookeeper-operator --reuse":                       "unknown flag",
 		"helm install zk charts/zookeeper-operator --set log.level=verbose":       "/log/level",
 		"helm install zk charts/zookeeper-operator --set watchNamespaces={aa,bb}": "unexpected arguments",
-		"kind load archive image.tar":                                             "no whole command",
+		"kind load archive image.tar":                                             "incomplete command",
 		"make upp":                                                                "No rule",
 		"make e2e LABLES=gate":                                                    "no script reads",
 		"RELEASE_NAME=1 make image":                                               "no script reads",
@@ -73,25 +72,25 @@ func TestCommandsOfDocuments(t *testing.T) {
 	}
 }
 
-// reader tries commands in the root of the project, with an API server that knows ensembles.
-type reader struct {
+// commandChecker runs commands in the project root, against an API server with the CRDs installed.
+type commandChecker struct {
 	installation
 
 	programs map[string]string // their paths, by name
 	texts    map[string]string // of the pages
 	schema   map[string]any
 	page     string           // the one whose commands have changed the ensemble zk
-	answers  map[string]error // to the questions that change nothing
+	results  map[string]error // cached results of read-only commands
 }
 
-func newReader(t *testing.T) *reader {
+func newCommandChecker(t *testing.T) *commandChecker {
 	t.Helper()
 	prereq.Scripts(t)
 	prereq.Programs(t, "grep", "grep")
 	programs := map[string]string{"helm": helm(t), "kind": prereq.Tool(t, "kind"), "kubectl": prereq.Tool(t, "kubectl")}
-	r := &reader{
+	r := &commandChecker{
 		installation: newInstallation(t), programs: programs,
-		texts: documents(t), schema: ensembleSchema(t), answers: map[string]error{},
+		texts: documents(t), schema: ensembleSchema(t), results: map[string]error{},
 	}
 	r.environment = append(r.environment, "KUBECACHEDIR="+t.TempDir(), "LC_ALL=C")
 	for _, line := range []string{"create -f charts/" + crdFolder, "wait --for=condition=Established crd --all"} {
@@ -102,8 +101,8 @@ func newReader(t *testing.T) *reader {
 	return r
 }
 
-// run returns what a program prints. Where it fails, that is the error too.
-func (r *reader) run(program string, arguments ...string) (string, error) {
+// run returns a program's output, which is also included in any error.
+func (r *commandChecker) run(program string, arguments ...string) (string, error) {
 	if path, ok := r.programs[program]; ok {
 		program = path
 	}
@@ -116,16 +115,16 @@ func (r *reader) run(program string, arguments ...string) (string, error) {
 	return string(out), nil
 }
 
-// ask runs a program that changes nothing, once for the same words.
-func (r *reader) ask(words ...string) error {
+// runCached runs a read-only command once and caches its result.
+func (r *commandChecker) runCached(words ...string) error {
 	key := strings.Join(words, " ")
-	if _, asked := r.answers[key]; !asked {
-		_, r.answers[key] = r.run(words[0], words[1:]...)
+	if _, asked := r.results[key]; !asked {
+		_, r.results[key] = r.run(words[0], words[1:]...)
 	}
-	return r.answers[key]
+	return r.results[key]
 }
 
-func (r *reader) check(c doccommands.Command, call doccommands.Call) error {
+func (r *commandChecker) check(c doccommands.Command, call doccommands.Call) error {
 	// What follows -- is for a program in a container.
 	words := call.Words[:slices.Index(append(slices.Clone(call.Words), "--"), "--")]
 	if err := filesExist(words); err != nil {
@@ -134,10 +133,10 @@ func (r *reader) check(c doccommands.Command, call doccommands.Call) error {
 	switch program := words[0]; {
 	case program == "make" || strings.HasPrefix(program, "hack/"):
 		return r.checkScript(words, call.Variables)
-	case slices.Contains(foreign, program), program == "kubectl" && (words[1] == "zk" || words[1] == "krew"):
+	case slices.Contains(uncheckedPrograms, program), program == "kubectl" && (words[1] == "zk" || words[1] == "krew"):
 		return nil
 	case r.programs[program] == "":
-		return errors.New("no test knows this program")
+		return errors.New("unknown program")
 	}
 	if err := r.checkUsage(words, c.Inline); err != nil || c.Inline {
 		return err
@@ -166,10 +165,10 @@ func filesExist(words []string) error {
 	return nil
 }
 
-// checkScript wants make to have the targets, and each variable to be read.
-func (r *reader) checkScript(words, variables []string) error {
+// checkScript checks that the make targets exist, and that a script reads each variable.
+func (r *commandChecker) checkScript(words, variables []string) error {
 	if words[0] == "make" {
-		if err := r.ask(append([]string{"make", "--dry-run"}, words[1:]...)...); err != nil {
+		if err := r.runCached(append([]string{"make", "--dry-run"}, words[1:]...)...); err != nil {
 			return err
 		}
 		for _, word := range words {
@@ -179,35 +178,35 @@ func (r *reader) checkScript(words, variables []string) error {
 		}
 	}
 	for _, name := range variables {
-		if r.ask("grep", "-rqE", "--exclude=*.md", `[$({"]`+name+`\b`, "Makefile", "hack", "e2e") != nil {
+		if r.runCached("grep", "-rqE", "--exclude=*.md", `[$({"]`+name+`\b`, "Makefile", "hack", "e2e") != nil {
 			return fmt.Errorf("no script reads %s", name)
 		}
 	}
 	return nil
 }
 
-// checkUsage asks for help: these programs find their command and parse all flags before they give it.
-func (r *reader) checkUsage(words []string, partial bool) error {
+// checkUsage runs a command with --help, which still resolves the subcommand and parses all flags.
+func (r *commandChecker) checkUsage(words []string, partial bool) error {
 	// At the end, --help could become the value of a flag, and the command would run.
 	at := slices.IndexFunc(words[2:], func(word string) bool { return strings.HasPrefix(word, "-") })
 	if at < 0 || strings.HasPrefix(words[1], "-") {
 		at = len(words) - 2
 	}
 	help, err := r.run(words[0], slices.Insert(slices.Clone(words[1:]), at+1, "--help")...)
-	// With a file, apply and create are whole, although they have commands below them.
+	// With a file, apply and create need no subcommand.
 	hasFile := slices.Contains(words, "-f") || slices.Contains(words, "-k")
 	switch {
 	case partial && strings.Contains(help, "flag needs an argument"):
 		return nil
 	case err == nil && !partial && strings.Contains(help, "Available Commands:") && !hasFile:
-		return errors.New("this is no whole command")
+		return errors.New("incomplete command")
 	default:
 		return err
 	}
 }
 
-// checkValues renders the chart as an installation or an upgrade would, which holds the values against its schema.
-func (r *reader) checkValues(words []string) error {
+// checkValues renders the chart, which validates the values against its schema.
+func (r *commandChecker) checkValues(words []string) error {
 	if words[1] != "install" && words[1] != "upgrade" {
 		return nil
 	}
@@ -215,33 +214,33 @@ func (r *reader) checkValues(words []string) error {
 	for i := 2; i < len(words); i++ {
 		switch word := words[i]; {
 		case word == "--values":
-			i++ // the reader's own file
+			i++ // a file that the user provides
 		case strings.HasPrefix(word, "oci://"):
 			render = append(render, "charts/"+chart)
 		case word != "--install" && !strings.HasSuffix(word, "reuse-values"):
 			render = append(render, word)
 		}
 	}
-	return r.ask(render...)
+	return r.runCached(render...)
 }
 
 var (
-	// aboutKind is a command of kubectl with the kind of objects that it is about.
+	// aboutKind captures the verb and resource type of a kubectl command.
 	aboutKind = regexp.MustCompile(`^kubectl (?:-n \S+ )?(annotate|delete|describe|get|label|patch|scale|wait) (?:(?:-n \S+|--\S+) )*([a-z][a-z,.]*)`)
-	// printedField and awaitedCondition are what a command reads of an ensemble.
+	// printedField and awaitedCondition match the fields and conditions that a command reads.
 	printedField     = regexp.MustCompile(`\.((?:spec|status)(?:\.\w+)+)`)
 	awaitedCondition = regexp.MustCompile(`--for=condition=(\w+)`)
 )
 
-// checkObjects wants the API server to know the kind, and an ensemble to have what is read and changed of it.
-func (r *reader) checkObjects(c doccommands.Command, words []string) error {
+// checkObjects checks that a command's resource type, fields and conditions exist.
+func (r *commandChecker) checkObjects(c doccommands.Command, words []string) error {
 	line := strings.Join(words, " ")
 	match := aboutKind.FindStringSubmatch(line)
 	if match == nil {
 		return nil
 	}
 	verb, kind := match[1], match[2]
-	if err := r.ask("kubectl", "get", kind); err != nil || kind != "zke" {
+	if err := r.runCached("kubectl", "get", kind); err != nil || kind != "zke" {
 		return err
 	}
 	for _, field := range printedField.FindAllStringSubmatch(line, -1) {
@@ -258,12 +257,12 @@ func (r *reader) checkObjects(c doccommands.Command, words []string) error {
 	return nil
 }
 
-// shownEnsemble is a whole ensemble zk in a page.
+// shownEnsemble matches a complete manifest of the ensemble zk.
 var shownEnsemble = regexp.MustCompile("```yaml\n(apiVersion: \\S+\nkind: ZooKeeperEnsemble\nmetadata:\n  name: zk\n[^`]*)```")
 
-// change runs a command on the ensemble zk. Each page begins with the first one that it shows, or
-// else with that of the README. A refusal passes only if the page shows it.
-func (r *reader) change(c doccommands.Command, words []string) error {
+// change runs a command on the ensemble zk, which starts as the page's first manifest, or else the README's. An error is
+// accepted only if the page shows it.
+func (r *commandChecker) change(c doccommands.Command, words []string) error {
 	if r.page != c.Page {
 		r.page = c.Page
 		file := filepath.Join(r.TempDir(), "zk.yaml")

@@ -13,8 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestDashboard holds what Grafana is given: the file as it is, in which Prometheus can
-// read each query.
+// The ConfigMap must contain the unmodified dashboard, and every query must be valid PromQL.
 func TestDashboard(t *testing.T) {
 	t.Parallel()
 	text := readFile(t, dashboardFile)

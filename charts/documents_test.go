@@ -19,8 +19,7 @@ var (
 	valueName = regexp.MustCompile("(?:--set(?:-string)? '?|`)((?:[a-z][A-Za-z]*\\.)*[a-z][A-Za-z]*)=")
 )
 
-// A page that names a field which no ensemble has sends its reader astray.
-func TestDocumentsNameFieldsThatExist(t *testing.T) {
+func TestDocumentedFieldsExist(t *testing.T) {
 	t.Parallel()
 	schema := ensembleSchema(t)
 	named := 0
@@ -37,8 +36,7 @@ func TestDocumentsNameFieldsThatExist(t *testing.T) {
 	}
 }
 
-// A page that names a test promises what that test holds.
-func TestDocumentsNameTestsThatExist(t *testing.T) {
+func TestDocumentedTestsExist(t *testing.T) {
 	t.Parallel()
 	declared, named := regexp.MustCompile(`(?m)^func (Test\w+)\(`), regexp.MustCompile("`(Test[A-Z]\\w+)`")
 	tests := map[string]bool{}
@@ -79,7 +77,7 @@ func ensembleSchema(t *testing.T) map[string]any {
 	return schema
 }
 
-// hasField reports whether a schema has a field, by the names on the way to it.
+// hasField reports whether a schema has a field at path.
 func hasField(schema map[string]any, path []string) bool {
 	if len(path) == 0 {
 		return true
@@ -95,9 +93,7 @@ func hasField(schema map[string]any, path []string) bool {
 	return ok && hasField(free, path[1:])
 }
 
-// A command that sets a value which the chart does not have is refused, and a
-// sentence about one misleads.
-func TestDocumentsNameValuesThatExist(t *testing.T) {
+func TestDocumentedChartValuesExist(t *testing.T) {
 	t.Parallel()
 	file, err := os.ReadFile(filepath.Join(chart, "values.yaml"))
 	if err != nil {
@@ -128,49 +124,44 @@ func TestDocumentsNameValuesThatExist(t *testing.T) {
 	}
 }
 
-// tellsToTaint is a command that declares a node dead, and takesTheTaintOff the
-// advice that goes with it.
+// addsTaint matches a command that marks a node as out of service, and removesTaint the advice to undo that.
 var (
-	tellsToTaint     = regexp.MustCompile(`kubectl taint nodes? \S+ node\.kubernetes\.io/out-of-service=nodeshutdown:NoExecute(?:[^-]|$)`)
-	takesTheTaintOff = regexp.MustCompile(`(?i)take\s+(?:it|the\s+taint)\s+off`)
+	addsTaint    = regexp.MustCompile(`kubectl taint nodes? \S+ node\.kubernetes\.io/out-of-service=nodeshutdown:NoExecute(?:[^-]|$)`)
+	removesTaint = regexp.MustCompile(`(?i)take\s+(?:it|the\s+taint)\s+off`)
 )
 
-// Whoever declares a node dead is told, in the same section, that no Pod stays on it
-// until the taint is taken off.
-func TestTaintsAreToBeTakenOff(t *testing.T) {
+// No Pod can run on the node until the taint is removed, so the same section must say so.
+func TestDocsThatAddATaintAlsoRemoveIt(t *testing.T) {
 	t.Parallel()
-	told := 0
+	sections := 0
 	for path, text := range documents(t) {
 		for section := range strings.SplitSeq(text, "\n#") {
-			if !tellsToTaint.MatchString(section) {
+			if !addsTaint.MatchString(section) {
 				continue
 			}
-			told++
-			if !takesTheTaintOff.MatchString(section) {
-				t.Errorf("%s tells to taint a node, and not to take the taint off, in #%.80s", path, section)
+			sections++
+			if !removesTaint.MatchString(section) {
+				t.Errorf("%s adds a taint without removing it, in #%.80s", path, section)
 			}
 		}
 	}
-	if told < 2 {
-		t.Errorf("only %d sections found in the documents", told)
+	if sections < 2 {
+		t.Errorf("only %d sections found in the documents", sections)
 	}
 }
 
-// deletesClaims is a command that deletes all volume claims of an ensemble, and the
-// line before it.
+// deletesClaims matches a command that deletes an ensemble's PVCs, and the preceding line.
 var deletesClaims = regexp.MustCompile(`(?m)^(.*)\n.*kubectl .*delete pvc .*-l .*$`)
 
-// The claims of an ensemble that runs are not to be deleted, which is never taken
-// back: the command waits until the one before it, that removes the ensemble, has
-// succeeded.
-func TestClaimsAreDeletedOnlyAfterTheirEnsemble(t *testing.T) {
+// Deleting PVCs is irreversible, so the command must depend on the successful deletion of the ensemble.
+func TestDocsDeletePVCsOnlyAfterTheEnsemble(t *testing.T) {
 	t.Parallel()
 	commands := 0
 	for path, text := range documents(t) {
 		for _, match := range deletesClaims.FindAllStringSubmatch(text, -1) {
 			commands++
 			if !strings.Contains(match[1], "delete zke") || !strings.HasSuffix(match[1], " &&") {
-				t.Errorf("%s: the claims are deleted whatever comes of %q", path, match[1])
+				t.Errorf("%s: the PVCs are deleted even if %q fails", path, match[1])
 			}
 		}
 	}
@@ -188,8 +179,7 @@ func hasValue(values map[string]any, keys []string) bool {
 	return ok && hasValue(inner, keys[1:])
 }
 
-// The page of supported versions names the servers that the tests start.
-func TestDocumentsNameTheServersOfTheTests(t *testing.T) {
+func TestDocsListTestedZooKeeperVersions(t *testing.T) {
 	t.Parallel()
 	script, err := os.ReadFile("../hack/lib/lib.sh")
 	if err != nil {
@@ -205,14 +195,14 @@ func TestDocumentsNameTheServersOfTheTests(t *testing.T) {
 	}
 }
 
-// documents are the pages of the project by their paths.
+// documents returns the Markdown files by path.
 func documents(t *testing.T) map[string]string {
 	t.Helper()
 	return textsOf(t, ".md")
 }
 
-// textsOf returns the files of the project whose names have an ending.
-func textsOf(t *testing.T, ending string) map[string]string {
+// textsOf returns the project's files with the given suffix.
+func textsOf(t *testing.T, suffix string) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
 	err := filepath.WalkDir("..", func(path string, entry fs.DirEntry, err error) error {
@@ -221,7 +211,7 @@ func textsOf(t *testing.T, ending string) map[string]string {
 			return err
 		case entry.IsDir() && len(entry.Name()) > 2 && entry.Name()[0] == '.':
 			return fs.SkipDir
-		case !strings.HasSuffix(path, ending):
+		case !strings.HasSuffix(path, suffix):
 			return nil
 		}
 		text, err := os.ReadFile(path)
@@ -234,7 +224,7 @@ func textsOf(t *testing.T, ending string) map[string]string {
 	return texts
 }
 
-// misleading are words that readers take for something else, and what to write instead.
+// misleading maps ambiguous phrases to their replacements.
 var misleading = map[string]string{
 	`surely`:                                 "certainly",
 	`may\s+not\s+(?:read|write|list)`:        "is not allowed to",

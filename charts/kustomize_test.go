@@ -10,8 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// The kustomization of a release must reach every place that names the registry or the namespace.
-func TestKustomizeMovesTheWholeInstallation(t *testing.T) {
+func TestKustomizeOverridesRegistryAndNamespace(t *testing.T) {
 	t.Parallel()
 	manifest, err := exec.CommandContext(t.Context(), helm(t), "template", chart, chart, "--no-hooks", "--kube-version", "1.36.0",
 		"--namespace", "zookeeper-operator-system", "--set", "image.digest=sha256:"+strings.Repeat("a", 64)).Output()

@@ -24,8 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// installation is an API server of its own, in which Helm installs the chart. No
-// Pod runs in it.
+// installation is a dedicated API server for Helm. It runs no Pods.
 type installation struct {
 	*testing.T
 	client.Client
@@ -60,7 +59,6 @@ func newInstallation(t *testing.T) installation {
 		"HELM_CACHE_HOME="+folder, "HELM_CONFIG_HOME="+folder, "HELM_DATA_HOME="+folder)}
 }
 
-// helm runs a command of Helm, and returns what it prints.
 func (i installation) helm(arguments ...string) (string, error) {
 	i.Helper()
 	command := exec.CommandContext(i.Context(), helm(i.T), arguments...)
@@ -81,8 +79,8 @@ func (i installation) mustHelm(arguments ...string) string {
 	return text
 }
 
-// keeper is the release that has the custom resource definition.
-func (i installation) keeper() string {
+// crdOwner returns the release that owns the CRD.
+func (i installation) crdOwner() string {
 	i.Helper()
 	definition := &unstructured.Unstructured{}
 	definition.SetAPIVersion("apiextensions.k8s.io/v1")
@@ -91,12 +89,12 @@ func (i installation) keeper() string {
 		i.Fatal(err)
 	}
 	if definition.GetDeletionTimestamp() != nil {
-		i.Fatal("the definition is being deleted, and every ensemble with it")
+		i.Fatal("the CRD is being deleted, and every ensemble with it")
 	}
 	return definition.GetAnnotations()["meta.helm.sh/release-namespace"] + "/" + definition.GetAnnotations()["meta.helm.sh/release-name"]
 }
 
-// arguments are those of the operator of a release, nil where there is none.
+// arguments returns the operator's arguments in a release, or nil if it is not installed.
 func (i installation) arguments(namespace, release string) []string {
 	i.Helper()
 	deployments := &appsv1.DeploymentList{}
@@ -114,7 +112,7 @@ func of(release string) client.MatchingLabels {
 	return client.MatchingLabels{"app.kubernetes.io/instance": release}
 }
 
-// helmCommands are the arguments of the commands of Helm in a section of a page.
+// helmCommands returns the arguments of the Helm commands in a section of a page.
 func helmCommands(t *testing.T, page, heading string) [][]string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "docs", "operations", page))
@@ -136,10 +134,7 @@ func helmCommands(t *testing.T, page, heading string) [][]string {
 	return commands
 }
 
-// TestAnInstallationMoves runs the commands with which all ensembles are given to
-// another release, as the page has them, in an API server in which the chart is
-// installed.
-func TestAnInstallationMoves(t *testing.T) {
+func TestDocumentedMoveToAnotherRelease(t *testing.T) {
 	t.Parallel()
 	i := newInstallation(t)
 	i.mustHelm("install", "zookeeper-operator", chart, "--namespace", "zookeeper-operator-system", "--create-namespace", "--set", "clusterDomain=example.org")
@@ -151,11 +146,11 @@ func TestAnInstallationMoves(t *testing.T) {
 	i.saveValues(get, install)
 	alone := slices.DeleteFunc(slices.Clone(install), func(word string) bool { return word == "--take-ownership" })
 	if _, err := i.helm(alone...); err == nil || !strings.Contains(err.Error(), "invalid ownership metadata") {
-		t.Errorf("without --take-ownership the second release is refused for the definition, got %v", err)
+		t.Errorf("want a CRD ownership error without --take-ownership, got %v", err)
 	}
 	i.mustHelm(install...)
-	if got := i.keeper(); got != "zookeeper/zk-operator" {
-		t.Errorf("the definition belongs to %s", got)
+	if got := i.crdOwner(); got != "zookeeper/zk-operator" {
+		t.Errorf("the CRD belongs to %s", got)
 	}
 	if arguments := i.arguments("zookeeper", "zk-operator"); !slices.Contains(arguments, "--take-over=true") {
 		t.Errorf("the new operator takes nothing over: %v", arguments)
@@ -173,12 +168,12 @@ func TestAnInstallationMoves(t *testing.T) {
 	if arguments := i.arguments("zookeeper", "zk-operator"); !slices.Contains(arguments, "--take-over=false") {
 		t.Errorf("the new operator goes on taking over: %v", arguments)
 	}
-	if got := i.keeper(); got != "zookeeper/zk-operator" {
-		t.Errorf("the definition belongs to %s", got)
+	if got := i.crdOwner(); got != "zookeeper/zk-operator" {
+		t.Errorf("the CRD belongs to %s", got)
 	}
 	roles := &rbacv1.ClusterRoleBindingList{}
 	if err := i.List(t.Context(), roles, of("zk-operator")); err != nil || len(roles.Items) == 0 {
-		t.Errorf("the new operator has no rights: %v", err)
+		t.Errorf("the new operator has no permissions: %v", err)
 	}
 }
 
@@ -198,9 +193,7 @@ func (i installation) saveValues(get, install []string) {
 	install[at] = file
 }
 
-// TestInstallationsStandSideBySide runs the command for a second release, and what
-// the first one says to whoever installed it.
-func TestInstallationsStandSideBySide(t *testing.T) {
+func TestDocumentedSideBySideInstallation(t *testing.T) {
 	t.Parallel()
 	i := newInstallation(t)
 	notes := i.mustHelm("install", "zookeeper-operator", chart, "--namespace", "zookeeper-operator-system", "--create-namespace")
@@ -209,7 +202,7 @@ func TestInstallationsStandSideBySide(t *testing.T) {
 			t.Errorf("the notes do not say %q:\n%s", words, notes)
 		}
 	}
-	i.acceptsTheEnsembleOf(notes)
+	i.createExample(notes)
 
 	if err := i.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "team-a"}}); err != nil {
 		t.Fatal(err)
@@ -224,21 +217,20 @@ func TestInstallationsStandSideBySide(t *testing.T) {
 			t.Errorf("the notes of the second release do not say %q:\n%s", words, notes)
 		}
 	}
-	if got := i.keeper(); got != "zookeeper-operator-system/zookeeper-operator" {
-		t.Errorf("the definition belongs to %s", got)
+	if got := i.crdOwner(); got != "zookeeper-operator-system/zookeeper-operator" {
+		t.Errorf("the CRD belongs to %s", got)
 	}
 	roles := &rbacv1.RoleList{}
 	if err := i.List(t.Context(), roles, client.InNamespace("team-a")); err != nil || len(roles.Items) == 0 {
-		t.Errorf("the second operator has no rights in its namespace: %v", err)
+		t.Errorf("the second operator has no permissions in its namespace: %v", err)
 	}
 }
 
-// acceptsTheEnsembleOf creates the ensemble that the notes show, once the API server
-// knows the kind.
-func (i installation) acceptsTheEnsembleOf(notes string) {
+// createExample creates the ensemble shown in the chart's notes, once the CRD is established.
+func (i installation) createExample(notes string) {
 	i.Helper()
 	_, text, _ := strings.Cut(notes, "<<YAML\n")
-	text, _, found := strings.Cut(text, "\nYAML\n") // a shell ends the text at no other line
+	text, _, found := strings.Cut(text, "\nYAML\n") // the heredoc delimiter must be alone on its line
 	if !found {
 		i.Fatalf("the notes show no ensemble:\n%s", notes)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// extended are values that add to the operator's Pod and close its ports.
+// extended are values that customize the operator's Pod and restrict access to its ports.
 var extended = []string{
 	"strategy.type=Recreate", "revisionHistoryLimit=0", "runtimeClassName=gvisor", "hostUsers=false",
 	"podSecurityContext.runAsUser=null", "securityContext.appArmorProfile.type=RuntimeDefault",
@@ -79,7 +79,6 @@ func TestGlobalRegistryReplacesOnlyARegistry(t *testing.T) {
 	}
 }
 
-// A value that no template reads is a promise that nothing keeps.
 func TestEveryValueHasAnEffect(t *testing.T) {
 	t.Parallel()
 	everything := []string{
@@ -90,14 +89,14 @@ func TestEveryValueHasAnEffect(t *testing.T) {
 	byType := map[string][]string{
 		"boolean": {"=true", "=false"}, "integer": {"=7"}, "string": {"=other"}, "object": {".other=x"}, "array": {"[0].name=other"},
 	}
-	// For these the type is not enough.
+	// These need specific test values.
 	others := map[string]string{
 		"image.digest": "sha256:" + strings.Repeat("a", 64), "image.pullPolicy": "Always", "podDisruptionBudget.maxUnavailable": "2",
 		"log.level": "debug", "log.encoding": "console", "goMemoryLimit": "1GiB", "metrics.podMonitor.interval": "1m",
 		"watchNamespaces": "{a}", "extraArgs": "{--other}", "networkPolicy.apiServerPorts": "{1}",
 		"metrics.prometheusRule.disabled": "{ZooKeeperOperatorAbsent}",
 	}
-	byType[""] = byType["array"] // a list with rules for its items has its type among these
+	byType[""] = byType["array"] // a list with item constraints declares its type among them
 	before, err := helmTemplate(t, everything...)
 	if err != nil {
 		t.Fatal(err)
@@ -123,12 +122,12 @@ func TestEveryValueHasAnEffect(t *testing.T) {
 	}
 }
 
-// A section is closed by a comment in values.yaml, which is easily forgotten.
-func TestEverySectionRefusesOtherKeys(t *testing.T) {
+// This depends on a schema comment in values.yaml, which is easily forgotten.
+func TestValuesSchemaRejectsUnknownKeys(t *testing.T) {
 	t.Parallel()
 	var check func(name string, section valueSchema)
 	check = func(name string, section valueSchema) {
-		if open, said := section.AdditionalProperties.(bool); len(section.Properties) > 0 && (open || !said) && name != "global" {
+		if open, isSet := section.AdditionalProperties.(bool); len(section.Properties) > 0 && (open || !isSet) && name != "global" {
 			t.Errorf("a misspelled key in %q is accepted", name)
 		}
 		for name, value := range section.Properties {
@@ -138,7 +137,7 @@ func TestEverySectionRefusesOtherKeys(t *testing.T) {
 	check("", valuesSchema(t))
 }
 
-// valueSchema is what the chart's schema says of a value, or of a section of them.
+// valueSchema is the JSON schema of a chart value or section.
 type valueSchema struct {
 	Type                 string                 `json:"type"`
 	Properties           map[string]valueSchema `json:"properties"`

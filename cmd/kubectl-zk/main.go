@@ -1,4 +1,4 @@
-// Command kubectl-zk shows and steers ensembles, and checks and explains ZooKeeper
+// Command kubectl-zk inspects and manages ensembles, and checks and explains ZooKeeper
 // configuration, as the kubectl plugin "kubectl zk" or as a plain program.
 package main
 

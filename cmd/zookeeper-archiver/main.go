@@ -1,4 +1,4 @@
-// Command zookeeper-archiver keeps the backups of an ensemble in a store, and brings them back.
+// Command zookeeper-archiver backs up an ensemble to a store, and restores it.
 package main
 
 import (

@@ -1,5 +1,4 @@
-// Package backupcrypto encrypts backups with age. No error of it quotes a key: a private one may
-// have been given in the place of a public one.
+// Package backupcrypto encrypts backups with age. Errors never quote a key, because a private key may be passed by mistake.
 package backupcrypto
 
 import (
@@ -13,7 +12,7 @@ import (
 	"filippo.io/age"
 )
 
-// Ending is that of the name of an encrypted file.
+// Ending is the file name suffix of encrypted files.
 const Ending = ".age"
 
 // Recipients are the public keys to which a file is encrypted. The zero value encrypts nothing.
@@ -22,7 +21,7 @@ type Recipients struct {
 	fingerprint string
 }
 
-// ParseRecipients reads public keys. Its error follows the name of the flag or the field.
+// ParseRecipients parses public keys. Callers should prefix an error with the flag or field name.
 func ParseRecipients[Key ~string](keys []Key) (Recipients, error) {
 	var r Recipients
 	lines := make([]string, len(keys))
@@ -43,11 +42,10 @@ func ParseRecipients[Key ~string](keys []Key) (Recipients, error) {
 	return r, nil
 }
 
-// Fingerprint is eight hexadecimal digits that tell one set of keys from another, "" for none. A
-// file of age does not tell to whom it is encrypted.
+// Fingerprint identifies the set of keys in eight hexadecimal digits, or is "" for none. An age file does not reveal its recipients.
 func (r Recipients) Fingerprint() string { return r.fingerprint }
 
-// Encrypt returns a writer whose Close ends the encryption, and leaves the other writer open.
+// Encrypt returns an encrypting writer. Closing it does not close the underlying writer.
 func (r Recipients) Encrypt(to io.Writer) (io.WriteCloser, error) {
 	if len(r.keys) == 0 {
 		return unencrypted{to}, nil

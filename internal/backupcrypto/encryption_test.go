@@ -9,14 +9,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
 )
 
-// Public keys whose private ones nobody has kept.
+// Public keys whose private keys were discarded.
 const (
 	first  = "age14693k0zrt2dea7m9kfkef0hqgz5r0575jddhpl9hd4ug29qapugse59twk"
 	second = "age1jrfrlud8c55qxtjfrpzejhearez8c93ad3fmjvlejanea9etvugsf6jztt"
 )
 
-// The fingerprint is in the names of stored objects, and the reference tells how to compute it.
-func TestAFingerprintIsOfTheSetOfKeys(t *testing.T) {
+// The fingerprint must stay stable: it is documented, and part of the names of stored objects.
+func TestFingerprintIdentifiesKeySet(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{"": "", first: "7a26d50c", first + " " + second: "df97a901", second + " " + first: "df97a901"} {
 		if r, err := backupcrypto.ParseRecipients(strings.Fields(keys)); err != nil || r.Fingerprint() != want {
@@ -25,16 +25,16 @@ func TestAFingerprintIsOfTheSetOfKeys(t *testing.T) {
 	}
 }
 
-func TestAWrongKeyIsNotQuoted(t *testing.T) {
+func TestErrorsDoNotQuoteKeys(t *testing.T) {
 	t.Parallel()
 	private, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct{ key, want string }{
-		"a private one":           {private.String(), "number 2 is not an age public key"},
-		"one that is cut off":     {second[:len(second)-1], "number 2 is not an age public key"},
-		"a kind that mixes badly": {private.Recipient().String(), "number 2 cannot be used"},
+		"a private one":          {private.String(), "number 2 is not an age public key"},
+		"one that is cut off":    {second[:len(second)-1], "number 2 is not an age public key"},
+		"incompatible key types": {private.Recipient().String(), "number 2 cannot be used"},
 	} {
 		if _, err := backupcrypto.ParseRecipients([]string{first, c.key}); err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), c.key) {
 			t.Errorf("%s: got %v, want %s", name, err, c.want)

@@ -1,4 +1,4 @@
-// Package durable writes files and folders that outlive the loss of power.
+// Package durable writes files and directories that survive a power loss.
 package durable
 
 import (
@@ -7,8 +7,7 @@ import (
 	"os"
 )
 
-// Create begins a new file that only its owner can read. It is on the disk once it was
-// closed without an error; its name is once its folder was synchronised, see [SyncFolder].
+// Create creates a new file that only its owner can read. Close syncs its contents; call [SyncFolder] to persist its name.
 func Create(path string) (io.WriteCloser, error) {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -17,7 +16,7 @@ func Create(path string) (io.WriteCloser, error) {
 	return synced{file}, nil
 }
 
-// Truncate cuts a file off, also on the disk.
+// Truncate truncates and syncs a file.
 func Truncate(path string, size int64) error {
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
@@ -26,7 +25,7 @@ func Truncate(path string, size int64) error {
 	return errors.Join(file.Truncate(size), synced{file}.Close())
 }
 
-// SyncFolder writes the names in a folder to the disk.
+// SyncFolder syncs a directory's entries to disk.
 func SyncFolder(path string) error {
 	folder, err := os.Open(path)
 	if err != nil {
@@ -35,8 +34,7 @@ func SyncFolder(path string) error {
 	return synced{folder}.Close()
 }
 
-// synced is on the disk once it is closed.
 type synced struct{ *os.File }
 
-// Close writes the file to the disk and closes it.
+// Close syncs and closes the file.
 func (f synced) Close() error { return errors.Join(f.Sync(), f.File.Close()) }

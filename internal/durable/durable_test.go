@@ -10,7 +10,7 @@ import (
 )
 
 // A backup holds every secret of the tree, and may be the only copy.
-func TestAFileIsPrivateAndNeverReplaced(t *testing.T) {
+func TestCreateIsPrivateAndExclusive(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "log")
 	file, err := Create(path)
@@ -29,7 +29,7 @@ func TestAFileIsPrivateAndNeverReplaced(t *testing.T) {
 	}
 }
 
-func TestWhatIsMissingIsNotCreated(t *testing.T) {
+func TestMissingPathsAreNotCreated(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "missing")
 	for _, err := range []error{Truncate(path, 0), SyncFolder(path)} {

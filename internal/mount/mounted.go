@@ -1,11 +1,10 @@
-// Package mount reads what the kubelet mounts.
+// Package mount reads ConfigMap and Secret volumes.
 package mount
 
 import "path/filepath"
 
-// Dir returns the directory in which the files of a mount belong together: the kubelet
-// replaces all of them at once by turning one link, so a reader that follows it once never
-// sees half of an update.
+// Dir resolves a volume's current data directory. The kubelet updates all files by swapping one symlink, so a reader that
+// resolves it once never sees a partial update.
 func Dir(mount string) string {
 	if dir, err := filepath.EvalSymlinks(filepath.Join(mount, "..data")); err == nil {
 		return dir

@@ -7,9 +7,8 @@ import (
 	"strconv"
 )
 
-// limitMemory has garbage collected well before the container's limit ends the process. The chart tells that
-// limit in MEMORY_LIMIT. Go gets two thirds of it: it counts neither the program's own pages nor the kernel's,
-// and goes beyond its limit in a burst. A GOMEMLIMIT has the last word.
+// limitMemory sets Go's soft memory limit to two thirds of MEMORY_LIMIT, the container limit that the chart passes in. The
+// margin covers the binary, kernel memory and bursts. GOMEMLIMIT takes precedence.
 func limitMemory() error {
 	text := os.Getenv("MEMORY_LIMIT")
 	if text == "" || os.Getenv("GOMEMLIMIT") != "" {

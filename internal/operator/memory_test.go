@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestGoGetsAShareOfTheContainersMemory(t *testing.T) {
+func TestLimitMemory(t *testing.T) {
 	const untouched = 1 << 40
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(untouched))
 	for _, c := range []struct {

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
 
-// checkMetrics reads the files once. Without them the server would make up a certificate of its own.
+// checkMetrics validates the TLS files at startup. Without them, the server would generate a self-signed certificate.
 func (o *options) checkMetrics() error {
 	if o.metricsClientCA != "" {
 		if o.metricsCertDir == "" {
@@ -32,14 +32,13 @@ func (o *options) checkMetrics() error {
 func metricsOptions(o options) server.Options {
 	options := server.Options{BindAddress: o.metricsAddress, SecureServing: o.metricsCertDir != "", CertDir: o.metricsCertDir}
 	if o.metricsClientCA != "" {
-		options.TLSOpts = append(options.TLSOpts, requireClientsOf(o.metricsClientCA))
+		options.TLSOpts = append(options.TLSOpts, requireClientCerts(o.metricsClientCA))
 	}
 	return options
 }
 
-// requireClientsOf lets in only clients of the authorities in a file. Each handshake reads the file,
-// so a renewal needs no restart.
-func requireClientsOf(file string) func(*tls.Config) {
+// requireClientCerts requires a client certificate from a CA in file. Each handshake rereads it, so rotation needs no restart.
+func requireClientCerts(file string) func(*tls.Config) {
 	return func(base *tls.Config) {
 		base.ClientAuth, base.SessionTicketsDisabled = tls.RequireAndVerifyClientCert, true
 		base.GetConfigForClient = func(*tls.ClientHelloInfo) (config *tls.Config, err error) {

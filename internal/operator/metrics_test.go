@@ -22,7 +22,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// issue returns a new authority and a certificate of it.
+// issue returns a new CA and a certificate that it signed.
 func issue(t *testing.T) ([]byte, certs.Pair) {
 	t.Helper()
 	a, err := certs.New("metrics")
@@ -32,7 +32,7 @@ func issue(t *testing.T) ([]byte, certs.Pair) {
 	return a.PEM, pair
 }
 
-// serveMetrics returns the address of a server that ends with the test.
+// serveMetrics returns the address of a server that stops with the test.
 func serveMetrics(t *testing.T, o options) (address string) {
 	t.Helper()
 	must(t, o.check())
@@ -48,11 +48,11 @@ func serveMetrics(t *testing.T, o options) (address string) {
 	return address
 }
 
-func TestMetricsAreForClientsOfTheAuthority(t *testing.T) {
+func TestMetricsClientCertificateAuthentication(t *testing.T) {
 	t.Parallel()
 	ca, known := issue(t)
-	otherCA, stranger := issue(t)
-	o := good()
+	otherCA, otherClient := issue(t)
+	o := validOptions()
 	o.metricsAddress, o.metricsCertDir = "127.0.0.1:0", t.TempDir()
 	for name, content := range map[string][]byte{"tls.crt": known.Certificate, "tls.key": known.Key, "ca.crt": ca} {
 		must(t, os.WriteFile(filepath.Join(o.metricsCertDir, name), content, 0o600))
@@ -66,15 +66,15 @@ func TestMetricsAreForClientsOfTheAuthority(t *testing.T) {
 		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
 	}
 	if open := serveMetrics(t, o); !reads("https://"+open, certs.Pair{}) || reads("http://"+open, certs.Pair{}) {
-		t.Error("without authorities everybody must read the metrics, and only by TLS")
+		t.Error("without a client CA, any client must be accepted, but only over TLS")
 	}
 	o.metricsClientCA = filepath.Join(o.metricsCertDir, "ca.crt")
 	url := "https://" + serveMetrics(t, o)
-	if !reads(url, known) || reads(url, stranger) || reads(url, certs.Pair{}) {
-		t.Error("a client of the authority must read the metrics, and no other")
+	if !reads(url, known) || reads(url, otherClient) || reads(url, certs.Pair{}) {
+		t.Error("exactly the clients with a certificate from the CA must be accepted")
 	}
 	must(t, os.WriteFile(o.metricsClientCA, otherCA, 0o600))
-	if reads(url, known) || !reads(url, stranger) {
-		t.Error("another authority must count without a restart")
+	if reads(url, known) || !reads(url, otherClient) {
+		t.Error("a rotated CA must take effect without a restart")
 	}
 }

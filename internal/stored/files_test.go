@@ -25,7 +25,7 @@ const (
 
 const (
 	hostSuffix = "zk-servers.default.svc.cluster.local"
-	// laterLife is the life of a volume that was restored in place.
+	// laterLife is the data generation of a volume that was restored in place.
 	laterLife agentapi.Life = 30_000_000
 	// migratingID is the server ID of the member in a live migration.
 	migratingID = 21

@@ -25,13 +25,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// lives has each released commit, with the life of its volumes.
-var lives = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife}
+// generations has each released commit, with the data generation of its volumes.
+var generations = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife}
 
 func TestEveryReleaseHasFixtures(t *testing.T) {
 	t.Parallel()
 	for _, release := range releases.All() {
-		if _, exists := lives[release.Name]; !exists {
+		if _, exists := generations[release.Name]; !exists {
 			t.Errorf("write the fixtures of %s with hack/lib/fixtures.sh, and add it to lives", release.Name)
 		}
 	}
@@ -48,26 +48,26 @@ func withBackups(t *testing.T, test func(t *testing.T, backups string)) {
 	}
 }
 
-func podIn(t *testing.T, root string, life agentapi.Life) prepare.Options {
+func podIn(t *testing.T, root string, generation agentapi.Life) prepare.Options {
 	t.Helper()
 	for _, volume := range []string{"data", "datalog", "state"} {
 		must(t, os.MkdirAll(filepath.Join(root, volume), 0o755))
 	}
 	return prepare.Options{
-		PodName: "zk-0", PodUID: "new", IDOffset: 1, HostSuffix: hostSuffix, Life: life, DataDir: root + "/data", LogDir: root + "/datalog",
+		PodName: "zk-0", PodUID: "new", IDOffset: 1, HostSuffix: hostSuffix, Life: generation, DataDir: root + "/data", LogDir: root + "/datalog",
 		ConfigDir: root + "/config", MembersDir: root + "/members", FormationDir: root + "/formation", SuperuserDir: root + "/superuser", StateDir: root + "/state",
 	}
 }
 
 func TestVolumesOpen(t *testing.T) {
 	t.Parallel()
-	for commit, life := range lives {
+	for commit, generation := range generations {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			fixtures, root := filepath.Join("testdata", commit), t.TempDir()
 			must(t, os.CopyFS(root, os.DirFS(fixtures+"/volumes")))
 			records := mountRecords(t, filepath.Join(fixtures, recordsFile), root)
-			pod, before := podIn(t, root, life), filesIn(t, root)
+			pod, before := podIn(t, root, generation), filesIn(t, root)
 
 			result, err := prepare.Run(t.Context(), pod)
 			must(t, err)
@@ -109,14 +109,14 @@ func TestRecordsKeepTheirNamesAndContent(t *testing.T) {
 	t.Parallel()
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	e.Name, e.Namespace = "zk", "default"
-	for commit, life := range lives {
+	for commit, generation := range generations {
 		records := mountRecords(t, filepath.Join("testdata", commit, recordsFile), t.TempDir())
 		first, errFirst := zkconfig.ParseMembership(records["formation"].Data[agentapi.FormationServersKey])
 		committed, errCommitted := zkconfig.ParseMembership(records["members"].Data[agentapi.MembershipKey])
 		must(t, errors.Join(errFirst, errCommitted))
 		formation, members := workload.FormationRecord(e, agentapi.FormationClosed, first), workload.MembersRecord(e, committed)
-		workload.InLife(formation, life)
-		workload.InLife(members, life)
+		workload.InLife(formation, generation)
+		workload.InLife(members, generation)
 		want := map[string]map[string]string{records["formation"].Name: records["formation"].Data, records["members"].Name: records["members"].Data}
 		if diff := cmp.Diff(want, map[string]map[string]string{formation.Name: formation.Data, members.Name: members.Data}); diff != "" {
 			t.Errorf("%s (-released +today):\n%s", commit, diff)

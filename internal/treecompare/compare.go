@@ -1,7 +1,7 @@
 // Package treecompare compares the trees of an ensemble's members while they serve.
 //
 // It walks the union of the members' listings over the client protocol, and changes no znode. A znode
-// that looks different is read twice more, which tells a difference from a concurrent write.
+// that looks different is read twice more, which distinguishes a difference from a concurrent write.
 //
 // It ignores what differs between healthy members: cversion, pzxid, quota statistics and the
 // content of /zookeeper/config. It cannot see a znode that every member has lost.

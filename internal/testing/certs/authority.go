@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Authority signs certificates.
+// Authority is a certificate authority (CA).
 type Authority struct {
 	// PEM is its own certificate.
 	PEM []byte
@@ -25,20 +25,20 @@ type Authority struct {
 // Pair is a certificate with its key, in PEM.
 type Pair struct{ Certificate, Key []byte }
 
-// New makes an authority. Another one of the same name is what comes of a renewal.
+// New creates a root CA. Create another with the same name to simulate a renewal.
 func New(name string) (*Authority, error) { return newAuthority(name, 24*time.Hour, nil) }
 
-// Intermediate signs an intermediate CA that expires after a time.
-func (a *Authority) Intermediate(name string, life time.Duration) (*Authority, error) {
-	return newAuthority(name, life, a)
+// Intermediate creates an intermediate CA.
+func (a *Authority) Intermediate(name string, validity time.Duration) (*Authority, error) {
+	return newAuthority(name, validity, a)
 }
 
-func newAuthority(name string, life time.Duration, parent *Authority) (*Authority, error) {
+func newAuthority(name string, validity time.Duration, parent *Authority) (*Authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err
 	}
-	template := valid(name, life)
+	template := valid(name, validity)
 	template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
 	if parent == nil {
 		parent = &Authority{certificate: template, key: key}
@@ -51,13 +51,13 @@ func newAuthority(name string, life time.Duration, parent *Authority) (*Authorit
 	return &Authority{PEM: encode("CERTIFICATE", der), certificate: certificate, key: key}, err
 }
 
-// Issue signs a certificate that ends after a time, for a name and the hosts that show it.
-func (a *Authority) Issue(name string, life time.Duration, hosts ...string) (pair Pair, err error) {
+// Issue creates a certificate with the given common name and DNS names.
+func (a *Authority) Issue(name string, validity time.Duration, hosts ...string) (pair Pair, err error) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		return pair, err
 	}
-	template := valid(name, life)
+	template := valid(name, validity)
 	template.DNSNames = hosts
 	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, key.Public(), a.key)
 	if err != nil {
@@ -66,10 +66,10 @@ func (a *Authority) Issue(name string, life time.Duration, hosts ...string) (pai
 	return Pair{encode("CERTIFICATE", der), encode("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key))}, nil
 }
 
-// valid is a certificate that began a moment ago.
-func valid(name string, life time.Duration) *x509.Certificate {
+// valid returns a certificate template that is backdated by a minute.
+func valid(name string, validity time.Duration) *x509.Certificate {
 	now := time.Now()
-	return &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Minute), NotAfter: now.Add(life)}
+	return &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Minute), NotAfter: now.Add(validity)}
 }
 
 func encode(kind string, der []byte) []byte {

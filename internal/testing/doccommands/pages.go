@@ -1,5 +1,4 @@
-// Package doccommands reads the commands that the documents show, so that tests can check
-// and run them. No program imports it.
+// Package doccommands extracts shell commands from the documentation, so that tests can check and run them.
 package doccommands
 
 import (
@@ -17,31 +16,30 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// Unknown stands for the value of a variable, and for what a substituted command prints.
+// Unknown replaces variables and command substitutions.
 const Unknown = "unknown"
 
-// Command is what a reader types at one prompt, or a whole block of the language sh.
+// Command is the input at one prompt, or a whole sh code block.
 type Command struct {
 	Page    string // the path of the page
 	Line    int
 	Heading string // the last one above it
 	Text    string
 	Output  string // what the page shows below it
-	Inline  bool   // it stands in a sentence, which may name only a part of it
+	Inline  bool   // inline code, which may be an incomplete command
 	Calls   []Call
 }
 
 // Call is one program that a command starts.
 type Call struct {
-	Variables []string // the names of those that are set for it
+	Variables []string // names of the environment variables set for it
 	Words     []string // the program and its arguments, as a shell expands them
 }
 
 // Place is the page and the line.
 func (c Command) Place() string { return fmt.Sprintf("%s:%d", c.Page, c.Line) }
 
-// All returns the commands of all pages below a folder. The changelog keeps
-// the commands of its time, and is left out.
+// All returns the commands of all pages below root, except the changelog, whose commands may be outdated.
 func All(root string) ([]Command, error) {
 	var all []Command
 	tree := os.DirFS(root)
@@ -66,16 +64,15 @@ func All(root string) ([]Command, error) {
 }
 
 var (
-	// part is a fenced block with its indent, language and content, or a heading, or code in a sentence.
+	// part matches a fenced block (indent, language, content), a heading, or inline code.
 	part = regexp.MustCompile("(?m)^( *)```(.*)\n((?s).*?)^ *```$|^#+ (.*)$|`([^`]+)`")
-	// named is code in a sentence that is a command, and leaves nothing out.
-	named = regexp.MustCompile(`^(?:kubectl|helm|make)\s[^…<]*$`)
-	// prompted is a block of commands whose language does not say so.
+	// inlineCommand matches inline code that is a command without placeholders.
+	inlineCommand = regexp.MustCompile(`^(?:kubectl|helm|make)\s[^…<]*$`)
+	// prompted detects commands in a block that is not marked as shell code.
 	prompted = regexp.MustCompile(`\A(?:\$|kubectl|helm|make) `)
 )
 
-// Commands returns the commands of one page in their order: those of the blocks console, sh and
-// bash, and the calls of kubectl, helm and make in its sentences.
+// Commands returns a page's commands in order: console, sh and bash blocks, and inline kubectl, helm and make commands.
 func Commands(page, text string) ([]Command, error) {
 	var commands []Command
 	var problems []error
@@ -88,7 +85,7 @@ func Commands(page, text string) ([]Command, error) {
 		switch language := group(2); {
 		case group(4) != "":
 			heading = group(4)
-		case named.MatchString(group(5)):
+		case inlineCommand.MatchString(group(5)):
 			found = []Command{{Text: strings.ReplaceAll(group(5), "\n", " "), Inline: true}}
 		case language == "console":
 			found = session(block)
@@ -109,14 +106,13 @@ func Commands(page, text string) ([]Command, error) {
 	return commands, errors.Join(problems...)
 }
 
-// session splits a block of the language console at its prompts. A command takes lines for as long
-// as a shell would ask for more.
+// session splits a console block at its prompts. A command continues while its syntax is incomplete.
 func session(block string) []Command {
 	var commands []Command
 	for i, line := range slices.Collect(strings.Lines(block)) {
 		typed, prompt := strings.CutPrefix(line, "$ ")
 		switch last := len(commands) - 1; {
-		case last >= 0 && goesOn(commands[last].Text):
+		case last >= 0 && isIncomplete(commands[last].Text):
 			commands[last].Text += line
 		case prompt:
 			commands = append(commands, Command{Line: i + 1, Text: typed})
@@ -127,7 +123,7 @@ func session(block string) []Command {
 	return commands
 }
 
-func goesOn(text string) bool {
+func isIncomplete(text string) bool {
 	_, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	return syntax.IsIncomplete(err) || strings.HasSuffix(text, "\\\n")
 }

@@ -57,7 +57,7 @@ ls $dir # why
 	}
 }
 
-func TestWhatNoShellTakesIsAnError(t *testing.T) {
+func TestInvalidShellBlocksAreRejected(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"´´´console\n$ echo 'a\n$ ls\n´´´\n": "p.md:2: parse",

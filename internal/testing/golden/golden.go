@@ -1,5 +1,4 @@
-// Package golden compares what a test got with a file. With the flag -update it
-// writes the file anew.
+// Package golden compares test output with golden files. The -update flag rewrites them.
 package golden
 
 import (
@@ -10,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
-// Compare fails a test that got something else than a file holds.
+// Compare fails the test if got differs from the file's contents.
 func Compare(t *testing.T, file, got string) {
 	t.Helper()
 	if *update {
