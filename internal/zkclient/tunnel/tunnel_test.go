@@ -9,7 +9,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -88,27 +87,38 @@ func TestWrongCredentialsAreRejected(t *testing.T) {
 func TestDialErrors(t *testing.T) {
 	t.Parallel()
 	failing := func(err error) Dialer { return func(context.Context, Purpose) (net.Conn, error) { return nil, err } }
-	hanging := func(ctx context.Context, _ Purpose) (net.Conn, error) { <-ctx.Done(); return nil, ctx.Err() }
 	for name, c := range map[string]struct {
 		addr string
 		want error // nil for any other
 	}{
-		"another ensemble":       {agent(t, agentapi.SuperuserDigest("another"), echo), ErrStranger},
-		"no digest":              {agent(t, "", echo), nil},
-		"a server that is down":  {agent(t, digest, failing(syscall.ECONNREFUSED)), syscall.ECONNREFUSED},
-		"a server that fails":    {agent(t, digest, failing(io.EOF)), nil},
-		"a server that hangs":    {agent(t, digest, hanging), context.DeadlineExceeded},
-		"a handshake that hangs": {listening(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) }), context.DeadlineExceeded},
+		"another ensemble":      {agent(t, agentapi.SuperuserDigest("another"), echo), ErrStranger},
+		"no digest":             {agent(t, "", echo), nil},
+		"a server that is down": {agent(t, digest, failing(syscall.ECONNREFUSED)), syscall.ECONNREFUSED},
+		"a server that fails":   {agent(t, digest, failing(io.EOF)), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-			defer cancel()
-			_, err := Dial(ctx, c.addr, password, Session)
+			_, err := Dial(t.Context(), c.addr, password, Session)
 			if err == nil || c.want != nil && !errors.Is(err, c.want) || c.want == nil && errors.Is(err, syscall.ECONNREFUSED) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
 		})
+	}
+}
+
+func TestCancellationInterruptsDial(t *testing.T) {
+	t.Parallel()
+	for name, handle := range map[string]func(conn net.Conn, hang func()){
+		"a handshake that hangs": func(conn net.Conn, hang func()) { _, _ = conn.Read(make([]byte, 1)); hang() },
+		"a server that hangs": func(conn net.Conn, hang func()) {
+			Serve(t.Context(), conn, digest, func(context.Context, Purpose) (net.Conn, error) { hang(); return nil, io.EOF })
+		},
+	} {
+		ctx, cancel := context.WithCancel(t.Context())
+		addr := listening(t, func(conn net.Conn) { handle(conn, func() { cancel(); <-t.Context().Done() }) })
+		if _, err := Dial(ctx, addr, password, Session); !errors.Is(err, context.Canceled) {
+			t.Errorf("%s: got %v, want %v", name, err, context.Canceled)
+		}
 	}
 }
 
