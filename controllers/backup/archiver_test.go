@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -200,7 +201,8 @@ func TestControllerWaitsForCRD(t *testing.T) {
 	ended := make(chan error)
 	go func() { ended <- mgr.Start(t.Context()) }()
 	t.Cleanup(func() { h.must(<-ended) })
-	h.eventually("there is an archiver", func() bool { return h.get("zk-archiver", &appsv1.Deployment{}) })
+	hasArchiver := func(context.Context) (bool, error) { return h.get("zk-archiver", &appsv1.Deployment{}), nil }
+	h.must(wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 3*time.Minute, true, hasArchiver))
 }
 
 func TestTheArchiverPrefersNodesWithoutMembers(t *testing.T) {

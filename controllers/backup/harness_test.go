@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -330,17 +329,4 @@ func (h *harness) backup(name string) *v1alpha1.ZooKeeperBackup {
 func (h *harness) createBackup(name, ensemble string) {
 	h.Helper()
 	h.must(h.Create(h.Context(), &v1alpha1.ZooKeeperBackup{ObjectMeta: h.meta(name), Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: ensemble}}))
-}
-
-func (h *harness) eventually(what string, holds func() bool) {
-	h.Helper()
-	ctx, cancel := context.WithTimeout(h.Context(), 3*time.Minute)
-	defer cancel()
-	for !holds() {
-		select {
-		case <-ctx.Done():
-			h.Fatalf("timed out waiting until %s", what)
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
 }
