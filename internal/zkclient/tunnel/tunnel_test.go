@@ -9,7 +9,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -18,7 +17,7 @@ const password = "of the super user"
 
 var digest = agentapi.SuperuserDigest(password)
 
-// listening gives the first connection to a function.
+// listening passes the first connection to handle.
 func listening(t *testing.T, handle func(net.Conn)) (addr string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -40,7 +39,7 @@ func agent(t *testing.T, digest string, dial Dialer) (addr string) {
 	return listening(t, func(conn net.Conn) { Serve(t.Context(), conn, digest, dial) })
 }
 
-// echo is a server that answers four bytes with the purpose and themselves.
+// echo reads four bytes, and responds with the purpose and those bytes.
 func echo(_ context.Context, purpose Purpose) (net.Conn, error) {
 	ours, theirs := net.Pipe()
 	go func() {
@@ -51,7 +50,7 @@ func echo(_ context.Context, purpose Purpose) (net.Conn, error) {
 	return ours, nil
 }
 
-func TestTheSuperUserIsLetThrough(t *testing.T) {
+func TestSuperuserCanConnect(t *testing.T) {
 	t.Parallel()
 	for purpose, want := range map[Purpose]string{Word: "wruok", Session: "sruok"} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -68,8 +67,8 @@ func TestTheSuperUserIsLetThrough(t *testing.T) {
 	}
 }
 
-// The digest lies on every volume. It must not be as good as the password.
-func TestNobodyElseIsLetThrough(t *testing.T) {
+// The digest is stored on every volume, so it must not work as a password.
+func TestWrongCredentialsAreRejected(t *testing.T) {
 	t.Parallel()
 	for _, asked := range []string{"\x00", "s\x00", "sguess\x00", "s" + digest + "\x00", "s" + password + "x\x00", strings.Repeat("s", 1<<13)} {
 		conn, err := tls.Dial("tcp", agent(t, digest, echo), &tls.Config{InsecureSkipVerify: true})
@@ -84,27 +83,22 @@ func TestNobodyElseIsLetThrough(t *testing.T) {
 	}
 }
 
-// A refused connection is evidence that a server has not started. Nothing else may look like it.
-func TestWhyThereIsNoConnection(t *testing.T) {
+// The operator takes ECONNREFUSED as evidence that a server has not started, so no other failure may return it.
+func TestDialErrors(t *testing.T) {
 	t.Parallel()
 	failing := func(err error) Dialer { return func(context.Context, Purpose) (net.Conn, error) { return nil, err } }
-	hanging := func(ctx context.Context, _ Purpose) (net.Conn, error) { <-ctx.Done(); return nil, ctx.Err() }
 	for name, c := range map[string]struct {
 		addr string
 		want error // nil for any other
 	}{
-		"another ensemble":       {agent(t, agentapi.SuperuserDigest("another"), echo), ErrStranger},
-		"no digest":              {agent(t, "", echo), nil},
-		"a server that is down":  {agent(t, digest, failing(syscall.ECONNREFUSED)), syscall.ECONNREFUSED},
-		"a server that fails":    {agent(t, digest, failing(io.EOF)), nil},
-		"a server that hangs":    {agent(t, digest, hanging), context.DeadlineExceeded},
-		"a handshake that hangs": {listening(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) }), context.DeadlineExceeded},
+		"another ensemble":      {agent(t, agentapi.SuperuserDigest("another"), echo), ErrStranger},
+		"no digest":             {agent(t, "", echo), nil},
+		"a server that is down": {agent(t, digest, failing(syscall.ECONNREFUSED)), syscall.ECONNREFUSED},
+		"a server that fails":   {agent(t, digest, failing(io.EOF)), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-			defer cancel()
-			_, err := Dial(ctx, c.addr, password, Session)
+			_, err := Dial(t.Context(), c.addr, password, Session)
 			if err == nil || c.want != nil && !errors.Is(err, c.want) || c.want == nil && errors.Is(err, syscall.ECONNREFUSED) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
@@ -112,7 +106,23 @@ func TestWhyThereIsNoConnection(t *testing.T) {
 	}
 }
 
-func TestNobodyIsBelievedWithoutAPassword(t *testing.T) {
+func TestCancellationInterruptsDial(t *testing.T) {
+	t.Parallel()
+	for name, handle := range map[string]func(conn net.Conn, hang func()){
+		"a handshake that hangs": func(conn net.Conn, hang func()) { _, _ = conn.Read(make([]byte, 1)); hang() },
+		"a server that hangs": func(conn net.Conn, hang func()) {
+			Serve(t.Context(), conn, digest, func(context.Context, Purpose) (net.Conn, error) { hang(); return nil, io.EOF })
+		},
+	} {
+		ctx, cancel := context.WithCancel(t.Context())
+		addr := listening(t, func(conn net.Conn) { handle(conn, func() { cancel(); <-t.Context().Done() }) })
+		if _, err := Dial(ctx, addr, password, Session); !errors.Is(err, context.Canceled) {
+			t.Errorf("%s: got %v, want %v", name, err, context.Canceled)
+		}
+	}
+}
+
+func TestDialRequiresPassword(t *testing.T) {
 	t.Parallel()
 	impostor := agent(t, agentapi.SuperuserDigest(""), echo)
 	if _, err := Dial(t.Context(), impostor, "", Word); !errors.Is(err, ErrNoPassword) {
