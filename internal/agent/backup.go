@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync"
 	"time"
 
@@ -186,22 +185,14 @@ func (a *Agent) lastCommitted(ctx context.Context, data, logs fs.FS) (zkfiles.Zx
 
 // leaderStatus returns the server's zxid and version, or an error if it is not the leader.
 func (a *Agent) leaderStatus(ctx context.Context) (upTo zkfiles.Zxid, version string, err error) {
-	text, err := fourletter.Ask(ctx, a.clientAddr, "srvr")
+	status, err := fourletter.Srvr(ctx, a.clientAddr)
 	if err != nil {
 		return 0, "", err
 	}
-	says := map[string]string{}
-	for line := range strings.Lines(text) {
-		if key, value, found := strings.Cut(strings.TrimSpace(line), ": "); found {
-			says[key] = value
-		}
+	if status.Mode != "leader" {
+		return 0, "", fmt.Errorf("this member is not the leader: its mode is %q", status.Mode)
 	}
-	if mode := says["Mode"]; mode != "leader" {
-		return 0, "", fmt.Errorf("this member is not the leader: its mode is %q", mode)
-	}
-	version, _, _ = strings.Cut(says["Zookeeper version"], "-")
-	upTo, err = zkfiles.ParseZxid(says["Zxid"])
-	return upTo, version, err
+	return zkfiles.Zxid(status.Zxid), status.Version, nil
 }
 
 // loggedTimeout bounds the question for what is committed. A server writes within it what its

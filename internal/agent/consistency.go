@@ -13,7 +13,6 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/repair"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 func (a *Agent) consistencyVolumes() consistency.Volumes {
@@ -35,16 +34,15 @@ func (a *Agent) protectRestart() {
 
 // digestsEnabled is [consistency.DigestsEnabled] for this member's server.
 func (a *Agent) digestsEnabled(configFile string) (enabled, certain bool, err error) {
-	text, err := os.ReadFile(configFile)
+	properties, err := readProperties(configFile)
 	if err != nil {
 		return false, false, err
 	}
-	properties, err := zkconfig.Parse(string(text))
 	enabled, certain = consistency.DigestsEnabled(properties, consistency.AllJVMFlags(a.JVMFlags, os.Getenv))
 	if _, set := properties.Get("digest.enabled"); !set && certain {
 		certain = !consistency.ImageSetsDigests(cmp.Or(os.Getenv("ZOOCFGDIR"), filepath.Join(a.serverCommand, "../../conf")))
 	}
-	return enabled, certain, err
+	return enabled, certain, nil
 }
 
 // adaptSnapshot lets the server load its snapshot after a change of digest.enabled.

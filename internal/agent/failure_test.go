@@ -92,7 +92,7 @@ func TestServerThatCanNeverJoinIsStoppedForARepair(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	p.client = respond(t, notServing).String()
-	p.join(respond(t, "Zxid: 0x200000005\nMode: leader\n").Port)
+	p.join(respond(t, "Zookeeper version: 3.9.5\nZxid: 0x200000005\nMode: leader\n").Port)
 	p.write("server", fmt.Sprintf("#!/bin/sh\nmkdir -p %s\nprintf 99 > %[1]s/acceptedEpoch\nexec sleep 60\n", p.path("data/version-2")), 0o755)
 	if got := p.terminated(p.start(), 1); got.Reason != agentapi.InconsistentEpoch || !strings.Contains(got.Message, "epoch 99") {
 		t.Errorf("got %+v", got)

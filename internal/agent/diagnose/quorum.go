@@ -3,7 +3,6 @@ package diagnose
 import (
 	"context"
 	"net"
-	"regexp"
 	"strconv"
 	"time"
 
@@ -44,8 +43,6 @@ func QuorumEpoch(ctx context.Context, voters []zkconfig.Server, self int64) (epo
 	return epoch
 }
 
-var srvrPattern = regexp.MustCompile(`(?m)^Zxid: 0x([0-9a-f]+)\nMode: (leader|follower)$`)
-
 // askPeer prefers the server to its agent, because earlier agents report no epoch.
 func askPeer(ctx context.Context, voter zkconfig.Server) peer {
 	at := func(port int) string { return net.JoinHostPort(voter.Addresses[0].Host, strconv.Itoa(port)) }
@@ -56,14 +53,9 @@ func askPeer(ctx context.Context, voter zkconfig.Server) peer {
 		}
 		return peer{serves: state.Epoch > 0, epoch: state.Epoch}
 	}
-	answer, _ := fourletter.Ask(ctx, at(voter.ClientPort), "srvr") // empty after an error
-	found := srvrPattern.FindStringSubmatch(answer)
-	if found == nil {
-		return peer{}
+	status, _ := fourletter.Srvr(ctx, at(voter.ClientPort)) // empty after an error
+	if status.Mode == "leader" {
+		return peer{serves: true, epoch: int64(status.Zxid) >> 32}
 	}
-	// A follower's last zxid can be from an earlier epoch.
-	if zxid, err := strconv.ParseInt(found[1], 16, 64); err == nil && found[2] == "leader" {
-		return peer{serves: true, epoch: zxid >> 32}
-	}
-	return peer{serves: true}
+	return peer{serves: status.Mode == "follower"} // its last zxid can be from an earlier epoch
 }

@@ -58,6 +58,7 @@ func unreachable(ctx context.Context, voters []zkconfig.Server) []peer {
 }
 
 // blockedPort returns 0 if both ports are reachable. Only a leader listens at its quorum port.
+// It tests only the network: unlike in package resolve, a peer that is stuck counts as reachable.
 func blockedPort(ctx context.Context, a zkconfig.Address) int {
 	for _, port := range []int{a.ElectionPort, a.QuorumPort} {
 		conn, err := (&net.Dialer{Timeout: connectTimeout}).DialContext(ctx, "tcp", net.JoinHostPort(a.Host, strconv.Itoa(port)))

@@ -177,7 +177,7 @@ func TestAServerIsComparedWithWhatWasUnpacked(t *testing.T) {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
 			_, _ = io.ReadFull(conn, make([]byte, 4))
 			s := says.Load()
-			_, _ = fmt.Fprintf(conn, "zk_version\t3.9.5\nZxid: %s\nzk_znode_count\t%d\nzk_digest_mismatches_count\t%d\n", s.zxid, s.nodes, s.mismatches)
+			_, _ = fmt.Fprintf(conn, "zk_version\t3.9.5\nZookeeper version: 3.9.5\nMode: standalone\nZxid: %s\nzk_znode_count\t%d\nzk_digest_mismatches_count\t%d\n", s.zxid, s.nodes, s.mismatches)
 			_ = conn.Close()
 		}
 	}()

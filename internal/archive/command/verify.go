@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
@@ -107,15 +106,11 @@ func (v *invocation) ask(ctx context.Context) (got served, err error) {
 	const nodes, mismatches = "zk_znode_count", "zk_digest_mismatches_count"
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	text, err := fourletter.Ask(ctx, v.server, "srvr")
+	status, err := fourletter.Srvr(ctx, v.server)
 	if err != nil {
 		return got, err
 	}
-	_, text, _ = strings.Cut(text, "\nZxid: ")
-	text, _, _ = strings.Cut(text, "\n")
-	if got.zxid, err = zkfiles.ParseZxid(text); err != nil {
-		return got, err
-	}
+	got.zxid = zkfiles.Zxid(status.Zxid)
 	numbers, err := fourletter.Measure(ctx, v.server, map[string]bool{nodes: true, mismatches: true})
 	if err == nil && len(numbers) < 2 {
 		err = fmt.Errorf("mntr lacks %s or %s", nodes, mismatches)
