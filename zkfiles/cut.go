@@ -58,9 +58,6 @@ func fileHeader(kind Kind, header FileHeader) []byte {
 	return appendLong(appendInt([]byte(magic[kind]), header.Version), header.DBID)
 }
 
-// recordFrame is what a record has beside its bytes.
-const recordFrame = 13
-
 // end is where the record of a transaction ends in its log.
 func (t *Txn) end() int64 { return t.Offset + int64(len(t.Bytes)) + recordFrame }
 

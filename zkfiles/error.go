@@ -42,6 +42,17 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s: offset %d: %s: %s", e.File, e.Offset, e.Detail, e.Fix)
 }
 
+// TooLargeError reports an intact transaction or znode that exceeds a server's size limit.
+type TooLargeError struct {
+	File string
+	Size int64
+}
+
+// Error names the file and the size.
+func (e *TooLargeError) Error() string {
+	return fmt.Sprintf("%s: a record of %d bytes exceeds the server's limit", e.File, e.Size)
+}
+
 // The fixes that several problems share.
 const (
 	fixMember   = "empty the volume of this member, which then copies the data from the leader, or restore the file from a backup"

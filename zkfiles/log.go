@@ -1,10 +1,9 @@
 package zkfiles
 
 import (
-	"encoding/binary"
 	"errors"
-	"hash/adler32"
 	"io"
+	"math"
 	"path"
 	"time"
 )
@@ -27,22 +26,21 @@ const (
 
 // LogReader reads a transaction log, record by record.
 type LogReader struct {
-	in     *input
+	recordParser
+
 	header FileHeader
 	txn    Txn
 	last   Zxid
 	whole  int64 // where the last whole record ends
 	end    End
-	err    error // that of the last Next
-	record []byte
-	source io.Reader
+	err    error      // that of the last Next
 	torn   tornRecord // the one that ended the log, if any
 }
 
 // NewLogReader reads the header of a log. The name is that for errors, and where it is
 // one of ZooKeeper's the first record must have its zxid.
 func NewLogReader(r io.Reader, file string) (*LogReader, error) {
-	l := &LogReader{in: newInput(r, file), source: r}
+	l := &LogReader{recordParser: newRecordParser(r, file, math.MaxInt)}
 	var err error
 	l.header, err = l.in.header(Log)
 	l.whole = headerSize
@@ -70,53 +68,32 @@ func (l *LogReader) Next() (*Txn, error) {
 	return &l.txn, nil
 }
 
-// next reads a record: the checksum in 8 bytes, the length in 4, the bytes, and B.
 func (l *LogReader) next() error {
-	const head = 12
-	const noSuchRecord = "the length of the record is %d, and the file has no such record"
-	bytes, read, err := l.in.fill(l.record, head)
+	r, err := l.parse()
 	switch {
 	case err != nil:
 		return err
-	case read == 0:
-		return l.ends(Whole)
-	case allZero(bytes):
-		return l.ends(Padded)
-	case read < head:
-		return l.ends(Torn)
+	case r.length < 0:
+		return l.fail(r.problem, "the length of the record is %d, which is negative", r.length)
+	case r.problem == WrongLength:
+		return l.fail(r.problem, "the length of the record is %d, and the file has no such record", r.length)
+	case r.problem == WrongChecksum:
+		return l.fail(r.problem, "the checksum of the record is %#x, but the computed checksum is %#x; a server that reads it does not start", r.stored, r.computed)
+	case r.problem != "":
+		return l.fail(r.problem, "the record has %d bytes, but a transaction has at least %d", r.length, txnHeaderSize)
+	case r.end == Unread:
+		return l.accept(r.header, l.buffer[:r.length])
+	case r.length > 0:
+		l.torn = tornRecord{sum: r.stored, length: int(r.length), body: l.buffer}
 	}
-	sum, length := binary.BigEndian.Uint64(bytes), int32(binary.BigEndian.Uint32(bytes[8:]))
-	switch {
-	case length == 0:
-		return l.ends(Torn)
-	case length < 0:
-		return l.fail(WrongLength, "the length of the record is %d, which is negative", length)
-	case length > MaxRecord && l.lacksEndMarker(length):
-		return l.fail(WrongLength, noSuchRecord, length)
-	}
-	l.record, read, err = l.in.fill(l.record, int(length)+1)
-	switch {
-	case err != nil:
-		return err
-	case read > int(length) && l.record[length] == 'B':
-		return l.accept(l.record[:length], sum)
-	case length > MaxRecord:
-		return l.fail(WrongLength, noSuchRecord, length)
-	}
-	l.torn = tornRecord{sum: sum, length: int(length), body: l.record}
-	return l.ends(Torn)
+	l.end = r.end
+	return io.EOF
 }
 
-// accept takes a record that is whole.
-func (l *LogReader) accept(bytes []byte, sum uint64) error {
-	if actual := uint64(adler32.Checksum(bytes)); actual != sum {
-		return l.fail(WrongChecksum, "the checksum of the record is %#x, but the computed checksum is %#x; a server that reads it does not start", sum, actual)
-	}
-	header, ok := parseTxnHeader(bytes)
+// accept checks the zxid of a valid record, and makes it the current transaction.
+func (l *LogReader) accept(header TxnHeader, bytes []byte) error {
 	name, named := ParseName(path.Base(l.in.file))
 	switch {
-	case !ok:
-		return l.fail(WrongContent, "the record has %d bytes, but a transaction has at least %d", len(bytes), txnHeaderSize)
 	case header.Zxid <= l.last:
 		return l.fail(WrongOrder, "%s comes after %s", header.Zxid, l.last)
 	case l.last == 0 && named && header.Zxid != name.Zxid:
@@ -125,11 +102,6 @@ func (l *LogReader) accept(bytes []byte, sum uint64) error {
 	l.txn = Txn{TxnHeader: header, File: l.in.file, Offset: l.whole, Bytes: bytes}
 	l.last, l.whole = header.Zxid, l.in.offset
 	return nil
-}
-
-func (l *LogReader) ends(end End) error {
-	l.end = end
-	return io.EOF
 }
 
 // fail returns an error at the record that was begun.
@@ -153,7 +125,7 @@ func (l *LogReader) CheckRest() error {
 	}
 	for {
 		offset := l.in.offset
-		bytes, read, err := l.in.fill(l.record, 1<<16)
+		bytes, read, err := l.in.fill(l.buffer, 1<<16)
 		if err != nil || read == 0 {
 			return err
 		}

@@ -111,7 +111,7 @@ func scanSnapshot(data fs.FS, snapshot File) (*scan, error) {
 		return nil, err
 	}
 	defer file.Close()
-	content, err := decompress(file, snapshot.String())
+	content, err := Decompress(file, snapshot.String(), nil)
 	if err != nil {
 		return nil, err
 	}

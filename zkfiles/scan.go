@@ -2,13 +2,11 @@ package zkfiles
 
 import (
 	"bufio"
-	"encoding/binary"
 	"errors"
-	"fmt"
-	"hash"
 	"hash/adler32"
 	"io"
 	"io/fs"
+	"math"
 )
 
 // ScanLog calls visit with the zxid and the end offset of each complete record, until visit
@@ -17,113 +15,60 @@ import (
 // Unlike [LogReader], it uses constant memory and accepts all that a server accepts, such as
 // repeated transactions. A torn record ends the log. Corruption is returned as an [*Error].
 func ScanLog(r io.Reader, file string, offset int64, visit func(zxid Zxid, end int64) bool) error {
-	s := logScanner{r: bufio.NewReaderSize(r, 1<<16), sum: adler32.New(), file: file, offset: offset}
-	if offset == 0 {
-		if err := s.header(); err != nil {
+	return scanLog(r, file, offset, math.MaxInt32, visit)
+}
+
+// scanLog is [ScanLog] for a server that reads no record above limit, not even a torn one.
+func scanLog(source io.Reader, file string, offset, limit int64, visit func(zxid Zxid, end int64) bool) error {
+	p := newRecordParser(source, file, 1<<16)
+	if p.in.offset = offset; offset == 0 {
+		if err := scanHeader(p.in); err != nil {
 			return err
 		}
 	}
 	for {
-		zxid, err := s.record()
-		if errors.Is(err, io.EOF) {
+		at := input{file: file, offset: p.in.offset}
+		r, err := p.parse()
+		switch {
+		case err != nil:
+			return err
+		case int64(r.length) > limit && r.computed == r.stored:
+			return &TooLargeError{File: file, Size: int64(r.length)}
+		case r.length < 0:
+			return at.fail(WrongLength, fixMember, "the record at offset %d has a negative length", at.offset)
+		case int64(r.length) > limit, r.problem == WrongLength:
+			return at.fail(WrongLength, fixMember, "the record at offset %d has the impossible length %d", at.offset, r.length)
+		case r.problem != "":
+			return at.fail(WrongChecksum, fixMember, "the record at offset %d has a wrong checksum", at.offset)
+		case r.end != Unread, !visit(r.header.Zxid, p.in.offset):
 			return nil
 		}
-		if err != nil || !visit(zxid, s.offset) {
-			return err
-		}
 	}
 }
 
-type logScanner struct {
-	r      *bufio.Reader
-	sum    hash.Hash32
-	file   string
-	offset int64 // of the next record
-}
-
-func (s *logScanner) fail(problem Problem, format string, arguments ...any) error {
-	return &Error{File: s.file, Offset: s.offset, Problem: problem, Detail: fmt.Sprintf(format, arguments...), Fix: fixMember}
-}
-
-func (s *logScanner) header() error {
-	header, err := s.r.Peek(headerSize)
-	switch {
-	case errors.Is(err, io.EOF):
-		return s.fail(Truncated, "the file has only %d bytes", len(header))
+// scanHeader reads the header of a log. Like a server, it ignores the format version.
+func scanHeader(in *input) error {
+	at := input{file: in.file}
+	switch header, read, err := in.fill(nil, headerSize); {
 	case err != nil:
 		return err
+	case read < headerSize:
+		return at.fail(Truncated, fixMember, "the file has only %d bytes", read)
 	case string(header[:4]) != magic[Log]:
-		return s.fail(WrongFormat, "the header is invalid")
+		return at.fail(WrongFormat, fixMember, "the header is invalid")
+	default:
+		return nil
 	}
-	s.offset = headerSize
-	_, err = s.r.Discard(headerSize)
-	return err
 }
-
-// record returns io.EOF at the end of the log.
-func (s *logScanner) record() (Zxid, error) {
-	const head = recordFrame - 1
-	start, err := s.r.Peek(head + txnHeaderSize)
-	if err != nil {
-		return 0, err
-	}
-	sum, length := binary.BigEndian.Uint64(start), int32(binary.BigEndian.Uint32(start[8:]))
-	zxid := Zxid(binary.BigEndian.Uint64(start[head+12:]))
-	if length == 0 {
-		return 0, io.EOF
-	}
-	if length < 0 {
-		return 0, s.fail(WrongLength, "the record at offset %d has a negative length", s.offset)
-	}
-	_, _ = s.r.Discard(head) // these bytes are buffered
-	err = s.body(int(length))
-	switch {
-	case errors.Is(err, io.EOF) && length > MaxRecord:
-		return 0, s.fail(WrongLength, "the record at offset %d has the impossible length %d", s.offset, length)
-	case err != nil:
-		return 0, err
-	case uint64(s.sum.Sum32()) != sum || length < txnHeaderSize:
-		return 0, s.fail(WrongChecksum, "the record at offset %d has a wrong checksum", s.offset)
-	}
-	s.offset += int64(length) + recordFrame
-	return zxid, nil
-}
-
-// body sums the content of a record. It returns io.EOF if the record is torn.
-func (s *logScanner) body(length int) error {
-	s.sum.Reset()
-	for length > 0 {
-		part, err := s.r.Peek(min(length, s.r.Size()))
-		if err != nil {
-			return err
-		}
-		_, _ = s.sum.Write(part)      // never fails
-		_, _ = s.r.Discard(len(part)) // these bytes are buffered
-		length -= len(part)
-	}
-	end, err := s.r.ReadByte()
-	if err == nil && end != 'B' {
-		return io.EOF
-	}
-	return err
-}
-
-// Decompressor returns the content of a compressed stream.
-type Decompressor func(io.Reader) io.Reader
 
 // CheckSeal verifies the last checksum of a snapshot, which covers the whole file. It is several
-// times faster than [ReadSnapshot]. A Snappy snapshot is checked only if snappy is not nil.
+// times faster than [ReadSnapshot]. A Snappy snapshot is checked only if [Decompress] can read it.
 func CheckSeal(r io.Reader, file string, snappy Decompressor) error {
-	var content io.Reader
-	var err error
-	switch name, _ := ParseName(file); {
-	case name.Compression != Snappy:
-		content, err = decompress(r, file)
-	case snappy == nil:
+	_, decompressed := r.(*snappyFile)
+	if name, _ := ParseName(file); name.Compression == Snappy && snappy == nil && !decompressed {
 		return nil
-	default:
-		content = snappy(r)
 	}
+	content, err := Decompress(r, file, snappy)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package zkfiles
 
 import (
-	"bufio"
 	"bytes"
 	"compress/flate"
 	"compress/gzip"
@@ -11,7 +10,6 @@ import (
 	"hash/adler32"
 	"io"
 	"math"
-	"path"
 	"time"
 )
 
@@ -93,46 +91,24 @@ func (s *SnapshotInfo) End(name Zxid) (Zxid, bool) {
 // ReadSnapshot reads a whole snapshot and checks everything in it. The name decides
 // on the compression, as for a server. For Snappy, open the file through [WithSnappy].
 func ReadSnapshot(r io.Reader, file string, v Visitor) (SnapshotInfo, error) {
-	content, err := decompress(r, file)
+	s := &snapshot{visit: v}
+	err := s.readFile(r, file)
+	return s.info, err
+}
+
+func (s *snapshot) readFile(r io.Reader, file string) error {
+	content, err := Decompress(r, file, nil)
 	if err != nil {
-		return SnapshotInfo{}, err
+		return err
 	}
-	s := &snapshot{in: newInput(content, file), visit: v}
+	s.in = newInput(content, file)
 	s.in.sum = adler32.New()
 	err = s.read()
 	var corrupt flate.CorruptInputError
 	if errors.Is(err, gzip.ErrChecksum) || errors.Is(err, gzip.ErrHeader) || errors.As(err, &corrupt) {
 		err = s.in.fail(WrongChecksum, fixSnapshot, "the compressed content is corrupt (%v)", err)
 	}
-	return s.info, err
-}
-
-func decompress(r io.Reader, file string) (io.Reader, error) {
-	name, _ := ParseName(path.Base(file))
-	at := &input{file: file}
-	switch name.Compression {
-	case Snappy:
-		if _, decompressed := r.(*snappyFile); decompressed {
-			return r, nil
-		}
-		return nil, at.fail(WrongFormat,
-			"set snapshot.compression.method=gz, or remove the property, and restart the server, which then writes a snapshot that can be read",
-			"snapshots that are compressed with snappy cannot be read here")
-	case Gzip:
-		content, err := gzip.NewReader(bufio.NewReader(r))
-		if err == nil {
-			return content, nil
-		}
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return nil, at.fail(Truncated, fixSnapshot, "the file ends within the gzip header")
-		}
-		if errors.Is(err, gzip.ErrHeader) {
-			return nil, at.fail(WrongFormat, fixSnapshot, "the name ends with gz, but the content is not gzip")
-		}
-		return nil, fmt.Errorf("%s: %w", file, err)
-	default:
-		return r, nil
-	}
+	return err
 }
 
 // snapshot is the reading of one.
@@ -144,6 +120,8 @@ type snapshot struct {
 	next  []byte
 	data  []byte
 	fixed []byte
+	// largest is the size of the largest path or data.
+	largest int
 }
 
 func (s *snapshot) read() error {
@@ -285,6 +263,7 @@ func (s *snapshot) node() error {
 func (s *snapshot) nodeData() ([]byte, error) {
 	const what = "the data of a node"
 	n, err := s.in.length(what, math.MaxInt32)
+	s.largest = max(s.largest, len(s.next), n)
 	for ; err == nil && n > step && s.visit.Node == nil; n -= step {
 		s.data, err = s.in.must(s.data, step, what)
 	}

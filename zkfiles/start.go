@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +26,47 @@ var ErrSpecialFile = errors.New("a snapshot or log is not a regular file")
 // In the second case the problem is [Incomplete]. What a crash leaves behind is no error, and
 // neither is corruption in a file that the server does not need. For snappy, see [CheckSeal].
 func CheckStart(data, logs fs.FS, required []Zxid, snappy Decompressor) (Zxid, error) {
+	r := startReplay{Failure: Failure{RecordLimit: math.MaxInt32}, required: required}
+	return r.run(data, logs, func(content io.Reader, file string) error { return CheckSeal(content, file, snappy) })
+}
+
+// Failure is what is known about a server that failed to load its files.
+type Failure struct {
+	// RecordLimit is jute.maxbuffer plus jute.maxbuffer.extrasize.
+	RecordLimit int64
+	// InSnapshot means that it failed within a snapshot. It tries an older one only after an IOException.
+	InSnapshot bool
+	// AtEOF means that it failed at the end of a file. Most releases delete an empty last log instead.
+	AtEOF bool
+}
+
+// ExplainFailure is [CheckStart] for a server that has failed. It parses the snapshots, and returns a [*TooLargeError] if a
+// higher limit may help. It ignores missing transactions, which do not stop a server. For Snappy, use [WithSnappy].
+func ExplainFailure(data, logs fs.FS, failure Failure) (Zxid, error) {
+	r := startReplay{Failure: failure, ignoreGaps: true}
+	var tooLarge error
+	last, err := r.run(data, logs, func(content io.Reader, file string) error {
+		var s snapshot
+		if err := s.readFile(content, file); err != nil || int64(s.largest) <= failure.RecordLimit {
+			return err
+		}
+		tooLarge = &TooLargeError{File: file, Size: int64(s.largest)}
+		return tooLarge
+	})
+	switch {
+	case err != nil && tooLarge != nil:
+		return last, tooLarge // with a higher limit, the server may not need the other files
+	case r.unreadable != nil:
+		return last, r.unreadable
+	case failure.InSnapshot && tooLarge == nil && len(r.skipped) > 0:
+		return last, &Error{File: r.skipped[0].name, Problem: WrongChecksum, Fix: fixMember, Detail: "the snapshot is corrupt"}
+	default:
+		return last, err
+	}
+}
+
+// run follows ZooKeeper's FileTxnSnapLog.restore. load returns nil if the server can load a snapshot.
+func (r *startReplay) run(data, logs fs.FS, load func(io.Reader, string) error) (Zxid, error) {
 	snapshots, specialSnapshot, err := listAsServer(data, Snapshot)
 	if err != nil {
 		return 0, err
@@ -37,14 +80,12 @@ func CheckStart(data, logs fs.FS, required []Zxid, snappy Decompressor) (Zxid, e
 	case len(snapshots)+len(all) == 0:
 		return NoData, nil
 	}
-	r := startReplay{last: NoData}
-	unreadable := r.loadSnapshot(data, snapshots, snappy)
-	if r.last == NoData {
-		return NoData, cmp.Or(unreadable, r.noSnapshot(len(all) > 0, specialSnapshot))
+	if r.loadSnapshot(data, snapshots, load); r.last == NoData {
+		return NoData, cmp.Or(r.unreadable, r.noSnapshot(len(all) > 0, specialSnapshot))
 	}
-	r.required = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(required))), func(z Zxid) bool { return z <= r.last })
+	r.required = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(r.required))), func(z Zxid) bool { return z <= r.last })
 	if err = r.replay(logs, all); err != nil {
-		err = errors.Join(err, unreadable) // the replay may succeed once that snapshot can be read
+		err = errors.Join(err, r.unreadable) // the replay may succeed once that snapshot can be read
 	}
 	return r.last, err
 }
@@ -84,32 +125,35 @@ func listAsServer(fsys fs.FS, kind Kind) (files []serverFile, special bool, err 
 }
 
 type startReplay struct {
-	last     Zxid
-	required []Zxid       // ascending, and all after last
-	skipped  []serverFile // the snapshots that cannot be loaded, newest first
+	Failure
+	ignoreGaps bool
+
+	last       Zxid
+	required   []Zxid       // ascending, and all after last
+	skipped    []serverFile // the snapshots that cannot be loaded, newest first
+	unreadable error        // the first I/O error in a snapshot
 }
 
-// loadSnapshot finds the newest snapshot that is intact. Like a server, it skips one that it cannot
-// read, and returns the first such error.
-func (r *startReplay) loadSnapshot(data fs.FS, snapshots []serverFile, snappy Decompressor) (unreadable error) {
+// loadSnapshot finds the newest snapshot that is intact. Like a server, it skips one that it cannot read.
+func (r *startReplay) loadSnapshot(data fs.FS, snapshots []serverFile, load func(io.Reader, string) error) {
+	r.last = NoData
 	for _, snapshot := range slices.Backward(snapshots) {
 		file, err := data.Open(snapshot.name)
 		if err == nil {
-			err = CheckSeal(file, snapshot.name, snappy)
+			err = load(file, snapshot.name)
 			_ = file.Close() // it was only read
 		}
 		if err == nil {
 			r.last = snapshot.zxid
 			break
 		}
-		if unreadable == nil && isReadError(err) {
-			unreadable = err
+		if r.unreadable == nil && isReadError(err) {
+			r.unreadable = err
 		}
 		if !strings.HasSuffix(snapshot.name, ".tmp") { // an interrupted sync, which was never acknowledged
 			r.skipped = append(r.skipped, snapshot)
 		}
 	}
-	return unreadable
 }
 
 func (r *startReplay) noSnapshot(hasLogs, special bool) error {
@@ -132,7 +176,7 @@ func (r *startReplay) replay(fsys fs.FS, logs []serverFile) error {
 	}
 	newest, state := "log.*", "the newest log is truncated or missing"
 	for i, log := range logs {
-		if newest = log.name; log.size == 0 && i == len(logs)-1 { // the server deletes it
+		if newest = log.name; log.size == 0 && i == len(logs)-1 && !r.AtEOF { // the server deletes it
 			state = "the log is empty"
 			break
 		}
@@ -154,8 +198,9 @@ func (r *startReplay) replayLog(fsys fs.FS, name string) error {
 	}
 	defer file.Close()
 	var gap error
-	err = ScanLog(file, name, 0, func(zxid Zxid, _ int64) bool {
-		if zxid <= r.last {
+	err = scanLog(file, name, 0, r.RecordLimit, func(zxid Zxid, _ int64) bool {
+		if zxid <= r.last || r.ignoreGaps {
+			r.last = max(r.last, zxid)
 			return true
 		}
 		_, jumped := r.skippedBefore(zxid)

@@ -3,10 +3,12 @@ package zkfiles
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -49,6 +51,7 @@ func TestCheckStart(t *testing.T) {
 		"blank":                     {change: files{"snapshot.0": nil, snapshot: nil, oldest: nil, middle: nil, newest: nil}, required: []Zxid{e1}, last: NoData},
 		"zeroed header":             {change: files{newest: make([]byte, 4096)}, file: newest, problem: WrongFormat},
 		"erased record":             {change: files{newest: append(testLog(e2+1), bytes.Repeat([]byte{0xff}, 99)...)}, file: newest, problem: WrongLength},
+		"short erased record":       {change: files{newest: append(testLog(e2+1), bytes.Repeat([]byte{0xff}, recordHead)...)}, file: newest, problem: WrongLength},
 		"half a header":             {change: files{newest: last[:7]}, file: newest, problem: Truncated},
 		"wrong checksum":            {change: files{newest: flipped(last, 70)}, file: newest, problem: WrongChecksum},
 		"corrupt before a snapshot": {change: files{middle: flipped(mid, 70)}, file: middle, problem: WrongChecksum},
@@ -79,6 +82,53 @@ func TestCheckStart(t *testing.T) {
 		problem, _ := errors.AsType[*Error](err)
 		if c.problem == "" && (err != nil || got != c.last) || c.problem != "" && (problem == nil || problem.File != c.file || problem.Problem != c.problem) {
 			t.Errorf("%s: got %s, %#v", name, got, err)
+		}
+		delete(folder, "snapshot.ffff00000000")
+		if _, failure := ExplainFailure(folder, folder, Failure{RecordLimit: 1 << 20}); (failure != nil) != (err != nil && c.problem != Incomplete) {
+			t.Errorf("%s: ExplainFailure returns %v", name, failure)
+		}
+		check, _ := CheckFolder(folder, folder)
+		if err != nil && c.required == nil && len(check.Problems) == 0 && !slices.ContainsFunc(check.Files, func(f Checked) bool { return f.Problem != nil }) {
+			t.Errorf("%s: CheckFolder accepts what CheckStart rejects", name)
+		}
+	}
+}
+
+func TestExplainFailure(t *testing.T) {
+	t.Parallel()
+	type files = map[string][]byte
+	large := largeTree(1, 3982) // its znode has 2000 bytes of data
+	for name, c := range map[string]struct {
+		files   files
+		failure Failure
+		want    string // the start of the error
+	}{
+		"large znode":                {files{"snapshot.0": large}, Failure{}, "snapshot.0: a record of 2000 bytes"},
+		"large znode, skipped":       {files{"snapshot.0": idle(0), "snapshot.5": large, "log.6": testLog(6)}, Failure{InSnapshot: true}, "<nil>"},
+		"large znode, corrupt log":   {files{"snapshot.0": idle(0), "snapshot.5": large, "log.1": {1}}, Failure{}, "snapshot.5: a record"},
+		"large record after a gap":   {files{"snapshot.0": idle(0), "log.3": appendRecord(testLog(3), large)}, Failure{}, "log.3: a record"},
+		"failure in a snapshot":      {files{"snapshot.0": idle(0), "snapshot.5": {1}}, Failure{InSnapshot: true}, "snapshot.5: offset"},
+		"failure on an empty log":    {files{"snapshot.0": idle(0), "log.1": {}}, Failure{AtEOF: true}, "log.1: offset"},
+		"intact despite the failure": {files{"snapshot.0": idle(0), "log.1": testLog(1)}, Failure{InSnapshot: true, AtEOF: true}, "<nil>"},
+	} {
+		c.failure.RecordLimit = 1999
+		if _, err := ExplainFailure(testFolder(c.files), testFolder(c.files), c.failure); !strings.HasPrefix(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %v, want %s", name, err, c.want)
+		}
+	}
+}
+
+func TestRecordParserIsIndependentOfTheChunkSize(t *testing.T) {
+	t.Parallel()
+	log := testLog(1)[headerSize:]
+	for n := range log {
+		for _, content := range [][]byte{log[:n+1], flipped(log, n)} {
+			want, _ := new(newRecordParser(bytes.NewReader(content), "log", MaxRecord)).parse()
+			for chunk := txnHeaderSize; chunk < len(log); chunk++ {
+				if got, err := new(newRecordParser(bytes.NewReader(content), "log", chunk)).parse(); got != want || err != nil {
+					t.Fatalf("%x in chunks of %d: got %+v, %v; want %+v", content, chunk, got, err, want)
+				}
+			}
 		}
 	}
 }

@@ -2,10 +2,7 @@ package zkfiles
 
 import (
 	"bytes"
-	"encoding/binary"
-	"errors"
 	"hash/adler32"
-	"io"
 )
 
 // tornRecord is a record that does not end where its length says. A server takes it for the end of the log.
@@ -37,35 +34,16 @@ func (t tornRecord) endsEarlier() bool {
 
 // containsRecordAfter reports whether the body contains a complete record with a later zxid.
 func (t tornRecord) containsRecordAfter(last Zxid) bool {
-	const head = recordFrame - 1
-	for rest := t.body; len(rest) > head+txnHeaderSize; rest = rest[1:] {
-		sum, length := binary.BigEndian.Uint64(rest), int(int32(binary.BigEndian.Uint32(rest[8:])))
-		if sum>>32 != 0 || length < txnHeaderSize || length >= len(rest)-head || rest[head+length] != 'B' {
+	for rest := t.body; len(rest) > recordHead+txnHeaderSize; rest = rest[1:] {
+		sum, length := parseRecordHead(rest)
+		end := recordHead + int64(length)
+		if sum>>32 != 0 || length < txnHeaderSize || end >= int64(len(rest)) || rest[end] != 'B' {
 			continue
 		}
-		content := rest[head : head+length]
+		content := rest[recordHead:end]
 		if header, _ := parseTxnHeader(content); header.Zxid > last && uint64(adler32.Checksum(content)) == sum {
 			return true
 		}
 	}
 	return false
-}
-
-// lacksEndMarker reports whether the record whose body comes next certainly does not end with B. It
-// keeps a corrupt length in a large file from taking gigabytes of memory.
-func (l *LogReader) lacksEndMarker(length int32) bool {
-	file, ok := l.source.(interface {
-		io.Seeker
-		io.ReaderAt
-	})
-	if !ok {
-		return false
-	}
-	position, err := file.Seek(0, io.SeekCurrent)
-	if err != nil {
-		return false
-	}
-	var marker [1]byte
-	n, err := file.ReadAt(marker[:], position-int64(l.in.r.Buffered())+int64(length))
-	return n == 1 && marker[0] != 'B' || n == 0 && errors.Is(err, io.EOF)
 }

@@ -1,10 +1,50 @@
 package zkfiles
 
 import (
+	"bufio"
+	"compress/gzip"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
+	"path"
 )
+
+// Decompressor returns the content of a compressed stream.
+type Decompressor func(io.Reader) io.Reader
+
+// Decompress returns the content of a snapshot. As in a server, the file name determines the compression.
+// A Snappy snapshot needs snappy, unless it was opened through [WithSnappy].
+func Decompress(r io.Reader, file string, snappy Decompressor) (io.Reader, error) {
+	name, _ := ParseName(path.Base(file))
+	at := &input{file: file}
+	switch name.Compression {
+	case Snappy:
+		if _, decompressed := r.(*snappyFile); decompressed {
+			return r, nil
+		}
+		if snappy != nil {
+			return snappy(r), nil
+		}
+		return nil, at.fail(WrongFormat,
+			"set snapshot.compression.method=gz, or remove the property, and restart the server, which then writes a snapshot that can be read",
+			"snapshots that are compressed with snappy cannot be read here")
+	case Gzip:
+		content, err := gzip.NewReader(bufio.NewReader(r))
+		if err == nil {
+			return content, nil
+		}
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+			return nil, at.fail(Truncated, fixSnapshot, "the file ends within the gzip header")
+		}
+		if errors.Is(err, gzip.ErrHeader) {
+			return nil, at.fail(WrongFormat, fixSnapshot, "the name ends with gz, but the content is not gzip")
+		}
+		return nil, fmt.Errorf("%s: %w", file, err)
+	default:
+		return r, nil
+	}
+}
 
 // WithSnappy returns a directory whose Snappy snapshots the functions of this package can read.
 // A [Cut] holds such a snapshot uncompressed, so that any server can load its copy.
