@@ -336,6 +336,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
+            - github.com/zkensemble/zookeeper-operator/internal/datadir
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
@@ -385,8 +386,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/backupcrypto
-            - github.com/zkensemble/zookeeper-operator/internal/agent/epochs
-            - github.com/zkensemble/zookeeper-operator/internal/agent/snappystream
+            - github.com/zkensemble/zookeeper-operator/internal/datadir
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/internal/plugin
@@ -402,14 +402,14 @@ linters:
               desc: a command group imports the shared packages, and no other group
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/plugin/cli
-            - github.com/zkensemble/zookeeper-operator/internal/plugin/datadir
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs
             - github.com/zkensemble/zookeeper-operator/internal/plugin/input
             - github.com/zkensemble/zookeeper-operator/internal/plugin/kube
             - github.com/zkensemble/zookeeper-operator/internal/plugin/manifest
             - github.com/zkensemble/zookeeper-operator/internal/plugin/reasons
         plugin-shared:
           list-mode: lax
-          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/datadir/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go"]
+          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a shared package of the plugin imports only cli

@@ -21,6 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -122,7 +123,7 @@ func (a Archive) fetch(ctx context.Context, p *plan, how Assembly) (*State, erro
 	if p.to.Zxid != 0 && j.kept.Zxid != p.to.Zxid {
 		return nil, refuse("the archive has no transaction %s; the last before it is %s", p.to.Zxid, j.kept)
 	}
-	files := os.DirFS(how.Dir)
+	files := datadir.OpenBackup(how.Dir)
 	cut, err := zkfiles.PlanCut(files, files, j.kept.Zxid)
 	if err != nil {
 		return nil, a.damaged(p.base.key(), err)

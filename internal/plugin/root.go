@@ -1,7 +1,7 @@
 // Package plugin is the kubectl plugin "kubectl zk". This package only assembles the command line.
 //
 // Each command group is a package below it: inspect, preview, lifecycle, shell, data, migrate, config and txlog.
-// The groups share cli, input, kube, manifest, reasons and datadir, and do not import each other, except
+// The groups share cli, input, kube, manifest, reasons and dataargs, and do not import each other, except
 // that migrate uses config and data.
 //
 // The plugin reaches members by port-forwarding through the API server, and runs no command in a member.

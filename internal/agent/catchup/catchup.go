@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 )
 
 // Detector observes one server. It is safe for concurrent use.
@@ -96,7 +97,7 @@ func (d *Detector) inspect(process string) agentapi.Reason {
 		open[target] = true
 		name := filepath.Base(target)
 		snapshot := strings.HasPrefix(name, "snapshot.")
-		if filepath.Base(filepath.Dir(target)) != "version-2" || !snapshot && !strings.HasPrefix(name, "log.") {
+		if filepath.Base(filepath.Dir(target)) != datadir.Version2 || !snapshot && !strings.HasPrefix(name, "log.") {
 			continue
 		}
 		// The newest log stays open for writing while the server is idle.

@@ -13,13 +13,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 const (
-	dataVersion = "version-2"
+	dataVersion = datadir.Version2
 	// defectFile describes a defect that could not be repaired exactly. The next snapshot hides the
 	// defect, so the file must outlive restarts. It is in version-2, so it is moved aside with the data.
 	defectFile = dataVersion + "/diverged"
@@ -44,7 +45,7 @@ func (v Volumes) Protect() error {
 	if err := os.RemoveAll(filepath.Join(v.DataDir, temporaryFile)); err != nil {
 		return err
 	}
-	data, logs := snappystream.DirFS(filepath.Join(v.DataDir, dataVersion)), os.DirFS(filepath.Join(v.LogDir, dataVersion))
+	data, logs := datadir.Open(filepath.Join(v.DataDir, dataVersion)), datadir.Open(filepath.Join(v.LogDir, dataVersion))
 	folder, err := zkfiles.ReadFolder(data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -142,12 +143,7 @@ func verify(path string, snapshot zkfiles.File) error {
 		return err
 	}
 	defer file.Close()
-	var content io.Reader = file
-	if snapshot.Compression == zkfiles.Snappy {
-		content, snapshot.Compression = snappystream.NewReader(file), zkfiles.Uncompressed
-	}
-	_, err = zkfiles.ReadSnapshot(content, snapshot.String(), zkfiles.Visitor{})
-	return err
+	return datadir.CheckSnapshot(file, snapshot.Name)
 }
 
 // recordDefect keeps the first defect. An empty file counts too, so a full volume or a crash during

@@ -11,7 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir/snappystream"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -108,7 +109,7 @@ func TestProtect(t *testing.T) {
 				if bytes.Equal(before, after) == (name == c.replaced) {
 					t.Errorf("%s: only %q should be replaced", name, c.replaced)
 				}
-				file, err := snappystream.DirFS(folder).Open(name)
+				file, err := datadir.Open(folder).Open(name)
 				must(t, err)
 				defer file.Close()
 				if info, err := zkfiles.ReadSnapshot(file, name, zkfiles.Visitor{}); name == c.replaced && (err != nil || info.Nodes != 2) {

@@ -3,7 +3,6 @@ package consistency
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -13,7 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -31,7 +30,7 @@ var errNoChecksum = errors.New("the snapshot does not end with its checksum")
 // digest.enabled. A server parses the trailer by its current setting, and rejects such a snapshot.
 // The server must not be running.
 func (v Volumes) AdaptTrailer(digests bool) error {
-	data := snappystream.DirFS(filepath.Join(v.DataDir, dataVersion))
+	data := datadir.Open(filepath.Join(v.DataDir, dataVersion))
 	folder, err := zkfiles.ReadFolder(data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -64,10 +63,7 @@ func readContent(data fs.FS, snapshot zkfiles.File, read func(io.Reader) error) 
 		return err
 	}
 	defer file.Close()
-	if snapshot.Compression != zkfiles.Gzip {
-		return read(file)
-	}
-	content, err := gzip.NewReader(file)
+	content, err := datadir.Decompress(file, snapshot.Name)
 	if err != nil {
 		return err
 	}

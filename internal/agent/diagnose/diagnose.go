@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 )
 
 // Server describes the server that is diagnosed.
@@ -25,11 +26,9 @@ type Server struct {
 	Log *Log
 }
 
-const dataVersion = "version-2"
+func (s Server) snapshotDir() string { return filepath.Join(s.DataDir, datadir.Version2) }
 
-func (s Server) snapshotDir() string { return filepath.Join(s.DataDir, dataVersion) }
-
-func (s Server) txnLogDir() string { return filepath.Join(s.LogDir, dataVersion) }
+func (s Server) txnLogDir() string { return filepath.Join(s.LogDir, datadir.Version2) }
 
 func (s Server) volumes() []string { return slices.Compact([]string{s.DataDir, s.LogDir}) }
 

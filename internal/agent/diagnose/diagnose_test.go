@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/epochs"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 )
 
 func must(t *testing.T, err error) {
@@ -154,7 +154,7 @@ func TestOnlyAServingMajorityProvesAWrongEpoch(t *testing.T) {
 	t.Parallel()
 	for leader, reason := range map[int64]agentapi.Reason{0: agentapi.ServerError, 1: agentapi.InconsistentEpoch, 2: agentapi.ServerError, 3: agentapi.ServerError} {
 		w := &Watcher{Server: blankServer(t, forged), LeaderSocket: func() string { return "" }, QuorumEpoch: func(context.Context) int64 { return leader }}
-		must(t, os.WriteFile(w.epochFile(epochs.Accepted), []byte("2"), 0o600))
+		must(t, os.WriteFile(w.epochFile(datadir.AcceptedEpoch), []byte("2"), 0o600))
 		want(t, watchFor(t.Context(), w, new(time.Now()), 10), reason)
 	}
 }
@@ -162,7 +162,7 @@ func TestOnlyAServingMajorityProvesAWrongEpoch(t *testing.T) {
 func TestDamagedFilesDoNotStopAServerThatHasLoaded(t *testing.T) {
 	t.Parallel()
 	w := &Watcher{Server: blankServer(t, ""), LeaderSocket: func() string { return "" }, QuorumEpoch: func(context.Context) int64 { return 0 }}
-	must(t, os.WriteFile(w.epochFile(epochs.Current), []byte("x"), 0o600))
+	must(t, os.WriteFile(w.epochFile(datadir.CurrentEpoch), []byte("x"), 0o600))
 	if d := watchFor(t.Context(), w, new(time.Now()), 30); d != nil {
 		t.Errorf("got %+v", d)
 	}
@@ -202,7 +202,7 @@ func TestAgentError(t *testing.T) {
 func TestBlankMemberHasNoEpochFault(t *testing.T) {
 	t.Parallel()
 	s := blankServer(t, logError+"Unexpected exception\njava.net.BindException: in use\n")
-	for _, name := range []string{epochs.Current, epochs.Accepted} {
+	for _, name := range []string{datadir.CurrentEpoch, datadir.AcceptedEpoch} {
 		must(t, os.WriteFile(filepath.Join(s.snapshotDir(), name), []byte("-1"), 0o600))
 	}
 	want(t, new(s.Exited(t.Context(), Exit{Code: 1})), agentapi.ServerError, "BindException")

@@ -5,8 +5,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/epochs"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 )
 
 // Watcher finds out why a server that has loaded its data does not serve. It is not safe for concurrent use.
@@ -93,13 +93,13 @@ func (w *Watcher) check(ctx context.Context, now time.Time) {
 // epochAhead reports a server that refuses the leader because it has accepted a later epoch. The file
 // is read first: once a server has rightly accepted an epoch, no majority serves in an earlier one.
 func (w *Watcher) epochAhead(ctx context.Context) *agentapi.Diagnosis {
-	accepted, err := epochs.Read(w.epochFile(epochs.Accepted), 0)
+	accepted, err := datadir.ReadEpoch(w.epochFile(datadir.AcceptedEpoch), 0)
 	if err != nil || accepted <= 0 {
 		return nil
 	}
 	if leader := w.QuorumEpoch(ctx); leader > 0 && leader < accepted {
 		return diagnosis(agentapi.InconsistentEpoch, "%s has epoch %d, and the server refuses to follow the leader of epoch %d",
-			w.epochFile(epochs.Accepted), accepted, leader)
+			w.epochFile(datadir.AcceptedEpoch), accepted, leader)
 	}
 	return nil
 }

@@ -12,15 +12,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // Files are the folders in which the server keeps its snapshots and its logs.
 func (o Options) Files() (data, logs fs.FS) {
-	return snappystream.DirFS(filepath.Join(o.DataDir, dataVersion)), os.DirFS(filepath.Join(o.LogDir, dataVersion))
+	return datadir.Open(filepath.Join(o.DataDir, dataVersion)), datadir.Open(filepath.Join(o.LogDir, dataVersion))
 }
 
 // receivedDir is where a backup is kept on each volume until all of it is there.
@@ -86,8 +86,8 @@ func (r *Received) Discard() error {
 
 // cut leaves the state of one transaction, and begins a new life after it.
 func (r *Received) cut(m backupfile.Manifest, to backupfile.Point, now time.Time) error {
-	data := os.DirFS(filepath.Join(r.options.DataDir, receivedDir))
-	logs := os.DirFS(filepath.Join(r.options.LogDir, receivedDir))
+	data := datadir.OpenBackup(filepath.Join(r.options.DataDir, receivedDir))
+	logs := datadir.OpenBackup(filepath.Join(r.options.LogDir, receivedDir))
 	var err error
 	if r.At, err = to.In(m, logs); err != nil {
 		return err

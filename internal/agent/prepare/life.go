@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -185,7 +185,7 @@ func (m *preparation) survivingCut() (*zkfiles.Cut, error) {
 		if _, err := os.Stat(m.before(folder, 1)); err == nil {
 			folder = m.before(folder, 1)
 		}
-		return snappystream.DirFS(folder)
+		return datadir.Open(folder)
 	}
 	data, logs := surviving(m.DataDir), surviving(m.LogDir)
 	last, err := zkfiles.FindLast(data, logs, math.MaxInt64)

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )

@@ -8,11 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 const (
-	dataVersion   = "version-2"
+	dataVersion   = datadir.Version2
 	asidePrefix   = dataVersion + ".unpaired-"
 	beforeSuffix  = ".before-" // and the number of a life
 	pairingIDFile = "zookeeper-pairing-id"

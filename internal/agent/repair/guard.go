@@ -12,6 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 )
 
@@ -35,9 +36,9 @@ type Guard struct {
 
 	freeSpace func() *agentapi.Free // replaces Options.Free in tests
 
-	checked   string // the stamp of the files when they were last read
-	found     fault  // in those files
-	complete  bool   // those files hold all that a watermark requires
+	checked   string        // the stamp of the files when they were last read
+	found     datadir.Fault // in those files
+	complete  bool          // those files hold all that a watermark requires
 	requested time.Time
 
 	mu        sync.Mutex
@@ -105,18 +106,18 @@ func (g *Guard) Suspend() {
 }
 
 // findFault prefers the agent's own check, which names the file, to the note of the previous run.
-func (g *Guard) findFault() (fault, error) {
+func (g *Guard) findFault() (datadir.Fault, error) {
 	f := g.folders()
 	if _, err := os.Lstat(filepath.Join(f.data, overrideFile)); err == nil {
 		g.Logf("%s exists: starting on the files as they are", overrideFile)
 		if err := f.removeEmptyLog(); err != nil {
-			return fault{}, err
+			return datadir.Fault{}, err
 		}
-		return fault{}, f.remove(watermarkFile, noteFile, overrideFile)
+		return datadir.Fault{}, f.remove(watermarkFile, noteFile, overrideFile)
 	}
-	if stamp := f.stamp(); stamp != g.checked || g.found.transient {
+	if stamp := f.stamp(); stamp != g.checked || g.found.Transient {
 		began := time.Now()
-		found, err := f.check()
+		found, err := datadir.Server{Data: f.data, Logs: f.logs}.CheckStart(f.readWatermark().required(f.epochs()))
 		if err != nil {
 			g.Logf("the files were not checked: %v", err) // the server reads the same files, and reports the cause
 		} else {
@@ -126,7 +127,7 @@ func (g *Guard) findFault() (fault, error) {
 		g.complete = err == nil && found.Reason == "" && len(f.readWatermark().required(f.epochs())) > 0
 	}
 	if noted, found := f.currentNote(); found && g.found.Reason == "" {
-		return fault{Diagnosis: noted}, nil
+		return datadir.Fault{Diagnosis: noted}, nil
 	}
 	return g.found, nil
 }
@@ -146,7 +147,7 @@ func (g *Guard) admit() error {
 	return g.folders().remove(noteFile)
 }
 
-func (g *Guard) moveAside(found fault) error {
+func (g *Guard) moveAside(found datadir.Fault) error {
 	to := g.Options.NextCorruptFolder()
 	g.Logf("repair permitted (%s): moving the files to %s", found.TerminationMessage(), to)
 	record := history{Reason: found.Reason, Time: time.Now(), Life: g.Options.Life, Folder: filepath.Base(to)}
@@ -161,7 +162,7 @@ func (g *Guard) moveAside(found fault) error {
 }
 
 // explain gives the fault, what happens next, and what a person can do.
-func (g *Guard) explain(found fault, obstacle string) string {
+func (g *Guard) explain(found datadir.Fault, obstacle string) string {
 	text := strings.TrimRight(found.Message, ". ") + ". "
 	if found.Reason == agentapi.Diverged {
 		return text + "The member waits up to a minute for the operator to permit a repair."
@@ -170,7 +171,7 @@ func (g *Guard) explain(found fault, obstacle string) string {
 		obstacle = "The operator repairs this member once a majority without it commits writes, unless spec.repair.policy is Manual."
 	}
 	text += obstacle + " If no majority can serve without it, "
-	if found.loads {
+	if found.Loads {
 		return text + fmt.Sprintf("restore a backup, or start it without the lost writes: %s touch %s", g.exec(), filepath.Join(g.folders().data, overrideFile))
 	}
 	return text + "save the newest readable data with kubectl zk backup --member, then run kubectl zk restore --in-place."

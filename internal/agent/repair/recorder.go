@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -163,7 +163,7 @@ func (r *recorder) recordSnapshot(snapshot zkfiles.File, upTo zkfiles.Zxid) erro
 		return err
 	}
 	defer file.Close()
-	if complete := zkfiles.CheckSeal(file, snapshot.String(), snappystream.NewReader) == nil; !complete {
+	if complete := datadir.CheckSeal(file, snapshot.Name) == nil; !complete {
 		return nil
 	}
 	if err := errors.Join(file.Sync(), durable.SyncFolder(r.data)); err != nil {

@@ -11,11 +11,12 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // versionDir is the only directory of a volume in which files are deleted.
-const versionDir = "version-2"
+const versionDir = datadir.Version2
 
 // file is a snapshot or a log. Two values are equal if the file has not changed.
 type file struct {

@@ -6,8 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
-	"github.com/zkensemble/zookeeper-operator/zkfiles"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 )
 
 // Files returns the directories of the snapshots and the logs, for backups and the archiver.
@@ -15,7 +14,7 @@ import (
 // An open file stays readable after a purge, but it also keeps its space. If the server needs that
 // space, the manager closes the file, so that the transfer fails instead of the server.
 func (m *Manager) Files() (data, logs fs.FS) {
-	return zkfiles.WithSnappy(folder{m, filepath.Join(m.dataDir, versionDir)}, snappystream.NewReader), folder{m, filepath.Join(m.logDir, versionDir)}
+	return datadir.Wrap(folder{m, filepath.Join(m.dataDir, versionDir)}), folder{m, filepath.Join(m.logDir, versionDir)}
 }
 
 type folder struct {

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -111,5 +111,5 @@ func (m *Manager) transactions(logs []file) iter.Seq2[*zkfiles.Txn, error] {
 	for i, log := range logs {
 		files[i] = log.File
 	}
-	return zkfiles.Transactions(os.DirFS(filepath.Join(m.logDir, versionDir)), files)
+	return zkfiles.Transactions(datadir.Open(filepath.Join(m.logDir, versionDir)), files)
 }

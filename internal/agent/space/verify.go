@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -48,11 +48,7 @@ func readAndSync(f file) error {
 		return err
 	}
 	defer opened.Close()
-	content, name := io.LimitReader(opened, f.Size), f.Name
-	if name.Compression == zkfiles.Snappy {
-		content, name.Compression = snappystream.NewReader(content), zkfiles.Uncompressed
-	}
-	if _, err := zkfiles.ReadSnapshot(content, name.String(), zkfiles.Visitor{}); err != nil {
+	if err := datadir.CheckSnapshot(io.LimitReader(opened, f.Size), f.Name); err != nil {
 		return err
 	}
 	return errors.Join(opened.Sync(), durable.SyncFolder(filepath.Dir(f.path)))

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -31,12 +32,12 @@ func compact(dir string, cut *zkfiles.Cut) (*zkfiles.Cut, error) {
 	if err != nil {
 		return nil, err
 	}
-	return zkfiles.PlanCut(os.DirFS(dir), os.DirFS(dir), cut.At)
+	return zkfiles.PlanCut(datadir.OpenBackup(dir), datadir.OpenBackup(dir), cut.At)
 }
 
 func trimFirstLog(w io.Writer, dir string, cut *zkfiles.Cut) (zkfiles.Name, error) {
 	log, name := zkfiles.NewLogWriter(w), zkfiles.Name{Kind: zkfiles.Log}
-	for txn, err := range zkfiles.Transactions(os.DirFS(dir), cut.Logs[:1]) {
+	for txn, err := range zkfiles.Transactions(datadir.OpenBackup(dir), cut.Logs[:1]) {
 		if err == nil && txn.Zxid > cut.Base.Zxid {
 			if err = log.Append(txn); name.Zxid == 0 {
 				name.Zxid = txn.Zxid

@@ -10,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -63,7 +64,7 @@ func (v *invocation) deliver(ctx context.Context) (contract.Result, error) {
 }
 
 func (v *invocation) sendWhenExpected(ctx context.Context, kept *downloaded) error {
-	files := os.DirFS(filepath.Join(v.scratch, downloadDir))
+	files := datadir.OpenBackup(filepath.Join(v.scratch, downloadDir))
 	cut, err := zkfiles.PlanCut(files, files, kept.Zxid)
 	if err != nil {
 		return err

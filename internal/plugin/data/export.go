@@ -13,6 +13,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
@@ -197,7 +198,7 @@ func unpackUntil(s cli.Streams, archive io.Reader, folder *tempDir, point backup
 		return m, nil, err
 	}
 	warnIncomplete(s.Stderr(), m)
-	files := os.DirFS(folder.path)
+	files := datadir.OpenBackup(folder.path)
 	at, err := point.In(m, files)
 	if err != nil {
 		return m, nil, err

@@ -9,20 +9,20 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // openServer resolves the data directories of a server, which must have logs and a state to replay them on.
-func openServer(writtenBy34 bool, dirs ...string) (datadir.Server, error) {
-	sources := make([]datadir.Source, len(dirs))
+func openServer(writtenBy34 bool, dirs ...string) (dataargs.Server, error) {
+	sources := make([]dataargs.Source, len(dirs))
 	for i, dir := range dirs {
 		var err error
-		if sources[i], err = datadir.NewSource(dir); err != nil {
-			return datadir.Server{}, err
+		if sources[i], err = dataargs.NewSource(dir); err != nil {
+			return dataargs.Server{}, err
 		}
 	}
-	server, err := datadir.OpenServer("--filename", writtenBy34, sources...)
+	server, err := dataargs.OpenServer("--filename", writtenBy34, sources...)
 	switch {
 	case err != nil:
 		return server, err
@@ -57,7 +57,7 @@ func (b *backupSource) openFolders(s cli.Streams) (io.ReadCloser, error) {
 	server.PrintWarnings(s)
 	cut, last, err := zkfiles.PlanLast(server.Data, server.Logs, planHistory)
 	if last.Damage != nil {
-		err = errors.Join(err, datadir.WriteProblem(s, server.Logs.Dir, last.Damage))
+		err = errors.Join(err, dataargs.WriteProblem(s, server.Logs.Dir, last.Damage))
 	}
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func planHistory(data, logs fs.FS, at zkfiles.Zxid) (*zkfiles.Cut, error) {
 }
 
 // reportHiddenRecords prints damage that a server takes for the end of a log, and reports whether there is any.
-func reportHiddenRecords(s cli.Streams, server *datadir.Server, cut *zkfiles.Cut) (found bool, err error) {
+func reportHiddenRecords(s cli.Streams, server *dataargs.Server, cut *zkfiles.Cut) (found bool, err error) {
 	for _, log := range server.LogFiles {
 		if log.Zxid <= cut.Base.Zxid && (len(cut.Logs) == 0 || log.Zxid < cut.Logs[0].Zxid) {
 			continue
@@ -95,7 +95,7 @@ func reportHiddenRecords(s cli.Streams, server *datadir.Server, cut *zkfiles.Cut
 		}
 		if problem, ok := errors.AsType[*zkfiles.Error](checked.Problem); ok && problem.Problem == zkfiles.TrailingBytes {
 			found = true
-			if err := datadir.WriteProblem(s, server.Logs.Dir, problem); err != nil {
+			if err := dataargs.WriteProblem(s, server.Logs.Dir, problem); err != nil {
 				return false, err
 			}
 		}

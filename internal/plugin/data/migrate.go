@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/agent/epochs"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -47,7 +47,7 @@ type CopyState struct {
 
 // ErrNoData means that a copy has no transaction logs. Either the server never logged a write, or its logs
 // are in another directory, so the copy cannot be trusted to hold the latest state.
-var ErrNoData = datadir.ErrNoData
+var ErrNoData = dataargs.ErrNoData
 
 // ExamineCopy verifies all files of a copy and returns its state. It fails on any damage, except for the
 // writes that stopping a server interrupts: a torn last record, and an unfinished snapshot that the logs replace.
@@ -57,7 +57,7 @@ func ExamineCopy(server ServerCopy) (CopyState, error) {
 		return CopyState{}, err
 	}
 	// A server that stopped between taking a new leader's snapshot and writing the file has the newer epoch.
-	epoch, errEpoch := epochs.Read(filepath.Join(verified.server.Data.Dir, epochs.Current), 0)
+	epoch, errEpoch := datadir.ReadEpoch(filepath.Join(verified.server.Data.Dir, datadir.CurrentEpoch), 0)
 	count, errCount := verified.cut.Count()
 	needs, largest, errNeeds := verified.cut.NeedsAndLargest()
 	readable, errACL := verified.cut.ACLAllows(zkfiles.Reserved+"/config", func(acl []zkfiles.ACL) bool {
@@ -98,7 +98,7 @@ func RestoreCopy(
 
 // verifiedCopy is the state of an intact copy.
 type verifiedCopy struct {
-	server datadir.Server
+	server dataargs.Server
 	cut    *zkfiles.Cut
 	time   time.Time // of the last transaction
 }
@@ -132,12 +132,12 @@ func isUnfinishedSnapshot(checked zkfiles.Checked) bool {
 	return ok && checked.File.Kind == zkfiles.Snapshot && (problem.Problem == zkfiles.Truncated || problem.Problem == zkfiles.Empty)
 }
 
-func damageIn(server *datadir.Server, err error) error {
+func damageIn(server *dataargs.Server, err error) error {
 	problem, ok := errors.AsType[*zkfiles.Error](err)
 	if !ok {
 		return err
 	}
 	advised := *problem
-	advised.File, advised.Fix = filepath.Join(server.DirOf(problem), problem.File), datadir.Advice(problem)
+	advised.File, advised.Fix = filepath.Join(server.DirOf(problem), problem.File), dataargs.Advice(problem)
 	return &advised
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
@@ -46,7 +47,7 @@ func (o restoreOptions) restoreFileInPlace(
 		if summary.size, err = sizeOf(cut); err != nil {
 			return err
 		}
-		summary.zxid, summary.time = cut.At.String(), new(metav1.NewTime(timeOf(os.DirFS(folder.path), m, cut)))
+		summary.zxid, summary.time = cut.At.String(), new(metav1.NewTime(timeOf(datadir.OpenBackup(folder.path), m, cut)))
 		return checkCapacity(ctx, c, e, summary.size)
 	})
 	if err != nil {

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -43,7 +43,7 @@ func (f snapshotStream) export(ctx context.Context, s cli.Streams, root string) 
 		if err := errors.Join(err, copied.Close()); err != nil {
 			return nil, err
 		}
-		return zkfiles.PlanSnapshot(os.DirFS(folder.path), file)
+		return zkfiles.PlanSnapshot(datadir.OpenBackup(folder.path), file)
 	})
 	if err != nil {
 		return export, err
@@ -52,6 +52,6 @@ func (f snapshotStream) export(ctx context.Context, s cli.Streams, root string) 
 	if named && export.Zxid > name.Zxid {
 		lacks = fmt.Sprintf("the writes after %s, and some of those between %s and %[1]s, while it was written", export.Zxid, name.Zxid)
 	}
-	datadir.Warn(s, "%s is a snapshot, which lacks %s. For the latest state, pass the server's data and log directories", f.name, lacks)
+	dataargs.Warn(s, "%s is a snapshot, which lacks %s. For the latest state, pass the server's data and log directories", f.name, lacks)
 	return export, nil
 }

@@ -13,10 +13,10 @@ import (
 	"filippo.io/age"
 	"github.com/spf13/pflag"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 )
 
 // backupSource is where a command reads a backup: a file, standard input, or a server's data directories.
@@ -29,12 +29,12 @@ type backupSource struct {
 func (b *backupSource) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&b.files, "filename", "f", nil, "backup file, a server's data directory, or - for standard input")
 	flags.StringVarP(&b.identity, "identity", "i", "", "file with the age private key for an encrypted backup")
-	datadir.AddReleaseFlag(flags, &b.writtenBy34)
+	dataargs.AddReleaseFlag(flags, &b.writtenBy34)
 }
 
 // open returns the decrypted and decompressed backup, or a snapshotStream if the file is a snapshot.
 func (b *backupSource) open(s cli.Streams) (io.ReadCloser, error) {
-	if datadir.IsDir(b.files[0]) {
+	if dataargs.IsDir(b.files[0]) {
 		return b.openFolders(s)
 	}
 	if len(b.files) > 1 {

@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // checkFiles writes a line for each file, and each problem.
-func (o options) checkFiles(sources []datadir.Source, s cli.Streams) error {
-	if !slices.ContainsFunc(sources, func(source datadir.Source) bool { return source.File == nil }) {
+func (o options) checkFiles(sources []dataargs.Source, s cli.Streams) error {
+	if !slices.ContainsFunc(sources, func(source dataargs.Source) bool { return source.File == nil }) {
 		return o.checkEach(sources, s)
 	}
-	server, err := datadir.OpenServer("--check", o.writtenBy34, sources...)
+	server, err := dataargs.OpenServer("--check", o.writtenBy34, sources...)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (o options) checkFiles(sources []datadir.Source, s cli.Streams) error {
 		}
 	}
 	for _, problem := range problems {
-		if err := datadir.WriteProblem(s, server.DirOf(problem), problem); err != nil {
+		if err := dataargs.WriteProblem(s, server.DirOf(problem), problem); err != nil {
 			return err
 		}
 	}
@@ -48,7 +48,7 @@ func (o options) checkFiles(sources []datadir.Source, s cli.Streams) error {
 
 // adviseOnMissingFiles corrects the problems of a directory that lacks all snapshots or all logs. Usually
 // they are in a directory that was not passed, and the volume must not be emptied.
-func adviseOnMissingFiles(server *datadir.Server, problems []error) []error {
+func adviseOnMissingFiles(server *dataargs.Server, problems []error) []error {
 	kept := make([]error, 0, len(problems))
 	for _, err := range problems {
 		problem, ok := errors.AsType[*zkfiles.Error](err)
@@ -65,7 +65,7 @@ func adviseOnMissingFiles(server *datadir.Server, problems []error) []error {
 }
 
 // checkStart checks that the files lead to the last transaction, and names the settings that this state needs.
-func checkStart(server *datadir.Server, corrupt bool, s cli.Streams) error {
+func checkStart(server *dataargs.Server, corrupt bool, s cli.Streams) error {
 	cut, _, err := server.PlanStart()
 	switch {
 	case len(server.LogFiles) == 0 && !corrupt:
@@ -82,8 +82,8 @@ func checkStart(server *datadir.Server, corrupt bool, s cli.Streams) error {
 }
 
 // checkEach checks single files, and the sequence of the logs of each directory.
-func (o options) checkEach(sources []datadir.Source, s cli.Streams) (findings error) {
-	var dirs []datadir.Source
+func (o options) checkEach(sources []dataargs.Source, s cli.Streams) (findings error) {
+	var dirs []dataargs.Source
 	files := map[string]map[zkfiles.Name]zkfiles.Checked{}
 	for _, source := range sources {
 		checked, err := zkfiles.CheckFile(source, *source.File)
@@ -93,7 +93,7 @@ func (o options) checkEach(sources []datadir.Source, s cli.Streams) (findings er
 		switch {
 		case err != nil:
 		case checked.Problem != nil:
-			findings, err = cli.ErrFindings, datadir.WriteProblem(s, source.Dir, checked.Problem)
+			findings, err = cli.ErrFindings, dataargs.WriteProblem(s, source.Dir, checked.Problem)
 		default:
 			err = warnOfFileNeeds(s, source)
 		}
@@ -112,7 +112,7 @@ func (o options) checkEach(sources []datadir.Source, s cli.Streams) (findings er
 		}
 		for _, problem := range problems {
 			findings = cli.ErrFindings
-			if err := datadir.WriteProblem(s, dir.Dir, problem); err != nil {
+			if err := dataargs.WriteProblem(s, dir.Dir, problem); err != nil {
 				return err
 			}
 		}
@@ -121,7 +121,7 @@ func (o options) checkEach(sources []datadir.Source, s cli.Streams) (findings er
 }
 
 // findGaps checks the sequence of the checked logs of a directory. A log that exists but was not passed is no gap.
-func findGaps(dir datadir.Source, files map[zkfiles.Name]zkfiles.Checked) (problems []error, err error) {
+func findGaps(dir dataargs.Source, files map[zkfiles.Name]zkfiles.Checked) (problems []error, err error) {
 	folder, err := zkfiles.ReadFolder(dir)
 	if err != nil {
 		return nil, err

@@ -9,17 +9,17 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // copyCut copies the snapshot and logs up to the zxid of --cut into a new directory.
-func (o options) copyCut(sources []datadir.Source, s cli.Streams) error {
+func (o options) copyCut(sources []dataargs.Source, s cli.Streams) error {
 	at, err := zkfiles.ParseZxid(o.cut)
 	if err != nil {
 		return err
 	}
-	server, err := datadir.OpenServer("--cut", o.writtenBy34, sources...)
+	server, err := dataargs.OpenServer("--cut", o.writtenBy34, sources...)
 	if err != nil {
 		return err
 	}

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // list writes the transactions of all sources.
-func (o options) list(sources []datadir.Source, s cli.Streams) error {
+func (o options) list(sources []dataargs.Source, s cli.Streams) error {
 	l, err := o.newLister(s)
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func (o options) list(sources []datadir.Source, s cli.Streams) error {
 	switch {
 	case len(withoutLogs) == len(sources):
 		return fmt.Errorf("no transaction logs found in %s: pass the version-2 directory of dataLogDir, or of dataDir if dataLogDir is not set%s",
-			strings.Join(withoutLogs, " and "), datadir.SuggestBelow(withoutLogs[0]))
+			strings.Join(withoutLogs, " and "), dataargs.SuggestBelow(withoutLogs[0]))
 	case l.damaged:
 		return cli.ErrFindings
 	case !l.listed:
@@ -73,7 +73,7 @@ func (o options) newLister(s cli.Streams) (*lister, error) {
 }
 
 // listLogs prints the transactions of one source. After a corrupt record it continues with the next log.
-func (l *lister) listLogs(source datadir.Source, logs []zkfiles.File) error {
+func (l *lister) listLogs(source dataargs.Source, logs []zkfiles.File) error {
 	l.last = 0
 	for len(logs) > 0 && logs[0].Zxid <= l.upto {
 		err := l.listUntilError(source, logs)
@@ -82,7 +82,7 @@ func (l *lister) listLogs(source datadir.Source, logs []zkfiles.File) error {
 			return err
 		}
 		l.damaged = true
-		if err := datadir.WriteProblem(l.s, source.Dir, problem); err != nil {
+		if err := dataargs.WriteProblem(l.s, source.Dir, problem); err != nil {
 			return err
 		}
 		at := slices.IndexFunc(logs, func(log zkfiles.File) bool { return log.String() == problem.File })
@@ -91,7 +91,7 @@ func (l *lister) listLogs(source datadir.Source, logs []zkfiles.File) error {
 	return nil
 }
 
-func (l *lister) listUntilError(source datadir.Source, logs []zkfiles.File) error {
+func (l *lister) listUntilError(source dataargs.Source, logs []zkfiles.File) error {
 	for txn, err := range zkfiles.Transactions(source, logs) {
 		if err != nil || txn.Zxid > l.upto {
 			return err

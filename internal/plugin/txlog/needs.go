@@ -5,7 +5,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -22,7 +22,7 @@ func warnOfCutNeeds(s cli.Streams, cut *zkfiles.Cut) error {
 }
 
 // warnOfFileNeeds is warnOfCutNeeds for one intact file.
-func warnOfFileNeeds(s cli.Streams, source datadir.Source) error {
+func warnOfFileNeeds(s cli.Streams, source dataargs.Source) error {
 	if source.File.Kind == zkfiles.Snapshot {
 		cut, err := zkfiles.PlanSnapshot(source, *source.File)
 		if err != nil {
@@ -57,7 +57,7 @@ func warnOfFileNeeds(s cli.Streams, source datadir.Source) error {
 
 func warnOfNeeds(s cli.Streams, needs zkfiles.Needs, largest string) {
 	if needs.TTLNodes > 0 {
-		datadir.Warn(s, `the data has %s, which a server without %s=true deletes; in a ZooKeeperEnsemble, set %[2]s: "true" in spec.config`,
+		dataargs.Warn(s, `the data has %s, which a server without %s=true deletes; in a ZooKeeperEnsemble, set %[2]s: "true" in spec.config`,
 			cli.Plural(int(needs.TTLNodes), "TTL znode"), agentapi.ExtendedTypesKey)
 	}
 	if needs.RecordBytes <= defaultRecordLimit {
@@ -68,7 +68,7 @@ func warnOfNeeds(s cli.Streams, needs zkfiles.Needs, largest string) {
 		what = fmt.Sprintf("the znode %.200q", largest)
 	}
 	const mebibyte = 1 << 20
-	datadir.Warn(s, `%s takes %s, more than the default of jute.maxbuffer, so a server or client without %s%d may fail to read it; `+
+	dataargs.Warn(s, `%s takes %s, more than the default of jute.maxbuffer, so a server or client without %s%d may fail to read it; `+
 		`in a ZooKeeperEnsemble, set jute.maxbuffer: "%[4]d" or more in spec.config`,
 		what, cli.ByteSize(needs.RecordBytes), agentapi.MaxBufferFlag, (needs.RecordBytes/mebibyte+1)*mebibyte)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/datadir"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -42,7 +42,7 @@ func NewCommand(s cli.Streams) *cobra.Command {
 	flags.StringVar(&o.cut, "cut", "", "copy the snapshot and logs up to this zxid into --to")
 	flags.StringVar(&o.to, "to", "", "new directory for the output of --cut")
 	flags.StringVarP(&o.output, "output", "o", "text", "output format: text, or json for one object per line")
-	datadir.AddReleaseFlag(flags, &o.writtenBy34)
+	dataargs.AddReleaseFlag(flags, &o.writtenBy34)
 	command.MarkFlagsMutuallyExclusive("check", "cut")
 	command.MarkFlagsRequiredTogether("cut", "to")
 	return command
@@ -52,9 +52,9 @@ func (o options) run(arguments []string, s cli.Streams) error {
 	if err := cli.CheckOutput(o.output); err != nil {
 		return err
 	}
-	var sources []datadir.Source
+	var sources []dataargs.Source
 	for _, argument := range arguments {
-		source, err := datadir.NewSource(argument)
+		source, err := dataargs.NewSource(argument)
 		if err != nil {
 			return err
 		}

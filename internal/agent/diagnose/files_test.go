@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"context"
 	"encoding/binary"
 	"hash/adler32"
 	"os"
@@ -30,15 +31,20 @@ func TestTheChecksumTellsALargeRecordFromACorruptLength(t *testing.T) {
 			txn := make([]byte, c.size)
 			content := binary.BigEndian.AppendUint64([]byte("ZKLG\x00\x00\x00\x02\x00\x00\x00\x00\x00\x00\x00\x00"), uint64(adler32.Checksum(txn)))
 			content = append(append(binary.BigEndian.AppendUint32(content, uint32(c.length)), txn...), c.end...)
-			scan := logScan{Server: serverAt(t.TempDir())}
-			scan.path = filepath.Join(scan.DataDir, "log.1")
-			must(t, os.WriteFile(scan.path, content, 0o600))
-			must(t, os.Truncate(scan.path, 4<<20)) // servers preallocate
-			must(t, scan.run(t.Context()))
-			if c.reason != "" {
-				want(t, scan.fault, c.reason, scan.path)
-			} else if scan.fault != nil {
-				t.Errorf("got %+v", scan.fault)
+			s := blankServer(t, "")
+			must(t, os.CopyFS(s.snapshotDir(), os.DirFS("../../../zkfiles/testdata/3.9.5")))
+			path := filepath.Join(s.txnLogDir(), "log.300000001")
+			must(t, os.WriteFile(path, content, 0o600))
+			must(t, os.Truncate(path, 4<<20)) // servers preallocate
+			if fault := s.fileFault(t.Context(), false); c.reason != "" {
+				want(t, fault, c.reason, path)
+			} else if fault != nil {
+				t.Errorf("got %+v", fault)
+			}
+			canceled, cancel := context.WithCancel(t.Context())
+			cancel()
+			if fault := s.fileFault(canceled, false); fault != nil {
+				t.Errorf("an interrupted check reports %+v", fault)
 			}
 		})
 	}

@@ -1,5 +1,5 @@
-// Package datadir resolves command-line arguments to a ZooKeeper server's snapshots and transaction logs.
-package datadir
+// Package dataargs resolves command-line arguments to a ZooKeeper server's snapshots and transaction logs.
+package dataargs
 
 import (
 	"errors"
@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -29,10 +29,10 @@ func NewSource(argument string) (Source, error) {
 	}
 	if info.IsDir() {
 		folder := argument
-		if inner := filepath.Join(folder, "version-2"); IsDir(inner) {
+		if inner := filepath.Join(folder, datadir.Version2); IsDir(inner) {
 			folder = inner
 		}
-		return Source{Dir: folder, FS: snappystream.DirFS(folder)}, nil
+		return Source{Dir: folder, FS: datadir.Open(folder)}, nil
 	}
 	folder, base := filepath.Split(argument)
 	name, valid := zkfiles.ParseName(base)
@@ -40,7 +40,7 @@ func NewSource(argument string) (Source, error) {
 		return Source{}, fmt.Errorf("%s is not named like log.500000007 or snapshot.500000007: restore its original name, or extract it if it is an archive", argument)
 	}
 	folder = filepath.Clean(folder)
-	return Source{Dir: folder, FS: snappystream.DirFS(folder), File: &zkfiles.File{Name: name, Size: info.Size()}}, nil
+	return Source{Dir: folder, FS: datadir.Open(folder), File: &zkfiles.File{Name: name, Size: info.Size()}}, nil
 }
 
 // IsDir reports whether a path is a directory.

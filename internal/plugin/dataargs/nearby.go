@@ -1,4 +1,4 @@
-package datadir
+package dataargs
 
 import (
 	"io/fs"
