@@ -19,9 +19,10 @@ func (a *Agent) consistencyVolumes() consistency.Volumes {
 	return consistency.Volumes{DataDir: a.DataDir, LogDir: a.LogDir, Logf: logf}
 }
 
-// protectRestart repairs the snapshot that the server will load, if it needs that.
-func (a *Agent) protectRestart() {
+// protectRestart adapts and repairs the snapshot that the server will load, if it needs that.
+func (a *Agent) protectRestart(configFile string) {
 	volumes := a.consistencyVolumes()
+	a.adaptSnapshot(&volumes, configFile)
 	err := volumes.Protect()
 	if errors.Is(err, consistency.ErrNotRepaired) {
 		// The operator schedules a repair only for a server that serves, and this one may never do so.
@@ -46,10 +47,10 @@ func (a *Agent) digestsEnabled(configFile string) (enabled, certain bool, err er
 }
 
 // adaptSnapshot lets the server load its snapshot after a change of digest.enabled.
-func (a *Agent) adaptSnapshot(configFile string) {
+func (a *Agent) adaptSnapshot(volumes *consistency.Volumes, configFile string) {
 	enabled, certain, err := a.digestsEnabled(configFile)
 	if err == nil && certain {
-		err = a.consistencyVolumes().AdaptTrailer(enabled)
+		err = volumes.AdaptTrailer(enabled)
 	}
 	if err != nil {
 		logf("could not adapt the snapshot to digest.enabled=%t; if the server fails, restore the previous value: %v", enabled, err)

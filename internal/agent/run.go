@@ -146,8 +146,7 @@ func (a *Agent) awaitStartConditions(ctx context.Context, probed *probe.Member) 
 	if err != nil {
 		return "", err
 	}
-	a.adaptSnapshot(result.ConfigFile)
-	a.protectRestart()
+	a.protectRestart(result.ConfigFile)
 	if a.resolvConf == "" {
 		return result.ConfigFile, nil
 	}

@@ -36,6 +36,8 @@ type Volumes struct {
 	DataDir, LogDir string
 	// Logf logs what was done.
 	Logf func(format string, args ...any)
+
+	verified zkfiles.File // the snapshot whose checksums AdaptTrailer has verified
 }
 
 // Protect repairs the snapshot that the server will load, if the server would replay the logs over
@@ -66,7 +68,7 @@ func isCorrupt(err error, snapshot zkfiles.File) bool {
 }
 
 func (v Volumes) protect(data, logs fs.FS, snapshot zkfiles.File) error {
-	if needed, err := zkfiles.NeedsRepair(data, logs, snapshot); err != nil {
+	if needed, err := zkfiles.NeedsRepair(data, logs, snapshot); err != nil || !needed && snapshot == v.verified {
 		return err
 	} else if !needed { // the scan verifies no checksum
 		return readContent(data, snapshot, func(content io.Reader) error {

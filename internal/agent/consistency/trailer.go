@@ -28,8 +28,8 @@ var errNoChecksum = errors.New("the snapshot does not end with its checksum")
 
 // AdaptTrailer rewrites the snapshot that the server will load, if it was written with another value of
 // digest.enabled. A server parses the trailer by its current setting, and rejects such a snapshot.
-// The server must not be running.
-func (v Volumes) AdaptTrailer(digests bool) error {
+// The server must not be running. A following [Volumes.Protect] does not verify the same snapshot again.
+func (v *Volumes) AdaptTrailer(digests bool) error {
 	data := datadir.Open(filepath.Join(v.DataDir, dataVersion))
 	folder, err := zkfiles.ReadFolder(data)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -45,6 +45,7 @@ func (v Volumes) AdaptTrailer(digests bool) error {
 			continue // the server skips it too
 		}
 		if len(trailer) == 0 || digests == (len(trailer) >= digestSection) {
+			v.verified = snapshot
 			return nil
 		}
 		v.Logf("rewriting the end of %s for digest.enabled=%t", snapshot.Name, digests)
