@@ -361,7 +361,7 @@ linters:
             - {pkg: github.com/aws, desc: the libraries of stores stay behind internal/archive/store}
         credentials:
           list-mode: lax
-          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**"]
+          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**", "!**/internal/datadir/*_test.go"]
           deny:
             - {pkg: github.com/zkensemble/zookeeper-operator/internal/archive, desc: only the archiver reaches a store}
           allow:

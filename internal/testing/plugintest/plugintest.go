@@ -1,0 +1,27 @@
+// Package plugintest has the helpers and inputs that the tests of the plugin's packages share.
+// Tests that need an API server are in package plugin, so that they share one.
+package plugintest
+
+import (
+	"io"
+	"strings"
+)
+
+// The documented exit codes.
+const OK, Findings, Failed = 0, 1, 2
+
+// Result is the exit code and the output of a command.
+type Result struct {
+	Code     int
+	Out, Err string
+}
+
+// Main is plugin.Run. This package cannot import it, because the tests of package plugin use this one.
+type Main func(arguments []string, in io.Reader, out, err io.Writer) int
+
+// Run runs a command with a text on its standard input.
+func (main Main) Run(input string, arguments ...string) Result {
+	var out, err strings.Builder
+	code := main(arguments, strings.NewReader(input), &out, &err)
+	return Result{code, out.String(), err.String()}
+}
