@@ -396,7 +396,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         plugin-groups:
           list-mode: lax
-          files: ["**/internal/plugin/*/*.go"]
+          files: ["**/internal/plugin/*/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a command group imports the shared packages, and no other group
@@ -409,7 +409,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/plugin/reasons
         plugin-shared:
           list-mode: lax
-          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go"]
+          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a shared package of the plugin imports only cli

@@ -3,8 +3,6 @@ package plugin
 import (
 	"bytes"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/plugintest"
 )
 
 // fixture runs commands against a real API server, in a simulated terminal or pipe.
@@ -62,7 +61,7 @@ func (d *fixture) run(answer, line string) result {
 	if clock == nil {
 		clock = func() time.Time { return d.now }
 	}
-	code := run(strings.Fields(line), cli.Streams{
+	code := Execute(strings.Fields(line), cli.Streams{
 		In: strings.NewReader(answer), Out: &out, Err: &err, Interactive: answer != "", Width: d.width, Colour: d.width > 0 && !d.noColour,
 		ErrWidth: d.width, ErrColour: d.width > 0 && !d.noColour,
 		Now: clock,
@@ -170,15 +169,8 @@ type result struct {
 
 func runWith(input string, arguments ...string) result {
 	var out, err bytes.Buffer
-	code := run(arguments, cli.Streams{In: strings.NewReader(input), Out: &out, Err: &err}, nil)
+	code := Execute(arguments, cli.Streams{In: strings.NewReader(input), Out: &out, Err: &err}, nil)
 	return result{code, out.String(), err.String()}
 }
 
-func writeFile(t *testing.T, name, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
+var writeFile = plugintest.WriteFile

@@ -35,12 +35,12 @@ func TestRestore(t *testing.T) {
 	d.must(d.Create(t.Context(), next))
 	restore := "restore next -f " + path
 	for line, want := range map[string]string{
-		restore:                                        "next runs 3.8.6, which is older: set spec.version to 3.9.5",
-		"restore zk -f " + path:                        "is not waiting for a backup",
-		"restore zk -f " + path + " --to=now":          "is neither a zxid",
-		"restore zk -f backup_test.go":                 "is not a kubectl zk backup",
-		"restore zk -f " + serverFiles + "/snapshot.0": "is a snapshot, which is a complete state only with the transaction logs",
-		"restore zk":                                   "specify either a backup with -f",
+		restore:                               "next runs 3.8.6, which is older: set spec.version to 3.9.5",
+		"restore zk -f " + path:               "is not waiting for a backup",
+		"restore zk -f " + path + " --to=now": "is neither a zxid",
+		"restore zk -f backup_test.go":        "is not a kubectl zk backup",
+		"restore zk -f ../../zkfiles/testdata/3.9.5/snapshot.0": "is a snapshot, which is a complete state only with the transaction logs",
+		"restore zk": "specify either a backup with -f",
 	} {
 		if got := d.run("", line); got.code != exitFailed || !strings.Contains(got.err, want) {
 			t.Errorf("%s: exit status %d: %s", line, got.code, got.err)

@@ -40,7 +40,7 @@ const (
 // Run runs the plugin with the arguments of a command line, and returns its exit status:
 // 0, 1 for findings, or 2 for what could not be read or done.
 func Run(arguments []string, in io.Reader, out, err io.Writer) int {
-	return run(arguments, cli.NewStreams(in, out, err), kube.Connect)
+	return Execute(arguments, cli.NewStreams(in, out, err), kube.Connect)
 }
 
 // Arguments returns the arguments for [Run] from os.Args. kubectl completes a plugin by running
@@ -104,7 +104,8 @@ func wrapDescriptions(s cli.Streams, command *cobra.Command) {
 	}
 }
 
-func run(arguments []string, s cli.Streams, connect kube.Connector) int {
+// Execute is [Run] with streams and a cluster connection that tests can replace.
+func Execute(arguments []string, s cli.Streams, connect kube.Connector) int {
 	root := newRootCommand(s, connect)
 	root.SetArgs(append([]string{}, arguments...)) // with nil, cobra would use os.Args
 	root.SetIn(s.In)

@@ -41,7 +41,7 @@ func TestFindingsAndHelpFitATerminal(t *testing.T) {
 	}
 	for _, arguments := range lines {
 		var screen bytes.Buffer
-		run(arguments, cli.Streams{In: strings.NewReader(config), Out: &screen, Err: &screen, Width: cli.DefaultWidth}, nil)
+		Execute(arguments, cli.Streams{In: strings.NewReader(config), Out: &screen, Err: &screen, Width: cli.DefaultWidth}, nil)
 		if piped := runWith(config, arguments...).out; piped == "" || !slices.Equal(strings.Fields(piped), strings.Fields(screen.String())) {
 			t.Errorf("%v shows other words at a terminal:\n%s\nthan in a pipe:\n%s", arguments, &screen, piped)
 		}

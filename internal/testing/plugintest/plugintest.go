@@ -3,8 +3,13 @@
 package plugintest
 
 import (
+	"encoding/binary"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
+	"testing"
+	"unicode/utf16"
 )
 
 // The documented exit codes.
@@ -24,4 +29,23 @@ func (main Main) Run(input string, arguments ...string) Result {
 	var out, err strings.Builder
 	code := main(arguments, strings.NewReader(input), &out, &err)
 	return Result{code, out.String(), err.String()}
+}
+
+// WriteFile writes a temporary file and returns its path.
+func WriteFile(t *testing.T, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// InUTF16 encodes a text.
+func InUTF16(text string, order binary.AppendByteOrder) string {
+	var encoded []byte
+	for _, unit := range utf16.Encode([]rune(text)) {
+		encoded = order.AppendUint16(encoded, unit)
+	}
+	return string(encoded)
 }

@@ -1,4 +1,4 @@
-package plugin
+package txlog_test
 
 import (
 	"encoding/json"
@@ -12,13 +12,17 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/plugin"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/plugintest"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
+var runWith = plugintest.Main(plugin.Run).Run
+
 // serverFiles is a data directory that ZooKeeper 3.9.5 wrote.
-const serverFiles = "../../zkfiles/testdata/3.9.5"
+const serverFiles = "../../../zkfiles/testdata/3.9.5"
 
 // ttlWarning is what --check says of serverFiles.
 const ttlWarning = "the data has 2 TTL znodes"
@@ -45,12 +49,12 @@ func logsOf(t *testing.T, folder string) []zkfiles.File {
 
 func TestTxlogLists(t *testing.T) {
 	got := runWith("", "txlog", serverFiles)
-	if got.code != 0 || got.err != "" {
-		t.Errorf("exit status %d, %s", got.code, got.err)
+	if got.Code != 0 || got.Err != "" {
+		t.Errorf("exit status %d, %s", got.Code, got.Err)
 	}
-	golden.Compare(t, "testdata/txlog.txt", got.out)
+	golden.Compare(t, "testdata/txlog.txt", got.Out)
 	for _, secret := range []string{"some data of a node", "digest"} {
-		if strings.Contains(got.out, secret) {
+		if strings.Contains(got.Out, secret) {
 			t.Errorf("%q is printed", secret)
 		}
 	}
@@ -58,12 +62,12 @@ func TestTxlogLists(t *testing.T) {
 
 func TestTxlogChecks(t *testing.T) {
 	got := runWith("", "txlog", "--check", serverFiles)
-	if got.code != 0 || !strings.HasPrefix(got.err, "warning: "+ttlWarning) || strings.Count(got.err, "\n") != 1 {
-		t.Errorf("exit status %d, %s", got.code, got.err)
+	if got.Code != 0 || !strings.HasPrefix(got.Err, "warning: "+ttlWarning) || strings.Count(got.Err, "\n") != 1 {
+		t.Errorf("exit status %d, %s", got.Code, got.Err)
 	}
-	golden.Compare(t, "testdata/txlog-check.txt", got.out)
+	golden.Compare(t, "testdata/txlog-check.txt", got.Out)
 	whole := runWith("", "txlog", "--check", "-o", "json", serverFiles)
-	for line := range strings.Lines(whole.out) {
+	for line := range strings.Lines(whole.Out) {
 		var file struct {
 			File string
 			OK   bool
@@ -83,11 +87,11 @@ func TestTxlogSelects(t *testing.T) {
 	read := func(arguments ...string) []line {
 		t.Helper()
 		got := runWith("", append([]string{"txlog", serverFiles, "-o", "json"}, arguments...)...)
-		if got.code != 0 {
-			t.Fatalf("%v: exit status %d, %s", arguments, got.code, got.err)
+		if got.Code != 0 {
+			t.Fatalf("%v: exit status %d, %s", arguments, got.Code, got.Err)
 		}
 		var lines []line
-		for text := range strings.Lines(got.out) {
+		for text := range strings.Lines(got.Out) {
 			var l line
 			if err := json.Unmarshal([]byte(text), &l); err != nil {
 				t.Fatalf("%v: %s", err, text)
@@ -196,7 +200,7 @@ func TestTxlogExitStatus(t *testing.T) {
 				arguments = append(arguments, places.Replace(argument))
 			}
 			got := runWith("", arguments...)
-			if got.code != test.code || !strings.Contains(got.err, places.Replace(test.err)) || (got.err == "") != (test.err == "") {
+			if got.Code != test.code || !strings.Contains(got.Err, places.Replace(test.err)) || (got.Err == "") != (test.err == "") {
 				t.Errorf("got %+v, want %d and %q", got, test.code, places.Replace(test.err))
 			}
 		})
@@ -223,10 +227,10 @@ func TestTxlogReportsGaps(t *testing.T) {
 		}
 	}
 	want := fmt.Sprintf("warning: transactions are missing between %s and %s\n", at, at+5)
-	if got := runWith("", "txlog", folder); got.code != 1 || !strings.HasSuffix(got.err, want) || !strings.Contains(got.out, (at+5).String()) {
+	if got := runWith("", "txlog", folder); got.Code != 1 || !strings.HasSuffix(got.Err, want) || !strings.Contains(got.Out, (at+5).String()) {
 		t.Errorf("got %+v, want %q", got, want)
 	}
-	if got := runWith("", "txlog", "--check", folder); got.code != 1 || !strings.Contains(got.err, fmt.Sprintf("transactions are missing between %s and %s", at, at+5)) {
+	if got := runWith("", "txlog", "--check", folder); got.Code != 1 || !strings.Contains(got.Err, fmt.Sprintf("transactions are missing between %s and %s", at, at+5)) {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -252,7 +256,7 @@ func TestTxlogCuts(t *testing.T) {
 		to := filepath.Join(t.TempDir(), "restored")
 		got := runWith("", append([]string{"txlog", "--cut", "0x100000005", "--to", to}, folders...)...)
 		want := filepath.Join(to, "version-2") + ": snapshot.0 and 1 log, the state at 0x100000005\n"
-		if diff := cmp.Diff(result{out: want}, got, cmp.AllowUnexported(result{})); diff != "" {
+		if diff := cmp.Diff(plugintest.Result{Out: want}, got); diff != "" {
 			t.Fatalf("(- want, + got)\n%s", diff)
 		}
 		entries, err := os.ReadDir(to)
@@ -260,8 +264,8 @@ func TestTxlogCuts(t *testing.T) {
 			t.Errorf("%v, %v", entries, err)
 		}
 		before, after := runWith("", "txlog", serverFiles, "--upto", "0x100000005"), runWith("", "txlog", to)
-		if before.out != after.out || after.out == "" {
-			t.Errorf("the cut has\n%s\nand the original\n%s", after.out, before.out)
+		if before.Out != after.Out || after.Out == "" {
+			t.Errorf("the cut has\n%s\nand the original\n%s", after.Out, before.Out)
 		}
 	}
 }
@@ -274,8 +278,8 @@ func TestTxlog_WrapsErrors(t *testing.T) {
 	t.Chdir(folder)
 	const width = 40
 	var screen strings.Builder
-	run([]string{"txlog", "--check", "."}, cli.Streams{Out: io.Discard, Err: &screen, ErrWidth: width}, nil)
-	piped := runWith("", "txlog", "--check", ".").err
+	plugin.Execute([]string{"txlog", "--check", "."}, cli.Streams{Out: io.Discard, Err: &screen, ErrWidth: width}, nil)
+	piped := runWith("", "txlog", "--check", ".").Err
 	if !strings.Contains(piped, "fix:") || !slices.Equal(strings.Fields(piped), strings.Fields(screen.String())) {
 		t.Errorf("a terminal shows:\n%s\nand a pipe:\n%s", &screen, piped)
 	}
@@ -285,7 +289,7 @@ func TestTxlog_WrapsErrors(t *testing.T) {
 		}
 	}
 	var file strings.Builder
-	run([]string{"txlog", "--check", "."}, cli.Streams{Out: io.Discard, Err: &file, Width: width, Colour: true}, nil)
+	plugin.Execute([]string{"txlog", "--check", "."}, cli.Streams{Out: io.Discard, Err: &file, Width: width, Colour: true}, nil)
 	if file.String() != piped {
 		t.Errorf("beside a terminal, a file gets:\n%s\nand a pipe:\n%s", &file, piped)
 	}

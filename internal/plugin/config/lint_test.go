@@ -1,4 +1,4 @@
-package plugin
+package config_test
 
 import (
 	"bytes"
@@ -8,9 +8,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/zkensemble/zookeeper-operator/internal/plugin"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/plugintest"
 )
+
+var runWith = plugintest.Main(plugin.Run).Run
 
 func TestLint_ManifestInput(t *testing.T) {
 	const ensembleHead = "apiVersion: zkensemble.dev/v1alpha1\nkind: ZooKeeperEnsemble\nmetadata: {name: zk}\nspec:\n"
@@ -23,27 +27,27 @@ func TestLint_ManifestInput(t *testing.T) {
 		"another group":    "apiVersion: zookeeper.example/v1\nkind: ZooKeeperEnsemble\n",
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := runWith(text, "lint", "-f", "-"); got.code != 2 || got.out != "" || got.err != message {
+			if got := runWith(text, "lint", "-f", "-"); got.Code != 2 || got.Out != "" || got.Err != message {
 				t.Errorf("got %+v", got)
 			}
 		})
 	}
-	if got := runWith(ensembleHead+"  version: [\n", "lint", "-f", "-"); got.code != 2 || !strings.Contains(got.err, "cannot be read") {
+	if got := runWith(ensembleHead+"  version: [\n", "lint", "-f", "-"); got.Code != 2 || !strings.Contains(got.Err, "cannot be read") {
 		t.Errorf("a manifest that is no YAML: %+v", got)
 	}
 	chart := "{{- if .Values.zk }}\n" + ensembleHead + "  version: 3.9.7\n{{- end }}\n"
-	if got := runWith(chart, "lint", "-f", "-"); got.code != 2 || !strings.Contains(got.err, "is a template of a Kubernetes manifest") {
+	if got := runWith(chart, "lint", "-f", "-"); got.Code != 2 || !strings.Contains(got.Err, "is a template of a Kubernetes manifest") {
 		t.Errorf("the template of a manifest: %+v", got)
 	}
 	wrong := ensembleHead + "  version: 3.9.7\n  config: {ssl.keyStore.password: sesame}\n"
-	if got := runWith(wrong, "lint", "-f", "-"); got.code != 1 || strings.Contains(got.out, "sesame") || !strings.HasSuffix(got.out, "1 error, 0 warnings for ZooKeeper 3.9.7\n") {
+	if got := runWith(wrong, "lint", "-f", "-"); got.Code != 1 || strings.Contains(got.Out, "sesame") || !strings.HasSuffix(got.Out, "1 error, 0 warnings for ZooKeeper 3.9.7\n") {
 		t.Errorf("a secret in a manifest: %+v", got)
 	}
 }
 
 func TestLintWithoutAFile(t *testing.T) {
 	got := runWith("", "lint")
-	if want := "error: specify a file with -f, or - for standard input\nUsage: kubectl zk lint -f FILE [flags]\n"; got.code != 2 || got.err != want {
+	if want := "error: specify a file with -f, or - for standard input\nUsage: kubectl zk lint -f FILE [flags]\n"; got.Code != 2 || got.Err != want {
 		t.Errorf("got %+v, want %q", got, want)
 	}
 }
@@ -75,16 +79,16 @@ server.3=c:2888:3888
 func TestLint_GoldenOutput(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	if code := Run([]string{"lint", "-f", "-"}, strings.NewReader(invalidConfig), &out, &out); code != exitFindings {
+	if code := plugin.Run([]string{"lint", "-f", "-"}, strings.NewReader(invalidConfig), &out, &out); code != plugintest.Findings {
 		t.Errorf("exit status %d", code)
 	}
 	golden.Compare(t, "testdata/lint.txt", out.String())
 }
 
 func TestLint_CompilerFormat(t *testing.T) {
-	path := writeFile(t, "zoo.cfg", invalidConfig)
+	path := plugintest.WriteFile(t, "zoo.cfg", invalidConfig)
 	got := runWith("", "lint", "-f", path)
-	want := result{code: 1, out: strings.ReplaceAll(`ZOO.CFG:5: error: syncLimit: 2000 ticks of 3000 ms are 1h40m0s: a hung leader blocks all writes, and a hung follower stays in the quorum, for that long. [timing]
+	want := plugintest.Result{Code: 1, Out: strings.ReplaceAll(`ZOO.CFG:5: error: syncLimit: 2000 ticks of 3000 ms are 1h40m0s: a hung leader blocks all writes, and a hung follower stays in the quorum, for that long. [timing]
     syncLimit=2000
     fix: Write syncLimit=5.
 ZOO.CFG:6: error: autopurge.purgeInteval: ZooKeeper has no such property. It accepts the line, sets the system property zookeeper.autopurge.purgeInteval, and nothing reads it. [unknown-key]
@@ -92,7 +96,7 @@ ZOO.CFG:6: error: autopurge.purgeInteval: ZooKeeper has no such property. It acc
     fix: Did you mean autopurge.purgeInterval?
 2 errors, 0 warnings for ZooKeeper 3.9.7
 `, "ZOO.CFG", path)}
-	if diff := cmp.Diff(want, got, cmp.AllowUnexported(result{})); diff != "" {
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(- want, + got)\n%s", diff)
 	}
 }
@@ -125,11 +129,11 @@ func TestLintExitStatus(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got := runWith(test.input, test.arguments...)
-			if got.code != test.code || !strings.HasSuffix(got.out, test.out) || !strings.HasSuffix(got.err, test.err) {
+			if got.Code != test.code || !strings.HasSuffix(got.Out, test.out) || !strings.HasSuffix(got.Err, test.err) {
 				t.Errorf("got %+v, want %+v", got, test)
 			}
-			if test.err == "" && got.err != "" {
-				t.Errorf("unexpected error output %q", got.err)
+			if test.err == "" && got.Err != "" {
+				t.Errorf("unexpected error output %q", got.Err)
 			}
 		})
 	}
@@ -138,7 +142,7 @@ func TestLintExitStatus(t *testing.T) {
 func TestLintReadsMembershipAndMyID(t *testing.T) {
 	static := "dataDir=/data\ndataLogDir=/datalog\ninitLimit=10\nsyncLimit=5\nautopurge.purgeInterval=1\nadmin.enableServer=false\n" +
 		"clientPort=2181\ndynamicConfigFile=/conf/zoo.cfg.dynamic.1\n"
-	members := writeFile(t, "members", "server.1=a:2888:3888;2182\nserver.2=b:2888:3888\nserver.2=c:2888:3888\n")
+	members := plugintest.WriteFile(t, "members", "server.1=a:2888:3888;2182\nserver.2=b:2888:3888\nserver.2=c:2888:3888\n")
 	got := runWith(static, "lint", "-f", "-", "--dynamic", members, "--myid", "1", "-o", "json")
 	var report struct {
 		Errors   int
@@ -147,8 +151,8 @@ func TestLintReadsMembershipAndMyID(t *testing.T) {
 			Line       int
 		}
 	}
-	if err := json.Unmarshal([]byte(got.out), &report); err != nil {
-		t.Fatalf("%v\n%s", err, got.out)
+	if err := json.Unmarshal([]byte(got.Out), &report); err != nil {
+		t.Fatalf("%v\n%s", err, got.Out)
 	}
 	type place struct {
 		path, rule string
@@ -159,25 +163,25 @@ func TestLintReadsMembershipAndMyID(t *testing.T) {
 		places = append(places, place{finding.Path, finding.Rule, finding.Line})
 	}
 	want := []place{{"<stdin>", "server-line", 7}, {members, "server-id", 3}, {members, "voter-count", 3}}
-	if diff := cmp.Diff(want, places, cmp.AllowUnexported(place{})); got.code != 1 || report.Errors != 2 || diff != "" {
-		t.Errorf("exit status %d, %d errors (- want, + got)\n%s", got.code, report.Errors, diff)
+	if diff := cmp.Diff(want, places, cmp.AllowUnexported(place{})); got.Code != 1 || report.Errors != 2 || diff != "" {
+		t.Errorf("exit status %d, %d errors (- want, + got)\n%s", got.Code, report.Errors, diff)
 	}
 }
 
 func TestColour(t *testing.T) {
 	var out bytes.Buffer
-	code := run([]string{"lint", "-f", "-"}, cli.Streams{In: strings.NewReader(invalidConfig), Out: &out, Err: &out, Colour: true}, nil)
+	code := plugin.Execute([]string{"lint", "-f", "-"}, cli.Streams{In: strings.NewReader(invalidConfig), Out: &out, Err: &out, Colour: true}, nil)
 	if code != 1 || !strings.Contains(out.String(), "\x1b[31;1merror\x1b[0m") {
 		t.Errorf("exit status %d, no red error in\n%q", code, out.String())
 	}
-	if got := runWith(invalidConfig, "lint", "-f", "-"); strings.Contains(got.out, "\x1b") {
-		t.Errorf("colour without a terminal: %q", got.out)
+	if got := runWith(invalidConfig, "lint", "-f", "-"); strings.Contains(got.Out, "\x1b") {
+		t.Errorf("colour without a terminal: %q", got.Out)
 	}
 }
 
 func TestExplain(t *testing.T) {
 	got := runWith("", "explain", "snapCount")
-	want := result{out: `snapCount
+	want := plugintest.Result{Out: `snapCount
 A small number writes snapshots all the time; anything below 2 counts as 2.
 
 type            integer
@@ -189,24 +193,24 @@ java property   zookeeper.snapCount
 a change needs  rolling restart
 owner           user
 `}
-	if diff := cmp.Diff(want, got, cmp.AllowUnexported(result{})); diff != "" {
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(- want, + got)\n%s", diff)
 	}
 }
 
 func TestExplain_SuggestsKey(t *testing.T) {
 	got := runWith("", "explain", "maxClientCnxn")
-	if got.code != 1 || got.err != "ZooKeeper has no property \"maxClientCnxn\"; did you mean maxClientCnxns?\n" || !strings.HasPrefix(got.out, "maxClientCnxns\n") {
+	if got.Code != 1 || got.Err != "ZooKeeper has no property \"maxClientCnxn\"; did you mean maxClientCnxns?\n" || !strings.HasPrefix(got.Out, "maxClientCnxns\n") {
 		t.Errorf("got %+v", got)
 	}
 	got = runWith("", "explain", "nothing.like.it")
-	if got.code != 1 || got.err != "ZooKeeper has no property \"nothing.like.it\".\n" || got.out != "" {
+	if got.Code != 1 || got.Err != "ZooKeeper has no property \"nothing.like.it\".\n" || got.Out != "" {
 		t.Errorf("got %+v", got)
 	}
 }
 
 func TestExplain_SuggestsFields(t *testing.T) {
-	if got := runWith("", "explain", "spec.update.canaries"); got.code != exitFindings || got.out != "" || !strings.Contains(got.err, "canary,") {
+	if got := runWith("", "explain", "spec.update.canaries"); got.Code != plugintest.Findings || got.Out != "" || !strings.Contains(got.Err, "canary,") {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -217,8 +221,8 @@ func TestExplainJSON(t *testing.T) {
 		Name, Property, Owner string
 		Since                 []string
 	}
-	if err := json.Unmarshal([]byte(got.out), &definition); err != nil {
-		t.Fatalf("%v\n%s", err, got.out)
+	if err := json.Unmarshal([]byte(got.Out), &definition); err != nil {
+		t.Fatalf("%v\n%s", err, got.Out)
 	}
 	if definition.Property != "zookeeper.ssl.keyStore.passwordPath" || definition.Owner != "operator" || !cmp.Equal(definition.Since, []string{"3.8.0"}) {
 		t.Errorf("got %+v", definition)
@@ -233,7 +237,7 @@ func TestLintHidesSecrets(t *testing.T) {
 	} {
 		t.Run(key, func(t *testing.T) {
 			got := runWith(validConfig+key+"=sesame\n", "lint", "-f", "-")
-			if !strings.Contains(got.out, key) || strings.Contains(got.out, "sesame") {
+			if !strings.Contains(got.Out, key) || strings.Contains(got.Out, "sesame") {
 				t.Errorf("got %+v", got)
 			}
 		})
@@ -244,7 +248,7 @@ func TestLint_WrappingKeepsQuotedSpaces(t *testing.T) {
 	t.Parallel()
 	for width := 40; width <= cli.DefaultWidth; width++ {
 		var screen bytes.Buffer
-		run([]string{"lint", "-f", "-"}, cli.Streams{In: strings.NewReader("group.1=1\nweight.1=1   \n"), Out: &screen, Err: &screen, Width: width}, nil)
+		plugin.Execute([]string{"lint", "-f", "-"}, cli.Streams{In: strings.NewReader("group.1=1\nweight.1=1   \n"), Out: &screen, Err: &screen, Width: width}, nil)
 		if !strings.Contains(screen.String(), `"1   "`) {
 			t.Fatalf("%d columns show:\n%s", width, &screen)
 		}

@@ -1,4 +1,4 @@
-package plugin
+package dataargs_test
 
 import (
 	"archive/tar"
@@ -14,10 +14,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zkensemble/zookeeper-operator/internal/plugin"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/data"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/plugintest"
 )
 
-const oldServerFiles = "../../zkfiles/testdata/old"
+const serverFiles, oldServerFiles = "../../../zkfiles/testdata/3.9.5", "../../../zkfiles/testdata/old"
 
 // dataFiles is a directory with the inputs of the tests below.
 type dataFiles struct {
@@ -201,12 +203,10 @@ func TestOfflineCommandsOnUsersFiles(t *testing.T) {
 		{"export --path / -f huge/zeros", 2, "", "is not a kubectl zk backup", ""},
 		{"export --path / -f huge/snapshot.1", 2, "", "is a corrupt snapshot", ""},
 	} {
-		var out, err strings.Builder
-		code := Run(strings.Fields(test.line), nil, &out, &err)
-		got := result{code, out.String(), err.String()}
-		if got.code != test.code || !strings.Contains(got.out, test.out) || !strings.Contains(got.err, test.err) ||
-			test.notErr != "" && strings.Contains(got.err, test.notErr) || len(got.err) > 1000 {
-			t.Errorf("%s: exit status %d, want %d\n%.500s\n%.1000s", test.line, got.code, test.code, got.out, got.err)
+		got := plugintest.Main(plugin.Run).Run("", strings.Fields(test.line)...)
+		if got.Code != test.code || !strings.Contains(got.Out, test.out) || !strings.Contains(got.Err, test.err) ||
+			test.notErr != "" && strings.Contains(got.Err, test.notErr) || len(got.Err) > 1000 {
+			t.Errorf("%s: exit status %d, want %d\n%.500s\n%.1000s", test.line, got.Code, test.code, got.Out, got.Err)
 		}
 	}
 }
