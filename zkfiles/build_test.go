@@ -32,8 +32,7 @@ func createBody(path, data string) jute {
 
 var testTime = time.Date(2026, 11, 27, 12, 0, 0, 0, time.UTC)
 
-// txnBytes is a transaction as it is under the checksum of its record. Each has a
-// second of its own.
+// txnBytes returns the checksummed bytes of a transaction. Each has a different timestamp.
 func txnBytes(zxid Zxid, op OpCode, body []byte) []byte {
 	at := testTime.Add(time.Duration(zxid.Counter()) * time.Second)
 	head := jute{}.long(0x10000157d4b0000).int(int32(zxid.Counter())).long(int64(zxid)).long(at.UnixMilli()).int(int32(op))
@@ -63,7 +62,7 @@ func zxids(first Zxid, n int) []Zxid {
 
 func padded(log []byte) []byte { return append(bytes.Clone(log), make([]byte, 8192)...) }
 
-// testTree says how a test's snapshot ends.
+// testTree configures the trailer of a test snapshot.
 type testTree struct {
 	max           Zxid // of the nodes
 	digest        Zxid // -1 for no section
@@ -98,7 +97,7 @@ type testNode struct {
 	owner int64
 }
 
-// snapshotOf is a snapshot without its end.
+// snapshotOf returns a snapshot without its trailer.
 func snapshotOf(nodes ...testNode) jute {
 	s := jute(fileHeader(Snapshot, FileHeader{Version: 2, DBID: -1}))
 	s = s.int(2).long(0x10000157d4b0000).int(30_000).long(0x10000157d4b0001).int(10_000)
@@ -120,7 +119,7 @@ func largeTree(nodes, size int) []byte {
 	return testTree{0, 5, 5}.end(snapshotOf(list...))
 }
 
-// idle is the end of a snapshot of 3.9 that nobody changed while it was written.
+// idle returns a 3.9 snapshot that was written without concurrent changes.
 func idle(zxid Zxid) []byte { return testTree{zxid, zxid, zxid}.bytes() }
 
 func compressed(content []byte) []byte {

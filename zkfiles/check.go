@@ -11,19 +11,19 @@ type Checked struct {
 	File     File
 	Log      LogInfo      // of a log
 	Snapshot SnapshotInfo // of a snapshot
-	// Problem is nil where nothing is wrong with the file by itself.
+	// Problem is nil if the file itself is valid.
 	Problem error
 }
 
 // Check is the result of [CheckFolder].
 type Check struct {
 	Files []Checked
-	// Problems are those of the files together.
+	// Problems are inconsistencies between files.
 	Problems []error
 }
 
-// CheckFile reads a file to its end and checks everything in it. The result is an
-// error only where the file cannot be opened or read.
+// CheckFile reads a file to its end and checks everything in it. The result is an error only if the file cannot be
+// opened or read.
 func CheckFile(fsys fs.FS, file File) (Checked, error) {
 	checked := Checked{File: file}
 	content, err := fsys.Open(file.String())
@@ -43,9 +43,9 @@ func CheckFile(fsys fs.FS, file File) (Checked, error) {
 	return checked, err
 }
 
-// CheckFolder checks all logs and snapshots of a server and whether they are enough
-// for it to start with all that it had. The two folders are version-2 of dataDir and
-// of dataLogDir. While the server runs its newest files may look unfinished.
+// CheckFolder verifies every log and snapshot, and that they have no gaps. Unlike [CheckStart], it also reports
+// problems that a starting server ignores. The two folders are version-2 of dataDir and of dataLogDir. The newest files
+// of a running server may look unfinished.
 func CheckFolder(data, logs fs.FS) (Check, error) {
 	snapshots, err := ReadFolder(data)
 	if err != nil {
@@ -71,7 +71,7 @@ func CheckFolder(data, logs fs.FS) (Check, error) {
 	}
 	check.strays(snapshots.Strays, Snapshot)
 	check.strays(folder.Strays, Log)
-	check.together(snapshots.Snapshots)
+	check.crossCheck(snapshots.Snapshots)
 	return check, nil
 }
 
@@ -79,7 +79,7 @@ func (c *Check) problem(file string, problem Problem, fix, format string, argume
 	c.Problems = append(c.Problems, &Error{File: file, Problem: problem, Detail: fmt.Sprintf(format, arguments...), Fix: fix})
 }
 
-// strays reports the strays of a kind, so that those of one folder are told once.
+// strays reports the stray files of one kind, so that a shared folder has no duplicate reports.
 func (c *Check) strays(names []string, kind Kind) {
 	for _, name := range names {
 		if len(name) > len(kind) && name[:len(kind)] == string(kind) {
@@ -119,8 +119,8 @@ func (c *Check) sequence(snapshots []File) (newest *Checked, last Zxid, logs int
 	return newest, last, logs
 }
 
-// together checks the logs one after the other, and the newest snapshot beside them.
-func (c *Check) together(snapshots []File) {
+// crossCheck checks the sequence of the logs, and that they cover the newest snapshot.
+func (c *Check) crossCheck(snapshots []File) {
 	switch newest, last, logs := c.sequence(snapshots); {
 	case newest == nil && logs > 0:
 		c.problem("snapshot.*", Incomplete, fixMember, "there are logs but no readable snapshot; the server does not start")
@@ -133,7 +133,7 @@ func (c *Check) together(snapshots []File) {
 	}
 }
 
-// hole reports a hole, unless a snapshot in it tells that the member was synchronised.
+// hole reports a gap, unless a snapshot within it shows that the member was synchronized.
 func (c *Check) hole(log File, hole Hole, snapshots []File) {
 	if hole.Before <= hole.After {
 		c.problem(log.String(), WrongOrder, fixMove, "it begins with %s, but the previous log ends with %s", hole.Before, hole.After)

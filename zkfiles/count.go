@@ -4,7 +4,7 @@ import "hash/maphash"
 
 // Count is how many nodes a state has once all sessions have ended.
 type Count struct {
-	// Nodes are the root and all below it, but for Reserved.
+	// Nodes are the root and all below it, except for Reserved.
 	Nodes int64
 	// Reserved are [Reserved] and the nodes below it.
 	Reserved int64

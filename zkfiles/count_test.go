@@ -9,7 +9,7 @@ import (
 )
 
 // In the files of real servers, at each of their transactions.
-func TestACountIsThatOfTheTree(t *testing.T) {
+func TestCountMatchesTheTree(t *testing.T) {
 	t.Parallel()
 	compared := 0
 	for _, release := range recordedReleases {

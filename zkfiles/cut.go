@@ -12,9 +12,8 @@ import (
 	"strings"
 )
 
-// CutLog copies a log up to a transaction, which is the last of the copy. The copy has
-// no padding. Without that transaction in the log it returns an error, and what was
-// written is worth nothing.
+// CutLog copies a log up to and including a transaction, without padding. If the log lacks that transaction, it returns
+// an error and the output must be discarded.
 func CutLog(dst io.Writer, src io.Reader, file string, at Zxid) error {
 	last, err := copyLog(dst, src, file, at)
 	if err == nil && last != at {
@@ -90,8 +89,7 @@ func writeRecord(dst io.Writer, buffer, bytes []byte) ([]byte, error) {
 type Cut struct {
 	At   Zxid
 	Base File
-	// Logs are those that the copy has, with the sizes that they have there: none where
-	// the snapshot alone is the state.
+	// Logs are the logs of the copy, with their sizes in it. There are none if the snapshot alone is the state.
 	Logs []File
 
 	data, logs fs.FS
@@ -105,14 +103,12 @@ func (c *Cut) LogBytes() (bytes int64) {
 	return bytes
 }
 
-// PlanCut finds the newest snapshot from which the logs lead to a transaction without
-// a hole. The two folders are version-2 of dataDir and of dataLogDir.
+// PlanCut finds the newest snapshot from which the logs lead to a transaction without a gap. The two folders are
+// version-2 of dataDir and of dataLogDir.
 //
-// It refuses snapshots that already hold later transactions, or may hold them, and
-// logs with a hole. Where the member was synchronised by a snapshot of the leader, its
-// logs have a hole before that snapshot, and the transactions before may be some that
-// no quorum knows: they are never replayed over the hole. A hole at a change of
-// epochs whose snapshot has been purged cannot be seen from the files of one member.
+// It rejects snapshots that may contain later transactions, and logs with a gap. A member that received the leader's
+// snapshot has a gap before it, and the earlier transactions may be uncommitted, so they are never replayed across the
+// gap. One member's files cannot reveal a gap between epochs whose snapshot was purged.
 func PlanCut(data, logs fs.FS, at Zxid) (*Cut, error) {
 	return planCut(planner{data: data, logs: logs, at: at}, slices.Backward)
 }
@@ -178,7 +174,7 @@ type planner struct {
 	stopped    bool // a torn last record is not a later transaction
 }
 
-// try returns why a snapshot cannot be the base, or the cut that it is the base of.
+// try returns the cut that starts from a snapshot, or why there is none.
 func (p *planner) try(base File) (*Cut, error) {
 	info, err := readSnapshotFile(p.data, base, Visitor{})
 	if err != nil {
@@ -219,9 +215,8 @@ func (c *Cut) measureBase() error {
 	return c.decompressBase()
 }
 
-// replay follows the logs from a snapshot to the end of the cut. It returns the logs
-// that have the transactions in between, and whether another transaction follows. One
-// that is not whole counts: the server may have applied it.
+// replay reads the logs from a snapshot to the end of the cut. It returns the logs in that range, and whether another
+// transaction follows. A torn one counts, because the server may have applied it.
 func (p *planner) replay(base File) ([]File, bool, error) {
 	var logs []File
 	last := base.Zxid
@@ -229,7 +224,7 @@ func (p *planner) replay(base File) ([]File, bool, error) {
 	for txn, err := range sequence.all {
 		switch {
 		case err != nil && last == p.at:
-			return logs, true, nil // only damaged behind the end of the cut
+			return logs, true, nil // the corruption is after the end of the cut
 		case err != nil:
 			return nil, false, err
 		case txn.Zxid <= base.Zxid:
@@ -257,8 +252,7 @@ func (p *planner) replay(base File) ([]File, bool, error) {
 	return logs, sequence.torn && !p.stopped, nil
 }
 
-// jumped finds a snapshot between two transactions that are neighbours in the logs.
-// Its server has skipped what the logs do not have.
+// jumped finds a snapshot between two consecutive logged transactions, which shows that the logs skip some.
 func jumped(snapshots []File, last, next Zxid) (Name, bool) {
 	for _, snapshot := range snapshots {
 		if last < snapshot.Zxid && snapshot.Zxid < next {
@@ -292,7 +286,7 @@ func readSnapshotFile(fsys fs.FS, file File, v Visitor) (SnapshotInfo, error) {
 // Write copies the files, and checks all of them once more while it does. The copy of
 // a file is complete when it was closed without an error; the caller synchronises it.
 //
-// All of them are opened first: a server that removes old files meanwhile takes none away.
+// All files are opened first, so a concurrent purge does not affect the copy.
 func (c *Cut) Write(create func(name string) (io.WriteCloser, error)) error {
 	var open []fs.File
 	defer func() {

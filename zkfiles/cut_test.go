@@ -41,8 +41,8 @@ func TestCutLog(t *testing.T) {
 	}
 }
 
-// TestCutLogFailsWithItsWriter passes on what the writer says, after each write.
-func TestCutLogFailsWithItsWriter(t *testing.T) {
+// An error from any write is returned.
+func TestCutLogReturnsWriteErrors(t *testing.T) {
 	t.Parallel()
 	full := errors.New("no space left on device")
 	for n := range 4 {
@@ -64,12 +64,11 @@ func (l *limited) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// planCase is the files of a member, a zxid, and what the cut consists of or why
-// there is none.
+// planCase has a member's files, a zxid, and the expected cut or error.
 type planCase struct {
 	name  string
 	at    Zxid
-	files map[string][]byte // in addition to those of all cases, or nil for less
+	files map[string][]byte // added to the common files; nil deletes one
 	want  []string
 	err   []string // parts of the error
 }
@@ -196,7 +195,7 @@ func TestPlanCut(t *testing.T) {
 	}
 }
 
-// TestPlanHistory finds the snapshot from which most states can be told.
+// PlanHistory chooses the snapshot that covers the most states.
 func TestPlanHistory(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -266,7 +265,7 @@ func checkCut(t *testing.T, cut *Cut, source map[string][]byte) {
 	}
 }
 
-// memoryFile is there once it is closed.
+// memoryFile is stored when it is closed.
 type memoryFile struct {
 	bytes.Buffer
 	name  string
@@ -295,8 +294,8 @@ func TestWriteChecksAgain(t *testing.T) {
 	}
 }
 
-// TestWriteFailsWithItsFiles passes on what the files of the copy say.
-func TestWriteFailsWithItsFiles(t *testing.T) {
+// Errors from the destination files are returned.
+func TestWriteReturnsDestinationErrors(t *testing.T) {
 	t.Parallel()
 	fsys := testFolder(planFiles())
 	cut, err := PlanCut(fsys, fsys, 0x100000008)

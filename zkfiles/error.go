@@ -11,7 +11,7 @@ const (
 	Empty Problem = "Empty"
 	// Truncated: the file ends before its content does.
 	Truncated Problem = "Truncated"
-	// WrongFormat: the file is none of ZooKeeper's, or not of a format that is read here.
+	// WrongFormat: the file is not a ZooKeeper file, or has an unsupported format.
 	WrongFormat Problem = "WrongFormat"
 	// WrongLength: a length is negative, or larger than any that a server writes.
 	WrongLength Problem = "WrongLength"
@@ -19,8 +19,7 @@ const (
 	WrongChecksum Problem = "WrongChecksum"
 	// WrongOrder: a zxid is not above the one before, or not the one in the name.
 	WrongOrder Problem = "WrongOrder"
-	// WrongContent: the checksum is right, and the bytes under it are no transaction,
-	// or no tree.
+	// WrongContent: the checksum is valid, but the content is not a transaction or a tree.
 	WrongContent Problem = "WrongContent"
 	// TrailingBytes: bytes that no server reads follow the end.
 	TrailingBytes Problem = "TrailingBytes"

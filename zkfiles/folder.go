@@ -16,16 +16,14 @@ type File struct {
 	Size int64
 }
 
-// Folder is what a version-2 holds of data, each list in the order of the zxids.
+// Folder lists the data files of a version-2 directory, sorted by zxid.
 type Folder struct {
 	Snapshots, Logs []File
-	// Strays are files that a server takes for logs or snapshots, and that are none:
-	// see [IsStray]; special files such as FIFOs too. Nothing here reads them.
+	// Strays are files that a server mistakes for logs or snapshots (see [IsStray]), and special files such as FIFOs.
 	Strays []string
 }
 
-// ReadFolder lists a version-2: that of dataDir, of dataLogDir, or of both where
-// they are the same.
+// ReadFolder lists the version-2 directory of dataDir or dataLogDir.
 func ReadFolder(fsys fs.FS) (Folder, error) {
 	entries, err := fs.ReadDir(fsys, ".")
 	if err != nil {
@@ -66,11 +64,9 @@ func byZxid(a, b File) int {
 	return cmp.Or(cmp.Compare(a.Zxid, b.Zxid), cmp.Compare(a.Compression, b.Compression))
 }
 
-// Transactions reads logs one after the other, in the order of the zxids in their
-// names, as a server replays them. A transaction holds until the next. The sequence
-// ends with the first error. A log that is torn ends as if it were whole, and a last
-// one without any bytes is left out: the server does the same with both. Whether transactions
-// are missing between two that follow each other, [Zxid.IsFollowedBy] says.
+// Transactions reads logs in the order in which a server replays them, up to the first error. Each transaction is valid
+// until the next. Like a server, it ignores a torn record at the end of a log, and an empty last log. Use
+// [Zxid.IsFollowedBy] to detect gaps.
 func Transactions(fsys fs.FS, logs []File) iter.Seq2[*Txn, error] {
 	return (&sequence{fsys: fsys, logs: logs}).all
 }
@@ -98,7 +94,7 @@ func (s *sequence) all(yield func(*Txn, error) bool) {
 	}
 }
 
-// one reads one log and reports whether more is wanted.
+// one reads one log and reports whether to continue.
 func (s *sequence) one(file File, yield func(*Txn, error) bool) (bool, error) {
 	s.file = file
 	content, err := s.fsys.Open(file.String())

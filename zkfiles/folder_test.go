@@ -96,7 +96,7 @@ func TestTransactions(t *testing.T) {
 	}
 }
 
-// TestCheckFolder holds each problem of files that are right by themselves.
+// The cases are inconsistencies between files that are each valid.
 func TestCheckFolder(t *testing.T) {
 	t.Parallel()
 	whole := map[string][]byte{

@@ -15,10 +15,10 @@ import (
 // counts as corrupt unless the file has all of the bytes.
 const MaxRecord = 64 << 20
 
-// step is the memory that is taken before as many bytes have arrived.
+// step is the most memory that is allocated ahead of the data.
 const step = 1 << 20
 
-// input reads from a file: it counts, sums and bounds.
+// input reads a file, tracks its offset and checksum, and validates lengths.
 type input struct {
 	file   string
 	r      *bufio.Reader
@@ -35,9 +35,8 @@ func (in *input) fail(problem Problem, fix, format string, arguments ...any) err
 	return &Error{File: in.file, Offset: in.offset, Problem: problem, Detail: fmt.Sprintf(format, arguments...), Fix: fix}
 }
 
-// fill reads n bytes into a buffer, which it returns with the number of bytes that
-// there were. It takes memory as bytes arrive, not because a length promises them.
-// The error is never that of an end.
+// fill reads up to n bytes into a buffer, and returns it with the count. It allocates as data arrives, because n may be
+// corrupt. The end of the file is not an error.
 func (in *input) fill(buffer []byte, n int) ([]byte, int, error) {
 	buffer = buffer[:0]
 	for len(buffer) < n {
@@ -80,7 +79,7 @@ func (in *input) number(what string) (int32, error) {
 	return int32(binary.BigEndian.Uint32(bytes)), nil
 }
 
-// count reads the number of entries of a table. Nothing is taken on its word.
+// count reads the number of entries of a table. Callers must not allocate by it.
 func (in *input) count(what string) (int32, error) {
 	start := in.offset
 	n, err := in.number(what)

@@ -11,10 +11,9 @@ import (
 // Last is the last transaction that can be read from the files of a server.
 type Last struct {
 	Zxid Zxid
-	// Time is that of the leader's clock then, zero where only a snapshot's name tells of
-	// the transaction.
+	// Time is by the leader's clock, or zero if the zxid comes from a snapshot's name.
 	Time time.Time
-	// Damage is what keeps later ones from being read, nil where nothing does.
+	// Damage is the corruption that hides later transactions, or nil.
 	Damage *Error
 }
 
@@ -48,9 +47,9 @@ func FindLast(data, logs fs.FS, upTo Zxid) (Last, error) {
 
 // PlanLast plans a cut at the last transaction that can be read, with [PlanCut] or [PlanHistory].
 //
-// Damage in an older log keeps every snapshot from leading there, as it keeps the server from
-// starting. The result then is the newest snapshot after the damage that ends with its name,
-// or else the last transaction before the damage; Damage says which it is.
+// Corruption in an older log can make that transaction unreachable, and also stops a server. The result is then the
+// newest later snapshot that ends at the zxid in its name, or else the last transaction before the corruption. Damage
+// describes the corruption.
 func PlanLast(data, logs fs.FS, plan func(data, logs fs.FS, at Zxid) (*Cut, error)) (*Cut, Last, error) {
 	last, err := FindLast(data, logs, math.MaxInt64)
 	if err != nil {
@@ -109,8 +108,7 @@ func beforeDamage(logs fs.FS) (Last, error) {
 	return last, nil
 }
 
-// readLog reports whether a log has a transaction up to a zxid. One that was begun just now
-// has none.
+// readLog reports whether a log has a transaction up to a zxid. A new log has none.
 func (l *Last) readLog(logs fs.FS, log File, upTo Zxid) (found bool, err error) {
 	for txn, err := range Transactions(logs, []File{log}) {
 		if damage, is := errors.AsType[*Error](err); is {

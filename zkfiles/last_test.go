@@ -16,7 +16,7 @@ func TestFindLast(t *testing.T) {
 	damaged := append(testLog(0x200000001), all[len(testLog(0x200000001)):]...)
 	damaged[len(testLog(0x200000001))+40]++
 	for name, c := range map[string]struct {
-		files  map[string][]byte // beside those of planFiles, nil for less
+		files  map[string][]byte // added to planFiles; nil deletes one
 		upTo   Zxid
 		want   Zxid
 		second int // of the epoch
@@ -52,8 +52,8 @@ func TestFindLast(t *testing.T) {
 	}
 }
 
-// TestPlanLast finds what is left where an older log is damaged, which every snapshot needs: the
-// newest snapshot after the damage, or else all before it.
+// If a log that every snapshot needs is corrupt, the result is the newest later snapshot, or else the data before the
+// corruption.
 func TestPlanLast(t *testing.T) {
 	t.Parallel()
 	files := planFiles()
@@ -71,8 +71,8 @@ func TestPlanLast(t *testing.T) {
 	}
 }
 
-// TestFilesThatAreRemovedMeanwhile are copied all the same.
-func TestFilesThatAreRemovedMeanwhile(t *testing.T) {
+// Files that are purged during a copy are still copied.
+func TestCopySurvivesAConcurrentPurge(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	for name, content := range planFiles() {

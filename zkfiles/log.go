@@ -37,8 +37,8 @@ type LogReader struct {
 	torn   tornRecord // the one that ended the log, if any
 }
 
-// NewLogReader reads the header of a log. The name is that for errors, and where it is
-// one of ZooKeeper's the first record must have its zxid.
+// NewLogReader reads the header of a log. The name is used in errors. If it is a valid log name, the first record must
+// have its zxid.
 func NewLogReader(r io.Reader, file string) (*LogReader, error) {
 	l := &LogReader{recordParser: newRecordParser(r, file, math.MaxInt)}
 	var err error
@@ -56,8 +56,8 @@ func (l *LogReader) Offset() int64 { return l.whole }
 // End returns how the log ended, once Next has returned io.EOF.
 func (l *LogReader) End() End { return l.end }
 
-// Next returns the next transaction, which holds until the call after. It returns
-// io.EOF at the end, and a record that is whole but wrong is an [*Error].
+// Next returns the next transaction, which is valid until the next call. It returns io.EOF at the end, and an [*Error]
+// for a corrupt record.
 func (l *LogReader) Next() (*Txn, error) {
 	if l.err == nil {
 		l.err = l.next()
@@ -104,7 +104,7 @@ func (l *LogReader) accept(header TxnHeader, bytes []byte) error {
 	return nil
 }
 
-// fail returns an error at the record that was begun.
+// fail returns an error at the offset of the current record.
 func (l *LogReader) fail(problem Problem, format string, arguments ...any) error {
 	fix := fixMember
 	if l.last > 0 {
@@ -153,17 +153,17 @@ type LogInfo struct {
 	First, Last Zxid // 0 for none
 	// LastTime is that of the last transaction.
 	LastTime time.Time
-	// Holes are where transactions are missing, the first of them only if there are many.
+	// Holes are the gaps, or the first ones if there are many.
 	Holes []Hole
 	End   End
 	// Offset is where the last whole record ends.
 	Offset int64
 }
 
-// Hole is where transactions are missing between two that are neighbours in a log.
+// Hole is a gap between two consecutive transactions of a log.
 type Hole struct{ After, Before Zxid }
 
-// maxHoles bounds what is kept of a log that has nothing but holes.
+// maxHoles bounds the memory for a log with many gaps.
 const maxHoles = 100
 
 // CheckLog reads a log to the end of the file and checks everything in it. With an

@@ -72,8 +72,7 @@ func TestLog(t *testing.T) {
 	}
 }
 
-// TestLogCutOffAnywhere cuts a log off after each byte, with nothing or with the
-// zeros of the padding behind: what is returned is always the records that are whole.
+// A log that is truncated at any offset, with or without padding, yields exactly its complete records.
 func TestLogCutOffAnywhere(t *testing.T) {
 	t.Parallel()
 	log := testLog(0x100000001, 0x100000002, 0x100000003)
@@ -176,8 +175,8 @@ func TestLogProblems(t *testing.T) {
 	}
 }
 
-// TestLogErrorsOfTheDisk passes on what is no problem of the content.
-func TestLogErrorsOfTheDisk(t *testing.T) {
+// I/O errors are not reported as corruption.
+func TestLogReturnsIOErrors(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("input/output error")
 	for n := range 300 {
@@ -192,8 +191,8 @@ type failing struct{ err error }
 
 func (f *failing) Read([]byte) (int, error) { return 0, f.err }
 
-// TestLengthsTakeNoMemory believes a length only as far as bytes arrive.
-func TestLengthsTakeNoMemory(t *testing.T) {
+// Memory is allocated only as data arrives, whatever a length claims.
+func TestCorruptLengthsDoNotAllocate(t *testing.T) {
 	log := append(testLog(0x100000001), jute{}.long(1).int(MaxRecord).text("some bytes")...)
 	tree := idle(5)
 	sessions := append(bytes.Clone(tree[:headerSize]), jute{}.int(1<<31-1).text("some bytes")...)
@@ -228,8 +227,8 @@ func TestCheckLog(t *testing.T) {
 	}
 }
 
-// TestCheckLogReadsBehindTheEnd finds records that a server would never read.
-func TestCheckLogReadsBehindTheEnd(t *testing.T) {
+// TestCheckLogFindsTrailingRecords finds records that a server would never read.
+func TestCheckLogFindsTrailingRecords(t *testing.T) {
 	t.Parallel()
 	log := testLog(zxids(0x100000001, 5)...)
 	zeroed := bytes.Clone(log)
@@ -251,8 +250,7 @@ func TestCheckLogReadsBehindTheEnd(t *testing.T) {
 	}
 }
 
-// FuzzLog reads anything. What was read can be written and read again, and is cut
-// off anywhere.
+// FuzzLog checks that any readable transactions survive a round trip and a cut.
 func FuzzLog(f *testing.F) {
 	log := testLog(0x100000001, 0x100000002)
 	f.Add(log)

@@ -29,8 +29,7 @@ const (
 // Name is the name of a log or a snapshot.
 type Name struct {
 	Kind Kind
-	// Zxid is that of the first transaction of a log, and the last that was processed
-	// when a snapshot was begun.
+	// Zxid is the first transaction of a log, or the last one processed when a snapshot began.
 	Zxid        Zxid
 	Compression Compression
 }
@@ -65,10 +64,8 @@ func ParseName(text string) (Name, bool) {
 	return name, true
 }
 
-// IsStray reports whether a server takes a file for a log or a snapshot although no
-// server gives such a name, as with log.500000007.tmp: a server looks at the first two
-// parts of a name and at none after them. Such a file must leave version-2 before the
-// server starts.
+// IsStray reports whether a server mistakes a file such as log.500000007.tmp for a log or snapshot, because it parses
+// only the first two parts of a name. Move such a file out of version-2 before the server starts.
 func IsStray(text string) bool {
 	if _, ours := ParseName(text); ours {
 		return false

@@ -79,9 +79,9 @@ func TestPlanStoppedIgnoresOnlyATornRecord(t *testing.T) {
 	}
 }
 
-// TestCheckLogTellsCorruptionFromTornRecords changes each byte of a padded log. Only a zeroed last byte
+// TestCheckLogDistinguishesCorruptionFromTornRecords changes each byte of a padded log. Only a zeroed last byte
 // can be the result of an interrupted write.
-func TestCheckLogTellsCorruptionFromTornRecords(t *testing.T) {
+func TestCheckLogDistinguishesCorruptionFromTornRecords(t *testing.T) {
 	t.Parallel()
 	log := testLog(1, 2, 3)
 	for at := headerSize; at < len(log); at++ {

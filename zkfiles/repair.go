@@ -58,8 +58,8 @@ func (k *aclKeys) unused() (key int64) {
 	return key + 1
 }
 
-// Repair makes a snapshot that was written during changes one from which a server comes to the right
-// tree. Servers do not replay the logs correctly over two things that such a snapshot can hold:
+// Repair rewrites a fuzzy snapshot so that a server loads the correct tree. Servers replay the logs incorrectly over
+// two things in such a snapshot:
 //
 //   - A node that was created after the snapshot began. Where its parent was deleted and created again
 //     meanwhile, 3.8.6 and 3.9.5 leave it out of the parent's children. The repair leaves all such
@@ -68,16 +68,16 @@ func (k *aclKeys) unused() (key int64) {
 //     of its ACLs and forgets one that is in use (ZOOKEEPER-4689). The repair gives such a node an ACL
 //     that lets no client in, until the logs set the right one.
 type Repair struct {
-	// Nodes counts those that are left out or get an ACL. Without any the snapshot is sound as it is.
+	// Nodes counts the znodes that are omitted or get an ACL. If it is 0, the snapshot needs no repair.
 	Nodes int
-	// Closed are the paths of nodes whose ACL is not in the logs either, since their server had
-	// forgotten it before. Only the super user can use them.
+	// Closed are the znodes whose ACL is not in the logs either, because the server had already lost it. Only the
+	// superuser can access them.
 	Closed []string
 
 	cut    *Cut
 	info   SnapshotInfo
 	keys   aclKeys
-	closed int64 // the key for nodes that name none of the table; 0 where all do
+	closed int64 // the ACL key for znodes whose key is not in the table; 0 if there are none
 }
 
 // Repair finds what keeps a server from coming to the state of the cut. Closed leaves out ephemeral
@@ -203,7 +203,7 @@ func (r *Repair) tableHead() []byte {
 	return appendACL(appendLong(appendInt(nil, count+1), r.closed), []ACL{{Scheme: "world", ID: "anyone"}})
 }
 
-// sealer writes a snapshot and sums it up. Flush returns the first error.
+// sealer writes a snapshot and computes its checksum. Flush returns the first error.
 type sealer struct {
 	*bufio.Writer
 	sum hash.Hash32

@@ -91,7 +91,7 @@ func CheckSeal(r io.Reader, file string, snappy Decompressor) error {
 	}
 }
 
-// isReadError tells an error of the file system from one of the content.
+// isReadError distinguishes I/O errors from corruption.
 func isReadError(err error) bool {
 	_, is := errors.AsType[*fs.PathError](err)
 	return is

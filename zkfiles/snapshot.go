@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// Stat is what a server keeps of a node beside its data.
+// Stat is the metadata of a znode.
 type Stat struct {
 	Czxid, Mzxid                Zxid
 	Ctime, Mtime                time.Time
 	Version, Cversion, Aversion int32
-	// EphemeralOwner is the session of an ephemeral node, 0 for a node that stays,
-	// the lowest number for a container, and above 0xff00000000000000 for a TTL.
+	// EphemeralOwner is the session of an ephemeral znode, 0 for a persistent one, the lowest number for a container, and
+	// above 0xff00000000000000 for a TTL.
 	EphemeralOwner Session
 	Pzxid          Zxid
 }
@@ -34,9 +34,8 @@ type Node struct {
 	Stat
 }
 
-// Visitor takes what a snapshot holds, in the order of the file. Functions that are
-// nil are not called, and an error of a function ends the reading. The bytes of a
-// node hold until the function returns.
+// Visitor receives a snapshot's content in file order. Nil functions are skipped, and an error stops the reading. A
+// node's bytes are valid until the function returns.
 type Visitor struct {
 	Session func(id Session, timeout time.Duration) error
 	ACL     func(key int64, list []ACL) error
@@ -68,12 +67,10 @@ type SnapshotInfo struct {
 	Seals int
 }
 
-// End returns the zxid up to which a snapshot of the given name holds transactions,
-// and whether that is known. The tree is a state only at a later transaction than its
-// end: the one after the end may be half in it, since a server notes a transaction
-// once the tree has changed. A digest below the name is older than the snapshot: a server
-// that has just copied the tree, or was just elected, has applied nothing since, unless a node
-// says so.
+// End returns the last zxid in a snapshot with the given name, and whether that is known. The tree is consistent only
+// at a later transaction: the next one may be partly included, because a server records a zxid after it changes the
+// tree. A digest below the name predates the snapshot: a server that has just synchronized or been elected has applied
+// nothing since, unless a znode shows otherwise.
 func (s *SnapshotInfo) End(name Zxid) (Zxid, bool) {
 	end := max(name, s.MaxZxid)
 	known := end == 0 // nothing was ever written
@@ -111,7 +108,7 @@ func (s *snapshot) readFile(r io.Reader, file string) error {
 	return err
 }
 
-// snapshot is the reading of one.
+// snapshot is the state of parsing one snapshot.
 type snapshot struct {
 	in    *input
 	visit Visitor
@@ -284,8 +281,7 @@ func parseStat(fixed []byte) Stat {
 	}
 }
 
-// isEphemeral tells ephemeral nodes from containers and, where extended types are
-// enabled, nodes with a TTL.
+// isEphemeral excludes containers and, with extended types, TTL znodes.
 func (s *Stat) isEphemeral() bool {
 	return s.EphemeralOwner != 0 && s.EphemeralOwner != math.MinInt64 && !s.hasTTL()
 }
@@ -313,7 +309,7 @@ func (s *snapshot) seal() error {
 	return nil
 }
 
-// The sections after the first checksum. Their lengths tell which there are.
+// The optional sections after the first checksum. Their total length identifies them.
 const (
 	digestSection        = 20 + sealSize
 	lastProcessedSection = 8 + sealSize

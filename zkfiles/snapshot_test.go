@@ -54,8 +54,8 @@ func TestSnapshotStat(t *testing.T) {
 	}
 }
 
-// TestVisitorsEndTheReading returns the very error of a visitor.
-func TestVisitorsEndTheReading(t *testing.T) {
+// A visitor's error is returned unchanged.
+func TestVisitorErrorStopsReading(t *testing.T) {
 	t.Parallel()
 	enough := errors.New("enough")
 	for i, v := range []Visitor{
@@ -106,8 +106,7 @@ func TestSnapshotEnd(t *testing.T) {
 	}
 }
 
-// TestSnapshotCutOffAnywhere accepts a part of a snapshot only where a server of
-// another version, or with other properties, could have ended it.
+// A truncated snapshot is accepted only if another version or configuration could have ended it there.
 func TestSnapshotCutOffAnywhere(t *testing.T) {
 	t.Parallel()
 	content := idle(5)

@@ -36,8 +36,8 @@ func WithEmptySnapshot(data, logs fs.FS, writtenBy34 bool) (fs.FS, bool, error) 
 	return emptySnapshotFolder{data}, true, nil
 }
 
-// isWholeHistory reports whether ZooKeeper 3.4 can have written the logs, and whether they create every
-// znode that they use. It judges corrupt logs by their readable part.
+// isWholeHistory reports whether ZooKeeper 3.4 can have written the logs, and whether they create every znode that they
+// use. It checks only the readable part of corrupt logs.
 func isWholeHistory(fsys fs.FS, logs []File) (bool, error) {
 	created := map[string]bool{"/": true, Reserved: true, quotaPath: true}
 	read := false

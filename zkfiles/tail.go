@@ -43,19 +43,19 @@ var (
 	ErrOtherHistory = errors.New("the leader has a different history")
 )
 
-// Wanted are the transactions that [Tail.Copy] is asked for.
+// Wanted selects the transactions for [Tail.Copy].
 type Wanted struct {
-	// After is a transaction that was committed. Time is its time, zero where that is not known.
+	// After is a transaction that was committed. Time is its time, zero if that is not known.
 	After Zxid
 	Time  time.Time
-	// UpTo is the zxid that the server told while it led. It is no less than After.
+	// UpTo is the zxid that the server reported as leader. It is at least After.
 	UpTo Zxid
 	// Bytes ends the copy with the transaction that reaches this size.
 	Bytes int64
 }
 
-// Tail copies what a leader has committed from its logs, again and again. It remembers where it
-// was, so a copy reads little more than it writes. The zero value is ready, for one caller at a time.
+// Tail incrementally copies a leader's committed transactions from its logs. It caches offsets, so a copy reads little
+// more than it writes. The zero value is ready. It is not safe for concurrent use.
 type Tail struct {
 	epoch  uint32  // of the leader; in another one the logs may have been truncated
 	places []place // the newest last
@@ -68,17 +68,16 @@ type place struct {
 	zxid   Zxid
 }
 
-// keptPlaces is enough for several readers, each of which may ask again for what it got.
+// keptPlaces is enough for several readers, each of which may repeat a request.
 const keptPlaces = 8
 
-// Copy writes the next transactions as a log, and nothing where there are none. The two folders
-// are version-2 of dataDir and of dataLogDir. It may end early, as where the leader's own disk is
-// behind its quorum. After [ErrGap] and [ErrOtherHistory] nothing was written.
+// Copy writes the next transactions as a log, or nothing if there are none. The two folders are version-2 of dataDir
+// and of dataLogDir. It may stop early, for example if the leader's disk is behind its quorum. After [ErrGap] and
+// [ErrOtherHistory] nothing was written.
 //
-// A log can hold transactions that no quorum ever saw: a member that is synchronised by a snapshot
-// keeps its old logs. So only these are copied. Those of the leader's own epoch up to UpTo, whose
-// counter has no holes. And those of the epoch before it up to the name of the snapshot that it
-// saved when it was elected, since that is the history which its quorum took over.
+// A log can hold uncommitted transactions, because a member keeps its old logs when it receives a snapshot. Only two
+// ranges are therefore copied: the leader's epoch up to UpTo, without gaps, and the previous epoch up to the snapshot
+// from the leader's election, which is the history that its quorum accepted.
 func (t *Tail) Copy(dst io.Writer, data, logs fs.FS, wanted Wanted) error {
 	if epoch := wanted.UpTo.Epoch(); t.epoch != epoch {
 		*t = Tail{epoch: epoch}
@@ -102,7 +101,7 @@ func (t *Tail) Copy(dst io.Writer, data, logs fs.FS, wanted Wanted) error {
 		err = fmt.Errorf("%w: %s: offset %d: %s", ErrGap, damage.File, damage.Offset, damage.Detail)
 	}
 	if errors.Is(err, ErrGap) && c.out.Size() > 0 {
-		return nil // the next copy begins there, and tells
+		return nil // the next copy starts there and reports the gap
 	}
 	return err
 }
@@ -195,7 +194,7 @@ func (c *tailCopy) readLog(fsys fs.FS, from place) (done bool, err error) {
 	return true, nil
 }
 
-// take copies a transaction where it is the next one, and reports whether the copy is complete.
+// take copies a transaction if it is the next one, and reports whether the copy is complete.
 func (c *tailCopy) take(txn *Txn, at place) (done bool, err error) {
 	if txn.Zxid == c.After && !c.Time.IsZero() && !txn.Time.Equal(c.Time) {
 		return false, fmt.Errorf("%w: its %s has the timestamp %s, not %s", ErrOtherHistory, txn.Zxid,

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// leaderFiles has logs, and snapshots of which only the names are of use.
+// leaderFiles has logs, and snapshots of which only the names matter.
 func leaderFiles(snapshots []Zxid, logs ...[]Zxid) fstest.MapFS {
 	files := fstest.MapFS{}
 	for _, zxid := range snapshots {
@@ -45,7 +45,7 @@ func tailed(t *testing.T, tail *Tail, files fs.FS, wanted Wanted) ([]Zxid, error
 	return got, err
 }
 
-func TestWhatATailCopies(t *testing.T) {
+func TestTailCopiesOnlyCommittedTransactions(t *testing.T) {
 	t.Parallel()
 	const e1, e2, e3 Zxid = 1 << 32, 2 << 32, 3 << 32
 	type z = []Zxid
@@ -70,21 +70,21 @@ func TestWhatATailCopies(t *testing.T) {
 		"the end of the epoch before":        {leaderFiles(z{e1 + 1, e1 + 4, e2 + 1}, zxids(e1+1, 4), zxids(e2+1, 3)), e1 + 2, e2 + 2, z{e1 + 3, e1 + 4, e2 + 1, e2 + 2}, nil},
 		"the same before anything is new":    {leaderFiles(z{e1 + 4}, zxids(e1+1, 4), zxids(e2+1, 1)), e1 + 3, e2, z{e1 + 4}, nil},
 		"nothing of an epoch without writes": {leaderFiles(z{e1 + 4}, zxids(e1+1, 4)), e1 + 4, e2, nil, nil},
-		"over an election that nobody won":   {leaderFiles(z{e1 + 4}, zxids(e1+1, 4), zxids(e3+1, 1)), e1 + 4, e3 + 1, z{e3 + 1}, nil},
+		"over a failed election":             {leaderFiles(z{e1 + 4}, zxids(e1+1, 4), zxids(e3+1, 1)), e1 + 4, e3 + 1, z{e3 + 1}, nil},
 		"not without the election snapshot":  {leaderFiles(z{e2 + 1}, zxids(e1+1, 4), zxids(e2+1, 3)), e1 + 4, e2 + 2, nil, ErrGap},
 		"not what a snapshot skipped":        {leaderFiles(z{e1 + 6}, zxids(e1+1, 4), zxids(e2+1, 3)), e1 + 4, e2 + 2, nil, ErrGap},
 		"nor where nothing has followed":     {leaderFiles(z{e1 + 6}, zxids(e1+1, 4)), e1 + 4, e2, nil, ErrGap},
 		"not what is after the election":     {leaderFiles(z{e1 + 3}, zxids(e1+1, 4), zxids(e2+1, 3)), e1 + 3, e2 + 2, nil, ErrGap},
 		"not for who is ahead of it":         {leaderFiles(z{e1 + 3}, zxids(e1+1, 3), zxids(e2+1, 3)), e1 + 5, e2 + 2, nil, ErrGap},
 		"not where an epoch lacks its first": {leaderFiles(z{e1 + 4}, zxids(e1+1, 4), zxids(e2+2, 3)), e1 + 4, e2 + 3, nil, ErrGap},
-		// It led epoch 1, whose last two no quorum saw, got a snapshot in epoch 2, and leads again.
+		// It led epoch 1, whose last two transactions were not committed, received a snapshot in epoch 2, and leads again.
 		"no write that a deposed leader kept": {leaderFiles(z{0, e2, e2 + 2}, zxids(e1+1, 4), zxids(e2+1, 2), zxids(e3+1, 1)), e1 + 2, e3 + 1, nil, ErrGap},
 		"but what came after them":            {leaderFiles(z{0, e2, e2 + 2}, slices.Concat(zxids(e1+1, 4), zxids(e2+1, 2), z{e3 + 1})), e2 + 1, e3 + 1, z{e2 + 2, e3 + 1}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var tail Tail
-			for range 2 { // the second time from where it remembers
+			for range 2 { // the second time from the cached offset
 				if got, err := tailed(t, &tail, c.files, Wanted{After: c.after, UpTo: c.upTo, Bytes: 1 << 20}); !slices.Equal(got, c.want) || !errors.Is(err, c.err) {
 					t.Errorf("got %v, %v, want %v, %v", got, err, c.want, c.err)
 				}
@@ -93,7 +93,7 @@ func TestWhatATailCopies(t *testing.T) {
 	}
 }
 
-func TestATailKnowsAnotherHistoryByItsTime(t *testing.T) {
+func TestTailDetectsAConflictingHistoryByTimestamp(t *testing.T) {
 	t.Parallel()
 	files := leaderFiles(nil, zxids(1, 3))
 	for at, want := range map[time.Time]error{testTime.Add(2 * time.Second): nil, testTime: ErrOtherHistory} {
@@ -129,7 +129,7 @@ func (f meteredFile) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Two readers at different places, of which each asks twice, as when its store is down.
+// Two readers at different positions each repeat their request, as during a store outage.
 func TestATailDoesNotReadALogAgain(t *testing.T) {
 	t.Parallel()
 	files := &metered{MapFS: leaderFiles([]Zxid{0}, zxids(1, 50_000))}

@@ -13,12 +13,12 @@ import (
 type Znode struct {
 	Path string // / for the root
 	Data []byte // nil for none
-	ACL  []ACL  // nil where no file has it, see [Repair]
+	ACL  []ACL  // nil if no file has it, see [Repair]
 	// Version counts the changes of Data, and ACLVersion those of ACL.
 	Version, ACLVersion int32
 	// Owner is the session of an ephemeral node, and 0 for all others.
 	Owner Session
-	// Container says that the server deletes the node after its last child.
+	// Container means that the server deletes the node after its last child.
 	Container bool
 	// TTL is the time without a change and without children after which the server deletes the
 	// node, 0 for never.
@@ -35,12 +35,11 @@ func Within(path, root string) bool {
 	return below && (rest == "" || rest[0] == '/' || root == "/")
 }
 
-// Tree returns a node and all below it as they are at the end of the cut, in the order of their
-// paths, so each parent is before its children. It is empty where there is no such node, and never
-// has [Reserved]. All of the result is kept in memory.
+// Tree returns a subtree at the end of the cut, sorted by path, so parents precede their children. It is empty if the
+// root does not exist, and never includes [Reserved]. The whole result is in memory.
 //
-// The snapshot may hold a later state of a node than its name says. That does no harm: each
-// transaction says what a field is from then on, so the last one about a field decides.
+// A znode in the snapshot may be newer than the snapshot's name. That is harmless: transactions set absolute values, so
+// the last one wins.
 func (c *Cut) Tree(root string) ([]Znode, error) {
 	t := tree{root: root, nodes: map[string]*Znode{}, acls: aclTable{}, closed: map[Session]bool{}}
 	if _, err := readSnapshotFile(c.data, c.Base, Visitor{ACL: t.acls.add, Node: t.add}); err != nil {
@@ -103,7 +102,7 @@ func (t *tree) apply(by Session, c *Change) {
 		}
 		t.nodes[c.Path] = node
 	case node == nil:
-		// It is elsewhere, or was deleted before the snapshot came to it.
+		// It is outside the subtree, or was deleted before the snapshot reached it.
 	case c.Type.deletes():
 		delete(t.nodes, c.Path)
 	case c.Type == OpSetData:
@@ -113,7 +112,7 @@ func (t *tree) apply(by Session, c *Change) {
 	}
 }
 
-// path is the one by which clients and transactions name a node.
+// path returns the znode's path as clients and transactions write it.
 func (n *Node) path() string { return cmp.Or(n.Path, "/") }
 
 func (o OpCode) creates() bool {
@@ -122,8 +121,8 @@ func (o OpCode) creates() bool {
 
 func (o OpCode) deletes() bool { return o == OpDelete || o == OpDeleteContainer }
 
-// replay hands on each change that succeeded between the name of the snapshot and the end of
-// the cut, with the session that made it. The bytes of a change hold until apply returns.
+// replay calls apply for each successful change from the snapshot's zxid to the end of the cut, with its session. A
+// change's bytes are valid until apply returns.
 func (c *Cut) replay(apply func(Session, *Change)) error {
 	for txn, err := range Transactions(c.logs, c.Logs) {
 		if err != nil {

@@ -101,8 +101,8 @@ func fuzzy(end Zxid, states ...model) []byte {
 	return testTree{0, end, end}.end(s.text("/"))
 }
 
-// TestFuzzySnapshots draws histories, and snapshots that were written during them. The tree of a
-// cut is that of the model, and stays so in a repaired snapshot, which needs no further repair.
+// For random histories and fuzzy snapshots, a cut's tree equals the model. So does that of a repaired snapshot, which
+// needs no further repair.
 func TestFuzzySnapshots(t *testing.T) {
 	t.Parallel()
 	prereq.Slow(t, "replays many random histories")
@@ -166,7 +166,7 @@ func written(t *testing.T, repair *Repair) []byte {
 	return out.Bytes()
 }
 
-func TestANodeWhoseACLNoFileTellsIsClosed(t *testing.T) {
+func TestZnodeWithALostACLDeniesAccess(t *testing.T) {
 	t.Parallel()
 	state := model{nodes: map[string]Znode{"/a": {}}, keys: map[string]int64{"/a": 7}}
 	files := testFolder(map[string][]byte{"snapshot.0": fuzzy(0, state, state, state, state), "log.1": testLog(1)})
@@ -182,7 +182,7 @@ func TestANodeWhoseACLNoFileTellsIsClosed(t *testing.T) {
 	}
 }
 
-// A repair of nothing is the snapshot of a real server, byte for byte.
+// Rewriting a real snapshot without defects reproduces it byte for byte.
 func TestARepairChangesNothingElse(t *testing.T) {
 	t.Parallel()
 	for _, release := range recordedReleases {

@@ -38,7 +38,7 @@ type Txn struct {
 	// File and Offset are where the record begins.
 	File   string
 	Offset int64
-	// Bytes are those under the checksum: header, body and digest.
+	// Bytes are the checksummed bytes: header, body and digest.
 	Bytes []byte
 }
 
@@ -67,12 +67,12 @@ type ACL struct {
 // Change is one operation of a transaction: a multi has several.
 type Change struct {
 	Type OpCode
-	// Path is that of the node, and empty where an operation is about none.
+	// Path is the znode's path, or empty if the operation has none.
 	Path string
-	// Data is what the node holds from now on.
+	// Data is the znode's new data.
 	Data []byte
 	ACL  []ACL
-	// Version is the one that data or ACL have from now on, or that a check compares.
+	// Version is the new data or ACL version, or the one that a check expects.
 	Version   int32
 	Ephemeral bool
 	TTL       time.Duration
@@ -82,7 +82,7 @@ type Change struct {
 	Error int32
 	// RolledBack: the operation is part of a multi of which another one failed.
 	RolledBack bool
-	// Deleted are the ephemeral nodes that a session takes with it.
+	// Deleted are the ephemeral znodes of a closed session.
 	Deleted []string
 }
 
@@ -185,7 +185,7 @@ func (b *body) created(op OpCode, c *Change) {
 	if op == OpCreate && len(b.rest) == 0 {
 		return // the form before 3.4, which has no version of the parent
 	}
-	b.int() // the parent's version of children
+	b.int() // the parent's cversion
 	if op == OpCreateTTL {
 		c.TTL = time.Duration(b.long()) * time.Millisecond
 	}
@@ -263,7 +263,7 @@ func (b *body) buffer() []byte {
 
 func (b *body) string() string { return string(b.buffer()) }
 
-// reserved are the entries of a list for which memory is taken before they are read.
+// reserved is the most list entries that are allocated before they are read.
 const reserved = 64
 
 // count reads the length of a list whose entries have at least size bytes, so that

@@ -81,7 +81,7 @@ func TestChangesOfOldLogs(t *testing.T) {
 	}
 }
 
-func TestChangesThatAreWrong(t *testing.T) {
+func TestChangesRejectsInvalidTransactions(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		name string

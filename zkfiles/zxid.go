@@ -39,10 +39,8 @@ func (z *Zxid) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// IsFollowedBy reports whether no transaction can be missing between two neighbours
-// of a log. Within an epoch the counter has no holes, for errors are logged too. From
-// one epoch to the next the zxids alone prove nothing: the next epoch begins with the
-// counter 1, wherever the one before ended.
+// IsFollowedBy reports whether next can directly follow z in a log. Within an epoch the counter has no gaps, because
+// errors are logged too. Across epochs the zxids prove nothing: each starts at 1, wherever the previous one ended.
 func (z Zxid) IsFollowedBy(next Zxid) bool {
 	return next == z+1 || next.Epoch() > z.Epoch() && next.Counter() == 1
 }

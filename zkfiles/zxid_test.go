@@ -43,7 +43,7 @@ func TestIsFollowedBy(t *testing.T) {
 	}
 }
 
-// TestNames holds the names that are read, and those that only a server would read.
+// The cases are valid names, and stray names that only a server would read.
 func TestNames(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -85,7 +85,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestOrderOfNames sorts by zxid, where the names as texts have another order.
+// Names sort by zxid, not lexically.
 func TestOrderOfNames(t *testing.T) {
 	t.Parallel()
 	want := []string{"log.9", "log.10", "log.ffffffff", "log.100000001", "log.a00000001", "log.1000000000001"}

@@ -97,7 +97,7 @@ func (a *Agent) serveTunnel(ctx context.Context) error {
 	go func() {
 		for limited := (&limitListener{Listener: listener, limit: maxTLSConnections}); ; {
 			conn, err := limited.Accept()
-			if err != nil { // as where the node has no file left
+			if err != nil { // for example, the node has run out of file descriptors
 				logf("accept at %s: %v", a.tunnelAddr, err)
 				<-time.After(time.Second)
 				continue

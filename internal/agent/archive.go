@@ -23,16 +23,16 @@ func (a *Agent) serveArchive(ctx context.Context, state func() agentapi.State) e
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+agentapi.TransactionsPath, a.sendTransactions)
-	mux.HandleFunc("GET "+agentapi.BackupPath, alone(&a.archiveBaseMu, a.sendBase))
-	mux.HandleFunc("PUT "+agentapi.BackupPath, alone(&a.transferMu, a.receiveBackup))
+	mux.HandleFunc("GET "+agentapi.BackupPath, exclusive(&a.archiveBaseMu, a.sendBase))
+	mux.HandleFunc("PUT "+agentapi.BackupPath, exclusive(&a.transferMu, a.receiveBackup))
 	mux.HandleFunc("GET "+agentapi.DeliveryPath+"{id}", a.confirmDelivery)
 	mux.HandleFunc("GET "+agentapi.DataPath, func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = io.WriteString(w, string(a.dataState(state()))) // whoever asked is gone if this fails
+		_, _ = io.WriteString(w, string(a.dataState(state()))) // fails only if the client has disconnected
 	})
 	return listen(ctx, a.archiveAddr, &http.Server{
 		Handler: link.RequireCurrentKey(a.superuserDigest, mux), TLSConfig: link.AgentTLS(a.superuserDigest),
-		ReadHeaderTimeout: headTimeout, IdleTimeout: link.KeepAlive,
-		ErrorLog: log.New(io.Discard, "", 0), // a stranger's handshakes must not fill the log
+		ReadHeaderTimeout: headerTimeout, IdleTimeout: link.KeepAlive,
+		ErrorLog: log.New(io.Discard, "", 0), // unauthenticated handshakes must not fill the log
 	})
 }
 
@@ -48,7 +48,7 @@ func (a *Agent) dataState(state agentapi.State) agentapi.Data {
 	}
 }
 
-// modeTimeout is how long the server may take to say whether it leads.
+// modeTimeout bounds the query for the server's mode.
 const modeTimeout = 5 * time.Second
 
 // errRestoring postpones archiving, which would prolong the outage of a restore. No client can write yet, and
@@ -69,8 +69,7 @@ func (a *Agent) requireLeader(w http.ResponseWriter, r *http.Request) (upTo zkfi
 	return upTo, version, err == nil
 }
 
-// sendBase sends a backup of what is committed, and no other kind. A member that does not lead
-// says so before it would commit anything.
+// sendBase sends a backup of committed data only. A member that is not the leader responds before the write check.
 func (a *Agent) sendBase(w http.ResponseWriter, r *http.Request) {
 	if _, version, leads := a.requireLeader(w, r); leads {
 		plain := r.Clone(r.Context())
@@ -79,11 +78,11 @@ func (a *Agent) sendBase(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// tailTimeout is how long the reader of transactions may keep others waiting.
+// tailTimeout limits how long one reader of transactions can block others.
 const tailTimeout = 20 * time.Second
 
-// sendTransactions sends what was committed after a zxid. It opens no session: what a leader tells
-// is committed even if it has been deposed since, and it finds that out within seconds.
+// sendTransactions sends the transactions committed after a zxid. It opens no session: the zxid that a leader reports
+// is committed even if it has lost the leadership, which it notices within seconds.
 func (a *Agent) sendTransactions(w http.ResponseWriter, r *http.Request) {
 	wanted, err := parseWanted(r.URL.Query())
 	if err != nil {

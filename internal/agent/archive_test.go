@@ -21,7 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// openArchive has the member answer the archiver, and returns where.
+// openArchive opens the archive port and returns its address.
 func (k *keeper) openArchive(state func() agentapi.State) string {
 	k.Helper()
 	k.archiveEnabled, k.archiveAddr = true, ports.Address(k.TB)
@@ -36,14 +36,14 @@ func clientOf(password string) link.Client {
 func TestTheArchivePortIsClosedWithoutItsFlag(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
-	k.archiveAddr = "no address at which anybody could listen"
+	k.archiveAddr = "an invalid address"
 	k.must(k.serveArchive(t.Context(), nil))
 	if k.archiveEnabled = true; k.serveArchive(t.Context(), nil) == nil {
 		t.Error("it does not listen with its flag either")
 	}
 }
 
-func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
+func TestArchivePortRequiresTheDigest(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
 	address := k.openArchive(func() agentapi.State { return agentapi.State{} })
@@ -51,13 +51,13 @@ func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
 	if !lets(clientOf(password)) || lets(clientOf("guess")) {
 		t.Error("the digest does not decide")
 	}
-	// A stranger does not care who answers, and shows no key, or one of another digest.
+	// This client does not verify the server, and presents no key, or one derived from another digest.
 	foreign, err := link.AgentTLS(func() string { return "other" }).GetConfigForClient(nil)
 	k.must(err)
 	for _, shown := range [][]tls.Certificate{nil, foreign.Certificates} {
-		stranger := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: shown}}}
-		if response, err := stranger.Get("https://" + address + agentapi.DataPath); err == nil {
-			t.Errorf("a stranger with %d keys gets %s", len(shown), response.Status)
+		outsider := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: shown}}}
+		if response, err := outsider.Get("https://" + address + agentapi.DataPath); err == nil {
+			t.Errorf("an unknown client with %d keys gets %s", len(shown), response.Status)
 		}
 	}
 	digest := filepath.Join(k.SuperuserDir, agentapi.Digest)
@@ -74,7 +74,7 @@ func TestTheArchivePortLetsInWhoHasTheDigest(t *testing.T) {
 func TestPollsShareAConnectionUntilTheDigestIsRotated(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
-	k.says("leader", 0x200000003)
+	k.mockSrvr("leader", 0x200000003)
 	var dials atomic.Int32
 	address, client := k.openArchive(nil), link.Client{Digest: func() string {
 		dials.Add(1)
@@ -93,7 +93,7 @@ func TestPollsShareAConnectionUntilTheDigestIsRotated(t *testing.T) {
 	}
 }
 
-func TestWhatTheArchiverIsToldOfTransactions(t *testing.T) {
+func TestTransactionsEndpoint(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		mode  string
@@ -102,18 +102,18 @@ func TestWhatTheArchiverIsToldOfTransactions(t *testing.T) {
 		txns  int
 		err   error
 	}{
-		"those up to what the leader tells": {mode: "leader", after: 0x200000001, txns: 2},
-		"none":                              {mode: "leader", after: 0x200000003},
-		"by a follower":                     {mode: "follower", after: 0x200000001, err: link.ErrNoLeader},
-		"by a server without a quorum":      {mode: "read-only", after: 0x200000001, err: link.ErrNoLeader},
-		"by a leader that is behind":        {mode: "leader", after: 0x200000004, err: link.ErrBehind},
-		"after an epoch that nobody proves": {mode: "leader", after: 0x5, err: zkfiles.ErrGap},
-		"of another history":                {mode: "leader", after: 0x200000001, at: time.Unix(7, 0), err: zkfiles.ErrOtherHistory},
+		"up to the leader's zxid":             {mode: "leader", after: 0x200000001, txns: 2},
+		"none":                                {mode: "leader", after: 0x200000003},
+		"by a follower":                       {mode: "follower", after: 0x200000001, err: link.ErrNoLeader},
+		"by a server without a quorum":        {mode: "read-only", after: 0x200000001, err: link.ErrNoLeader},
+		"by a leader that is behind":          {mode: "leader", after: 0x200000004, err: link.ErrBehind},
+		"after an epoch whose end is unknown": {mode: "leader", after: 0x5, err: zkfiles.ErrGap},
+		"of another history":                  {mode: "leader", after: 0x200000001, at: time.Unix(7, 0), err: zkfiles.ErrOtherHistory},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			k := newKeeper(t, realFiles, nil)
-			k.says(c.mode, 0x200000003)
+			k.mockSrvr(c.mode, 0x200000003)
 			k.checkWrite = func(context.Context, string) error { panic("a question for transactions commits something") }
 			log, committed, err := clientOf(password).Transactions(t.Context(), k.openArchive(nil), c.after, c.at)
 			info, _ := zkfiles.CheckLog(bytes.NewReader(log), "answer")
@@ -124,11 +124,11 @@ func TestWhatTheArchiverIsToldOfTransactions(t *testing.T) {
 	}
 }
 
-// A base, transactions and a person's backup do not wait for one another.
-func TestABaseKeepsNobodyWaiting(t *testing.T) {
+// Base backups, transaction polls and manual backups do not block each other.
+func TestBaseBackupDoesNotBlockOtherRequests(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
-	k.says("leader", 0x200000004)
+	k.mockSrvr("leader", 0x200000004)
 	begun, goOn := make(chan struct{}), make(chan struct{})
 	var proofs atomic.Int32
 	k.checkWrite = func(context.Context, string) error {
@@ -161,10 +161,10 @@ func TestABaseKeepsNobodyWaiting(t *testing.T) {
 	}
 }
 
-func TestARestoreIsToldWhetherToSend(t *testing.T) {
+func TestDataEndpointReportsWhetherABackupIsAccepted(t *testing.T) {
 	t.Parallel()
 	from, to := newKeeper(t, realFiles, nil), newKeeper(t, "", awaited)
-	from.says("leader", 0x200000004)
+	from.mockSrvr("leader", 0x200000004)
 	client := clientOf(password)
 	tar, err := client.Base(t.Context(), from.openArchive(nil))
 	from.must(err)
@@ -188,7 +188,7 @@ func TestARestoreIsToldWhetherToSend(t *testing.T) {
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
 	is(agentapi.State{Phase: agentapi.Waiting, Blank: true, AwaitsBackup: true}, agentapi.DataAwaited)
 	if _, err := client.Send(t.Context(), address, "7", bytes.NewReader(saved)); err == nil {
-		t.Error("the backup of another life is taken")
+		t.Error("the backup for another data generation is accepted")
 	}
 	if taken, err := client.Send(t.Context(), address, "0", bytes.NewReader(saved)); err != nil || taken.Zxid != "0x200000004" {
 		t.Errorf("%+v, %v", taken, err)

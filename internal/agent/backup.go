@@ -20,8 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// volumes lets nobody prepare the volumes while a backup becomes their data. The zero value
-// is ready.
+// volumes prevents the preparation of the volumes while a backup is installed. The zero value is ready.
 type volumes struct {
 	mu     sync.Mutex
 	awaits bool // a backup, as was found last
@@ -59,26 +58,25 @@ func (a *Agent) serveBackups(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+agentapi.BackupPath, a.saveBackup)
 	mux.HandleFunc("PUT "+agentapi.BackupPath, a.receiveBackup)
-	return listen(ctx, a.backupAddr, &http.Server{ReadHeaderTimeout: headTimeout, Handler: a.requireSuperuser(alone(&a.transferMu, mux.ServeHTTP))})
+	return listen(ctx, a.backupAddr, &http.Server{ReadHeaderTimeout: headerTimeout, Handler: a.requireSuperuser(exclusive(&a.transferMu, mux.ServeHTTP))})
 }
 
-// alone lets one request through at a time, and for as long as it makes progress.
-func alone(turn *sync.Mutex, next http.HandlerFunc) http.HandlerFunc {
+// exclusive allows one request at a time, for as long as it makes progress.
+func exclusive(turn *sync.Mutex, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !turn.TryLock() {
 			http.Error(w, "another backup transfer is in progress", http.StatusConflict)
 			return
 		}
 		defer turn.Unlock()
-		patient := &idleGuard{ResponseWriter: w, ReadCloser: r.Body, control: http.NewResponseController(w)}
-		asked := r.WithContext(r.Context()) // a copy: the server looks at the body of its own request before it hangs up
-		asked.Body = patient
-		next(patient, asked)
+		guarded := &idleGuard{ResponseWriter: w, ReadCloser: r.Body, control: http.NewResponseController(w)}
+		asked := r.WithContext(r.Context()) // a copy, because the HTTP server inspects the original body before it closes the connection
+		asked.Body = guarded
+		next(guarded, asked)
 	}
 }
 
-// idleGuard ends a request whose other side has done nothing for a minute. Backups take as long
-// as they take, so there is no other deadline.
+// idleGuard aborts a request after a minute without progress. A backup can take any time, so there is no other deadline.
 type idleGuard struct {
 	http.ResponseWriter
 	io.ReadCloser
@@ -117,8 +115,8 @@ func (a *Agent) requireSuperuser(next http.Handler) http.Handler {
 	})
 }
 
-// saveBackup sends the tree. Everything was checked when the first byte is sent, and is
-// checked again while it is read; a connection that is cut off tells that it is not whole.
+// saveBackup sends a backup. The files are verified before and during the transfer. An aborted connection signals an
+// incomplete backup.
 func (a *Agent) saveBackup(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	if query.Get(agentapi.BackupUncommitted) == "true" {
@@ -137,8 +135,7 @@ func (a *Agent) saveBackup(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// planBackup finds the files that hold all that was committed when it was asked for, or all
-// that is on this disk.
+// planBackup selects the files with all transactions committed before the request, or with all on this disk.
 func (a *Agent) planBackup(ctx context.Context, query url.Values) (backupfile.Manifest, *zkfiles.Cut, error) {
 	m := backupfile.Manifest{Member: a.PodName + "." + a.HostSuffix, Version: query.Get(agentapi.BackupVersion), Time: time.Now().UTC().Truncate(time.Second)}
 	data, logs := a.space().Files()
@@ -195,13 +192,11 @@ func (a *Agent) leaderStatus(ctx context.Context) (upTo zkfiles.Zxid, version st
 	return zkfiles.Zxid(status.Zxid), status.Version, nil
 }
 
-// loggedTimeout bounds the question for what is committed. A server writes within it what its
-// quorum has committed without it.
+// loggedTimeout bounds the query for the last committed zxid, including the wait until the server has logged it.
 const loggedTimeout = 15 * time.Second
 
-// awaitLogged returns the last transaction on the disk up to a zxid. A leader commits what a
-// majority has written, which may be without itself, so its own disk is waited for. The first
-// zxid of an epoch is that of no transaction, and the one before it counts.
+// awaitLogged returns the last logged transaction up to a zxid. It waits for the log, because a majority can commit
+// without the leader's disk. The first zxid of an epoch is not a transaction, so the previous one is returned for it.
 func awaitLogged(ctx context.Context, data, logs fs.FS, upTo zkfiles.Zxid) (zkfiles.Zxid, error) {
 	ticker := time.NewTicker(500 * time.Millisecond)
 	defer ticker.Stop()
@@ -221,8 +216,7 @@ func awaitLogged(ctx context.Context, data, logs fs.FS, upTo zkfiles.Zxid) (zkfi
 	}
 }
 
-// receiveBackup gives a blank member that waits for it the data of a backup, and answers with
-// the transaction whose state that is.
+// receiveBackup installs a backup on a blank member that is waiting for one, and responds with the restored zxid.
 func (a *Agent) receiveBackup(w http.ResponseWriter, r *http.Request) {
 	to, err := backupfile.ParsePoint(r.URL.Query().Get(agentapi.BackupUntil))
 	if err != nil {
@@ -239,7 +233,7 @@ func (a *Agent) receiveBackup(w http.ResponseWriter, r *http.Request) {
 	}
 	now := time.Now()
 	if theirs, err := time.Parse(time.RFC3339, r.URL.Query().Get(agentapi.BackupNow)); err == nil && theirs.After(now) {
-		now = theirs // of two clocks one may be behind
+		now = theirs // either clock may be behind
 	}
 	received, err := prepare.Receive(a.Options, r.Body, to, now)
 	if err == nil {
@@ -255,6 +249,6 @@ func (a *Agent) receiveBackup(w http.ResponseWriter, r *http.Request) {
 		logf("the backup lacks the ACL of %q, so only the superuser can access it", path)
 	}
 	w.Header().Set("Content-Type", "application/json")
-	// The client is gone if this fails; there is nobody to tell.
+	// This fails only if the client has disconnected.
 	_ = json.NewEncoder(w).Encode(agentapi.BackupTaken{Zxid: received.At.String(), ClosedNodes: len(received.ClosedNodes)})
 }

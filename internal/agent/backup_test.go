@@ -21,13 +21,13 @@ import (
 
 const password = "correct-horse"
 
-// keeper is a member that is asked for backups.
+// keeper is a member that serves backups.
 type keeper struct {
 	testing.TB
 	*Agent
 }
 
-// newKeeper is a member with what is mounted, and with the files of a server.
+// newKeeper creates a member with its mounts and a server's files.
 func newKeeper(tb testing.TB, files string, formation map[string]string) *keeper {
 	tb.Helper()
 	root := tb.TempDir()
@@ -63,8 +63,8 @@ func (k *keeper) must(err error) {
 	}
 }
 
-// says has the member's server answer srvr.
-func (k *keeper) says(mode string, zxid zkfiles.Zxid) {
+// mockSrvr starts a mock server that responds to srvr.
+func (k *keeper) mockSrvr(mode string, zxid zkfiles.Zxid) {
 	k.Helper()
 	listener, err := new(net.ListenConfig).Listen(k.Context(), "tcp", k.clientAddr)
 	k.must(err)
@@ -82,7 +82,7 @@ func (k *keeper) says(mode string, zxid zkfiles.Zxid) {
 	}()
 }
 
-// asks sends a request with a password, and returns the answer.
+// asks sends an authenticated request and returns the response.
 func (k *keeper) asks(method, query, password string, body io.Reader) (int, []byte) {
 	k.Helper()
 	request, err := http.NewRequestWithContext(k.Context(), method, "http://"+k.backupAddr+agentapi.BackupPath+"?"+query, body)
@@ -104,11 +104,11 @@ var awaited = map[string]string{
 	agentapi.FormationServersKey: "server.1=zk-0.zk-servers.ns.svc:2888:3888:participant;0.0.0.0:2181\n",
 }
 
-// A backup of a leader is the beginning of another ensemble, once.
-func TestABackupIsSavedAndTaken(t *testing.T) {
+// A leader's backup bootstraps another ensemble, and is accepted only once.
+func TestBackupAndRestore(t *testing.T) {
 	t.Parallel()
 	from, to := newKeeper(t, realFiles, nil), newKeeper(t, "", awaited)
-	from.says("leader", 0x200000004)
+	from.mockSrvr("leader", 0x200000004)
 	code, saved := from.asks(http.MethodGet, "history=true", password, http.NoBody)
 	if code != http.StatusOK || !bytes.Contains(saved, []byte(`"zxid": "0x200000004"`)) {
 		t.Fatalf("%d: %.300s", code, saved)
@@ -120,7 +120,7 @@ func TestABackupIsSavedAndTaken(t *testing.T) {
 		t.Errorf("before the member has looked at its volumes: %d: %s", code, answer)
 	}
 	prepared := func() prepare.Result {
-		result, _ := to.volumes.prepare(context.WithoutCancel(t.Context()), to.Options) // that it waits is in the result
+		result, _ := to.volumes.prepare(context.WithoutCancel(t.Context()), to.Options) // the result shows whether it waits
 		return result
 	}
 	if !prepared().AwaitsBackup {
@@ -140,17 +140,16 @@ func TestABackupIsSavedAndTaken(t *testing.T) {
 	}
 }
 
-// Whoever does not lead cannot know what is committed, and whoever is not the super user learns
-// nothing.
-func TestWhoGetsABackup(t *testing.T) {
+// Only the leader knows the committed zxid, and only the superuser may read data.
+func TestBackupRequiresTheLeaderAndTheSuperuser(t *testing.T) {
 	t.Parallel()
 	follower, lost := newKeeper(t, realFiles, nil), newKeeper(t, realFiles, nil)
-	follower.says("follower", 0x200000004)
+	follower.mockSrvr("follower", 0x200000004)
 	for name, c := range map[string]struct {
 		of              *keeper
 		query, password string
 		code            int
-		says            string
+		mockSrvr        string
 	}{
 		"of a follower":                     {follower, "", password, http.StatusConflict, "is not the leader"},
 		"of a server that does not run":     {lost, "", password, http.StatusConflict, "connection refused"},
@@ -158,12 +157,12 @@ func TestWhoGetsABackup(t *testing.T) {
 		"with another password":             {follower, "uncommitted=true", "guess", http.StatusUnauthorized, "superuser"},
 		"without any password":              {follower, "uncommitted=true", "", http.StatusUnauthorized, "superuser"},
 		"where no super user is mounted":    {newKeeperWithoutSuperuser(t), "uncommitted=true", "", http.StatusUnauthorized, "superuser"},
-		"of a leader that was cut off":      {cutOff(t), "", password, http.StatusConflict, "the write check failed"},
-		"where the log has not come so far": {behind(t), "", password, http.StatusConflict, "zxid 0x200000fff is committed, but"},
+		"of a leader that was cut off":      {partitioned(t), "", password, http.StatusConflict, "the write check failed"},
+		"where the log has not come so far": {lagging(t), "", password, http.StatusConflict, "zxid 0x200000fff is committed, but"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if code, answer := c.of.asks(http.MethodGet, c.query, c.password, http.NoBody); code != c.code || !strings.Contains(string(answer), c.says) {
+			if code, answer := c.of.asks(http.MethodGet, c.query, c.password, http.NoBody); code != c.code || !strings.Contains(string(answer), c.mockSrvr) {
 				t.Errorf("%d: %.300s", code, answer)
 			}
 		})
@@ -177,17 +176,17 @@ func newKeeperWithoutSuperuser(t *testing.T) *keeper {
 	return k
 }
 
-// cutOff is one that calls itself the leader, and has no followers any more.
-func cutOff(t *testing.T) *keeper {
+// partitioned is a member that still reports itself as leader, but has lost its followers.
+func partitioned(t *testing.T) *keeper {
 	t.Helper()
 	k := newKeeper(t, realFiles, nil)
-	k.says("leader", 0x200000004)
+	k.mockSrvr("leader", 0x200000004)
 	k.checkWrite = func(context.Context, string) error { return context.DeadlineExceeded }
 	return k
 }
 
-// A disk is saved as far as it can be read, and its server may end meanwhile.
-func TestTheRestOfADamagedDiskIsSaved(t *testing.T) {
+// The readable part of a disk is backed up, even if the server exits meanwhile.
+func TestBackupSavesTheReadablePartOfACorruptDisk(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t, realFiles, nil)
 	log := filepath.Join(k.LogDir, "version-2", "log.200000001")
@@ -214,10 +213,10 @@ func TestTheRestOfADamagedDiskIsSaved(t *testing.T) {
 	<-ended
 }
 
-// behind is a leader whose disk lacks what its quorum has committed.
-func behind(t *testing.T) *keeper {
+// lagging is a leader whose disk lacks what its quorum has committed.
+func lagging(t *testing.T) *keeper {
 	t.Helper()
 	k := newKeeper(t, realFiles, nil)
-	k.says("leader", 0x200000fff)
+	k.mockSrvr("leader", 0x200000fff)
 	return k
 }

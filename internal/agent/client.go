@@ -14,8 +14,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// runClient writes mounted credentials in the forms that ZooKeeper's own client reads, and replaces
-// this process by that client. It returns only where it cannot.
+// runClient converts the mounted credentials for ZooKeeper's client, and replaces this process with that client. It
+// returns only on failure.
 func runClient(args []string) error {
 	flags := flag.NewFlagSet(agentapi.Client, flag.ContinueOnError)
 	certificate := flags.Bool(agentapi.FlagCertificate, false, "present a client certificate")

@@ -12,7 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// A client starts with its credentials in the forms that it reads, or does not start.
+// The client starts only with credentials in the formats that it reads.
 func TestAClientIsGivenItsCredentials(t *testing.T) {
 	t.Parallel()
 	prereq.Programs(t, "coreutils dash", "cat", "sh")
@@ -26,9 +26,9 @@ func TestAClientIsGivenItsCredentials(t *testing.T) {
 	}
 	all := map[string]string{agentapi.Certificate: string(pair.Certificate), agentapi.PrivateKey: string(pair.Key), "alice": `a "b"`, "bob": "his\n"}
 	for name, c := range map[string]struct {
-		flag, says string
-		mounted    map[string]string
-		starts     bool
+		flag, mockSrvr string
+		mounted        map[string]string
+		starts         bool
 	}{
 		"a certificate":     {"--certificate", "BEGIN PRIVATE KEY", all, true},
 		"a user":            {"--user=alice", "Client {\n  org.apache.zookeeper.server.auth.DigestLoginModule required\n  username=\"alice\"\n  password=\"a \\\"b\\\"\";", all, true},
@@ -45,8 +45,8 @@ func TestAClientIsGivenItsCredentials(t *testing.T) {
 			agent := exec.CommandContext(t.Context(), os.Args[0], agentapi.Client, c.flag,
 				"--client-tls-dir="+p.root, "--sasl-dir="+p.root, "--tls-dir="+dir, "--", "sh", "-c", `cat "$0"/*`, dir)
 			agent.Env = append(os.Environ(), asAgent+"=1")
-			if out, err := agent.CombinedOutput(); (err == nil) != c.starts || !strings.Contains(string(out), c.says) {
-				t.Errorf("want %q, got %v:\n%s", c.says, err, out)
+			if out, err := agent.CombinedOutput(); (err == nil) != c.starts || !strings.Contains(string(out), c.mockSrvr) {
+				t.Errorf("want %q, got %v:\n%s", c.mockSrvr, err, out)
 			}
 		})
 	}

@@ -1,6 +1,5 @@
-// Package agent is process 1 of each member. It prepares the volumes, waits until
-// the network knows the Pod, runs the server and answers probes. It knows
-// nothing of Kubernetes but the files and variables that a Pod gives it.
+// Package agent is process 1 of each member. It prepares the volumes, waits for the Pod's DNS record, runs the server
+// and serves probes. It uses only the Pod's files and environment, not the Kubernetes API.
 package agent
 
 import (
@@ -21,11 +20,10 @@ const usage = `usage:
                                  run ZooKeeper's own client with the credentials of this Pod
 `
 
-// exitUsage is what a wrong command line ends with, as the flag package does.
+// exitUsage is the exit code for an invalid command line, as in package flag.
 const exitUsage = 2
 
-// Command does what the arguments of the program say, and returns its exit code:
-// that of the server once one ran, or one of those of [member].
+// Command runs a command line and returns the exit code: the server's if one ran, or else one from [agentapi].
 func Command(ctx context.Context, args []string) int {
 	switch {
 	case len(args) == 2 && args[0] == agentapi.Install:
@@ -43,7 +41,7 @@ func Command(ctx context.Context, args []string) int {
 	}
 }
 
-// fail tells everyone why the agent ends, and picks the exit code.
+// fail reports why the agent exits, and returns the exit code.
 func fail(err error) int {
 	logf("%v", err)
 	writeTerminationLog(terminationLog, err.Error())
@@ -61,7 +59,7 @@ func exitCode(err error) int {
 	}
 }
 
-// logf writes one line that can be told from the server's own.
+// logf logs one line, with a prefix that distinguishes it from the server's output.
 func logf(format string, args ...any) {
 	fmt.Fprintf(os.Stderr, "agent: "+format+"\n", args...)
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// asAgent makes this test binary the agent, as it is process 1 of a container.
+// asAgent makes this test binary run as the agent, like process 1 of a container.
 const asAgent = "ZOOKEEPER_AGENT_TEST"
 
 func TestMain(m *testing.M) {
@@ -98,7 +98,7 @@ func (p *pod) start() *exec.Cmd {
 	return command
 }
 
-// get is what the agent answers at an address of its own.
+// get returns the agent's response to a GET request.
 func (p *pod) get(address, path string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(p.t.Context(), http.MethodGet, "http://"+address+path, nil)
 	if err != nil {
@@ -120,7 +120,7 @@ func (p *pod) state() (state agentapi.State, err error) {
 	return state, json.Unmarshal(body, &state)
 }
 
-// awaitMetric returns when Prometheus is told so.
+// awaitMetric waits until a scrape contains a metric.
 func (p *pod) awaitMetric(line string) {
 	p.t.Helper()
 	p.await(func() error {
@@ -169,9 +169,8 @@ func (p *pod) awaitPhase(want agentapi.Phase) {
 	})
 }
 
-// TestLifeOfAMember waits for a record, starts the server when it comes, and
-// kills it at once when told to stop.
-func TestLifeOfAMember(t *testing.T) {
+// The agent waits for a record, starts the server when it appears, and kills the server immediately on a stop request.
+func TestAgentWaitsStartsAndStopsTheServer(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	command := p.start()
@@ -214,7 +213,7 @@ func TestLifeOfAMember(t *testing.T) {
 	}
 }
 
-// TestMetricsPortIsTaken has a member serve all the same.
+// A member serves even if its metrics port is in use.
 func TestMetricsPortIsTaken(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
@@ -240,7 +239,7 @@ func TestStopWhileWaiting(t *testing.T) {
 	}
 }
 
-// TestExitCodes holds the contract with the operator.
+// The exit codes are a contract with the operator.
 func TestExitCodes(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -296,8 +295,8 @@ func TestInstall(t *testing.T) {
 	}
 }
 
-// It is not parallel: a process that another test starts holds a copy of every
-// open port until it runs, and a server that is to open its port again cannot.
+// It is not parallel: a process that another test forks holds all open ports until its exec, so a server could not
+// reopen its port.
 func TestAnyServes(t *testing.T) {
 	e := zkclienttest.New(t, 3)
 	servers := e.Membership().Servers
@@ -313,7 +312,7 @@ func TestAnyServes(t *testing.T) {
 	if took := time.Since(start); took > 5*time.Second {
 		t.Errorf("took %v", took)
 	}
-	// A server that takes no plain text has no client port in its line, and only its agent answers.
+	// A TLS-only server has no client port in its server line, so only its agent responds.
 	closed := []zkconfig.Server{{ID: 9, Addresses: []zkconfig.Address{{Host: e.Host(9)}}}}
 	if anyServes(t.Context(), closed) {
 		t.Error("a server that is not there serves")
@@ -331,8 +330,8 @@ func TestAnyServes(t *testing.T) {
 	}
 }
 
-// A Pod of two families has both addresses in /etc/hosts, whichever the others dial.
-func TestTheServerPrefersTheFamilyOfItsAddress(t *testing.T) {
+// A dual-stack Pod has both addresses in /etc/hosts, whichever family its peers use.
+func TestServerPrefersThePodsIPFamily(t *testing.T) {
 	t.Parallel()
 	const four, six = "-Xss1m\n", "-Xss1m -Djava.net.preferIPv6Addresses=true\n"
 	for _, c := range []struct{ family, ips, want string }{

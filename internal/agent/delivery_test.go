@@ -53,7 +53,7 @@ func TestArchivingWaitsForTheVotersOfARestore(t *testing.T) {
 		k.Life = 7
 		k.must(os.Mkdir(filepath.Join(k.DataDir, "conf"), 0o700))
 		k.must(os.WriteFile(filepath.Join(k.DataDir, "conf", "zoo.cfg.dynamic.700000000"), []byte(c.list), 0o600))
-		k.says("leader", 0x200000003)
+		k.mockSrvr("leader", 0x200000003)
 		if _, _, err := clientOf(password).Transactions(t.Context(), k.openArchive(nil), 0x200000001, time.Time{}); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}

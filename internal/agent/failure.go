@@ -15,7 +15,7 @@ const terminationLog = "/dev/termination-log"
 // failureFile holds the last [agentapi.Failure] of this Pod, in the state directory.
 const failureFile = "last-failure"
 
-// recordFailure tells the kubelet and the next agent why this container exits.
+// recordFailure records why this container exits, for the kubelet and the next agent.
 func (c *Config) recordFailure(d agentapi.Diagnosis) *agentapi.Failure {
 	logf("%s", d.TerminationMessage())
 	writeTerminationLog(c.terminationLog, d.TerminationMessage())

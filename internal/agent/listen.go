@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// serve answers short requests until the process ends.
+// serve serves short requests until the process exits.
 func serve(ctx context.Context, address string, handler http.Handler) error {
-	return listen(ctx, address, &http.Server{Handler: handler, ReadHeaderTimeout: headTimeout, ReadTimeout: 5 * time.Second, WriteTimeout: 10 * time.Second})
+	return listen(ctx, address, &http.Server{Handler: handler, ReadHeaderTimeout: headerTimeout, ReadTimeout: 5 * time.Second, WriteTimeout: 10 * time.Second})
 }
 
-// headTimeout is how long whoever asks may take to say what for.
-const headTimeout = 2 * time.Second
+// headerTimeout limits the time to read a request's headers.
+const headerTimeout = 2 * time.Second
 
-// listen answers requests until the process ends.
+// listen serves requests until the process exits.
 func listen(ctx context.Context, address string, server *http.Server) error {
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// served is the address of an agent's port that answers with a handler.
+// served starts an agent port with a handler, and returns its address.
 func served(t *testing.T, handler http.HandlerFunc) string {
 	t.Helper()
 	address := ports.Address(t)
@@ -41,13 +41,12 @@ func connect(t *testing.T, address, text string) net.Conn {
 	return conn
 }
 
-// Whoever holds a connection to the agent's port without asking anything is cut off,
-// before the kubelet has given up on its own question: a probe has three seconds.
+// A connection without a request is closed before the kubelet's probe times out, after three seconds.
 func TestServe_ClosesSlowConnections(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		says   string
-		within time.Duration
+		mockSrvr string
+		within   time.Duration
 	}{
 		"says nothing":          {"", 3 * time.Second},
 		"does not come to ask":  {"GET /readyz HTTP/1.1\r\nHost: x\r\n", 3 * time.Second},
@@ -59,7 +58,7 @@ func TestServe_ClosesSlowConnections(t *testing.T) {
 			conn := connect(t, served(t, func(w http.ResponseWriter, r *http.Request) {
 				_, _ = io.Copy(io.Discard, r.Body)
 				w.WriteHeader(http.StatusOK)
-			}), c.says)
+			}), c.mockSrvr)
 			began := time.Now()
 			if _, err := io.Copy(io.Discard, conn); err != nil {
 				t.Error(err)
@@ -71,7 +70,7 @@ func TestServe_ClosesSlowConnections(t *testing.T) {
 	}
 }
 
-// Whoever does not take the answer is cut off as well.
+// A connection that does not read its response is closed too.
 func TestServe_ClosesConnectionsThatDoNotRead(t *testing.T) {
 	t.Parallel()
 	prereq.Slow(t, "waits for a write timeout")
@@ -97,8 +96,7 @@ func TestServe_ClosesConnectionsThatDoNotRead(t *testing.T) {
 	}
 }
 
-// No question has headers of more than a few KiB, and nobody may make the agent keep
-// longer ones.
+// Valid requests have a few KiB of headers at most, and the agent must not buffer more.
 func TestLongHeadersAreRefused(t *testing.T) {
 	t.Parallel()
 	address := served(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) })

@@ -7,8 +7,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// survey tells what the volumes hold. That takes a reading of the whole tree, so it is done once, in
-// the background, and only for files that have stayed as they are for longer than an election.
+// survey reports the data on the volumes. That reads the whole tree, so it runs once, in the background, and only if
+// the files have been unchanged for longer than an election.
 type survey struct {
 	stamp    func() string // changes whenever the files do
 	read     func() *agentapi.Disk
@@ -21,9 +21,9 @@ type survey struct {
 	reading bool
 }
 
-const stillFor = 3 * time.Second
+const settleTime = 3 * time.Second
 
-// tell returns what the volumes hold now, or nil where that is not known yet.
+// tell returns the result for the current files, or nil if it is not known yet.
 func (s *survey) tell(now time.Time) *agentapi.Disk {
 	files := s.stamp()
 	s.mu.Lock()
@@ -31,7 +31,7 @@ func (s *survey) tell(now time.Time) *agentapi.Disk {
 	if files != s.files || s.since.IsZero() {
 		s.files, s.since, s.disk = files, now, nil
 	}
-	if s.disk == nil && !s.reading && now.Sub(s.since) >= stillFor && !now.Before(s.earliest) {
+	if s.disk == nil && !s.reading && now.Sub(s.since) >= settleTime && !now.Before(s.earliest) {
 		s.reading = true
 		go s.readOnce(files)
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// What a survey tells is of the files as they are, and is read once.
-func TestASurveyIsOfTheFilesAsTheyAre(t *testing.T) {
+// A survey describes the current files, and reads them once.
+func TestSurveyDescribesTheCurrentFiles(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		files, answers, readings := "one", make(chan string), 0
@@ -18,27 +18,27 @@ func TestASurveyIsOfTheFilesAsTheyAre(t *testing.T) {
 			return &agentapi.Disk{Last: <-answers}
 		}}
 		now := time.Now()
-		tells := func(after time.Duration, want string, read int) {
+		expect := func(after time.Duration, want string, read int) {
 			t.Helper()
 			synctest.Wait()
 			now = now.Add(after)
 			got := s.tell(now)
 			synctest.Wait()
 			if (got == nil) != (want == "") || got != nil && got.Last != want || readings != read {
-				t.Fatalf("it tells %+v after %d readings, want %q after %d", got, readings, want, read)
+				t.Fatalf("it reports %+v after %d readings, want %q after %d", got, readings, want, read)
 			}
 		}
-		tells(0, "", 0)
-		tells(time.Second, "", 0) // an election costs no reading
-		tells(stillFor, "", 1)
+		expect(0, "", 0)
+		expect(time.Second, "", 0) // an election costs no reading
+		expect(settleTime, "", 1)
 		files = "two"
-		tells(stillFor, "", 1)
+		expect(settleTime, "", 1)
 		answers <- "of files that have changed since"
-		tells(stillFor, "", 2)
+		expect(settleTime, "", 2)
 		answers <- "0x2"
-		tells(0, "0x2", 2)
-		tells(time.Hour, "0x2", 2)
+		expect(0, "0x2", 2)
+		expect(time.Hour, "0x2", 2)
 		files = "three"
-		tells(0, "", 2)
+		expect(0, "", 2)
 	})
 }

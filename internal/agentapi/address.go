@@ -5,8 +5,7 @@ import (
 	"net/netip"
 )
 
-// AddressOf is the address by which a member is known, among those of its Pod: the one of a
-// family, IPv4 or IPv6, and the first where no family is chosen.
+// AddressOf selects a member's address among its Pod's: that of the given IP family, or the first if none is given.
 func AddressOf(family string, addresses []string) (netip.Addr, error) {
 	for _, text := range addresses {
 		address, err := netip.ParseAddr(text)

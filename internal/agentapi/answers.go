@@ -5,55 +5,53 @@ import (
 	"encoding/base64"
 )
 
-// Ports of a member. Other programs know them by the API's constants of
-// the same names.
+// Ports of a member. The API has constants with the same names for other programs.
 const (
 	ClientPort   = 2181 // clients; plain text
-	SecurePort   = 2281 // clients; TLS, where they are offered it
+	SecurePort   = 2281 // clients; TLS, if enabled
 	QuorumPort   = 2888 // followers and observers talk to the leader
 	ElectionPort = 3888 // voters elect the leader
 	HandoverPort = 2889 // the quorum port of a server that has handed over
-	AgentPort    = 8079 // probes, and what the operator asks the agent
-	TunnelPort   = 8077 // the operator's way to a server that speaks TLS with clients
-	MetricsPort  = 7000 // what Prometheus asks the agent
-	BackupPort   = 8078 // backups, on the Pod's loopback alone: "kubectl port-forward" leads there
+	AgentPort    = 8079 // probes and the operator's queries
+	TunnelPort   = 8077 // the operator's tunnel to a server with client TLS
+	MetricsPort  = 7000 // Prometheus metrics
+	BackupPort   = 8078 // backups; loopback only, for "kubectl port-forward"
 	ArchivePort  = 8076 // the archiver and a restore, with [FlagArchive]; mutual TLS
 )
 
-// Paths that the agent answers at [AgentPort].
+// Paths that the agent serves at [AgentPort].
 const (
-	ReadyPath = "/readyz" // is the server fit for clients?
-	LivePath  = "/livez"  // is the server certainly not frozen?
+	ReadyPath = "/readyz" // readiness: the server can serve clients
+	LivePath  = "/livez"  // liveness: the server is not frozen
 	StatePath = "/state"  // a [State] as JSON
 )
 
-// MetricsPath is what the agent answers at [MetricsPort].
+// MetricsPath is served at [MetricsPort].
 const MetricsPath = "/metrics"
 
-// BackupPath is what the agent answers at [BackupPort], to the super user: GET saves the
-// tree, and PUT gives it to a member that awaits one.
+// BackupPath is served at [BackupPort], to the superuser. GET returns a backup, and PUT restores one on a member that
+// is waiting for it.
 const BackupPath = "/backup"
 
 // Parameters of [BackupPath].
 const (
-	BackupHistory     = "history"     // of GET, true: with all earlier states that the member can tell
-	BackupUncommitted = "uncommitted" // of GET, true: what is on the member's disk, whoever leads
-	BackupVersion     = "version"     // of GET: the ZooKeeper version that the member runs, or ran last
-	BackupUntil       = "to"          // of PUT: a zxid or a time to which the backup is put back
-	BackupNow         = "now"         // of PUT: the time at which it is sent
-	BackupLife        = "life"        // of PUT: the only [Life] that may begin with it; any where it is left out
+	BackupHistory     = "history"     // GET, true: include all history that the member has
+	BackupUncommitted = "uncommitted" // GET, true: the member's disk, even if it is not the leader
+	BackupVersion     = "version"     // GET: the ZooKeeper version that the member runs, or last ran
+	BackupUntil       = "to"          // PUT: the zxid or time to restore to
+	BackupNow         = "now"         // PUT: the sender's current time
+	BackupLife        = "life"        // PUT: the only [Life] that may accept it; any if omitted
 )
 
 // BackupTaken answers PUT.
 type BackupTaken struct {
-	// Zxid is that of the last transaction whose changes the member has now.
+	// Zxid is the last restored transaction.
 	Zxid string `json:"zxid"`
-	// ClosedNodes counts the znodes whose ACL the backup lacks. Only the super user can use them.
+	// ClosedNodes counts the znodes whose ACL the backup lacks. Only the superuser can use them.
 	ClosedNodes int `json:"closedNodes,omitempty"`
 }
 
-// Superuser is the name of ZooKeeper's super user, whose password the operator's Secret
-// holds.
+// Superuser is the name of ZooKeeper's superuser, whose password the operator's Secret holds.
 const Superuser = "super"
 
 // SuperuserDigest is the value of ZooKeeper's superDigest for a password.
@@ -62,11 +60,9 @@ func SuperuserDigest(password string) string {
 	return Superuser + ":" + base64.StdEncoding.EncodeToString(sum[:])
 }
 
-// ExitNeedsNewPod is the exit code of the agent when its server died after it
-// used up the grant of this Pod and before it saved anything, while the
-// formation record is open.
+// ExitNeedsNewPod is the agent's exit code if the server consumed this Pod's grant and exited before it saved any data,
+// while the formation record is open.
 //
-// A Pod is granted once, because the agent cannot tell this state from a disk
-// that was wiped under a running Pod. A new Pod is granted anew as long as the
-// record is open, so the operator deletes the Pod.
+// A Pod gets one grant, because this state looks like a disk that was wiped under a running Pod. A new Pod gets a new
+// grant while the record is open, so the operator deletes the Pod.
 const ExitNeedsNewPod = 86

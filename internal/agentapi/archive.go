@@ -1,12 +1,11 @@
 package agentapi
 
-// What the agent answers at [ArchivePort], beside GET and PUT of [BackupPath]. A member that does
-// not lead answers GET of a backup and of transactions with 421.
+// Paths at [ArchivePort], in addition to [BackupPath]. A member that is not the leader responds with 421 to a GET of a
+// backup or of transactions.
 const (
-	// TransactionsPath answers GET with the committed transactions after [TransactionsAfter], as a
-	// log, and with no bytes where there are none. The status is 410 where the leader's files do
-	// not continue there, 416 where the leader has not come so far, and 409 where its transaction of
-	// that zxid is not of [TransactionsTime].
+	// TransactionsPath returns the committed transactions after [TransactionsAfter] as a log, or an empty body if there
+	// are none. The status is 410 if the leader's files have a gap there, 416 if the leader is behind that zxid, and 409
+	// if that transaction's time differs from [TransactionsTime].
 	TransactionsPath = "/transactions"
 	// DataPath answers GET with a [Data].
 	DataPath = "/data"
@@ -19,16 +18,16 @@ const (
 const (
 	TransactionsAfter     = "after"     // a zxid
 	TransactionsTime      = "time"      // of that transaction, in RFC 3339; optional
-	TransactionsCommitted = "Committed" // the header with the zxid that the leader tells
+	TransactionsCommitted = "Committed" // the header with the leader's zxid
 )
 
-// TransactionsLimit is the size of an answer from which no further transaction is added.
+// TransactionsLimit is the response size after which no further transaction is added.
 const TransactionsLimit = 4 << 20
 
 // TransactionsMaxBytes bounds an answer. Its last transaction can be as large as jute.maxbuffer allows.
 const TransactionsMaxBytes int64 = 2*TransactionsLimit + 1<<31
 
-// Data is whether a member takes a backup.
+// Data reports whether a member accepts a backup.
 type Data string
 
 // The answers at [DataPath].

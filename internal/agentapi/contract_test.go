@@ -15,8 +15,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Agents and operators that run today were built with these very words.
-func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
+// Released agents and operators depend on these exact values.
+func TestPodLayoutIsStableAcrossReleases(t *testing.T) {
 	t.Parallel()
 	var got []string
 	line := func(format string, args ...any) { got = append(got, fmt.Sprintf(format, args...)) }
@@ -66,9 +66,8 @@ func TestTheLayoutIsTheOneOfEveryAge(t *testing.T) {
 	}
 }
 
-// What an agent of any age answers is understood, word for word, and given in the
-// same words.
-func TestAStateIsReadAndWrittenInTheSameWords(t *testing.T) {
+// The state of every agent release survives a JSON round trip unchanged.
+func TestStateJSONRoundTrip(t *testing.T) {
 	t.Parallel()
 	answer := read(t, "state.json")
 	got, err := agentapi.Parse([]byte(answer))
@@ -92,9 +91,8 @@ func TestAStateIsReadAndWrittenInTheSameWords(t *testing.T) {
 	}
 }
 
-// What a handshake with the server showed is told in words that last as well, and is
-// bounded.
-func TestCertificatesAreReadAndWrittenInTheSameWords(t *testing.T) {
+// The JSON of the quorum certificates is stable and bounded.
+func TestQuorumCertificatesJSONRoundTrip(t *testing.T) {
 	t.Parallel()
 	const answer = `{"id":1,"podUID":"","phase":"running","quorum":{"shown":"MIIB","accepted":["ab","cd"]}}`
 	got, err := agentapi.Parse([]byte(answer))
@@ -120,8 +118,8 @@ func TestCertificatesAreReadAndWrittenInTheSameWords(t *testing.T) {
 	}
 }
 
-// So is what clients are shown.
-func TestTheCertificateForClientsIsReadAndWrittenInTheSameWords(t *testing.T) {
+// The JSON of the certificate for clients is stable too.
+func TestClientTLSCertificateJSONRoundTrip(t *testing.T) {
 	t.Parallel()
 	const answer = `{"id":1,"podUID":"","phase":"running","client":{"from":"2030-02-03T04:05:06Z","until":"2031-02-03T04:05:06Z","problem":"tls.key is missing"}}`
 	got, err := agentapi.Parse([]byte(answer))
@@ -139,8 +137,8 @@ func TestTheCertificateForClientsIsReadAndWrittenInTheSameWords(t *testing.T) {
 	}
 }
 
-// So is the room on the volumes, also where there is none.
-func TestFreeBytesAreReadAndWrittenInTheSameWords(t *testing.T) {
+// The JSON of the free space is stable, even for zero bytes.
+func TestFreeBytesJSONRoundTrip(t *testing.T) {
 	t.Parallel()
 	const answer = `{"id":1,"podUID":"","phase":"running","free":{"data":4096,"log":0}}`
 	got, err := agentapi.Parse([]byte(answer))
@@ -152,8 +150,8 @@ func TestFreeBytesAreReadAndWrittenInTheSameWords(t *testing.T) {
 	}
 }
 
-// A field that only a newer agent knows does no harm.
-func TestAFieldOfANewerAgentIsPassedOver(t *testing.T) {
+// Unknown fields from a newer agent are ignored.
+func TestUnknownFieldsAreIgnored(t *testing.T) {
 	t.Parallel()
 	got, err := agentapi.Parse([]byte(`{"id": 1, "phase": "running", "certificates": {"expire": "2030"}}`))
 	if err != nil || got.Phase != agentapi.Running {
@@ -170,9 +168,8 @@ func read(t *testing.T, name string) string {
 	return string(text)
 }
 
-// Whatever an agent answers comes out bounded, on one line and in characters that can
-// be shown.
-func TestWhatAnAgentAnswersIsBounded(t *testing.T) {
+// Text from an agent is truncated, and reduced to one line of printable characters.
+func TestAgentResponsesAreSanitized(t *testing.T) {
 	t.Parallel()
 	const most, list = 900, 16
 	for name, c := range map[string]struct{ text, want string }{

@@ -1,8 +1,6 @@
-// Package agentapi is the contract between the operator and the agent in a Pod:
-// where things are in the Pod, what the records say and how they are keyed, which
-// ports and paths answer, what an exit code means, and what GET /state tells.
+// Package agentapi is the contract between the operator and the agent: paths in the Pod, the keys and content of
+// records, ports, endpoints, exit codes, and the response to GET /state.
 //
-// The two programs are updated at different times. Either age of one reads what
-// either age of the other wrote, so what is here is added to and never changed.
-// The package imports the standard library only, and depends on no version.
+// The two programs are upgraded separately, and any release of one must work with any release of the other. Only add to
+// this package. It imports only the standard library, and is independent of versions.
 package agentapi

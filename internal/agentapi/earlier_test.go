@@ -29,9 +29,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// An upgrade of the operator leaves the agents in the Pods as they are. So the
-// agent of each release is built here, finds what this tree
-// mounts, and tells what this tree's operator reads.
+// An operator upgrade does not replace running agents. This test builds each released agent, and runs it with the
+// current operator's mounts and client.
 func TestAnEarlierAgentWorksWithTheOperatorOfToday(t *testing.T) {
 	t.Parallel()
 	prereq.Slow(t, "builds the agent of every release")
@@ -45,7 +44,7 @@ func TestAnEarlierAgentWorksWithTheOperatorOfToday(t *testing.T) {
 
 func checkAgent(t *testing.T, agent string) {
 	t.Helper()
-	in := ensembleOfToday()
+	in := currentEnsemble()
 	formed, committed := workload.FormationMembership(in), workload.FormationMembership(in)
 	committed.Version = 0x100000005
 	open := workload.FormationRecord(in.Ensemble, agentapi.FormationOpen, formed)
@@ -125,33 +124,32 @@ func earlierAgent(t *testing.T, release releases.Release) string {
 	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", path, "./cmd/zookeeper-agent")
 	build.Dir = release.Tree(t, "../..")
 	if _, err := build.Output(); err != nil {
-		t.Fatalf("build the earlier agent: %s", said(err))
+		t.Fatalf("build the earlier agent: %s", stderrOf(err))
 	}
 	return path
 }
 
-// said is what a program that failed wrote to its standard error.
-func said(err error) string {
+// stderrOf returns the standard error of a failed command.
+func stderrOf(err error) string {
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return string(exit.Stderr)
 	}
 	return err.Error()
 }
 
-func ensembleOfToday() workload.Input {
+func currentEnsemble() workload.Input {
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	e.Name, e.Namespace, e.UID = "zk", "default", "6f7e1f1c-0000-4000-8000-000000000001"
 	e.Spec.Version = "3.9.5"
 	e.Spec.Replicas = 3
 	e.Spec.Storage.Log = &v1alpha1.Volume{Size: resource.MustParse("1Gi")}
-	// No name server knows this domain, so no other member is ever found.
+	// This domain does not resolve, so no other member is ever found.
 	return workload.Input{Ensemble: e, ClusterDomain: "cluster.invalid", AgentImage: "operator:earlier", Replicas: 3}
 }
 
 const podUID = "8c0f6c0e-6a0f-4c5e-9d0c-2f4b7a1f9e11"
 
-// pod is the first member's Pod as this tree renders it, in a folder instead of a
-// container: every path of the Pod is below root.
+// pod is the first member's Pod as the current operator renders it, with all paths below root instead of in a container.
 type pod struct {
 	t       *testing.T
 	root    string
@@ -184,7 +182,7 @@ func newPod(t *testing.T, agent string, in workload.Input, records ...*corev1.Co
 	// The init container's own command, run by the earlier program.
 	install := exec.CommandContext(t.Context(), agent, below(p.root, spec.InitContainers[0].Command[1:])...)
 	if _, err := install.Output(); err != nil {
-		t.Fatalf("install the agent: %s", said(err))
+		t.Fatalf("install the agent: %s", stderrOf(err))
 	}
 	p.program = p.path(p.server.Command[0])
 	p.flags = p.directories()
@@ -226,7 +224,7 @@ func below(root string, words []string) []string {
 	return moved
 }
 
-// mount does what the kubelet does.
+// mount writes the volumes as the kubelet does.
 func (p *pod) mount(volumes []corev1.Volume, configs []*corev1.ConfigMap, secret *corev1.Secret) {
 	p.t.Helper()
 	for _, mounted := range p.server.VolumeMounts {
@@ -257,12 +255,11 @@ func (p *pod) mount(volumes []corev1.Volume, configs []*corev1.ConfigMap, secret
 // directoryFlag is a flag in the agent's help that has a directory as its default.
 var directoryFlag = regexp.MustCompile(`-(\S+-dir) string\n.*\(default "(/.+)"\)`)
 
-// directories are the flags that move the directories that the agent looks at by
-// itself. Each of them must be a mount, except those for TLS and SASL, which this Pod does not use.
-// Further flags move the fixed ports.
+// directories returns the flags that relocate the agent's default directories and fixed ports. Each directory must be a
+// mount, except those for TLS and SASL, which this Pod does not use.
 func (p *pod) directories() []string {
 	p.t.Helper()
-	help, _ := exec.CommandContext(p.t.Context(), p.program, agentapi.Run, "--help").CombinedOutput() // it ends with the code of a wrong command line
+	help, _ := exec.CommandContext(p.t.Context(), p.program, agentapi.Run, "--help").CombinedOutput() // it exits with a usage error
 	named := directoryFlag.FindAllStringSubmatch(string(help), -1)
 	if len(named) == 0 {
 		p.t.Fatalf("the agent's help names no directory:\n%s", help)
@@ -284,7 +281,7 @@ func (p *pod) directories() []string {
 	return flags
 }
 
-// serve is what the server does.
+// serve simulates the server.
 func (p *pod) serve(script string) {
 	p.write(p.path("server"), "#!/bin/sh\n"+script+"\n", 0o755)
 }
@@ -328,7 +325,7 @@ func (p *pod) logged() string {
 	return string(raw)
 }
 
-// awaitPhase asks as the operator does.
+// awaitPhase polls the state with the operator's client.
 func (p *pod) awaitPhase(want agentapi.Phase) *agentapi.State {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), 30*time.Second)
@@ -348,8 +345,7 @@ func (p *pod) awaitPhase(want agentapi.Phase) *agentapi.State {
 	}
 }
 
-// checkConfig looks for the operator's properties and the super-user in what the
-// server is started with.
+// checkConfig checks that the server's configuration has the operator's properties and the superuser.
 func (p *pod) checkConfig() {
 	p.t.Helper()
 	raw, err := os.ReadFile(p.path(agentapi.DataDir + "/conf/" + agentapi.ZooCfg))

@@ -1,22 +1,21 @@
 package agentapi
 
-// Directories in the server's container. The operator mounts a volume at each,
-// and the agent looks there unless a flag says otherwise.
+// Directories in the server's container. The operator mounts a volume at each, and they are the agent's defaults.
 const (
 	DataDir      = "/data"                     // the data volume
-	LogDir       = "/datalog"                  // the volume of the transaction log, where there is one
+	LogDir       = "/datalog"                  // the volume of the transaction log, if there is one
 	ConfigDir    = "/etc/zookeeper/config"     // the checked properties
 	MembersDir   = "/etc/zookeeper/members"    // the members record
 	FormationDir = "/etc/zookeeper/formation"  // the formation record
 	SuperuserDir = "/etc/zookeeper/superuser"  // the super-user's digest
 	ProgramDir   = "/agent"                    // the agent itself, copied there before the server starts
-	StateDir     = "/run/zookeeper-agent"      // what must live as long as the Pod
-	ServerLogDir = "/logs"                     // what the server's start script asks for; nothing is kept there
+	StateDir     = "/run/zookeeper-agent"      // state that lasts as long as the Pod
+	ServerLogDir = "/logs"                     // required by the server's start script; stays empty
 	TempDir      = "/tmp"                      // Java's
 	StagedTLSDir = "/etc/zookeeper/tls"        // keys and certificates, as the operator stages them
-	ClientTLSDir = "/etc/zookeeper/tls-client" // the certificate for clients, as its owner keeps it
+	ClientTLSDir = "/etc/zookeeper/tls-client" // the user's certificate for client connections
 	SASLDir      = "/etc/zookeeper/sasl"       // a file with the password of each user, or those of Kerberos
-	TLSDir       = "/run/zookeeper-tls"        // all of these where the server reads them, in memory
+	TLSDir       = "/run/zookeeper-tls"        // in-memory copies of these, which the server reads
 )
 
 // Files in [ConfigDir] and [SuperuserDir]; the keys of their ConfigMap and Secret
@@ -29,26 +28,26 @@ const (
 
 // Files in [StagedTLSDir] and [TLSDir], in PEM. The keys of their Secret have the same names.
 const (
-	QuorumPair  = "quorum.pem"       // private key and certificate that the members show one another
-	QuorumTrust = "quorum-trust.pem" // certificates that they accept of one another
+	QuorumPair  = "quorum.pem"       // the private key and certificate for quorum TLS
+	QuorumTrust = "quorum-trust.pem" // the certificates that members trust
 )
 
 // Files in [ClientTLSDir], in PEM.
 const (
-	Certificate = "tls.crt" // what members show clients, with what is between it and its authority
+	Certificate = "tls.crt" // the server certificate, with its intermediate CAs
 	PrivateKey  = "tls.key" // of that certificate
-	ClientCAs   = "ca.crt"  // whose certificates clients may have
+	ClientCAs   = "ca.crt"  // the CAs of client certificates
 )
 
-// Files in [TLSDir] that are made of those.
+// Files in [TLSDir] that are derived from those.
 const (
 	ClientPair  = "client.pem"       // private key and certificates
-	ClientTrust = "client-trust.jks" // in PEM the server would take one of two authorities of a name
+	ClientTrust = "client-trust.jks" // with PEM, the server would load only one of two CAs with the same subject
 )
 
-// Files in [TLSDir] by which the server knows who its clients are.
+// Files in [TLSDir] for client authentication.
 const (
-	AgentPair = "agent.pem" // private key and certificate with which the agent is a client
+	AgentPair = "agent.pem" // the agent's client key and certificate
 	JAAS      = "jaas.conf" // who can log in by SASL
 )
 
@@ -68,28 +67,28 @@ const (
 	Client  = "client"  // followed by flags, and by the command of a client
 )
 
-// Flags of the command [Client] that kubectl zk shell gives.
+// Flags that kubectl zk shell passes to the command [Client].
 const (
-	FlagCertificate = "certificate" // make a [ClientPair] of what is in [ClientTLSDir]
+	FlagCertificate = "certificate" // create a [ClientPair] from [ClientTLSDir]
 	FlagUser        = "user"        // make a [JAAS] for this user of [SASLDir]
 )
 
-// Flags of the command [Run] that the operator gives.
+// Flags that the operator passes to the command [Run].
 const (
 	FlagIDOffset   = "id-offset"   // server id minus Pod ordinal
-	FlagHostSuffix = "host-suffix" // what follows the Pod's name in its host name
+	FlagHostSuffix = "host-suffix" // the host name without the Pod's name
 	FlagDataDir    = "data-dir"    // see [DataDir]
-	FlagLogDir     = "log-dir"     // see [LogDir]; the same as the data directory where there is no such volume
-	FlagQuorumTLS  = "quorum-tls"  // how the server speaks with the others: Accept, Speak or Only; plain text without it
-	FlagClientTLS  = "client-tls"  // the server speaks TLS with clients as well: true or false
-	FlagClientCAs  = "client-cas"  // it asks them for certificates, of [ClientCAs]: true or false
-	FlagIPFamily   = "ip-family"   // in which the members talk, see [AddressOf]
-	FlagTunnel     = "tunnel"      // address at which the operator is let through to the server
-	FlagTLSOnly    = "tls-only"    // the server takes plain text on the loopback alone: true or false
-	FlagRequire    = "require"     // ZooKeeper's schemes of which a client needs one, with commas
+	FlagLogDir     = "log-dir"     // see [LogDir]; the same as the data directory if there is no such volume
+	FlagQuorumTLS  = "quorum-tls"  // the quorum TLS mode: Accept, Speak or Only; plaintext if omitted
+	FlagClientTLS  = "client-tls"  // enables client TLS: true or false
+	FlagClientCAs  = "client-cas"  // requests client certificates issued by [ClientCAs]: true or false
+	FlagIPFamily   = "ip-family"   // the IP family between members; see [AddressOf]
+	FlagTunnel     = "tunnel"      // the address of the operator's tunnel to the server
+	FlagTLSOnly    = "tls-only"    // accepts plaintext only on the loopback interface: true or false
+	FlagRequire    = "require"     // comma-separated authentication schemes, of which a client needs one
 	FlagSASL       = "sasl"        // how clients log in
 	FlagPrincipal  = "principal"   // the server's, with [SASLKerberos]
-	FlagArchive    = "archive"     // the agent answers the archiver at [ArchivePort]: true or false
+	FlagArchive    = "archive"     // enables [ArchivePort]: true or false
 )
 
 // Values of [FlagSASL].
@@ -98,7 +97,7 @@ const (
 	SASLKerberos = "kerberos"
 )
 
-// Variables that tell the agent which Pod it is in.
+// Environment variables that identify the Pod.
 const (
 	EnvPodName = "POD_NAME"
 	EnvPodUID  = "POD_UID"

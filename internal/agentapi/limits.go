@@ -66,8 +66,8 @@ func javaInteger(text string, fallback int64) int64 {
 	return n
 }
 
-// Lack tells why a server with these limits cannot load some data, and which setting to change. It
-// returns "" if the server can. recordBytes is the size of the largest transaction or znode.
+// Lack returns why a server with these limits cannot load some data and which setting to change, or "". recordBytes is
+// the size of the largest transaction or znode.
 func (l Limits) Lack(ttlNodes, recordBytes int64) string {
 	var lacks []string
 	if ttlNodes > 0 && !l.TTL {

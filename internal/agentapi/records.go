@@ -15,8 +15,7 @@ const (
 	FormationMigrationKey = "migration"
 )
 
-// FormationState is the state of the formation record. Whatever is not the word
-// "open" counts as closed, because that is the side on which nothing can be lost.
+// FormationState is the state of the formation record. Any value but "open" counts as closed, which cannot lose data.
 type FormationState string
 
 // States of the formation record.
@@ -25,10 +24,9 @@ const (
 	FormationClosed FormationState = "closed" // no blank disk ever votes again
 )
 
-// FormationBackup says that the first server is given the data of a backup, or goes on with
-// that of its own disk ([FormationSurvivorKey]), and that the data is not on all voters yet.
+// FormationBackup means that the first server starts from a backup or its own disk ([FormationSurvivorKey]), and that
+// some voters still lack the data.
 const FormationBackup = "backup"
 
-// MembershipKey is the key of the members record: the membership as the servers
-// committed it last, with its version.
+// MembershipKey is the key of the members record: the last committed membership, with its version.
 const MembershipKey = "membership"

@@ -11,8 +11,7 @@ import (
 	"unicode"
 )
 
-// CheckUser says why a server cannot be given a user of SASL, nil where it can. The name is the key
-// of a Secret. The error holds nothing of the password.
+// CheckUser validates a SASL user. The name is a key of a Secret. The error never contains the password.
 func CheckUser(name, password string) error {
 	switch {
 	case name == Superuser:
@@ -27,8 +26,8 @@ func CheckUser(name, password string) error {
 	return nil
 }
 
-// CredentialsHash tells one content of [SASLDir] from the next. Many may read it, so it is keyed with
-// the digest of the super user: nobody else can try passwords against it.
+// CredentialsHash identifies the content of [SASLDir]. It is widely readable, so it is keyed with the superuser's
+// digest to prevent password guessing.
 func CredentialsHash(digest string, files map[string][]byte) string {
 	sum := hmac.New(sha256.New, []byte(strings.TrimSpace(digest)))
 	for _, name := range slices.Sorted(maps.Keys(files)) {

@@ -22,7 +22,7 @@ type Archive struct {
 	Folder string
 }
 
-// uidLength keeps apart the ensembles that had one name.
+// uidLength is enough to distinguish ensembles with the same name.
 const uidLength = 8
 
 // Of returns the archive of an ensemble.
@@ -30,15 +30,15 @@ func Of(s *store.Store, e contract.Ensemble) Archive {
 	return Archive{s, path.Join(e.Namespace, e.Name, e.UID[:min(len(e.UID), uidLength)])}
 }
 
-// Refusal is an error that another try does not cure.
+// Refusal is a permanent error, which a retry does not fix.
 type Refusal struct{ Reason string }
 
-// Error tells the reason.
+// Error returns the reason.
 func (r *Refusal) Error() string { return r.Reason }
 
 func refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }
 
-// Damage is an object that is not what its name says.
+// Damage reports an object whose content does not match its name.
 type Damage struct {
 	Path string
 	key  string
@@ -54,10 +54,10 @@ func (a Archive) key(key string) string { return path.Join(a.Folder, key) }
 
 func (a Archive) path(key string) string { return a.Store.Path(a.key(key)) }
 
-// Path is where a person finds a base.
+// Path returns the location of a base, for users.
 func (a Archive) Path(b Base) string { return a.path(b.key()) }
 
-// Bases returns all of them, the oldest first.
+// Bases returns all base backups, oldest first.
 func (a Archive) Bases(ctx context.Context) ([]Base, error) {
 	var bases []Base
 	for entry, err := range a.Store.List(ctx, a.key(basesFolder), "") {
@@ -71,8 +71,7 @@ func (a Archive) Bases(ctx context.Context) ([]Base, error) {
 	return bases, nil
 }
 
-// Segments returns those that end after a zxid, in the order of their ends. The store is not asked
-// for earlier ones.
+// Segments returns the segments that end after a zxid, sorted by their ends. It does not list earlier ones.
 func (a Archive) Segments(ctx context.Context, after zkfiles.Zxid) iter.Seq2[Segment, error] {
 	return func(yield func(Segment, error) bool) {
 		for entry, err := range a.Store.List(ctx, a.key(segmentsFolder), above(after)) {
@@ -83,10 +82,10 @@ func (a Archive) Segments(ctx context.Context, after zkfiles.Zxid) iter.Seq2[Seg
 	}
 }
 
-// sum is what a name has of a hash.
+// sum returns the hash prefix that is part of an object's name.
 func sum(h hash.Hash) string { return fmt.Sprintf("%x", h.Sum(nil)[:8]) }
 
-// get copies an object. What it wrote is worth nothing after an error.
+// get copies an object. Discard the output after an error.
 func (a Archive) get(ctx context.Context, key, want string, to io.Writer) error {
 	h := sha256.New()
 	switch err := a.Store.Get(ctx, a.key(key), io.MultiWriter(h, to)); {
@@ -100,8 +99,7 @@ func (a Archive) get(ctx context.Context, key, want string, to io.Writer) error 
 	return nil
 }
 
-// put writes an object and reads it back. One that comes back wrong is taken away where the store
-// lets it be, unless it was there before.
+// put writes an object and reads it back. It tries to delete a corrupt one, unless that existed before.
 func (a Archive) put(ctx context.Context, key, sum string, content io.Reader, size int64) error {
 	written := a.Store.Put(ctx, a.key(key), content, size)
 	if written != nil && !errors.Is(written, store.ErrExists) {
@@ -109,12 +107,12 @@ func (a Archive) put(ctx context.Context, key, sum string, content io.Reader, si
 	}
 	err := a.get(ctx, key, sum, io.Discard)
 	if _, damaged := errors.AsType[*Damage](err); damaged && written == nil {
-		_ = a.Store.Delete(ctx, a.key(key)) // whoever reads it finds the damage as well
+		_ = a.Store.Delete(ctx, a.key(key)) // readers detect the corruption too
 	}
 	return err
 }
 
-// CheckBase reads a base back. The error is a [*Damage] where it is not what was written.
+// CheckBase reads a base back. It returns a [*Damage] if the base is corrupt.
 func (a Archive) CheckBase(ctx context.Context, b Base) error {
 	return a.get(ctx, b.key(), b.Sum, io.Discard)
 }

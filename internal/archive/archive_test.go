@@ -27,34 +27,34 @@ const e1, e2, e9 zkfiles.Zxid = 1 << 32, 2 << 32, 9 << 32
 
 var own = contract.Ensemble{Namespace: "ns", Name: "zk", UID: "11111111-aaaa"}
 
-// shelf is an archive in a folder.
-type shelf struct {
+// testArchive is an archive in a folder.
+type testArchive struct {
 	*testing.T
 	Archive
 	root string
-	// to is for whom it stores, and identities are what it reads with.
+	// to encrypts, and identities decrypt.
 	to         backupcrypto.Recipients
 	identities []age.Identity
 }
 
-func newShelf(t *testing.T) *shelf {
+func newTestArchive(t *testing.T) *testArchive {
 	t.Helper()
-	s := &shelf{T: t, root: t.TempDir()}
+	s := &testArchive{T: t, root: t.TempDir()}
 	opened, err := store.Open(t.Context(), contract.Store{Folder: s.root}, store.Mounts{})
 	s.must(err)
 	s.Archive = Of(opened, own)
 	return s
 }
 
-func (s *shelf) must(err error) {
+func (s *testArchive) must(err error) {
 	s.Helper()
 	if err != nil {
 		s.Fatal(err)
 	}
 }
 
-// base stores one, and returns its file.
-func (s *shelf) base(h archivetest.History, at zkfiles.Zxid, name string) string {
+// base stores a base and returns its file.
+func (s *testArchive) base(h archivetest.History, at zkfiles.Zxid, name string) string {
 	s.Helper()
 	draft, err := NewDraft(s.TempDir(), bytes.NewReader(h.Between(0, at).Backup(s.T)), s.to)
 	s.must(err)
@@ -64,8 +64,8 @@ func (s *shelf) base(h archivetest.History, at zkfiles.Zxid, name string) string
 	return filepath.Join(s.root, s.Path(draft.Base))
 }
 
-// segments stores those between neighbours of some zxids, and returns their files.
-func (s *shelf) segments(h archivetest.History, edges ...zkfiles.Zxid) (files []string) {
+// segments stores a segment between each pair of consecutive zxids, and returns the files.
+func (s *testArchive) segments(h archivetest.History, edges ...zkfiles.Zxid) (files []string) {
 	s.Helper()
 	for i, after := range edges[:len(edges)-1] {
 		batch, err := NewBatch(after, h.Between(after, edges[i+1]).Log(), s.to)
@@ -76,20 +76,20 @@ func (s *shelf) segments(h archivetest.History, edges ...zkfiles.Zxid) (files []
 	return files
 }
 
-func (s *shelf) assemble(target Target) (*State, error) {
+func (s *testArchive) assemble(target Target) (*State, error) {
 	return s.Assemble(s.Context(), Assembly{Target: target, Dir: s.TempDir(), Identities: s.identities, Log: slog.New(slog.DiscardHandler)})
 }
 
-// gives wants a target to be the state of a history.
-func (s *shelf) gives(target Target, want archivetest.History) {
+// expectState asserts that a target restores a history.
+func (s *testArchive) expectState(target Target, want archivetest.History) {
 	s.Helper()
 	if state, err := s.assemble(target); err != nil || state.Zxid != want.Last() || !want.Is(state.Cut) {
 		s.Errorf("%s is not the state of %s: %+v, %v", target, want.Last(), state, err)
 	}
 }
 
-// refuses wants a target to fail for good.
-func (s *shelf) refuses(target Target, says string) {
+// expectRefusal asserts that a target fails permanently.
+func (s *testArchive) expectRefusal(target Target, says string) {
 	s.Helper()
 	_, err := s.assemble(target)
 	_, refused := errors.AsType[*Refusal](err)
@@ -104,10 +104,10 @@ func moment(t time.Time) Target { return Target{To: backupfile.Point{Time: t}} }
 
 func twoEpochs() archivetest.History { return archivetest.History{}.Then(e1+1, 10).Then(e2+1, 10) }
 
-// Two archivers have cut the history at places of their own, and each has missed a part.
+// Two archivers split the history at different points, and each missed a part.
 func TestEveryStateIsRestoredByZxidAndByTime(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	s.base(h, e1+2, "first")
 	s.base(h, e2+3, "second")
 	s.segments(h, e1+1, e1+4, e1+5, e2+2)
@@ -115,97 +115,97 @@ func TestEveryStateIsRestoredByZxidAndByTime(t *testing.T) {
 	s.segments(h, e1+9, e2+5, e2+6, e2+10)
 	for i, txn := range h[1:] {
 		want := h[:i+2]
-		s.gives(zxid(txn.Zxid), want)
-		s.gives(moment(txn.Time), want)
-		s.gives(Target{Base: "first", To: backupfile.Point{Zxid: txn.Zxid}}, want)
+		s.expectState(zxid(txn.Zxid), want)
+		s.expectState(moment(txn.Time), want)
+		s.expectState(Target{Base: "first", To: backupfile.Point{Zxid: txn.Zxid}}, want)
 		if txn.Zxid != h.Last() {
-			s.gives(moment(txn.Time.Add(999*time.Millisecond)), want)
+			s.expectState(moment(txn.Time.Add(999*time.Millisecond)), want)
 		}
 	}
-	s.gives(Target{}, h)
-	s.gives(Target{Base: "first"}, h[:2])
+	s.expectState(Target{}, h)
+	s.expectState(Target{Base: "first"}, h[:2])
 	const has = "it has 0x100000002 (2026-11-26T14:00:01.001Z) to 0x20000000a (2026-11-26T14:00:19.001Z)"
-	s.refuses(zxid(e1+1), has)
-	s.refuses(zxid(e2+11), has)
-	s.refuses(moment(h[0].Time), has)
-	s.refuses(moment(h[19].Time.Add(time.Millisecond)), has)
-	s.refuses(zxid(e1+11), "no transaction 0x10000000b; the last before it is 0x10000000a")
-	s.refuses(Target{Base: "second", To: backupfile.Point{Zxid: e1 + 5}}, has)
-	s.refuses(Target{Base: "third"}, "has no base backup third")
+	s.expectRefusal(zxid(e1+1), has)
+	s.expectRefusal(zxid(e2+11), has)
+	s.expectRefusal(moment(h[0].Time), has)
+	s.expectRefusal(moment(h[19].Time.Add(time.Millisecond)), has)
+	s.expectRefusal(zxid(e1+11), "no transaction 0x10000000b; the last before it is 0x10000000a")
+	s.expectRefusal(Target{Base: "second", To: backupfile.Point{Zxid: e1 + 5}}, has)
+	s.expectRefusal(Target{Base: "third"}, "has no base backup third")
 }
 
-// The ensemble was put back to its fourth transaction, and went on from there.
-func TestAfterARestoreInPlaceEachTimeMeansItsOwnHistory(t *testing.T) {
+// The ensemble was restored to its fourth transaction, and continued from there.
+func TestTimeSelectsTheRightHistoryAfterAnInPlaceRestore(t *testing.T) {
 	t.Parallel()
-	s, before := newShelf(t), archivetest.History{}.Then(e1+1, 10)
+	s, before := newTestArchive(t), archivetest.History{}.Then(e1+1, 10)
 	after := before[:4].ThenAt(e9+1, 6, archivetest.Start.Add(time.Minute), "new")
 	s.base(before, e1+2, "before")
 	s.segments(before, e1+2, e1+10)
 	s.base(after, e9+2, "after")
-	s.gives(Target{}, after[:6])
+	s.expectState(Target{}, after[:6])
 	s.segments(after, e9+2, e9+6)
-	s.gives(Target{}, after)
-	s.gives(moment(before[7].Time), before[:8])
-	s.gives(moment(after[7].Time), after[:8])
-	s.refuses(moment(archivetest.Start.Add(30*time.Second)), "to 0x10000000a (2026-11-26T14:00:09.001Z), 0x900000002 (")
-	s.refuses(zxid(e9+1), "cannot be restored to 0x900000001")
+	s.expectState(Target{}, after)
+	s.expectState(moment(before[7].Time), before[:8])
+	s.expectState(moment(after[7].Time), after[:8])
+	s.expectRefusal(moment(archivetest.Start.Add(30*time.Second)), "to 0x10000000a (2026-11-26T14:00:09.001Z), 0x900000002 (")
+	s.expectRefusal(zxid(e9+1), "cannot be restored to 0x900000001")
 }
 
-func TestATimeThatFitsTwoPlacesIsRefused(t *testing.T) {
+func TestAmbiguousTimeIsRejected(t *testing.T) {
 	t.Parallel()
 	h := archivetest.History{}.Then(e1+1, 10).ThenAt(e2+1, 10, archivetest.Start.Add(2*time.Second), "data")
 	for _, edges := range [][]zkfiles.Zxid{{e1 + 1, e2 + 10}, {e1 + 1, e1 + 10, e2 + 2, e2 + 10}, {e1 + 1, e1 + 7, e1 + 8, e1 + 9, e1 + 10, e2 + 2, e2 + 10}} {
-		s := newShelf(t)
+		s := newTestArchive(t)
 		s.base(h, e1+1, "first")
 		s.segments(h, edges...)
-		s.refuses(moment(h[5].Time), "clocks differ")
-		s.gives(zxid(e2+1), h[:11])
+		s.expectRefusal(moment(h[5].Time), "clocks differ")
+		s.expectState(zxid(e2+1), h[:11])
 	}
 }
 
-func TestALyingStoreIsFoundOut(t *testing.T) {
+func TestStoreCorruptionIsDetected(t *testing.T) {
 	t.Parallel()
 	h := twoEpochs()
-	rewrite := func(change func([]byte) []byte) func(*shelf, string, string) {
-		return func(s *shelf, file, _ string) {
+	rewrite := func(change func([]byte) []byte) func(*testArchive, string, string) {
+		return func(s *testArchive, file, _ string) {
 			content, err := os.ReadFile(file)
 			s.must(errors.Join(err, os.WriteFile(file, change(content), 0o600)))
 		}
 	}
-	for name, lie := range map[string]func(s *shelf, file, other string){
+	for name, lie := range map[string]func(s *testArchive, file, other string){
 		"a wrong byte": rewrite(func(b []byte) []byte { b[len(b)/2]++; return b }),
 		"truncated":    rewrite(func(b []byte) []byte { return b[:len(b)-1] }),
 		"empty":        rewrite(func([]byte) []byte { return nil }),
-		"missing":      func(s *shelf, file, _ string) { s.must(os.Remove(file)) },
-		"swapped":      func(s *shelf, file, other string) { s.must(errors.Join(os.Remove(file), os.Link(other, file))) },
+		"missing":      func(s *testArchive, file, _ string) { s.must(os.Remove(file)) },
+		"swapped":      func(s *testArchive, file, other string) { s.must(errors.Join(os.Remove(file), os.Link(other, file))) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newShelf(t)
+			s := newTestArchive(t)
 			first, second := s.base(h, e1+2, "first"), s.base(h, e1+4, "second")
 			files := s.segments(h, e1+2, e1+6, e2+2, e2+10)
 			lie(s, second, first)
-			s.gives(Target{}, h) // by way of the first
-			s.refuses(Target{Base: "second"}, "second")
+			s.expectState(Target{}, h) // by way of the first
+			s.expectRefusal(Target{Base: "second"}, "second")
 			lie(s, files[1], files[2])
-			s.refuses(Target{}, "ns/zk/11111111")
-			s.refuses(zxid(e1+7), "ns/zk/11111111")
-			s.gives(zxid(e1+6), h[:6])
+			s.expectRefusal(Target{}, "ns/zk/11111111")
+			s.expectRefusal(zxid(e1+7), "ns/zk/11111111")
+			s.expectState(zxid(e1+6), h[:6])
 			s.segments(h, e1+5, e2+3)
-			s.gives(Target{}, h) // by way of another archiver's
+			s.expectState(Target{}, h) // by way of another archiver's
 		})
 	}
 }
 
-// A name that was given to other content, with that content's hash.
-func TestAnObjectHoldsWhatItsNameSays(t *testing.T) {
+// An object has the wrong content for its name, but a matching hash.
+func TestObjectContentMustMatchItsName(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	base, file := s.base(h, e1+2, "first"), s.segments(h, e1+2, e1+6)[0]
 	s.must(os.Rename(file, strings.Replace(file, hex(e1+6), hex(e1+7), 1)))
-	s.refuses(Target{}, "it ends with 0x100000006")
+	s.expectRefusal(Target{}, "it ends with 0x100000006")
 	s.must(os.Rename(base, strings.Replace(base, hex(e1+2), hex(e1+3), 1)))
-	s.refuses(Target{Base: "first"}, "it is the backup of 0x100000002")
+	s.expectRefusal(Target{Base: "first"}, "it is the backup of 0x100000002")
 }
 
 func TestSegmentsThatDifferAreRefused(t *testing.T) {
@@ -218,16 +218,16 @@ func TestSegmentsThatDifferAreRefused(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newShelf(t)
+			s := newTestArchive(t)
 			s.base(h, e1+2, "first")
 			s.segments(h, e1+2, e2+4)
 			s.segments(other, e1+5, e2+10)
-			s.refuses(Target{}, "is inconsistent")
+			s.expectRefusal(Target{}, "is inconsistent")
 		})
 	}
 }
 
-func TestWhatIsNotWholeIsNotStored(t *testing.T) {
+func TestIncompleteDataIsNotStored(t *testing.T) {
 	t.Parallel()
 	h := twoEpochs()
 	log, tar := h[2:].Log(), h.Backup(t)
@@ -251,9 +251,9 @@ func TestWhatIsNotWholeIsNotStored(t *testing.T) {
 	}
 }
 
-func TestABaseOfANewerLineIsRefused(t *testing.T) {
+func TestBaseFromANewerZooKeeperIsRejected(t *testing.T) {
 	t.Parallel()
-	s := newShelf(t)
+	s := newTestArchive(t)
 	s.base(twoEpochs(), e1+2, "first")
 	for version, fits := range map[string]bool{"3.8.6": false, "3.9.1": true, "3.10.0": true} {
 		if _, err := s.Assemble(t.Context(), Assembly{Dir: t.TempDir(), Version: version, Log: slog.New(slog.DiscardHandler)}); (err == nil) != fits {
@@ -262,9 +262,9 @@ func TestABaseOfANewerLineIsRefused(t *testing.T) {
 	}
 }
 
-func TestWhichArchiveIsMeant(t *testing.T) {
+func TestArchiveSelection(t *testing.T) {
 	t.Parallel()
-	s := newShelf(t)
+	s := newTestArchive(t)
 	add := func(uid string) {
 		other := *s
 		other.Archive = Of(s.Store, contract.Ensemble{Namespace: "ns", Name: "zk", UID: uid})
@@ -344,13 +344,13 @@ func TestWhichBasesExpire(t *testing.T) {
 	}
 }
 
-func TestWhatIsReadIsHeldForSomeHours(t *testing.T) {
+func TestReadersTemporarilyBlockRetention(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	for _, at := range []zkfiles.Zxid{e1 + 2, e1 + 4, e1 + 6, e1 + 8} {
 		s.base(h, at, "base")
 	}
-	s.gives(zxid(e1+4), h[:4])
+	s.expectState(zxid(e1+4), h[:4])
 	bases, err := s.Bases(t.Context())
 	s.must(err)
 	for _, c := range []struct{ hours, gone int }{{4, 1}, {7, 3}} {

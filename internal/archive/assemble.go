@@ -26,7 +26,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// State is a state of the archive whose files lie in a directory and were checked.
+// State is a restore point whose files have been downloaded and verified.
 type State struct {
 	Point
 	Base     Base
@@ -34,12 +34,12 @@ type State struct {
 	Cut      *zkfiles.Cut
 }
 
-// Assembly is how a state is put together.
+// Assembly has the options for assembling a state.
 type Assembly struct {
 	Target
 	// Dir is a directory that is emptied and gets the files.
 	Dir string
-	// Version is that of the servers that are to read them, "" for any.
+	// Version is the ZooKeeper version that will read the files, or "" for any.
 	Version string
 	// Identities are the private keys for the objects that are encrypted.
 	Identities []age.Identity
@@ -57,9 +57,8 @@ type TooLarge struct {
 // Unwrap returns the [*Refusal].
 func (t *TooLarge) Unwrap() error { return t.error }
 
-// Assemble fetches and checks a state. It goes round an object that is damaged, or that it cannot
-// decrypt, where others lead to the same state. The error is a [*Refusal] or a [*Damage] where another
-// try is of no use.
+// Assemble downloads and verifies a state. It skips corrupt or undecryptable objects if others lead to the same state.
+// A [*Refusal] or [*Damage] is a permanent error.
 func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
 	avoided := unreadable{}
 	var first error
@@ -76,7 +75,7 @@ func (a Archive) Assemble(ctx context.Context, how Assembly) (*State, error) {
 			return nil, &TooLarge{refuse("the backup has %d bytes, but this Job has resources for %d", stored, how.StoredLimit), stored}
 		}
 		if err := a.hold(ctx, p.base, time.Now().Add(contract.Allowance(stored))); err != nil {
-			how.Log.Info("Reading without protecting the backup from retention", "why", err) // as with the right to read alone
+			how.Log.Info("Reading without protecting the backup from retention", "why", err) // for example, with read-only permissions
 		}
 		how.Log.Info("Fetching", "from", a.Folder, "base", p.base.Name, "bytes", stored, "segments", len(p.segments))
 		state, err := a.fetch(ctx, p, how)
@@ -141,7 +140,7 @@ func fits(wrote, reads string) error {
 	return nil
 }
 
-// fetchBase unpacks a base while it arrives. Nothing looks into the files before its hash is known.
+// fetchBase unpacks a base during the download. The files are not parsed until its hash is verified.
 func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m backupfile.Manifest, err error) {
 	unpack := newSink(func(r io.Reader) error {
 		content, err := a.decrypt(base.key(), base.Recipients, r, how.Identities)
@@ -164,7 +163,7 @@ func (a Archive) fetchBase(ctx context.Context, base Base, how Assembly) (m back
 	return m, err
 }
 
-// fetchers is how many segments are on their way at once. They are small and many.
+// fetchers is the number of concurrent downloads, because segments are small and numerous.
 const fetchers = 8
 
 // join reads segments in their order.
@@ -197,10 +196,10 @@ func (a Archive) join(ctx context.Context, segments []Segment, j *joiner, identi
 	return nil
 }
 
-// wrongSegment is why a segment is not what its name says.
+// wrongSegment is why a segment's content does not match its name.
 type wrongSegment struct{ error }
 
-// bounded takes no more than a segment can have.
+// bounded rejects more than the maximum size of a segment.
 type bounded struct{ buffer *bytes.Buffer }
 
 func (b *bounded) Write(p []byte) (int, error) {
@@ -210,7 +209,7 @@ func (b *bounded) Write(p []byte) (int, error) {
 	return b.buffer.Write(p)
 }
 
-// joiner makes one log of segments, which come in the order of their beginnings.
+// joiner merges segments, sorted by their first zxid, into one log.
 type joiner struct {
 	dir  string
 	to   backupfile.Point
@@ -241,7 +240,7 @@ func (j *joiner) add(s Segment, content io.Reader) error {
 		j.recent = j.recent[1:]
 	}
 	again, last := j.recent, Point{Zxid: s.After}
-	var own error // what is not the segment's fault
+	var own error // an error that the segment did not cause
 	err = readSegment(log, s.After, func(txn *zkfiles.Txn) error {
 		seen := fingerprint{txn.Zxid, maphash.Bytes(j.seed, txn.Bytes)}
 		switch {

@@ -10,8 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// Chains is what segments cover: one entry for each stretch without a hole, in ascending order. It
-// stays small however many segments there are.
+// Chains lists the gapless ranges that segments cover, ascending. Its size does not depend on the number of segments.
 type Chains []Chain
 
 // Chain is all transactions after one, up to a point.
@@ -20,7 +19,7 @@ type Chain struct {
 	End   Point
 }
 
-// With returns the chains and one more stretch.
+// With returns the chains with a range added.
 func (c Chains) With(after zkfiles.Zxid, end Point) Chains {
 	first := len(c)
 	for first > 0 && c[first-1].End.Zxid >= after {
@@ -53,7 +52,7 @@ func (c Chains) Splice(at Point, later Chains) (spliced Chains) {
 	return spliced
 }
 
-// Reach returns the last state that the chains lead to from one.
+// Reach returns the last state that is reachable from a point.
 func (c Chains) Reach(from Point) Point {
 	for _, chain := range c {
 		if chain.After <= from.Zxid && from.Zxid < chain.End.Zxid {
@@ -88,7 +87,7 @@ func (a Archive) ChainsExcept(ctx context.Context, after zkfiles.Zxid, except ma
 	return chains, nil
 }
 
-// Range is states of which each can be restored.
+// Range is an interval in which every state can be restored.
 type Range struct{ From, To Point }
 
 // String is for people.
@@ -110,13 +109,13 @@ func (c Chains) Ranges(bases []Base) []Range {
 	return ranges
 }
 
-// toldRanges is how many fit into a message.
-const toldRanges = 6
+// maxReportedRanges is the number of ranges that fit into a message.
+const maxReportedRanges = 6
 
-// tell names the ranges that are nearest to a place among them.
-func tell(ranges []Range, near int) string {
-	first := max(0, min(near-toldRanges/2, len(ranges)-toldRanges))
-	shown := ranges[first:min(len(ranges), first+toldRanges)]
+// formatRanges formats the ranges nearest to an index.
+func formatRanges(ranges []Range, near int) string {
+	first := max(0, min(near-maxReportedRanges/2, len(ranges)-maxReportedRanges))
+	shown := ranges[first:min(len(ranges), first+maxReportedRanges)]
 	texts := make([]string, len(shown), len(shown)+1)
 	for i, r := range shown {
 		texts[i] = r.String()

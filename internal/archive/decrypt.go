@@ -7,11 +7,10 @@ import (
 	"filippo.io/age"
 )
 
-// IdentityHelp tells where a Job gets its private keys.
+// IdentityHelp explains how a Job gets its private keys.
 const IdentityHelp = "the key identity of the Secret that archive.identitySecret names, or else spec.backup.encryption.identitySecret"
 
-// locked is a sound object that none of the identities decrypts. Neither do they decrypt any
-// other of the same recipients.
+// locked reports an intact object that no identity decrypts. That applies to all objects with the same recipients.
 type locked struct {
 	error
 	recipients string
@@ -20,8 +19,7 @@ type locked struct {
 // Unwrap returns the [*Refusal].
 func (l locked) Unwrap() error { return l.error }
 
-// decrypt returns what an object holds, which is compressed. The fix comes before the path, since
-// a message is cut off.
+// decrypt returns an object's compressed content. Its error has the fix before the path, because messages are truncated.
 func (a Archive) decrypt(key, recipients string, object io.Reader, identities []age.Identity) (io.Reader, error) {
 	if recipients == "" {
 		return object, nil
@@ -42,11 +40,10 @@ func (a Archive) decrypt(key, recipients string, object io.Reader, identities []
 	return content, nil
 }
 
-// unreadable is what an assembly goes round: the keys of damaged objects, and the recipients of
-// locked ones.
+// unreadable lists what an assembly skips: the keys of corrupt objects, and the recipients of undecryptable ones.
 type unreadable map[string]bool
 
-// note adds what an error is about, and reports whether it is about an object.
+// note adds the object that caused an error, and reports whether there is one.
 func (u unreadable) note(err error) bool {
 	if damage, is := errors.AsType[*Damage](err); is {
 		u[damage.key] = true

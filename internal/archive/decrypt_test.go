@@ -17,8 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 )
 
-// newKey has all that follows encrypted to a new key, which it returns.
-func (s *shelf) newKey() age.Identity {
+// newKey returns a new key, to which all later objects are encrypted.
+func (s *testArchive) newKey() age.Identity {
 	s.Helper()
 	private, public := archivetest.NewKey(s.T)
 	var err error
@@ -27,9 +27,9 @@ func (s *shelf) newKey() age.Identity {
 	return private
 }
 
-func TestAnEncryptedBaseIsAFileOfAge(t *testing.T) {
+func TestEncryptedBaseUsesTheAgeFormat(t *testing.T) {
 	t.Parallel()
-	s := newShelf(t)
+	s := newTestArchive(t)
 	key := s.newKey()
 	file := s.base(twoEpochs(), e1+2, strings.Repeat("x", contract.NameLimit))
 	content, err := os.ReadFile(file)
@@ -44,10 +44,10 @@ func TestAnEncryptedBaseIsAFileOfAge(t *testing.T) {
 	}
 }
 
-// The archive began in clear, and has had two keys since.
-func TestAMixedChainIsRestoredAsFarAsTheIdentitiesReach(t *testing.T) {
+// The archive was unencrypted at first, and has had two keys since.
+func TestChainWithSeveralKeysIsRestoredAsFarAsItDecrypts(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	s.base(h, e1+2, "clear")
 	s.segments(h, e1+2, e1+4)
 	old := s.newKey()
@@ -57,27 +57,27 @@ func TestAMixedChainIsRestoredAsFarAsTheIdentitiesReach(t *testing.T) {
 	s.segments(h, e1+10, e2+4, e2+10)
 	s.base(h, e2+2, "current")
 
-	s.gives(zxid(e1+4), h[:4])
-	s.refuses(zxid(e1+5), "no identity was found: put a private key of the recipients "+oldOnes)
-	s.refuses(Target{}, "spec.backup.encryption.identitySecret")
+	s.expectState(zxid(e1+4), h[:4])
+	s.expectRefusal(zxid(e1+5), "no identity was found: put a private key of the recipients "+oldOnes)
+	s.expectRefusal(Target{}, "spec.backup.encryption.identitySecret")
 	s.identities = []age.Identity{old}
-	s.gives(zxid(e1+10), h[:10])
+	s.expectState(zxid(e1+10), h[:10])
 	for _, target := range []Target{{}, {Base: "current"}, zxid(e2 + 1), moment(h[15].Time)} {
-		s.refuses(target, "does not decrypt the archive: put a private key of the recipients "+s.to.Fingerprint())
+		s.expectRefusal(target, "does not decrypt the archive: put a private key of the recipients "+s.to.Fingerprint())
 	}
 	s.identities = []age.Identity{current}
-	s.gives(Target{}, h)
-	s.refuses(zxid(e2+1), "the recipients "+oldOnes)
+	s.expectState(Target{}, h)
+	s.expectRefusal(zxid(e2+1), "the recipients "+oldOnes)
 	s.identities = []age.Identity{old, current}
 	for i, txn := range h[1:] {
-		s.gives(Target{Base: "clear", To: backupfile.Point{Zxid: txn.Zxid}}, h[:i+2])
+		s.expectState(Target{Base: "clear", To: backupfile.Point{Zxid: txn.Zxid}}, h[:i+2])
 	}
 }
 
 // An ensemble that is idle while its recipients change has several bases of one zxid.
-func TestAnyOneKeyOfEqualObjectsRestores(t *testing.T) {
+func TestDuplicateObjectsNeedOnlyOneKey(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	var keys []age.Identity
 	for range 3 {
 		keys = append(keys, s.newKey())
@@ -86,22 +86,22 @@ func TestAnyOneKeyOfEqualObjectsRestores(t *testing.T) {
 	}
 	for _, key := range keys {
 		s.identities = []age.Identity{key}
-		s.gives(Target{}, h)
+		s.expectState(Target{}, h)
 	}
 }
 
 func TestEncryptionHidesNoFault(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	s.identities = []age.Identity{s.newKey()}
 	base := s.base(h, e1+2, "first")
 	s.segments(h, e1+2, e2+4)
 	s.segments(h[:6].ThenAt(e1+7, 4, h[6].Time, "other").Then(e2+1, 10), e1+5, e2+10)
-	s.refuses(Target{}, "is inconsistent")
+	s.expectRefusal(Target{}, "is inconsistent")
 
 	content, err := os.ReadFile(base)
 	s.must(errors.Join(err, os.WriteFile(base, bytes.Replace(content, []byte("X25519"), []byte("X25518"), 1), 0o600)))
-	s.refuses(Target{Base: "first"}, "is corrupt") // and is not taken for one of another key
+	s.expectRefusal(Target{Base: "first"}, "is corrupt") // and is not mistaken for a wrong key
 }
 
 func TestBasesOfOneZxidAndTwoKeysExpireTogether(t *testing.T) {

@@ -13,8 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
 )
 
-// Candidates returns the archives that NAMESPACE/NAME or NAMESPACE/NAME/UID may mean, and for ""
-// that of the own ensemble.
+// Candidates returns the archives that match NAMESPACE/NAME or NAMESPACE/NAME/UID, or this ensemble's for "".
 func Candidates(ctx context.Context, s *store.Store, own contract.Ensemble, from string) ([]Archive, error) {
 	if from == "" {
 		return []Archive{Of(s, own)}, nil

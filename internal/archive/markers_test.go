@@ -12,7 +12,7 @@ import (
 
 func TestBasesMarkedAsCorrupt(t *testing.T) {
 	t.Parallel()
-	s, h := newShelf(t), twoEpochs()
+	s, h := newTestArchive(t), twoEpochs()
 	s.base(h, e1+2, "first")
 	second := s.base(h, e2+3, "second")
 	s.segments(h, e1+2, e2+10)
@@ -20,7 +20,7 @@ func TestBasesMarkedAsCorrupt(t *testing.T) {
 	s.must(err)
 
 	s.must(s.MarkCorrupt(t.Context(), bases[0].Object()))
-	s.refuses(zxid(e1+1), "it has 0x200000003 ")
+	s.expectRefusal(zxid(e1+1), "it has 0x200000003 ")
 	s.must(s.UnmarkCorrupt(t.Context(), bases[0].Object()))
 
 	// A socket is listed, but not even root can read it.
@@ -31,8 +31,8 @@ func TestBasesMarkedAsCorrupt(t *testing.T) {
 		t.Fatalf("got %v, want a failed read", err)
 	}
 	s.must(s.MarkCorrupt(t.Context(), bases[1].Object()))
-	s.gives(Target{}, h)
+	s.expectState(Target{}, h)
 
 	s.must(s.MarkCorrupt(t.Context(), bases[0].Object()))
-	s.refuses(zxid(e1+1), "it has no intact base backup")
+	s.expectRefusal(zxid(e1+1), "it has no intact base backup")
 }

@@ -1,10 +1,9 @@
-// Package archive is what a store holds of one ensemble: bases, which are backups, and segments,
-// which are the committed transactions after them.
+// Package archive reads and writes an ensemble's objects in a store: bases, which are full backups, and segments, which
+// hold the committed transactions after them.
 //
-// A name says all that is needed to choose an object, and ends its numbers with a hash of the
-// content. So a list needs no reads, an object that is not what was written is found out, and two
-// writers of one key write the same bytes. The hash is of the bytes as they are stored, so all of
-// that needs no private key where they are encrypted.
+// An object's name has all metadata for selecting it, and a hash of its content. So listing needs no reads, corruption
+// is detected, and two writers of one key write the same bytes. The hash covers the stored bytes, so none of this needs
+// a private key.
 //
 // A segment extends a chain that ends at e if it begins at or before e and ends after it. Segments
 // may overlap, and must be equal where they do. Zxids ascend through restores, so a chain just ends
@@ -43,7 +42,7 @@ func (p Point) String() string {
 	return fmt.Sprintf("%s (%s)", p.Zxid, p.Time.UTC().Format("2006-01-02T15:04:05.000Z"))
 }
 
-// stem is what a name begins with, so that names sort by zxid.
+// stem is the prefix of a name, which makes names sort by zxid.
 func (p Point) stem() string { return hex(p.Zxid) + "-" + p.Time.UTC().Format(timeLayout) }
 
 const timeLayout = "20060102T150405.000Z"
@@ -53,14 +52,14 @@ func hex(z zkfiles.Zxid) string { return fmt.Sprintf("%016x", uint64(z)) }
 // above sorts after all names of a zxid, and before those of the next.
 func above(z zkfiles.Zxid) string { return hex(z) + "z" }
 
-// Base is a backup of the state after a transaction. Its time is that of the transaction, or the
-// whole second in which it was taken where it has no log.
+// Base is a backup of the state after a transaction. Its time is that of the transaction, or the whole second in which
+// it was taken if it has no log.
 type Base struct {
 	Point
 	Name  string
 	Sum   string
 	Bytes int64
-	// Recipients is the fingerprint of those to whom it is encrypted, "" where it is not.
+	// Recipients is the fingerprint of the encryption recipients, or "" if it is unencrypted.
 	Recipients string
 	// Request distinguishes on-demand backups of one name. It is "" for all other bases.
 	Request string
@@ -98,7 +97,7 @@ type Segment struct {
 	Sum   string
 	// Bytes is the size of the stored object.
 	Bytes int64
-	// Recipients is as that of a [Base].
+	// Recipients is as in [Base].
 	Recipients string
 }
 
@@ -119,7 +118,7 @@ var (
 	baseName   = regexp.MustCompile(`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`)
 )
 
-// IsName reports whether a base can have a name.
+// IsName reports whether a name is valid for a base.
 func IsName(name string) bool {
 	return len(name) <= contract.NameLimit && baseName.MatchString(name) && !strings.Contains(name, "..")
 }

@@ -12,7 +12,7 @@ import (
 
 // Target is a state to restore. The zero value is the latest.
 type Target struct {
-	// Base is the name of the one to begin with. Without To the state is that of the base.
+	// Base is the name of the base to start from. Without To, only the base is restored.
 	Base string
 	To   backupfile.Point
 }
@@ -39,8 +39,8 @@ func isAfter(p Point, to backupfile.Point) bool {
 	return to.Zxid != 0 && p.Zxid > to.Zxid || !to.Time.IsZero() && p.Time.After(to.Time)
 }
 
-// reaches reports whether a chain that ends at a point holds a target. At the very time of the
-// target more transactions may follow, so a chain is read until it is after it.
+// reaches reports whether a chain that ends at a point contains a target. Several transactions can have the target's
+// time, so the chain must end after it.
 func reaches(p Point, to backupfile.Point) bool {
 	return to.Zxid != 0 && p.Zxid >= to.Zxid || !to.Time.IsZero() && !p.Time.Before(to.Time)
 }
@@ -48,7 +48,7 @@ func reaches(p Point, to backupfile.Point) bool {
 // plan is the objects that lead to a state.
 type plan struct {
 	base Base
-	// segments are in the order of their beginnings, with those that only overlap others.
+	// segments are sorted by their first zxid, and include redundant ones.
 	segments []Segment
 	to       backupfile.Point
 }
@@ -62,7 +62,7 @@ func (p *plan) storedBytes() int64 {
 	return bytes
 }
 
-// plan chooses the objects for a target, but for those that are known to be unreadable.
+// plan chooses the objects for a target, except for those that are known to be unreadable.
 func (a Archive) plan(ctx context.Context, target Target, avoided unreadable) (*plan, error) {
 	bases, err := a.Bases(ctx)
 	if err != nil {
@@ -91,8 +91,8 @@ func (a Archive) plan(ctx context.Context, target Target, avoided unreadable) (*
 	return nil, a.outside(ctx, target, p, bases)
 }
 
-// latest returns the last transaction that the archive names, whether a chain leads there or not:
-// a restore must not end early in silence because an object is missing.
+// latest returns the last transaction in any object's name, even if no chain reaches it. A missing object must not
+// silently shorten a restore.
 func (a Archive) latest(ctx context.Context, newest Base) (backupfile.Point, error) {
 	last := newest.Zxid
 	for segment, err := range a.Segments(ctx, last) {
@@ -104,8 +104,7 @@ func (a Archive) latest(ctx context.Context, newest Base) (backupfile.Point, err
 	return backupfile.Point{Zxid: last}, nil
 }
 
-// lookAhead is how many segments after the target are looked at, for those of a second archiver
-// that begin before it.
+// lookAhead is how many segments after the target are examined, to find a second archiver's that begin before it.
 const lookAhead = 200
 
 // follow adds the segments after the base to a plan, and reports whether they lead to its end.
@@ -133,8 +132,8 @@ func (a Archive) follow(ctx context.Context, p *plan, avoided unreadable) (bool,
 	return reaches(end, p.to), nil
 }
 
-// segmentsUntil lists the segments after the base of a plan, up to some behind its end. For a time
-// all later names are read too: after a leader whose clock was ahead, the time comes once more.
+// segmentsUntil lists the segments from a plan's base to shortly after its end. For a time target it lists all later
+// ones too, because a time recurs after a leader whose clock was ahead.
 func (a Archive) segmentsUntil(ctx context.Context, p *plan) (listed []Segment, err error) {
 	var late Point // the first that is after the end
 	beyond := 0
@@ -160,7 +159,7 @@ func clocksDiffer(later, earlier Point) error {
 	return refuse("the leaders' clocks differ: %s follows %s; specify the last transaction to keep by its zxid", earlier, later)
 }
 
-// outside tells that the archive lacks a state, and which it has.
+// outside returns the error for a state that the archive lacks, with the ranges that it has.
 func (a Archive) outside(ctx context.Context, target Target, p *plan, bases []Base) error {
 	ranges, err := a.Restorable(ctx, bases)
 	if err != nil {
@@ -174,5 +173,5 @@ func (a Archive) outside(ctx context.Context, target Target, p *plan, bases []Ba
 	if near < 0 {
 		near = len(ranges)
 	}
-	return refuse("the archive %s cannot be restored to %s; it has %s", a.Folder, what, tell(ranges, near))
+	return refuse("the archive %s cannot be restored to %s; it has %s", a.Folder, what, formatRanges(ranges, near))
 }

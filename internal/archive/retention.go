@@ -10,9 +10,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// Expired counts the oldest bases that a retention lets go. A base stays until the one after it is
-// old enough, for it is needed for the states in between. Age is counted from the newest base at
-// most, so neither a wrong clock of the archiver nor an ensemble that is down empties the archive.
+// Expired counts the oldest bases that retention may delete. A base is kept until the next one is old enough, because
+// the states in between need it. Age is measured up to the newest base at most, so neither a wrong clock nor a stopped
+// ensemble empties the archive.
 func Expired(bases []Base, r contract.Retention, now time.Time) int {
 	if len(bases) == 0 {
 		return 0
@@ -30,8 +30,8 @@ func Expired(bases []Base, r contract.Retention, now time.Time) int {
 	return firstKept(bases, expired)
 }
 
-// firstKept goes back from a base that stays to the first of its zxid that has other recipients:
-// nothing tells which of their keys is still there.
+// firstKept extends the kept bases to those with the same zxid and other recipients, because it is unknown which key
+// still exists.
 func firstKept(bases []Base, stays int) int {
 	kept := bases[stays]
 	if i := slices.IndexFunc(bases[:stays], func(b Base) bool { return b.Zxid == kept.Zxid && b.Recipients != kept.Recipients }); i >= 0 {
@@ -40,16 +40,16 @@ func firstKept(bases []Base, stays int) int {
 	return stays
 }
 
-// holdFor is time enough from the check of a state to the end of its restore.
+// holdFor covers the time from the check of a state to the end of its restore.
 const holdFor = 6 * time.Hour
 
-// hold asks retention to keep a base and all after it for some hours.
+// hold protects a base and all later objects from retention for some hours.
 func (a Archive) hold(ctx context.Context, b Base, now time.Time) error {
 	until := Point{b.Zxid, now.Add(holdFor).Truncate(time.Hour)}
 	return a.mark(ctx, holdsFolder+"/"+until.stem())
 }
 
-// held returns the oldest zxid that a reader holds, and removes the holds that are over.
+// held returns the oldest zxid that a reader holds, and removes expired holds.
 func (a Archive) held(ctx context.Context, now time.Time) (oldest zkfiles.Zxid, found bool, err error) {
 	for entry, err := range a.Store.List(ctx, a.key(holdsFolder), "") {
 		if err != nil {
@@ -71,8 +71,7 @@ func (a Archive) held(ctx context.Context, now time.Time) (oldest zkfiles.Zxid, 
 	return 0, false, nil
 }
 
-// DeleteBases deletes bases, the oldest first, until one that a reader holds. It counts those that
-// are gone.
+// DeleteBases deletes bases, oldest first, up to one that a reader holds. It returns how many it deleted.
 func (a Archive) DeleteBases(ctx context.Context, bases []Base, now time.Time) (int, error) {
 	held, isHeld, err := a.held(ctx, now)
 	if err != nil {

@@ -48,14 +48,14 @@ func NewBatch(after zkfiles.Zxid, log []byte, to backupcrypto.Recipients) (*Batc
 		return nil, err
 	}
 	zip, _ := gzip.NewWriterLevel(encrypted, gzip.BestSpeed) // the level is valid
-	zip.ModTime = time.Now()                                 // so another try has another key, where the first left a damaged object
+	zip.ModTime = time.Now()                                 // so a retry uses another key if the first attempt left a corrupt object
 	_, err = zip.Write(log)
 	err = errors.Join(err, zip.Close(), encrypted.Close())
 	b.Content, b.Bytes, b.Sum = content.Bytes(), int64(content.Len()), sum(h)
 	return b, err
 }
 
-// readSegment reads a log that is whole, and has transactions without a hole after a zxid.
+// readSegment reads a log that must be complete and continue from a zxid without a gap.
 func readSegment(r io.Reader, after zkfiles.Zxid, visit func(*zkfiles.Txn) error) error {
 	log, err := zkfiles.NewLogReader(r, "segment")
 	if err != nil {
@@ -85,8 +85,7 @@ func (a Archive) AddSegment(ctx context.Context, b *Batch) error {
 	return a.put(ctx, b.key(), b.Sum, bytes.NewReader(b.Content), int64(len(b.Content)))
 }
 
-// Draft is a base that is still to be named and stored. It lies in a file without a name, so a
-// program that is killed leaves nothing behind.
+// Draft is a base that is not named or stored yet. It is in an unlinked file, so a killed process leaves nothing behind.
 type Draft struct {
 	Base
 	// RawBytes is the uncompressed size.
@@ -164,7 +163,7 @@ func checkBackup(tar io.Reader) (Point, error) {
 	return last, nil
 }
 
-// sink hands what is written to it to a reader.
+// sink pipes its input to a reader function.
 type sink struct {
 	*io.PipeWriter
 	done chan error

@@ -1,6 +1,5 @@
-// Package backupfile is the file in which the tree of an ensemble is kept: a tar archive with
-// the snapshot and the logs that lead to one transaction, below version-2, and a manifest.
-// A ZooKeeper server starts from what it is unpacked to.
+// Package backupfile reads and writes backups: tar archives with a manifest and, in version-2, the snapshot and logs up
+// to one transaction. A ZooKeeper server can start from the unpacked files.
 package backupfile
 
 import (
@@ -21,21 +20,21 @@ import (
 
 // Manifest is the first file of a backup.
 type Manifest struct {
-	// Format is that of the archive, which is read only if it is known.
+	// Format is the archive's format version. Unknown versions are rejected.
 	Format int `json:"format"`
 	// Zxid is the last transaction that the backup holds.
 	Zxid zkfiles.Zxid `json:"zxid"`
-	// Time is when it was the last one, by the clock of the member.
+	// Time is when that was the latest transaction, by the member's clock.
 	Time time.Time `json:"time"`
 	// Member is the host name of the member whose files these are.
 	Member string `json:"member"`
-	// Version is the ZooKeeper version of its server, "" where that gave no answer.
+	// Version is the server's ZooKeeper version, or "" if it did not respond.
 	Version string `json:"version,omitempty"`
-	// Uncommitted says that no quorum vouched for the last transactions.
+	// Uncommitted means that the last transactions may not have reached a quorum.
 	Uncommitted bool `json:"uncommitted,omitempty"`
-	// Damage is what kept later transactions from being read, "" where there were none.
+	// Damage describes the corruption that hides later transactions, or is "".
 	Damage string `json:"damage,omitempty"`
-	// Files are the names of the others below version-2.
+	// Files lists the files in version-2.
 	Files []string `json:"files"`
 }
 
@@ -43,13 +42,12 @@ const (
 	format       = 1
 	manifestName = "backup.json"
 	folder       = "version-2/"
-	// manifestLimit is more than a manifest with all files of a server has.
+	// manifestLimit exceeds the size of a manifest that lists all files of a server.
 	manifestLimit = 1 << 20
 )
 
-// Write writes the files of a cut as a backup. Format, Zxid and Files of the manifest
-// follow from the cut. Output that was written before an error is no backup, and is not
-// read as one.
+// Write writes a cut as a backup, and sets the manifest's Format, Zxid and Files. Readers reject the partial output
+// after an error.
 func Write(w io.Writer, m Manifest, cut *zkfiles.Cut) error {
 	m.Format, m.Zxid, m.Files = format, cut.At, nil
 	sizes := map[string]int64{}
@@ -85,7 +83,7 @@ type entry struct{ *tar.Writer }
 // Close ends the file, which fails unless all of it was written.
 func (e entry) Close() error { return e.Flush() }
 
-// Peek returns the manifest of a backup, which is still to be read.
+// Peek returns the manifest without consuming the backup.
 func Peek(r *bufio.Reader) (Manifest, error) {
 	begin, err := r.Peek(r.Size())
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -94,8 +92,7 @@ func Peek(r *bufio.Reader) (Manifest, error) {
 	return readManifest(tar.NewReader(bytes.NewReader(begin)))
 }
 
-// Read reads a backup to its end. The files are not looked into; their names are those of
-// logs and snapshots.
+// Read reads a whole backup. It checks that the files are named like logs and snapshots, but does not parse them.
 func Read(r io.Reader, create func(name string) (io.WriteCloser, error)) (Manifest, error) {
 	archive := tar.NewReader(r)
 	m, err := readManifest(archive)
@@ -129,7 +126,7 @@ func Read(r io.Reader, create func(name string) (io.WriteCloser, error)) (Manife
 	if len(missing) > 0 {
 		return m, damaged(fmt.Errorf("%s is missing: %w", missing[0], io.ErrUnexpectedEOF))
 	}
-	_, err = io.Copy(io.Discard, r) // what a compression has behind the archive, such as its checksum
+	_, err = io.Copy(io.Discard, r) // the compression trailer, such as its checksum
 	return m, damaged(err)
 }
 
@@ -148,7 +145,7 @@ func readManifest(archive *tar.Reader) (Manifest, error) {
 	return m, nil
 }
 
-// damaged tells that a backup ends too early, where that is so.
+// damaged explains an error that results from a truncated backup.
 func damaged(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("the backup is incomplete or corrupt: %w", err)
@@ -156,8 +153,7 @@ func damaged(err error) error {
 	return err
 }
 
-// Point is a state among those that a backup holds: a transaction, or the last one until a
-// time. The zero value is the last of all.
+// Point selects a state in a backup by zxid or time. The zero value is the latest.
 type Point struct {
 	Zxid zkfiles.Zxid
 	Time time.Time
@@ -179,7 +175,7 @@ func ParsePoint(text string) (Point, error) {
 	return Point{Time: at}, nil
 }
 
-// In returns the transaction that a point is in a backup with the given logs.
+// In resolves the point to a zxid in a backup with the given logs.
 func (p Point) In(m Manifest, logs fs.FS) (zkfiles.Zxid, error) {
 	switch {
 	case p.Zxid > m.Zxid:

@@ -84,8 +84,8 @@ func TestABackupIsReadAsItWasWritten(t *testing.T) {
 	}
 }
 
-// A backup that was cut off anywhere is never taken for a whole one.
-func TestAPartOfABackupIsNone(t *testing.T) {
+// A backup that is truncated at any offset is rejected.
+func TestTruncatedBackupIsRejected(t *testing.T) {
 	t.Parallel()
 	archive := saved(t)
 	_, files, err := read(archive)
@@ -93,7 +93,7 @@ func TestAPartOfABackupIsNone(t *testing.T) {
 		t.Fatal(err)
 	}
 	padding := -len(files["log.200000001"]) & 511
-	end := len(archive) - 1024 - padding // an archive ends with two empty blocks, and can do without
+	end := len(archive) - 1024 - padding // the two empty blocks at the end of a tar archive are optional
 	for length := range end {
 		if _, _, err := read(archive[:length]); err == nil {
 			t.Fatalf("%d of %d bytes are a backup", length, len(archive))
@@ -104,7 +104,7 @@ func TestAPartOfABackupIsNone(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoBackupIsRefused(t *testing.T) {
+func TestInvalidBackupIsRejected(t *testing.T) {
 	t.Parallel()
 	archive := saved(t)
 	for name, c := range map[string]struct {
@@ -129,7 +129,7 @@ func TestWhatIsNoBackupIsRefused(t *testing.T) {
 	}
 }
 
-// checksums makes those of the headers right.
+// checksums recomputes the checksums of the tar headers.
 func checksums(archive []byte) []byte {
 	for at := 0; at+512 <= len(archive); at += 512 {
 		block := archive[at : at+512]

@@ -15,7 +15,7 @@ import (
 
 // Difference is a path at which two trees differ.
 type Difference struct {
-	// Is and Wanted are the two nodes, nil where a tree has none.
+	// Is and Wanted are the actual and the desired znode, or nil if absent.
 	Is, Wanted *zkfiles.Znode
 }
 
@@ -29,8 +29,8 @@ const (
 	Kind = "kind" // persistent, ephemeral, container or TTL; no write changes it
 )
 
-// Fields are those in which the nodes differ, none unless both trees have one. No data is the same
-// as empty data, which few clients tell apart.
+// Fields returns the fields that differ, if both znodes exist. Null data equals empty data, because few clients
+// distinguish them.
 func (d Difference) Fields() (fields []string) {
 	if d.Is == nil || d.Wanted == nil {
 		return nil
@@ -47,8 +47,7 @@ func (d Difference) Fields() (fields []string) {
 	return fields
 }
 
-// Diff compares two trees, both in the order of their paths. An ephemeral node is no difference
-// unless another one is wanted in its place.
+// Diff compares two trees that are sorted by path. It ignores an ephemeral znode unless the desired tree has its path.
 func Diff(is, wanted []zkfiles.Znode) (differences []Difference) {
 	for len(is) > 0 || len(wanted) > 0 {
 		var d Difference
@@ -65,17 +64,16 @@ func Diff(is, wanted []zkfiles.Znode) (differences []Difference) {
 	return differences
 }
 
-// Options say what an import may do beside creating the nodes that are missing.
+// Options selects what an import may do besides creating missing znodes.
 type Options struct {
 	Overwrite bool // set data and ACLs that differ
 	Prune     bool // delete nodes that are not wanted
 }
 
-// Writes returns those that make a tree like a wanted one: parents are created before their
-// children, and deleted after them. Each names the version that it was decided on. left counts the
-// differences that remain after them.
+// Writes returns the operations that produce the desired tree. Parents are created before their children and deleted
+// after them. Each operation has its expected version. left counts the remaining differences.
 //
-// It refuses to touch what a client holds: an ephemeral node that is in the way, or the parent of one.
+// It fails if an ephemeral znode or its parent would have to be replaced or deleted.
 func Writes(is, wanted []zkfiles.Znode, o Options) (writes []zkclient.Write, left int, err error) {
 	var deletions []zkclient.Write
 	for _, d := range Diff(is, wanted) {
@@ -120,7 +118,7 @@ func CheckLimits(writes []zkclient.Write, limits agentapi.Limits) error {
 // sequential matches the name that a server gives a sequential node.
 var sequential = regexp.MustCompile(`[0-9]{10}$`)
 
-// Risks says what applications can lose by some writes, in sentences; none where they only add plain nodes.
+// Risks describes what applications can lose through the writes. It is empty if they only add regular znodes.
 func Risks(writes []zkclient.Write) (risks []string) {
 	if slices.ContainsFunc(writes, func(w zkclient.Write) bool { return w.Op != zkclient.Create }) {
 		risks = append(risks, "This overwrites or deletes what clients have written.")
@@ -143,7 +141,7 @@ func (d Difference) overwrites() (writes []zkclient.Write) {
 	return writes
 }
 
-// checkUnused refuses deletions, in the order of their paths, of which one has an ephemeral child.
+// checkUnused rejects the deletion of a znode with an ephemeral child. The deletions are sorted by path.
 func checkUnused(tree []zkfiles.Znode, deletions []zkclient.Write) error {
 	for i := range tree {
 		if tree[i].Owner == 0 {

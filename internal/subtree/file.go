@@ -1,8 +1,7 @@
-// Package subtree takes a part of a tree out of one ensemble and into another: the file that holds
-// it, what differs between two of them, and the writes that make one like the other.
+// Package subtree copies a subtree between ensembles. It has the export format, the comparison of two trees, and the
+// writes that reconcile them.
 //
-// It is no backup. Zxids, versions, times and the counters of sequential nodes are the server's own,
-// and no client can write them.
+// An export is not a backup: clients cannot write zxids, versions, times or the counters of sequential znodes.
 package subtree
 
 import (
@@ -35,8 +34,7 @@ const format = 1
 // maxTTLMillis is the longest TTL that ZooKeeper accepts.
 const maxTTLMillis = 1<<40 - 1
 
-// document is the file: one JSON object, so that a file which was cut off is not taken for a
-// smaller tree.
+// document is the export file. It is one JSON object, so a truncated file is not mistaken for a smaller tree.
 type document struct {
 	Format int          `json:"format"`
 	Path   string       `json:"path"`
@@ -44,7 +42,7 @@ type document struct {
 	Znodes []entry      `json:"znodes"`
 }
 
-// entry is a node in the file. Its data is text where it can be, and else Base64.
+// entry is a node in the file. Its data is text if it can be, and else Base64.
 type entry struct {
 	Path      string   `json:"path"`
 	Data      *string  `json:"data,omitempty"`
@@ -54,7 +52,7 @@ type entry struct {
 	TTLMillis int64    `json:"ttlMillis,omitempty"`
 }
 
-// CheckRoot refuses a path that is no root of an export.
+// CheckRoot validates the root path of an export.
 func CheckRoot(root string) error {
 	switch {
 	case !path.IsAbs(root) || path.Clean(root) != root:
@@ -102,7 +100,7 @@ func entryOf(z *zkfiles.Znode) entry {
 	return e
 }
 
-// Read reads a file, which a person may have edited. It refuses one that is no whole tree.
+// Read parses an export, which a user may have edited. It rejects an incomplete tree.
 func Read(r io.Reader) (Export, error) {
 	text := bufio.NewReader(r)
 	switch start, _ := text.Peek(3); { // the decoder reports the error
@@ -204,7 +202,7 @@ func parseACL(text string) (zkfiles.ACL, error) {
 	if first < 1 || first == last || strings.Trim(text[last+1:], permissions) != "" {
 		return zkfiles.ACL{}, errors.New("an entry of its acl does not have the form world:anyone:cdrwa")
 	}
-	if text[:first] == "auth" { // it would put the digest of the super user where clients read it
+	if text[:first] == "auth" { // it would expose the superuser's digest to clients
 		return zkfiles.ACL{}, errors.New("the scheme auth refers to the user who runs the import: specify the application's user, as in digest:app:HASH:cdrwa")
 	}
 	rule := zkfiles.ACL{Scheme: text[:first], ID: text[first+1 : last]}

@@ -1,6 +1,5 @@
-// Package cached asks a question once for all who want to know the answer at about
-// the same time. So those who ask cost the server one connection, however many they
-// are, and none of them has to wait for another's turn.
+// Package cached shares one query among concurrent callers. They cost the server one connection in total, and do not
+// queue behind each other.
 package cached
 
 import (
@@ -8,11 +7,11 @@ import (
 	"time"
 )
 
-// Answer is the answer to one question.
+// Answer caches the result of one query.
 type Answer[T any] struct {
-	// Ask belongs to nobody who waits for it: it must end by itself.
+	// Ask runs the query. No caller can cancel it, so it needs its own timeout.
 	Ask func() T
-	// Keep is for how long an answer is good once it is there.
+	// Keep is how long a result stays valid after it arrives.
 	Keep time.Duration
 
 	mu       sync.Mutex
@@ -20,8 +19,7 @@ type Answer[T any] struct {
 	answered time.Time
 }
 
-// Get returns an answer that came while the caller waited, or no longer than
-// Keep before.
+// Get returns a result that arrived during the call, or at most Keep before it.
 func (a *Answer[T]) Get() T {
 	arrived := time.Now()
 	a.mu.Lock()

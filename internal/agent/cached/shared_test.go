@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestAnAnswerIsKeptFromWhenItCame(t *testing.T) {
+func TestCacheExpiryStartsWhenTheResultArrives(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		asked := 0

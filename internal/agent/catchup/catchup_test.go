@@ -57,7 +57,7 @@ func TestOpenFiles(t *testing.T) {
 	}
 }
 
-func TestAConnectionToTheLeader(t *testing.T) {
+func TestDetectsAConnectionToTheLeader(t *testing.T) {
 	leader, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestAConnectionToTheLeader(t *testing.T) {
 	}
 }
 
-func TestAReloadThatNeverEndsIsReportedForTheAllowance(t *testing.T) {
+func TestEndlessReloadIsReportedUntilTheTimeLimit(t *testing.T) {
 	keepOpen(t, "version-2/snapshot.0", os.O_RDONLY)
 	d, start := &catchup.Detector{}, time.Now()
 	for _, after := range []time.Duration{0, 59 * time.Minute} {

@@ -7,7 +7,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-func TestExcessIsProvenOnlyForADivergedMember(t *testing.T) {
+func TestOnlyADivergedMemberHasExcessDigestMismatches(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(500) {
 		random, diverged := rand.New(rand.NewPCG(seed, 0)), seed%2 == 0

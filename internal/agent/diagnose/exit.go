@@ -28,7 +28,7 @@ const (
 	exitOutOfMemory = 3
 )
 
-// Exited describes an exit that nobody requested.
+// Exited diagnoses an unrequested exit.
 func (s Server) Exited(ctx context.Context, exit Exit) agentapi.Diagnosis {
 	// zkServer.sh makes the JVM kill itself on an OutOfMemoryError.
 	if s.Log.has(outOfMemory) && (exit.Code == exitOutOfMemory || exit.Code > signaled) {

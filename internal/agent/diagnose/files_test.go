@@ -11,7 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-func TestTheChecksumTellsALargeRecordFromACorruptLength(t *testing.T) {
+func TestChecksumDistinguishesALargeRecordFromACorruptLength(t *testing.T) {
 	t.Parallel()
 	const large, limit = 2_500_000, 2 * 0xfffff
 	for name, c := range map[string]struct {

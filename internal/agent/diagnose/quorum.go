@@ -17,7 +17,7 @@ const peerTimeout = time.Second
 // peer is the response of another voter.
 type peer struct {
 	serves bool
-	epoch  int64 // 0 if it does not tell
+	epoch  int64 // 0 if unknown
 }
 
 // QuorumEpoch returns the leader's epoch if a majority of the voters serves without the server self, or 0.

@@ -10,18 +10,18 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// never is the end of a certificate that has none, by RFC 5280.
-var never = time.Date(9999, time.December, 31, 23, 59, 59, 0, time.UTC)
+// noExpiry is the NotAfter of a certificate that does not expire (RFC 5280).
+var noExpiry = time.Date(9999, time.December, 31, 23, 59, 59, 0, time.UTC)
 
-// AdmitAgent gives the agent a certificate that its own server accepts, and no other server. The
-// key stays in the Pod's memory and ends with it. It is called before [Clients.Install].
+// AdmitAgent creates a client certificate that only this member's server trusts. The key exists only in the Pod's
+// memory. Call it before [Clients.Install].
 func (c *Clients) AdmitAgent() error {
 	path := filepath.Join(c.Installed, agentapi.AgentPair)
 	pair, err := tls.LoadX509KeyPair(path, path)
 	if c.agent = &pair; err == nil {
-		return nil // the container was started again, and the trust store may have to stay as it is
+		return nil // the container has restarted, and the trust store may have to stay unchanged
 	}
-	if pair, err = selfSigned(agentapi.Program, never); err != nil {
+	if pair, err = selfSigned(agentapi.Program, noExpiry); err != nil {
 		return err
 	}
 	file, err := encodePair(pair)

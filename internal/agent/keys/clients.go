@@ -26,38 +26,35 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
 
-// Clients gives the server the certificate that it shows to clients, and the authorities of
-// theirs.
+// Clients installs the server's certificate for clients, and the client CAs.
 //
-// No certificate keeps a server from running: the other members need its vote, and clients can
-// turn to another one, or to the port without TLS. So what cannot be used changes nothing, and
-// a server that never had anything begins with a certificate that nobody accepts.
+// An invalid certificate never stops a server: the quorum needs its vote, and clients can use another member or the
+// plaintext port. Invalid files are ignored, and a server without any starts with an untrusted placeholder.
 type Clients struct {
-	// Mounted is the mount of what its owner keeps in a Secret, and of the authorities.
+	// Mounted is the mount of the user's TLS Secret and of the client CAs.
 	Mounted string
-	// Installed is the directory in which the server reads it. It is in memory.
+	// Installed is the in-memory directory from which the server reads them.
 	Installed string
-	// Address is where the server speaks TLS with clients.
+	// Address is the server's TLS client address.
 	Address string
-	// Asked says that clients are asked for certificates.
+	// Asked means that the server requests client certificates.
 	Asked bool
-	// Watched says that the server learns of changes to its files, see [Watchable].
+	// Watched means that the server reloads changed files; see [Watchable].
 	Watched bool
 
 	agent   *tls.Certificate    // see [Clients.AdmitAgent], nil without it
 	chain   []*x509.Certificate // that the server is to show
 	shown   []*x509.Certificate // that it showed last
-	since   time.Time           // when a file was changed last, or the server was not up
-	looked  time.Time           // when the server was asked last
-	trusts  bool                // the server was given authorities
-	settled bool                // the server shows what it is to
+	since   time.Time           // when a file last changed, or the server was last down
+	looked  time.Time           // when the server was last checked
+	trusts  bool                // client CAs are installed
+	settled bool                // the server presents the installed certificate
 	invalid error               // why the mounted files cannot be used
 	behind  error               // why it does not
 	frozen  error               // why it takes nothing anew
 }
 
-// reloadWithin is how long a server may take to show another certificate, and how often one that
-// took longer is asked.
+// reloadWithin is the time that a server has to load a new certificate, and the interval of checks after that.
 const reloadWithin = time.Minute
 
 var (
@@ -65,26 +62,24 @@ var (
 	errNoHandshake = errors.New(agentapi.HandshakeFails)
 )
 
-// Install gives the server what is mounted, in the forms that it reads, and returns what clients
-// are shown.
+// Install converts and installs the mounted files, and returns the status of the served certificate.
 func (c *Clients) Install() agentapi.ClientCertificate { return c.status(c.install()) }
 
-// status says what clients are shown.
-func (c *Clients) status(problem error) (told agentapi.ClientCertificate) {
+// status describes the served certificate.
+func (c *Clients) status(problem error) (reported agentapi.ClientCertificate) {
 	if c.shown != nil && !isPlaceholder(c.shown) {
 		first := slices.MinFunc(c.shown, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
-		told.From, told.Until = first.NotBefore, first.NotAfter
+		reported.From, reported.Until = first.NotBefore, first.NotAfter
 	}
 	if problem = cmp.Or(problem, c.frozen, c.behind); problem != nil {
-		told.Problem = problem.Error()
+		reported.Problem = problem.Error()
 	}
-	told.NoAuthority = c.Asked && !c.trusts
-	return told
+	reported.NoAuthority = c.Asked && !c.trusts
+	return reported
 }
 
-// Follow installs what is mounted from now on, until the context ends, and tells what clients
-// are shown.
-func (c *Clients) Follow(ctx context.Context, tell func(agentapi.ClientCertificate)) {
+// Follow installs changes of the mount and reports the served certificate, until the context ends.
+func (c *Clients) Follow(ctx context.Context, report func(agentapi.ClientCertificate)) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	c.since = time.Now()
@@ -93,22 +88,22 @@ func (c *Clients) Follow(ctx context.Context, tell func(agentapi.ClientCertifica
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			tell(c.next(ctx))
+			report(c.next(ctx))
 		}
 	}
 }
 
-// next installs what is mounted by now, and looks whether the server shows it.
+// next installs the mounted files, and checks whether the server uses them.
 func (c *Clients) next(ctx context.Context) agentapi.ClientCertificate {
 	problem := c.install()
 	if known := errors.Is(c.behind, errNotReloaded); !c.settled && c.chain != nil && (!known || time.Since(c.looked) > reloadWithin) {
-		c.look(ctx)
+		c.checkServer(ctx)
 	}
 	return c.status(problem)
 }
 
-// look asks the server what it shows.
-func (c *Clients) look(ctx context.Context) {
+// checkServer fetches the certificate that the server presents.
+func (c *Clients) checkServer(ctx context.Context) {
 	chain, err := handshake(ctx, c.Address, &tls.Config{})
 	if failed, is := errors.AsType[*net.OpError](err); is && failed.Op == "dial" {
 		c.since = time.Now()
@@ -124,13 +119,12 @@ func (c *Clients) look(ctx context.Context) {
 		return
 	}
 	if c.behind = err; errors.Is(err, errNotReloaded) {
-		c.remind()
+		c.triggerReload()
 	}
 }
 
-// remind has the server read its files again: where two of them change at once, some versions
-// keep what they read of the first.
-func (c *Clients) remind() {
+// triggerReload makes the server reload its files. If two change at once, some versions keep the state after the first change.
+func (c *Clients) triggerReload() {
 	for _, name := range []string{agentapi.ClientTrust, agentapi.ClientPair} {
 		path := filepath.Join(c.Installed, name)
 		if content, err := os.ReadFile(path); err == nil {
@@ -139,8 +133,7 @@ func (c *Clients) remind() {
 	}
 }
 
-// install gives the server each file that it can use of what is mounted, and says why it cannot
-// use all. The trusted certificates come before the server's own.
+// install installs each valid mounted file, the trust store first, and reports why any other is invalid.
 func (c *Clients) install() error {
 	var authorities []byte
 	var unfit error
@@ -151,21 +144,20 @@ func (c *Clients) install() error {
 		authorities, unfit = c.trustIn(dir)
 		c.trusts = c.trusts || loads && authorities != nil
 	}
-	problem := c.give(agentapi.ClientTrust, authorities, unfit)
+	problem := c.installFile(agentapi.ClientTrust, authorities, unfit)
 	pair, unfit := PairIn(dir)
-	problem = cmp.Or(c.give(agentapi.ClientPair, pair, unfit), problem)
+	problem = cmp.Or(c.installFile(agentapi.ClientPair, pair, unfit), problem)
 	if c.chain == nil {
 		if installed, err := os.ReadFile(filepath.Join(c.Installed, agentapi.ClientPair)); err == nil {
-			c.chain, _ = agentapi.ParseCertificates(installed) // also that of before the container was started again
+			c.chain, _ = agentapi.ParseCertificates(installed) // including one from before a container restart
 		}
 	}
 	c.invalid = problem
 	return problem
 }
 
-// give replaces a file of the server that differs. Where there is no content the server goes on
-// with what it has, or begins with what is of no use to anybody.
-func (c *Clients) give(name string, content []byte, unfit error) error {
+// installFile replaces a file if it differs. Without content, it keeps the existing file or writes a placeholder.
+func (c *Clients) installFile(name string, content []byte, unfit error) error {
 	path := filepath.Join(c.Installed, name)
 	installed, missing := os.ReadFile(path)
 	switch {
@@ -173,7 +165,7 @@ func (c *Clients) give(name string, content []byte, unfit error) error {
 		return unfit
 	case content == nil:
 		var err error
-		if content, err = c.nobodys(name); err != nil {
+		if content, err = c.placeholder(name); err != nil {
 			return err
 		}
 	}
@@ -182,13 +174,12 @@ func (c *Clients) give(name string, content []byte, unfit error) error {
 	}
 	c.chain, c.since, c.settled, c.behind = nil, time.Now(), false, nil
 	if c.shown != nil && !c.Watched {
-		c.frozen = errNotReloaded // also where nothing of it can be seen
+		c.frozen = errNotReloaded // even if it cannot be inspected
 	}
 	return unfit
 }
 
-// PairIn is the key with its certificates in the one form that the server reads: a single file,
-// in which the key is in PKCS #8.
+// PairIn returns the key and its chain in the only format that the server reads: one file, with the key in PKCS #8.
 func PairIn(dir string) ([]byte, error) {
 	certificates, err := readIn(dir, agentapi.Certificate, agentapi.Certificate)
 	if err != nil {
@@ -217,7 +208,7 @@ func encodePair(pair tls.Certificate) ([]byte, error) {
 	return file, nil
 }
 
-// trustIn is a trust store of the authorities of clients.
+// trustIn builds a trust store from the client CAs.
 func (c *Clients) trustIn(dir string) ([]byte, error) {
 	text, err := readIn(dir, agentapi.ClientCAs, "clientCAs")
 	if err != nil {
@@ -235,7 +226,7 @@ func (c *Clients) trustIn(dir string) ([]byte, error) {
 	return store, invalid
 }
 
-// trustStore holds certificates, and the agent's. The same ones are always the same file.
+// trustStore encodes certificates and the agent's own. The output is deterministic.
 func (c *Clients) trustStore(authorities []*x509.Certificate) ([]byte, error) {
 	if c.agent != nil {
 		authorities = append(authorities, c.agent.Leaf)
@@ -254,7 +245,7 @@ func (c *Clients) trustStore(authorities []*x509.Certificate) ([]byte, error) {
 	return file.Bytes(), err
 }
 
-// readIn reads a file of a mount. Its errors call it by the name that its owner knows.
+// readIn reads a mounted file. Its errors use the name that the user knows.
 func readIn(dir, file, name string) ([]byte, error) {
 	content, err := os.ReadFile(filepath.Join(dir, file))
 	failed, is := errors.AsType[*fs.PathError](err)
@@ -267,8 +258,8 @@ func readIn(dir, file, name string) ([]byte, error) {
 	return content, err
 }
 
-// nobodys is a file of the server that lets it start, and that is of no use to any client.
-func (c *Clients) nobodys(name string) ([]byte, error) {
+// placeholder returns a file that lets the server start, but that no client can use.
+func (c *Clients) placeholder(name string) ([]byte, error) {
 	pair, err := selfSigned("no certificate for clients yet", longAgo)
 	if err != nil {
 		return nil, err
@@ -281,7 +272,7 @@ func (c *Clients) nobodys(name string) ([]byte, error) {
 
 var longAgo = time.Unix(0, 0)
 
-// selfSigned makes a key with a certificate that began long ago.
+// selfSigned creates a key and a backdated self-signed certificate.
 func selfSigned(name string, ends time.Time) (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

@@ -15,9 +15,9 @@ import (
 )
 
 // chained returns a certificate for 30 days, followed by an intermediate CA with the given lifetime.
-func chained(t *testing.T, life time.Duration) (certs.Pair, *certs.Authority) {
+func chained(t *testing.T, validity time.Duration) (certs.Pair, *certs.Authority) {
 	t.Helper()
-	ca, err := newAuthority(t, "root").Intermediate("issuing", life)
+	ca, err := newCA(t, "root").Intermediate("issuing", validity)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,11 +49,11 @@ func TestTheEarliestExpiryOfTheChainCounts(t *testing.T) {
 		{"deleted", "is missing", nil, true},
 	} {
 		m.update(step.files)
-		told := c.next(t.Context())
+		reported := c.next(t.Context())
 		health := c.Health(time.Now())
-		if !strings.Contains(told.Problem, step.problem) || time.Until(told.Until) > time.Hour ||
-			told.Works(time.Now()) != step.works || (health.Certificate == nil) != step.works {
-			t.Errorf("%s: %+v, %+v", step.name, told, health)
+		if !strings.Contains(reported.Problem, step.problem) || time.Until(reported.Until) > time.Hour ||
+			reported.Works(time.Now()) != step.works || (health.Certificate == nil) != step.works {
+			t.Errorf("%s: %+v, %+v", step.name, reported, health)
 		}
 	}
 	for offset, want := range map[time.Duration]string{2 * time.Hour: named, -time.Hour: "not valid before"} {
@@ -73,19 +73,19 @@ func TestExpiredClientCAsReplaceNoBundle(t *testing.T) {
 		t.Error("missing CAs are not reported")
 	}
 	m.update(files(pair, expired))
-	if told := c.Install(); told.NoAuthority || !strings.Contains(told.Problem, "expired at") {
-		t.Errorf("the first bundle must be named and installed: %+v", told)
+	if reported := c.Install(); reported.NoAuthority || !strings.Contains(reported.Problem, "expired at") {
+		t.Errorf("the first bundle must be named and installed: %+v", reported)
 	}
 	m.update(files(pair, expired, valid))
-	if told := c.Install(); told.Problem != "" {
-		t.Errorf("one valid CA is enough: %+v", told)
+	if reported := c.Install(); reported.Problem != "" {
+		t.Errorf("one valid CA is enough: %+v", reported)
 	}
 	dir := &Keys{Installed: c.Installed}
 	before := m.installed(dir)
 	m.update(files(pair, expired))
 	restarted := &Clients{Mounted: c.Mounted, Installed: c.Installed, Asked: true}
-	if told := restarted.Install(); told.Problem == "" || told.NoAuthority || !cmp.Equal(before, m.installed(dir)) {
-		t.Errorf("an expired update must be named and ignored: %+v", told)
+	if reported := restarted.Install(); reported.Problem == "" || reported.NoAuthority || !cmp.Equal(before, m.installed(dir)) {
+		t.Errorf("an expired update must be named and ignored: %+v", reported)
 	}
 }
 

@@ -1,9 +1,7 @@
-// Package keys gives the server the keys and certificates with which it speaks TLS, and finds
-// out what the server makes of them.
+// Package keys installs the server's TLS keys and certificates, and checks which ones the server uses.
 //
-// The server watches its files by their names. It never sees the turn of a link by which the
-// kubelet brings a mount up to date, so what is mounted is copied, and each file appears under
-// its name whole.
+// The server watches its files by name, and misses the symlink swap with which the kubelet updates a mount. The mounted
+// files are therefore copied, and each is replaced atomically.
 package keys
 
 import (
@@ -24,36 +22,34 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Keys are those with which one server speaks to the others.
+// Keys manages a server's quorum TLS keys.
 type Keys struct {
-	// Staged is the mount of what the operator staged.
+	// Staged is the mount of the keys that the operator staged.
 	Staged string
-	// Installed is the directory in which the server reads it. It is in memory.
+	// Installed is the in-memory directory from which the server reads them.
 	Installed string
 	// Election is the address of the server's election port.
 	Election string
 }
 
-// Properties are those with which the server uses the keys, and speaks with the others in a
-// way that is not plain text alone. Where it watches its files it takes a new key without a
-// restart; where it cannot, it would not start.
+// Properties returns the server's properties for a quorum TLS mode. A server that watches its files loads a new key
+// without a restart, but fails to start if it cannot watch them.
 func (k *Keys) Properties(way zkconfig.QuorumTLS, watches bool) zkconfig.Properties {
 	return append(way.Properties(), zkconfig.PropertiesOf(map[string]string{
 		"ssl.quorum.keyStore.location":   k.path(agentapi.QuorumPair),
 		"ssl.quorum.trustStore.location": k.path(agentapi.QuorumTrust),
 		"sslQuorumReloadCertFiles":       strconv.FormatBool(watches),
 		"ssl.quorum.clientAuth":          "need",
-		// Only members have the key, so a name would prove nothing more.
+		// Only members have the key, so host name verification adds nothing.
 		"ssl.quorum.hostnameVerification": "false",
-		// The end of a TLS connection waits for the other side, which may be gone.
+		// Closing a TLS connection waits for the peer, which may be down.
 		"leader.closeSocketAsync":  "true",
 		"learner.closeSocketAsync": "true",
 	})...)
 }
 
-// Watchable reports whether a server can watch its files: it takes an inotify instance for the
-// key and one for what it accepts, and a node has only so many for all Pods of one user. It takes
-// them for what it says to the other servers, and for each of its two ports for clients.
+// Watchable reports whether a server can watch its files. It needs an inotify instance for each key store and trust
+// store of the quorum and of both client ports, and a node limits the instances per user across all Pods.
 func Watchable(quorum, clients bool) bool {
 	needed := 0
 	if quorum {
@@ -65,19 +61,17 @@ func Watchable(quorum, clients bool) bool {
 	return hasInotifyInstances(needed)
 }
 
-// ErrMissing says that no key has been staged yet.
+// ErrMissing means that no key has been staged yet.
 var ErrMissing = errors.New("the quorum TLS key is not mounted yet")
 
-// interval is how often the mount is looked at, and the server until it uses what is
-// installed.
+// interval is how often the mount is polled, and the server until it uses the installed keys.
 const interval = 5 * time.Second
 
-// handshakeTimeout bounds a handshake, which keeps others from the election port.
+// handshakeTimeout bounds a handshake, which blocks the election port for others.
 const handshakeTimeout = 2 * time.Second
 
-// Install copies what is staged and differs, and reports whether anything did. The trusted
-// certificates come before the server's own. A file that is staged no more stays: after a
-// loss of the Secret the server goes on with its key until all accept the next one.
+// Install copies the changed staged files, the trust store first, and reports whether there were any. It keeps a file
+// that is no longer staged: if the Secret is lost, the server uses its key until all members trust the next one.
 // Invalid files count as missing, because all members would load them at once.
 func (k *Keys) Install() (changed bool, err error) {
 	staged, err := k.readStaged()
@@ -129,7 +123,7 @@ func validStaged(trust, key []byte) bool {
 
 func (k *Keys) path(name string) string { return filepath.Join(k.Installed, name) }
 
-// replace gives a file another content at once, which the server is told as a new file.
+// replace replaces a file atomically, which the server sees as a new file.
 func replace(path string, content []byte) error {
 	next := path + ".next"
 	if err := os.WriteFile(next, content, 0o600); err != nil { //nolint:gosec // The path is ours; only the content was read.
@@ -138,9 +132,9 @@ func replace(path string, content []byte) error {
 	return os.Rename(next, path)
 }
 
-// Follow installs what is staged from now on, until the context ends. After each change, and
-// at first, it looks until the server uses what is installed, and tells what it saw.
-func (k *Keys) Follow(ctx context.Context, tell func(agentapi.Certificates), fail func(error)) {
+// Follow installs staged changes until the context ends. At the start and after each change, it polls the server until
+// that uses the installed keys, and reports the results.
+func (k *Keys) Follow(ctx context.Context, report func(agentapi.Certificates), fail func(error)) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for settled := false; ; {
@@ -157,7 +151,7 @@ func (k *Keys) Follow(ctx context.Context, tell func(agentapi.Certificates), fai
 			continue
 		}
 		if seen, err := k.Look(ctx); err == nil {
-			tell(seen)
+			report(seen)
 			settled = k.uses(seen)
 		}
 	}
@@ -187,9 +181,8 @@ func (k *Keys) read() (pair tls.Certificate, trust []*x509.Certificate, err erro
 	return pair, trust, err
 }
 
-// Look makes a handshake with the server, and returns the certificate that it shows and which it
-// accepts. A server names the issuers that it accepts, and each of our certificates is its own
-// issuer with a name of its own.
+// Look performs a handshake, and returns the certificates that the server presents and trusts. A server lists its
+// trusted issuers, and each quorum certificate is self-signed with a unique subject.
 func (k *Keys) Look(ctx context.Context) (seen agentapi.Certificates, err error) {
 	pair, _, err := k.read()
 	if err != nil {
@@ -210,16 +203,15 @@ func (k *Keys) Look(ctx context.Context) (seen agentapi.Certificates, err error)
 	if seen.Shown == nil || seen.Accepted == nil {
 		return seen, errors.Join(err, errors.New("the TLS handshake ended before the certificate exchange"))
 	}
-	return seen, nil // also where the server does not accept its own key yet
+	return seen, nil // even if the server does not trust its own key yet
 }
 
-// handshake returns the chain that a server shows, also where the handshake fails after
-// that.
+// handshake returns the chain that a server presents, even if the handshake then fails.
 func handshake(ctx context.Context, address string, config *tls.Config) (shown []*x509.Certificate, err error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	config.MinVersion = tls.VersionTLS12
-	config.InsecureSkipVerify = true // what the server shows is what is asked for
+	config.InsecureSkipVerify = true // the purpose is to inspect the server's certificate
 	config.VerifyConnection = func(state tls.ConnectionState) error {
 		shown = state.PeerCertificates
 		return nil

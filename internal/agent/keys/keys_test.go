@@ -23,7 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// pair is a key with a certificate of its own.
+// pair is a key with a self-signed certificate.
 type pair struct {
 	tls.Certificate
 	key, certificate string // in PEM
@@ -110,7 +110,7 @@ func (m *fakeMount) installed(k *Keys) map[string]string {
 	return files
 }
 
-func TestWhatIsStagedIsInstalled(t *testing.T) {
+func TestStagedKeysAreInstalled(t *testing.T) {
 	t.Parallel()
 	a, b := newPair(t, "a"), newPair(t, "b")
 	k, m := newKeys(t)
@@ -145,7 +145,7 @@ func TestWhatIsStagedIsInstalled(t *testing.T) {
 	}
 }
 
-// serve answers at an election port as a server does that shows one pair and accepts some.
+// serve simulates the election port of a server that presents one certificate and trusts some.
 func (k *Keys) serve(t *testing.T, shown pair, accepted ...pair) {
 	t.Helper()
 	pool := x509.NewCertPool()
@@ -157,7 +157,7 @@ func (k *Keys) serve(t *testing.T, shown pair, accepted ...pair) {
 	})
 }
 
-// answering is an address at which handshakes are answered.
+// answering returns an address that completes handshakes.
 func answering(t *testing.T, config *tls.Config) (address string) {
 	t.Helper()
 	listener, err := tls.Listen("tcp", "127.0.0.1:0", config)
@@ -171,16 +171,16 @@ func answering(t *testing.T, config *tls.Config) (address string) {
 			if err != nil {
 				return
 			}
-			_ = connection.(*tls.Conn).HandshakeContext(t.Context()) // the other side judges it
+			_ = connection.(*tls.Conn).HandshakeContext(t.Context()) // the client checks the result
 			_ = connection.Close()
 		}
 	}()
 	return listener.Addr().String()
 }
 
-func TestTheServerShowsWhatItUses(t *testing.T) {
+func TestHandshakeRevealsTheCertificatesInUse(t *testing.T) {
 	t.Parallel()
-	old, next, stranger := newPair(t, "old"), newPair(t, "next"), newPair(t, "stranger")
+	old, next, untrusted := newPair(t, "old"), newPair(t, "next"), newPair(t, "stranger")
 	k, m := newKeys(t)
 	m.update(map[string]string{agentapi.QuorumTrust: old.certificate + next.certificate, agentapi.QuorumPair: old.key + old.certificate})
 	if _, err := k.Install(); err != nil {
@@ -202,8 +202,8 @@ func TestTheServerShowsWhatItUses(t *testing.T) {
 		"what was there before":     {old, []pair{old}, fingerprints(old), false},
 		"another key":               {next, []pair{old, next}, fingerprints(old, next), false},
 		"not what it shows itself":  {old, []pair{next}, fingerprints(next), false},
-		"also what nobody installs": {old, []pair{old, next, stranger}, fingerprints(old, next, stranger), false},
-		"another than is installed": {old, []pair{old, stranger}, fingerprints(old, stranger), false},
+		"an extra certificate":      {old, []pair{old, next, untrusted}, fingerprints(old, next, untrusted), false},
+		"another than is installed": {old, []pair{old, untrusted}, fingerprints(old, untrusted), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -223,8 +223,8 @@ func TestTheServerShowsWhatItUses(t *testing.T) {
 	}
 }
 
-// A port at which nobody speaks TLS says nothing, and holds nobody up.
-func TestAServerWithoutTLSSaysNothing(t *testing.T) {
+// A port without TLS yields no certificates, and does not block the caller.
+func TestPlaintextServerHasNoCertificates(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "own")
 	k, m := newKeys(t)
@@ -244,8 +244,8 @@ func TestAServerWithoutTLSSaysNothing(t *testing.T) {
 	}
 }
 
-// Whoever follows installs each change, and looks no more once the server uses it.
-func TestChangesAreFollowed(t *testing.T) {
+// Follow installs each change, and stops polling once the server uses it.
+func TestRotatedKeysAreInstalled(t *testing.T) {
 	t.Parallel()
 	a, b := newPair(t, "a"), newPair(t, "b")
 	synctest.Test(t, func(t *testing.T) {

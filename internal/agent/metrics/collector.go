@@ -66,12 +66,12 @@ const (
 	unknown    = "unknown"
 )
 
-// states are all that a member can do.
+// states are all states of a member.
 var states = []string{
 	string(agentapi.Preparing), string(agentapi.Waiting), notServing, syncing, leading, following, observing, unknown,
 }
 
-// collector tells what is known of a member at the moment of the question.
+// collector collects a member's metrics at scrape time.
 type collector struct {
 	Source
 	started time.Time
@@ -98,7 +98,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	c.collectJVM(ch)
 	c.collectSpace(ch, state.Usage)
 	collectUsage(state.Usage, tell)
-	does := doing(state.Phase, monitor, err)
+	does := memberState(state.Phase, monitor, err)
 	for _, other := range states {
 		tell(stateDesc, oneIf(other == does), other)
 	}
@@ -113,7 +113,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	for _, volume := range c.volumes() {
 		var stat syscall.Statfs_t
 		if syscall.Statfs(volume.path, &stat) != nil {
-			continue // there is nothing to tell of it
+			continue // it has no metrics
 		}
 		block := float64(stat.Bsize)
 		tell(capacityDesc, float64(stat.Blocks)*block, volume.name)
@@ -145,9 +145,8 @@ func (s Source) volumes() []volume {
 	return slices.CompactFunc(all, func(a, b volume) bool { return a.path == b.path })
 }
 
-// doing is what a member does, by how far its agent has come and by what its server
-// says of itself.
-func doing(phase agentapi.Phase, monitor fourletter.Monitor, err error) string {
+// memberState derives a member's state from the agent's phase and the server's status.
+func memberState(phase agentapi.Phase, monitor fourletter.Monitor, err error) string {
 	switch {
 	case phase != agentapi.Running:
 		return string(phase)

@@ -28,8 +28,8 @@ var (
 	jvmDescs = []*prometheus.Desc{heapUsedDesc, heapMaxDesc, garbageDesc, pauseDesc, threadsDesc}
 )
 
-// collectJVM tells the counters that HotSpot keeps in a file for jstat. To read them costs the
-// server nothing, and works while it hangs. A JVM that keeps no such file has no metrics.
+// collectJVM exports the counters that HotSpot keeps in a file for jstat. Reading them costs the server nothing, and
+// works while it hangs. A JVM without that file has no metrics.
 func (c collector) collectJVM(ch chan<- prometheus.Metric) {
 	if c.PID == nil {
 		return
@@ -61,7 +61,7 @@ func countersOf(pid int) counters {
 	return readCounters(content)
 }
 
-// counters are the numbers of a JVM by their names.
+// counters are a JVM's performance counters, by name.
 type counters map[string]float64
 
 // sum adds up those whose names match a pattern.
@@ -74,7 +74,7 @@ func (c counters) sum(pattern string) (sum float64) {
 	return sum
 }
 
-// The file is a head and a chain of entries, with numbers in the byte order of the machine.
+// The file has a header and a chain of entries, in native byte order.
 type (
 	countersHead struct {
 		Magic          [4]byte
@@ -90,8 +90,7 @@ type (
 	}
 )
 
-// readCounters returns the numbers up to the first entry that is not whole: the JVM
-// writes while the file is read.
+// readCounters returns the counters up to the first incomplete entry, because the JVM writes concurrently.
 func readCounters(content []byte) counters {
 	var head countersHead
 	if _, err := binary.Decode(content, binary.NativeEndian, &head); err != nil || string(head.Magic[:]) != "\xca\xfe\xc0\xc0" || head.Major != 2 {
@@ -114,5 +113,5 @@ func readCounters(content []byte) counters {
 	return all
 }
 
-// from is the content from an offset on, and empty where that lies behind its end.
+// from returns the content after an offset, or nothing if the offset is out of range.
 func from(content []byte, offset uint32) []byte { return content[min(int(offset), len(content)):] }

@@ -28,7 +28,7 @@ func counterFile(tb testing.TB) []byte {
 	return content
 }
 
-func TestOnlyWholeCountersAreRead(t *testing.T) {
+func TestIncompleteJVMCountersAreIgnored(t *testing.T) {
 	t.Parallel()
 	content := counterFile(t)
 	for length := range len(content) + 1 {
@@ -45,7 +45,7 @@ func TestOnlyWholeCountersAreRead(t *testing.T) {
 	}
 }
 
-// The agent is process 1 of its container: a panic of it would end the server.
+// The agent is process 1 of its container, so a panic would stop the server.
 func FuzzCounters(f *testing.F) {
 	whole := counterFile(f)
 	for i := range whole {

@@ -1,9 +1,7 @@
-// Package metrics answers Prometheus with what the agent knows of its member, and with what
-// its server measures.
+// Package metrics exports the agent's and the server's metrics to Prometheus.
 //
-// The server's numbers come from the four-letter word mntr, which costs it nothing more.
-// ZooKeeper's own provider for Prometheus costs a fifth of the writes, tells nothing while
-// there is no quorum, and names its metrics otherwise in each line of releases.
+// The server's metrics come from mntr, which adds no overhead. ZooKeeper's own Prometheus provider costs a fifth of the
+// write throughput, reports nothing without a quorum, and uses different names in each release line.
 package metrics
 
 import (
@@ -19,29 +17,28 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// fresh is for how long an answer is given to whoever asks.
+// fresh is how long a response is cached.
 const fresh = time.Second
 
 // Source is where the metrics come from.
 type Source struct {
-	// Member is asked for its state, and its server for what that measures.
+	// Member provides the member's state and the server's measurements.
 	Member *probe.Member
 	// DataDir and LogDir are the volumes, the same directory if there is one.
 	DataDir, LogDir string
-	// PID returns the process id of the server, 0 before it runs. Without it nothing is told of the JVM.
+	// PID returns the server's process ID, or 0 before it runs. Without it there are no JVM metrics.
 	PID func() int
 	// Purged returns the number and size of the purged files. Without it, the metrics of the purge are absent.
 	Purged func() (files, bytes int64)
 }
 
-// answer is a text in Prometheus' format, or why there is none.
+// answer is a response in the Prometheus format, or an error.
 type answer struct {
 	text []byte
 	err  error
 }
 
-// Handler serves /metrics. All who ask at about the same time get one answer, so that
-// their number costs the server nothing.
+// Handler serves /metrics. Concurrent scrapes share one response, so they add no load to the server.
 func (s Source) Handler() http.Handler {
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(collector{Source: s, started: time.Now()})
@@ -57,13 +54,13 @@ func (s Source) Handler() http.Handler {
 			return
 		}
 		w.Header().Set("Content-Type", string(format))
-		// The reader is gone if this fails; there is nobody to tell.
+		// This fails only if the client has disconnected.
 		_, _ = w.Write(got.text)
 	})
 	return mux
 }
 
-// format is the one that people can read as well.
+// format is the text exposition format.
 var format = expfmt.NewFormat(expfmt.TypeTextPlain)
 
 func render(from prometheus.Gatherer) ([]byte, error) {

@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// number is one that the server tells by a key of mntr.
+// number is a metric that comes from one mntr key.
 type number struct {
 	key   string
 	kind  prometheus.ValueType
@@ -27,8 +27,7 @@ func counter(key, name, help string) number {
 // milli is a thousandth: the server counts time in milliseconds.
 const milli = 1e-3
 
-// numbers are what the server tells of itself, of its clients, and as a leader of its
-// quorum. Every release that the operator supports has them.
+// numbers are the metrics of the server, its clients and, on a leader, its quorum. Every supported release has them.
 var numbers = []number{
 	gauge("zk_outstanding_requests", "outstanding_requests", "Client requests that are waiting for a response."),
 	gauge("zk_num_alive_connections", "connections", "Open client connections."),
@@ -55,13 +54,13 @@ var numbers = []number{
 	{"zk_leader_uptime", prometheus.GaugeValue, milli, serverDesc("leader_uptime_seconds", "Time since the server became the leader. Leader only.")},
 }
 
-// elapsed is how often something was done, and how long it took in all.
+// elapsed is a summary: the count and the total duration of an operation.
 type elapsed struct {
 	name string // the part of mntr's keys after zk_cnt_ and zk_sum_
 	desc *prometheus.Desc
 }
 
-// times have no quantiles: those of the server are over its whole life.
+// times have no quantiles, because the server computes those over its whole uptime.
 var times = []elapsed{
 	{"readlatency", serverDesc("read_duration_seconds", "Read latency.")},
 	{"updatelatency", serverDesc("write_duration_seconds", "Write latency.")},
@@ -70,7 +69,7 @@ var times = []elapsed{
 	{"leader_unavailable_time", serverDesc("leaderless_duration_seconds", "Time without a leader.")},
 }
 
-// wanted are the keys of all that is told of a server.
+// wanted are the mntr keys of all exported metrics.
 var wanted = func() map[string]bool {
 	keys := map[string]bool{}
 	for _, n := range numbers {
@@ -82,11 +81,11 @@ var wanted = func() map[string]bool {
 	return keys
 }()
 
-// collectServer tells what the server measures, as far as it says so.
+// collectServer exports the measurements that the server reports.
 func (c collector) collectServer(ch chan<- prometheus.Metric) {
 	told, err := c.Member.Measure(wanted)
 	if err != nil {
-		return // the next scrape may have more luck; the state is told without it
+		return // the state is still exported, and the next scrape retries
 	}
 	for _, n := range numbers {
 		if value, ok := told[n.key]; ok {

@@ -18,17 +18,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// Files are the folders in which the server keeps its snapshots and its logs.
+// Files opens the server's snapshot and log directories.
 func (o Options) Files() (data, logs fs.FS) {
 	return datadir.Open(filepath.Join(o.DataDir, dataVersion)), datadir.Open(filepath.Join(o.LogDir, dataVersion))
 }
 
-// receivedDir is where a backup is kept on each volume until all of it is there.
+// receivedDir holds a backup on each volume until it is complete.
 const receivedDir = "received"
 
-// Received is a backup that lies beside the data of a disk and was checked.
+// Received is a verified backup that is staged beside a disk's data.
 type Received struct {
-	// At is the transaction whose state it is.
+	// At is the last restored transaction.
 	At zkfiles.Zxid
 	// ClosedNodes are the paths of nodes whose ACL the backup lacks, see [zkfiles.Repair].
 	ClosedNodes []string
@@ -37,8 +37,8 @@ type Received struct {
 	disk    disk
 }
 
-// Receive writes a backup beside the data of a disk, cuts it at a point, and adds the
-// log that ends all sessions. The server knows nothing of it before [Received.Install].
+// Receive stages a backup, truncates it at a point, and adds a log that closes all sessions. The server's data is
+// unchanged until [Received.Install].
 func Receive(o Options, in io.Reader, to backupfile.Point, now time.Time) (*Received, error) {
 	return receive(o, disk{}, in, to, now)
 }
@@ -50,7 +50,7 @@ func receive(o Options, d disk, in io.Reader, to backupfile.Point, now time.Time
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(tellNoRoom(err), r.Discard())
+			err = errors.Join(wrapNoRoom(err), r.Discard())
 		}
 	}()
 	for _, volume := range o.volumes() {
@@ -65,7 +65,7 @@ func receive(o Options, d disk, in io.Reader, to backupfile.Point, now time.Time
 	return r, r.cut(manifest, to, now)
 }
 
-// path is where a file is kept that has a name of the server's.
+// path returns the staging path of a snapshot or log.
 func (r *Received) path(name string) string {
 	volume := r.options.DataDir
 	if parsed, _ := zkfiles.ParseName(name); parsed.Kind == zkfiles.Log {
@@ -84,7 +84,7 @@ func (r *Received) Discard() error {
 	return errors.Join(errs...)
 }
 
-// cut leaves the state of one transaction, and begins a new life after it.
+// cut truncates the backup at a transaction, and starts a new data generation after it.
 func (r *Received) cut(m backupfile.Manifest, to backupfile.Point, now time.Time) error {
 	data := datadir.OpenBackup(filepath.Join(r.options.DataDir, receivedDir))
 	logs := datadir.OpenBackup(filepath.Join(r.options.LogDir, receivedDir))
@@ -128,7 +128,7 @@ func (r *Received) inspect(cut *zkfiles.Cut) (sessions []zkfiles.Session, repair
 	return sessions, repair, cmp.Or(errs[:]...)
 }
 
-// repair replaces a snapshot from which the server may come to another tree.
+// repair replaces a snapshot from which the server could load a wrong tree.
 func (r *Received) repair(cut *zkfiles.Cut, repair *zkfiles.Repair) error {
 	if repair.Nodes == 0 {
 		return nil
@@ -148,7 +148,7 @@ func (r *Received) repair(cut *zkfiles.Cut, repair *zkfiles.Repair) error {
 	return r.disk.rename(repaired, r.path(repair.Name().String()))
 }
 
-// keep removes what is later than a cut, and what it does not need.
+// keep removes the files and transactions that are not part of a cut.
 func (r *Received) keep(m backupfile.Manifest, cut *zkfiles.Cut) error {
 	kept := append([]zkfiles.File{cut.Base}, cut.Logs...)
 	for _, name := range m.Files {
@@ -166,14 +166,13 @@ func (r *Received) keep(m backupfile.Manifest, cut *zkfiles.Cut) error {
 	return durable.Truncate(r.path(last.String()), last.Size)
 }
 
-// Install makes a backup the data of a disk that is still blank, or of an earlier life. Any
-// content of version-2 is moved aside.
+// Install activates the backup on a disk that is blank or from an earlier data generation. It moves any content of
+// version-2 aside.
 //
-// The log's volume comes first. If the power is lost before the other one has its part,
-// the next start finds logs without a snapshot, moves them aside, and waits for the backup
-// again.
+// The log volume comes first. After a power loss in between, the next start finds logs without a snapshot, moves them
+// aside, and waits for the backup again.
 func (r *Received) Install() error {
-	if err := r.options.leaveEarlierLife(r.disk); err != nil {
+	if err := r.options.leaveEarlierGeneration(r.disk); err != nil {
 		return errors.Join(err, r.Discard())
 	}
 	for _, volume := range r.options.volumes() {

@@ -62,7 +62,7 @@ func beginning(t *testing.T, twoVolumes bool, data string) *diskDir {
 	return s
 }
 
-// awaits makes sure that a start waits for a backup.
+// awaits asserts that a start waits for a backup.
 func (s *diskDir) awaits(t *testing.T) {
 	t.Helper()
 	result, err := Run(t.Context(), s.options())
@@ -71,8 +71,7 @@ func (s *diskDir) awaits(t *testing.T) {
 	}
 }
 
-// begins makes sure that a start founds the ensemble with the state of a transaction, after
-// which all sessions end.
+// begins asserts that a start bootstraps the ensemble at a transaction, and then closes all sessions.
 func (s *diskDir) begins(t *testing.T, at zkfiles.Zxid) {
 	t.Helper()
 	result, err := Run(t.Context(), s.options())
@@ -102,7 +101,7 @@ func (s *diskDir) begins(t *testing.T, at zkfiles.Zxid) {
 	}
 }
 
-// withoutAnACL is a backup of the real files whose snapshot has its first ACL under a key that no node names.
+// withoutAnACL is a backup of the real files in which no znode refers to the key of the snapshot's first ACL.
 func withoutAnACL(t *testing.T) []byte {
 	t.Helper()
 	folder := t.TempDir()
@@ -124,7 +123,7 @@ func withoutAnACL(t *testing.T) []byte {
 	return backupOf(t, folder, zkfiles.PlanCut, savedLast)
 }
 
-func TestAMemberBeginsWithAnACLForEachNode(t *testing.T) {
+func TestRestoreGivesEveryZnodeAnACL(t *testing.T) {
 	t.Parallel()
 	s := beginning(t, true, absent)
 	received, err := Receive(s.options(), bytes.NewReader(withoutAnACL(t)), backupfile.Point{}, time.Now())
@@ -145,7 +144,7 @@ func TestAMemberBeginsWithAnACLForEachNode(t *testing.T) {
 	}
 }
 
-func TestAMemberBeginsWithABackup(t *testing.T) {
+func TestMemberBootstrapsFromABackup(t *testing.T) {
 	t.Parallel()
 	for _, twoVolumes := range []bool{false, true} {
 		for _, data := range []string{absent, "empty", "epochs"} {
@@ -165,8 +164,7 @@ func TestAMemberBeginsWithABackup(t *testing.T) {
 	}
 }
 
-// TestABackupSurvivesEveryCrash dies before each change. The next start has all of the
-// backup, or waits for it and takes it once more.
+// After a crash before any write, the next start has the whole backup, or waits and accepts it again.
 func TestABackupSurvivesEveryCrash(t *testing.T) {
 	t.Parallel()
 	archive := savedAt(t, savedLast)
@@ -196,7 +194,7 @@ func TestABackupSurvivesEveryCrash(t *testing.T) {
 	}
 }
 
-// dies takes a backup, and dies before the nth change.
+// dies restores a backup, and crashes before the nth write.
 func dies(o Options, archive []byte, to backupfile.Point, n int) bool {
 	d := disk{before: func(string) error {
 		if n--; n < 0 {
@@ -211,8 +209,8 @@ func dies(o Options, archive []byte, to backupfile.Point, n int) bool {
 	return err != nil
 }
 
-// What cannot be the beginning of an ensemble leaves nothing behind.
-func TestWhatIsNoBackupIsNotTaken(t *testing.T) {
+// An invalid backup leaves no files behind.
+func TestInvalidBackupIsNotRestored(t *testing.T) {
 	t.Parallel()
 	archive := savedAt(t, savedLast)
 	damaged := slices.Clone(archive)

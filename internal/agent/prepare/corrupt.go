@@ -34,8 +34,8 @@ func (o Options) moveCorrupt(d disk) error {
 	return d.rename(data, o.NextCorruptFolder())
 }
 
-// finishCorrupt moves the logs and the server lists after their snapshots. It does nothing once a
-// server has run again, or while the logs are to follow the snapshots of an earlier life.
+// finishCorrupt moves the logs and the server lists after their snapshots. It does nothing once a server has run again,
+// or while the logs are to follow the snapshots of an earlier data generation.
 func (o Options) finishCorrupt(d disk) error {
 	data, logs := o.Folders()
 	n := lastCorrupt(data)

@@ -11,10 +11,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// FuzzMounts prepares a member whose records and Secret somebody has edited by hand,
-// with a blank disk and with one that holds data. Nothing that is written there may
-// end the agent, let a blank disk vote while the record is not open, or become a
-// property that is not checked.
+// FuzzMounts prepares blank and non-blank disks with arbitrary records and Secrets. No content may stop the agent, let
+// a blank disk vote unless the record is open, or become an unchecked property.
 func FuzzMounts(f *testing.F) {
 	f.Add("open", first+self+third, "", "super:digest", false)
 	f.Add(" open\n", first+self+third, "", "super:digest", true)
@@ -54,14 +52,13 @@ func FuzzMounts(f *testing.F) {
 			fail("what somebody wrote into a record is waited for to be put right")
 		}
 		if err == nil {
-			s.judgeRendered(t, digest, result, fail)
+			s.checkRendered(t, digest, result, fail)
 		}
 	})
 }
 
-// judgeRendered holds that zoo.cfg has the checked properties, the digest and a server
-// list, and nothing else.
-func (s *diskDir) judgeRendered(t *testing.T, digest string, result Result, fail func(string)) {
+// checkRendered asserts that zoo.cfg has only the checked properties, the digest and a server list.
+func (s *diskDir) checkRendered(t *testing.T, digest string, result Result, fail func(string)) {
 	t.Helper()
 	properties, err := zkconfig.Parse(look(t, s.root)["data/conf/zoo.cfg"])
 	if err != nil {

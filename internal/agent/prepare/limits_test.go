@@ -25,7 +25,7 @@ func (s *diskDir) configure(t *testing.T, config string) {
 	}
 }
 
-func TestABackupWithTTLNodesNeedsTheSetting(t *testing.T) {
+func TestRestoreWithTTLNodesRequiresExtendedTypes(t *testing.T) {
 	t.Parallel()
 	s := beginning(t, true, absent)
 	s.configure(t, withoutTTL)
@@ -40,7 +40,7 @@ func TestABackupWithTTLNodesNeedsTheSetting(t *testing.T) {
 }
 
 // An ensemble may be created again on its retained PVCs, with another spec.
-func TestNoServerWithoutTheSettingStartsOnTTLNodes(t *testing.T) {
+func TestStartWithTTLNodesRequiresExtendedTypes(t *testing.T) {
 	t.Parallel()
 	for point, waits := range map[backupfile.Point]bool{{Zxid: earlier}: false, {Zxid: savedLast}: true} {
 		s := beginning(t, true, absent)

@@ -14,10 +14,9 @@ import (
 // committed yet. The server reads it beside the committed one.
 const proposedList = "zoo.cfg.dynamic.next"
 
-// checkOrigin makes sure that the volume is of this ensemble, by the names under
-// which its lists know the servers. On a clone in another namespace they are those
-// of the ensemble that it was cloned from. A server with such a list would take
-// part there as a second one of its identity, and acknowledge writes.
+// checkOrigin verifies from the host names in its server lists that the volume belongs to this ensemble. A clone in
+// another namespace has the names of the original ensemble. Its server would join that ensemble with a duplicate ID,
+// and acknowledge writes.
 func (m *preparation) checkOrigin() error {
 	if err := m.findDynamic(); err != nil {
 		return err
@@ -42,9 +41,8 @@ func (m *preparation) checkOrigin() error {
 	return nil
 }
 
-// elsewhere reports whether a list is of another ensemble, or by the names of
-// another domain, and which host tells so: the one by which it knows this server,
-// or where it does not name this server any of them.
+// elsewhere reports whether a list is from another ensemble or cluster domain, and the host that shows it: this
+// server's, or any host if the list lacks this server.
 func (m *preparation) elsewhere(list zkconfig.Membership) (host string, is bool) {
 	servers := list.Servers
 	ours := func(host string) bool { return strings.HasSuffix(host, "."+m.HostSuffix) }
@@ -63,13 +61,13 @@ func (m *preparation) elsewhere(list zkconfig.Membership) (host string, is bool)
 	return host, host != ""
 }
 
-// isLoopback reports whether a host is this Pod itself, where no other ensemble is.
+// isLoopback reports whether a host is this Pod itself, and so cannot be in another ensemble.
 func isLoopback(host string) bool {
 	address, err := netip.ParseAddr(host)
 	return err == nil && address.IsLoopback()
 }
 
-// whyElsewhere tells whose names were found, who this is and what to do.
+// whyElsewhere describes the foreign host name, this member and the fix.
 func (m *preparation) whyElsewhere(what, host string) string {
 	found := fmt.Sprintf("%s names %s, this member is %s: ", what, host, m.host())
 	if domain, ok := m.domainOf(host); ok && domain != "" {
@@ -79,8 +77,7 @@ func (m *preparation) whyElsewhere(what, host string) string {
 		"use the original name and namespace, or empty volumes"
 }
 
-// domainOf is the cluster domain in the name of a host that is in the same Service
-// and namespace as this member, and in another domain.
+// domainOf returns the cluster domain of a host in this member's Service and namespace, if that domain differs.
 func (m *preparation) domainOf(host string) (domain string, ok bool) {
 	service, _, ok := strings.Cut(m.HostSuffix+".", ".svc.")
 	_, suffix, _ := strings.Cut(host, ".")
@@ -91,10 +88,9 @@ func (m *preparation) domainOf(host string) (domain string, ok bool) {
 	return strings.TrimSuffix(domain, "."), ok
 }
 
-// inThisDomain gives the servers of the formation record the names that they have
-// in this Pod's cluster domain. The record says which servers are the first ones.
-// Their domain may have been told wrong when it was written, which a new Pod
-// template puts right, and nothing was ever committed with the record alone.
+// inThisDomain rewrites the host names of the formation record, which lists the initial servers, for this Pod's cluster
+// domain. The record may have a misconfigured domain that a new Pod template has corrected. Nothing was ever committed
+// with the record alone.
 func (m *preparation) inThisDomain(list zkconfig.Membership) zkconfig.Membership {
 	moved := zkconfig.Membership{Version: list.Version, Servers: slices.Clone(list.Servers)}
 	for i := range moved.Servers {

@@ -8,9 +8,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// TestWhoseVolumeItIs goes through the names by which a volume can know this
-// server, and what a person is told about them.
-func TestWhoseVolumeItIs(t *testing.T) {
+// The cases are the host names that a volume can have for this server, with the resulting messages.
+func TestVolumeOfAnotherEnsembleIsDetected(t *testing.T) {
 	t.Parallel()
 	const suffix = "zk-servers.stage.svc.cluster.local"
 	for _, c := range []struct {
@@ -47,8 +46,8 @@ func TestWhoseVolumeItIs(t *testing.T) {
 			if want := "the list on the volume names " + c.host + ", this member is zk-1." + suffix + ": "; !strings.HasPrefix(wait.Reason, want) {
 				t.Errorf("%q does not begin with %q", wait.Reason, want)
 			}
-			if told := agentapi.Plain(wait.Reason); told != wait.Reason {
-				t.Errorf("people get to see %q only", told)
+			if reported := agentapi.Plain(wait.Reason); reported != wait.Reason {
+				t.Errorf("people get to see %q only", reported)
 			}
 			if !strings.Contains(wait.Reason, c.want) {
 				t.Errorf("%q does not say %q", wait.Reason, c.want)
@@ -60,9 +59,8 @@ func TestWhoseVolumeItIs(t *testing.T) {
 	}
 }
 
-// TestAMovedFormation holds that the first servers find one another by the names
-// that they have now, whatever the formation record says.
-func TestAMovedFormation(t *testing.T) {
+// The initial servers use their current host names, whatever the formation record contains.
+func TestInitialServersUseTheCurrentClusterDomain(t *testing.T) {
 	t.Parallel()
 	sc := founder
 	sc.formation = "moved"

@@ -61,9 +61,8 @@ tickTime=2000
 	}
 }
 
-// TestSecretIsClosedToOthers holds the modes: the server rewrites zoo.cfg with a
-// mode of its own, so the directory must be closed too.
-func TestSecretIsClosedToOthers(t *testing.T) {
+// The server rewrites zoo.cfg with its own file mode, so the directory must be private too.
+func TestConfigWithSecretsHasPrivatePermissions(t *testing.T) {
 	t.Parallel()
 	s, _, err := prepareCase(t, founder, nil)
 	if err != nil {
@@ -105,7 +104,7 @@ func TestPodNameWithoutOrdinal(t *testing.T) {
 	}
 }
 
-// TestWaits holds what a member waits for, and that it says so.
+// A member reports what it waits for.
 func TestWaits(t *testing.T) {
 	t.Parallel()
 	keptAlone := founder
@@ -132,7 +131,7 @@ func TestWaits(t *testing.T) {
 				t.Errorf("got %v, want to wait because %q", err, c.want)
 			}
 			if result.ID != 2 || result.Blank != (c.given.data == absent) {
-				t.Errorf("what is known is told: %+v", result)
+				t.Errorf("the result is incomplete: %+v", result)
 			}
 			if files := look(t, s.root); files["data/conf/zoo.cfg"] != "" || files["data/initialize"] != "" {
 				t.Errorf("nothing can be started yet: %v", files)
@@ -153,9 +152,8 @@ func TestMissingConfigurationIsWaitedFor(t *testing.T) {
 	}
 }
 
-// TestGrantNeedsAPlaceInTheList holds that a member which is not a founder does
-// not become one, whatever else is true.
-func TestGrantNeedsAPlaceInTheList(t *testing.T) {
+// A member that is not in the initial server list never gets a grant.
+func TestOnlyInitialServersMayVoteWithABlankDisk(t *testing.T) {
 	t.Parallel()
 	observer := strings.Replace(self, "participant", "observer", 1)
 	for name, servers := range map[string]string{"not listed": first + third, "an observer": first + observer + third} {
@@ -172,7 +170,7 @@ func TestGrantNeedsAPlaceInTheList(t *testing.T) {
 	}
 }
 
-func TestUnknownWordIsClosed(t *testing.T) {
+func TestUnknownFormationStateCountsAsClosed(t *testing.T) {
 	t.Parallel()
 	for _, word := range []string{"", "OPEN", "opened", "true"} {
 		if _, got, err := prepareCase(t, founder, map[string]string{"formation/state": word}); err != nil || got.Granted {
@@ -181,10 +179,9 @@ func TestUnknownWordIsClosed(t *testing.T) {
 	}
 }
 
-// TestLostDiskOfFounder goes through the life of a founder whose disk is lost
-// while the record is still open: in a new Pod on a new disk nothing tells it
-// from a founder, except that the others serve.
-func TestLostDiskOfFounder(t *testing.T) {
+// An initial member loses its disk while the record is open. Only the fact that the others serve distinguishes its new
+// Pod from a first start.
+func TestInitialMemberLosesItsDisk(t *testing.T) {
 	t.Parallel()
 	lost := founder
 	lost.serving = true
@@ -194,9 +191,8 @@ func TestLostDiskOfFounder(t *testing.T) {
 	}
 }
 
-// TestGrantSurvivesThePod is the first specification that starts no server: the
-// record is closed because a majority is granted, and every Pod is replaced.
-func TestGrantSurvivesThePod(t *testing.T) {
+// The first spec starts no server. The record is closed because a majority has grants, and then every Pod is replaced.
+func TestBootstrapGrantSurvivesPodReplacement(t *testing.T) {
 	t.Parallel()
 	s, _, err := prepareCase(t, founder, nil)
 	if err != nil {
@@ -239,7 +235,7 @@ func TestPruning(t *testing.T) {
 	}
 }
 
-// TestMovedAsideTwice holds that what was moved aside before stays.
+// Files that were moved aside earlier are kept.
 func TestMovedAsideTwice(t *testing.T) {
 	t.Parallel()
 	sc := founder
@@ -257,9 +253,8 @@ func TestMovedAsideTwice(t *testing.T) {
 	}
 }
 
-// TestMovedAsideIsAPast holds that a disk from which everything was moved aside
-// is not taken for a new one, although the record is open.
-func TestMovedAsideIsAPast(t *testing.T) {
+// A disk whose files were all moved aside does not count as new, even if the record is open.
+func TestDiskWithMovedFilesIsNotNew(t *testing.T) {
 	t.Parallel()
 	_, got, err := prepareCase(t, founder, map[string]string{"data/version-2.unpaired-1/snapshot.0": "older"})
 	if err != nil || got.Granted || !got.Joiner {
@@ -267,8 +262,8 @@ func TestMovedAsideIsAPast(t *testing.T) {
 	}
 }
 
-// TestOwnLineIsKept holds that a joiner keeps the ports that the ensemble knows.
-func TestOwnLineIsKept(t *testing.T) {
+// A joining member keeps the ports that the ensemble has for it.
+func TestJoiningMemberKeepsItsServerLine(t *testing.T) {
 	t.Parallel()
 	sc := founder
 	sc.members = me
@@ -283,9 +278,8 @@ func TestOwnLineIsKept(t *testing.T) {
 	}
 }
 
-// TestMountTurnsAtOnce holds that both keys of a record come from one version of
-// it, the one that the kubelet's link names.
-func TestMountTurnsAtOnce(t *testing.T) {
+// Both keys of a record come from the version that the kubelet's symlink points to.
+func TestMountedRecordIsReadAtomically(t *testing.T) {
 	t.Parallel()
 	s := build(t, scratch(t), founder)
 	version := s.path("formation", "..2026")
@@ -348,9 +342,8 @@ func TestSaved(t *testing.T) {
 	}
 }
 
-// TestWipedUnderARunningPod is the trace by which a disk that has acknowledged
-// writes would get a second vote: a Pod starts on data, the record is closed,
-// its mount still says open, and the volume is wiped before a restart.
+// A disk that has acknowledged writes must not vote as a blank one: a Pod starts with data, the record is closed but
+// its mount is stale, and the volume is wiped before a restart.
 func TestWipedUnderARunningPod(t *testing.T) {
 	t.Parallel()
 	withData := founder
@@ -372,7 +365,7 @@ func TestWipedUnderARunningPod(t *testing.T) {
 	}
 }
 
-// A server refuses a zoo.cfg that contradicts its line, and has no port for clients where neither names one.
+// A server rejects a zoo.cfg that contradicts its server line, and has no client port if neither sets one.
 func TestTheClientPortIsNamedOnce(t *testing.T) {
 	t.Parallel()
 	for _, from := range []struct{ file, ids string }{{"formation/servers", "123"}, {"members/" + agentapi.MembershipKey, "123"}, {"members/" + agentapi.MembershipKey, "13"}} {

@@ -32,13 +32,12 @@ func (l *lifecycle) put(path, content string) {
 	}
 }
 
-// record is what the operator read from the servers.
+// record writes the membership that the operator read from the servers.
 func (l *lifecycle) record(lines, version string) {
 	l.put("members/membership", lines+"version="+version+"\n")
 }
 
-// follow is what a server does that reaches the leader: it copies the data and
-// writes down the configuration that the leader tells it.
+// follow simulates a synchronization: the server saves the leader's data and configuration.
 func (l *lifecycle) follow(lines, version string) {
 	l.put("data/version-2/snapshot.100000000", "the leader's data")
 	l.put("data/conf/zoo.cfg.dynamic."+version, lines)
@@ -52,8 +51,7 @@ func (l *lifecycle) newPod() {
 	}
 }
 
-// starts prepares the member and compares the list that its server reads, and
-// where it comes from, with what they should be.
+// starts prepares the member, and checks its server list and the source of that list.
 func (l *lifecycle) starts(when string, source agentapi.Source, want string) {
 	l.t.Helper()
 	result, err := Run(l.t.Context(), l.options())
@@ -92,8 +90,7 @@ func asObserver(t *testing.T, line string) string {
 	return list.Lines()
 }
 
-// TestJoiner goes from an ensemble of one to one of three, seen by a member that
-// restarts at every point.
+// An ensemble grows from one member to three, while the joining member restarts at every step.
 func TestJoiner(t *testing.T) {
 	t.Parallel()
 	sc := founder
@@ -114,9 +111,8 @@ func TestJoiner(t *testing.T) {
 	l.starts("listed and on record", agentapi.FromVolume, first+self+third)
 }
 
-// TestJoinerThatMissedItsListing is a member that was listed while it was away:
-// the record knows, its volume does not.
-func TestJoinerThatMissedItsListing(t *testing.T) {
+// A member was added while it was down, so the record lists it but its volume does not.
+func TestMemberAddedWhileItWasDown(t *testing.T) {
 	t.Parallel()
 	sc := founder
 	sc.formation = "closed"
@@ -125,19 +121,18 @@ func TestJoinerThatMissedItsListing(t *testing.T) {
 	l.record(first+self+third, "100000007")
 	l.starts("after it was listed", agentapi.FromMembers, first+asObserver(t, self)+third)
 	l.follow(first+self+third, "100000007")
-	l.starts("after the leader told it", agentapi.FromVolume, first+self+third)
+	l.starts("after the leader sent the list", agentapi.FromVolume, first+self+third)
 }
 
-// TestDiskOfAnEarlierLife is one that somebody kept while the ensemble began anew with a backup,
-// and bound again: with another one like it, it could be a quorum of before.
-func TestDiskOfAnEarlierLife(t *testing.T) {
+// A disk was retained during a restore and bound again. Two such disks could form a quorum with the old data.
+func TestDiskFromAnEarlierDataGeneration(t *testing.T) {
 	t.Parallel()
 	sc := founder
 	sc.formation = "closed"
 	l := begin(t, sc)
 	l.follow(first+self+third, "500000000")
 	l.record(first+self+third, "500000007")
-	l.starts("in its own life", agentapi.FromVolume, first+self+third)
+	l.starts("in its own generation", agentapi.FromVolume, first+self+third)
 	l.record(first+self+third, "1d0000000000000")
 	l.starts("in the next one", agentapi.FromMembers, first+asObserver(t, self)+third)
 }
@@ -157,9 +152,8 @@ func TestRemovedMember(t *testing.T) {
 	l.starts("after the record says so, too", agentapi.FromMembers, first+asObserver(t, self))
 }
 
-// TestStaleVolumes goes from three members to one and back while the volume still
-// says that there are three. Two of such servers are a majority of that list: if
-// they believed it, they would elect a leader of their own.
+// An ensemble shrinks from three members to one and grows again, while old volumes still list three. Two servers that
+// trusted that list would elect their own leader.
 func TestStaleVolumes(t *testing.T) {
 	t.Parallel()
 	sc := founder
@@ -173,7 +167,7 @@ func TestStaleVolumes(t *testing.T) {
 		l.starts(when, agentapi.FromMembers, joining)
 	}
 	l.follow(first, "200000003")
-	l.starts("after the leader told it", agentapi.FromMembers, joining)
+	l.starts("after the leader sent the list", agentapi.FromMembers, joining)
 	l.follow(first+self+third, "300000001")
 	l.record(first+self+third, "300000001")
 	l.starts("as a voter again", agentapi.FromVolume, first+self+third)

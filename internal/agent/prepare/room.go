@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// Free is the room that is left on the volumes, nil where a file system does not tell its size.
+// Free returns the free space on the volumes, or nil if a file system does not report its size.
 func (o Options) Free() *agentapi.Free {
 	data, knowsData := available(o.DataDir)
 	log, knowsLog := available(o.LogDir)
@@ -27,12 +27,12 @@ func available(volume string) (bytes int64, known bool) {
 	return bytes, stat.Blocks > 0 && bytes >= 0
 }
 
-// ErrNoRoom means that a volume was full before all of a tree was written to it. That part is removed again.
+// ErrNoRoom means that a volume filled up while a tree was written to it. The partial copy is removed.
 var ErrNoRoom = errors.New("a volume has too little free space for the restored data, and nothing was changed: " +
 	"raise the size in spec.storage, or delete version-2.before-* of earlier restores")
 
-// tellNoRoom adds [ErrNoRoom] to the error of a full volume.
-func tellNoRoom(err error) error {
+// wrapNoRoom adds [ErrNoRoom] to the error of a full volume.
+func wrapNoRoom(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		return fmt.Errorf("%w (%w)", ErrNoRoom, err)
 	}

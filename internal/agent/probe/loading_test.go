@@ -29,7 +29,7 @@ func expectLiveness(t *testing.T, m *probe.Member, wantCode int, want agentapi.R
 // loadingModes are what a client sees of a loading server.
 var loadingModes = map[string]zkclienttest.Mode{"NIO": zkclienttest.Hung, "Netty": zkclienttest.Closed}
 
-func TestALoadingServerIsAliveForTheAllowance(t *testing.T) {
+func TestLoadingServerPassesLivenessUntilTheTimeLimit(t *testing.T) {
 	t.Parallel()
 	for name, mode := range loadingModes {
 		for _, c := range []struct {

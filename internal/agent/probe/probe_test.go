@@ -32,8 +32,7 @@ func ask(t *testing.T, m *probe.Member, path string) (code int, body string) {
 	return recorder.Code, recorder.Body.String()
 }
 
-// TestProbes holds what the kubelet is told about every state of a server that has
-// loaded its data. The times are those within which a probe must have answered.
+// The cases are all states of a server that has loaded its data, with the deadline of each probe.
 func TestProbes(t *testing.T) {
 	t.Parallel()
 	const yes, no = http.StatusOK, http.StatusServiceUnavailable
@@ -75,8 +74,7 @@ func TestProbes(t *testing.T) {
 	}
 }
 
-// TestBeforeTheServerRuns holds that nothing is asked of a server that was not
-// started, and that waiting is no reason to restart.
+// A server that has not started is not queried, and waiting does not cause a restart.
 func TestBeforeTheServerRuns(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 1)
@@ -116,9 +114,8 @@ func TestState(t *testing.T) {
 	}
 }
 
-// scarce serves srvr slowly and to so many at once, like a server that allows
-// that many connections from one address, and counts who asked.
-func scarce(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
+// limitedServer serves srvr slowly and with a connection limit, like maxClientCnxns, and counts the queries.
+func limitedServer(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -150,11 +147,10 @@ func scarce(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
 	return listener.Addr().String(), asked
 }
 
-// TestAFloodDoesNotFlipReadiness asks more often at once than the server allows
-// connections.
+// There are more concurrent probes than the server allows connections.
 func TestAFloodDoesNotFlipReadiness(t *testing.T) {
 	t.Parallel()
-	addr, asked := scarce(t, 60)
+	addr, asked := limitedServer(t, 60)
 	var looks atomic.Int32
 	m := probe.NewMember(addr, "pod-a", func(*agentapi.State) {
 		looks.Add(1)
@@ -180,9 +176,8 @@ func TestAFloodDoesNotFlipReadiness(t *testing.T) {
 	}
 }
 
-// TestManyNamesMakeNoMemberUnready holds that what clients write makes no answer
-// too long.
-func TestManyNamesMakeNoMemberUnready(t *testing.T) {
+// Client data cannot make a response too long for the readiness probe.
+func TestManyZnodesDoNotFailReadiness(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	e.Lie(1, zkclienttest.Lies{Monitor: zkclienttest.TopLevel(20_000)})

@@ -1,4 +1,4 @@
-// Package progress judges a running server by the work that it completes. See docs/design/health.md.
+// Package progress checks that a running server completes its work. See docs/design/health.md.
 package progress
 
 import (
@@ -102,7 +102,7 @@ func (m *Monitor) Run(ctx context.Context, server Server) *agentapi.Diagnosis {
 	for _, sample := range []func(context.Context){m.queryStatus, m.queryTLSPort, m.sendRequests, m.watchQueues, m.watchProcess, m.touchDataVolume, m.connectToPeers} {
 		go sample(ctx)
 	}
-	j := &judge{Monitor: m, backoff: loadBackoff(server.StateDir), causes: causes{process: process(server.PID)}}
+	j := &evaluator{Monitor: m, backoff: loadBackoff(server.StateDir), causes: causes{process: process(server.PID)}}
 	for sleep(ctx, interval) {
 		v := j.evaluate(ctx)
 		m.verdict.Store(&v)
@@ -115,8 +115,8 @@ func (m *Monitor) Run(ctx context.Context, server Server) *agentapi.Diagnosis {
 	return nil
 }
 
-// judge turns the tracker's state into a verdict, once per interval.
-type judge struct {
+// evaluator turns the tracker's state into a verdict, once per interval.
+type evaluator struct {
 	*Monitor
 	backoff backoff
 	causes  causes
@@ -124,7 +124,7 @@ type judge struct {
 	stalled check  // the first work that reached the limit
 }
 
-func (j *judge) evaluate(ctx context.Context) (v verdict) {
+func (j *evaluator) evaluate(ctx context.Context) (v verdict) {
 	var work check
 	var waited, latency time.Duration
 	var t tracker
@@ -152,7 +152,7 @@ func (j *judge) evaluate(ctx context.Context) (v verdict) {
 }
 
 // describe returns the current stall. Its nonce is set if a restart may help now.
-func (j *judge) describe(t *tracker, waited time.Duration) agentapi.Stall {
+func (j *evaluator) describe(t *tracker, waited time.Duration) agentapi.Stall {
 	limit := j.server.limit()
 	s := agentapi.Stall{LimitSeconds: int32(limit / time.Second), Leader: t.leads()}
 	s.Reason, s.Message = agentapi.NoProgress, fmt.Sprintf("the server %s for %v%s", j.stalled, limit, j.causes.text)

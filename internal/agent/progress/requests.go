@@ -12,7 +12,7 @@ import (
 const (
 	// retryInterval limits the connections to a server that refuses or ignores them.
 	retryInterval = 5 * time.Second
-	// refusalTime tells a refused session from one that the server closed for a timeout.
+	// refusalTime distinguishes a refused session from one that the server closed for a timeout.
 	refusalTime = 3 * time.Second
 	// maxQueries stays well below maxClientCnxns and the listen backlog.
 	maxQueries = 6

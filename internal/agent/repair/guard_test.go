@@ -135,7 +135,7 @@ func TestEpochFiles(t *testing.T) {
 	}
 }
 
-func TestNoteEndsWithItsFiles(t *testing.T) {
+func TestRepairRequestExpiresWhenTheFilesChange(t *testing.T) {
 	t.Parallel()
 	withMember(t, func(m *member) {
 		if Note(m.path("data"), agentapi.Diagnosis{Reason: agentapi.DiskFull}) == nil {

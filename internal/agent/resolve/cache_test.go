@@ -138,7 +138,7 @@ func TestWaitingDoesNotCacheTheOldAddress(t *testing.T) {
 	}
 }
 
-func TestTheGraceCostsNothingWithoutACache(t *testing.T) {
+func TestGracePeriodAddsNoDelayWithoutADNSCache(t *testing.T) {
 	t.Parallel()
 	addr := nameServer(t, func(n int32, _, answer *dns.Msg) {
 		if n > 2 {

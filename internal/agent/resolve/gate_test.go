@@ -13,7 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// gatedPeer is an agent that resolves a gate's member to an old address until it is told otherwise.
+// gatedPeer is an agent that resolves a gate's member to an old address until the test updates it.
 type gatedPeer struct {
 	fresh, unready, old atomic.Bool
 	requests            atomic.Int32

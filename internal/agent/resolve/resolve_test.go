@@ -19,7 +19,7 @@ import (
 
 const host = "zk-0.zk-servers.ns.svc.cluster.local"
 
-// nameServer answers with what reply returns for the nth question.
+// nameServer responds to the nth query with the result of reply.
 func nameServer(t *testing.T, reply func(n int32, question, answer *dns.Msg)) (addr string) {
 	t.Helper()
 	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -47,8 +47,7 @@ func give(t *testing.T, answer *dns.Msg, record string) {
 	answer.Answer = append(answer.Answer, rr)
 }
 
-// TestWaitsForTheRightAddress goes through what a new Pod sees: no name, the
-// address of the Pod before it, a failing server, and at last its own address.
+// A new Pod sees no record, the previous Pod's address, a server failure, and finally its own address.
 func TestWaitsForTheRightAddress(t *testing.T) {
 	t.Parallel()
 	addr := nameServer(t, func(n int32, question, answer *dns.Msg) {
@@ -93,7 +92,7 @@ func TestAsksForIPv6(t *testing.T) {
 	}
 }
 
-func TestDeadNameServerIsPassedOver(t *testing.T) {
+func TestUnreachableNameServerIsSkipped(t *testing.T) {
 	t.Parallel()
 	dead := nameServer(t, func(_ int32, _, answer *dns.Msg) { answer.Rcode = dns.RcodeRefused })
 	alive := nameServer(t, func(_ int32, _, answer *dns.Msg) { give(t, answer, host+". 5 IN A 10.0.0.2") })
@@ -103,7 +102,7 @@ func TestDeadNameServerIsPassedOver(t *testing.T) {
 	}
 }
 
-func TestNeverGivesUpBeforeItsContext(t *testing.T) {
+func TestRetriesUntilTheContextEnds(t *testing.T) {
 	t.Parallel()
 	addr := nameServer(t, func(_ int32, _, answer *dns.Msg) { answer.Rcode = dns.RcodeNameError })
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
@@ -132,9 +131,8 @@ func TestFromFile(t *testing.T) {
 	}
 }
 
-// TestWhatIsReportedChangesOnlyWithTheCause holds that no port of ours and no
-// order of theirs makes two reports of one cause different.
-func TestWhatIsReportedChangesOnlyWithTheCause(t *testing.T) {
+// Reports of the same cause are equal, whatever the source port and the order of the records.
+func TestDNSErrorMessageIsStable(t *testing.T) {
 	t.Parallel()
 	closed, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
@@ -168,9 +166,8 @@ func TestWhatIsReportedChangesOnlyWithTheCause(t *testing.T) {
 	}
 }
 
-// TestAnotherClusterDomainIsNamed holds that a name of another domain than that of
-// the Pod is reported with the value to set, whatever the name service says of it,
-// and a name of the Pod's own domain without.
+// A name outside the Pod's cluster domain is reported with the value to set, whatever DNS returns. A name inside it is
+// reported without.
 func TestAnotherClusterDomainIsNamed(t *testing.T) {
 	t.Parallel()
 	const advice = "set clusterDomain of the operator to k8s.example"

@@ -1,7 +1,7 @@
-// Package sasl writes the JAAS configuration by which a server knows clients that log in.
+// Package sasl writes the JAAS configuration with which a server authenticates clients.
 //
-// No credentials keep a server from running: the other members need its vote. A user that cannot
-// be written is left out, and cannot log in at this member.
+// Invalid credentials never stop a server, because the quorum needs its vote. An invalid user is omitted, and cannot
+// log in at this member.
 package sasl
 
 import (
@@ -19,10 +19,10 @@ import (
 
 const digestModule = "org.apache.zookeeper.server.auth.DigestLoginModule"
 
-// Read returns the files of a mount that can be read, by their names.
+// Read returns the readable files of a mount, by name.
 func Read(path string) map[string][]byte {
 	dir, files := mount.Dir(path), map[string][]byte{}
-	entries, _ := os.ReadDir(dir) // what is missing shows in the hash of the files
+	entries, _ := os.ReadDir(dir) // a missing file changes the hash
 	for _, entry := range entries {
 		if content, err := os.ReadFile(filepath.Join(dir, entry.Name())); err == nil {
 			files[entry.Name()] = content
@@ -31,8 +31,7 @@ func Read(path string) map[string][]byte {
 	return files
 }
 
-// Users is the configuration for users with their passwords. It is good also where the error says
-// who was left out.
+// Users returns the configuration for password authentication. It is valid even with an error, which lists the omitted users.
 func Users(passwords map[string][]byte) (config string, leftOut error) {
 	var options []string
 	for _, user := range slices.Sorted(maps.Keys(passwords)) {
@@ -63,7 +62,7 @@ func Kerberos(dir, principal, host string) string {
 		fmt.Sprintf("principal=%q", agentapi.ServerPrincipal(principal, host)),
 		fmt.Sprintf("keyTab=%q", filepath.Join(dir, agentapi.Keytab)),
 		"useKeyTab=true", "storeKey=true", "doNotPrompt=true",
-		"isInitiator=false") // or the server would not start while the KDC is away
+		"isInitiator=false") // otherwise the server would not start while the KDC is down
 }
 
 func section(name, module string, options ...string) string {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAnUnfitUserIsLeftOutAndNamed(t *testing.T) {
+func TestInvalidUserIsOmittedAndReported(t *testing.T) {
 	t.Parallel()
 	for name, password := range map[string]string{"super": "secret", "empty": "", "broken": "secret\n", "foreign": "secretä", "expanded": "secret${x}"} {
 		mount := t.TempDir()

@@ -20,7 +20,7 @@ type output struct {
 }
 
 func newOutput(observe func() io.Writer) (o *output, err error) {
-	// Otherwise Go exits when nobody reads its output any longer.
+	// Otherwise Go exits when its output pipe is closed.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	o = &output{}
 	if o.stdout, err = o.pipeTo(os.Stdout, observe()); err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
-// The agent collects every child of its process, so each test runs it in a
-// process of its own: this test binary, told by a variable what to do.
+// The agent reaps every child process, so each test runs it in a subprocess: this test binary, controlled by an
+// environment variable.
 const script = "SUPERVISE_TEST_SCRIPT"
 
 func TestMain(m *testing.M) {
@@ -92,8 +92,7 @@ func TestDescendantWithTheOutputOpenDoesNotDelayTheExit(t *testing.T) {
 	}
 }
 
-// TestStopKillsTheWholeGroup holds that a server that ignores signals ends at
-// once, and what it started with it.
+// A server that ignores signals is killed immediately, with its children.
 func TestStopKillsTheWholeGroup(t *testing.T) {
 	t.Parallel()
 	pidFile := filepath.Join(t.TempDir(), "pid")
@@ -126,7 +125,7 @@ func awaitEnd(t *testing.T, pid int) {
 	}
 }
 
-// running is false for a process that is gone or was not collected yet.
+// running is false for a process that has exited, including a zombie.
 func running(pid int) bool {
 	stat, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 	return err == nil && !strings.Contains(string(stat), ") Z ")

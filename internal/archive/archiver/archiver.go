@@ -1,9 +1,8 @@
-// Package archiver keeps the archive of one ensemble: it ships committed transactions, takes bases,
-// checks the newest chain, and deletes what retention lets go.
+// Package archiver maintains the archive of one ensemble: it ships committed transactions, takes base backups, verifies
+// the newest chain, and applies retention.
 //
-// The store is its only memory. It may be killed at any moment, and two may run at once: each goes
-// on from what it has read back itself, and their segments overlap. The jobs run side by
-// side, so a large base delays no transaction.
+// All state is in the store. An archiver may be killed at any time, and two may run at once: each continues from what
+// it has verified, and their segments overlap. Jobs run concurrently, so a large base delays no transaction.
 package archiver
 
 import (
@@ -24,19 +23,19 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// Options are what an archiver works with.
+// Options configures an archiver.
 type Options struct {
 	Config  contract.Config
 	Store   *store.Store
 	Client  link.Client
 	Scratch string // a directory
 	PodUID  string
-	// Interval is how often the leader is asked for transactions. All other waits are multiples.
+	// Interval is how often the leader is polled for transactions. All other intervals are multiples of it.
 	Interval time.Duration
 	Log      *slog.Logger
 }
 
-// job is one of the things that an archiver does again and again.
+// job is a periodic task of the archiver.
 type job string
 
 const (
@@ -67,32 +66,31 @@ type Archiver struct {
 	limits     limits
 	auditor    auditor
 	held       heartbeats
-	// The store may have these, and did not say. They are settled before anything else of their kind
-	// is written, so a store that cannot be read does not fill with tries.
+	// These uploads have an unknown result. They are resolved before the next of their kind, so that retries do not fill
+	// an unreadable store.
 	doubtfulBase  *archive.Base
 	doubtfulBatch *archive.Batch
 
-	// catalog is held while bases are listed or one is added, so that a list is never older than
-	// what is known.
+	// catalog is held while bases are listed or added, so that a stale listing never replaces newer state.
 	catalog sync.Mutex
 
-	mu       sync.Mutex
-	surveyed time.Time       // when all segments were listed
-	asked    time.Time       // since when a list of the bases is awaited
-	bases    []archive.Base  // the oldest first
-	unproved map[string]bool // the keys of bases that were not read back as they were written
-	chains   archive.Chains
-	head     archive.Point // where shipping goes on
-	others   zkfiles.Zxid  // the last transaction that the start found stored for other recipients
-	gap      bool          // the leader does not continue at head
-	lastBase time.Time     // when this process took one
-	leads    bool          // a leader answered the last question
-	behind   time.Time     // since when something is committed and not stored
-	wishes   []request
-	problems map[job]contract.Problem
-	stored   int64
-	gaps     int64         // how many a base has closed
-	lastGap  archive.Range // the states on both sides of the newest
+	mu           sync.Mutex
+	surveyed     time.Time       // when all segments were listed
+	asked        time.Time       // when the pending listing of bases began
+	bases        []archive.Base  // the oldest first
+	unproved     map[string]bool // the keys of bases that were not read back as they were written
+	chains       archive.Chains
+	head         archive.Point // where shipping goes on
+	others       zkfiles.Zxid  // the last transaction stored for other recipients, as of startup
+	gap          bool          // the leader cannot continue from head
+	lastBase     time.Time     // when this process took one
+	leads        bool          // a leader responded to the last poll
+	behind       time.Time     // since when committed transactions are waiting to be stored
+	baseRequests []request
+	problems     map[job]contract.Problem
+	stored       int64
+	gaps         int64         // how many a base has closed
+	lastGap      archive.Range // the states on both sides of the newest
 
 	corrupt    map[string]archive.Object // by key
 	resurvey   bool                      // damage was found since the last survey began
@@ -106,7 +104,7 @@ type Archiver struct {
 	warning    string
 }
 
-// New returns an archiver that does nothing yet.
+// New returns an archiver that is not running yet.
 func New(o Options) (*Archiver, error) {
 	a := &Archiver{
 		Options: o, archive: archive.Of(o.Store, o.Config.Ensemble), members: link.Members{Hosts: o.Config.Servers},
@@ -137,8 +135,8 @@ func (a *Archiver) Run(ctx context.Context) {
 		}
 	}
 	var jobs sync.WaitGroup
-	jobs.Go(func() { a.keepBasing(ctx) })
-	jobs.Go(func() { a.keepHouse(ctx) })
+	jobs.Go(func() { a.runBases(ctx) })
+	jobs.Go(func() { a.runMaintenance(ctx) })
 	jobs.Go(func() { a.keepAuditing(ctx) })
 	if a.Config.Continuous {
 		jobs.Go(func() { a.keepShipping(ctx) })
@@ -146,7 +144,7 @@ func (a *Archiver) Run(ctx context.Context) {
 	jobs.Wait()
 }
 
-// pause waits, and reports whether there is still work to do.
+// pause waits, and reports whether to continue.
 func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 	select {
 	case <-ctx.Done():
@@ -156,7 +154,7 @@ func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 	return ctx.Err() == nil
 }
 
-// note keeps how a job went for the state, logs a change, and reports whether it went well.
+// note records a job's result, logs a change, and reports whether the job succeeded.
 func (a *Archiver) note(ctx context.Context, j job, err error) bool {
 	if ctx.Err() != nil {
 		return false
@@ -179,7 +177,7 @@ func (a *Archiver) note(ctx context.Context, j job, err error) bool {
 
 var errContradiction = errors.New("the archive does not match this ensemble's history, so nothing is added or deleted; give the ensemble another prefix")
 
-// isDamage reports whether the store has answered, with other bytes than it was given.
+// isDamage reports whether the store returned corrupt data.
 func isDamage(err error) bool {
 	_, damaged := errors.AsType[*archive.Damage](err)
 	return damaged
@@ -202,11 +200,10 @@ func kindOf(j job, err error) contract.Kind {
 	}
 }
 
-// contradicts reports whether a job has found another history in the store than the ensemble has.
-// The caller holds mu.
+// contradicts reports whether a job found that the store's history differs from the ensemble's. The caller holds mu.
 func (a *Archiver) contradicts(j job) bool { return a.problems[j].Kind == contract.Contradiction }
 
-// newest is the last state in the store, zero where there is no base. The caller holds mu.
+// newest is the last state in the store, zero if there is no base. The caller holds mu.
 func (a *Archiver) newest() archive.Point {
 	if len(a.bases) == 0 {
 		return archive.Point{}

@@ -30,8 +30,8 @@ import (
 
 const e1, e9 zkfiles.Zxid = 1 << 32, 9 << 32
 
-// world is a follower, a leader and a bucket.
-type world struct {
+// fixture is a follower, a leader and a bucket.
+type fixture struct {
 	*testing.T
 	follower, leader *archivetest.Member
 	bucket           *archivetest.Bucket
@@ -40,10 +40,10 @@ type world struct {
 	identities       []age.Identity // of a restore
 }
 
-func newWorld(t *testing.T) *world {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	t.Parallel()
-	w := &world{
+	w := &fixture{
 		T: t, follower: archivetest.NewMember(t, nil), leader: archivetest.NewMember(t, archivetest.History{}.Then(e1+1, 3)),
 		bucket: archivetest.NewBucket(t), patience: time.Minute,
 	}
@@ -59,7 +59,7 @@ type running struct {
 	stop func()
 }
 
-func (w *world) archiver() *Archiver {
+func (w *fixture) archiver() *Archiver {
 	w.Helper()
 	s, err := store.Open(w.Context(), w.config.Store, w.bucket.Mounts)
 	if err != nil {
@@ -76,12 +76,12 @@ func (w *world) archiver() *Archiver {
 	return a
 }
 
-func (w *world) run() running {
+func (w *fixture) run() running {
 	w.Helper()
 	return w.launch(w.archiver())
 }
 
-func (w *world) launch(a *Archiver) running {
+func (w *fixture) launch(a *Archiver) running {
 	done := make(chan struct{})
 	ctx, cancel := context.WithCancel(w.Context())
 	go func() {
@@ -93,7 +93,7 @@ func (w *world) launch(a *Archiver) running {
 	return running{a, stop}
 }
 
-func (w *world) await(r running, what string, is func(contract.State) bool) contract.State {
+func (w *fixture) await(r running, what string, is func(contract.State) bool) contract.State {
 	w.Helper()
 	for deadline := time.After(2 * time.Minute); ; {
 		s := r.State()
@@ -108,8 +108,8 @@ func (w *world) await(r running, what string, is func(contract.State) bool) cont
 	}
 }
 
-// has waits until the archive ends with a history, and all is well.
-func (w *world) has(r running, h archivetest.History) contract.State {
+// has waits until the archive ends with a history and reports no problem.
+func (w *fixture) has(r running, h archivetest.History) contract.State {
 	w.Helper()
 	return w.await(r, "the archive is at "+h.Last().String(), func(s contract.State) bool {
 		return s.Listed && s.Zxid == h.Last().String() && s.Problem == nil && len(s.Wishes) == 0 &&
@@ -117,13 +117,13 @@ func (w *world) has(r running, h archivetest.History) contract.State {
 	})
 }
 
-func (w *world) tells(r running, kind contract.Kind) contract.State {
+func (w *fixture) awaitProblem(r running, kind contract.Kind) contract.State {
 	w.Helper()
-	return w.await(r, "the archiver tells "+string(kind), func(s contract.State) bool { return s.Problem != nil && s.Problem.Kind == kind })
+	return w.await(r, "the archiver reports "+string(kind), func(s contract.State) bool { return s.Problem != nil && s.Problem.Kind == kind })
 }
 
-// restores wants the store to have the state of a history.
-func (w *world) restores(h archivetest.History) {
+// restores asserts that the store can restore a history.
+func (w *fixture) restores(h archivetest.History) {
 	w.Helper()
 	a := w.archiver()
 	a.Store.Patience = time.Minute
@@ -135,23 +135,23 @@ func (w *world) restores(h archivetest.History) {
 	}
 }
 
-// polled waits until the leader was asked some more times.
-func (w *world) polled(r running) {
+// polled waits for further polls of the leader.
+func (w *fixture) polled(r running) {
 	w.Helper()
 	polls := func() (n int) { w.leader.Do(func() { n = w.leader.Polls }); return n }
 	before := polls()
-	w.await(r, "the leader is asked", func(contract.State) bool { return polls() > before+2*houseRounds })
+	w.await(r, "the leader is asked", func(contract.State) bool { return polls() > before+2*maintenanceRounds })
 }
 
-func (w *world) keys(folder string) (keys []string) {
+func (w *fixture) keys(folder string) (keys []string) {
 	w.bucket.Do(func() { keys = slices.Sorted(maps.Keys(w.bucket.Objects)) })
 	return slices.DeleteFunc(keys, func(key string) bool { return !strings.Contains(key, "/"+folder+"/") })
 }
 
-func (w *world) fault(f archivetest.Fault) { w.bucket.Do(func() { w.bucket.Fault = f }) }
+func (w *fixture) fault(f archivetest.Fault) { w.bucket.Do(func() { w.bucket.Fault = f }) }
 
-func TestAFirstBaseAndThenEveryTransaction(t *testing.T) {
-	w := newWorld(t)
+func TestArchivesABaseAndThenEveryTransaction(t *testing.T) {
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	h := w.leader.Write(5)
@@ -171,8 +171,8 @@ func TestAFirstBaseAndThenEveryTransaction(t *testing.T) {
 	w.restores(h[:6])
 }
 
-func TestArchiversThatEndAtAnyMomentLoseNothing(t *testing.T) {
-	w := newWorld(t)
+func TestInterruptedArchiversLoseNothing(t *testing.T) {
+	w := newFixture(t)
 	first := w.run()
 	w.has(first, w.leader.Write(0))
 	first.stop()
@@ -193,14 +193,14 @@ func TestArchiversThatEndAtAnyMomentLoseNothing(t *testing.T) {
 	}
 }
 
-func TestAStoreInTroubleIsToldAndLosesNothing(t *testing.T) {
+func TestStoreFailureIsReportedAndLosesNothing(t *testing.T) {
 	t.Parallel()
 	for fault, kind := range map[archivetest.Fault]contract.Kind{
 		archivetest.Refusing: contract.StoreUnreachable, archivetest.Full: contract.StoreUnreachable, archivetest.Silent: contract.StoreUnreachable,
 		archivetest.Garbling: contract.StoreNotSafe, archivetest.Forgetful: contract.StoreNotSafe,
 	} {
 		t.Run(string(fault), func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			if fault == archivetest.Silent {
 				w.patience = time.Second
 			}
@@ -210,8 +210,8 @@ func TestAStoreInTroubleIsToldAndLosesNothing(t *testing.T) {
 			w.fault(fault)
 			h := w.leader.Write(2)
 			r.enqueue(request{name: "wished"})
-			w.tells(r, kind)
-			s := w.await(r, "the wish has failed", func(s contract.State) bool {
+			w.awaitProblem(r, kind)
+			s := w.await(r, "the request has failed", func(s contract.State) bool {
 				return len(s.Wishes) == 1 && s.Wishes[0].Problem != "" && s.LagSeconds != nil && *s.LagSeconds > 0
 			})
 			if s.Zxid != stored.Zxid || len(s.Bases) != len(stored.Bases) {
@@ -225,9 +225,9 @@ func TestAStoreInTroubleIsToldAndLosesNothing(t *testing.T) {
 	}
 }
 
-// What may have arrived is not written again, under the same name or under another.
-func TestAStoreThatCannotBeReadDoesNotFill(t *testing.T) {
-	w := newWorld(t)
+// An upload that may have succeeded is not repeated under any name.
+func TestRetriesDoNotFillAnUnreadableStore(t *testing.T) {
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	w.fault(archivetest.WriteOnly)
@@ -248,7 +248,7 @@ func TestAStoreThatCannotBeReadDoesNotFill(t *testing.T) {
 }
 
 func TestEachDamagedSegmentAtTheEndIsShippedAgain(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	w.has(r, w.leader.Write(2))
@@ -262,16 +262,16 @@ func TestEachDamagedSegmentAtTheEndIsShippedAgain(t *testing.T) {
 	w.restores(h)
 }
 
-// Without transactions nothing else would tell that the newest base is of a tree that was undone.
-func TestANewLifeGetsABaseAtOnce(t *testing.T) {
-	w := newWorld(t)
+// Without transactions, nothing else shows that the newest base predates a restore.
+func TestNewDataGenerationTriggersABase(t *testing.T) {
+	w := newFixture(t)
 	w.config.Continuous = false
 	r, before := w.run(), w.leader.Write(0)
 	w.has(r, before)
 	r.stop()
 	w.config.Life = e9.Epoch() - 1
 	r = w.run()
-	w.tells(r, contract.NoLeader)
+	w.awaitProblem(r, contract.NoLeader)
 	w.leader.Do(func() { w.leader.History = before[:2].Then(e9+1, 2) })
 	if s := w.has(r, w.leader.Write(0)); len(s.Bases) != 2 {
 		t.Errorf("%+v", s)
@@ -279,33 +279,33 @@ func TestANewLifeGetsABaseAtOnce(t *testing.T) {
 }
 
 func TestAnIdleArchiverLearnsThatTheStoreIsDown(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	w.fault(archivetest.Refusing)
-	if s := w.tells(r, contract.StoreUnreachable); s.StoreErrors == 0 {
+	if s := w.awaitProblem(r, contract.StoreUnreachable); s.StoreErrors == 0 {
 		t.Errorf("%+v", s)
 	}
 	r.stop()
-	if s := w.tells(w.run(), contract.StoreUnreachable); s.Listed {
+	if s := w.awaitProblem(w.run(), contract.StoreUnreachable); s.Listed {
 		t.Errorf("a store that was never read counts as empty: %+v", s)
 	}
 }
 
-func TestAFileSystemThatHangsIsTold(t *testing.T) {
-	a := newWorld(t).archiver()
+func TestHungFileSystemIsReported(t *testing.T) {
+	a := newFixture(t).archiver()
 	a.asked = time.Now().Add(-2 * a.Store.Patience)
 	if p := a.State().Problem; p == nil || p.Kind != contract.StoreUnreachable {
 		t.Errorf("%+v", p)
 	}
 }
 
-// An archiver may have been killed between a write and its reading back.
-func TestWhatWasWrittenLastIsReadBackAtTheStart(t *testing.T) {
+// An archiver may have been killed between a write and its verification.
+func TestLastUploadIsVerifiedAtStartup(t *testing.T) {
 	t.Parallel()
 	for _, folder := range []string{"bases", "log"} {
 		t.Run(folder, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			r := w.run()
 			w.has(r, w.leader.Write(0))
 			h := w.leader.Write(2)
@@ -321,7 +321,7 @@ func TestWhatWasWrittenLastIsReadBackAtTheStart(t *testing.T) {
 }
 
 func TestAGapAndALostSegmentGetABaseAtOnce(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	before := w.leader.Write(2)
@@ -329,11 +329,11 @@ func TestAGapAndALostSegmentGetABaseAtOnce(t *testing.T) {
 	// The ensemble is restored in place, and another member leads.
 	stall := make(chan struct{})
 	w.leader.Do(func() { w.leader.History = nil })
-	if s := w.tells(r, contract.NoLeader); s.LagSeconds != nil {
+	if s := w.awaitProblem(r, contract.NoLeader); s.LagSeconds != nil {
 		t.Errorf("a lag of %d without a leader", *s.LagSeconds)
 	}
 	w.follower.Do(func() { w.follower.History, w.follower.Stall = before[:2].Then(e9+1, 2), stall })
-	w.tells(r, contract.Gap)
+	w.awaitProblem(r, contract.Gap)
 	close(stall)
 	w.has(r, w.follower.Write(0))
 	w.has(r, w.follower.Write(2))
@@ -353,19 +353,19 @@ func TestAGapAndALostSegmentGetABaseAtOnce(t *testing.T) {
 	w.restores(h)
 }
 
-func TestAnotherHistoryStopsTheArchiver(t *testing.T) {
+func TestConflictingHistoryStopsTheArchiver(t *testing.T) {
 	t.Parallel()
 	for name, length := range map[string]int{"that is shorter": 2, "that is longer": 9} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			r := w.run()
 			w.has(r, w.leader.Write(0))
 			h := w.leader.Write(2)
 			w.has(r, h)
 			w.leader.Do(func() { w.leader.History = archivetest.History{}.ThenAt(e1+1, length, time.Now(), "other") })
-			w.tells(r, contract.Contradiction)
+			w.awaitProblem(r, contract.Contradiction)
 			r.enqueue(request{name: "wished"})
-			w.leader.Do(func() { w.leader.History = nil }) // nobody leads for a while
+			w.leader.Do(func() { w.leader.History = nil }) // there is no leader for a while
 			w.polled(r)
 			if s := r.State(); len(w.keys("bases")) != 1 || len(w.keys("log")) != 1 || s.Wishes[0].Problem == "" {
 				t.Errorf("%+v", s)
@@ -375,9 +375,9 @@ func TestAnotherHistoryStopsTheArchiver(t *testing.T) {
 	}
 }
 
-// The store is the only memory, so a base that is due at a start may come before the first question for transactions.
+// All state is in the store, so a base that is due at startup may precede the first poll for transactions.
 func TestANewArchiverAddsNoBaseOfAnotherHistory(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	w.has(r, w.leader.Write(2))
@@ -390,34 +390,34 @@ func TestANewArchiverAddsNoBaseOfAnotherHistory(t *testing.T) {
 	}
 }
 
-// Each try has a member read its tree.
-func TestBasesThatFailAreTriedEverMoreRarely(t *testing.T) {
+// Each attempt makes a member read its whole tree.
+func TestFailedBasesAreRetriedWithBackoff(t *testing.T) {
 	t.Parallel()
-	for kind, spoil := range map[contract.Kind]func(*world){
-		contract.BaseFailed: func(w *world) { w.leader.Do(func() { w.leader.Dies = true }) },
-		contract.NoLeader:   func(w *world) { w.config.Life = e9.Epoch() },
+	for kind, spoil := range map[contract.Kind]func(*fixture){
+		contract.BaseFailed: func(w *fixture) { w.leader.Do(func() { w.leader.Dies = true }) },
+		contract.NoLeader:   func(w *fixture) { w.config.Life = e9.Epoch() },
 	} {
 		t.Run(string(kind), func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			spoil(w)
 			began, r := time.Now(), w.run()
 			w.await(r, "the eighth try", func(contract.State) (is bool) { w.leader.Do(func() { is = w.leader.Bases >= 8 }); return is })
 			if took, rests := time.Since(began), (1+2+4+8+16+32+32)*r.Interval; took < rests {
 				t.Errorf("it came after %s, want %s", took, rests)
 			}
-			w.tells(r, kind)
+			w.awaitProblem(r, kind)
 		})
 	}
 }
 
-func TestAMemberThatHangsUpKeepsNoBaseFromTheLeader(t *testing.T) {
-	w := newWorld(t)
+func TestDisconnectingMemberDoesNotPreventABase(t *testing.T) {
+	w := newFixture(t)
 	w.follower.Do(func() { w.follower.Dies = true })
 	w.has(w.run(), w.leader.Write(0))
 }
 
-func TestWhatAKilledWriteLeftInAFolderIsRemoved(t *testing.T) {
-	w := newWorld(t)
+func TestAbandonedTemporaryFilesAreRemoved(t *testing.T) {
+	w := newFixture(t)
 	w.config.Store = contract.Store{Folder: t.TempDir()}
 	a := w.archiver()
 	var left string // by the name that the library gives it
@@ -454,8 +454,8 @@ func (w writer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func TestADeposedLeaderIsPassedOver(t *testing.T) {
-	w := newWorld(t)
+func TestFormerLeaderIsSkipped(t *testing.T) {
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	h := w.leader.Write(2)
@@ -466,7 +466,7 @@ func TestADeposedLeaderIsPassedOver(t *testing.T) {
 }
 
 func TestABaseDelaysNoTransaction(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	stall := make(chan struct{})
@@ -482,10 +482,10 @@ func TestABaseDelaysNoTransaction(t *testing.T) {
 	}
 }
 
-func TestWishes(t *testing.T) {
-	w := newWorld(t)
+func TestOnDemandBases(t *testing.T) {
+	w := newFixture(t)
 	w.config.Continuous = false
-	wish := func(a *Archiver, name string) int {
+	baseRequest := func(a *Archiver, name string) int {
 		answer := httptest.NewRecorder()
 		a.Handler().ServeHTTP(answer, httptest.NewRequest(http.MethodPost, contract.BasesPath+"?name="+name, nil))
 		return answer.Code
@@ -494,7 +494,7 @@ func TestWishes(t *testing.T) {
 	w.has(r, w.leader.Write(0))
 	h := w.leader.Write(2)
 	for range 2 {
-		if code := wish(r.Archiver, "before-upgrade"); code != http.StatusAccepted {
+		if code := baseRequest(r.Archiver, "before-upgrade"); code != http.StatusAccepted {
 			t.Errorf("status %d", code)
 		}
 		if s := w.has(r, h); len(s.Bases) != 2 || s.Bases[0].Name != "before-upgrade" || s.LagSeconds != nil || len(w.keys("log")) > 0 {
@@ -503,19 +503,19 @@ func TestWishes(t *testing.T) {
 	}
 	idle := w.archiver()
 	for _, name := range []string{"", "../up", "Capital", strings.Repeat("x", contract.NameLimit+1)} {
-		if code := wish(idle, name); code != http.StatusBadRequest {
+		if code := baseRequest(idle, name); code != http.StatusBadRequest {
 			t.Errorf("%q: status %d", name, code)
 		}
 	}
 	for i := range contract.WishLimit + 1 {
-		if code := wish(idle, fmt.Sprint("wish-", i)); (code == http.StatusTooManyRequests) != (i == contract.WishLimit) {
-			t.Errorf("wish %d: status %d", i, code)
+		if code := baseRequest(idle, fmt.Sprint("wish-", i)); (code == http.StatusTooManyRequests) != (i == contract.WishLimit) {
+			t.Errorf("request %d: status %d", i, code)
 		}
 	}
 }
 
 func TestWhenABaseIsDue(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.config.Schedule = "0 */6 * * *"
 	at := func(hours float64) time.Time {
 		return time.Date(2026, 11, 26, 0, 0, 0, 0, time.UTC).Add(time.Duration(hours * float64(time.Hour)))
@@ -548,7 +548,7 @@ func TestRetentionLeavesWhatTheKeptBasesNeed(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ damaged, oldest int }{"sound": {-1, 2}, "with a damaged base": {2, 1}} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			r := w.run()
 			h := w.leader.Write(0)
 			for i := range 4 { // the bases are of 3, 5, 7 and 9 transactions

@@ -47,7 +47,7 @@ func (r *lastRead) covers(o archive.Object, sinceRound int64) bool {
 
 func (a *Archiver) keepAuditing(ctx context.Context) {
 	for ctx.Err() == nil {
-		began, rest := time.Now(), houseRounds*a.Interval
+		began, rest := time.Now(), maintenanceRounds*a.Interval
 		err := a.audit(ctx)
 		if err == nil {
 			a.auditor.round++

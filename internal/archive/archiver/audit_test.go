@@ -13,22 +13,22 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// newFolderWorld returns a world whose store is a directory.
-func newFolderWorld(t *testing.T) *world {
+// newFolderFixture returns a world whose store is a directory.
+func newFolderFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := newWorld(t)
+	w := newFixture(t)
 	w.config.Store = contract.Store{Folder: t.TempDir()}
 	return w
 }
 
-func (w *world) must(err error) {
+func (w *fixture) must(err error) {
 	w.Helper()
 	if err != nil {
 		w.Fatal(err)
 	}
 }
 
-func (w *world) files(folder string) []string {
+func (w *fixture) files(folder string) []string {
 	w.Helper()
 	files, err := filepath.Glob(filepath.Join(w.config.Store.Folder, "ns/zk", w.config.Ensemble.UID, folder, "*.gz"))
 	w.must(err)
@@ -36,7 +36,7 @@ func (w *world) files(folder string) []string {
 }
 
 // chain archives a base and three segments.
-func (w *world) chain() (r running, h archivetest.History) {
+func (w *fixture) chain() (r running, h archivetest.History) {
 	w.Helper()
 	r = w.run()
 	for _, writes := range []int{0, 2, 2, 2} {
@@ -47,7 +47,7 @@ func (w *world) chain() (r running, h archivetest.History) {
 }
 
 // audited waits for an audit that begins after the call.
-func (w *world) audited(r running) {
+func (w *fixture) audited(r running) {
 	w.Helper()
 	now := time.Now()
 	w.await(r, "an audit has finished", func(contract.State) (done bool) { r.locked(func() { done = r.audited.After(now) }); return done })
@@ -74,7 +74,7 @@ func unreadable(file string) error {
 	return errors.Join(os.Rename(socket, file), listener.Close())
 }
 
-func TestDamageIsReportedAndHealed(t *testing.T) { //nolint:tparallel // newWorld calls t.Parallel.
+func TestDamageIsReportedAndHealed(t *testing.T) { //nolint:tparallel // newFixture calls t.Parallel.
 	t.Parallel()
 	for name, c := range map[string]struct {
 		folder  string
@@ -94,7 +94,7 @@ func TestDamageIsReportedAndHealed(t *testing.T) { //nolint:tparallel // newWorl
 		"corrupt base, restart":    {"bases", 0, flipBit, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newFolderWorld(t)
+			w := newFolderFixture(t)
 			r, h := w.chain()
 			stall := make(chan struct{})
 			w.leader.Do(func() { w.leader.Stall, w.leader.Purged = stall, h.Last() })
@@ -127,7 +127,7 @@ func TestDamageIsReportedAndHealed(t *testing.T) { //nolint:tparallel // newWorl
 }
 
 func TestARepairedObjectCountsAgain(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, h := w.chain()
 	base := w.files("bases")[0]
 	w.must(flipBit(base))
@@ -140,7 +140,7 @@ func TestARepairedObjectCountsAgain(t *testing.T) {
 }
 
 func TestExpiredSegmentsShortenTheWindow(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, h := w.chain()
 	r.enqueue(request{name: "second"})
 	if s := w.has(r, h); !s.Window.From.Equal(h[2].Time) {
@@ -154,7 +154,7 @@ func TestExpiredSegmentsShortenTheWindow(t *testing.T) {
 }
 
 // started returns an archiver whose jobs the test runs itself.
-func (w *world) started() *Archiver {
+func (w *fixture) started() *Archiver {
 	w.Helper()
 	a := w.archiver()
 	w.must(errors.Join(a.start(w.Context()), a.survey(w.Context())))
@@ -162,7 +162,7 @@ func (w *world) started() *Archiver {
 }
 
 func TestABaseAheadOfTheSegmentsKeepsTheWindow(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, h := w.chain()
 	r.stop()
 	a := w.started()
@@ -174,11 +174,11 @@ func TestABaseAheadOfTheSegmentsKeepsTheWindow(t *testing.T) {
 	}
 }
 
-func TestLargeObjectsAreRereadWhenTheyChangeOrAreDue(t *testing.T) { //nolint:tparallel // newWorld calls t.Parallel.
+func TestLargeObjectsAreRereadWhenTheyChangeOrAreDue(t *testing.T) { //nolint:tparallel // newFixture calls t.Parallel.
 	t.Parallel()
 	for name, want := range map[string]int64{"modified": 1, "silent": 4} {
 		t.Run(name, func(t *testing.T) {
-			w := newFolderWorld(t)
+			w := newFolderFixture(t)
 			r, _ := w.chain()
 			r.stop()
 			a, base := w.started(), w.files("bases")[0]
@@ -199,7 +199,7 @@ func TestLargeObjectsAreRereadWhenTheyChangeOrAreDue(t *testing.T) { //nolint:tp
 }
 
 func TestOneUnusableSegmentTriggersABaseWhileOthersFail(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, _ := w.chain()
 	r.stop()
 	a, segments := w.started(), w.files("log")
@@ -210,7 +210,7 @@ func TestOneUnusableSegmentTriggersABaseWhileOthersFail(t *testing.T) {
 }
 
 func TestCorruptLastSegmentIsDamageWithoutContinuousArchiving(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, _ := w.chain()
 	r.stop()
 	w.must(flipBit(w.files("log")[2]))

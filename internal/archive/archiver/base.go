@@ -14,12 +14,12 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// longestRest is the most intervals between two tries of a base. Each has the leader read its tree.
-const longestRest = 32
+// maxBackoff is the most intervals between two attempts at a base. Each makes the leader read its whole tree.
+const maxBackoff = 32
 
-var errEarlierLife = fmt.Errorf("%w: the one that responds belongs to an earlier data generation", link.ErrNoLeader)
+var errEarlierGeneration = fmt.Errorf("%w: the one that responds belongs to an earlier data generation", link.ErrNoLeader)
 
-func (a *Archiver) keepBasing(ctx context.Context) {
+func (a *Archiver) runBases(ctx context.Context) {
 	for rest := time.Duration(1); ctx.Err() == nil; {
 		_, due := a.due(time.Now().UTC())
 		var err error
@@ -31,17 +31,17 @@ func (a *Archiver) keepBasing(ctx context.Context) {
 			if rest = 1; !due {
 				pause(ctx, a.Interval, a.wake)
 			}
-		case errors.Is(err, link.ErrNoLeader) && !errors.Is(err, errEarlierLife): // no tree was read
+		case errors.Is(err, link.ErrNoLeader) && !errors.Is(err, errEarlierGeneration): // no tree was read
 			pause(ctx, a.Interval, nil)
 		default:
 			pause(ctx, rest*a.Interval, nil)
-			rest = min(2*rest, longestRest)
+			rest = min(2*rest, maxBackoff)
 		}
 	}
 }
 
-// rouse has the archiver look whether a base is due.
-func (a *Archiver) rouse() {
+// wakeBases triggers a check for a due base.
+func (a *Archiver) wakeBases() {
 	select {
 	case a.wake <- struct{}{}:
 	default:
@@ -54,19 +54,19 @@ type request struct{ name, id string }
 // nameLayout follows the ensemble's name in the names that the archiver chooses.
 const nameLayout = "-20060102-150405"
 
-// due returns the base that is to be taken now. The schedule comes before wishes, since
-// the base of a wish would pass for that of a tick.
+// due returns the base to take now. The schedule precedes on-demand requests, whose base would otherwise count as the
+// scheduled one.
 func (a *Archiver) due(now time.Time) (next request, due bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.wishes = slices.DeleteFunc(a.wishes, a.has)
+	a.baseRequests = slices.DeleteFunc(a.baseRequests, a.has)
 	switch {
 	case a.contradicts(shipping):
 		return request{}, false
 	case a.damaged() || len(a.bases) == 0 || a.broken() || a.needsOtherKey() || a.tickPassed(now):
 		return a.automatic(now), true
-	case len(a.wishes) > 0:
-		return a.wishes[0], true
+	case len(a.baseRequests) > 0:
+		return a.baseRequests[0], true
 	case a.outgrown():
 		return a.automatic(now), true
 	}
@@ -86,8 +86,8 @@ func (a *Archiver) has(r request) bool {
 	return slices.ContainsFunc(a.bases, func(b archive.Base) bool { return b.Name == r.name && (r.id == "" || b.Request == r.id) })
 }
 
-// broken reports whether the newest base does not lead to the present: it is of an earlier life, or the
-// leader does not continue its chain.
+// broken reports whether the newest base cannot reach the current state: it is from an earlier data generation, or the
+// leader cannot continue its chain.
 func (a *Archiver) broken() bool {
 	base := a.bases[len(a.bases)-1].Zxid
 	return base.Epoch() < a.Config.Life || a.gap && base <= a.head.Zxid
@@ -101,13 +101,12 @@ func (a *Archiver) highest() zkfiles.Zxid {
 	return max(a.newest().Zxid, a.chains[len(a.chains)-1].End.Zxid)
 }
 
-// tickPassed reports whether the schedule has had a tick since the last base. However many were
-// missed, one base makes up for them.
+// tickPassed reports whether a scheduled time has passed since the last base. One base covers all missed times.
 func (a *Archiver) tickPassed(now time.Time) bool {
 	if a.schedule == nil {
 		return false
 	}
-	// The time of a base is the leader's. Where that clock is behind or ahead, the own one counts.
+	// A base has the leader's time. If that clock is skewed, the archiver's clock is used.
 	last := a.lastBase
 	if stored := a.bases[len(a.bases)-1].Time; last.IsZero() && stored.Before(now.Add(time.Minute)) {
 		last = stored
@@ -118,7 +117,7 @@ func (a *Archiver) tickPassed(now time.Time) bool {
 
 func (a *Archiver) takeBase(ctx context.Context) error {
 	began := time.Now()
-	// The leader is spared while the store is down, and another archiver may have done the work.
+	// This avoids load on the leader while the store is down. Another archiver may also have taken the base.
 	if !a.probed {
 		if err := a.probe(ctx); err != nil {
 			return err
@@ -145,7 +144,7 @@ func (a *Archiver) takeBase(ctx context.Context) error {
 		return fmt.Errorf("%w: the leader is at %s, before %s", errContradiction, draft.Zxid, before)
 	}
 	if draft.Zxid.Epoch() < a.Config.Life {
-		return errEarlierLife
+		return errEarlierGeneration
 	}
 	draft.Name, draft.Request = next.name, next.id
 	key := draft.Object().Key
@@ -200,8 +199,8 @@ func (a *Archiver) settleBase(ctx context.Context) {
 	}
 }
 
-// fetchBase gets a base from the leader. An agent reads its files before it answers, so a member that
-// hangs up may be the leader. The others are still asked, and where none leads the base has failed.
+// fetchBase downloads a base from the leader. An agent reads its files before it responds, so a member that disconnects
+// may be the leader. The others are still tried, and the base fails if none is the leader.
 func (a *Archiver) fetchBase(ctx context.Context) (draft *archive.Draft, err error) {
 	var cutOff string
 	err = a.members.AskLeader(ctx, func(address string) error {
@@ -225,8 +224,8 @@ func (a *Archiver) fetchBase(ctx context.Context) (draft *archive.Draft, err err
 	return draft, err
 }
 
-// checkHistory asks a member whether it has another history than the archive, unless shipping has heard
-// a leader just now. A base can be due before that, as at a start, when nothing is known of a contradiction.
+// checkHistory compares a member's history with the archive, unless shipping has just reached a leader. A base can be
+// due before a conflict is detected, for example at startup.
 func (a *Archiver) checkHistory(ctx context.Context, address string) error {
 	var heard bool
 	if a.locked(func() { heard = a.leads }); heard || !a.Config.Continuous {

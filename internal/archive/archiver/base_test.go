@@ -15,7 +15,7 @@ import (
 )
 
 func TestAReusedNameGetsANewBase(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, _ := w.chain()
 	restore := func() (*archive.State, error) {
 		return r.archive.Assemble(t.Context(), archive.Assembly{Target: archive.Target{Base: "reused"}, Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
@@ -41,7 +41,7 @@ func TestAReusedNameGetsANewBase(t *testing.T) {
 	}
 }
 
-func TestABaseIsDueWhenTheLogOutgrowsTheTree(t *testing.T) { //nolint:tparallel // newWorld calls t.Parallel.
+func TestABaseIsDueWhenTheLogOutgrowsTheTree(t *testing.T) { //nolint:tparallel // newFixture calls t.Parallel.
 	t.Parallel()
 	const unit = 100_000 // compresses to less than 1 %
 	for name, c := range map[string]struct {
@@ -55,7 +55,7 @@ func TestABaseIsDueWhenTheLogOutgrowsTheTree(t *testing.T) { //nolint:tparallel 
 		"the segments, across restarts": {floor: 99 * unit, segments: 3, restarts: true, want: 4},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newFolderWorld(t)
+			w := newFolderFixture(t)
 			w.newKey()
 			write := func(size int) {
 				h := w.leader.Write(0)
@@ -86,7 +86,7 @@ func TestABaseIsDueWhenTheLogOutgrowsTheTree(t *testing.T) { //nolint:tparallel 
 }
 
 func TestManyBasesDoNotDisplaceOnDemandOnes(t *testing.T) {
-	a := newWorld(t).archiver()
+	a := newFixture(t).archiver()
 	for i := range 2 * contract.BaseLimit {
 		name := a.automatic(time.Unix(int64(i), 0)).name
 		if i < 2 {
@@ -94,7 +94,7 @@ func TestManyBasesDoNotDisplaceOnDemandOnes(t *testing.T) {
 		}
 		a.bases = append(a.bases, archive.Base{Point: archive.Point{Zxid: zkfiles.Zxid(i + 1)}, Name: name})
 	}
-	got, more := a.toldBases()
+	got, more := a.reportedBases()
 	if last := got[len(got)-1]; len(got) != contract.BaseLimit || !more || got[0].Zxid != "0x190" || got[0].OnDemand || last.Name != "mine-0" || !last.OnDemand {
 		t.Errorf("got %d bases from %+v to %+v", len(got), got[0], last)
 	}

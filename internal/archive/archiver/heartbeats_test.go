@@ -10,7 +10,7 @@ import (
 )
 
 func TestHeartbeats_WaitForTheNextWrite(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r := w.run()
 	before := w.leader.Write(0)
 	w.has(r, before)

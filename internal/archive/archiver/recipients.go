@@ -8,9 +8,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// lastOfOthers is the last transaction in an object of other recipients than the archiver's, zero
-// where there is none. To be in clear counts as recipients of their own. It is found once, at the
-// start, so two archivers with different recipients do not answer each other's bases.
+// lastOfOthers returns the last transaction stored for other recipients, or zero. Unencrypted objects count as a
+// separate set of recipients. It runs only at startup, so that two archivers with different recipients do not trigger
+// each other's bases.
 func (a *Archiver) lastOfOthers(bases []archive.Base, segments []archive.Segment) (last zkfiles.Zxid) {
 	for _, b := range bases {
 		if !a.isOwn(b.Recipients) {
@@ -33,8 +33,8 @@ func (a *Archiver) needsOtherKey() bool {
 	return !slices.ContainsFunc(a.bases, func(b archive.Base) bool { return a.isOwn(b.Recipients) && b.Zxid >= a.others })
 }
 
-// ownLast makes the archiver's own the newest of the bases of one zxid. An ensemble that is idle
-// while its recipients change has such bases, and their names do not tell which came last.
+// ownLast sorts this archiver's base last among those of one zxid. Such bases result if the recipients of an idle
+// ensemble change, and their names do not show their order.
 func (a *Archiver) ownLast(bases []archive.Base) {
 	rank := func(b archive.Base) int {
 		if a.isOwn(b.Recipients) {

@@ -15,15 +15,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// newKey has the next archiver encrypt to a new key, and restores use that alone.
-func (w *world) newKey() {
+// newKey makes the next archiver encrypt to a new key, and restores use only that key.
+func (w *fixture) newKey() {
 	w.Helper()
 	private, public := archivetest.NewKey(w.T)
 	w.config.Recipients, w.identities = []string{public}, []age.Identity{private}
 }
 
-// holding returns the objects that have a text, as they are or decompressed from any byte on.
-func (w *world) holding(text string) (keys []string) {
+// holding returns the objects that contain a text, raw or decompressed from any offset.
+func (w *fixture) holding(text string) (keys []string) {
 	w.bucket.Do(func() {
 		for key, content := range w.bucket.Objects {
 			seen := slices.Concat([]byte(key), content)
@@ -41,13 +41,13 @@ func (w *world) holding(text string) (keys []string) {
 	return keys
 }
 
-func TestNoZnodeIsInAnEncryptedStore(t *testing.T) {
+func TestEncryptedStoreContainsNoPlaintext(t *testing.T) {
 	t.Parallel()
 	// Without a key the same search finds the base and the segment.
 	for name, want := range map[string]int{"encrypted": 0, "in clear": 2} {
 		t.Run(name, func(t *testing.T) {
 			const data = "what nobody may read"
-			w := newWorld(t)
+			w := newFixture(t)
 			if want == 0 {
 				w.newKey()
 			}
@@ -67,12 +67,12 @@ func TestNoZnodeIsInAnEncryptedStore(t *testing.T) {
 	}
 }
 
-func TestOtherRecipientsGetOneBaseAtOnce(t *testing.T) {
-	w := newWorld(t)
+func TestRecipientChangeTriggersOneBase(t *testing.T) {
+	w := newFixture(t)
 	r := w.run()
 	w.has(r, w.leader.Write(0))
 	inClear := func() { w.config.Recipients, w.identities = nil, nil }
-	// The ensemble is idle but for one change, so most bases are of one zxid.
+	// The ensemble is idle except for one change, so most bases are of one zxid.
 	for i, change := range []func(){w.newKey, w.newKey, w.newKey, func() { w.leader.Write(2); w.newKey() }, inClear, w.newKey} {
 		r.stop()
 		change()
@@ -90,8 +90,8 @@ func TestOtherRecipientsGetOneBaseAtOnce(t *testing.T) {
 }
 
 // The wrong key was in use for some transactions, and for no base.
-func TestAChangeThatIsTakenBackGetsABaseToo(t *testing.T) {
-	w := newWorld(t)
+func TestRevertedRecipientChangeTriggersABase(t *testing.T) {
+	w := newFixture(t)
 	w.newKey()
 	r := w.run()
 	w.has(r, w.leader.Write(0))
@@ -108,9 +108,9 @@ func TestAChangeThatIsTakenBackGetsABaseToo(t *testing.T) {
 	w.restores(h)
 }
 
-// The Pod of before may still run, on a node that is cut off from the API server.
-func TestArchiversOfDifferentRecipientsDoNotAnswerEachOther(t *testing.T) {
-	w := newWorld(t)
+// The previous Pod may still run on a node that is partitioned from the API server.
+func TestArchiversWithDifferentRecipientsDoNotTriggerEachOther(t *testing.T) {
+	w := newFixture(t)
 	w.newKey()
 	old := w.run()
 	w.has(old, w.leader.Write(0))
@@ -130,8 +130,8 @@ func TestArchiversOfDifferentRecipientsDoNotAnswerEachOther(t *testing.T) {
 	w.restores(h)
 }
 
-func TestAWrongRecipientStoresNothingInClear(t *testing.T) {
-	w := newWorld(t)
+func TestInvalidRecipientStoresNoPlaintext(t *testing.T) {
+	w := newFixture(t)
 	w.config.Recipients = []string{"age1wrong"}
 	if _, err := New(Options{Config: w.config}); err == nil || !strings.Contains(err.Error(), "recipient number 1") {
 		t.Errorf("got %v", err)

@@ -14,8 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// deposedRounds is for how many intervals a leader may be behind the archive before that is more
-// than one that was deposed and does not know it yet.
+// deposedRounds is for how many intervals a leader that is behind the archive is assumed to be a stale former leader.
 const deposedRounds = 8
 
 func (a *Archiver) keepShipping(ctx context.Context) {
@@ -31,7 +30,7 @@ func (a *Archiver) keepShipping(ctx context.Context) {
 		case err == nil || errors.Is(err, zkfiles.ErrGap): // only a leader's word ends it
 			contradiction = nil
 		}
-		if rest = min(2*rest, longestRest); !isDamage(err) { // each try may leave an object behind
+		if rest = min(2*rest, maxBackoff); !isDamage(err) { // each attempt may leave an object behind
 			rest = 1
 		}
 		if !a.note(ctx, shipping, cmp.Or(contradiction, err)) || !more {
@@ -40,7 +39,7 @@ func (a *Archiver) keepShipping(ctx context.Context) {
 	}
 }
 
-// ship stores the next transactions, and reports whether to go on at once.
+// ship stores the next transactions, and reports whether to continue immediately.
 func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 	head, at := a.position()
 	if head.Zxid == 0 {
@@ -61,7 +60,7 @@ func (a *Archiver) ship(ctx context.Context) (more bool, err error) {
 	isGap := errors.Is(err, zkfiles.ErrGap)
 	a.locked(func() { a.leads, a.gap = err == nil || isGap, a.gap && err != nil })
 	switch {
-	case isGap && a.leap():
+	case isGap && a.skipGap():
 		return true, nil
 	case err != nil:
 		return false, err
@@ -89,14 +88,14 @@ func (a *Archiver) storeLog(ctx context.Context, head archive.Point, log []byte,
 	return len(log) >= agentapi.TransactionsLimit, a.storeBatch(ctx, committed)
 }
 
-// position is where shipping goes on, and the time of that transaction, zero where it is not known.
+// position returns the transaction after which shipping continues, and its time, or zero if unknown.
 func (a *Archiver) position() (head archive.Point, at time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.head.Zxid == 0 {
 		a.head = a.newest()
 	}
-	// The time of a base without a log is a whole second, and that of no transaction.
+	// A base without a log has a time in whole seconds, which is not a transaction's time.
 	if a.head.Time.Nanosecond() == 0 && slices.ContainsFunc(a.bases, func(b archive.Base) bool { return b.Zxid == a.head.Zxid }) {
 		return a.head, time.Time{}
 	}
@@ -130,8 +129,7 @@ func (a *Archiver) storeBatch(ctx context.Context, committed zkfiles.Zxid) error
 	return nil
 }
 
-// lags notes whether something is committed and not stored, and since when unless that is known.
-// The caller holds mu.
+// lags records whether committed transactions are waiting to be stored, and keeps the earliest time. The caller holds mu.
 func (a *Archiver) lags(is bool, since time.Time) {
 	switch now := time.Now(); {
 	case !is:
@@ -144,14 +142,14 @@ func (a *Archiver) lags(is bool, since time.Time) {
 	}
 }
 
-// leap goes on at the next base after a gap. Where there is none, it has one taken.
-func (a *Archiver) leap() bool {
+// skipGap continues at the next base after a gap, or requests one if there is none.
+func (a *Archiver) skipGap() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	next := slices.IndexFunc(a.bases, func(b archive.Base) bool { return b.Zxid > a.head.Zxid })
 	if next < 0 {
 		if a.lags(true, time.Now()); !a.gap {
-			a.rouse()
+			a.wakeBases()
 		}
 		a.gap = true
 		return false

@@ -13,13 +13,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-// Handler answers the operator and the kubelet. No answer waits for the store or for a member.
+// Handler serves the operator and the kubelet. No response waits for the store or a member.
 func (a *Archiver) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+contract.ReadyPath, func(http.ResponseWriter, *http.Request) {})
 	mux.HandleFunc("GET "+contract.StatePath, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(a.State()) // whoever asked is gone if this fails
+		_ = json.NewEncoder(w).Encode(a.State()) // fails only if the client has disconnected
 	})
 	mux.HandleFunc("POST "+contract.BasesPath, func(w http.ResponseWriter, r *http.Request) {
 		switch name, id := r.URL.Query().Get(contract.BaseName), r.URL.Query().Get(contract.BaseRequest); {
@@ -40,22 +40,22 @@ func (a *Archiver) Handler() http.Handler {
 func (a *Archiver) enqueue(r request) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.has(r) || slices.Contains(a.wishes, r) {
+	if a.has(r) || slices.Contains(a.baseRequests, r) {
 		return true
 	}
-	if len(a.wishes) >= contract.WishLimit {
+	if len(a.baseRequests) >= contract.WishLimit {
 		return false
 	}
-	a.wishes = append(a.wishes, r)
-	a.rouse()
+	a.baseRequests = append(a.baseRequests, r)
+	a.wakeBases()
 	return true
 }
 
-// State tells how the archive is.
+// State returns the status of the archive.
 func (a *Archiver) State() contract.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := contract.State{PodUID: a.PodUID, Listed: !a.surveyed.IsZero(), Problem: a.gravest(), StoreErrors: a.Store.Errors(), StoredBytes: a.stored}
+	s := contract.State{PodUID: a.PodUID, Listed: !a.surveyed.IsZero(), Problem: a.mostSevere(), StoreErrors: a.Store.Errors(), StoredBytes: a.stored}
 	if newest := a.newest(); newest.Zxid != 0 {
 		s.Zxid, s.Time = newest.Zxid.String(), newest.Time
 	}
@@ -67,15 +67,15 @@ func (a *Archiver) State() contract.State {
 			*s.LagSeconds = int64(time.Since(a.behind).Seconds())
 		}
 	}
-	for _, r := range a.wishes {
+	for _, r := range a.baseRequests {
 		if s.Listed && a.has(r) {
 			continue
 		}
-		wish := contract.Wish{Name: r.name, Request: r.id, Problem: agentapi.Plain(a.problems[basing].Message)}
-		if wish.Problem == "" && s.Problem != nil && (!s.Listed || a.contradicts(shipping)) {
-			wish.Problem = s.Problem.Message
+		baseRequest := contract.Wish{Name: r.name, Request: r.id, Problem: agentapi.Plain(a.problems[basing].Message)}
+		if baseRequest.Problem == "" && s.Problem != nil && (!s.Listed || a.contradicts(shipping)) {
+			baseRequest.Problem = s.Problem.Message
 		}
-		s.Wishes = append(s.Wishes, wish)
+		s.Wishes = append(s.Wishes, baseRequest)
 	}
 	a.describeStore(&s)
 	return s
@@ -91,7 +91,7 @@ func (a *Archiver) describeStore(s *contract.State) {
 	if s.Earlier = a.earlier; !s.Listed || len(a.bases) == 0 {
 		return
 	}
-	s.Bases, s.MoreBases = a.toldBases()
+	s.Bases, s.MoreBases = a.reportedBases()
 	s.OldestZxid, s.OldestTime = a.bases[0].Zxid.String(), a.bases[0].Time
 	s.SegmentBytes, _ = a.sizes.logAfter(a.bases[len(a.bases)-1].Zxid)
 	window := a.window()
@@ -113,9 +113,9 @@ func (a *Archiver) window() archive.Range {
 	return ranges[len(ranges)-1]
 }
 
-// toldBases returns the newest bases. Up to half of the limit is reserved for on-demand ones, which
+// reportedBases returns the newest bases. Up to half of the limit is reserved for on-demand ones, which
 // a busy ensemble would otherwise displace within hours.
-func (a *Archiver) toldBases() (told []contract.Base, more bool) {
+func (a *Archiver) reportedBases() (reported []contract.Base, more bool) {
 	byName, reserved := map[string][]archive.Base{}, 0
 	for _, b := range a.bases {
 		if byName[b.Name] = append(byName[b.Name], b); a.isOnDemand(b) {
@@ -129,18 +129,18 @@ func (a *Archiver) toldBases() (told []contract.Base, more bool) {
 		}
 		switch {
 		case b.Request == "" && b != byName[b.Name][0]: // a duplicate from a second archiver
-		case len(told)+reserved >= contract.BaseLimit:
+		case len(reported)+reserved >= contract.BaseLimit:
 			more = true
 		default:
 			named, _ := archive.Named(byName[b.Name], b.Name)
 			until := a.chains.Reach(b.Point)
-			told = append(told, contract.Base{
+			reported = append(reported, contract.Base{
 				Name: b.Name, Zxid: b.Zxid.String(), Time: b.Time, Bytes: b.Bytes, Path: a.archive.Path(b), Recipients: b.Recipients,
 				UntilZxid: until.Zxid.String(), UntilTime: until.Time, OnDemand: onDemand, Request: b.Request, Superseded: b != named,
 			})
 		}
 	}
-	return told, more
+	return reported, more
 }
 
 func (a *Archiver) isOnDemand(b archive.Base) bool {
@@ -148,10 +148,10 @@ func (a *Archiver) isOnDemand(b archive.Base) bool {
 	return err != nil || b.Request != ""
 }
 
-var gravity = []contract.Kind{contract.Contradiction, contract.StoreNotSafe, contract.StoreUnreachable, contract.NoLeader, contract.BaseFailed, contract.Gap}
+var severity = []contract.Kind{contract.Contradiction, contract.StoreNotSafe, contract.StoreUnreachable, contract.NoLeader, contract.BaseFailed, contract.Gap}
 
-func (a *Archiver) gravest() *contract.Problem {
-	for _, kind := range gravity {
+func (a *Archiver) mostSevere() *contract.Problem {
+	for _, kind := range severity {
 		for _, j := range []job{shipping, basing, listing, auditing, retaining} {
 			if problem := a.problems[j]; problem.Kind == kind {
 				return &contract.Problem{Kind: kind, Message: agentapi.Plain(problem.Message)}

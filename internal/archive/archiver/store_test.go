@@ -15,9 +15,9 @@ import (
 )
 
 // intercept makes the bucket deny some requests of archivers that start later.
-func (w *world) intercept(deny func(*http.Request) bool) { w.interceptWith("", deny) }
+func (w *fixture) intercept(deny func(*http.Request) bool) { w.interceptWith("", deny) }
 
-func (w *world) interceptWith(message string, deny func(*http.Request) bool) {
+func (w *fixture) interceptWith(message string, deny func(*http.Request) bool) {
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		if deny(r) {
 			http.Error(out, "<Error><Code>AccessDenied</Code><Message>"+message+"</Message></Error>", http.StatusForbidden)
@@ -36,7 +36,7 @@ func readsBase(r *http.Request) bool {
 }
 
 func TestTransactionsShipDuringTheStartupCheck(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r, _ := w.chain()
 	r.stop()
 	w.intercept(func(r *http.Request) bool {
@@ -51,7 +51,7 @@ func TestTransactionsShipDuringTheStartupCheck(t *testing.T) {
 }
 
 func TestAnUnreadableBaseDoesNotBlockTheNext(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	var first atomic.Pointer[string]
 	w.intercept(func(r *http.Request) bool {
 		if readsBase(r) && first.CompareAndSwap(nil, &r.URL.Path) {
@@ -65,8 +65,8 @@ func TestAnUnreadableBaseDoesNotBlockTheNext(t *testing.T) {
 	}
 }
 
-func TestABaseThatArrivedAfterAllIsNotTakenAgain(t *testing.T) {
-	w := newWorld(t)
+func TestUnconfirmedButStoredBaseIsNotRepeated(t *testing.T) {
+	w := newFixture(t)
 	var readable atomic.Bool
 	w.intercept(func(r *http.Request) bool { return readsBase(r) && !readable.Load() })
 	a := w.started()
@@ -82,7 +82,7 @@ func TestABaseThatArrivedAfterAllIsNotTakenAgain(t *testing.T) {
 }
 
 func TestAGarbledBaseDoesNotCount(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	a := w.started()
 	w.fault(archivetest.Garbling)
 	for range 3 {
@@ -94,10 +94,10 @@ func TestAGarbledBaseDoesNotCount(t *testing.T) {
 	}
 }
 
-func TestAFailedProbeSparesTheLeader(t *testing.T) {
-	w := newWorld(t)
+func TestFailedStoreProbeRequestsNoBase(t *testing.T) {
+	w := newFixture(t)
 	w.fault(archivetest.Full)
-	s := w.tells(w.run(), contract.StoreUnreachable)
+	s := w.awaitProblem(w.run(), contract.StoreUnreachable)
 	w.leader.Do(func() {
 		if w.leader.Bases > 0 || !strings.Contains(s.Problem.Message, "s3:PutObject") {
 			t.Errorf("the leader sent %d bases: %s", w.leader.Bases, s.Problem.Message)
@@ -106,7 +106,7 @@ func TestAFailedProbeSparesTheLeader(t *testing.T) {
 }
 
 func TestAMissingDeletePermissionIsAWarning(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.config.Retention = &contract.Retention{Days: 36500, Bases: 3}
 	w.intercept(func(r *http.Request) bool { return r.Method == http.MethodDelete })
 	if r, h := w.chain(); !strings.Contains(w.has(r, h).Warning, "s3:DeleteObject") {
@@ -115,7 +115,7 @@ func TestAMissingDeletePermissionIsAWarning(t *testing.T) {
 }
 
 func TestALockedBaseKeepsItsSegmentsAndIsNoError(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r, h := w.chain()
 	r.stop()
 	var refused atomic.Bool
@@ -135,7 +135,7 @@ func TestALockedBaseKeepsItsSegmentsAndIsNoError(t *testing.T) {
 }
 
 func TestRetentionResumesAfterDeletedNames(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	r, h := w.chain()
 	r.stop()
 	var mu sync.Mutex
@@ -169,7 +169,7 @@ func TestRetentionResumesAfterDeletedNames(t *testing.T) {
 }
 
 func TestRetentionKeepsTheSegmentsOfALostBase(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	w.config.Retention = &contract.Retention{Days: 36500, Bases: 1}
 	r, _ := w.chain()
 	r.stop()
@@ -182,7 +182,7 @@ func TestRetentionKeepsTheSegmentsOfALostBase(t *testing.T) {
 }
 
 func TestEarlierEnsemblesAreReported(t *testing.T) {
-	w := newFolderWorld(t)
+	w := newFolderFixture(t)
 	r, h := w.chain()
 	r.stop()
 	if got := w.started().State().Earlier; len(got) > 0 {

@@ -19,18 +19,18 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/store"
 )
 
-// Fault is what is wrong with a [Bucket].
+// Fault is a failure mode of a [Bucket].
 type Fault string
 
 // The faults of a bucket.
 const (
 	Sound     Fault = ""
-	Refusing  Fault = "refusing" // each request, and it quotes the credentials
+	Refusing  Fault = "refusing" // rejects each request, and echoes the credentials
 	Full      Fault = "full"
 	Silent    Fault = "silent"
-	Garbling  Fault = "garbling"   // it keeps half of what it is given, and deletes nothing
+	Garbling  Fault = "garbling"   // stores half of each upload, and deletes nothing
 	Forgetful Fault = "forgetful"  // it keeps nothing
-	WriteOnly Fault = "write-only" // it keeps and lists all, and refuses to give any of it back
+	WriteOnly Fault = "write-only" // stores and lists objects, but rejects reads
 )
 
 func (f Fault) refuses(r *http.Request) bool {
@@ -53,7 +53,7 @@ type Bucket struct {
 // AccessKey is the one that a [Bucket] has in its mounts.
 const AccessKey = "AKIATEST"
 
-// NewBucket starts one that ends with the test.
+// NewBucket starts a bucket that stops when the test ends.
 func NewBucket(t *testing.T) *Bucket {
 	t.Helper()
 	b := &Bucket{Objects: map[string][]byte{}, Mounts: store.Mounts{Credentials: t.TempDir()}}
@@ -68,7 +68,7 @@ func NewBucket(t *testing.T) *Bucket {
 	return b
 }
 
-// Do reads or changes the bucket between two answers.
+// Do reads or changes the bucket between requests.
 func (b *Bucket) Do(do func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

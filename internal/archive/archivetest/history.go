@@ -1,5 +1,4 @@
-// Package archivetest has what the tests of the archive need: histories of an ensemble, a leader
-// that tells them, and a bucket that fails as it is told.
+// Package archivetest provides transaction histories, a mock leader, and a bucket with fault injection.
 package archivetest
 
 import (
@@ -16,10 +15,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// Start is the time of the first transaction of a history that names no other.
+// Start is the default time of a history's first transaction.
 var Start = time.Date(2026, 11, 26, 14, 0, 0, 1e6, time.UTC)
 
-// History is transactions, each of which creates the node that [Node] names.
+// History is a list of transactions, each of which creates the znode that [Node] returns.
 type History []*zkfiles.Txn
 
 // Node is the path that a transaction creates.

@@ -6,7 +6,7 @@ import (
 	"filippo.io/age"
 )
 
-// NewKey returns a private key of age, and its public one.
+// NewKey returns an age private key and its public key.
 func NewKey(t *testing.T) (private *age.X25519Identity, public string) {
 	t.Helper()
 	private, err := age.GenerateX25519Identity()

@@ -17,35 +17,35 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// Digest is that of the super user of each [Member].
+// Digest is the superuser digest of each [Member].
 const Digest = "super:digest"
 
-// Member answers as an agent does at the archive port. Its fields are changed within [Member.Do].
+// Member mocks an agent's archive port. Change its fields only within [Member.Do].
 type Member struct {
 	Address string
-	// History is what it has committed. Without one it does not lead.
+	// History has the committed transactions. Without any, the member is not the leader.
 	History History
 	// Snapshot is the zxid of the snapshot in its base backups. It is set before the first request.
 	Snapshot zkfiles.Zxid
 	// Purged is the last transaction that its logs have lost.
 	Purged zkfiles.Zxid
-	// Data is whether it takes a backup. The files of one go to Received.
+	// Data is whether it accepts a backup, whose files go to Received.
 	Data     agentapi.Data
 	Received string
 	// Delivery is the ID of the delivery that it awaits.
 	Delivery string
 	// Stall keeps bases from being sent until it is closed.
 	Stall chan struct{}
-	// Dies has it hang up in the place of a base.
+	// Dies makes it disconnect instead of sending a base.
 	Dies bool
-	// Bases and Polls count what was asked.
+	// Bases and Polls count the requests.
 	Bases, Polls int
 
 	t  *testing.T
 	mu sync.Mutex
 }
 
-// NewMember starts one that ends with the test.
+// NewMember starts a member that stops when the test ends.
 func NewMember(t *testing.T, history History) *Member {
 	t.Helper()
 	m := &Member{t: t, History: history, Data: agentapi.DataUndecided, Received: t.TempDir()}
@@ -65,7 +65,7 @@ func NewMember(t *testing.T, history History) *Member {
 	return m
 }
 
-// Do reads or changes the member between two answers.
+// Do reads or changes the member between requests.
 func (m *Member) Do(do func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package command is the command line of zookeeper-archiver. It knows nothing of Kubernetes but the
-// files and variables that a Pod gives it.
+// Package command is the command line of zookeeper-archiver. It uses only the Pod's files and environment, not the
+// Kubernetes API.
 package command
 
 import (
@@ -41,7 +41,7 @@ const usage = `usage, with the configuration in the variable ` + contract.EnvCon
 STATE is [--from] [--base] [--to], by default the latest recovery point.
 `
 
-// Process is what the program has of its surroundings.
+// Process is the program's environment and output streams.
 type Process struct {
 	Getenv   func(string) string
 	Out, Err io.Writer
@@ -54,17 +54,17 @@ type invocation struct {
 	config contract.Config
 	store  *store.Store
 
-	mounts                                 store.Mounts
-	superuser, scratch, listen, resultFile string
-	identity, restoreUID                   string
-	from, member, life, server, dir, name  string
-	target                                 archive.Target
-	interval, wait                         time.Duration
+	mounts                                      store.Mounts
+	superuser, scratch, listen, resultFile      string
+	identity, restoreUID                        string
+	from, member, generation, server, dir, name string
+	target                                      archive.Target
+	interval, wait                              time.Duration
 }
 
 var errUsage = errors.New("invalid usage")
 
-// Run does what the arguments of the program say, and returns its exit code.
+// Run runs a command line and returns the exit code.
 func Run(ctx context.Context, args []string, p Process) int {
 	v := &invocation{Process: p, log: slog.New(slog.NewTextHandler(p.Err, nil))}
 	var result contract.Result
@@ -88,7 +88,7 @@ func Run(ctx context.Context, args []string, p Process) int {
 		addErrorDetails(&result, err)
 	}
 	if result != (contract.Result{}) {
-		v.tell(result)
+		v.report(result)
 	}
 	return code
 }
@@ -101,7 +101,7 @@ func (v *invocation) parse(args []string) (err error) {
 	flags.StringVar(&v.target.Base, contract.FlagBase, "", "base backup to start from; without --to, no later transactions are applied")
 	flags.StringVar(&to, contract.FlagTo, "", "a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z")
 	flags.StringVar(&v.member, contract.FlagMember, "", "host name of the member that is waiting for a backup")
-	flags.StringVar(&v.life, contract.FlagLife, "", "restore only if that member is in this data generation (default: any)")
+	flags.StringVar(&v.generation, contract.FlagLife, "", "restore only if that member is in this data generation (default: any)")
 	flags.StringVar(&v.restoreUID, contract.FlagRestore, "", "UID of the ZooKeeperRestore that the download belongs to")
 	flags.StringVar(&v.server, contract.FlagServer, "", "HOST:PORT of a server that answers srvr and mntr")
 	flags.StringVar(&v.mounts.Credentials, "credentials-dir", contract.CredentialsDir, "directory with the credentials of the bucket")
@@ -120,7 +120,7 @@ func (v *invocation) parse(args []string) (err error) {
 		if errors.Is(err, pflag.ErrHelp) {
 			out = v.Out
 		}
-		_, _ = fmt.Fprint(out, usage, flags.FlagUsages()) // there is nobody else to tell
+		_, _ = fmt.Fprint(out, usage, flags.FlagUsages()) // this error cannot be reported anywhere
 	}
 	return err
 }
@@ -194,7 +194,7 @@ func (v *invocation) do(ctx context.Context) (contract.Result, error) {
 // client reads the digest for each connection, so a new Secret needs no new Pod.
 func (v *invocation) client() link.Client {
 	return link.Client{Digest: func() string {
-		digest, _ := os.ReadFile(filepath.Join(mount.Dir(v.superuser), contract.Digest)) // the client tells that there is none
+		digest, _ := os.ReadFile(filepath.Join(mount.Dir(v.superuser), contract.Digest)) // the client reports a missing digest
 		return strings.TrimSpace(string(digest))
 	}}
 }
@@ -213,7 +213,7 @@ func (v *invocation) run(ctx context.Context) error {
 	}
 	server := &http.Server{Handler: a.Handler(), ReadTimeout: 5 * time.Second, WriteTimeout: 10 * time.Second, MaxHeaderBytes: 4 << 10}
 	defer server.Close()
-	go func() { _ = server.Serve(listener) }() // the kubelet's probe finds out if it ends
+	go func() { _ = server.Serve(listener) }() // the kubelet's probe detects a failure
 	v.log.Info("Archiving", "to", v.store.Path(archive.Of(v.store, v.config.Ensemble).Folder))
 	a.Run(ctx)
 	return nil

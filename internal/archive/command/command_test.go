@@ -22,7 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// pod is what the program finds around it.
+// pod is the program's environment.
 type pod struct {
 	*testing.T
 	config  contract.Config
@@ -45,7 +45,7 @@ func (p *pod) run(ctx context.Context, out, log io.Writer, args ...string) int {
 	return Run(ctx, args, Process{Getenv: func(name string) string { return env[name] }, Out: out, Err: log})
 }
 
-// do runs a command, and returns what it leaves for the operator.
+// do runs a command and returns its termination message.
 func (p *pod) do(code int, args ...string) contract.Result {
 	p.Helper()
 	p.must(os.WriteFile(p.dir+"/result", nil, 0o600))
@@ -97,7 +97,7 @@ func newPodWithSnapshot(t *testing.T, snapshot zkfiles.Zxid, recipients ...strin
 	return p
 }
 
-func TestARestoreSendsWhatACheckFoundOnce(t *testing.T) {
+func TestRestoreSendsTheCheckedStateOnce(t *testing.T) {
 	p := newPod(t)
 	p.config.Ensemble.UID = "22222222-bbbb"
 	checked := p.do(0, contract.Check, "--from", "ns/zk", "--to", "2026-11-26T14:00:05.5Z")
@@ -105,7 +105,7 @@ func TestARestoreSendsWhatACheckFoundOnce(t *testing.T) {
 		t.Fatalf("%+v", c)
 	}
 	if c := checked; c.LogBytes == 0 || c.LogBytes >= c.Bytes || c.TreeBytes < c.Nodes || c.TreeBytes >= c.Bytes {
-		t.Errorf("nobody knows what room the state needs: %+v", c)
+		t.Errorf("the sizes are wrong: %+v", c)
 	}
 	founder := archivetest.NewMember(t, nil)
 	restore := []string{contract.Restore, "--member", founder.Address, "--from", checked.From, "--base", checked.Base, "--to", checked.Zxid}
@@ -122,7 +122,7 @@ func TestARestoreSendsWhatACheckFoundOnce(t *testing.T) {
 	}
 }
 
-func TestNothingIsSentOfADamagedArchive(t *testing.T) {
+func TestCorruptArchiveIsNotRestored(t *testing.T) {
 	p := newPod(t)
 	segments, _ := filepath.Glob(p.config.Store.Folder + "/ns/zk/11111111/log/*")
 	p.must(os.Truncate(segments[0], 20))
@@ -153,7 +153,7 @@ func TestAnEncryptedArchiveNeedsItsIdentity(t *testing.T) {
 		var said bytes.Buffer
 		p.run(t.Context(), &said, &said, contract.Restore, "--member", founder.Address, "--identity", file)
 		if got, _ := os.ReadDir(founder.Received); len(got) > 0 || strings.Contains(said.String(), "AGE-SECRET-KEY") {
-			t.Errorf("%v was sent, or a key is told: %s", got, &said)
+			t.Errorf("%v was sent, or a key is logged: %s", got, &said)
 		}
 	}
 	p.must(os.WriteFile(file, fmt.Appendf(nil, "# two keys\n%s\n%s\n", other, private), 0o600))
@@ -196,7 +196,7 @@ func TestAServerIsComparedWithWhatWasUnpacked(t *testing.T) {
 	}
 }
 
-func TestAListAndWrongUsage(t *testing.T) {
+func TestListAndUsageErrors(t *testing.T) {
 	p := newPod(t)
 	var out bytes.Buffer
 	if code := p.run(t.Context(), &out, t.Output(), contract.List, "--from", "ns/zk"); code != 0 ||

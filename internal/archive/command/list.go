@@ -10,7 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 )
 
-// list prints the bases of each archive that the flags may mean, and the states that it can restore.
+// list prints the bases and restorable ranges of each archive that matches the flags.
 func (v *invocation) list(ctx context.Context) error {
 	archives, err := archive.Candidates(ctx, v.store, v.config.Ensemble, v.from)
 	if err != nil {

@@ -28,7 +28,7 @@ type assembled struct {
 	count  zkfiles.Count
 }
 
-// assemble puts the files of the state that the flags name into a directory.
+// assemble downloads the state that the flags select into a directory.
 func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error) {
 	find := archive.Find
 	if v.name == contract.Download {
@@ -67,7 +67,7 @@ func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error
 	return assembled{state, result, count}, nil
 }
 
-// identities are none where there is no such file: an archive in clear needs none.
+// identities returns none if the file is missing, because an unencrypted archive needs none.
 func (v *invocation) identities() ([]age.Identity, error) {
 	file, err := os.Open(v.identity)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -84,8 +84,7 @@ func (v *invocation) identities() ([]age.Identity, error) {
 	return identities, nil
 }
 
-// restore gives a state to a member. The store is read while the member may still be starting, and
-// not at all where that has its data.
+// restore sends a state to a member. It reads the store while the member starts, and not at all if the member has its data.
 func (v *invocation) restore(ctx context.Context) (contract.Result, error) {
 	address, client := link.Address(v.member), v.client()
 	if data, _ := client.Data(ctx, address); data == agentapi.DataPresent { // it is asked again below
@@ -120,7 +119,7 @@ func (v *invocation) send(ctx context.Context, address string, state *archive.St
 	m := state.Manifest
 	m.Time = state.Time
 	go func() { w.CloseWithError(backupfile.Write(w, m, state.Cut)) }()
-	taken, err := v.client().Send(ctx, address, v.life, r)
+	taken, err := v.client().Send(ctx, address, v.generation, r)
 	if err == nil && taken.Zxid != state.Zxid.String() {
 		err = fmt.Errorf("the member restored %s, but was sent %s", agentapi.Plain(taken.Zxid), state.Zxid)
 	}
@@ -130,7 +129,7 @@ func (v *invocation) send(ctx context.Context, address string, state *archive.St
 	return err
 }
 
-// await tries something until it succeeds, for as long as the flag allows.
+// await retries until success or the timeout from the flag.
 func (v *invocation) await(ctx context.Context, what string, try func() error) error {
 	deadline := time.After(v.wait)
 	for told := false; ; told = true {

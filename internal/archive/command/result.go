@@ -36,11 +36,11 @@ func addErrorDetails(result *contract.Result, err error) {
 	}
 }
 
-// tell prints a result, and leaves it for the operator.
-func (v *invocation) tell(result contract.Result) {
-	text, _ := json.Marshal(result) // it has nothing but texts, numbers and a time that was parsed
+// report prints a result, and writes it to the termination message.
+func (v *invocation) report(result contract.Result) {
+	text, _ := json.Marshal(result) // strings, numbers and a parsed time always encode
 	_, _ = fmt.Fprintf(v.Out, "%s\n", text)
-	// It exists in a Pod only; what is lost elsewhere has been printed.
+	// The file exists only in a Pod. The result has also been printed.
 	if file, err := os.OpenFile(v.resultFile, os.O_WRONLY|os.O_TRUNC, 0); err == nil {
 		_, _ = file.Write(text)
 		_ = file.Close()

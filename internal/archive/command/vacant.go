@@ -9,8 +9,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive"
 )
 
-// vacant fails where the store has backups of an earlier ensemble of the own namespace and name. They
-// have writes that the source of that ensemble never had.
+// vacant fails if the store has backups of an earlier ensemble with this namespace and name. They contain writes that
+// its source never had.
 func (v *invocation) vacant(ctx context.Context) error {
 	e := v.config.Ensemble
 	earlier, err := archive.Candidates(ctx, v.store, e, path.Join(e.Namespace, e.Name))

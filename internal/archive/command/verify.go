@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// expectation is what the files say. It lies beside version-2, which a server changes when it starts.
+// expectation describes the unpacked files. It is stored outside version-2, which a starting server changes.
 type expectation struct {
 	Result contract.Result `json:"result"`
 	// Last is the last transaction of the log that ends the sessions.
@@ -28,8 +28,8 @@ type expectation struct {
 
 const expectationFile = "unpacked.json"
 
-// unpack writes what a member makes of a backup: the snapshot repaired, all sessions ended, and a
-// new epoch. The folder gets its name when it is whole.
+// unpack writes the files that a member would restore: a repaired snapshot, closed sessions and a new epoch. The
+// directory is renamed when it is complete.
 func (v *invocation) unpack(state assembled) error {
 	final, draft := filepath.Join(v.dir, "version-2"), filepath.Join(v.dir, "unpacking")
 	if _, err := os.Stat(final); !errors.Is(err, fs.ErrNotExist) {
@@ -63,7 +63,7 @@ func (v *invocation) unpack(state assembled) error {
 	if err != nil {
 		return err
 	}
-	text, _ := json.Marshal(expectation{state.Result, first + zkfiles.Zxid(len(sessions)), state.count}) // as in tell
+	text, _ := json.Marshal(expectation{state.Result, first + zkfiles.Zxid(len(sessions)), state.count}) // cannot fail, as in report
 	if err := errors.Join(os.WriteFile(filepath.Join(v.dir, expectationFile), text, 0o600), durable.SyncFolder(draft)); err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (v *invocation) verify(ctx context.Context) (contract.Result, error) {
 	return want.Result, nil
 }
 
-// served is what a server tells of its tree.
+// served is what a server reports about its tree.
 type served struct {
 	zxid              zkfiles.Zxid
 	nodes, mismatches int64
@@ -119,7 +119,7 @@ func (v *invocation) ask(ctx context.Context) (got served, err error) {
 	return got, err
 }
 
-// compare returns how a server differs, "" where it does not.
+// compare returns how a server differs, "" if it does not.
 func (e expectation) compare(got served) string {
 	most := e.Count.Nodes + e.Count.Reserved + 1 // a server counts the root twice
 	switch {

@@ -1,7 +1,7 @@
-// Package contract is what the operator and the archiver agree on: the commands and flags of
-// the program, its configuration, where things are mounted in its Pod, and what it answers.
+// Package contract is the interface between the operator and the archiver: commands, flags, configuration, mounts and
+// responses.
 //
-// The package imports the standard library only, but for the cleaning of texts.
+// It imports only the standard library, except to sanitize text.
 package contract
 
 // Program is the archiver's file name, at the root of the operator's image.
@@ -9,19 +9,18 @@ const Program = "zookeeper-archiver"
 
 // Commands of the archiver. Each reads [EnvConfig].
 const (
-	Run     = "run"     // archives, and answers at [Port]
+	Run     = "run"     // archives, and listens at [Port]
 	Restore = "restore" // assembles a state and sends it to [FlagMember]
-	Check   = "check"   // assembles a state and sends it nowhere
+	Check   = "check"   // assembles a state without sending it
 	Unpack  = "unpack"  // followed by a directory, in which it writes a version-2 with that state
 	Verify  = "verify"  // followed by such a directory, which it compares with [FlagServer]
 	List    = "list"    // prints what a store holds
-	Vacant  = "vacant"  // fails where the store has backups of an earlier ensemble of the own name
+	Vacant  = "vacant"  // fails if the store has backups of an earlier ensemble with the same name
 )
 
 // Flags of the commands. They may come before or after a directory.
 const (
-	// FlagFrom is whose archive is read: NAMESPACE/NAME or NAMESPACE/NAME/UID. Without it, that
-	// of the ensemble of the [Config].
+	// FlagFrom selects the archive: NAMESPACE/NAME or NAMESPACE/NAME/UID. The default is the ensemble in [Config].
 	FlagFrom = "from"
 	// FlagBase names a base. Without [FlagTo] the state is exactly that of the base.
 	FlagBase = "base"
@@ -30,7 +29,7 @@ const (
 	FlagTo = "to"
 	// FlagMember is the host name of the member that awaits a backup.
 	FlagMember = "member"
-	// FlagLife is the only life of that member that may begin with the state. Without it, any may.
+	// FlagLife is the only data generation in which that member may accept the state. The default is any.
 	FlagLife = "life"
 	// FlagServer is HOST:PORT of a server that answers srvr and mntr.
 	FlagServer = "server"
@@ -48,8 +47,8 @@ const (
 const (
 	CredentialsDir = "/etc/archiver/credentials" // for an object store; absent: those of the environment
 	CADir          = "/etc/archiver/ca"          // CAs to trust in addition to the public ones; it may be absent
-	SuperuserDir   = "/etc/archiver/superuser"   // the super user's digest, and never the password
-	IdentityDir    = "/etc/archiver/identity"    // private keys of age, in a Job that reads; it may be absent or empty
+	SuperuserDir   = "/etc/archiver/superuser"   // the superuser's digest, and never the password
+	IdentityDir    = "/etc/archiver/identity"    // age private keys, in a Job that reads the archive; may be absent or empty
 	FolderDir      = "/store"                    // the claim that is the store
 	ScratchDir     = "/scratch"                  // an emptyDir with room for three times the tree
 )
@@ -67,50 +66,48 @@ const (
 	Identity          = "identity"         // in [IdentityDir]
 )
 
-// Port is where the command [Run] answers.
+// Port is where the command [Run] listens.
 const Port = 8079
 
 // What is asked at [Port].
 const (
 	StatePath = "/state"  // GET: a [State]
 	ReadyPath = "/readyz" // GET: 200 while the program runs, whatever the store does
-	// BasesPath takes a POST with [BaseName], the wish for a base. The answer is 202 at once,
-	// 400 for a name that no object of Kubernetes can have or that is longer than [NameLimit], and
-	// 429 while too many wishes are open. A wish is forgotten with the Pod, so it is repeated until
-	// [State] has the base.
+	// BasesPath takes a POST with [BaseName] that requests a base. It responds immediately: 202, 400 for a name that is
+	// invalid in Kubernetes or longer than [NameLimit], or 429 if too many requests are pending. Requests are lost with
+	// the Pod, so repeat one until [State] has the base.
 	BasesPath = "/bases"
 	BaseName  = "name"
 )
 
-// NameLimit is the longest name of a base. With it, that of its file still fits a file system.
+// NameLimit is the longest name of a base, such that its file name fits a file system.
 const NameLimit = 128
 
 // Exit codes other than 0.
 const (
 	ExitFailed = 1 // another try may succeed
 	ExitUsage  = 2 // the command line or the [Config] is wrong
-	ExitFinal  = 3 // another try is of no use, see [Result.Final]
+	ExitFinal  = 3 // a permanent failure; see [Result.Final]
 )
 
-// Config is all that the archiver is told.
+// Config is the archiver's configuration.
 type Config struct {
 	Store    Store    `json:"store"`
 	Ensemble Ensemble `json:"ensemble"`
 	// Version is the ZooKeeper version of the ensemble, such as 3.9.5.
 	Version string `json:"version,omitempty"`
-	// Servers is the host name that has the addresses of all members. Several may be given with
-	// commas, and each with a port.
+	// Servers is a host name that resolves to all members, or a comma-separated list. Each may have a port.
 	Servers string `json:"servers,omitempty"`
-	// Life is that of the ensemble. Where all bases are of earlier epochs, one is taken at once.
+	// Life is the ensemble's data generation. If all bases are from earlier epochs, one is taken immediately.
 	Life uint32 `json:"life,omitempty"`
-	// Continuous says that transactions are archived between the bases.
+	// Continuous means that transactions are archived between the bases.
 	Continuous bool `json:"continuous,omitempty"`
-	// Schedule is when bases are taken: five fields of cron, in UTC. Without one there is a
-	// first base, one after each gap, and those that are wished.
+	// Schedule is a five-field cron expression for bases, in UTC. Without it, bases are taken only at first, after a gap
+	// and on request.
 	Schedule string `json:"schedule,omitempty"`
-	// Retention is nil where the archiver deletes nothing.
+	// Retention is nil if the archiver deletes nothing.
 	Retention *Retention `json:"retention,omitempty"`
-	// Recipients are the public keys of age to which [Run] encrypts. Without any it stores in clear.
+	// Recipients are the age public keys to which [Run] encrypts. Without any, it does not encrypt.
 	Recipients []string `json:"recipients,omitempty"`
 }
 
@@ -148,17 +145,17 @@ type Azure struct {
 	Endpoint  string `json:"endpoint,omitempty"` // the URL of the account; empty for the public cloud
 }
 
-// Ensemble is the one that the archiver works for.
+// Ensemble identifies the archived ensemble.
 type Ensemble struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	UID       string `json:"uid"`
 }
 
-// Retention is how long bases are kept. One goes when both limits are exceeded.
+// Retention limits the bases that are kept. One is deleted when it exceeds both limits.
 type Retention struct {
 	// Days is how far back every state stays restorable.
 	Days int `json:"days"`
-	// Bases is how many of the newest stay, however old. One stays in any case.
+	// Bases is how many of the newest are kept regardless of age. At least one is always kept.
 	Bases int `json:"bases"`
 }

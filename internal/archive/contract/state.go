@@ -12,18 +12,17 @@ import (
 // Kind is a kind of [Problem].
 type Kind string
 
-// The kinds of problems, the gravest first. [State] tells the gravest.
+// The kinds of problems, most severe first. [State] reports the most severe.
 const (
-	// Contradiction means that the store holds other transactions than the ensemble under the
-	// same zxids, or later ones than the ensemble has.
+	// Contradiction means that the store has different transactions than the ensemble for the same zxids, or later ones.
 	Contradiction Kind = "ArchiveContradiction"
-	// StoreNotSafe means that the store gives back other bytes than it was given.
+	// StoreNotSafe means that the store returns different bytes than were written.
 	StoreNotSafe Kind = "StoreNotSafe"
 	// StoreUnreachable means that the store does not answer, or refuses a request.
 	StoreUnreachable Kind = "StoreUnreachable"
 	// NoLeader means that no member answers as the leader.
 	NoLeader Kind = "NoLeader"
-	// BaseFailed means that the last try to take a base failed.
+	// BaseFailed means that the last attempt to take a base failed.
 	BaseFailed Kind = "BaseFailed"
 	// Gap means that the leader cannot continue the archive. It ends with the next base.
 	Gap Kind = "GapInArchive"
@@ -41,7 +40,7 @@ type Problem struct {
 type State struct {
 	// PodUID is the Pod that answers.
 	PodUID string `json:"podUID"`
-	// Listed says that the store has been read, so that Bases is what it holds.
+	// Listed means that the store has been listed, so Bases is valid.
 	Listed bool `json:"listed,omitempty"`
 	// Checking means that the first integrity check of the newest chain has not finished, or that
 	// the next one is overdue.
@@ -63,10 +62,10 @@ type State struct {
 	// before the first base.
 	Zxid string    `json:"zxid,omitempty"`
 	Time time.Time `json:"time,omitzero"`
-	// LagSeconds is how long the archive has been behind what the leader committed: 0 while it
-	// has everything. It is nil where no leader answers, and without continuous archiving.
+	// LagSeconds is how long the archive has been behind what the leader committed: 0 while it has everything. It is nil
+	// if no leader answers, and without continuous archiving.
 	LagSeconds *int64 `json:"lagSeconds,omitempty"`
-	// Problem is nil where nothing is wrong.
+	// Problem is nil if nothing is wrong.
 	Problem *Problem `json:"problem,omitempty"`
 	// StoreErrors and StoredBytes count since the program started.
 	StoreErrors int64 `json:"storeErrors"`
@@ -77,9 +76,9 @@ type State struct {
 	LastGap *Interval `json:"lastGap,omitempty"`
 	// Bases are at most [BaseLimit] of those in the store, the newest first.
 	Bases []Base `json:"bases,omitempty"`
-	// MoreBases says that the store has older ones as well.
+	// MoreBases means that the store has older ones as well.
 	MoreBases bool `json:"moreBases,omitempty"`
-	// Wishes are the bases that were wished and are not in the store yet.
+	// Wishes are the requested bases that are not stored yet.
 	Wishes []Wish `json:"wishes,omitempty"`
 }
 
@@ -106,7 +105,7 @@ type Interval struct {
 
 // Base is a backup in the store that was read back and checked.
 type Base struct {
-	// Name is the wished one, or <ensemble>-<yyyymmdd>-<hhmmss> of its time.
+	// Name is the requested name, or <ensemble>-<yyyymmdd>-<hhmmss>.
 	Name  string    `json:"name"`
 	Zxid  string    `json:"zxid"`
 	Time  time.Time `json:"time"`
@@ -118,7 +117,7 @@ type Base struct {
 	Superseded bool `json:"superseded,omitempty"`
 	// Path is the key in the bucket, or the path below the folder.
 	Path string `json:"path"`
-	// Recipients is the fingerprint of those to whom it is encrypted, "" where it is not.
+	// Recipients is the fingerprint of the encryption recipients, or "" if it is unencrypted.
 	Recipients string `json:"recipients,omitempty"`
 	// UntilZxid and UntilTime are the last state that can be restored from it.
 	UntilZxid string    `json:"untilZxid"`
@@ -129,11 +128,11 @@ type Base struct {
 // request. Each request gets its own base, even if the name was used before.
 const BaseRequest = "request"
 
-// Wish is a base that is still to be taken.
+// Wish is a pending request for a base.
 type Wish struct {
 	Name    string `json:"name"`
 	Request string `json:"request,omitempty"`
-	// Problem is why the last try failed, "" before the first. The archiver tries again.
+	// Problem is why the last attempt failed, or "" before the first. The archiver retries.
 	Problem string `json:"problem,omitempty"`
 }
 
@@ -145,8 +144,7 @@ const (
 	StateLimit   = 512 << 10 // bytes of an answer
 )
 
-// Parse reads an answer to GET [StatePath]. Its content may reach people, so it comes out plain
-// and bounded, whoever answered.
+// Parse parses a response from [StatePath]. It sanitizes and truncates the text, which is untrusted and shown to users.
 func Parse(answer []byte) (*State, error) {
 	var s State
 	if err := json.Unmarshal(answer, &s); err != nil {

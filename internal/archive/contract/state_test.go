@@ -9,7 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 )
 
-func TestAnAnswerComesOutPlainAndBounded(t *testing.T) {
+func TestResponsesAreSanitized(t *testing.T) {
 	t.Parallel()
 	evil := "\x1b[2J" + strings.Repeat("x", 1000)
 	answer, err := json.Marshal(contract.State{

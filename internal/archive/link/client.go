@@ -22,15 +22,15 @@ import (
 var (
 	// ErrNoLeader means that the member does not lead, or cannot be reached.
 	ErrNoLeader = errors.New("no leader")
-	// ErrNoAnswer is an [ErrNoLeader] of a member that was reached, and may have worked on the question.
+	// ErrNoAnswer is an [ErrNoLeader] from a member that was reached, and may have processed the request.
 	ErrNoAnswer = fmt.Errorf("%w: no response", ErrNoLeader)
-	// ErrBehind means that the leader has not come as far as the archive.
+	// ErrBehind means that the leader is behind the archive.
 	ErrBehind = errors.New("the leader is behind the archive")
 )
 
-// Client asks agents. An address is a host with a port.
+// Client sends requests to agents. An address is host:port.
 type Client struct {
-	// Digest returns that of the super user. It is called for each connection.
+	// Digest returns the superuser's digest. It is called for each connection.
 	Digest func() string
 
 	polls *http.Transport // nil unless the client is persistent
@@ -49,10 +49,10 @@ func (c Client) Persistent() Client {
 const (
 	dialTimeout   = 3 * time.Second
 	answerTimeout = 30 * time.Second // for what is small
-	idleTimeout   = 5 * time.Minute  // for a backup, whose files an agent checks in silence
+	idleTimeout   = 5 * time.Minute  // an agent sends nothing while it verifies a backup's files
 )
 
-// refusal is an agent's answer in its own words.
+// refusal is an agent's error response.
 type refusal struct {
 	text string
 	kind error
@@ -62,15 +62,15 @@ func (r *refusal) Error() string { return r.text }
 
 func (r *refusal) Unwrap() error { return r.kind }
 
-// patientConn fails once nothing has moved in either direction for a while.
-type patientConn struct{ net.Conn }
+// idleTimeoutConn fails after a period without traffic in either direction.
+type idleTimeoutConn struct{ net.Conn }
 
-func (c patientConn) Read(p []byte) (int, error) {
+func (c idleTimeoutConn) Read(p []byte) (int, error) {
 	_ = c.SetDeadline(time.Now().Add(idleTimeout)) // fails only with the connection
 	return c.Conn.Read(p)
 }
 
-func (c patientConn) Write(p []byte) (int, error) {
+func (c idleTimeoutConn) Write(p []byte) (int, error) {
 	_ = c.SetDeadline(time.Now().Add(idleTimeout))
 	return c.Conn.Write(p)
 }
@@ -86,10 +86,10 @@ func (c Client) dial(ctx context.Context, network, address string) (net.Conn, er
 	if err != nil {
 		return nil, err
 	}
-	return patientConn{conn}, nil
+	return idleTimeoutConn{conn}, nil
 }
 
-// ask returns an answer of the status 200. kinds are the errors that other ones stand for.
+// ask returns a response with status 200. kinds maps other status codes to errors.
 func (c Client) ask(ctx context.Context, method, address, target string, body io.Reader, kinds map[int]error) (*http.Response, error) {
 	once := &http.Transport{DialTLSContext: c.dial, DisableKeepAlives: true, DisableCompression: true}
 	return roundTrip(ctx, once, method, address, target, body, kinds)
@@ -125,8 +125,8 @@ func roundTrip(ctx context.Context, transport *http.Transport, method, address, 
 	return nil, &refusal{address + ": " + agentapi.Plain(string(text)), kinds[response.StatusCode]}
 }
 
-// Transactions returns a log of the next transactions after one, and the zxid that the leader
-// tells. The log has no bytes where there are none. at is the time of that transaction, or zero.
+// Transactions returns a log of the transactions after a zxid, empty if there are none, and the leader's zxid. at is
+// the time of the given transaction, or zero.
 func (c Client) Transactions(ctx context.Context, address string, after zkfiles.Zxid, at time.Time) ([]byte, zkfiles.Zxid, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
@@ -159,7 +159,7 @@ func (c Client) Base(ctx context.Context, address string) (io.ReadCloser, error)
 	return response.Body, nil
 }
 
-// Data tells whether a member takes a backup.
+// Data reports whether a member accepts a backup.
 func (c Client) Data(ctx context.Context, address string) (agentapi.Data, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
@@ -172,10 +172,10 @@ func (c Client) Data(ctx context.Context, address string) (agentapi.Data, error)
 	return agentapi.Data(strings.TrimSpace(string(text))), err
 }
 
-// Send gives a backup to a member that awaits one in a life, or for "" in any.
-func (c Client) Send(ctx context.Context, address, life string, backup io.Reader) (agentapi.BackupTaken, error) {
+// Send uploads a backup to a member that waits for one in a data generation, or in any for "".
+func (c Client) Send(ctx context.Context, address, generation string, backup io.Reader) (agentapi.BackupTaken, error) {
 	var taken agentapi.BackupTaken
-	query := url.Values{agentapi.BackupNow: {time.Now().UTC().Format(time.RFC3339)}, agentapi.BackupLife: {life}}
+	query := url.Values{agentapi.BackupNow: {time.Now().UTC().Format(time.RFC3339)}, agentapi.BackupLife: {generation}}
 	response, err := c.ask(ctx, http.MethodPut, address, agentapi.BackupPath+"?"+query.Encode(), backup, nil)
 	if err != nil {
 		return taken, err

@@ -29,9 +29,8 @@ type Members struct {
 	leader atomic.Pointer[string] // who answered last
 }
 
-// AskLeader calls ask with the address of one member after the other, until the error is neither
-// [ErrNoLeader] nor [ErrBehind]: one that was deposed calls itself the leader for some seconds.
-// The last leader comes first, and then no name is looked up.
+// AskLeader calls ask for each member until the error is neither [ErrNoLeader] nor [ErrBehind]: a former leader reports
+// itself as leader for some seconds. The last leader is tried first, without a DNS lookup.
 func (m *Members) AskLeader(ctx context.Context, ask func(address string) error) error {
 	var asked, reasons []string
 	var result error
@@ -74,7 +73,7 @@ func lookUp(ctx context.Context, address string) ([]string, error) {
 	defer cancel()
 	host, port, _ := net.SplitHostPort(address) // it has both
 	found, err := net.DefaultResolver.LookupHost(ctx, host)
-	slices.Sort(found) // the same trouble reads the same each time
+	slices.Sort(found) // keeps the error message stable
 	for i, ip := range found {
 		found[i] = net.JoinHostPort(ip, port)
 	}

@@ -1,8 +1,7 @@
 // Package link is the connection between the archiver and the agents.
 //
-// It is TLS 1.3 in which both sides show a key. The keys are derived from the digest of the super
-// user's password, so there is nothing to issue or renew, and the archiver needs no password with
-// which it could change the tree.
+// It uses mutual TLS 1.3. The keys are derived from the superuser's digest, so nothing is issued or renewed, and the
+// archiver needs no password that could change the tree.
 package link
 
 import (
@@ -16,7 +15,7 @@ import (
 	"net/http"
 )
 
-// side is who shows a key. Each has its own, so neither can be answered with its own words.
+// side is one end of the connection. Each has its own key, which prevents reflection attacks.
 type side string
 
 const (
@@ -41,10 +40,10 @@ func (s side) isPeer(digest string, state *tls.ConnectionState) bool {
 	return len(state.PeerCertificates) > 0 && known.Equal(state.PeerCertificates[0].PublicKey)
 }
 
-// config is that of one side for one connection.
+// config returns one side's TLS configuration for a connection.
 func config(digest string, own, other side) (*tls.Config, error) {
 	if digest == "" {
-		return nil, errNoDigest // anybody can derive the keys of no digest
+		return nil, errNoDigest // the keys of an empty digest would be public
 	}
 	key, empty := own.key(digest), &x509.Certificate{}
 	der, err := x509.CreateCertificate(rand.Reader, empty, empty, key.Public(), key)
@@ -65,8 +64,7 @@ func config(digest string, own, other side) (*tls.Config, error) {
 	}, nil
 }
 
-// AgentTLS is the agent's side. It asks for the digest at each connection, and lets nobody in
-// without one.
+// AgentTLS returns the agent's configuration. It reads the digest for each connection, and rejects all clients without one.
 func AgentTLS(digest func() string) *tls.Config {
 	return &tls.Config{
 		MinVersion:         tls.VersionTLS13,

@@ -15,7 +15,7 @@ import (
 
 // Errors of a [Store].
 var (
-	// ErrFailed is in each error of the store itself.
+	// ErrFailed is wrapped by every error from the store itself.
 	ErrFailed = errors.New("the store failed")
 	// ErrMissing means that there is no such object.
 	ErrMissing = errors.New("it is missing")

@@ -24,7 +24,7 @@ type folderDriver struct {
 }
 
 func openFolder(folder string) (*folderDriver, error) {
-	// A file is written beside its place, since nothing can be renamed from another volume.
+	// Temporary files are in the target directory, because a rename cannot cross volumes.
 	bucket, err := fileblob.OpenBucket(folder, &fileblob.Options{NoTempDir: true, Metadata: fileblob.MetadataDontWrite, DirFileMode: 0o770})
 	return &folderDriver{blobDriver{bucket: bucket}, folder}, err
 }
@@ -36,7 +36,7 @@ func (d *folderDriver) put(ctx context.Context, key string, content io.Reader, s
 	return d.syncFolders(key)
 }
 
-// syncFolders makes the name of a file last, with the folders that were made for it.
+// syncFolders makes a file's directory entry and its new parent directories durable.
 func (d *folderDriver) syncFolders(key string) error {
 	for key != "." {
 		key = path.Dir(key)
@@ -47,15 +47,14 @@ func (d *folderDriver) syncFolders(key string) error {
 	return nil
 }
 
-// unfinished is the name that the library gives a file until it is whole.
+// unfinished matches the library's temporary files.
 var unfinished = regexp.MustCompile(`\.[0-9a-f]{16}\.tmp$`)
 
-// abandonedAfter is how long nothing was written to such a file before its writer counts as dead. One
-// that lives after all gets an error, and writes again.
+// abandonedAfter is the idle time after which a temporary file is removed. A writer that is still running gets an error
+// and retries.
 const abandonedAfter = time.Hour
 
-// Sweep removes the files that killed writers have left anywhere below a folder. In a bucket its own
-// rules do that.
+// Sweep removes the temporary files of killed writers below a folder. In a bucket, lifecycle rules do that.
 func (s *Store) Sweep(ctx context.Context, folder string) error {
 	if s.folder == nil {
 		return nil
@@ -80,8 +79,7 @@ func (s *Store) Sweep(ctx context.Context, folder string) error {
 	return s.failed(ctx, opSweep, folder, err)
 }
 
-// list reads the directory itself. The library takes one that cannot be read for an empty
-// one, and looks at every file for every page.
+// list reads the directory directly. The library treats an unreadable one as empty, and visits every file for every page.
 func (d *folderDriver) list(folder, after string, yield func(Entry) bool) error {
 	dir, err := os.Open(filepath.Join(d.root, folder))
 	if errors.Is(err, fs.ErrNotExist) {

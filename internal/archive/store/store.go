@@ -74,7 +74,7 @@ func (s *Store) driver(ctx context.Context) (driver, error) {
 	return s.connect(ctx)
 }
 
-// Path is where a person finds an object.
+// Path returns the location of an object, for users.
 func (s *Store) Path(key string) string { return path.Join(s.prefix, key) }
 
 // Errors counts the calls that failed.

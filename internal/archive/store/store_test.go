@@ -55,7 +55,7 @@ func TestAFolderThatCannotBeReadIsNotEmpty(t *testing.T) {
 	}
 }
 
-func TestAListBeginsWhereItIsAsked(t *testing.T) {
+func TestListStartsAfterTheGivenName(t *testing.T) {
 	t.Parallel()
 	bucket := archivetest.NewBucket(t)
 	for i := range 100 {
@@ -67,7 +67,7 @@ func TestAListBeginsWhereItIsAsked(t *testing.T) {
 	}
 }
 
-func TestEachCallEndsAndTellsNoCredential(t *testing.T) {
+func TestCallsTerminateAndLeakNoCredentials(t *testing.T) {
 	t.Parallel()
 	for _, fault := range []archivetest.Fault{archivetest.Silent, archivetest.Refusing} {
 		bucket := archivetest.NewBucket(t)

@@ -43,7 +43,7 @@ func wantsColour(out io.Writer) bool {
 	return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && isFile && term.IsTerminal(int(file.Fd()))
 }
 
-// terminalWidth is 0 where there is no terminal.
+// terminalWidth is 0 if there is no terminal.
 func terminalWidth(out io.Writer) int {
 	if file, isFile := out.(*os.File); isFile {
 		if width, _, err := term.GetSize(int(file.Fd())); err == nil {

@@ -21,8 +21,7 @@ var (
 	dataFlag = regexp.MustCompile(`-((Xmx|XX:MaxHeapSize=)\d+[mMgG]|Djute\.maxbuffer=\w+|Dzookeeper\.(extendedTypesEnabled|emulate353TTLNodes|jute\.maxbuffer\.extrasize)=\w+)`)
 )
 
-// readConfigMap reads a zoo.cfg in a ConfigMap. If it lists no servers, a StatefulSet among objects may tell
-// their number.
+// readConfigMap reads a zoo.cfg in a ConfigMap. If it lists no servers, a StatefulSet among objects may provide their number.
 func (t *translation) readConfigMap(c zooConfigMap, dynamic input.File, objects []manifest.Object) error {
 	listed, err := t.readFiles(c.static.File, cmp.Or(dynamic, c.dynamic.File))
 	if err != nil {

@@ -11,10 +11,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// start finds where the archive ends. It lists only what is after the last base but one, whose
-// chain may not have reached the last one yet. A process may have been killed before it read back
-// what it wrote, so the last segments are read back now, until one is sound. The first audit reads
-// the rest while transactions are shipped.
+// start finds the end of the archive. It lists only from the second newest base, whose chain may not have reached the
+// newest yet. A killed process may have left unverified segments, so the last ones are verified until one is intact.
+// The first audit reads the rest while transactions are shipped.
 func (a *Archiver) start(ctx context.Context) error {
 	a.locked(func() { a.asked = time.Now() })
 	if err := a.loadMarkers(ctx); err != nil {
@@ -73,10 +72,9 @@ func (a *Archiver) listBases(ctx context.Context) error {
 }
 
 const (
-	// houseRounds is how many intervals lie between two lists of the bases. By them an archiver
-	// with nothing to write learns that the store is down.
-	houseRounds = 4
-	// surveyEvery is how often all segments are listed, to learn of those that the store has lost.
+	// maintenanceRounds is the number of intervals between listings of the bases, by which an idle archiver detects a store outage.
+	maintenanceRounds = 4
+	// surveyEvery is how often all segments are listed, to detect lost ones.
 	surveyEvery = time.Hour
 	// deletesAtOnce keeps a round short.
 	deletesAtOnce = 200
@@ -84,7 +82,7 @@ const (
 	basesPerPage = 1000
 )
 
-func (a *Archiver) keepHouse(ctx context.Context) {
+func (a *Archiver) runMaintenance(ctx context.Context) {
 	for ctx.Err() == nil {
 		err := a.listBases(ctx)
 		if err == nil {
@@ -99,7 +97,7 @@ func (a *Archiver) keepHouse(ctx context.Context) {
 			}
 			a.note(ctx, retaining, err)
 		}
-		pause(ctx, time.Duration(min(pages*houseRounds, auditRounds))*a.Interval, nil)
+		pause(ctx, time.Duration(min(pages*maintenanceRounds, auditRounds))*a.Interval, nil)
 	}
 }
 
@@ -132,7 +130,7 @@ func (a *Archiver) survey(ctx context.Context) error {
 		a.chains, a.surveyed = chains.Splice(newest, a.chains), time.Now()
 	})
 	if err := a.Store.Sweep(ctx, a.archive.Folder); err != nil {
-		a.Log.Warn("Cannot delete an unfinished file", "why", err) // which must not hold retention up
+		a.Log.Warn("Cannot delete an unfinished file", "why", err) // which must not delay retention
 	}
 	return nil
 }
@@ -150,7 +148,7 @@ func (a *Archiver) retain(ctx context.Context, most int) error {
 	}
 	now := time.Now()
 	if expired := archive.Expired(bases, *a.Config.Retention, now); expired > 0 {
-		// It may be another archiver's, which nobody has read back yet, or have decayed since.
+		// It may be another archiver's unverified upload, or have become corrupt since.
 		if err := a.checkOnce(ctx, bases[expired]); err != nil {
 			return err
 		}
@@ -196,8 +194,7 @@ func (a *Archiver) deleteUpTo(ctx context.Context, oldest zkfiles.Zxid, most int
 	return a.archive.MarkCleared(ctx, oldest)
 }
 
-// checkOnce reads back the base that is to become the oldest. One that is damaged does not count
-// from then on, so the one before it stays.
+// checkOnce verifies the base that will become the oldest. A corrupt one is excluded, so the previous one is kept.
 func (a *Archiver) checkOnce(ctx context.Context, base archive.Base) error {
 	if base == a.checked {
 		return nil

@@ -20,11 +20,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// lifeFile says on the data volume of which life the disk is. One of the first life has none.
-const lifeFile = "zookeeper-life"
+// generationFile records a disk's data generation on the data volume. It is absent in the first generation.
+const generationFile = "zookeeper-life"
 
-// enterLife returns nil once records and disk are of the Pod's life. A record of an earlier life is
-// one that the kubelet has not brought up to date, and counts as missing.
+// enterLife returns nil once the records and the disk match the Pod's data generation. A record from an earlier
+// generation is a stale mount, and counts as missing.
 func (m *preparation) enterLife(ctx context.Context) error {
 	if later := max(m.formation.life, m.members.life); later > m.Life {
 		return &WaitError{fmt.Sprintf("the ensemble is in data generation %s, but this Pod is from generation %s: its server is not started", later, m.Life)}
@@ -45,7 +45,7 @@ func (m *preparation) enterLife(ctx context.Context) error {
 	case m.awaitsBackup() || earlier && m.isFounder():
 		err = m.found()
 	case earlier:
-		err = m.giveUp(ctx)
+		err = m.retireEarlierData(ctx)
 	}
 	if err != nil {
 		return err
@@ -53,26 +53,25 @@ func (m *preparation) enterLife(ctx context.Context) error {
 	return m.lookAtVolumes()
 }
 
-// isFounder reports whether the life begins with this server, and has not served yet.
+// isFounder reports whether this server bootstraps a data generation that has not served yet.
 func (m *preparation) isFounder() bool {
 	return m.formation.fromBackup && m.formation.list.Voter(m.id) && !m.members.exists
 }
 
-// isEarlier reports whether the disk is of an earlier life than the Pod. Both the file and the
-// epochs have to say that it is not: elections can raise the epochs of an old disk, and old data can
-// be copied beside the file.
+// isEarlier reports whether the disk is from an earlier data generation than the Pod. It checks both the file and the
+// epochs: elections can raise the epochs of an old disk, and old data can be copied beside the file.
 func (o Options) isEarlier() (bool, error) {
 	if o.Life == 0 {
 		return false, nil
 	}
-	text, _, err := readOptional(filepath.Join(o.DataDir, lifeFile))
+	text, _, err := readOptional(filepath.Join(o.DataDir, generationFile))
 	if err != nil {
 		return false, err
 	}
 	life, err := agentapi.ParseLife(text)
 	switch {
 	case err != nil:
-		return false, &WaitError{fmt.Sprintf("%s on the data volume cannot be read: %v", lifeFile, err)}
+		return false, &WaitError{fmt.Sprintf("%s on the data volume cannot be read: %v", generationFile, err)}
 	case life > o.Life:
 		return false, &WaitError{fmt.Sprintf("its disk is from data generation %s, but the ensemble is in generation %s: its server is not started", life, o.Life)}
 	case life < o.Life:
@@ -98,9 +97,9 @@ func (o Options) newestName() (newest zkfiles.Zxid, found bool, err error) {
 	return newest, found, nil
 }
 
-// giveUp moves the data of an earlier life aside once a server of this one serves. Until then it may
-// be the best that is left.
-func (m *preparation) giveUp(ctx context.Context) error {
+// retireEarlierData moves an earlier generation's data aside once a server of the current one serves. Until then it may be the
+// best remaining copy.
+func (m *preparation) retireEarlierData(ctx context.Context) error {
 	servers := m.formation.list.Servers
 	if m.members.exists {
 		servers = m.members.Servers
@@ -109,14 +108,14 @@ func (m *preparation) giveUp(ctx context.Context) error {
 	if !m.blank && (m.AnyServes == nil || !m.AnyServes(ctx, servers)) {
 		return &WaitError{"its disk is from an earlier data generation, and is kept unchanged until a member of the current one serves"}
 	}
-	return m.leaveEarlierLife(m.disk)
+	return m.leaveEarlierGeneration(m.disk)
 }
 
-// leaveEarlierLife makes a disk of an earlier life a blank one of the Pod's. It deletes no data. The
-// server lists go too, also the proposed one, by which a server would wait for the voters of before.
-// The snapshots go before the logs: a server refuses logs alone, and takes a snapshot alone for the
-// whole tree. The file comes last, so after a crash all is done again.
-func (o Options) leaveEarlierLife(d disk) error {
+// leaveEarlierGeneration turns a disk from an earlier data generation into a blank one, without deleting data. It also moves
+// the server lists, including the proposed one, with which a server would wait for the old voters. Snapshots move
+// before logs: a server rejects logs alone, but loads a snapshot alone as the whole tree. The generation file is
+// written last, so all steps repeat after a crash.
+func (o Options) leaveEarlierGeneration(d disk) error {
 	if earlier, err := o.isEarlier(); err != nil || !earlier {
 		return err
 	}
@@ -132,17 +131,17 @@ func (o Options) leaveEarlierLife(d disk) error {
 			return err
 		}
 	}
-	return d.write(filepath.Join(o.DataDir, lifeFile), []byte(o.Life.String()+"\n"), 0o644)
+	return d.write(filepath.Join(o.DataDir, generationFile), []byte(o.Life.String()+"\n"), 0o644)
 }
 
-// isLeaving reports whether [Options.leaveEarlierLife] has moved the snapshots and did not come to its end.
+// isLeaving reports whether [Options.leaveEarlierGeneration] was interrupted after it moved the snapshots.
 func (o Options) isLeaving() bool {
 	_, err := os.Stat(o.before(filepath.Join(o.DataDir, dataVersion), 1))
-	earlier, _ := o.isEarlier() // enterLife tells what is wrong
+	earlier, _ := o.isEarlier() // enterLife reports the error
 	return err == nil && earlier
 }
 
-// before is the nth name under which a folder of an earlier life is kept.
+// before returns the nth name for a directory from an earlier data generation.
 func (o Options) before(folder string, n int) string {
 	name := folder + beforeSuffix + o.Life.String()
 	if n > 1 {
@@ -151,8 +150,8 @@ func (o Options) before(folder string, n int) string {
 	return name
 }
 
-// found gives the first server of a life its data. A survivor takes a backup of its own disk, so
-// that the last copy is only read.
+// found provides the data for the first server of a generation. A survivor restores a backup of its own disk, so that
+// the last copy is only read.
 func (m *preparation) found() error {
 	if m.formation.survivor == "" {
 		m.result.AwaitsBackup = true
@@ -167,7 +166,7 @@ func (m *preparation) found() error {
 	go func() { into.CloseWithError(backupfile.Write(into, backupfile.Manifest{}, cut)) }()
 	received, err := receive(m.Options, m.disk, archive, backupfile.Point{}, time.Now())
 	switch {
-	case errors.Is(err, ErrNoRoom): // a container that ends is of no use to a person who makes room
+	case errors.Is(err, ErrNoRoom): // the container keeps running, so that an administrator can free space
 		why := fmt.Sprintf("the recovery must copy %d MiB on its disk; %v", (cut.Base.Size+cut.LogBytes())>>20+1, ErrNoRoom)
 		return errors.Join(&WaitError{why}, err)
 	case errors.Is(err, ErrLimits):
@@ -178,7 +177,7 @@ func (m *preparation) found() error {
 	return received.Install()
 }
 
-// survivingCut finds the state that a person has named. A crash may have come after some of it was moved aside.
+// survivingCut finds the state that the user selected. Part of it may have been moved aside before a crash.
 func (m *preparation) survivingCut() (*zkfiles.Cut, error) {
 	surviving := func(volume string) fs.FS {
 		folder := filepath.Join(volume, dataVersion)
@@ -198,7 +197,7 @@ func (m *preparation) survivingCut() (*zkfiles.Cut, error) {
 	return zkfiles.PlanCut(data, logs, last.Zxid)
 }
 
-// Survey reads all that a life would begin with on this disk. No server may write meanwhile.
+// Survey verifies all files that a recovery from this disk would use. No server may write meanwhile.
 func (o Options) Survey() *agentapi.Disk {
 	disk, err := o.survey()
 	if err != nil {
@@ -218,7 +217,7 @@ func (o Options) survey() (*agentapi.Disk, error) {
 	data, logs := o.Files()
 	last, err := zkfiles.FindLast(data, logs, math.MaxInt64)
 	if err == nil && last.Damage != nil {
-		err = last.Damage // later transactions may be behind it
+		err = last.Damage // later transactions may follow the corruption
 	}
 	if err == nil {
 		_, err = zkfiles.PlanCut(data, logs, last.Zxid)
@@ -231,15 +230,15 @@ func (o Options) survey() (*agentapi.Disk, error) {
 	return disk, err
 }
 
-// Stamp is a text that changes whenever what [Options.Survey] reads does.
+// Stamp changes whenever the files that [Options.Survey] reads do.
 func (o Options) Stamp() string {
 	var stamp strings.Builder
 	stamp.WriteString(ConfigVersion(o.DataDir))
 	for _, volume := range o.volumes() {
-		entries, _ := os.ReadDir(filepath.Join(volume, dataVersion)) // what cannot be listed is a problem of the survey
+		entries, _ := os.ReadDir(filepath.Join(volume, dataVersion)) // Survey reports the error
 		for _, entry := range entries {
 			if _, ours := zkfiles.ParseName(entry.Name()); !ours {
-				continue // the files of the epochs change in every election
+				continue // the epoch files change in every election
 			}
 			if info, err := entry.Info(); err == nil {
 				fmt.Fprintln(&stamp, entry.Name(), info.Size(), info.ModTime().UnixNano())

@@ -20,14 +20,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// thisLife is that of the Pods of these tests.
+// thisLife is the data generation of the Pods in these tests.
 const thisLife agentapi.Life = 1 << 20
 
-// lifeCase is what a start in a later life can find.
-type lifeCase struct {
+// generationCase is the state of the disk and the records at a start in a later data generation.
+type generationCase struct {
 	twoVolumes bool
-	disk       string // blank, granted, first, raised (of the first life, with epochs of this one), copied (beside this life's file), earlier, this, later
-	formation  string // absent, first, later, or of this life: backup, survivor, moved (another zxid), joins (another founder)
+	disk       string // blank, granted, first, raised (of the first data generation, with epochs of this one), copied (beside this data generation's file), earlier, this, later
+	formation  string // absent, first, later, or of this data generation: backup, survivor, moved (another zxid), joins (another founder)
 	members    string // absent, first, this, later
 	serving    bool
 }
@@ -35,7 +35,7 @@ type lifeCase struct {
 // living is a case on real directories, with the files of a real server.
 type living struct {
 	*diskDir
-	lifeCase lifeCase
+	generationCase generationCase
 }
 
 func (l *living) options() Options {
@@ -54,7 +54,7 @@ func realLast(t *testing.T) zkfiles.Zxid {
 	return last.Zxid
 }
 
-func live(t *testing.T, root string, c lifeCase) *living {
+func live(t *testing.T, root string, c generationCase) *living {
 	t.Helper()
 	l := &living{build(t, root, diskCase{twoVolumes: c.twoVolumes, ids: "equal", serving: c.serving}), c}
 	files, life := l.volumes(t), thisLife.String()
@@ -82,7 +82,7 @@ func live(t *testing.T, root string, c lifeCase) *living {
 func (l *living) volumes(t *testing.T) map[string]string {
 	t.Helper()
 	files := map[string]string{}
-	switch l.lifeCase.disk {
+	switch l.generationCase.disk {
 	case "blank":
 		return files
 	case "granted":
@@ -90,8 +90,8 @@ func (l *living) volumes(t *testing.T) map[string]string {
 	case "raised", "this", "later":
 		files[l.logVolume()+"/version-2/"+zkfiles.Name{Kind: zkfiles.Log, Zxid: zkfiles.Zxid(thisLife+1)<<32 | 1}.String()] = ""
 	}
-	if life, has := map[string]agentapi.Life{"copied": thisLife, "earlier": thisLife - 1, "this": thisLife, "later": thisLife + 1}[l.lifeCase.disk]; has {
-		files["data/"+lifeFile] = life.String()
+	if life, has := map[string]agentapi.Life{"copied": thisLife, "earlier": thisLife - 1, "this": thisLife, "later": thisLife + 1}[l.generationCase.disk]; has {
+		files["data/"+generationFile] = life.String()
 	}
 	for name, content := range look(t, realFiles) {
 		if parsed, ours := zkfiles.ParseName(name); ours && parsed.Kind == zkfiles.Log {
@@ -102,15 +102,15 @@ func (l *living) volumes(t *testing.T) map[string]string {
 	}
 	files["data/version-2/currentEpoch"] = "2"
 	files["data/conf/zoo.cfg.dynamic.200000000"] = first + self + third
-	if l.lifeCase.disk == "this" {
+	if l.generationCase.disk == "this" {
 		files[fmt.Sprintf("data/conf/zoo.cfg.dynamic.%x00000000", uint32(thisLife+1))] = first + self + third
 	}
 	files["data/conf/"+proposedList] = first + self + third + "version=300000000\n"
 	return files
 }
 
-func eachLifeCase(do func(lifeCase)) {
-	var c lifeCase
+func eachGenerationCase(do func(generationCase)) {
+	var c generationCase
 	for _, c.twoVolumes = range []bool{false, true} {
 		for _, c.disk = range []string{"blank", "granted", "first", "raised", "copied", "earlier", "this", "later"} {
 			for _, c.formation = range []string{absent, "first", "later", "backup", "survivor", "moved", "joins"} {
@@ -124,10 +124,10 @@ func eachLifeCase(do func(lifeCase)) {
 	}
 }
 
-func (c lifeCase) holdsData() bool { return c.disk != "blank" && c.disk != "granted" }
+func (c generationCase) holdsData() bool { return c.disk != "blank" && c.disk != "granted" }
 
-// outcome is what a start comes to: waits, awaits (a backup), founds, joins or continues.
-func (c lifeCase) outcome() string {
+// outcome is the result of a start: waits, awaits (a backup), founds, joins or continues.
+func (c generationCase) outcome() string {
 	founder := c.members != "this" && slices.Contains([]string{"backup", "survivor", "moved"}, c.formation)
 	switch {
 	case c.formation == "later" || c.members == "later" || c.disk == "later":
@@ -163,46 +163,45 @@ func outcomeOf(result Result, err error) string {
 	}
 }
 
-// keeps fails unless every file of data is still there, in its place or aside.
+// keeps asserts that every data file still exists, in place or moved aside.
 func (l *living) keeps(t *testing.T, before map[string]string) {
 	t.Helper()
 	after := look(t, l.root)
 	for path, content := range before {
 		aside := strings.Replace(path, dataVersion, dataVersion+beforeSuffix+thisLife.String(), 1)
 		if strings.Contains(path, dataVersion) && after[path] != content && after[aside] != content {
-			t.Fatalf("%+v: %s is lost", l.lifeCase, path)
+			t.Fatalf("%+v: %s is lost", l.generationCase, path)
 		}
 	}
 }
 
-// isOfThisLife fails unless a server that starts now finds nothing of before but the state of a transaction, 0 for none.
-func (l *living) isOfThisLife(t *testing.T, at zkfiles.Zxid) {
+// expectCurrentGeneration asserts that a server would find no earlier data except the state at a transaction, or none for 0.
+func (l *living) expectCurrentGeneration(t *testing.T, at zkfiles.Zxid) {
 	t.Helper()
 	files := look(t, l.root)
 	for _, old := range []string{"data/conf/" + proposedList, "data/conf/zoo.cfg.dynamic.200000000", "data/version-2/currentEpoch", l.logVolume() + "/initialize"} {
 		if _, there := files[old]; there {
-			t.Fatalf("%+v: the server would read %s", l.lifeCase, old)
+			t.Fatalf("%+v: the server would read %s", l.generationCase, old)
 		}
 	}
 	disk := l.options().Survey()
 	last, _ := zkfiles.ParseZxid(disk.Last)
-	if files["data/"+lifeFile] != thisLife.String()+"\n" || disk.Earlier || disk.Problem != "" || (last.Epoch() > uint32(thisLife)) != (at > 0) {
-		t.Fatalf("%+v: the disk is not of this life: %+v", l.lifeCase, disk)
+	if files["data/"+generationFile] != thisLife.String()+"\n" || disk.Earlier || disk.Problem != "" || (last.Epoch() > uint32(thisLife)) != (at > 0) {
+		t.Fatalf("%+v: the disk is from another generation: %+v", l.generationCase, disk)
 	}
 	if data, logs := l.options().Files(); at > 0 {
 		if before, err := zkfiles.FindLast(data, logs, zkfiles.Zxid(thisLife)<<32); err != nil || before.Zxid != at {
-			t.Fatalf("%+v: the life begins with %s, want %s: %v", l.lifeCase, before.Zxid, at, err)
+			t.Fatalf("%+v: the generation begins with %s, want %s: %v", l.generationCase, before.Zxid, at, err)
 		}
 	}
 }
 
-// No server is started on a disk of another life than its Pod's, and no such disk is changed before
-// the new life is there.
-func TestEveryDiskInEveryLife(t *testing.T) {
+// No server starts on a disk from another data generation, and such a disk is unchanged until the new generation exists.
+func TestEveryDiskStateInEveryDataGeneration(t *testing.T) {
 	t.Parallel()
 	prereq.Slow(t, "prepares about 900 volumes")
 	root := scratch(t)
-	eachLifeCase(func(c lifeCase) {
+	eachGenerationCase(func(c generationCase) {
 		l := live(t, root, c)
 		before := look(t, root)
 		got := outcomeOf(Run(t.Context(), l.options()))
@@ -213,31 +212,31 @@ func TestEveryDiskInEveryLife(t *testing.T) {
 		_, moved := look(t, root)["data/"+dataVersion+beforeSuffix+thisLife.String()+"/currentEpoch"]
 		switch {
 		case got == "founds":
-			l.isOfThisLife(t, realLast(t))
+			l.expectCurrentGeneration(t, realLast(t))
 		case got == "joins":
-			l.isOfThisLife(t, 0)
+			l.expectCurrentGeneration(t, 0)
 		case moved && (got != "waits" || !c.serving):
 			t.Fatalf("%+v: data is moved aside while it %s", c, got)
 		}
 	})
 }
 
-// A Pod of the first life has no flag. It stays out of a life that has begun.
-func TestAPodOfTheFirstLifeStartsNoServerInAnother(t *testing.T) {
+// A Pod of the first data generation has no flag. It must not join a later generation.
+func TestFirstGenerationPodStartsNoServerInALaterGeneration(t *testing.T) {
 	t.Parallel()
-	for _, c := range []lifeCase{{disk: "first", formation: "joins", members: "first"}, {disk: "first", formation: absent, members: "this"}} {
+	for _, c := range []generationCase{{disk: "first", formation: "joins", members: "first"}, {disk: "first", formation: absent, members: "this"}} {
 		if got := outcomeOf(Run(t.Context(), live(t, scratch(t), c).diskDir.options())); got != "waits" {
 			t.Errorf("%+v: it %s", c, got)
 		}
 	}
 }
 
-func TestALifeBeginsAfterEveryCrash(t *testing.T) {
+func TestNewDataGenerationSurvivesEveryCrash(t *testing.T) {
 	t.Parallel()
 	root := scratch(t)
 	for _, twoVolumes := range []bool{false, true} {
 		for formation, at := range map[string]zkfiles.Zxid{"survivor": realLast(t), "backup": earlier, "joins": 0} {
-			c, crashes := lifeCase{twoVolumes: twoVolumes, disk: "first", formation: formation, members: "first", serving: true}, 0
+			c, crashes := generationCase{twoVolumes: twoVolumes, disk: "first", formation: formation, members: "first", serving: true}, 0
 			for ; ; crashes++ {
 				l := live(t, root, c)
 				before := look(t, root)
@@ -247,12 +246,12 @@ func TestALifeBeginsAfterEveryCrash(t *testing.T) {
 					t.Fatalf("%+v: %v", c, err)
 				}
 				l.keeps(t, before)
-				l.hasNoPart(t)
+				l.expectNoPartialTree(t)
 				if err := l.begin(t, -1); err != nil {
 					t.Fatalf("%+v: after a crash before change %d: %v", c, crashes, err)
 				}
 				l.keeps(t, before)
-				l.isOfThisLife(t, at)
+				l.expectCurrentGeneration(t, at)
 			}
 			if crashes < 6 {
 				t.Errorf("%+v: there are only %d changes", c, crashes)
@@ -261,16 +260,16 @@ func TestALifeBeginsAfterEveryCrash(t *testing.T) {
 	}
 }
 
-// hasNoPart fails where a server would take a part of a tree for all of it.
-func (l *living) hasNoPart(t *testing.T) {
+// expectNoPartialTree fails if a server would load a partial tree as if it were complete.
+func (l *living) expectNoPartialTree(t *testing.T) {
 	t.Helper()
 	data, logs := must(namesIn(l.path("data", dataVersion))), must(namesIn(l.path(l.logVolume(), dataVersion)))
 	if len(data) > 0 && len(logs) == 0 || slices.ContainsFunc(slices.Concat(data, logs), zkfiles.IsStray) {
-		t.Fatalf("%+v: a server would read %v and %v", l.lifeCase, data, logs)
+		t.Fatalf("%+v: a server would read %v and %v", l.generationCase, data, logs)
 	}
 }
 
-// begin starts a member, sends a backup where it awaits one, and dies before the nth change.
+// begin starts a member, sends a backup if it waits for one, and crashes before the nth write.
 func (l *living) begin(t *testing.T, n int) error {
 	t.Helper()
 	d := disk{before: func(string) error {
@@ -282,7 +281,7 @@ func (l *living) begin(t *testing.T, n int) error {
 	return l.beginWith(t, d, savedAt(t, savedLast), earlier)
 }
 
-// beginWith starts a member, and where it awaits a backup sends one that is to be cut at a transaction.
+// beginWith starts a member and, if it waits for a backup, restores one up to a transaction.
 func (l *living) beginWith(t *testing.T, d disk, archive []byte, at zkfiles.Zxid) error {
 	t.Helper()
 	result, err := run(t.Context(), l.options(), d)
@@ -299,9 +298,9 @@ func (l *living) beginWith(t *testing.T, d disk, archive []byte, at zkfiles.Zxid
 	return err
 }
 
-func TestABadBackupLeavesTheDataOfBeforeInPlace(t *testing.T) {
+func TestInvalidBackupKeepsTheExistingData(t *testing.T) {
 	t.Parallel()
-	l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", formation: "backup", members: "first"})
+	l := live(t, scratch(t), generationCase{twoVolumes: true, disk: "first", formation: "backup", members: "first"})
 	if got := outcomeOf(Run(t.Context(), l.options())); got != "awaits" {
 		t.Fatalf("it %s", got)
 	}
@@ -311,7 +310,7 @@ func TestABadBackupLeavesTheDataOfBeforeInPlace(t *testing.T) {
 	}
 }
 
-func TestATreeThatDoesNotFitChangesNothing(t *testing.T) {
+func TestRestoreOnAFullVolumeChangesNothing(t *testing.T) {
 	t.Parallel()
 	full := disk{before: func(change string) error {
 		if strings.Contains(change, receivedDir+"/log.") { // the snapshot is there by then
@@ -320,7 +319,7 @@ func TestATreeThatDoesNotFitChangesNothing(t *testing.T) {
 		return nil
 	}}
 	for _, formation := range []string{"backup", "survivor"} {
-		l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", formation: formation, members: "first"})
+		l := live(t, scratch(t), generationCase{twoVolumes: true, disk: "first", formation: formation, members: "first"})
 		must(l.options().identify(disk{}))
 		before := look(t, l.root)
 		result, err := run(t.Context(), l.options(), full)
@@ -338,10 +337,10 @@ func TestATreeThatDoesNotFitChangesNothing(t *testing.T) {
 	}
 }
 
-// A snapshot whose logs are gone is of no one moment, and lacks what came after it.
-func TestASurvivorWithoutItsLogVolumeBeginsNothing(t *testing.T) {
+// A snapshot without its logs is inconsistent, and lacks later writes.
+func TestRecoveryRequiresTheLogVolume(t *testing.T) {
 	t.Parallel()
-	l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", formation: "survivor", members: "first"})
+	l := live(t, scratch(t), generationCase{twoVolumes: true, disk: "first", formation: "survivor", members: "first"})
 	if err := errors.Join(os.RemoveAll(l.path("log")), os.Mkdir(l.path("log"), 0o755)); err != nil {
 		t.Fatal(err)
 	}
@@ -354,12 +353,12 @@ func TestASurvivorWithoutItsLogVolumeBeginsNothing(t *testing.T) {
 	}
 }
 
-func TestASurveyTellsWhatADiskHolds(t *testing.T) {
+func TestSurveyReportsTheDataOnDisk(t *testing.T) {
 	t.Parallel()
-	if disk := live(t, scratch(t), lifeCase{disk: "blank", members: absent}).options().Survey(); disk.Last != "" || disk.Problem != "" {
+	if disk := live(t, scratch(t), generationCase{disk: "blank", members: absent}).options().Survey(); disk.Last != "" || disk.Problem != "" {
 		t.Errorf("a blank disk holds %+v", disk)
 	}
-	l := live(t, scratch(t), lifeCase{twoVolumes: true, disk: "first", members: absent})
+	l := live(t, scratch(t), generationCase{twoVolumes: true, disk: "first", members: absent})
 	o := l.options()
 	if disk := o.Survey(); disk.Last != realLast(t).String() || !disk.Earlier || disk.Time.IsZero() || !slices.Equal(disk.Voters, []int64{1, 2, 3}) {
 		t.Errorf("the disk holds %+v", disk)
@@ -371,7 +370,7 @@ func TestASurveyTellsWhatADiskHolds(t *testing.T) {
 		t.Fatal(err)
 	}
 	if disk := o.Survey(); disk.Problem == "" || disk.Last != "" || o.Stamp() == stamp {
-		t.Errorf("nobody knows what is behind the damage of a log, and the disk is said to hold %+v", disk)
+		t.Errorf("a log is corrupt, but the survey reports %+v", disk)
 	}
 }
 
@@ -384,7 +383,7 @@ func must[T any](value T, err error) T {
 
 func TestASurvivorWithSnappySnapshotsIsRecovered(t *testing.T) {
 	t.Parallel()
-	l := live(t, t.TempDir(), lifeCase{disk: "first", formation: "survivor", members: "first"})
+	l := live(t, t.TempDir(), generationCase{disk: "first", formation: "survivor", members: "first"})
 	names, _ := filepath.Glob(l.path("data/version-2/snapshot.*"))
 	for _, name := range names {
 		var stream bytes.Buffer

@@ -11,17 +11,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestNewLife holds that a life is above everything that clients can know: the files that
-// it goes on from, and every life that began before.
+// A new data generation is above every zxid that clients can have seen: in the restored files, and in earlier generations.
 func TestNewLife(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, time.December, 22, 8, 0, 0, 0, time.UTC)
-	epoch := uint32(now.Sub(lives) / time.Second)
+	epoch := uint32(now.Sub(generationOrigin) / time.Second)
 	for last, want := range map[Zxid]uint32{
 		0:                         epoch,
 		0x500000007:               epoch,
 		Zxid(epoch-1)<<32 | 1<<31: epoch,
-		Zxid(epoch) << 32:         epoch + 1<<16, // a life that began a moment ago, or a clock that is wrong
+		Zxid(epoch) << 32:         epoch + 1<<16, // a data generation that began a moment ago, or a clock that is wrong
 		Zxid(epoch+5) << 32:       epoch + 5 + 1<<16,
 	} {
 		got, err := NewLife(last, now)
@@ -32,12 +31,12 @@ func TestNewLife(t *testing.T) {
 			t.Errorf("a second later it is %s, after %s: %v", later, got, err)
 		}
 	}
-	if got, err := NewLife((lastLife-1)<<32, now); err == nil {
+	if got, err := NewLife((epochLimit-1)<<32, now); err == nil {
 		t.Errorf("beyond all epochs comes %s", got)
 	}
 }
 
-// TestWriteLife reads the log of a life as a server would.
+// TestWriteLife reads the log of a data generation as a server would.
 func TestWriteLife(t *testing.T) {
 	t.Parallel()
 	const first = Zxid(0x1d00000000000001)
@@ -111,8 +110,7 @@ func TestSessions(t *testing.T) {
 	}
 }
 
-// TestLastUntil finds the state of a time. Each transaction of these logs has a second of
-// its own, counted from the beginning of its epoch: the second leader's clock is behind.
+// The transactions are one second apart from the start of each epoch, so the second leader's clock is behind.
 func TestLastUntil(t *testing.T) {
 	t.Parallel()
 	logs := testFolder(map[string][]byte{
@@ -135,8 +133,8 @@ func TestLastUntil(t *testing.T) {
 	}
 }
 
-// A server would remove the nodes of such a session without a transaction, and only where it leads.
-func TestASessionThatOnlyANodeNamesIsOpen(t *testing.T) {
+// A server would remove the nodes of such a session without a transaction, and only if it leads.
+func TestEphemeralOwnerCountsAsAnOpenSession(t *testing.T) {
 	t.Parallel()
 	const at, owner = 0x100000001, 0x77
 	nodes := snapshotOf(testNode{"", 0, 0}, testNode{"/container", at, -1 << 63}, testNode{"/lock", at, owner})

@@ -10,41 +10,36 @@ import (
 	"time"
 )
 
-// lives is when the epochs of new lives are counted from, in seconds.
-var lives = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+// generationOrigin is the time from which the epochs of new data generations count seconds.
+var generationOrigin = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// lastLife is above every epoch that a server or its operator takes for one. It comes
-// in 2060.
-const lastLife = 1 << 30
+// epochLimit is above every epoch that a server or the operator accepts. It is reached in 2060.
+const epochLimit = 1 << 30
 
-// NewLife returns the first zxid of the life that a tree begins when it is put back at
-// some time. last is the highest zxid that the saved files know.
+// NewLife returns the first zxid of the data generation that a restore starts. last is the highest zxid in the restored files.
 //
-// A client remembers the highest zxid that it has seen, and no server lets it in that
-// has seen less, not even for a new session. So a tree that is put back has to go on
-// above everything that its clients may know, from whichever copy of it they come. Its
-// epoch is the number of seconds since 2026: no ensemble elects a leader in each of
-// them, so a life that begins later is above all that began before.
+// A server rejects a client that has seen a higher zxid, even for a new session. A restored tree must therefore
+// continue above every zxid that clients may have seen in any copy. Its epoch is the number of seconds since 2026. No
+// ensemble elects a leader every second, so a later generation is above all earlier ones.
 func NewLife(last Zxid, now time.Time) (Zxid, error) {
-	epoch := now.Unix() - lives.Unix()
+	epoch := now.Unix() - generationOrigin.Unix()
 	if before := int64(last.Epoch()); epoch <= before {
 		epoch = before + 1<<16 // the clock is behind
 	}
-	if epoch >= lastLife {
+	if epoch >= epochLimit {
 		return 0, fmt.Errorf("no epoch is left after the epoch of %s", last)
 	}
 	return Zxid(epoch<<32 | 1), nil
 }
 
-// WriteLife writes the log with which a life begins. Beside the files of a tree, and
-// with the name that [Name] gives its first zxid, it ends all sessions: their ephemeral
-// nodes are gone, and clients are told that their session is over. A client whose
-// session went on would wait for events of changes that were never made.
+// WriteLife writes the first log of a data generation. Store it with the restored files, under the [Name] of its first
+// zxid. It closes all sessions, which deletes their ephemeral znodes and notifies their clients. A client that kept its
+// session would wait for events of changes that were never made.
 func WriteLife(dst io.Writer, first Zxid, sessions []Session, now time.Time) error {
 	if _, err := dst.Write(fileHeader(Log, FileHeader{Version: 2})); err != nil {
 		return err
 	}
-	// The first one does nothing, so that there is one although nobody had a session.
+	// The first transaction is a no-op, so that the log is not empty without sessions.
 	nothing := appendInt(txnHead(0, first, OpError, now), 0)
 	if _, err := dst.Write(appendRecord(nil, nothing)); err != nil {
 		return err
@@ -67,9 +62,8 @@ func txnHead(session Session, zxid Zxid, op OpCode, now time.Time) []byte {
 	return appendInt(head, int32(op))
 }
 
-// Sessions returns the sessions that may be open at the end of a cut, in ascending
-// order: those of the snapshot, the owners of its ephemeral nodes, and those that the
-// logs open, but for those that the logs close.
+// Sessions returns the sessions that may be open at the end of a cut, ascending: those in the snapshot, the owners of
+// its ephemeral znodes and those that the logs create, unless the logs close them.
 func (c *Cut) Sessions() ([]Session, error) {
 	open := map[Session]bool{}
 	_, err := readSnapshotFile(c.data, c.Base, Visitor{
@@ -105,9 +99,8 @@ func (c *Cut) Sessions() ([]Session, error) {
 	return slices.Sorted(maps.Keys(open)), nil
 }
 
-// LastUntil returns the last transaction of some logs that is no later than a time. It
-// is false where there is none. The times are those of the leaders' clocks, and need not
-// ascend: where the moment fits two places in the logs, an error names both.
+// LastUntil returns the last transaction at or before a time, and false if there is none. Times come from the leaders'
+// clocks and need not ascend. If the time matches two positions, the error names both.
 func LastUntil(logs fs.FS, until time.Time) (last Zxid, found bool, err error) {
 	folder, err := ReadFolder(logs)
 	if err != nil {
