@@ -66,20 +66,10 @@ func (k *keeper) must(err error) {
 // mockSrvr starts a mock server that responds to srvr.
 func (k *keeper) mockSrvr(mode string, zxid zkfiles.Zxid) {
 	k.Helper()
-	listener, err := new(net.ListenConfig).Listen(k.Context(), "tcp", k.clientAddr)
-	k.must(err)
-	k.Cleanup(func() { _ = listener.Close() })
-	go func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			_, _ = io.ReadFull(conn, make([]byte, 4))
-			_, _ = fmt.Fprintf(conn, "Zookeeper version: 3.9.5-x, built on today\nZxid: %s\nMode: %s\n", zxid, mode)
-			_ = conn.Close()
-		}
-	}()
+	ports.Serve(k.TB, k.clientAddr, func(conn net.Conn) {
+		_, _ = io.ReadFull(conn, make([]byte, 4))
+		_, _ = fmt.Fprintf(conn, "Zookeeper version: 3.9.5-x, built on today\nZxid: %s\nMode: %s\n", zxid, mode)
+	})
 }
 
 // asks sends an authenticated request and returns the response.

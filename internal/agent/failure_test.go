@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 )
 
 // terminated returns the termination message after the agent has exited with a code.
@@ -38,23 +39,10 @@ func (p *pod) join(port int) {
 // respond starts a server that gives one response to every four-letter word.
 func respond(t *testing.T, response string) *net.TCPAddr {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = listener.Close() })
-	go func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			_, _ = conn.Read(make([]byte, 16))
-			_, _ = io.WriteString(conn, response)
-			_ = conn.Close()
-		}
-	}()
-	return listener.Addr().(*net.TCPAddr)
+	return ports.Serve(t, "127.0.0.1:0", func(conn net.Conn) {
+		_, _ = conn.Read(make([]byte, 16))
+		_, _ = io.WriteString(conn, response)
+	}).(*net.TCPAddr)
 }
 
 const notServing = "This ZooKeeper instance is not currently serving requests\n"

@@ -11,24 +11,14 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 // listen serves each connection on a loopback port, and returns the address.
 func listen(t *testing.T, serve func(net.Conn)) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	t.Cleanup(func() { _ = listener.Close() })
-	go func() {
-		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
-			go func() {
-				defer conn.Close()
-				serve(conn)
-			}()
-		}
-	}()
-	return listener.Addr().String()
+	return ports.Serve(t, "127.0.0.1:0", serve).String()
 }
 
 func TestWatcher(t *testing.T) {

@@ -30,6 +30,14 @@ func (s Server) snapshotDir() string { return filepath.Join(s.DataDir, datadir.V
 
 func (s Server) txnLogDir() string { return filepath.Join(s.LogDir, datadir.Version2) }
 
+func (s Server) epochFile(name string) string { return filepath.Join(s.snapshotDir(), name) }
+
+// CurrentEpoch returns the epoch of the last leader that the server synchronized with, or 0.
+func (s Server) CurrentEpoch() int64 {
+	epoch, _ := datadir.ReadEpoch(s.epochFile(datadir.CurrentEpoch), 0) // 0 means unknown
+	return epoch
+}
+
 func (s Server) volumes() []string { return slices.Compact([]string{s.DataDir, s.LogDir}) }
 
 func diagnosis(reason agentapi.Reason, format string, arguments ...any) *agentapi.Diagnosis {

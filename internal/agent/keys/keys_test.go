@@ -21,6 +21,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 )
 
 // pair is a key with a self-signed certificate.
@@ -160,22 +161,11 @@ func (k *Keys) serve(t *testing.T, shown pair, accepted ...pair) {
 // answering returns an address that completes handshakes.
 func answering(t *testing.T, config *tls.Config) (address string) {
 	t.Helper()
-	listener, err := tls.Listen("tcp", "127.0.0.1:0", config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = listener.Close() })
-	go func() {
-		for {
-			connection, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			_ = connection.(*tls.Conn).HandshakeContext(t.Context()) // the client checks the result
-			_ = connection.Close()
-		}
-	}()
-	return listener.Addr().String()
+	return ports.Serve(t, "127.0.0.1:0", func(conn net.Conn) {
+		server := tls.Server(conn, config)
+		_ = server.HandshakeContext(t.Context()) // the client checks the result
+		_ = server.Close()
+	}).String()
 }
 
 func TestHandshakeRevealsTheCertificatesInUse(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -117,15 +118,9 @@ func TestState(t *testing.T) {
 // limitedServer serves srvr slowly and with a connection limit, like maxClientCnxns, and counts the queries.
 func limitedServer(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = listener.Close() })
 	asked = new(atomic.Int32)
 	var open atomic.Int32
 	serve := func(conn net.Conn) {
-		defer conn.Close()
 		defer open.Add(-1)
 		if open.Add(1) > most {
 			return
@@ -135,16 +130,7 @@ func limitedServer(t *testing.T, most int32) (addr string, asked *atomic.Int32) 
 		time.Sleep(100 * time.Millisecond) //nolint:forbidigo // This is how long the server takes.
 		_, _ = io.WriteString(conn, "Zookeeper version: 3.9.5-a\nZxid: 0x100000001\nMode: follower\n")
 	}
-	go func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			go serve(conn)
-		}
-	}()
-	return listener.Addr().String(), asked
+	return ports.Serve(t, "127.0.0.1:0", serve).String(), asked
 }
 
 // There are more concurrent probes than the server allows connections.

@@ -1,15 +1,14 @@
 package repair
 
 import (
-	"encoding/binary"
 	"encoding/json"
 	"math"
 	"os"
+	"strings"
 	"testing"
 
-	"github.com/golang/snappy"
-
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir/snappystream"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -187,8 +186,9 @@ func TestSnappySnapshotsAreChecked(t *testing.T) {
 	withMember(t, func(m *member) {
 		plain, err := os.ReadFile(m.path("data/version-2/snapshot.0"))
 		m.must(err)
-		block := snappy.Encode(nil, plain)
-		whole := string(binary.BigEndian.AppendUint32([]byte("\x82SNAPPY\x00\x00\x00\x00\x01\x00\x00\x00\x01"), uint32(len(block)))) + string(block)
+		var stream strings.Builder
+		_, _ = snappystream.NewWriter(&stream).Write(plain) // a builder never fails
+		whole := stream.String()
 
 		m.write(name, whole[:30])
 		m.run(e1 + 0x99)()

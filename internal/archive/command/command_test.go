@@ -18,6 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/archivetest"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -169,18 +170,12 @@ func TestAServerIsComparedWithWhatWasUnpacked(t *testing.T) {
 		t.Error("the files are not the latest state")
 	}
 	p.do(contract.ExitFinal, contract.Unpack, dir)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	p.must(err)
-	defer listener.Close()
 	var says atomic.Pointer[served]
-	go func() {
-		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
-			_, _ = io.ReadFull(conn, make([]byte, 4))
-			s := says.Load()
-			_, _ = fmt.Fprintf(conn, "zk_version\t3.9.5\nZookeeper version: 3.9.5\nMode: standalone\nZxid: %s\nzk_znode_count\t%d\nzk_digest_mismatches_count\t%d\n", s.zxid, s.nodes, s.mismatches)
-			_ = conn.Close()
-		}
-	}()
+	address := ports.Serve(t, "127.0.0.1:0", func(conn net.Conn) {
+		_, _ = io.ReadFull(conn, make([]byte, 4))
+		s := says.Load()
+		_, _ = fmt.Fprintf(conn, "zk_version\t3.9.5\nZookeeper version: 3.9.5\nMode: standalone\nZxid: %s\nzk_znode_count\t%d\nzk_digest_mismatches_count\t%d\n", s.zxid, s.nodes, s.mismatches)
+	})
 	const later = 1 << 62
 	for server, wrong := range map[served]string{
 		{later, 10, 0}: "", {p.history.Last(), 10, 0}: "its logs end at", {later, 9, 0}: "has 9 znodes", {later, 11, 0}: "has 11 znodes", {later, 10, 1}: "digests differed",
@@ -190,7 +185,7 @@ func TestAServerIsComparedWithWhatWasUnpacked(t *testing.T) {
 		if wrong == "" {
 			code = 0
 		}
-		if r := p.do(code, contract.Verify, "--server", listener.Addr().String(), "--wait", "1m", dir); r.Zxid != unpacked.Zxid || !strings.Contains(r.Error, wrong) {
+		if r := p.do(code, contract.Verify, "--server", address.String(), "--wait", "1m", dir); r.Zxid != unpacked.Zxid || !strings.Contains(r.Error, wrong) {
 			t.Errorf("%+v: %+v", server, r)
 		}
 	}

@@ -52,17 +52,7 @@ func TestLintWithoutAFile(t *testing.T) {
 	}
 }
 
-const invalidConfig = `dataDir=/data
-dataLogDir=/datalog
-clientPort=2181
-initLimit=10
-syncLimit=2000
-autopurge.purgeInteval=1
-admin.enableServer=false
-server.1=a:2888:3888
-server.2=b:2888:3888
-server.3=c:2888:3888
-`
+var invalidConfig = strings.NewReplacer("syncLimit=5", "syncLimit=2000", "purgeInterval", "purgeInteval").Replace(validConfig)
 
 const validConfig = `dataDir=/data
 dataLogDir=/datalog
