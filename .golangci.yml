@@ -336,6 +336,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
+            - github.com/zkensemble/zookeeper-operator/internal/datadir
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
@@ -360,7 +361,7 @@ linters:
             - {pkg: github.com/aws, desc: the libraries of stores stay behind internal/archive/store}
         credentials:
           list-mode: lax
-          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**"]
+          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**", "!**/internal/datadir/*_test.go"]
           deny:
             - {pkg: github.com/zkensemble/zookeeper-operator/internal/archive, desc: only the archiver reaches a store}
           allow:
@@ -385,8 +386,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/backupcrypto
-            - github.com/zkensemble/zookeeper-operator/internal/agent/epochs
-            - github.com/zkensemble/zookeeper-operator/internal/agent/snappystream
+            - github.com/zkensemble/zookeeper-operator/internal/datadir
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/internal/plugin
@@ -396,20 +396,20 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         plugin-groups:
           list-mode: lax
-          files: ["**/internal/plugin/*/*.go"]
+          files: ["**/internal/plugin/*/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a command group imports the shared packages, and no other group
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/plugin/cli
-            - github.com/zkensemble/zookeeper-operator/internal/plugin/datadir
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs
             - github.com/zkensemble/zookeeper-operator/internal/plugin/input
             - github.com/zkensemble/zookeeper-operator/internal/plugin/kube
             - github.com/zkensemble/zookeeper-operator/internal/plugin/manifest
             - github.com/zkensemble/zookeeper-operator/internal/plugin/reasons
         plugin-shared:
           list-mode: lax
-          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/datadir/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go"]
+          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a shared package of the plugin imports only cli

@@ -11,7 +11,7 @@ const (
 	Empty Problem = "Empty"
 	// Truncated: the file ends before its content does.
 	Truncated Problem = "Truncated"
-	// WrongFormat: the file is none of ZooKeeper's, or not of a format that is read here.
+	// WrongFormat: the file is not a ZooKeeper file, or has an unsupported format.
 	WrongFormat Problem = "WrongFormat"
 	// WrongLength: a length is negative, or larger than any that a server writes.
 	WrongLength Problem = "WrongLength"
@@ -19,8 +19,7 @@ const (
 	WrongChecksum Problem = "WrongChecksum"
 	// WrongOrder: a zxid is not above the one before, or not the one in the name.
 	WrongOrder Problem = "WrongOrder"
-	// WrongContent: the checksum is right, and the bytes under it are no transaction,
-	// or no tree.
+	// WrongContent: the checksum is valid, but the content is not a transaction or a tree.
 	WrongContent Problem = "WrongContent"
 	// TrailingBytes: bytes that no server reads follow the end.
 	TrailingBytes Problem = "TrailingBytes"
@@ -40,6 +39,17 @@ type Error struct {
 // Error names the file, the offset, the problem and the fix.
 func (e *Error) Error() string {
 	return fmt.Sprintf("%s: offset %d: %s: %s", e.File, e.Offset, e.Detail, e.Fix)
+}
+
+// TooLargeError reports an intact transaction or znode that exceeds a server's size limit.
+type TooLargeError struct {
+	File string
+	Size int64
+}
+
+// Error names the file and the size.
+func (e *TooLargeError) Error() string {
+	return fmt.Sprintf("%s: a record of %d bytes exceeds the server's limit", e.File, e.Size)
 }
 
 // The fixes that several problems share.

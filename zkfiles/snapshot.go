@@ -1,7 +1,6 @@
 package zkfiles
 
 import (
-	"bufio"
 	"bytes"
 	"compress/flate"
 	"compress/gzip"
@@ -11,17 +10,16 @@ import (
 	"hash/adler32"
 	"io"
 	"math"
-	"path"
 	"time"
 )
 
-// Stat is what a server keeps of a node beside its data.
+// Stat is the metadata of a znode.
 type Stat struct {
 	Czxid, Mzxid                Zxid
 	Ctime, Mtime                time.Time
 	Version, Cversion, Aversion int32
-	// EphemeralOwner is the session of an ephemeral node, 0 for a node that stays,
-	// the lowest number for a container, and above 0xff00000000000000 for a TTL.
+	// EphemeralOwner is the session of an ephemeral znode, 0 for a persistent one, the lowest number for a container, and
+	// above 0xff00000000000000 for a TTL.
 	EphemeralOwner Session
 	Pzxid          Zxid
 }
@@ -36,9 +34,8 @@ type Node struct {
 	Stat
 }
 
-// Visitor takes what a snapshot holds, in the order of the file. Functions that are
-// nil are not called, and an error of a function ends the reading. The bytes of a
-// node hold until the function returns.
+// Visitor receives a snapshot's content in file order. Nil functions are skipped, and an error stops the reading. A
+// node's bytes are valid until the function returns.
 type Visitor struct {
 	Session func(id Session, timeout time.Duration) error
 	ACL     func(key int64, list []ACL) error
@@ -70,12 +67,10 @@ type SnapshotInfo struct {
 	Seals int
 }
 
-// End returns the zxid up to which a snapshot of the given name holds transactions,
-// and whether that is known. The tree is a state only at a later transaction than its
-// end: the one after the end may be half in it, since a server notes a transaction
-// once the tree has changed. A digest below the name is older than the snapshot: a server
-// that has just copied the tree, or was just elected, has applied nothing since, unless a node
-// says so.
+// End returns the last zxid in a snapshot with the given name, and whether that is known. The tree is consistent only
+// at a later transaction: the next one may be partly included, because a server records a zxid after it changes the
+// tree. A digest below the name predates the snapshot: a server that has just synchronized or been elected has applied
+// nothing since, unless a znode shows otherwise.
 func (s *SnapshotInfo) End(name Zxid) (Zxid, bool) {
 	end := max(name, s.MaxZxid)
 	known := end == 0 // nothing was ever written
@@ -93,49 +88,27 @@ func (s *SnapshotInfo) End(name Zxid) (Zxid, bool) {
 // ReadSnapshot reads a whole snapshot and checks everything in it. The name decides
 // on the compression, as for a server. For Snappy, open the file through [WithSnappy].
 func ReadSnapshot(r io.Reader, file string, v Visitor) (SnapshotInfo, error) {
-	content, err := decompress(r, file)
+	s := &snapshot{visit: v}
+	err := s.readFile(r, file)
+	return s.info, err
+}
+
+func (s *snapshot) readFile(r io.Reader, file string) error {
+	content, err := Decompress(r, file, nil)
 	if err != nil {
-		return SnapshotInfo{}, err
+		return err
 	}
-	s := &snapshot{in: newInput(content, file), visit: v}
+	s.in = newInput(content, file)
 	s.in.sum = adler32.New()
 	err = s.read()
 	var corrupt flate.CorruptInputError
 	if errors.Is(err, gzip.ErrChecksum) || errors.Is(err, gzip.ErrHeader) || errors.As(err, &corrupt) {
 		err = s.in.fail(WrongChecksum, fixSnapshot, "the compressed content is corrupt (%v)", err)
 	}
-	return s.info, err
+	return err
 }
 
-func decompress(r io.Reader, file string) (io.Reader, error) {
-	name, _ := ParseName(path.Base(file))
-	at := &input{file: file}
-	switch name.Compression {
-	case Snappy:
-		if _, decompressed := r.(*snappyFile); decompressed {
-			return r, nil
-		}
-		return nil, at.fail(WrongFormat,
-			"set snapshot.compression.method=gz, or remove the property, and restart the server, which then writes a snapshot that can be read",
-			"snapshots that are compressed with snappy cannot be read here")
-	case Gzip:
-		content, err := gzip.NewReader(bufio.NewReader(r))
-		if err == nil {
-			return content, nil
-		}
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return nil, at.fail(Truncated, fixSnapshot, "the file ends within the gzip header")
-		}
-		if errors.Is(err, gzip.ErrHeader) {
-			return nil, at.fail(WrongFormat, fixSnapshot, "the name ends with gz, but the content is not gzip")
-		}
-		return nil, fmt.Errorf("%s: %w", file, err)
-	default:
-		return r, nil
-	}
-}
-
-// snapshot is the reading of one.
+// snapshot is the state of parsing one snapshot.
 type snapshot struct {
 	in    *input
 	visit Visitor
@@ -144,6 +117,8 @@ type snapshot struct {
 	next  []byte
 	data  []byte
 	fixed []byte
+	// largest is the size of the largest path or data.
+	largest int
 }
 
 func (s *snapshot) read() error {
@@ -285,6 +260,7 @@ func (s *snapshot) node() error {
 func (s *snapshot) nodeData() ([]byte, error) {
 	const what = "the data of a node"
 	n, err := s.in.length(what, math.MaxInt32)
+	s.largest = max(s.largest, len(s.next), n)
 	for ; err == nil && n > step && s.visit.Node == nil; n -= step {
 		s.data, err = s.in.must(s.data, step, what)
 	}
@@ -305,8 +281,7 @@ func parseStat(fixed []byte) Stat {
 	}
 }
 
-// isEphemeral tells ephemeral nodes from containers and, where extended types are
-// enabled, nodes with a TTL.
+// isEphemeral excludes containers and, with extended types, TTL znodes.
 func (s *Stat) isEphemeral() bool {
 	return s.EphemeralOwner != 0 && s.EphemeralOwner != math.MinInt64 && !s.hasTTL()
 }
@@ -334,7 +309,7 @@ func (s *snapshot) seal() error {
 	return nil
 }
 
-// The sections after the first checksum. Their lengths tell which there are.
+// The optional sections after the first checksum. Their total length identifies them.
 const (
 	digestSection        = 20 + sealSize
 	lastProcessedSection = 8 + sealSize

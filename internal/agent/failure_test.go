@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 )
 
 // terminated returns the termination message after the agent has exited with a code.
@@ -38,23 +39,10 @@ func (p *pod) join(port int) {
 // respond starts a server that gives one response to every four-letter word.
 func respond(t *testing.T, response string) *net.TCPAddr {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = listener.Close() })
-	go func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			_, _ = conn.Read(make([]byte, 16))
-			_, _ = io.WriteString(conn, response)
-			_ = conn.Close()
-		}
-	}()
-	return listener.Addr().(*net.TCPAddr)
+	return ports.Serve(t, "127.0.0.1:0", func(conn net.Conn) {
+		_, _ = conn.Read(make([]byte, 16))
+		_, _ = io.WriteString(conn, response)
+	}).(*net.TCPAddr)
 }
 
 const notServing = "This ZooKeeper instance is not currently serving requests\n"
@@ -92,7 +80,7 @@ func TestServerThatCanNeverJoinIsStoppedForARepair(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	p.client = respond(t, notServing).String()
-	p.join(respond(t, "Zxid: 0x200000005\nMode: leader\n").Port)
+	p.join(respond(t, "Zookeeper version: 3.9.5\nZxid: 0x200000005\nMode: leader\n").Port)
 	p.write("server", fmt.Sprintf("#!/bin/sh\nmkdir -p %s\nprintf 99 > %[1]s/acceptedEpoch\nexec sleep 60\n", p.path("data/version-2")), 0o755)
 	if got := p.terminated(p.start(), 1); got.Reason != agentapi.InconsistentEpoch || !strings.Contains(got.Message, "epoch 99") {
 		t.Errorf("got %+v", got)

@@ -3,7 +3,6 @@ package consistency
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -13,7 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -29,9 +28,9 @@ var errNoChecksum = errors.New("the snapshot does not end with its checksum")
 
 // AdaptTrailer rewrites the snapshot that the server will load, if it was written with another value of
 // digest.enabled. A server parses the trailer by its current setting, and rejects such a snapshot.
-// The server must not be running.
-func (v Volumes) AdaptTrailer(digests bool) error {
-	data := snappystream.DirFS(filepath.Join(v.DataDir, dataVersion))
+// The server must not be running. A following [Volumes.Protect] does not verify the same snapshot again.
+func (v *Volumes) AdaptTrailer(digests bool) error {
+	data := datadir.Open(filepath.Join(v.DataDir, dataVersion))
 	folder, err := zkfiles.ReadFolder(data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -46,6 +45,7 @@ func (v Volumes) AdaptTrailer(digests bool) error {
 			continue // the server skips it too
 		}
 		if len(trailer) == 0 || digests == (len(trailer) >= digestSection) {
+			v.verified = snapshot
 			return nil
 		}
 		v.Logf("rewriting the end of %s for digest.enabled=%t", snapshot.Name, digests)
@@ -64,10 +64,7 @@ func readContent(data fs.FS, snapshot zkfiles.File, read func(io.Reader) error) 
 		return err
 	}
 	defer file.Close()
-	if snapshot.Compression != zkfiles.Gzip {
-		return read(file)
-	}
-	content, err := gzip.NewReader(file)
+	content, err := datadir.Decompress(file, snapshot.Name)
 	if err != nil {
 		return err
 	}

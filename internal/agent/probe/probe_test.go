@@ -16,6 +16,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -32,8 +33,7 @@ func ask(t *testing.T, m *probe.Member, path string) (code int, body string) {
 	return recorder.Code, recorder.Body.String()
 }
 
-// TestProbes holds what the kubelet is told about every state of a server that has
-// loaded its data. The times are those within which a probe must have answered.
+// The cases are all states of a server that has loaded its data, with the deadline of each probe.
 func TestProbes(t *testing.T) {
 	t.Parallel()
 	const yes, no = http.StatusOK, http.StatusServiceUnavailable
@@ -75,8 +75,7 @@ func TestProbes(t *testing.T) {
 	}
 }
 
-// TestBeforeTheServerRuns holds that nothing is asked of a server that was not
-// started, and that waiting is no reason to restart.
+// A server that has not started is not queried, and waiting does not cause a restart.
 func TestBeforeTheServerRuns(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 1)
@@ -116,19 +115,12 @@ func TestState(t *testing.T) {
 	}
 }
 
-// scarce serves srvr slowly and to so many at once, like a server that allows
-// that many connections from one address, and counts who asked.
-func scarce(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
+// limitedServer serves srvr slowly and with a connection limit, like maxClientCnxns, and counts the queries.
+func limitedServer(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = listener.Close() })
 	asked = new(atomic.Int32)
 	var open atomic.Int32
 	serve := func(conn net.Conn) {
-		defer conn.Close()
 		defer open.Add(-1)
 		if open.Add(1) > most {
 			return
@@ -138,23 +130,13 @@ func scarce(t *testing.T, most int32) (addr string, asked *atomic.Int32) {
 		time.Sleep(100 * time.Millisecond) //nolint:forbidigo // This is how long the server takes.
 		_, _ = io.WriteString(conn, "Zookeeper version: 3.9.5-a\nZxid: 0x100000001\nMode: follower\n")
 	}
-	go func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			go serve(conn)
-		}
-	}()
-	return listener.Addr().String(), asked
+	return ports.Serve(t, "127.0.0.1:0", serve).String(), asked
 }
 
-// TestAFloodDoesNotFlipReadiness asks more often at once than the server allows
-// connections.
+// There are more concurrent probes than the server allows connections.
 func TestAFloodDoesNotFlipReadiness(t *testing.T) {
 	t.Parallel()
-	addr, asked := scarce(t, 60)
+	addr, asked := limitedServer(t, 60)
 	var looks atomic.Int32
 	m := probe.NewMember(addr, "pod-a", func(*agentapi.State) {
 		looks.Add(1)
@@ -180,9 +162,8 @@ func TestAFloodDoesNotFlipReadiness(t *testing.T) {
 	}
 }
 
-// TestManyNamesMakeNoMemberUnready holds that what clients write makes no answer
-// too long.
-func TestManyNamesMakeNoMemberUnready(t *testing.T) {
+// Client data cannot make a response too long for the readiness probe.
+func TestManyZnodesDoNotFailReadiness(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	e.Lie(1, zkclienttest.Lies{Monitor: zkclienttest.TopLevel(20_000)})
