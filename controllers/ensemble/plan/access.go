@@ -6,33 +6,31 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Access is what decides how the next template lets clients in.
+// Access is the input that determines the client access settings of the next Pod template.
 //
-// No way in is closed to clients before every member offers TLS and was reached by it. What is
-// closed stays so while it is wanted, whatever becomes of the members. What is to open opens at
-// once. No template on the way lets in a stranger whom both the last and the wanted one refuse.
+// Access is restricted only after a TLS connection to every member has succeeded. A restriction stays while the spec
+// requires it, regardless of the members' health, and is lifted immediately otherwise. No intermediate template admits a
+// client that both the previous and the desired template reject.
 type Access struct {
-	// Wanted is what the specification asks for.
+	// Wanted is the access in the spec.
 	Wanted zkconfig.ClientAccess
-	// Certificates says that it asks for a certificate of each client that speaks TLS. Without
-	// plain text that keeps strangers out too.
+	// Certificates is true if TLS clients need a certificate. Without plaintext, that also rejects anonymous clients.
 	Certificates bool
-	// Present is that of each Pod, and of the newest template of each StatefulSet.
+	// Present has the access of each Pod, and of the newest template of each StatefulSet.
 	Present []zkconfig.ClientAccess
-	// Held is that of each older template with which a Pod can still be made.
+	// Held has the access of each older template from which a Pod can still be created.
 	Held []zkconfig.ClientAccess
-	// PortsListed says that the members record names client ports. A server opens these to the network.
+	// PortsListed is true if the members record lists client ports. A server opens these to the network.
 	PortsListed bool
-	// PortsUnknown says that there are volumes of before, and no record of what they list.
+	// PortsUnknown is true if there are retained volumes, and no record of the ports that they list.
 	PortsUnknown bool
-	// Stopped says that there is no Pod and none is asked for, so that no client can be cut off.
+	// Stopped is true if no Pod exists or is requested, so that no client can be disconnected.
 	Stopped bool
 	// Forming and Settled are as in [Encryption].
 	Forming, Settled bool
 }
 
-// spanOf is what holds of every way to let clients in, and what holds of one at least. A port
-// that is closed counts as unadvertised.
+// spanOf returns the settings that all accesses have, and those that any has. A closed port counts as unadvertised.
 func spanOf(accesses []zkconfig.ClientAccess) (all, some zkconfig.ClientAccess) {
 	all = zkconfig.ClientAccess{TLS: true, TLSOnly: true, Unadvertised: true, Authenticated: true}
 	for _, p := range accesses {
@@ -48,10 +46,10 @@ func spanOf(accesses []zkconfig.ClientAccess) (all, some zkconfig.ClientAccess) 
 // unused reports whether no member runs that a client could be using.
 func (a *Access) unused() bool { return a.Stopped || len(a.Present) == 0 }
 
-// Next is how the next template lets clients in.
+// Next returns the client access of the next template.
 func (a *Access) Next() zkconfig.ClientAccess {
 	all, some := spanOf(a.Present)
-	onlyByTLS := a.Forming || a.unused() || some.Unadvertised // clients come, if there are any
+	onlyByTLS := a.Forming || a.unused() || some.Unadvertised // no client uses plaintext
 	reached := a.Settled && all.TLS
 	next := a.Wanted
 	next.TLSOnly = next.TLSOnly && !a.PortsListed && (onlyByTLS || reached)
@@ -60,48 +58,46 @@ func (a *Access) Next() zkconfig.ClientAccess {
 	if onlyByTLS || some.Authenticated {
 		next.Authenticated = next.Authenticated || a.guardsPort(lags, some.Authenticated)
 	} else {
-		next.Authenticated = next.Authenticated && reached && !lags // one roll does both
+		next.Authenticated = next.Authenticated && reached && !lags // one rolling update applies both
 	}
 	return next
 }
 
-// guardsPort reports whether credentials are required in place of a closed port: certificates are
-// to keep strangers out, and port 2181 is open yet or may be.
+// guardsPort reports whether authentication is required in place of a closed port: the spec relies on certificates to
+// reject anonymous clients, and port 2181 may still be open.
 func (a *Access) guardsPort(open, guarded bool) bool {
 	mayBeOpen := a.PortsUnknown && (a.unused() || guarded)
 	return a.Wanted.TLSOnly && a.Certificates && (open || mayBeOpen)
 }
 
-// Least is what holds of every Pod, and of all that can be made from now on.
+// Least returns the settings that every current and future Pod has.
 func (a *Access) Least() zkconfig.ClientAccess {
 	all, _ := spanOf(slices.Concat([]zkconfig.ClientAccess{a.Next()}, a.Present, a.Held))
 	return all
 }
 
-// LocksStopped reports whether the next template of a stopped ensemble keeps somebody out.
+// LocksStopped reports whether the next template of a stopped ensemble restricts client access.
 func (a *Access) LocksStopped() bool {
 	next := a.Next()
 	return a.Stopped && (next.TLSOnly || next.Unadvertised || next.Authenticated)
 }
 
-// UnlistsPorts reports whether it is time to take the client ports out of the committed
-// configuration. A server closes its port only when it starts, so that must be before it gets the
-// template that says so.
+// UnlistsPorts reports whether to remove the client ports from the committed configuration now. A server closes its port
+// only at startup, so the removal must precede the TLS-only template.
 func (a *Access) UnlistsPorts() bool {
 	all, some := spanOf(a.Present)
 	return a.Wanted.TLSOnly && a.PortsListed && a.Settled && all.TLS && !some.TLSOnly
 }
 
-// RewritesLines reports whether it is time to give the server lines the form that the spec asks
-// for, if it asks for one. A line with a client port would cost a server that listens on the
-// loopback its listener, so every member must first have port 2181 open.
+// RewritesLines reports whether to convert the server lines to the specified format now, if there is one. A line with a
+// client port would close a server's loopback listener, so every member must first have port 2181 open.
 func (a *Access) RewritesLines(listed, specified bool) bool {
 	_, some := spanOf(slices.Concat(a.Present, a.Held))
 	return specified && listed != a.PortsListed && a.Settled && !a.Wanted.TLSOnly && !some.TLSOnly
 }
 
-// clientPortsListed adds or removes the client ports of the committed configuration. Every server
-// begins to listen for votes anew then, so all voters prove first that they commit.
+// clientPortsListed adds or removes the client ports of the committed configuration. That restarts every server's election
+// listener, so all voters must first pass a write check.
 func clientPortsListed(o *Observation) (Decision, bool) {
 	switch {
 	case !o.UnlistsPorts && !o.RewritesLines || o.Groups[Voters].Hold.Changes:
@@ -118,7 +114,7 @@ func clientPortsListed(o *Observation) (Decision, bool) {
 	return o.proven(o.decide(UnlistClientPorts, ClosingPlaintext), 0), true
 }
 
-// restartNeeded tells of a server that lets in other clients than its Pod says, where no roll comes for it.
+// restartNeeded reports a server whose client access differs from its Pod's, unless a rolling update is pending.
 func restartNeeded(o *Observation) (Decision, bool) {
 	return o.stalled(RestartNeeded), o.RestartNeeded && !o.Groups[Voters].Hold.Changes
 }

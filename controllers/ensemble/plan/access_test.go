@@ -11,48 +11,48 @@ var accesses = []zkconfig.ClientAccess{
 	{}, {TLS: true}, {TLS: true, Authenticated: true}, {TLS: true, TLSOnly: true}, {TLS: true, TLSOnly: true, Authenticated: true},
 }
 
-// doors is an ensemble of two members, as far as clients are concerned.
-type doors struct {
+// accessModel models the client access of an ensemble of two members.
+type accessModel struct {
 	wanted, template, held zkconfig.ClientAccess
 	pods                   [2]zkconfig.ClientAccess
-	open                   [2]bool // port 2181, in truth
+	open                   [2]bool // port 2181 is actually open
 	listed, recorded       bool    // client ports, in the committed configuration and on record
-	certificates           bool    // are wanted of clients
-	asks                   bool    // the template does so
+	certificates           bool    // the spec requires client certificates
+	templateCertificates   bool    // the template requires them
 }
 
-func (d doors) settled() bool {
+func (d accessModel) settled() bool {
 	return d.pods[0] == d.template && d.pods[1] == d.template && d.held == d.template
 }
 
-func (d doors) access(well bool) *Access {
+func (d accessModel) access(healthy bool) *Access {
 	return &Access{
 		Wanted: d.wanted, Certificates: d.certificates, Present: []zkconfig.ClientAccess{d.template, d.pods[0], d.pods[1]},
-		Held: []zkconfig.ClientAccess{d.held}, PortsListed: d.recorded, Settled: well && d.settled(),
+		Held: []zkconfig.ClientAccess{d.held}, PortsListed: d.recorded, Settled: healthy && d.settled(),
 	}
 }
 
-// refusesStrangers reports whether nobody gets in without credentials.
-func refusesStrangers(a zkconfig.ClientAccess, certificates bool) bool {
+// rejectsAnonymous reports whether every client needs credentials.
+func rejectsAnonymous(a zkconfig.ClientAccess, certificates bool) bool {
 	return a.Authenticated || a.TLSOnly && certificates
 }
 
-// advertises reports whether clients are led to port 2181.
+// advertises reports whether clients are directed to port 2181.
 func advertises(a zkconfig.ClientAccess) bool { return !a.TLSOnly && !a.Unadvertised }
 
-// restart is what the agent makes of a template.
-func (d doors) restart(pod int, with zkconfig.ClientAccess) doors {
+// restart starts a member with a template, as the agent does.
+func (d accessModel) restart(pod int, with zkconfig.ClientAccess) accessModel {
 	d.pods[pod], d.open[pod] = with, !with.TLSOnly || d.listed
 	return d
 }
 
-// step is the next one of the operator, while all members are well.
-func (d doors) step() doors {
+// step takes the operator's next step, with all members healthy.
+func (d accessModel) step() accessModel {
 	switch a, outdated := d.access(true), slices.IndexFunc(d.pods[:], func(p zkconfig.ClientAccess) bool { return p != d.template }); {
 	case d.recorded != d.listed:
 		d.recorded = d.listed
 	case a.Next() != d.template:
-		d.template, d.asks = a.Next(), d.certificates
+		d.template, d.templateCertificates = a.Next(), d.certificates
 	case outdated >= 0:
 		return d.restart(outdated, d.template)
 	case a.UnlistsPorts():
@@ -63,8 +63,8 @@ func (d doors) step() doors {
 	return d
 }
 
-// rest is where the operator's steps lead, and by how many templates.
-func (d doors) rest() (_ doors, rolls int) {
+// converge returns the final state after the operator's steps, and the number of rolling updates.
+func (d accessModel) converge() (_ accessModel, rolls int) {
 	for range 30 {
 		next := d.step()
 		if next.template != d.template {
@@ -75,30 +75,30 @@ func (d doors) rest() (_ doors, rolls int) {
 	return d, rolls
 }
 
-// TestEveryWayBetweenAccesses explores all that comes of another wish, a lost Pod or an unwell member
-// at any point. It begins with each template on volumes that list client ports, as kept ones may.
-func TestEveryWayBetweenAccesses(t *testing.T) {
+// Explores a spec change, a lost Pod or an unhealthy member at every point. It starts from each template, on volumes that
+// list client ports, as retained volumes may.
+func TestAccess_EveryTransitionIsSafeAndConverges(t *testing.T) {
 	t.Parallel()
-	var queue []doors
+	var queue []accessModel
 	for _, a := range accesses {
-		queue = append(queue, doors{wanted: a, template: a, held: a, listed: true, recorded: true}.restart(0, a).restart(1, a))
+		queue = append(queue, accessModel{wanted: a, template: a, held: a, listed: true, recorded: true}.restart(0, a).restart(1, a))
 	}
-	for seen := map[doors]bool{}; len(queue) > 0 && !t.Failed(); queue = queue[1:] {
+	for seen := map[accessModel]bool{}; len(queue) > 0 && !t.Failed(); queue = queue[1:] {
 		d := queue[0]
 		if seen[d] {
 			continue
 		}
 		seen[d] = true
-		if end, rolls := d.rest(); !end.settled() || end.template != d.wanted || end.open != [2]bool{!d.wanted.TLSOnly, !d.wanted.TLSOnly} || rolls > 2 {
+		if end, rolls := d.converge(); !end.settled() || end.template != d.wanted || end.open != [2]bool{!d.wanted.TLSOnly, !d.wanted.TLSOnly} || rolls > 2 {
 			t.Errorf("%+v ends as %+v, by %d templates", d, end, rolls)
 		}
 		if d.access(true).UnlistsPorts() && (d.template.TLSOnly || !d.template.TLS || !d.wanted.TLSOnly) || d.access(false).UnlistsPorts() {
 			t.Errorf("the ports are taken off the list in %+v", d)
 		}
-		for _, well := range []bool{true, false} {
+		for _, healthy := range []bool{true, false} {
 			written := d
-			written.template, written.asks = d.access(well).Next(), d.certificates
-			d.checkTemplate(t, written.template, well)
+			written.template, written.templateCertificates = d.access(healthy).Next(), d.certificates
+			d.checkTemplate(t, written.template, healthy)
 			queue = append(queue, written)
 		}
 		queue = append(queue, d.step(), d.restart(0, d.held), d.restart(1, d.held), d.restart(1, d.template))
@@ -110,33 +110,33 @@ func TestEveryWayBetweenAccesses(t *testing.T) {
 	}
 }
 
-func (d doors) checkTemplate(t *testing.T, next zkconfig.ClientAccess, well bool) {
+func (d accessModel) checkTemplate(t *testing.T, next zkconfig.ClientAccess, healthy bool) {
 	t.Helper()
-	a := d.access(well)
-	// Clients have had their time to turn to TLS, or some member takes nothing else already.
-	offered := well && d.settled() && d.template.TLS || slices.ContainsFunc(a.Present, func(p zkconfig.ClientAccess) bool { return !advertises(p) })
-	for door, closed := range map[string]func(zkconfig.ClientAccess) bool{
-		"plain text":            func(a zkconfig.ClientAccess) bool { return a.TLSOnly && !d.recorded },
-		"the way to plain text": func(a zkconfig.ClientAccess) bool { return !advertises(a) },
-		"anonymity":             func(a zkconfig.ClientAccess) bool { return refusesStrangers(a, d.certificates) },
+	a := d.access(healthy)
+	// Clients have had time to switch to TLS, or some member already requires it.
+	offered := healthy && d.settled() && d.template.TLS || slices.ContainsFunc(a.Present, func(p zkconfig.ClientAccess) bool { return !advertises(p) })
+	for setting, closed := range map[string]func(zkconfig.ClientAccess) bool{
+		"plain text":           func(a zkconfig.ClientAccess) bool { return a.TLSOnly && !d.recorded },
+		"advertised plaintext": func(a zkconfig.ClientAccess) bool { return !advertises(a) },
+		"anonymous access":     func(a zkconfig.ClientAccess) bool { return rejectsAnonymous(a, d.certificates) },
 	} {
 		was := slices.ContainsFunc(a.Present, closed)
 		switch {
 		case closed(next) && !closed(d.wanted), closed(next) && !was && !offered:
-			t.Errorf("%s ends in %+v, well: %t", door, d, well)
+			t.Errorf("%s ends in %+v, well: %t", setting, d, healthy)
 		case !closed(next) && closed(d.wanted) && was:
-			t.Errorf("%s comes back in %+v, well: %t", door, d, well)
+			t.Errorf("%s comes back in %+v, well: %t", setting, d, healthy)
 		}
 	}
-	if refusesStrangers(d.template, d.asks) && refusesStrangers(d.wanted, d.certificates) && !refusesStrangers(next, d.certificates) {
-		t.Errorf("strangers are let in on the way from %+v, well: %t", d, well)
+	if rejectsAnonymous(d.template, d.templateCertificates) && rejectsAnonymous(d.wanted, d.certificates) && !rejectsAnonymous(next, d.certificates) {
+		t.Errorf("anonymous clients are admitted during the change from %+v, healthy: %t", d, healthy)
 	}
 	if a.Least().Unadvertised && slices.ContainsFunc([]zkconfig.ClientAccess{next, d.held, d.pods[0], d.pods[1]}, advertises) {
 		t.Errorf("Services lose port 2181 before the members in %+v", d)
 	}
 }
 
-func TestANewEnsembleIsNeverOpen(t *testing.T) {
+func TestAccess_NewEnsembleStartsAsSpecified(t *testing.T) {
 	t.Parallel()
 	for _, wanted := range accesses {
 		for _, a := range []Access{{Wanted: wanted}, {Wanted: wanted, Forming: true, Present: accesses[:1]}} {
@@ -147,21 +147,21 @@ func TestANewEnsembleIsNeverOpen(t *testing.T) {
 	}
 }
 
-// Whoever stops an ensemble to lock it finds it locked at its start, although its disks list port 2181.
-func TestAStoppedEnsembleStartsWithoutStrangers(t *testing.T) {
+// Access that is restricted during a stop applies at the next start, although the disks list port 2181.
+func TestAccess_RestrictionAppliesWhenStoppedEnsembleStarts(t *testing.T) {
 	t.Parallel()
 	for _, wanted := range accesses[1:] {
 		for _, certificates := range []bool{false, true} {
 			a := Access{Wanted: wanted, Certificates: certificates, Present: accesses[:1], PortsListed: true, Stopped: true}
-			if got := a.Next(); refusesStrangers(got, certificates) != refusesStrangers(wanted, certificates) || advertises(got) != advertises(wanted) {
+			if got := a.Next(); rejectsAnonymous(got, certificates) != rejectsAnonymous(wanted, certificates) || advertises(got) != advertises(wanted) {
 				t.Errorf("%+v starts as %+v", a, got)
 			}
 		}
 	}
 }
 
-// Volumes of before may list port 2181, and nothing tells until a quorum does.
-func TestKeptVolumesStartWithoutStrangers(t *testing.T) {
+// Retained volumes may list port 2181, which is unknown until there is a quorum.
+func TestAccess_RetainedVolumesAdmitNoAnonymousClients(t *testing.T) {
 	t.Parallel()
 	a := Access{Wanted: accesses[3], Certificates: true, PortsUnknown: true}
 	if a.Present = []zkconfig.ClientAccess{a.Next()}; !a.Present[0].Authenticated || !a.Next().Authenticated {
@@ -172,8 +172,8 @@ func TestKeptVolumesStartWithoutStrangers(t *testing.T) {
 	}
 }
 
-// An open StatefulSet never comes to make its Pods from the newest template, so the wait would not end.
-func TestAStatefulSetThatAwaitsItsLockIsHeldAndEmpty(t *testing.T) {
+// An unpinned StatefulSet never advances its currentRevision, so the wait would not end.
+func TestAccess_NoPodStartsBeforeRestrictedTemplateIsPinned(t *testing.T) {
 	t.Parallel()
 	for _, stop := range []bool{false, true} {
 		o := whole(1)
@@ -186,7 +186,7 @@ func TestAStatefulSetThatAwaitsItsLockIsHeldAndEmpty(t *testing.T) {
 	}
 }
 
-// closing are observations in which it is time to change the client ports in the server lines.
+// closing returns observations in which the client ports in the server lines are due to change.
 func closing(n int32) (all []Observation) {
 	for _, change := range []func(*Observation){
 		func(*Observation) {},

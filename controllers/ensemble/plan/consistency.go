@@ -72,7 +72,7 @@ func differenceReported(o *Observation) (Decision, bool) {
 	}
 	return o.stalled(MembersDiffer), o.count(func(m *Member) bool {
 		stuck := m.Health == Electing && m.Idleness == Stuck && m.Revision == Outdated
-		return o.Wanted(m) && o.mayLoseGoodData(m) && (stuck || o.replaceIsFree(m) || o.extra(m))
+		return o.Wanted(m) && o.mayLoseGoodData(m) && (stuck || o.replaceIsFree(m) || o.needsRollback(m))
 	}) > 0
 }
 

@@ -80,8 +80,7 @@ func observations(lists [][]Member, contexts []Observation, visit func(*Observat
 	})
 }
 
-// brokenOnTheWay is [brokenPromise] for the decisions of an explorer. It checks all of
-// them in a deep run, and otherwise every fifth.
+// brokenOnTheWay is [brokenPromise] for an explorer's decisions. It checks all in a deep run, and otherwise every fifth.
 func (g *graph[W]) brokenOnTheWay(o *Observation, d Decision) string {
 	if g.decisions++; !deep && g.decisions%5 != 0 {
 		return ""

@@ -6,35 +6,34 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Encryption is what decides how the next template has the members speak with one another.
+// Encryption is the input that determines the quorum TLS mode of the next Pod template.
 //
-// That changes by one step at a time. Whatever a Pod can be made from is at most one step
-// from every Pod that there is, so nobody is shut out while an ensemble changes, turns back
-// in the middle, or loses any Pods.
+// The mode changes one step at a time. Every usable template is at most one step from every existing Pod, so all members
+// can connect during a change, even if it is reverted or Pods are lost.
 type Encryption struct {
-	// Wanted is what the specification asks for.
+	// Wanted is the mode in the spec.
 	Wanted zkconfig.QuorumTLS
-	// Pods counts the Pods that speak in each way, and Serving those whose server serves.
+	// Pods counts the Pods in each mode, and Serving those whose server serves.
 	Pods, Serving [zkconfig.QuorumOnly + 1]int
-	// Templates says of each way whether the newest template of a StatefulSet has it.
+	// Templates is true for each mode that the newest template of a StatefulSet has.
 	Templates [zkconfig.QuorumOnly + 1]bool
 	// Forming says that the ensemble has never served.
 	Forming bool
-	// Settled says that every member serves with the newest template, which is also the one
-	// that a deleted Pod comes back with, and that the next step is known to work.
+	// Settled is true if every member serves with the newest template, recreated Pods get that template too, and the next step
+	// is known to work.
 	Settled bool
 }
 
-// Next is how the next template has the members speak.
+// Next returns the quorum TLS mode of the next template.
 func (e *Encryption) Next() zkconfig.QuorumTLS {
 	least, most, exist := e.spanOfPods()
 	switch {
 	case e.Forming, !exist && !slices.Contains(e.Templates[:], true):
-		return e.Wanted // nobody can be missed, or there is nobody and nothing that makes other Pods
+		return e.Wanted // there is no quorum to lose, or no Pod or template to be compatible with
 	case !exist:
 		return e.Least()
 	case !least.Understands(most):
-		return e.majority() // as after a StatefulSet that somebody wrote
+		return e.majority() // for example after a manual edit of the StatefulSet
 	case least < most:
 		return min(max(e.Wanted, least), most)
 	}
@@ -51,56 +50,56 @@ func (e *Encryption) Next() zkconfig.QuorumTLS {
 	return least
 }
 
-// spanOfPods is how the Pods speak, from the least to the most, and whether there are any.
+// spanOfPods returns the lowest and the highest mode of the Pods, and whether there are any Pods.
 func (e *Encryption) spanOfPods() (least, most zkconfig.QuorumTLS, exist bool) {
-	return span(func(way zkconfig.QuorumTLS) bool { return e.Pods[way] > 0 })
+	return span(func(mode zkconfig.QuorumTLS) bool { return e.Pods[mode] > 0 })
 }
 
-// span is the first and the last way that satisfies a predicate, and whether there is one.
+// span returns the lowest and the highest mode that satisfy a predicate, and whether any does.
 func span(is func(zkconfig.QuorumTLS) bool) (first, last zkconfig.QuorumTLS, found bool) {
-	for way := zkconfig.QuorumPlain; way <= zkconfig.QuorumOnly; way++ {
-		if is(way) {
+	for mode := zkconfig.QuorumPlain; mode <= zkconfig.QuorumOnly; mode++ {
+		if is(mode) {
 			if !found {
-				first = way
+				first = mode
 			}
-			last, found = way, true
+			last, found = mode, true
 		}
 	}
 	return first, last, found
 }
 
-// Least is how every member speaks at least, or how the next are made where there is none.
+// Least returns the lowest mode of any Pod or, without Pods, of any template.
 func (e *Encryption) Least() zkconfig.QuorumTLS {
 	if least, _, exist := e.spanOfPods(); exist {
 		return least
 	}
-	template, _, _ := span(func(way zkconfig.QuorumTLS) bool { return e.Templates[way] })
+	template, _, _ := span(func(mode zkconfig.QuorumTLS) bool { return e.Templates[mode] })
 	return template
 }
 
-// Reached reports whether all members speak as is wanted.
+// Reached reports whether all members use the desired mode.
 func (e *Encryption) Reached() bool {
 	least, most, exist := e.spanOfPods()
 	return exist && least == e.Wanted && most == e.Wanted
 }
 
-// encryptionChanging waits until the members speak with one another as is wanted.
+// encryptionChanging waits until all members use the desired quorum TLS mode.
 func encryptionChanging(o *Observation) (Decision, bool) {
 	return o.decide(Wait, EncryptionChanging), o.EncryptionChanges
 }
 
-// certificateInvalid waits for a certificate that members can show to clients.
+// certificateInvalid waits for a valid serving certificate.
 func certificateInvalid(o *Observation) (Decision, bool) {
 	return o.decide(Wait, CertificateInvalid), o.CertificateInvalid
 }
 
-// majority is how most members speak that serve, or else most Pods.
+// majority returns the mode of most serving members. The number of Pods breaks a tie.
 func (e *Encryption) majority() zkconfig.QuorumTLS {
 	best := zkconfig.QuorumPlain
-	for way := range e.Pods {
-		serving, pods := e.Serving[way]-e.Serving[best], e.Pods[way]-e.Pods[best]
+	for mode := range e.Pods {
+		serving, pods := e.Serving[mode]-e.Serving[best], e.Pods[mode]-e.Pods[best]
 		if serving > 0 || serving == 0 && pods > 0 {
-			best = zkconfig.QuorumTLS(way)
+			best = zkconfig.QuorumTLS(mode)
 		}
 	}
 	return best

@@ -7,37 +7,37 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// away is a member without a Pod, and undecided a decision that is not there.
+// missingPod marks a member without a Pod, and undecided the absence of a delayed write.
 const (
-	away      = zkconfig.QuorumTLS(-1)
-	undecided = zkconfig.QuorumTLS(-1)
+	missingPod = zkconfig.QuorumTLS(-1)
+	undecided  = zkconfig.QuorumTLS(-1)
 )
 
-// speech is an ensemble of three that changes how its members speak with one another.
-type speech struct {
+// quorumTLSModel models three members that change their quorum TLS mode.
+type quorumTLSModel struct {
 	pods         [3]zkconfig.QuorumTLS
-	newest, held zkconfig.QuorumTLS // of the newest template, and of the one that all ran last
+	newest, held zkconfig.QuorumTLS // of the newest and the pinned template
 	wanted       zkconfig.QuorumTLS
-	late         zkconfig.QuorumTLS // what an operator decided, and has yet to write
+	late         zkconfig.QuorumTLS // an operator's delayed write
 }
 
-func (s speech) encryption() *Encryption {
+func (s quorumTLSModel) encryption() *Encryption {
 	e := &Encryption{Wanted: s.wanted, Settled: s.newest == s.held}
 	e.Templates[s.newest] = true
-	for _, way := range s.pods {
-		if e.Settled = e.Settled && way == s.newest; way != away {
-			e.Pods[way]++
-			e.Serving[way]++
+	for _, mode := range s.pods {
+		if e.Settled = e.Settled && mode == s.newest; mode != missingPod {
+			e.Pods[mode]++
+			e.Serving[mode]++
 		}
 	}
 	return e
 }
 
-// apart names two members of which one shuts the other out, "" where there are none.
-func (s speech) apart() string {
+// incompatible describes two members that cannot connect to each other, or returns "".
+func (s quorumTLSModel) incompatible() string {
 	for _, one := range s.pods {
 		for _, other := range s.pods {
-			if one != away && other != away && !one.Understands(other) {
+			if one != missingPod && other != missingPod && !one.Understands(other) {
 				return fmt.Sprintf("%s beside %s", one, other)
 			}
 		}
@@ -45,18 +45,18 @@ func (s speech) apart() string {
 	return ""
 }
 
-// write gives the StatefulSet another template. What was decided before is refused then.
-func (s speech) write(way zkconfig.QuorumTLS) speech {
-	if s.late = undecided; way != s.newest {
-		s.newest = way
+// write changes the StatefulSet's template. A delayed write then fails with a conflict.
+func (s quorumTLSModel) write(mode zkconfig.QuorumTLS) quorumTLSModel {
+	if s.late = undecided; mode != s.newest {
+		s.newest = mode
 	}
 	return s
 }
 
-// rolled is what the StatefulSet's controller notes once all members run the newest template.
-func (s speech) rolled() speech {
-	for _, way := range s.pods {
-		if way != s.newest {
+// rolled advances currentRevision once all members run the newest template.
+func (s quorumTLSModel) rolled() quorumTLSModel {
+	for _, mode := range s.pods {
+		if mode != s.newest {
 			return s
 		}
 	}
@@ -66,9 +66,9 @@ func (s speech) rolled() speech {
 	return s
 }
 
-// follow is everything that can follow: people change their mind, Pods are lost, all at once
-// too, and come back with either template, and operators act late.
-func (s speech) follow(next func(string, speech)) {
+// successors visits every next state: the spec changes, any Pod is lost or returns with either template, or a write is
+// delayed.
+func (s quorumTLSModel) successors(next func(string, quorumTLSModel)) {
 	for _, wanted := range []zkconfig.QuorumTLS{zkconfig.QuorumPlain, zkconfig.QuorumOnly} {
 		changed := s
 		changed.wanted = wanted
@@ -83,11 +83,11 @@ func (s speech) follow(next func(string, speech)) {
 	} else {
 		next("the late operator writes "+s.late.String(), s.write(s.late))
 	}
-	next("the controller looks", s.rolled())
-	for i, way := range s.pods {
+	next("the StatefulSet controller syncs", s.rolled())
+	for i, mode := range s.pods {
 		changed := s
-		if way != away {
-			changed.pods[i] = away
+		if mode != missingPod {
+			changed.pods[i] = missingPod
 			next(fmt.Sprintf("Pod %d is lost", i), changed)
 			continue
 		}
@@ -98,18 +98,18 @@ func (s speech) follow(next func(string, speech)) {
 	}
 }
 
-// turnsWell rolls one member after another, and says where that ends.
-func (s speech) turnsWell() speech {
+// converge updates one member at a time, and returns the final state.
+func (s quorumTLSModel) converge() quorumTLSModel {
 	s.late = undecided
 	for range 20 {
-		for i, way := range s.pods {
-			if way == away {
+		for i, mode := range s.pods {
+			if mode == missingPod {
 				s.pods[i] = s.held
 			}
 		}
 		s = s.write(s.encryption().Next())
-		for i, way := range s.pods {
-			if way != s.newest {
+		for i, mode := range s.pods {
+			if mode != s.newest {
 				s.pods[i] = s.newest
 				break
 			}
@@ -119,33 +119,32 @@ func (s speech) turnsWell() speech {
 	return s
 }
 
-// Nobody is ever shut out, whatever happens on the way from plain text to TLS and back, and
-// from everywhere the members come to speak as is wanted.
-func TestNobodyIsShutOutOnTheWayToTLS(t *testing.T) {
+// Members can always connect during a change from plaintext to TLS or back, and every state converges to the spec.
+func TestQuorumTLS_ModesStayCompatibleAndConverge(t *testing.T) {
 	t.Parallel()
-	first := speech{late: undecided}
-	came, queue := map[speech]string{first: "in the beginning"}, []speech{first}
+	first := quorumTLSModel{late: undecided}
+	traces, queue := map[quorumTLSModel]string{first: "in the beginning"}, []quorumTLSModel{first}
 	for len(queue) > 0 {
 		s := queue[0]
 		queue = queue[1:]
-		if apart := s.apart(); apart != "" {
-			t.Fatalf("%s: %+v: %s", apart, s, came[s])
+		if incompatible := s.incompatible(); incompatible != "" {
+			t.Fatalf("%s: %+v: %s", incompatible, s, traces[s])
 		}
-		if end := s.turnsWell(); end.pods != [3]zkconfig.QuorumTLS{s.wanted, s.wanted, s.wanted} || end.held != s.wanted {
+		if end := s.converge(); end.pods != [3]zkconfig.QuorumTLS{s.wanted, s.wanted, s.wanted} || end.held != s.wanted {
 			t.Fatalf("%+v ends as %+v", s, end)
 		}
-		s.follow(func(event string, to speech) {
-			if _, known := came[to]; !known {
-				came[to], queue = fmt.Sprintf("%s\n%s", came[s], event), append(queue, to)
+		s.successors(func(event string, to quorumTLSModel) {
+			if _, known := traces[to]; !known {
+				traces[to], queue = fmt.Sprintf("%s\n%s", traces[s], event), append(queue, to)
 			}
 		})
 	}
-	if len(came) < 500 {
-		t.Errorf("only %d states were visited", len(came))
+	if len(traces) < 500 {
+		t.Errorf("only %d states were visited", len(traces))
 	}
 }
 
-func TestTheFirstMembersSpeakAsIsWanted(t *testing.T) {
+func TestQuorumTLS_NewEnsembleStartsInDesiredMode(t *testing.T) {
 	t.Parallel()
 	e := Encryption{Wanted: zkconfig.QuorumOnly}
 	if got := e.Next(); got != zkconfig.QuorumOnly {
@@ -161,9 +160,9 @@ func TestTheFirstMembersSpeakAsIsWanted(t *testing.T) {
 	}
 }
 
-// While the members speak in two ways, the wanted direction decides between these two: not the
-// templates, of which one may be held back or left over, and not the health.
-func TestMembersOfTwoWaysGoOnOrTurnRound(t *testing.T) {
+// While members use two modes, only the spec chooses between them. Health does not, nor do the templates, of which one may
+// be withheld or left over.
+func TestQuorumTLS_MixedModesMoveTowardsSpec(t *testing.T) {
 	t.Parallel()
 	for least := range zkconfig.QuorumOnly {
 		for wanted, want := range map[zkconfig.QuorumTLS]zkconfig.QuorumTLS{zkconfig.QuorumPlain: least, zkconfig.QuorumOnly: least + 1} {
@@ -178,8 +177,8 @@ func TestMembersOfTwoWaysGoOnOrTurnRound(t *testing.T) {
 	}
 }
 
-// A template that only one of the two StatefulSets has been given is given to the other.
-func TestBothGroupsComeToTheSameTemplate(t *testing.T) {
+// If only one StatefulSet has the next mode, the other gets it too.
+func TestQuorumTLS_VotersAndObserversGetSameMode(t *testing.T) {
 	t.Parallel()
 	e := Encryption{Wanted: zkconfig.QuorumOnly, Pods: [4]int{4, 0, 0, 0}, Templates: [4]bool{true, true, false, false}}
 	if got := e.Next(); got != zkconfig.QuorumAccept || e.Least() != zkconfig.QuorumPlain {
@@ -187,9 +186,8 @@ func TestBothGroupsComeToTheSameTemplate(t *testing.T) {
 	}
 }
 
-// Where members are shut out all the same, since somebody else wrote a template, those that
-// serve are joined by the others.
-func TestThoseWhoAreApartFollowTheMajority(t *testing.T) {
+// If an edited template has made the modes incompatible, the mode of the serving members wins.
+func TestQuorumTLS_IncompatibleModesResolveToMajority(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		pods, serving [4]int

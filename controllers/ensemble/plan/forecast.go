@@ -2,23 +2,21 @@ package plan
 
 import "slices"
 
-// Step is a decision that is still to come, and what it meets.
+// Step is a predicted decision and its context.
 type Step struct {
 	Decision
 	// Voters is how many voters there are when it is taken.
 	Voters int
-	// Leader says that it restarts the leader, or takes it out.
+	// Leader is true if the step restarts or removes the leader.
 	Leader bool
 }
 
-// Forecast returns the steps that follow from an observation when each of them
-// succeeds, every member comes up and nobody changes anything meanwhile. The last
-// decision is [Done], or the [Wait] that only a person, or a repair from outside, ends.
-// Where deletes is true, the volumes of members that leave are deleted. As many further
-// templates follow as rolls says, each once all members run the one before.
+// Forecast returns the steps that follow from an observation if each succeeds, every member starts and nothing else
+// changes. The last decision is [Done], or a [Wait] that needs a user or an external repair. If deletes is true, the PVCs
+// of removed members are deleted. rolls is the number of further templates, each applied once all members run the previous
+// one.
 //
-// The steps are those of [Next]. Only what comes of them is assumed, and always the
-// best: a forecast permits nothing and promises nothing.
+// The steps come from [Next], and their best outcome is assumed. A forecast neither permits nor guarantees anything.
 func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last Decision) {
 	f := forecast{Observation: *from, deletes: deletes}
 	f.Members = slices.Clone(from.Members)
@@ -42,7 +40,7 @@ func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last De
 			continue
 		case Wait:
 			if d.Stalled || d == waited {
-				return steps, d // more of the same changes nothing
+				return steps, d // waiting longer changes nothing
 			}
 			waited = d
 			f.apply(d)
@@ -58,17 +56,16 @@ func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last De
 	return steps, Next(&f.Observation)
 }
 
-// longestForecast bounds a forecast. No change of fifteen servers and as many observers
-// takes so many passes.
+// longestForecast bounds a forecast. No change of 15 voters and 15 observers takes this many reconciles.
 const longestForecast = 1000
 
-// forecast is an observation of what is still to come.
+// forecast is a predicted observation.
 type forecast struct {
 	Observation
 	deletes bool
 }
 
-// step tells what a decision meets.
+// step adds the context to a decision.
 func (f *forecast) step(d Decision) Step {
 	s := Step{Decision: d, Voters: f.Voters().Len()}
 	if leader := f.highest(leads); leader != nil && d.Group == Voters {
@@ -78,7 +75,7 @@ func (f *forecast) step(d Decision) Step {
 	return s
 }
 
-// apply brings the StatefulSets up to date, as every pass does that may.
+// apply updates the StatefulSets, if the decision allows it.
 func (f *forecast) apply(d Decision) {
 	if !d.Apply {
 		return
@@ -98,12 +95,12 @@ func (f *forecast) apply(d Decision) {
 	}
 }
 
-// create adds a member that has yet to come up.
+// create adds a member that is still starting.
 func (f *forecast) create(g Group, ordinal int32) {
 	hold := &f.Groups[g].Hold
 	m := Member{Group: g, Ordinal: ordinal, Pod: Present, Health: Electing, Revision: Current, Granted: f.Formation == Open}
 	if !slices.ContainsFunc(f.Members, func(m Member) bool { return m.Group == g }) {
-		hold.RolledOut = true // nobody runs another revision
+		hold.RolledOut = true // no member runs another revision
 	}
 	if !hold.RolledOut && !hold.Open {
 		m.Revision, m.Ran = Outdated, true
@@ -112,7 +109,7 @@ func (f *forecast) create(g Group, ordinal int32) {
 	f.Members = append(f.Members, m)
 }
 
-// settle lets everything come about that is being waited for.
+// settle completes everything that the planner can wait for.
 func (f *forecast) settle() {
 	for i := range f.Members {
 		m := &f.Members[i]
@@ -153,7 +150,7 @@ func (f *forecast) inSync(g Group) Health {
 	return Following
 }
 
-// take lets a step have its effect.
+// take simulates a step.
 func (f *forecast) take(d Decision) {
 	switch d.Action {
 	case OpenFormation:
@@ -183,12 +180,12 @@ func (f *forecast) take(d Decision) {
 		f.elect(d.Ordinal)
 	case ScheduleRepair, PermitRepair, ReplacePod, RestartMember:
 		f.takeMember(d)
-	case Wait, Done, Prove, Grow, ReplaceVolumes, RestartServer, BeginLife: // sizes are applied with everything else, and no specification asks for a life
+	case Wait, Done, Prove, Grow, ReplaceVolumes, RestartServer, BeginLife: // apply sets the replicas, and no spec starts a data generation
 	case CutOver, RollBack, CompleteMigration: // migrations are not predicted
 	}
 }
 
-// takeMember lets a step have its effect on one member.
+// takeMember simulates a step that repairs or restarts one member.
 func (f *forecast) takeMember(d Decision) {
 	switch d.Action { //nolint:exhaustive // The others repair and restart no member.
 	case ScheduleRepair:
@@ -207,7 +204,7 @@ func (f *forecast) takeMember(d Decision) {
 	}
 }
 
-// takeVolumes lets a step have its effect on volumes.
+// takeVolumes simulates a step that changes PVCs.
 func (f *forecast) takeVolumes(d Decision) {
 	unwanted := &f.Groups[d.Group].ToDelete
 	switch d.Action { //nolint:exhaustive // The others change no volumes.
@@ -223,7 +220,7 @@ func (f *forecast) takeVolumes(d Decision) {
 	}
 }
 
-// takeMembership lets a step have its effect on who the members are.
+// takeMembership simulates a step that changes or records the membership.
 func (f *forecast) takeMembership(d Decision) {
 	switch d.Action { //nolint:exhaustive // The others change no membership.
 	case RecordMembers:
@@ -235,7 +232,7 @@ func (f *forecast) takeMembership(d Decision) {
 	}
 }
 
-// group are the ordinals of a group in a membership.
+// group returns the ordinals of a group in a membership.
 func (m *Membership) group(g Group) *Set {
 	if g == Observers {
 		return &m.Observers
@@ -243,7 +240,7 @@ func (m *Membership) group(g Group) *Set {
 	return &m.Voters
 }
 
-// commit has the servers commit another configuration, which is yet to be recorded.
+// commit simulates a reconfiguration that is not recorded yet.
 func (f *forecast) commit(change func(*Membership)) {
 	next := *f.Record
 	next.Version++
@@ -251,7 +248,7 @@ func (f *forecast) commit(change func(*Membership)) {
 	f.Committed = &next
 }
 
-// agree has the one leader know all voters, who follow it in sync.
+// agree simulates a single leader with all voters in sync.
 func (f *forecast) agree() {
 	f.elect(-1)
 	if f.Record != nil && (f.Committed == nil || f.Committed.Version < f.Record.Version) {
@@ -261,13 +258,12 @@ func (f *forecast) agree() {
 	f.Synced, f.QuorumSize = f.count(f.votes), f.Electorate()
 }
 
-// elect has the voter with the highest ordinal lead where none does, but for one that
-// was just restarted, as long as there is another.
-func (f *forecast) elect(but int32) {
+// elect makes the voter with the highest ordinal the leader if there is none. It avoids the one that just restarted.
+func (f *forecast) elect(restarted int32) {
 	if f.count(leads) > 0 {
 		return
 	}
-	next := f.highest(func(m *Member) bool { return f.votes(m) && m.Ordinal != but })
+	next := f.highest(func(m *Member) bool { return f.votes(m) && m.Ordinal != restarted })
 	if next == nil {
 		next = f.highest(f.votes)
 	}
@@ -276,7 +272,7 @@ func (f *forecast) elect(but int32) {
 	}
 }
 
-// change changes the member that a step is about.
+// change modifies the member that a step targets.
 func (f *forecast) change(d Decision, change func(*Member)) {
 	f.each(d.Group, func(m *Member) {
 		if m.Ordinal == d.Ordinal {

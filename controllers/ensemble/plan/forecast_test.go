@@ -5,15 +5,14 @@ import (
 	"testing"
 )
 
-// running is an ensemble in which everything is as specified; the last server leads.
+// running returns an ensemble that matches its spec.
 func running(servers, observers int32) Observation {
 	o := settled(servers, observers)
 	return *o.observation()
 }
 
-// TestAForecastEndsAsSpecified changes size and template of ensembles: every forecast
-// ends with everything as specified, and a new template comes to every member once.
-func TestAForecastEndsAsSpecified(t *testing.T) {
+// After any change of size and template, the forecast ends with Done and restarts each member at most once.
+func TestForecast_ScalingAndUpdatesConverge(t *testing.T) {
 	t.Parallel()
 	sizes := []int32{1, 2, 3, 5, 7}
 	for _, from := range sizes {
@@ -48,8 +47,8 @@ func TestAForecastEndsAsSpecified(t *testing.T) {
 	}
 }
 
-// TestForecasts tells how changes of other kinds go.
-func TestForecasts(t *testing.T) {
+// Checks the predicted steps of other changes.
+func TestForecast_Steps(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(*Observation)

@@ -2,14 +2,13 @@ package plan
 
 import "github.com/zkensemble/zookeeper-operator/zkconfig"
 
-// foreignMember stops before anything that changes or takes a member: a server that
-// is none of the ensemble's can neither be asked how it is, nor be started again. A
-// person who takes it out of the committed configuration ends that.
+// foreignMember blocks every step that changes or removes a member, because an unmanaged server can be neither queried nor
+// restarted. A user must remove it from the committed configuration.
 func foreignMember(o *Observation) (Decision, bool) {
 	return o.stalled(ForeignMember), o.Committed != nil && o.Committed.Foreign
 }
 
-// foreignVoters is how many committed voters are none of the ensemble's.
+// foreignVoters returns the number of unmanaged voters in the committed configuration.
 func (o *Observation) foreignVoters() int {
 	switch {
 	case o.Committed != nil:
@@ -21,14 +20,11 @@ func (o *Observation) foreignVoters() int {
 	}
 }
 
-// Electorate is the number of all voters that a quorum is counted of, whoever runs
-// them.
+// Electorate returns the number of voters, including unmanaged ones.
 func (o *Observation) Electorate() int { return o.Voters().Len() + o.foreignVoters() }
 
-// ServingVoters is how many of these serve. Those that are none of the ensemble's
-// cannot be asked: they serve as far as the leader counts more voters in sync than
-// say so themselves. Where one of them leads, so do as many of them as it takes to
-// commit.
+// ServingVoters returns how many voters serve. Unmanaged voters cannot be queried, so their number is the leader's count
+// of synced voters minus the serving members. If one of them leads, enough of them serve to commit.
 func (o *Observation) ServingVoters() int {
 	ours := o.count(o.votes)
 	theirs := max(0, o.Synced-ours)
@@ -38,8 +34,8 @@ func (o *Observation) ServingVoters() int {
 	return ours + min(o.foreignVoters(), theirs)
 }
 
-// ForeignLeads reports whether members serve and none of them says that it leads,
-// while the servers committed something, and a voter that is none of the ensemble's.
+// ForeignLeads reports whether an unmanaged voter must be the leader: members serve and writes commit, but no member
+// leads.
 func (o *Observation) ForeignLeads() bool {
 	if !o.Commits || o.foreignVoters() == 0 || o.count(leads) > 0 {
 		return false

@@ -2,17 +2,14 @@ package plan
 
 import "github.com/zkensemble/zookeeper-operator/zkconfig"
 
-// recordOwnerless closes a record that was restored without its owner, by the write
-// that makes it the ensemble's. Until then a blank volume could be given a vote by
-// it, so that nothing comes before, and nothing that stands in the way of others
-// stands in the way of this.
+// recordOwnerless closes a formation record that was restored without its owner, in the write that adopts it. Until then
+// the record could give an empty volume a vote, so this step comes first, and what blocks other steps does not block it.
 func recordOwnerless(o *Observation) (Decision, bool) {
 	return Decision{Action: CloseFormation, Reason: ObjectsAdopted}, o.Formation == Ownerless
 }
 
-// formationMissing opens the record where nothing remains, and otherwise
-// restores it closed, also where it cannot be read. An invalid specification
-// forms nothing.
+// formationMissing opens the record if nothing remains of an earlier ensemble. Otherwise, or if the record is unreadable,
+// it recreates the record as closed. An invalid spec starts no bootstrap.
 func formationMissing(o *Observation) (Decision, bool) {
 	switch {
 	case o.Formation == Unreadable:
@@ -28,11 +25,9 @@ func formationMissing(o *Observation) (Decision, bool) {
 	}
 }
 
-// formationOpen closes the record as early as the ensemble can live without
-// it: a majority of granted disks elects a leader and brings in the rest. A
-// member that serves has found a quorum, so the grants have done their work
-// even if their agents could not be asked. Beside a members record it did so
-// long ago, and somebody has opened it again.
+// formationOpen closes the record as early as possible: a majority of disks with a grant elects a leader, from which the
+// rest sync. A serving member has found a quorum, so the grants were used even if the agents do not respond. If a members
+// record exists, the bootstrap finished earlier and the record was reopened.
 func formationOpen(o *Observation) (Decision, bool) {
 	if o.Formation != Open {
 		return Decision{}, false
@@ -41,15 +36,15 @@ func formationOpen(o *Observation) (Decision, bool) {
 	return o.decide(CloseFormation, FormationCompleted), enough || o.served() || o.count(serves) > 0
 }
 
-// backupSpread notes that all voters have the data of the backup that the ensemble began
-// with. Clients come then: a write that is acknowledged before would be on one disk.
+// backupSpread records that all voters have the restored data. Clients are admitted only then, because a write that is
+// acknowledged earlier would be on a single disk.
 func backupSpread(o *Observation) (Decision, bool) {
 	missing := UpTo(o.Groups[Voters].Desired) &^ o.Voters()
 	return o.decide(CloseFormation, FormationCompleted), o.Formation == Closed && o.FromBackup && (missing == 0 || o.oneCopySuffices())
 }
 
-// oneCopySuffices reports whether a single voter is specified and a life began with another than the
-// first. That one may never be able to join.
+// oneCopySuffices reports whether the spec has one voter and the data generation started on a member other than ordinal 0,
+// which may never be able to join.
 func (o *Observation) oneCopySuffices() bool {
 	return o.FromBackup && o.Life.Founder > 0 && o.Groups[Voters].Desired == 1
 }

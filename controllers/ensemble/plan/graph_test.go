@@ -6,23 +6,22 @@ import (
 	"strings"
 )
 
-// truthful is the truth about an ensemble, as a value that can be told apart
-// from others and forgets what no longer matters.
-type truthful[W any] interface {
+// modelState is the actual state of a modeled ensemble. normal removes details that no longer matter.
+type modelState[W any] interface {
 	comparable
 	normal() W
 }
 
 // graph is every state that was visited and how it was reached first.
-type graph[W truthful[W]] struct {
+type graph[W modelState[W]] struct {
 	worlds    []W
 	came      []step
 	index     map[W]int32
-	heals     map[W]bool // states that a good turn of events leads to Done
-	last      [4]W       // that were visited last
+	heals     map[W]bool // states that reach Done without further faults
+	last      [4]W       // the most recently visited states
 	visits    int
 	decisions int    // of the planner, for brokenOnTheWay
-	forgive   string // a broken promise that is passed over, to see what follows
+	forgive   string // a violation to ignore, in order to see its consequences
 	broken    string
 }
 
@@ -32,10 +31,10 @@ type step struct {
 	event string
 }
 
-// visitor is told of every state that may follow.
+// visitor is called for every successor state.
 type visitor[W any] func(event string, to W, broken string)
 
-// The events of operators, made once for every kind of decision.
+// The names of operator events, precomputed for each action.
 var (
 	acts       = events("the operator acts: ")
 	actsLate   = events("an operator decides, and is late to act: ")
@@ -49,19 +48,18 @@ func events(text string) (of [Shrink + 1]string) {
 	return of
 }
 
-// lasting are members whose look depends on how long they have been down.
+// lasting reports whether a member's observation depends on how long it has been down.
 func lasting(m Member) bool { return m.Lasting }
 
-// run visits every state that can follow from the first one, until a promise is
-// broken. Successors passes all that can happen in a state to its visitor, and
-// goodTurn says what is wrong with a state if all goes well from there.
-func (g *graph[W]) run(first W, successors func(W, visitor[W]), goodTurn func(W) string) {
+// run visits every reachable state until an invariant is violated. successors passes each next state to its visitor, and
+// checkConvergence returns the violation that follows from a state without further faults.
+func (g *graph[W]) run(first W, successors func(W, visitor[W]), checkConvergence func(W) string) {
 	g.index, g.heals = map[W]int32{}, map[W]bool{}
 	g.visit(-1, "in the beginning", first, "")
 	for at := int32(0); int(at) < len(g.worlds) && g.broken == ""; at++ {
 		w := g.worlds[at]
-		if broken := goodTurn(w); broken != "" {
-			g.fail(at, "then all goes well", broken)
+		if broken := checkConvergence(w); broken != "" {
+			g.fail(at, "no further fault occurs", broken)
 			break
 		}
 		successors(w, func(event string, to W, broken string) { g.visit(at, event, to, broken) })
@@ -76,8 +74,7 @@ func (g *graph[W]) visit(from int32, event string, to W, broken string) {
 		g.fail(from, event, broken)
 		return
 	}
-	// Half of what happens changes nothing, or what was changed just before: to look
-	// there is cheaper than to search.
+	// Half of all events lead to the same or a recent state, which is cheaper to check than the index.
 	if from >= 0 && to == g.worlds[from] || slices.Contains(g.last[:], to) {
 		return
 	}
@@ -92,7 +89,7 @@ func (g *graph[W]) visit(from int32, event string, to W, broken string) {
 	g.came = append(g.came, step{from, event})
 }
 
-// fail remembers the broken promise with all that led to it.
+// fail records a violation with its trace.
 func (g *graph[W]) fail(at int32, event, broken string) {
 	trace := []string{event}
 	for i := at; i >= 0; i = g.came[i].from {
@@ -106,11 +103,10 @@ func (g *graph[W]) fail(at int32, event, broken string) {
 	g.broken = text.String()
 }
 
-// patience is how many rounds a good turn of events may take.
-const patience = 60
+// maxRounds is how many fault-free rounds may pass before Done.
+const maxRounds = 60
 
-// recover lets rounds of a good turn of events pass until one is done. Worlds on
-// the way are remembered, since the same future lies before them.
+// recover runs fault-free rounds until Done. It caches the intermediate states, which have the same outcome.
 func (g *graph[W]) recover(w W, round func(*W) (done bool, broken string)) (broken string) {
 	var path []W
 	for done := false; !done; {
@@ -118,7 +114,7 @@ func (g *graph[W]) recover(w W, round func(*W) (done bool, broken string)) (brok
 		if g.heals[w] {
 			break
 		}
-		if path = append(path, w); len(path) > patience {
+		if path = append(path, w); len(path) > maxRounds {
 			return fmt.Sprintf("%s, but to: %v", hangs, w)
 		}
 		if done, broken = round(&w); broken != "" {
@@ -134,5 +130,5 @@ func (g *graph[W]) recover(w W, round func(*W) (done bool, broken string)) (brok
 	return ""
 }
 
-// hangs is what is wrong with a state from which there is no way.
-const hangs = "a good turn of events does not lead to Done"
+// hangs is the violation of a state that never converges.
+const hangs = "the ensemble does not reach Done without further faults"

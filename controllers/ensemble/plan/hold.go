@@ -1,70 +1,65 @@
 package plan
 
-// Hold is what is known of how the StatefulSet of a group makes a Pod anew that
-// anybody deletes: held it gives the revision that all members ran last, and open
-// the newest. The zero value is that of a group without one.
+// Hold describes the revision at which a group's StatefulSet recreates a deleted Pod. A pinned StatefulSet uses the
+// previous revision, which all members ran last, and an unpinned one the newest. The zero value means no StatefulSet.
 type Hold struct {
-	// Exists says that there is a StatefulSet.
+	// Exists is true if there is a StatefulSet.
 	Exists bool
-	// Open says that it is open now.
+	// Open is true if it is unpinned.
 	Open bool
-	// Lags says that its controller has not seen what was written last.
+	// Lags is true if its controller has not observed the last write.
 	Lags bool
-	// Changes says that what is applied now brings another template.
+	// Changes is true if this reconcile changes its Pod template.
 	Changes bool
-	// RolledOut says that the revision which all members ran last is the newest.
+	// RolledOut is true if the revision that all members ran last is the newest.
 	RolledOut bool
 }
 
-// holds lets one member have the newest revision until a member has proved it.
-// Whatever a person, a drain or a lost node takes comes back with the revision that
-// all members ran last.
+// holds returns which StatefulSets to unpin. Only one member gets the newest revision until it has served with it. A Pod
+// that is lost to a user, a drain or a node failure returns with the previous revision.
 func (o *Observation) holds(d Decision) (open [2]bool) {
 	for _, g := range []Group{Voters, Observers} {
-		open[g] = o.opens(g, d)
+		open[g] = o.unpins(g, d)
 	}
 	return open
 }
 
-// opens reports whether the StatefulSet of a group is to be open while a decision
-// is carried out. There is no moment between a new template and its hold.
-func (o *Observation) opens(g Group, d Decision) bool {
+// unpins reports whether a group's StatefulSet is unpinned during a decision. A new template is pinned in the same write.
+func (o *Observation) unpins(g Group, d Decision) bool {
 	h := &o.Groups[g].Hold
 	taken := (d.Action == RestartMember || d.Action == ReplacePod) && d.Group == g
 	switch {
 	case h.Changes || !h.Exists || o.Life.Ends:
 		return false
-	case g == Voters && o.AwaitsLock: // before Kubernetes 1.37 currentRevision advances only while it is held
+	case g == Voters && o.AwaitsLock: // before Kubernetes 1.37, currentRevision advances only while it is pinned
 		return false
 	case h.Lags:
 		return h.Open
 	case h.RolledOut:
 		return false
-	case taken && !d.PutBack, o.nothingToKeep(g):
+	case taken && !d.PutBack, o.lacksProvenRevision(g):
 		return true
-	case h.Open && o.makesOne(g):
+	case h.Open && o.recreatesOne(g):
 		return true
 	default:
-		return o.spreads(g)
+		return o.mayUpdateAny(g)
 	}
 }
 
-// spreads reports whether whoever is lost may come back with the newest revision: a member
-// proved it, nothing keeps a roll from going on, and not all have it yet.
-func (o *Observation) spreads(g Group) bool {
-	return o.proved(g) && !o.keptBack() && !o.complete(g)
+// mayUpdateAny reports whether any lost Pod may return with the newest revision: it is proven, and the rolling update is
+// neither blocked nor complete.
+func (o *Observation) mayUpdateAny(g Group) bool {
+	return o.proved(g) && !o.updateBlocked() && !o.complete(g)
 }
 
-// keptBack reports whether a person, or what is known of the newest revision, keeps a roll
-// from going on.
-func (o *Observation) keptBack() bool {
+// updateBlocked reports whether a user, or a known problem of the newest revision, blocks the rolling update.
+func (o *Observation) updateBlocked() bool {
 	return o.withheld() || o.Update.WrongVersion || o.Update.Uncertified || o.Update.SecretInvalid
 }
 
-// nothingToKeep reports whether a wanted Pod of a group is not there, and cannot come
-// back with a revision that was proved: none was ever, or it is the only one, and the
-// API server refuses it. Somebody else who tries the newest is waited for.
-func (o *Observation) nothingToKeep(g Group) bool {
+// lacksProvenRevision reports whether a missing Pod cannot return with a proven revision: none was ever proven, or it is the
+// only missing Pod and the API server rejects it. In that case it waits while another member tries the newest revision.
+func (o *Observation) lacksProvenRevision(g Group) bool {
 	away := o.set(func(m *Member) bool { return m.Group == g && m.Pod != Present && o.Wanted(m) })
 	if !o.served() {
 		return away != 0
@@ -74,23 +69,21 @@ func (o *Observation) nothingToKeep(g Group) bool {
 	return away == refused && away.Len() == 1 && !tried && !o.withheld()
 }
 
-// proved reports whether a member of a group serves in sync with the newest
-// revision. For the voters that takes one who votes.
+// proved reports whether a member of a group serves in sync with the newest revision. In the voters' group it must vote.
 func (o *Observation) proved(g Group) bool {
 	return o.count(func(m *Member) bool {
 		return m.Group == g && m.Pod == Present && m.Revision == Current && (g == Observers && serves(m) || g == Voters && o.votes(m))
 	}) > 0
 }
 
-// withheld reports whether a person keeps the newest revision from the members.
+// withheld reports whether the update is paused or awaits approval.
 func (o *Observation) withheld() bool {
 	u := &o.Update
 	return u.Paused || u.Canary > 0 && !u.Approved
 }
 
-// makesOne reports whether exactly one wanted Pod of a group is being made anew,
-// and nothing is known against the newest revision.
-func (o *Observation) makesOne(g Group) bool {
+// recreatesOne reports whether exactly one desired Pod of a group is being recreated, and the newest revision has not failed.
+func (o *Observation) recreatesOne(g Group) bool {
 	away := o.count(func(m *Member) bool { return m.Group == g && m.Pod != Present && o.Wanted(m) })
 	quorum := o.QuorumMissing() == ""
 	fails := o.count(func(m *Member) bool {
@@ -100,16 +93,15 @@ func (o *Observation) makesOne(g Group) bool {
 	return away == 1 && fails == 0
 }
 
-// complete reports whether every wanted member of a group serves with the newest
-// revision, so that its controller may take that for the one that all ran.
+// complete reports whether every desired member of a group serves with the newest revision, so that the StatefulSet
+// controller may make it the currentRevision.
 func (o *Observation) complete(g Group) bool {
 	return o.count(func(m *Member) bool {
 		return m.Group == g && o.Wanted(m) && (m.Pod != Present || m.Revision != Current || !serves(m))
 	}) == 0
 }
 
-// notRolledOut waits until what all members run is also what a deleted Pod comes back
-// with.
+// notRolledOut waits until a recreated Pod would get the revision that all members run.
 func notRolledOut(o *Observation) (Decision, bool) {
 	for _, g := range o.Groups {
 		if g.Hold.Exists && !g.Hold.RolledOut {
@@ -119,13 +111,13 @@ func notRolledOut(o *Observation) (Decision, bool) {
 	return Decision{}, false
 }
 
-// putBack takes the newest revision from all members but one as long as none has
-// proved it: they got it by accident, in the moment in which the one was made.
+// putBack rolls back all but one member of an unproven revision. They got it by accident, while the StatefulSet was
+// unpinned for that one.
 func putBack(o *Observation) (Decision, bool) {
 	for _, g := range []Group{Voters, Observers} {
-		extra := o.replaceable(func(m *Member) bool { return m.Group == g && o.extra(m) })
-		if extra != nil && o.count(o.leaves) == 0 {
-			d := o.restart(ReplacePod, MemberDown, extra)
+		needsRollback := o.replaceable(func(m *Member) bool { return m.Group == g && o.needsRollback(m) })
+		if needsRollback != nil && o.count(o.leaves) == 0 {
+			d := o.restart(ReplacePod, MemberDown, needsRollback)
 			d.PutBack = true
 			return d, true
 		}
@@ -133,17 +125,15 @@ func putBack(o *Observation) (Decision, bool) {
 	return Decision{}, false
 }
 
-// extra reports whether a member that will not come back by itself has a revision
-// that no member proved, and another member keeps it. One that only waits for a node is put
-// back where the revision before may run.
-func (o *Observation) extra(m *Member) bool {
+// needsRollback reports whether a persistently failing member has an unproven revision that another member keeps. A member that
+// only waits for a node is rolled back if the previous revision may run.
+func (o *Observation) needsRollback(m *Member) bool {
 	tries := !o.Groups[m.Group].Hold.Lags && o.unproved(m.Group) && o.runsNewest(m)
-	return tries && m.Health == Down && m.Lasting && !m.NeedsRepair() && m != o.keepsNewest(m.Group) && (!m.Stranded || o.oldMayRun(m))
+	return tries && m.Health == Down && m.Lasting && !m.NeedsRepair() && m != o.keepsNewest(m.Group) && (!m.Stranded || o.previousMayRun(m))
 }
 
-// keepsNewest is the member of a group that keeps a revision which none has proved.
-// A Pod that stays because of its volume keeps it anyway, so that all others can be
-// put back. A member that needs a repair cannot try a revision.
+// keepsNewest returns the member of a group that keeps an unproven revision. It prefers a Pod that must stay because of
+// its volume, so that all others can be rolled back. A member that needs a repair cannot try a revision.
 func (o *Observation) keepsNewest(g Group) *Member {
 	tries := func(m *Member) bool { return m.Group == g && o.runsNewest(m) && !m.NeedsRepair() }
 	if fixed := o.highest(func(m *Member) bool { return tries(m) && o.deletesLastData(m) }); fixed != nil {
@@ -152,8 +142,7 @@ func (o *Observation) keepsNewest(g Group) *Member {
 	return o.highest(tries)
 }
 
-// unproved reports whether the newest revision of a group is another one than all
-// members ran last, in an ensemble that has served, and no member proves it.
+// unproved reports whether the ensemble has served, and a group has a new revision with which no member serves yet.
 func (o *Observation) unproved(g Group) bool {
 	h := &o.Groups[g].Hold
 	return o.served() && h.Exists && !h.RolledOut && !o.proved(g)
@@ -164,10 +153,9 @@ func (o *Observation) runsNewest(m *Member) bool {
 	return m.Pod == Present && m.Revision == Current && o.Wanted(m)
 }
 
-// comesBack reports whether a member that is down is made anew with the revision
-// that all members ran last: another one tries the newest, or it is not the
-// revision that the member needs.
-func (o *Observation) comesBack(m *Member) bool {
+// getsPreviousRevision reports whether a member that is down is recreated with the previous revision: another member tries the newest
+// one, or the member only needs a new Pod.
+func (o *Observation) getsPreviousRevision(m *Member) bool {
 	if m.NeedsNewPod {
 		return o.served()
 	}

@@ -56,7 +56,7 @@ var consistencyPromises = []promise{
 		func(t *derived, d Decision) bool {
 			rest := t.listed[Voters] &^ d.Members
 			return !suspends(d) || t.wrongLeader() && !t.ManualRepair && t.certain && t.healthy() && rest != 0 && rest&^t.Proved == 0 &&
-				t.electors(d)&t.Unresolved == 0 && !t.dataGoes(rest) &&
+				t.electors(d)&t.Unresolved == 0 && !t.losesMajority(rest) &&
 				!t.any(func(m Member) bool { return t.votes(m) && m.Diverged != d.Members.Has(m.Ordinal) })
 		},
 	},
@@ -76,7 +76,8 @@ var consistencyPromises = []promise{
 	},
 }
 
-// dataPromises apply to a decision for which [derived.aboutData] holds. The other promises demand progress towards the spec.
+// dataPromises apply to a decision for which [derived.aboutData] holds. The other invariants demand progress towards the
+// spec.
 var dataPromises = slices.Concat(generalPromises, formationPromises, consistencyPromises)
 
 // aboutData reports whether a decision waits because of the members' data, or suspends or returns votes.
@@ -117,7 +118,7 @@ func (t *derived) movesData(d Decision) bool {
 	}
 }
 
-// differingMembers are one voter of each kind that the rules for different data tell apart.
+// differingMembers returns one voter of each kind that the consistency rules distinguish.
 func differingMembers() []Member {
 	all := []Member{
 		{Health: Leading, Revision: Outdated, Ran: true, Unprotected: true, Repair: RepairIdle},
@@ -157,7 +158,7 @@ func suspendedVoters() *Observation {
 	return s.observation()
 }
 
-func TestDifferingMembersKeepThePromises(t *testing.T) {
+func TestDivergedMembers_Invariants(t *testing.T) {
 	t.Parallel()
 	check(t, "updates, repairs and scaling", func(c checker) {
 		for n := 2; n <= 3; n++ {

@@ -65,7 +65,7 @@ func (t *derived) electors(d Decision) Set {
 	return after
 }
 
-// unresolved are rolls and membership changes of three voters with one stale name.
+// unresolved returns rolling updates and membership changes of three voters with one stale DNS name.
 func unresolved() []Observation {
 	all := keep(rolling(3), func(o Observation) bool { return flagged(o.Update) <= 1 && o.Update.Canary == 0 })
 	all = append(all, keep(changing(), func(o Observation) bool {
@@ -75,7 +75,7 @@ func unresolved() []Observation {
 	return all
 }
 
-func TestStaleDNSKeepsThePromises(t *testing.T) {
+func TestStaleDNS_Invariants(t *testing.T) {
 	t.Parallel()
 	check(t, "rolls and membership changes with a stale name", func(c checker) {
 		members := append(rollers(), Member{Pod: Present, Health: Following, Revision: Outdated})

@@ -4,13 +4,13 @@ import "testing"
 
 var holdPromises = []promise{
 	{
-		"a StatefulSet is opened only where objects are applied, and is held while its template changes",
+		"a StatefulSet is unpinned only if objects are applied, and is pinned while its template changes",
 		func(t *derived, d Decision) bool {
 			return t.each(func(g Group, h Hold) bool { return !d.Open[g] || d.Apply && h.Exists && !h.Changes })
 		},
 	},
 	{
-		"a write that its controller has not seen is followed by no other",
+		"the pin does not change until the StatefulSet controller has observed the last write",
 		func(t *derived, d Decision) bool {
 			return t.each(func(g Group, h Hold) bool {
 				return !d.Apply || !h.Exists || h.Changes || !h.Lags || d.Open[g] == h.Open
@@ -26,59 +26,59 @@ var holdPromises = []promise{
 		},
 	},
 	{
-		"who is put back gets what all members ran last",
+		"a member that is rolled back gets the previous revision",
 		func(t *derived, d Decision) bool {
 			h := t.Groups[d.Group].Hold
-			return !d.PutBack || (d.Action == ReplacePod || d.Reason == RepairScheduled) && (!d.Open[d.Group] || h.Lags || t.proves(d.Group) || t.making(d.Group))
+			return !d.PutBack || (d.Action == ReplacePod || d.Reason == RepairScheduled) && (!d.Open[d.Group] || h.Lags || t.proves(d.Group) || t.recreatesOne(d.Group))
 		},
 	},
 	{
-		"a revision that no member proved is open to nobody but the one member that is being made",
+		"an unproven revision reaches only the one member that is being recreated",
 		func(t *derived, d Decision) bool {
 			return t.each(func(g Group, h Hold) bool {
 				takes := (d.Action == RestartMember || d.Action == ReplacePod) && !d.PutBack && d.Group == g
-				return !d.Open[g] || h.Lags || takes || t.proves(g) || h.Open && t.making(g) || t.keepsNothing(g)
+				return !d.Open[g] || h.Lags || takes || t.proves(g) || h.Open && t.recreatesOne(g) || t.lacksProvenRevision(g)
 			})
 		},
 	},
 	{
-		"a person who keeps a revision back keeps it from every Pod that others delete",
+		"a paused or unapproved revision reaches no Pod that others delete",
 		func(t *derived, d Decision) bool {
 			kept := t.Update.Paused || t.Update.Canary > 0 && !t.Update.Approved
 			return t.each(func(g Group, h Hold) bool {
 				takes := (rolls(d) && d.Action == RestartMember || d.Action == ReplacePod) && d.Group == g
-				return !kept || !t.served() || !d.Open[g] || h.Lags || takes || h.Open && t.making(g)
+				return !kept || !t.served() || !d.Open[g] || h.Lags || takes || h.Open && t.recreatesOne(g)
 			})
 		},
 	},
 	{
-		"a revision that keeps a roll from going on reaches no Pod that others delete",
+		"a revision that blocks the rolling update reaches no Pod that others delete",
 		func(t *derived, d Decision) bool {
 			return t.each(func(g Group, h Hold) bool {
 				takes := (rolls(d) && d.Action == RestartMember || d.Action == ReplacePod) && d.Group == g
 				stops := t.Update.WrongVersion || t.Update.Uncertified
-				return !stops || !d.Open[g] || h.Lags || takes || h.Open && t.making(g) || t.keepsNothing(g)
+				return !stops || !d.Open[g] || h.Lags || takes || h.Open && t.recreatesOne(g) || t.lacksProvenRevision(g)
 			})
 		},
 	},
 	{
-		"a Pod that cannot come back with a revision that was proved is made with the newest",
+		"a Pod that cannot return with a proven revision gets the newest",
 		func(t *derived, d Decision) bool {
 			kept := t.Update.Paused || t.Update.Canary > 0 && !t.Update.Approved
 			return t.each(func(g Group, h Hold) bool {
-				due := d.Apply && h.Exists && !h.Changes && !h.Lags && !h.RolledOut && t.keepsNothing(g) && (!kept || !t.served())
+				due := d.Apply && h.Exists && !h.Changes && !h.Lags && !h.RolledOut && t.lacksProvenRevision(g) && (!kept || !t.served())
 				return !due || d.Open[g]
 			})
 		},
 	},
 	{
-		"at rest every StatefulSet is held, and what all members run is what a deleted Pod comes back with",
+		"at Done, every StatefulSet is pinned to the revision that all members run",
 		func(t *derived, d Decision) bool {
-			return d.Action != Done || t.each(func(g Group, _ Hold) bool { return !d.Open[g] && t.armed(g) })
+			return d.Action != Done || t.each(func(g Group, _ Hold) bool { return !d.Open[g] && t.rolledOut(g) })
 		},
 	},
 	{
-		"of several members with a revision that none proved, one keeps it and all others that are permanently down are put back, but those that keep a volume which is needed",
+		"one member keeps an unproven revision, and other persistently failing ones are rolled back unless they hold a needed PVC",
 		func(t *derived, d Decision) bool {
 			if t.leaders > 0 && t.wrongLeader() {
 				return true // they would copy wrong data
@@ -93,10 +93,12 @@ func (t *derived) each(is func(Group, Hold) bool) bool {
 	return is(Voters, t.Groups[Voters].Hold) && is(Observers, t.Groups[Observers].Hold)
 }
 
-func (t *derived) armed(g Group) bool { return !t.Groups[g].Hold.Exists || t.Groups[g].Hold.RolledOut }
+func (t *derived) rolledOut(g Group) bool {
+	return !t.Groups[g].Hold.Exists || t.Groups[g].Hold.RolledOut
+}
 
-// proves reports whether a member shows that its group can serve with the newest
-// revision. An election is won by votes, so that for the servers a voter must.
+// proves reports whether a member of a group serves with the newest revision. In the voters' group it must vote, because
+// elections need votes.
 func (t *derived) proves(g Group) bool {
 	return t.any(func(m Member) bool {
 		votes := g == Observers && m.Health >= Observing || t.votes(m) && m.Health >= Following
@@ -104,10 +106,9 @@ func (t *derived) proves(g Group) bool {
 	})
 }
 
-// keepsNothing reports whether nobody who is away could come back with a revision
-// that was proved: no member ever served, or the only one is refused by the API
-// server, and nobody tries the newest.
-func (t *derived) keepsNothing(g Group) bool {
+// lacksProvenRevision reports whether no missing Pod could return with a proven revision: no member ever served, or the API
+// server rejects the only missing Pod and no member tries the newest revision.
+func (t *derived) lacksProvenRevision(g Group) bool {
 	away, refused, tried := 0, 0, false
 	for _, m := range t.Members {
 		if m.Group != g || !t.wants(m) {
@@ -124,9 +125,8 @@ func (t *derived) keepsNothing(g Group) bool {
 	return away > 0 && !t.served() || away == 1 && refused == 1 && !tried
 }
 
-// making reports whether exactly one wanted Pod of a group is on its way, and
-// nothing speaks against the newest revision.
-func (t *derived) making(g Group) bool {
+// recreatesOne reports whether exactly one desired Pod of a group is being recreated, and the newest revision has not failed.
+func (t *derived) recreatesOne(g Group) bool {
 	away := 0
 	for _, m := range t.Members {
 		newest := m.Group == g && m.Pod == Present && m.Revision == Current
@@ -140,8 +140,7 @@ func (t *derived) making(g Group) bool {
 	return away == 1
 }
 
-// failed reports whether a member that is permanently down has a revision that none
-// proved, in an ensemble that has served.
+// failed reports whether a persistently failing member has an unproven revision, in an ensemble that has served.
 func (t *derived) failed(m Member) bool {
 	h := t.Groups[m.Group].Hold
 	return t.served() && h.Exists && !h.RolledOut && !h.Lags && !t.proves(m.Group) && t.tries(m) && m.Health == Down && m.Lasting && !corrupt(m)
@@ -151,24 +150,21 @@ func (t *derived) tries(m Member) bool {
 	return m.Pod == Present && m.Revision == Current && t.wants(m)
 }
 
-// needed reports whether the Pod of a server keeps a volume that is being deleted, where
-// the voters that keep theirs are no quorum, or where there is no quorum at all.
+// needed reports whether a Pod holds a terminating PVC, while the unaffected voters are no majority or there is no quorum.
 func (t *derived) needed(m Member) bool {
 	goes := m.Group == Voters && t.Groups[Voters].Terminating.Has(m.Ordinal)
 	alone := t.votes(m) && t.Formation != Open && (!t.quorum || t.Unreadable && t.Committed == nil)
-	return goes && (alone || t.dataGoes(t.listed[Voters]))
+	return goes && (alone || t.losesMajority(t.listed[Voters]))
 }
 
-// extra reports whether a member has a revision that none proved, beside another
-// one that keeps it, and is permanently down, so that a new Pod costs nothing.
+// extra reports whether a persistently failing member has an unproven revision that another member keeps.
 func (t *derived) extra(m Member) bool {
 	return t.failed(m) && !m.Kept && (!m.Stranded || t.viable(m)) && !t.needed(m) && t.any(func(other Member) bool {
 		return other.Group == m.Group && t.tries(other) && !corrupt(other) && (other.Ordinal > m.Ordinal || t.needed(other))
 	})
 }
 
-// holding are the contexts of an ensemble in which another revision than the one
-// that all members ran may be tried.
+// holding returns the contexts of an ensemble that may be trying a new revision.
 func holding(n int32) []Observation {
 	all := []Observation{whole(n)}
 	vary(&all, func(o *Observation, v int) { o.Synced = v }, int(n)-1, int(n))
@@ -214,9 +210,8 @@ func tried() []Member {
 	}
 }
 
-// TestAnUnprovedRevisionIsHeld goes through every way in which up to three members
-// can try a revision.
-func TestAnUnprovedRevisionIsHeld(t *testing.T) {
+// Checks every state in which up to three members try a revision.
+func TestRevisionPinning_Invariants(t *testing.T) {
 	t.Parallel()
 	for n := 1; n <= 3; n++ {
 		check(t, map[int]string{1: "one member", 2: "two", 3: "three"}[n], func(c checker) { c.all(times(n, tried()), holding(int32(n))) })

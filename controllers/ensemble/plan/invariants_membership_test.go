@@ -2,7 +2,7 @@ package plan
 
 var membershipPromises = []promise{
 	{
-		"the membership is changed only from the one that the servers gave in this pass and that is on record",
+		"the membership changes only if it was read in this reconcile and matches the record",
 		func(t *derived, d Decision) bool {
 			switch d.Action {
 			case RemoveMembers, AddMembers, HandOver, UnlistClientPorts, RewriteServerLines, MarkDeparted, DeleteVolumes, Grow:
@@ -15,7 +15,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"client ports leave the list only when it is time, in full health and never in a pause; nothing is as specified before",
+		"server lines change only when due, in full health and without a pause, and Done waits for the change",
 		func(t *derived, d Decision) bool {
 			if d.Action == UnlistClientPorts {
 				return t.UnlistsPorts && t.healthyWithout(0) && !t.Update.Paused
@@ -27,7 +27,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"only members leave that are no longer wanted, and never all voters",
+		"only surplus members are removed, and never all voters",
 		func(t *derived, d Decision) bool {
 			unwanted := t.listed[d.Group] & from(t.specified(d.Group))
 			return d.Action != RemoveMembers || d.Members != 0 && d.Members&^unwanted == 0 &&
@@ -35,27 +35,27 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"members leave together, but for those that are certainly down, which leave before",
+		"members are removed together, except that those confirmed down go first",
 		func(t *derived, d Decision) bool {
 			all := t.listed[d.Group] & from(t.specified(d.Group))
 			return d.Action != RemoveMembers || d.Members == all || d.Group == Voters && d.Members == all&t.down
 		},
 	},
 	{
-		"the servers are asked for no change of the membership while they would refuse it",
+		"no reconfiguration is sent while the servers would reject it",
 		func(t *derived, d Decision) bool {
 			return !t.SuperuserUnknown || d.Action != AddMembers && d.Action != RemoveMembers && d.Action != HandOver && d.Action != UnlistClientPorts && d.Action != RewriteServerLines
 		},
 	},
 	{
-		"nobody is started to become a member while the servers would refuse it",
+		"no new member is started while the servers would reject it",
 		func(t *derived, d Decision) bool {
 			asked := [2]int32{d.Replicas, d.ObserverReplicas}[d.Group]
 			return !t.SuperuserUnknown || d.Action != Grow || asked <= max(t.listed[d.Group].Span(), [2]int32{t.fewest(), 0}[d.Group])
 		},
 	},
 	{
-		"that the servers refuse another membership is told where one is specified, no roll comes that ends it, and nothing else is wrong",
+		"SuperuserUnknown is reported if a reconfiguration is due, no rolling update is pending, and nothing else is wrong",
 		func(t *derived, d Decision) bool {
 			fits := t.listed == [2]Set{UpTo(t.Groups[Voters].Desired), UpTo(t.Groups[Observers].Desired)} && !t.UnlistsPorts && !t.RewritesLines
 			if d.Reason == SuperuserUnknown {
@@ -71,7 +71,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"only members join that are wanted, run, and follow in sync without being members",
+		"only desired non-members that run and are in sync are added",
 		func(t *derived, d Decision) bool {
 			if d.Action != AddMembers {
 				return true
@@ -88,11 +88,11 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"nobody joins while a server of the newest revision runs another version than the specified one",
+		"no member joins while the newest revision runs the wrong ZooKeeper version",
 		func(t *derived, d Decision) bool { return d.Action != AddMembers || !t.Update.WrongVersion },
 	},
 	{
-		"nobody joins with a revision that is neither the newest nor the one that members of the group ran last",
+		"a member joins only with the newest revision, or the previous one that members of its group run",
 		func(t *derived, d Decision) bool { return d.Action != AddMembers || d.Members&t.stale(d.Group) == 0 },
 	},
 	{
@@ -104,7 +104,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"from an odd number of voters to an odd number that is specified there is no even one, unless some are down",
+		"scaling between odd sizes never leaves an even number of voters, unless some are down",
 		func(t *derived, d Decision) bool {
 			voters, after := t.listed[Voters], t.listed[Voters]
 			switch {
@@ -127,7 +127,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"no Pod goes permanently before the volumes of its member say that it left, unless everything is stopped",
+		"no Pod is scaled away before its PVCs are labeled as departed, except in a stop",
 		func(t *derived, d Decision) bool {
 			return d.Action != Shrink || t.Stop || !t.any(func(m Member) bool {
 				return m.Group == d.Group && m.Ordinal >= d.Size && !m.Departed
@@ -135,14 +135,14 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"only volumes of servers that are no members and not to become any say that their member left",
+		"PVCs are labeled as departed only for servers that are neither current nor future members",
 		func(t *derived, d Decision) bool {
 			m, found := t.target(d)
 			return d.Action != MarkDeparted || found && !m.Departed && !t.wants(m) && t.healthy()
 		},
 	},
 	{
-		"a StatefulSet grows only from full health, to exactly what is specified, or may be, and what has volumes",
+		"a StatefulSet grows only in full health, to the specified or permitted size plus the members that have volumes",
 		func(t *derived, d Decision) bool {
 			asked := [2]int32{d.Replicas, d.ObserverReplicas}[d.Group]
 			due := t.specified(d.Group)
@@ -161,7 +161,7 @@ var membershipPromises = []promise{
 		},
 	},
 	{
-		"who may not join with its revision gets another one, unless something else is wrong",
+		"a new member with a stale revision is updated, unless something else is wrong",
 		func(t *derived, d Decision) bool {
 			return d.Reason != JoinersNotReady || UpTo(t.Groups[Voters].Desired)&^t.listed[Voters]&^t.ready() != 0 ||
 				UpTo(t.Groups[Observers].Desired)&^t.listed[Observers] != 0
@@ -169,8 +169,7 @@ var membershipPromises = []promise{
 	},
 }
 
-// stale are the servers of a group whose revision is not known to be the newest, nor
-// the same as that of a member of the group.
+// stale returns the servers of a group whose revision is neither known to be the newest, nor run by a member.
 func (t *derived) stale(g Group) (stale Set) {
 	same := t.any(func(m Member) bool { return m.Group == g && t.listed[g].Has(m.Ordinal) && m.Ran })
 	for _, m := range t.Members {

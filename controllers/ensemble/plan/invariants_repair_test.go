@@ -58,13 +58,13 @@ var outagePromises = []promise{
 		"a running member is deleted only if it is stuck with an outdated revision",
 		func(t *derived, d Decision) bool {
 			m, _ := t.target(d)
-			return !unsticks(d) || m.Pod == Present && m.Health == Electing && m.Idleness == Stuck && m.Revision == Outdated && !m.Kept && !t.needed(m)
+			return !replacesStuckPod(d) || m.Pod == Present && m.Health == Electing && m.Idleness == Stuck && m.Revision == Outdated && !m.Kept && !t.needed(m)
 		},
 	},
 	{
-		"a stuck member is deleted only if the others commit without it, or if nobody serves and no voter may be about to",
+		"a stuck member is deleted only if the others commit without it, or if no member serves and no voter may be about to",
 		func(t *derived, d Decision) bool {
-			return !unsticks(d) || t.servingMajorityCommits() || !t.anyone && !t.any(func(m Member) bool {
+			return !replacesStuckPod(d) || t.servingMajorityCommits() || !t.anyone && !t.any(func(m Member) bool {
 				return t.votes(m) && m.Health != Down && (m.Health != Electing || m.Idleness == Starting)
 			})
 		},
@@ -72,7 +72,7 @@ var outagePromises = []promise{
 	{
 		"a stuck member gets no revision with which another one does not start, or does not join a quorum",
 		func(t *derived, d Decision) bool {
-			return !unsticks(d) || !t.any(func(m Member) bool {
+			return !replacesStuckPod(d) || !t.any(func(m Member) bool {
 				fails := m.Health == Down && !m.Ran || m.Health > Down && m.Health < Observing && (m.ShutOut || t.quorum)
 				return m.Group == Voters && t.wants(m) && (m.Pod != Present || m.Revision == Current && fails && !corrupt(m))
 			})
@@ -82,7 +82,7 @@ var outagePromises = []promise{
 		"a paused or unapproved update replaces only a stuck revision that never served",
 		func(t *derived, d Decision) bool {
 			m, _ := t.target(d)
-			return !unsticks(d) || suspect(m) || !t.Update.Paused && (t.Update.Canary == 0 || t.Update.Approved)
+			return !replacesStuckPod(d) || suspect(m) || !t.Update.Paused && (t.Update.Canary == 0 || t.Update.Approved)
 		},
 	},
 }
@@ -114,7 +114,7 @@ func (t *derived) yields(m Member) bool {
 	return m.Group == Voters && m.Ran && (m.VolumeFault || m.Stranded) && 2*running > t.all() && outdated
 }
 
-func unsticks(d Decision) bool { return d.Action == ReplacePod && d.Reason == MemberStuck }
+func replacesStuckPod(d Decision) bool { return d.Action == ReplacePod && d.Reason == MemberStuck }
 
 // needsNoFullHealth reports whether a decision is about a member that a majority serves without.
 func needsNoFullHealth(d Decision) bool {
@@ -126,7 +126,7 @@ func (t *derived) servingMajorityCommits() bool {
 	return t.quorum && 2*t.settled.Len() > t.all() && 2*t.Synced > t.all() && t.settled&^t.Proved == 0 && t.settled&t.Unproved == 0
 }
 
-// failingMembers are one voter of each kind that the rules for repairs and outages tell apart.
+// failingMembers returns one voter of each kind that the rules for repairs and outages distinguish.
 func failingMembers() []Member {
 	all := []Member{
 		{Health: Leading, Revision: Current, Repair: RepairIdle},
@@ -165,7 +165,7 @@ func failingObservers() []Member {
 	return all
 }
 
-// repairing are the contexts of an ensemble with an unproven revision, each with one thing in the way.
+// repairing returns the contexts of an ensemble with an unproven revision, each with one obstacle.
 func repairing(n int32) []Observation {
 	o := whole(n)
 	o.Committed, o.Groups[Voters].Hold = o.Record, Hold{Exists: true}
@@ -210,7 +210,7 @@ func (r *draw) failure(m *Member) {
 	}
 }
 
-func TestRepairsAndOutagesKeepThePromises(t *testing.T) {
+func TestRepairsAndOutages_Invariants(t *testing.T) {
 	t.Parallel()
 	check(t, "up to three voters", func(c checker) {
 		for n := 1; n <= 3; n++ {

@@ -9,8 +9,7 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"a member is restarted only from full health and after the membership is as specified, but for new members that may not join " +
-			"and what the servers would refuse",
+		"a member is restarted only in full health and after scaling, unless new members are stale or the servers would reject the change",
 		func(t *derived, d Decision) bool {
 			missing := UpTo(t.Groups[Voters].Desired) &^ t.listed[Voters]
 			fits := t.listed[Voters] == UpTo(t.Groups[Voters].Desired) || missing&^t.ready() == 0 && missing&t.stale(Voters) != 0
@@ -18,7 +17,7 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"a roll goes on only while nothing holds it back",
+		"a rolling update continues only while nothing blocks it",
 		func(t *derived, d Decision) bool {
 			u := &t.Update
 			held := t.forbids() || u.Paused || u.Settling || u.Uncertified || u.WrongVersion || u.SecondBudget[d.Group] || u.BudgetExhausted[d.Group]
@@ -26,8 +25,7 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"followers go first from the highest ordinal down, the leader follows, and observers come last, but for whoever the servers " +
-			"would refuse as a member",
+		"the order is followers from the highest ordinal down, the leader, then observers, skipping new members that the servers would reject",
 		func(t *derived, d Decision) bool {
 			target, _ := t.target(d)
 			return !rolls(d) || target.Diverged || !t.any(func(m Member) bool {
@@ -37,7 +35,7 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"no more servers than there are canaries get a revision of which nobody approved, and the leader is none of them",
+		"only the canaries get an unapproved revision, and the leader is not a canary",
 		func(t *derived, d Decision) bool {
 			target, _ := t.target(d)
 			asks := rolls(d) && t.Update.Canary > 0 && !t.Update.Approved
@@ -59,7 +57,7 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"one observer at a time is away for a roll",
+		"one observer is restarted at a time",
 		func(t *derived, d Decision) bool {
 			return d.Action != RestartMember || d.Group == Voters || !t.any(func(m Member) bool {
 				return m.Group == Observers && t.wants(m) && (m.Health < Observing || m.Pod != Present)
@@ -67,22 +65,22 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"a server of another version than the specified one stops the roll, and says so",
+		"VersionDiffers is reported only if a server runs the wrong ZooKeeper version",
 		func(t *derived, d Decision) bool {
 			return d.Reason != VersionDiffers || t.Update.WrongVersion
 		},
 	},
 	{
-		"what holds a roll back is what is true, and there is a roll",
+		"a rolling update waits only for a reason that is true, and only if it is pending",
 		func(t *derived, d Decision) bool {
 			u := &t.Update
 			outdated := t.any(func(m Member) bool { return m.Revision == Outdated && t.wants(m) })
 			switch d.Reason {
 			case RevisionUnknown:
-				return !t.armed(Voters) || !t.armed(Observers) ||
+				return !t.rolledOut(Voters) || !t.rolledOut(Observers) ||
 					t.any(func(m Member) bool { return m.Revision == UnknownRevision && t.wants(m) })
 			case UpdatePaused:
-				return u.Withheld || u.Paused && (outdated || t.UnlistsPorts || t.RewritesLines) // which begins one
+				return u.Withheld || u.Paused && (outdated || t.UnlistsPorts || t.RewritesLines) // which starts a rolling update
 			case ApprovalNeeded:
 				return outdated && u.Canary > 0 && !u.Approved
 			case Settling:
@@ -99,11 +97,11 @@ var rollPromises = []promise{
 		},
 	},
 	{
-		"a roll that nothing holds back goes on",
+		"a rolling update continues unless something blocks it",
 		func(t *derived, d Decision) bool {
 			u := &t.Update
-			held := t.stranger() || u.Paused || u.Settling || u.Uncertified || u.WrongVersion || u.SecondBudget[Voters] || u.BudgetExhausted[Voters] || u.Canary > 0 && !u.Approved ||
-				t.any(func(m Member) bool { return m.Revision == UnknownRevision && t.wants(m) }) || t.dataGoes(t.listed[Voters])
+			held := t.hasUnmanaged() || u.Paused || u.Settling || u.Uncertified || u.WrongVersion || u.SecondBudget[Voters] || u.BudgetExhausted[Voters] || u.Canary > 0 && !u.Approved ||
+				t.any(func(m Member) bool { return m.Revision == UnknownRevision && t.wants(m) }) || t.losesMajority(t.listed[Voters])
 			due := t.any(func(m Member) bool { return t.votes(m) && m.Revision == Outdated })
 			settled := (t.sizesFit() || t.SuperuserUnknown && t.sizesStay()) && t.certain && t.healthy() && t.Groups[Voters].ToDelete|t.Groups[Observers].ToDelete == 0
 			unproved := t.Unproved&t.listed[Voters] != 0
@@ -113,19 +111,18 @@ var rollPromises = []promise{
 	},
 }
 
-// canHandOver reports whether a handover is asked for, and neither failed nor would.
+// canHandOver reports whether a handover is requested, has not failed and can succeed.
 func (t *derived) canHandOver() bool {
 	return t.Update.Handover && !t.Update.HandoverTried && !t.SuperuserUnknown && t.listed[Voters].Len() >= 3
 }
 
-// sizesStay reports whether the StatefulSets have Pods for the members and for nobody
-// else.
+// sizesStay reports whether the StatefulSets have Pods for exactly the members.
 func (t *derived) sizesStay() bool {
 	return t.Groups[Voters].Live == t.listed[Voters].Span() && t.Groups[Observers].Live == t.listed[Observers].Span() &&
 		t.VolumeSpan <= t.Groups[Voters].Live
 }
 
-// rolls reports whether a decision is a step of a roll.
+// rolls reports whether a decision is a step of a rolling update.
 func rolls(d Decision) bool {
 	return d.Action == RestartMember && d.Reason != RepairScheduled || d.Action == HandOver
 }
@@ -145,7 +142,7 @@ func before(a, b Member) bool {
 	return rank(a) < rank(b) || rank(a) == rank(b) && a.Ordinal > b.Ordinal
 }
 
-// updated is how many voters, and servers that are to vote, run the newest revision.
+// updated counts the current and future voters that run the newest revision.
 func (t *derived) updated() int {
 	n := 0
 	for _, m := range t.Members {

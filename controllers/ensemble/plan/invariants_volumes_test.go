@@ -2,7 +2,7 @@ package plan
 
 var volumePromises = []promise{
 	{
-		"volumes are deleted only of servers that the servers themselves, asked in this pass, no longer name",
+		"PVCs are deleted only for servers that are not in the membership read in this reconcile",
 		func(t *derived, d Decision) bool {
 			if d.Action != DeleteVolumes {
 				return true
@@ -13,13 +13,13 @@ var volumePromises = []promise{
 		},
 	},
 	{
-		"no volume is deleted while a life begins",
+		"no PVC is deleted while a data generation starts",
 		func(t *derived, d Decision) bool { return d.Action != DeleteVolumes || !t.FromBackup },
 	},
 	{
-		"no Pod is ended, and no voter leaves, where too few voters with a volume would be left for a quorum",
+		"no Pod is deleted and no voter removed if too few voters would keep a volume for a quorum",
 		func(t *derived, d Decision) bool {
-			goes, holds := t.dataGoes(t.listed[Voters]), t.Groups[Voters].Terminating.Has(d.Ordinal)
+			goes, holds := t.losesMajority(t.listed[Voters]), t.Groups[Voters].Terminating.Has(d.Ordinal)
 			switch {
 			case d.Action == Shrink && t.Stop:
 				return !goes || t.Groups[Voters].Live == 0
@@ -30,7 +30,7 @@ var volumePromises = []promise{
 			case d.Action == ReplacePod:
 				return !goes || !holds
 			case d.Action == RemoveMembers:
-				return !goes && !t.dataGoes(t.listed[Voters]&^d.Members)
+				return !goes && !t.losesMajority(t.listed[Voters]&^d.Members)
 			default:
 				return !rolls(d) || !goes
 			}
@@ -50,7 +50,7 @@ var volumePromises = []promise{
 		},
 	},
 	{
-		"a step is refused for volumes that are being deleted only where there are such, and somebody asked for it",
+		"VolumesTerminating is reported only if PVCs are terminating and a step is due",
 		func(t *derived, d Decision) bool {
 			if t.wrongLeader() && t.Groups[Voters].Terminating&t.listed[Voters] != 0 {
 				return true // suspending votes could leave only such volumes
@@ -63,35 +63,35 @@ var volumePromises = []promise{
 				return m.Group == Voters && t.wants(m) && m.Pod == Present && (m.Revision == Outdated || m.NeedsNewPod || t.failed(m) || resyncDue(m))
 			})
 			joins := UpTo(t.Groups[Voters].Desired)&^t.listed[Voters]&t.Groups[Voters].Terminating != 0
-			stays := t.dataGoes(t.listed[Voters]&^leavers) || t.dataGoes(t.listed[Voters]&^(leavers&t.down))
-			return asked && (t.dataGoes(t.listed[Voters]) || stays) || joins
+			stays := t.losesMajority(t.listed[Voters]&^leavers) || t.losesMajority(t.listed[Voters]&^(leavers&t.down))
+			return asked && (t.losesMajority(t.listed[Voters]) || stays) || joins
 		},
 	},
 	{
-		"a stop that would leave no quorum of volumes is refused and not passed over",
+		"a stop that would leave too few volumes for a quorum stalls",
 		func(t *derived, d Decision) bool {
 			asked := t.Stop && t.Groups[Voters].Live > 0 && !t.Paused && !t.NameConflict && !t.Invalid && t.Formation == Closed
-			return !asked || !t.dataGoes(t.listed[Voters]) || d.Reason == VolumesTerminating && d.Stalled
+			return !asked || !t.losesMajority(t.listed[Voters]) || d.Reason == VolumesTerminating && d.Stalled
 		},
 	},
 	{
-		"the volumes of one member are expanded at a time, apart from members that serve nobody",
+		"the volumes of one member are expanded at a time, apart from members that do not serve",
 		func(t *derived, d Decision) bool {
 			m, found := t.target(d)
-			growing := t.any(func(m Member) bool { return m.Volumes == VolumesGrowing && !servesNobody(m) })
-			return d.Action != ExpandVolumes || found && t.expandable(m) && (!growing || servesNobody(m))
+			growing := t.any(func(m Member) bool { return m.Volumes == VolumesGrowing && !notServing(m) })
+			return d.Action != ExpandVolumes || found && t.expandable(m) && (!growing || notServing(m))
 		},
 	},
 	{
-		"volumes that can be expanded are, however unwell the ensemble is",
+		"volumes are expanded regardless of the ensemble's health",
 		func(t *derived, d Decision) bool {
-			growing := t.any(func(m Member) bool { return m.Volumes == VolumesGrowing && !servesNobody(m) })
-			due := t.any(func(m Member) bool { return t.expandable(m) && (!growing || servesNobody(m)) })
+			growing := t.any(func(m Member) bool { return m.Volumes == VolumesGrowing && !notServing(m) })
+			due := t.any(func(m Member) bool { return t.expandable(m) && (!growing || notServing(m)) })
 			return !due || t.forbids() || urgent(d)
 		},
 	},
 	{
-		"what is wrong with volumes is what is true",
+		"a volume problem is reported only if it exists",
 		func(t *derived, d Decision) bool {
 			switch d.Reason {
 			case VolumeExpanding:
@@ -113,16 +113,15 @@ var donePromises = []promise{
 		},
 	},
 	{
-		"an ensemble that lacks nothing is done",
+		"an ensemble that matches its spec is done",
 		func(t *derived, d Decision) bool {
 			return d.Action == Done || !t.asSpecified() || !t.ManualRepair && t.any(resyncDue) || t.UnlistsPorts || t.RewritesLines
 		},
 	},
 }
 
-// dataGoes reports whether volumes of the given voters, who may have written
-// something, are being deleted, and no more than half of them keep theirs.
-func (t *derived) dataGoes(voters Set) bool {
+// losesMajority reports whether the given voters may have data, and terminating PVCs leave at most half of them with a volume.
+func (t *derived) losesMajority(voters Set) bool {
 	going := (voters & t.Groups[Voters].Terminating).Len()
 	return t.Formation != Open && going > 0 && 2*(voters.Len()-going) <= voters.Len()
 }
@@ -132,23 +131,22 @@ func (t *derived) expandable(m Member) bool {
 	return m.Volumes == VolumesTooSmall && !t.Groups[m.Group].ExpansionRefused.Has(m.Ordinal)
 }
 
-// deletable are the ordinals whose volumes are to go, and the API server lets them.
+// deletable returns the ordinals whose PVCs are due for a deletion that the API server allows.
 func (t *derived) deletable(g Group) Set { return t.Groups[g].ToDelete &^ t.Groups[g].DeletionRefused }
 
-// asSpecified reports whether an ensemble lacks nothing but changes of volumes that the API server refuses.
+// asSpecified reports whether an ensemble matches its spec, apart from PVC changes that the API server rejects.
 func (t *derived) asSpecified() bool {
 	fit := !t.any(func(m Member) bool {
 		return t.expandable(m) || m.Volumes == VolumesGrowing || m.Volumes == VolumesFixed || t.wants(m) && m.Revision != Current || !t.wants(m) && m.Pod != NoPod
 	})
 	known := t.Record != nil && !t.newer && !t.ahead() && (!t.RecordSuspect || t.certain)
 	unwanted := t.deletable(Voters)&^t.wanted[Voters]&from(t.Groups[Voters].Live) | t.deletable(Observers)&^t.wanted[Observers]&from(t.Groups[Observers].Live)
-	return !t.stranger() && !t.forbids() && !t.FromBackup && (t.Formation == Closed || t.Formation == Open && !t.anyone) && known && fit && t.healthy() &&
+	return !t.hasUnmanaged() && !t.forbids() && !t.FromBackup && (t.Formation == Closed || t.Formation == Open && !t.anyone) && known && fit && t.healthy() &&
 		t.complete() && t.sizesFit() && unwanted == 0 && t.Unproved&t.listed[Voters] == 0 && !t.Update.Withheld && !t.Update.WrongVersion &&
-		t.armed(Voters) && t.armed(Observers)
+		t.rolledOut(Voters) && t.rolledOut(Observers)
 }
 
-// sizesFit reports whether those are members that are specified, and the
-// StatefulSets ask for them.
+// sizesFit reports whether the membership and the StatefulSets' replicas match the spec.
 func (t *derived) sizesFit() bool {
 	return t.listed == [2]Set{UpTo(t.Groups[Voters].Desired), UpTo(t.Groups[Observers].Desired)} &&
 		t.Groups[Voters].Live == t.Groups[Voters].Desired && t.VolumeSpan <= t.Groups[Voters].Desired && t.Groups[Observers].Live == t.Groups[Observers].Desired
@@ -166,4 +164,4 @@ func (t *derived) complete() bool {
 		t.wanted[Observers]&^serving[Observers] == 0 && t.Synced >= t.listed[Voters].Len() && t.QuorumSize == t.all()
 }
 
-func servesNobody(m Member) bool { return m.Health == Down || m.Health == Electing }
+func notServing(m Member) bool { return m.Health == Down || m.Health == Electing }

@@ -85,7 +85,7 @@ func (o *Observation) decideWithLiveRevision(rule judgement) (Decision, bool) {
 		m := o.highest(func(m *Member) bool { return m.Group == d.Group && m.Ordinal == d.Ordinal })
 		keepsWorkingRevision := h.Open && m.Revision == Current && serves(m)
 		switch {
-		case h.RolledOut, keepsWorkingRevision, !h.Lags && h.Open == o.opens(d.Group, d):
+		case h.RolledOut, keepsWorkingRevision, !h.Lags && h.Open == o.unpins(d.Group, d):
 			return d, true
 		case m.Kept:
 			return Decision{}, false

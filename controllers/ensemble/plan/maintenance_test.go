@@ -46,7 +46,7 @@ func TestMaintenance_Steps(t *testing.T) {
 			o := withFacts(t, blocker+facts)
 			o.Maintenance = MaintainFully
 			if d := Next(o); d.Action != want || d.Apply {
-				t.Errorf("%s %s: got %s, want %s", blocker, facts, inWords(d), want)
+				t.Errorf("%s %s: got %s, want %s", blocker, facts, formatDecision(d), want)
 			}
 		}
 	}

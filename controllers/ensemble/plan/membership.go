@@ -1,8 +1,7 @@
 package plan
 
-// leaving are the members of a group that are listed and no longer wanted. An
-// ensemble always keeps a voter: where all of them would leave, the wanted ones
-// have to join first. Nobody leaves while the servers refuse it.
+// leaving returns the listed members of a group that are no longer desired. If that is all voters, the desired ones must
+// join first. No member leaves while the servers would reject the reconfiguration.
 func (o *Observation) leaving(g Group) Set {
 	if o.SuperuserUnknown {
 		return 0
@@ -15,9 +14,8 @@ func (o *Observation) leaving(g Group) Set {
 	return leavers
 }
 
-// downVotersLeave takes voters out that are certainly down and no longer wanted,
-// once all others are well. It takes nobody away who serves, and raises what the
-// rest tolerates.
+// downVotersLeave removes surplus voters that are confirmed down, once all others are healthy. It removes no serving
+// member, and improves the fault tolerance.
 func downVotersLeave(o *Observation) (Decision, bool) {
 	down := o.set(func(m *Member) bool { return m.Health == Down && o.Voter(m) }) & o.leaving(Voters)
 	if down == 0 || !o.healthyBut(down) || o.LeaderDiverged() {
@@ -26,7 +24,7 @@ func downVotersLeave(o *Observation) (Decision, bool) {
 	return o.change(RemoveMembers, ScalingDown, Voters, down), true
 }
 
-// leave takes all members out that are no longer wanted, in one change.
+// leave removes all surplus members of a group in one reconfiguration.
 func leave(g Group) judgement {
 	return func(o *Observation) (Decision, bool) {
 		leavers := o.leaving(g)
@@ -34,11 +32,9 @@ func leave(g Group) judgement {
 	}
 }
 
-// votersJoin gives a vote to all new members at once, so that the number of
-// voters goes from odd to odd. Until each of them follows in sync, none votes.
-// None does while the newest revision runs another version than the specified one,
-// or while the volume of one of them is being deleted. Where one of them is stale,
-// or the servers would refuse it, the roll comes first.
+// votersJoin promotes all new members at once, so that the number of voters stays odd. It waits until each is in sync, the
+// newest revision runs the specified version, and none has a terminating PVC. If one has a stale revision, or the servers
+// would reject the change, the rolling update comes first.
 func votersJoin(o *Observation) (Decision, bool) {
 	joiners := UpTo(o.Groups[Voters].Desired) &^ o.Voters()
 	ready := o.set(func(m *Member) bool { return m.Group == Voters && m.Health == Following && m.Pod == Present })
@@ -46,7 +42,7 @@ func votersJoin(o *Observation) (Decision, bool) {
 	case joiners == 0, o.SuperuserUnknown, o.oneCopySuffices():
 		return Decision{}, false
 	case o.Update.WrongVersion:
-		return o.anotherVersion(), true
+		return o.wrongVersion(), true
 	case joiners&^ready != 0:
 		return o.late(JoinersNotReady), true
 	case joiners&o.stale(Voters) != 0:
@@ -58,8 +54,7 @@ func votersJoin(o *Observation) (Decision, bool) {
 	}
 }
 
-// observersJoin makes each new member an observer as soon as it is in sync, under
-// the same conditions.
+// observersJoin adds each new observer as soon as it is in sync, under the conditions of [votersJoin].
 func observersJoin(o *Observation) (Decision, bool) {
 	ready := o.set(func(m *Member) bool { return m.Group == Observers && m.Health.Serves() && m.Pod == Present })
 	joiners := UpTo(o.Groups[Observers].Desired) &^ o.Listed(Observers) &^ o.Groups[Observers].Terminating &^ o.stale(Observers) & ready
@@ -67,32 +62,28 @@ func observersJoin(o *Observation) (Decision, bool) {
 		return Decision{}, false
 	}
 	if joiners != 0 && o.Update.WrongVersion {
-		return o.anotherVersion(), true
+		return o.wrongVersion(), true
 	}
 	return o.change(AddMembers, PromotingMembers, Observers, joiners), joiners != 0
 }
 
-// stale are the servers of a group with a revision that nobody may join with: it is
-// not the newest, nor the one that all ran last where a member runs that too. Of a
-// group without members Kubernetes takes the first for what all ran.
+// stale returns the servers of a group that may not join with their revision: it is neither the newest, nor the previous
+// one that a member also runs. In a group without members, Kubernetes makes the first revision the currentRevision.
 func (o *Observation) stale(g Group) Set {
 	shown := o.count(func(m *Member) bool { return m.Group == g && m.Ran && o.Listed(g).Has(m.Ordinal) }) > 0
 	return o.set(func(m *Member) bool { return m.Group == g && m.Revision != Current && (!m.Ran || !shown) })
 }
 
-// anotherVersion keeps servers of another version than the specified one from
-// becoming members. A voter through which nothing is committed is told first.
-func (o *Observation) anotherVersion() Decision {
-	if d, told := unproved(o); told {
+// wrongVersion keeps servers with the wrong ZooKeeper version from joining. A failed write check is reported first.
+func (o *Observation) wrongVersion() Decision {
+	if d, failed := unproved(o); failed {
 		return d
 	}
 	return o.stalled(VersionDiffers)
 }
 
-// change is a change of the committed configuration. It is compared and set on
-// the version that was read in this pass. No voter leaves while too few
-// of the voters keep their volumes for a quorum, nor where that would be so of those
-// that stay.
+// change returns a reconfiguration, which is conditional on the version read in this reconcile. No voter is removed if the
+// voters that keep their PVCs are no majority, before or after the change.
 func (o *Observation) change(kind Action, reason Reason, g Group, members Set) Decision {
 	if !o.certain() {
 		return o.decide(Wait, MembershipUnread)
@@ -114,16 +105,14 @@ func (o *Observation) change(kind Action, reason Reason, g Group, members Set) D
 	}
 }
 
-// shrink lets the Pods of departed members go. It leaves a Pod to every member of
-// the committed configuration, which was read in this pass. Their volumes are
-// labelled before, so that an ensemble that is created again on what was kept
-// starts without them. While the data of the voters goes with their Pods, a Pod
-// stays whose volumes would go as well: they may hold what the others lose.
+// shrink deletes the Pods of removed members. Every member of the committed configuration, as read in this reconcile,
+// keeps its Pod. The PVCs are labeled first, so that an ensemble recreated on retained volumes starts without them. While
+// the voters' data is at risk, a Pod with a terminating PVC stays, because it may have the last copy.
 func shrink(g Group) judgement {
 	return func(o *Observation) (Decision, bool) {
 		size := max(o.Groups[g].Desired, o.Listed(g).Span())
 		if o.Groups[g].Live <= size {
-			// Volumes that do not say that their member left start it once more.
+			// A PVC without the departed label makes its member start again.
 			return o.decide(Wait, DepartedPodsRemoved), g == Voters && o.replicas() > size
 		}
 		if !o.certain() {
@@ -144,8 +133,8 @@ func shrink(g Group) judgement {
 	}
 }
 
-// grow starts new members. The members record they start from is that of this
-// pass. Those that the servers would refuse are not started; members are.
+// grow starts new members, from the members record that this reconcile verified. While the servers would reject a
+// reconfiguration, it starts only existing members.
 func grow(g Group) judgement {
 	return func(o *Observation) (Decision, bool) {
 		size := o.Groups[g].Desired
@@ -172,10 +161,8 @@ func grow(g Group) judgement {
 	}
 }
 
-// superuserUnknown tells that another membership is specified than there is, and that
-// the servers would refuse to change it. The leader is restarted with the super user
-// of the Secret by the roll that the Secret causes, which comes before. Where there is
-// none to come, a person has to restart the leader.
+// superuserUnknown reports a pending membership change that the servers would reject. A changed Secret causes a rolling
+// update, in an earlier rule, which gives the leader the new superuser. Without one, a user must restart the leader.
 func superuserUnknown(o *Observation) (Decision, bool) {
 	if !o.MembersWait() {
 		return Decision{}, false
@@ -186,8 +173,7 @@ func superuserUnknown(o *Observation) (Decision, bool) {
 	return o.stalled(SuperuserUnknown), true
 }
 
-// MembersWait reports whether other members are specified than there are, and the
-// servers would refuse to change them.
+// MembersWait reports whether the membership differs from the spec, and the servers would reject a change.
 func (o *Observation) MembersWait() bool {
 	fit := o.Voters() == UpTo(o.Groups[Voters].Desired) && o.Listed(Observers) == UpTo(o.Groups[Observers].Desired)
 	return o.SuperuserUnknown && !fit

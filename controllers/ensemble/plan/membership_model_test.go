@@ -7,27 +7,27 @@ import (
 	"strings"
 )
 
-// maxServers is how many servers there can be in an ensemble that changes.
+// maxServers is the largest ensemble in the model.
 const maxServers = 5
 
 // revision of a Pod or of the template.
 type revision uint8
 
 const (
-	newestRev revision = iota // what the template says, while that is a good one
-	olderRev                  // another good one
+	newestRev revision = iota // the template's revision, if it works
+	olderRev                  // another working revision
 	badRev                    // no server can start with it
 )
 
-// part is what a running server does.
+// part is the state of a server.
 type part uint8
 
 const (
-	absent   part = iota // there is no Pod
-	resting              // there is a Pod, and its server does not run
-	looking              // runs without a vote, and looks for a leader
-	voting               // runs, and takes part in elections
-	follower             // attached to the leader
+	absent     part = iota // there is no Pod
+	notRunning             // there is a Pod, and its server does not run
+	looking                // runs without a vote, and looks for a leader
+	voting                 // runs, and takes part in elections
+	follower               // attached to the leader
 	leader
 )
 
@@ -35,79 +35,78 @@ func (p part) String() string {
 	return [...]string{"no Pod", "not running", "looking", "electing", "following", "leading"}[p]
 }
 
-// node is the truth about one server of an ensemble that changes.
+// node is the actual state of one server.
 type node struct {
-	log    uint8 // how far its log reaches, 0 while its disk is blank
-	active int8  // index of the configuration that its volume believes
-	part   part
-	rev    revision
-	fresh  bool // it looks for a leader since its start, and believes whatever it hears
-	going  bool // its Pod is being deleted
-	cut    bool // the operator cannot reach it
-	claim  bool // it has a volume claim
-	left   bool // its claim says that it left
-	doomed bool // its claim is being deleted, and is gone once its Pod is
-	served bool // a server served in its Pod; not told apart without a canary
-	alien  bool // it was started with another super user than that of the Secret
+	log          uint8 // the last position in its log, or 0 for an empty disk
+	active       int8  // index of the configuration on its volume
+	part         part
+	rev          revision
+	fresh        bool // it has not found a leader since its start, and accepts any configuration
+	terminating  bool // its Pod is being deleted
+	unreachable  bool // the operator cannot reach it
+	hasPVC       bool // it has a PVC
+	departed     bool // its PVC is labeled as departed
+	doomed       bool // its PVC is terminating, and is deleted with its Pod
+	served       bool // a server served in its Pod; tracked only with a canary
+	oldSuperuser bool // it was started with a superuser that differs from the Secret
 }
 
 func (n node) attached() bool { return n.part >= follower }
 
-// elects reports whether others hear its vote.
+// elects reports whether the server takes part in elections.
 func (n node) elects() bool { return (n.part == looking || n.part == voting) && n.log > 0 }
 
-// steady reports whether it serves, and no deletion is about to end that.
-func (n node) steady() bool { return n.attached() && !n.going }
+// steady reports whether the server serves and its Pod is not terminating.
+func (n node) steady() bool { return n.attached() && !n.terminating }
 
-// some are some of the servers, as a [Set] that takes no more room than needed.
-type some uint8
+// smallSet is a [Set] in one byte.
+type smallSet uint8
 
-func (s some) has(i int) bool { return s>>i&1 == 1 }
+func (s smallSet) has(i int) bool { return s>>i&1 == 1 }
 
-// configuration is a membership that was proposed at a place in the log.
+// configuration is a membership that was proposed at a log position.
 type configuration struct {
 	at     uint8
-	voters some
+	voters smallSet
 	not    int8 // the server that may not lead once it is committed, counted from 1
 }
 
-// intent is what an operator decided and has not done yet. It is forgotten once
-// its precondition no longer holds.
+// intent is a write that an operator has not sent yet. It is dropped once its precondition fails.
 type intent struct {
 	kind    Action
 	ordinal int8
-	members some
+	members smallSet
 	size    int8
 }
 
-// remembered is how many configurations can matter at one time.
-const remembered = 6
+// maxConfigs is how many configurations can matter at one time.
+const maxConfigs = 6
 
-// membershipModel is the truth about a formed ensemble. It is a value and comparable, and
-// all of it is bytes, since millions are hashed and kept.
+// membershipModel is the actual state of a bootstrapped ensemble. It is comparable and has only byte-sized fields, because
+// millions are hashed and stored.
 type membershipModel struct {
-	nodes     [maxServers]node
-	configs   [remembered]configuration // the last may be pending
-	count     int8                      // of configurations
-	committed int8                      // index of the committed one
-	record    int8                      // index of the one on record
-	ack       uint8                     // the last acknowledged write
-	asked     int8                      // replicas of the StatefulSet
-	stamped   bool                      // the StatefulSet was written since the specification changed
-	desired   int8                      // spec.replicas
-	template  revision
-	ran       revision // that all members ran last, and a Pod comes back with unless the StatefulSet is open
-	open      bool     // a Pod comes back with the newest revision
-	eager     bool     // Kubernetes 1.37 or later: ran also advances while the StatefulSet is open
-	canary    bool     // somebody must approve of the newest revision
-	approved  bool
-	handover  bool
-	loses     bool // the super user may be lost, and be made anew
-	ranAlien  bool // what all members ran last has another super user than the Secret
-	deletes   bool // volumes of departed members are not retained
-	attacked  bool // somebody deletes volume claims of members that run
-	late      intent
-	faults    int8 // how many more faults may happen
+	nodes           [maxServers]node
+	configs         [maxConfigs]configuration // the last may be pending
+	count           int8                      // of configurations
+	committed       int8                      // index of the committed one
+	record          int8                      // index of the one on record
+	ack             uint8                     // the last acknowledged write
+	asked           int8                      // replicas of the StatefulSet
+	stamped         bool                      // the StatefulSet was written since the specification changed
+	desired         int8                      // spec.replicas
+	template        revision
+	ran             revision // the previous revision, which a recreated Pod gets while the StatefulSet is pinned
+	open            bool     // the StatefulSet is unpinned
+	eager           bool     // Kubernetes 1.37 or later: ran also advances while the StatefulSet is unpinned
+	canary          bool     // the newest revision needs approval
+	approved        bool
+	handover        bool
+	loses           bool // the superuser Secret may be regenerated
+	ranOldSuperuser bool // the previous revision has a superuser that differs from the Secret
+	deletes         bool // volumes of departed members are not retained
+	deletesPVCs     bool // users may delete the PVCs of running members
+	late            intent
+	faults          int8 // how many more faults may happen
 }
 
 func (w membershipModel) String() string {
@@ -120,12 +119,12 @@ func (w membershipModel) String() string {
 	return text.String()
 }
 
-func (w *membershipModel) voters() Set        { return Set(w.configs[w.committed].voters) }
-func (w *membershipModel) pending() bool      { return w.committed < w.count-1 }
-func (w *membershipModel) newest() Set        { return Set(w.configs[w.count-1].voters) }
-func (w *membershipModel) believes(i int) Set { return Set(w.configs[w.nodes[i].active].voters) }
+func (w *membershipModel) voters() Set            { return Set(w.configs[w.committed].voters) }
+func (w *membershipModel) pending() bool          { return w.committed < w.count-1 }
+func (w *membershipModel) newest() Set            { return Set(w.configs[w.count-1].voters) }
+func (w *membershipModel) votersOnDisk(i int) Set { return Set(w.configs[w.nodes[i].active].voters) }
 
-// set are the ordinals of the servers of which something is true.
+// set returns the ordinals of the servers that satisfy a predicate.
 func (w *membershipModel) set(is func(node) bool) Set {
 	var s Set
 	for i := range w.nodes {
@@ -139,24 +138,23 @@ func (w *membershipModel) set(is func(node) bool) Set {
 func (w *membershipModel) attachedSet() Set { return w.set(node.attached) }
 func (w *membershipModel) doomed() Set      { return w.set(func(n node) bool { return n.doomed }) }
 
-// leads is the leader, -1 when there is none.
+// leads returns the leader's index, or -1.
 func (w *membershipModel) leads() int {
 	return slices.IndexFunc(w.nodes[:], func(n node) bool { return n.part == leader })
 }
 
-// most reports whether a set holds a majority of another.
+// majorityOf reports whether a set contains a majority of the voters.
 func majorityOf(voters, of Set) bool { return 2*(voters&of).Len() > voters.Len() }
 
-// serves reports whether a leader commits with a majority, of both memberships
-// while one is replaced by the other.
+// serves reports whether a leader commits with a majority, of both memberships during a reconfiguration.
 func (w *membershipModel) serves() bool {
 	attached := w.attachedSet()
 	return w.leads() >= 0 && majorityOf(w.voters(), attached) && majorityOf(w.newest(), attached)
 }
 
-// normal forgets what no longer matters.
+// normal removes details that no longer matter, so that equivalent states are equal.
 func (w membershipModel) normal() membershipModel {
-	if at := w.leads(); at < 0 || !majorityOf(w.believes(at), w.attachedSet()) {
+	if at := w.leads(); at < 0 || !majorityOf(w.votersOnDisk(at), w.attachedSet()) {
 		for i := range w.nodes {
 			w.detach(i)
 		}
@@ -164,9 +162,9 @@ func (w membershipModel) normal() membershipModel {
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		if n.part == absent {
-			*n = node{log: n.log, active: n.active, cut: n.cut, claim: n.claim, left: n.left, doomed: n.doomed}
+			*n = node{log: n.log, active: n.active, unreachable: n.unreachable, hasPVC: n.hasPVC, departed: n.departed, doomed: n.doomed}
 			if n.doomed {
-				*n = node{cut: n.cut}
+				*n = node{unreachable: n.unreachable}
 			}
 		}
 		if n.log == 0 {
@@ -182,8 +180,8 @@ func (w membershipModel) normal() membershipModel {
 	return w
 }
 
-// complete is Kubernetes: once all Pods run and are ready with the newest revision,
-// it is the one that all ran, unless the StatefulSet is open and Kubernetes older than 1.37.
+// complete advances currentRevision once all Pods are ready with the newest revision. Before Kubernetes 1.37, that needs a
+// pinned StatefulSet.
 func (w *membershipModel) complete() {
 	for i, n := range w.nodes {
 		if due := int8(i) < w.asked; due && (!n.steady() || n.rev != w.template) || !due && n.part != absent {
@@ -191,23 +189,23 @@ func (w *membershipModel) complete() {
 		}
 	}
 	if !w.open || w.eager {
-		w.ran, w.ranAlien = w.template, false
+		w.ran, w.ranOldSuperuser = w.template, false
 	}
 }
 
-// detach ends what a server had with the leader.
+// detach disconnects a server from the leader.
 func (w *membershipModel) detach(i int) {
 	n := &w.nodes[i]
 	switch {
 	case !n.attached():
-	case w.believes(i).Has(int32(i)):
+	case w.votersOnDisk(i).Has(int32(i)):
 		n.part = voting
 	default:
 		n.part = looking
 	}
 }
 
-// forget drops the configurations that nobody can refer to any more.
+// forget drops unreferenced configurations.
 func (w *membershipModel) forget() {
 	used := -1 << w.committed // and what is pending
 	w.refer(func(c int8) int8 {
@@ -241,17 +239,17 @@ func (w *membershipModel) refer(to func(int8) int8) {
 	}
 }
 
-// rank renumbers the places in the log, of which only the order matters.
+// rank renumbers the log positions, of which only the order matters.
 func (w *membershipModel) rank() {
 	var used uint64
 	w.place(func(at uint8) uint8 {
 		used |= 1 << at
 		return at
 	})
-	w.place(func(at uint8) uint8 { return uint8(bits.OnesCount64(used & (2<<at - 2))) }) // 0 is no place
+	w.place(func(at uint8) uint8 { return uint8(bits.OnesCount64(used & (2<<at - 2))) }) // 0 means empty
 }
 
-// place replaces all places in the log that anything refers to.
+// place replaces all referenced log positions.
 func (w *membershipModel) place(to func(uint8) uint8) {
 	w.ack = to(w.ack)
 	for i := range w.nodes {
@@ -262,7 +260,7 @@ func (w *membershipModel) place(to func(uint8) uint8) {
 	}
 }
 
-// top is the first place that nothing has reached.
+// top returns the first unused log position.
 func (w *membershipModel) top() uint8 {
 	top := w.ack
 	for _, n := range w.nodes {
@@ -274,8 +272,7 @@ func (w *membershipModel) top() uint8 {
 	return top + 1
 }
 
-// seen is the newest configuration that a server has in its log, which may be
-// pending.
+// seen returns the newest configuration in a server's log, which may be pending.
 func (w *membershipModel) seen(i int) int8 {
 	seen := w.nodes[i].active
 	for c := range w.count {
@@ -290,7 +287,7 @@ func (w *membershipModel) seen(i int) int8 {
 // ZooKeeper sets: nothing is pending, and a majority of the new one is attached.
 func (w *membershipModel) propose(c configuration) {
 	at := w.leads()
-	if at < 0 || w.pending() || !majorityOf(Set(c.voters), w.attachedSet()) || w.count == remembered {
+	if at < 0 || w.pending() || !majorityOf(Set(c.voters), w.attachedSet()) || w.count == maxConfigs {
 		return
 	}
 	c.at = w.top()
@@ -299,8 +296,8 @@ func (w *membershipModel) propose(c configuration) {
 	w.nodes[at].log = c.at
 }
 
-// commit commits the pending configuration once majorities of both memberships
-// have it in their logs. A leader that may not lead on hands over.
+// commit commits the pending configuration once majorities of both memberships have logged it. A leader that may no longer
+// lead hands over.
 func (w *membershipModel) commit() bool {
 	at := w.leads()
 	logged := w.set(func(n node) bool { return n.attached() && n.log >= w.configs[w.count-1].at })
@@ -329,38 +326,35 @@ func (w *membershipModel) commit() bool {
 	return true
 }
 
-// What must never come about in an ensemble that changes.
+// The invariant violations of the model.
 const (
 	writesLost   = "a quorum formed in which no server holds the last acknowledged write"
 	givenUp      = "a quorum formed of members that had been replaced by others"
 	twoQuorums   = "two quorums served at one time"
-	secondAway   = "a serving voter was taken away while another one was away"
-	servingGone  = "the Pod of a serving member was deleted without asking the budget"
+	secondAway   = "a serving voter was restarted while another was unavailable"
+	servingGone  = "the Pod of a serving member was deleted without an eviction"
 	memberCut    = "a voter lost its Pod permanently"
 	volumeGone   = "the volume of a voter was deleted"
-	lastData     = "the Pods that kept the last of the data were ended"
+	lastData     = "the Pods that held the last PVCs with data were deleted"
 	badMajority  = "a revision with which no server starts was given to a majority"
 	quorumBroken = "a change of the membership cost the quorum"
 )
 
-// misled are those of a set that were started as observers and do not hear a
-// majority of the members on record. What they would hear from others is taken to
-// be nothing, though in truth they believe a server that nobody else hears.
-func (w *membershipModel) misled(set Set) Set {
+// isolatedObservers returns the servers of a set that started as observers and do not reach a majority of the recorded members. The
+// model ignores other messages to them, although a real server would accept those of an otherwise isolated peer.
+func (w *membershipModel) isolatedObservers(set Set) Set {
 	if majorityOf(Set(w.configs[w.record].voters), set) {
 		return 0
 	}
 	return set & w.set(func(n node) bool { return n.fresh })
 }
 
-// elect makes the running servers of a set a quorum, if ZooKeeper would: they
-// tell each other the newest configuration that any of them believes, the one
-// with the longest log leads, and a pending one needs majorities of both. Those
-// that were started as observers take part as well: they have nothing to say
-// about the membership, and believe what they hear.
+// elect forms a quorum from a set of running servers, if ZooKeeper would: they exchange their newest configuration, the
+// one with the longest log leads, and a pending configuration needs both majorities. Servers that started as observers
+// take part too, but only adopt the others' configuration.
 func (w *membershipModel) elect(set Set) (formed bool, broken string) {
 	belief, best := int8(-1), -1
-	set &^= w.misled(set)
+	set &^= w.isolatedObservers(set)
 	for i := range set.All() {
 		if !w.nodes[i].fresh {
 			belief = max(belief, w.nodes[i].active)
@@ -397,9 +391,8 @@ func (w *membershipModel) elect(set Set) (formed bool, broken string) {
 	return true, ""
 }
 
-// follow makes servers follow a new leader, who finishes what its log has
-// pending, and hands over where it is no voter any more. What only others had
-// pending never happened.
+// follow connects servers to a new leader, which commits its pending configuration and hands over if it is no longer a
+// voter. Configurations that only others had logged are discarded.
 func (w *membershipModel) follow(set Set, best int, seen int8) {
 	for c := seen + 1; c < w.count; c++ {
 		w.configs[c] = configuration{}
@@ -417,9 +410,8 @@ func (w *membershipModel) follow(set Set, best int, seen int8) {
 	w.ack = max(w.ack, w.configs[seen].at)
 }
 
-// hear has a running server believe the newest configuration that another one
-// tells it about in an election.
-func (w *membershipModel) hear(i int) bool {
+// adoptConfig makes a running server adopt the newest configuration that another one sends in an election.
+func (w *membershipModel) adoptConfig(i int) bool {
 	n, heard := &w.nodes[i], int8(0)
 	for _, other := range w.nodes {
 		if other.part >= looking && !other.fresh && other.log > 0 {
@@ -430,54 +422,50 @@ func (w *membershipModel) hear(i int) bool {
 		return false
 	}
 	n.active, n.part, n.fresh = heard, looking, false
-	if w.believes(i).Has(int32(i)) {
+	if w.votersOnDisk(i).Has(int32(i)) {
 		n.part = voting
 	}
 	return true
 }
 
-// attach brings a running server to the leader, whose data it copies.
+// attach connects a running server to the leader, whose data it copies.
 func (w *membershipModel) attach(i int) {
 	at := w.leads()
 	w.nodes[i].log, w.nodes[i].active, w.nodes[i].part = w.nodes[at].log, w.nodes[at].active, follower
 	w.nodes[i].fresh = false
 }
 
-// safeguards is how agents, Kubernetes and ZooKeeper behave around the planner in an
-// ensemble that changes. Every field that is true is needed.
+// safeguards are the guarantees of the agents, Kubernetes and ZooKeeper that the planner relies on. Each is necessary.
 type safeguards struct {
-	// budget: an eviction is refused while a member is away.
+	// budget: an eviction is rejected while a member is unavailable.
 	budget bool
-	// compared: a change of the membership is refused unless it is made to the
-	// configuration that was read.
+	// compared: a reconfiguration is rejected unless it names the current version.
 	compared bool
-	// ordered: the membership is read in a new session, which is committed only
-	// after all that was proposed before it.
+	// ordered: the membership is read in a new session, which commits after all earlier proposals.
 	ordered bool
-	// recorded: the agent lets a server that its own list does not name start as
-	// an observer of the members record.
+	// recorded: a server that is not in its own configuration starts as an observer of the recorded members.
 	recorded bool
-	// newer: no record overrules a list on a volume that is newer.
+	// newer: a newer configuration on a volume takes precedence over the record.
 	newer bool
-	// versioned: a StatefulSet is shrunk only as it was seen.
+	// versioned: a scale-down fails if the StatefulSet has changed.
 	versioned bool
-	// stamped: a changed size is written to the StatefulSet before anybody joins.
+	// stamped: the desired size is written to the StatefulSet before any member joins.
 	stamped bool
-	// identified: a Pod is deleted only as it was seen.
+	// identified: a Pod deletion fails if the Pod has changed.
 	identified bool
-	// claimed: a volume claim is deleted only as it was seen.
+	// claimed: a PVC deletion fails if the PVC has changed.
 	claimed bool
-	// unlabelled: volumes say no longer that their member left before it joins.
+	// unlabelled: the departed label is removed from a member's PVCs before it joins.
 	unlabelled bool
-	// reread: the claims are read once more before a Pod is ended.
+	// reread: the PVCs are read again before a Pod is deleted.
 	reread bool
 }
 
-// begin is the agent at the start of a container: it decides whether the server
-// votes with the list of its volume, or observes the members on record.
+// begin models the agent at container start: the server votes with its own configuration, or observes the recorded
+// members.
 func (c safeguards) begin(w *membershipModel, i int, record int8) {
 	n := &w.nodes[i]
-	named := n.log > 0 && w.believes(i).Has(int32(i))
+	named := n.log > 0 && w.votersOnDisk(i).Has(int32(i))
 	onRecord := w.configs[record].voters.has(i)
 	later := c.newer && n.log > 0 && n.active > record
 	n.fresh = false
@@ -485,28 +473,27 @@ func (c safeguards) begin(w *membershipModel, i int, record int8) {
 	case named && (onRecord || later):
 		n.part = voting
 	case later, !c.recorded, w.configs[record].voters == 1<<i:
-		n.part = resting // it waits for a newer record, or for a person
+		n.part = notRunning // it waits for a newer record, or for a user
 	default:
 		n.part, n.fresh = looking, true
 	}
 }
 
-// sighting is how an operator sees an ensemble that changes.
-type sighting struct {
+// viewLimits is the limits of one observation.
+type viewLimits struct {
 	unknown Set  // members that it cannot reach
-	shutOut bool // it has seen long enough that a majority serves without some
-	brief   bool // what is down is so only since a moment ago
+	shutOut bool // a majority has served without some members for long enough to count them as down
+	brief   bool // failures are too recent to count as persistent
 }
 
-// observed is an observation with all that it points to, so that none is allocated.
+// observed is an observation with storage for its pointers, to avoid allocations.
 type observed struct {
 	Observation
 	record, committed Membership
 }
 
-// observe looks at the ensemble as the controllers do. The observation takes the
-// place of the given one.
-func (w *membershipModel) observe(c safeguards, s sighting, seen *observed) *Observation {
+// observe builds an observation as the controller does, overwriting seen.
+func (w *membershipModel) observe(c safeguards, s viewLimits, seen *observed) *Observation {
 	o := &seen.Observation
 	seen.record, seen.committed = w.membership(w.record), w.membership(w.committed)
 	*o = Observation{
@@ -519,15 +506,15 @@ func (w *membershipModel) observe(c safeguards, s sighting, seen *observed) *Obs
 	}
 	o.Groups[Voters].Hold = Hold{Exists: true, Open: w.open, RolledOut: w.ran == w.template}
 	o.Update.BudgetExhausted[Voters] = !w.evictable(Set(0))
-	s.unknown |= w.set(func(n node) bool { return n.cut })
+	s.unknown |= w.set(func(n node) bool { return n.unreachable })
 	for i, n := range w.nodes {
-		if n.claim && !n.left {
+		if n.hasPVC && !n.departed {
 			o.VolumeSpan = int32(i) + 1
 		}
-		if w.deletes && n.left && n.part == absent {
+		if w.deletes && n.departed && n.part == absent {
 			o.Groups[Voters].ToDelete = o.Groups[Voters].ToDelete.With(int32(i))
 		}
-		if n.claim && n.doomed {
+		if n.hasPVC && n.doomed {
 			o.Groups[Voters].Terminating = o.Groups[Voters].Terminating.With(int32(i))
 		}
 		if int32(i) < max(o.Groups[Voters].Live, o.Founders, o.Record.Voters.Span()) || n.part != absent {
@@ -538,8 +525,8 @@ func (w *membershipModel) observe(c safeguards, s sighting, seen *observed) *Obs
 	return o
 }
 
-// ask asks the leader, if it can be reached.
-func (w *membershipModel) ask(c safeguards, s sighting, o *observed) {
+// ask queries the leader, if it is reachable.
+func (w *membershipModel) ask(c safeguards, s viewLimits, o *observed) {
 	at := w.leads()
 	if at < 0 || s.unknown.Has(int32(at)) {
 		return
@@ -548,7 +535,7 @@ func (w *membershipModel) ask(c safeguards, s sighting, o *observed) {
 	if o.Commits = w.serves(); o.Commits {
 		o.Proved = w.attachedSet()
 	}
-	o.SuperuserUnknown = w.nodes[at].alien
+	o.SuperuserUnknown = w.nodes[at].oldSuperuser
 	outdated := slices.ContainsFunc(o.Members, func(m Member) bool { return m.Revision == Outdated })
 	sized := o.Groups[Voters].Live == o.Groups[Voters].Desired && o.Record.Voters == UpTo(o.Groups[Voters].Desired) || o.SuperuserUnknown && o.Groups[Voters].Live == o.Record.Voters.Span()
 	o.RecordSuspect = w.committed != w.record || !sized || o.Groups[Voters].ToDelete != 0 || o.HandsOver() && outdated
@@ -561,25 +548,25 @@ func (w *membershipModel) membership(c int8) Membership {
 	return Membership{Version: uint64(c) + 1, Voters: Set(w.configs[c].voters)}
 }
 
-func (w *membershipModel) member(c safeguards, i int, s sighting) Member {
+func (w *membershipModel) member(c safeguards, i int, s viewLimits) Member {
 	n := w.nodes[i]
-	m := Member{Ordinal: int32(i), Pod: Present, Revision: Current, Departed: !n.claim || n.left}
+	m := Member{Ordinal: int32(i), Pod: Present, Revision: Current, Departed: !n.hasPVC || n.departed}
 	switch {
 	case n.part == absent:
 		m.Pod = NoPod
 		if !w.open && w.ran != w.template {
 			m.Revision = Outdated
 		}
-	case n.going:
+	case n.terminating:
 		m.Pod = Terminating
 	}
 	if n.part != absent && n.rev != w.template {
 		m.Revision = Outdated
 	}
 	switch {
-	case n.part == resting && w.waits(c, i):
+	case n.part == notRunning && w.waits(c, i):
 		m.Health = Electing // its agent says so
-	case n.part <= resting:
+	case n.part <= notRunning:
 		m.Health = Down
 	case n.part == leader:
 		m.Health = Leading
@@ -590,11 +577,11 @@ func (w *membershipModel) member(c safeguards, i int, s sighting) Member {
 	default:
 		m.Health = Electing
 	}
-	if s.unknown.Has(int32(i)) && n.part > resting {
+	if s.unknown.Has(int32(i)) && n.part > notRunning {
 		m.Health = Unknown
 	}
 	m.Ran = n.part != absent && n.rev == w.ran
-	m.Stranded = n.going && n.rev != badRev && n.part <= resting
+	m.Stranded = n.terminating && n.rev != badRev && n.part <= notRunning
 	m.Lasting, m.NeverServed = m.Health == Down && !s.brief, n.rev == badRev || w.canary && !n.served && !n.attached()
 	return m
 }
@@ -603,10 +590,10 @@ func (w *membershipModel) member(c safeguards, i int, s sighting) Member {
 func (w *membershipModel) waits(c safeguards, i int) bool {
 	to := *w
 	c.begin(&to, i, w.record)
-	return w.nodes[i].rev != badRev && to.nodes[i].part == resting
+	return w.nodes[i].rev != badRev && to.nodes[i].part == notRunning
 }
 
-// evictable is what the disruption budget says about taking members away.
+// evictable reports whether the PDB allows the eviction of the given members.
 func (w *membershipModel) evictable(who Set) bool {
 	healthy := w.set(node.steady)
 	return (healthy&^who).Len() >= int(w.asked)-1 && (who != 0 || healthy.Len() >= int(w.asked))

@@ -16,7 +16,7 @@ const (
 	StageRollback
 )
 
-// Voting says who votes in the configuration that was read in this pass.
+// Voting says who votes in the configuration that was read in this reconcile.
 type Voting uint8
 
 const (

@@ -44,7 +44,7 @@ func rolledBack(o *Observation) {
 	o.Committed = &Membership{Version: 3, Foreign: true, ForeignVoters: 3}
 }
 
-func nobodyServes(o *Observation) {
+func noMemberServes(o *Observation) {
 	o.Committed, o.Commits, o.Migration.Voting, o.Migration.Agreed = nil, false, VotingUnread, 0
 	for i := range o.Members {
 		o.Members[i].Health = Electing
@@ -52,7 +52,7 @@ func nobodyServes(o *Observation) {
 }
 
 func twoDisksLost(o *Observation) {
-	nobodyServes(o)
+	noMemberServes(o)
 	o.Life.Told[Voters], o.Life.Empty, o.Life.Newest[Voters] = UpTo(3), SetOf(1, 2), SetOf(0)
 	o.Migration.Saved &= SetOf(0)
 }
@@ -74,18 +74,18 @@ type migrationCase struct {
 func migrationCases() map[string]migrationCase {
 	type O = Observation
 	return map[string]migrationCase{
-		"no session commits":    {inMigration(nobodyServes), Wait, Joining, false},
-		"joining takes long":    {inMigration(nobodyServes, func(o *O) { o.Update.Overdue = true }), Wait, Joining, true},
+		"no session commits":    {inMigration(noMemberServes), Wait, Joining, false},
+		"joining takes long":    {inMigration(noMemberServes, func(o *O) { o.Update.Overdue = true }), Wait, Joining, true},
 		"version 0":             {inMigration(func(o *O) { o.Migration.Voting = ReconfigOff }), Wait, ReconfigDisabled, true},
 		"another configuration": {inMigration(func(o *O) { o.Migration.Voting = OthersVote }), Wait, ForeignMember, true},
 		"a member syncs":        {inMigration(func(o *O) { o.Members[1].Health = Syncing }), Wait, Joining, false},
 		"more members":          {inMigration(fiveWanted), Grow, Joining, false},
 		"an outdated member":    {inMigration(cutoverRequested, outdatedMember), RestartMember, RestartingMember, false},
 		"a stuck member": {
-			inMigration(nobodyServes, outdatedMember, func(o *O) { o.Members[1].Idleness = Stuck }), ReplacePod, MemberStuck, false,
+			inMigration(noMemberServes, outdatedMember, func(o *O) { o.Members[1].Idleness = Stuck }), ReplacePod, MemberStuck, false,
 		},
 		"a corrupt member":             {inMigration(corruptMember), PermitRepair, RepairingMember, false},
-		"corrupt, and nothing commits": {inMigration(nobodyServes, corruptMember), Wait, RepairingMember, false},
+		"corrupt, and nothing commits": {inMigration(noMemberServes, corruptMember), Wait, RepairingMember, false},
 		"corrupt, and manual repair":   {inMigration(corruptMember, func(o *O) { o.ManualRepair = true }), Wait, RepairNeeded, true},
 		"a replacement":                {inMigration(func(o *O) { o.Replacement.Phase = ReplacementRequested }), ReplaceVolumes, ReplacingMember, false},
 		"no endpoints yet":             {inMigration(func(o *O) { o.Migration.Published = false }), Wait, Joining, false},
@@ -111,7 +111,7 @@ func migrationCases() map[string]migrationCase {
 		"scaling and updates wait":  {inMigration(cutoverRecorded, fiveWanted, outdatedMember), Wait, SourceRunning, false},
 		"the source is reinstalled": {inMigration(cutoverRecorded, func(o *O) { o.Migration.SourceSet = true }), Wait, SourceRunning, true},
 		"a corrupt voter":           {inMigration(cutoverRecorded, corruptMember), PermitRepair, RepairingMember, false},
-		"the quorum is lost":        {inMigration(cutoverRecorded, nobodyServes), Wait, QuorumLost, false},
+		"the quorum is lost":        {inMigration(cutoverRecorded, noMemberServes), Wait, QuorumLost, false},
 		"the source is gone":        {inMigration(cutoverRecorded, sourceGone), CompleteMigration, MigrationCompleted, false},
 		"completion for a recovery": {inMigration(cutoverRecorded, sourceGone, twoDisksLost), CompleteMigration, MigrationCompleted, false},
 

@@ -14,8 +14,8 @@ const (
 	Stuck
 )
 
-// stuckInOutage gives the newest revision to one member at a time while nobody serves. No member can
-// prove a revision by serving then, so it is enough that each voter that has it starts and responds.
+// stuckInOutage gives the newest revision to one member at a time during an outage. No member can prove a revision by
+// serving then, so it is enough that each voter that has it starts and responds.
 func stuckInOutage(o *Observation) (Decision, bool) {
 	next := o.nextStuck(o.Voter)
 	if next == nil || !o.lost() || o.count(serves) > 0 || o.count(o.DelaysRestart) > 0 {

@@ -47,7 +47,7 @@ func TestRecreation_Steps(t *testing.T) {
 		o := withFacts(t, c.facts)
 		o.Members[2].Problem = c.problem
 		if d := Next(o); (d.Problem == c.problem && d.Ordinal == 2) != c.recreated {
-			t.Errorf("%+v: got %s", c, inWords(d))
+			t.Errorf("%+v: got %s", c, formatDecision(d))
 		}
 	}
 }

@@ -96,8 +96,8 @@ func (o *Observation) underRepair(selected func(*Member) bool) (Decision, bool) 
 	return o.decide(Wait, RepairingMember), o.count(waits) > 0
 }
 
-// diverged restarts a member whose tree differs, after telling its agent to request a repair at that
-// start. All voters serve in sync at this point. The new Pod gets no revision that is held back.
+// diverged restarts a member whose tree differs, after instructing its agent to request a repair at that start. All voters
+// serve in sync at this point. The new Pod gets no revision that is held back.
 func diverged(o *Observation) (Decision, bool) {
 	next := o.nextDiverged()
 	if next == nil {

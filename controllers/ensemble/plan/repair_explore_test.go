@@ -279,14 +279,14 @@ func (e *repairs) successors(w repairModel, visit visitor[repairModel]) {
 		}
 	}
 	if w.faults > 0 {
-		w.accidents(func(event string, change func(*repairModel)) {
+		w.injectFaults(func(event string, change func(*repairModel)) {
 			try(event, func(to *repairModel) string { to.faults--; change(to); return "" })
 		})
 	}
 }
 
-// accidents are the faults that can happen next.
-func (w *repairModel) accidents(fault func(string, func(*repairModel))) {
+// injectFaults are the faults that can happen next.
+func (w *repairModel) injectFaults(fault func(string, func(*repairModel))) {
 	for i := range w.where(func(r replica) bool { return r.stage > podGone }).All() {
 		restart := func(event string, change func(*replica)) {
 			fault(event, func(to *repairModel) { to.replicas[i].stage = serverLoading; change(&to.replicas[i]) })
@@ -316,9 +316,9 @@ func (w *repairModel) accidents(fault func(string, func(*repairModel))) {
 	})
 }
 
-// goodTurn corrects the spec if the data needs that, or else reverts a bad one. Done must follow
+// checkConvergence corrects the spec if the data needs that, or else reverts a bad one. Done must follow
 // wherever a majority of the disks is intact, unless the leader that all must copy has diverged.
-func (e *repairs) goodTurn(w repairModel) string {
+func (e *repairs) checkConvergence(w repairModel) string {
 	intact := w.where(func(r replica) bool { return !r.blank && !r.corrupt && !r.scheduled && !r.permit })
 	diverged := w.where(func(r replica) bool { return r.diverged })
 	if !w.enough(intact) || diverged != 0 && w.where(func(r replica) bool { return r.corrupt || r.blank || !w.fit(r) || w.open })&^diverged != 0 {
@@ -369,7 +369,7 @@ func TestNoRepairOrOutageLosesAWriteOrHangs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := &repairs{checks: true, nonce: true}
-			e.run(first, e.successors, e.goodTurn)
+			e.run(first, e.successors, e.checkConvergence)
 			t.Logf("%d worlds, %d of them on the way to Done", len(e.worlds), len(e.heals))
 			if e.broken != "" || len(e.heals) == 0 {
 				t.Errorf("%d worlds lead to Done; broken: %s", len(e.heals), e.broken)
@@ -378,7 +378,7 @@ func TestNoRepairOrOutageLosesAWriteOrHangs(t *testing.T) {
 	}
 }
 
-func TestAWrongPermitLosesAWrite(t *testing.T) {
+func TestRepairModel_LosesWriteWithoutWriteCheckOrNonce(t *testing.T) {
 	t.Parallel()
 	for name, e := range map[string]*repairs{"without a write check": {nonce: true}, "without a nonce": {checks: true}} {
 		t.Run(name, func(t *testing.T) {

@@ -86,7 +86,7 @@ func replacing(n int32) []Observation {
 	return all
 }
 
-// replaceKinds are the members that the rule tells apart.
+// replaceKinds returns the members that the rule distinguishes.
 func replaceKinds() []Member {
 	return []Member{
 		{Pod: Present, Health: Leading, Revision: Current},
@@ -103,7 +103,7 @@ func replaceKinds() []Member {
 	}
 }
 
-func TestReplacementKeepsThePromises(t *testing.T) {
+func TestReplacement_Invariants(t *testing.T) {
 	t.Parallel()
 	var steps atomic.Int64
 	verify := func(o *Observation) {

@@ -2,17 +2,15 @@ package plan
 
 import "github.com/zkensemble/zookeeper-operator/zkconfig"
 
-// memberDown replaces a Pod that serves nobody where a new one would differ, or
-// where its agent asked for a new one. This costs nothing, so it needs no
-// quorum: it is the way out of a first specification with which no member came
-// up. A Pod that would come back the same is left to the kubelet. It waits for Pods
-// of voters that are going, unless they may never go and the quorum is lost.
+// memberDown replaces the Pod of a member that is down, if a new Pod would differ or its agent requested one. That
+// disrupts nothing and needs no quorum, so it can correct an initial spec with which no member started. Other Pods are
+// left to the kubelet. It waits for terminating voter Pods, unless they may never terminate and the quorum is lost.
 func memberDown(o *Observation) (Decision, bool) {
-	if o.count(func(m *Member) bool { return o.leaves(m) && !o.excused(m) }) > 0 {
+	if o.count(func(m *Member) bool { return o.leaves(m) && !o.failsForOtherCause(m) }) > 0 {
 		return Decision{}, false
 	}
 	stuck := o.count(o.leaves) > 0
-	// A Pod that goes with an older revision may come back with it, so no other member tries the newest beside it.
+	// An outdated terminating Pod may return with its revision, so no other member tries the newest meanwhile.
 	older := o.count(func(m *Member) bool { return o.leaves(m) && m.Revision != Current }) > 0
 	candidate := o.replaceable(func(m *Member) bool {
 		heals := o.served() && m.Lasting && m.Revision == Outdated && (!older || m.neverWorked())
@@ -22,22 +20,20 @@ func memberDown(o *Observation) (Decision, bool) {
 		return Decision{}, false
 	}
 	d := o.restart(ReplacePod, MemberDown, candidate)
-	d.PutBack = o.comesBack(candidate) || older && o.unproved(candidate.Group)
+	d.PutBack = o.getsPreviousRevision(candidate) || older && o.unproved(candidate.Group)
 	return d, true
 }
 
-// replaceable returns the member with the highest ordinal that satisfies a predicate
-// and whose Pod may be deleted: the member is certainly down, and no volume that may
-// be needed goes with the Pod. Every rule that replaces a Pod takes it from here.
+// replaceable returns the member with the highest ordinal that satisfies a predicate and whose Pod may be deleted: it is
+// confirmed down, and no needed volume is deleted with it. Every rule that replaces such a Pod selects it here.
 func (o *Observation) replaceable(is func(*Member) bool) *Member {
 	return o.highest(func(m *Member) bool {
 		return m.Pod == Present && m.Health == Down && !m.Kept && is(m) && !o.deletesLastData(m) && !o.mayLoseGoodData(m)
 	})
 }
 
-// replaceIsFree reports whether replacing the Pod of a member costs nothing and may heal
-// it. Once an ensemble has served, only a member that will not come back by itself
-// gets the newest revision in that way, and no sooner than one that serves would.
+// replaceIsFree reports whether replacing a member's Pod is harmless and may fix it. Once an ensemble has served, only a
+// persistently failing member gets the newest revision this way, and no sooner than a serving member would.
 func (o *Observation) replaceIsFree(m *Member) bool {
 	switch {
 	case m.Pod != Present || m.Health != Down:
@@ -47,51 +43,46 @@ func (o *Observation) replaceIsFree(m *Member) bool {
 	case m.Revision != Outdated:
 		return false
 	default:
-		return !o.served() || m.Lasting && !o.newestFails() && !o.withheldFrom(m) && !o.othersFirst(m) && !o.waitsWithOld(m) && !o.stuckVotersFirst(m)
+		return !o.served() || m.Lasting && !o.newestFails() && !o.withheldFrom(m) && !o.waitsForUpdatedMember(m) && !o.keepsPreviousRevision(m) && !o.stuckVotersFirst(m)
 	}
 }
 
-// waitsWithOld reports whether a member that only waits for a node keeps what all ran last: another
-// one has the newest revision, none runs with it, and the one before may still run.
-func (o *Observation) waitsWithOld(m *Member) bool {
+// keepsPreviousRevision reports whether a member that only waits for a node keeps the previous revision: another member has the
+// newest one, none runs with it, and the previous one may still work.
+func (o *Observation) keepsPreviousRevision(m *Member) bool {
 	tries := func(other *Member) bool { return other.Group == m.Group && o.runsNewest(other) }
 	runs := func(other *Member) bool { return tries(other) && other.Health > Down }
-	return m.Ran && m.Stranded && o.unproved(m.Group) && o.count(tries) > 0 && o.count(runs) == 0 && o.oldMayRun(m)
+	return m.Ran && m.Stranded && o.unproved(m.Group) && o.count(tries) > 0 && o.count(runs) == 0 && o.previousMayRun(m)
 }
 
-// oldMayRun reports whether another member has a node and what all ran last, and does not crash
-// again and again.
-func (o *Observation) oldMayRun(m *Member) bool {
+// previousMayRun reports whether another member has a node and the previous revision, and is not in a crash loop.
+func (o *Observation) previousMayRun(m *Member) bool {
 	return o.count(func(other *Member) bool {
 		return other != m && other.Group == m.Group && other.Ran && other.Pod == Present && !other.Stranded && !other.Crashes
 	}) > 0
 }
 
-// withheldFrom reports whether a person keeps the newest revision from a member
-// that is down. Where the revision of its Pod never served, the newest may be what was put
-// back.
+// withheldFrom reports whether a pause or a missing approval applies to a member that is down. It does not if the Pod's
+// revision never served, because the newest revision may be the revert.
 func (o *Observation) withheldFrom(m *Member) bool {
-	return o.withheld() && !m.neverWorked() && !o.ranInVain(m)
+	return o.withheld() && !m.neverWorked() && !o.previousRevisionFails(m)
 }
 
-// ranInVain reports whether what all members of a group ran last may be what lost the quorum: the
-// server of one ends at every start, and none runs in another.
-func (o *Observation) ranInVain(m *Member) bool {
+// previousRevisionFails reports whether the previous revision may have caused the quorum loss: this member is in a crash loop, and no
+// member runs with that revision.
+func (o *Observation) previousRevisionFails(m *Member) bool {
 	return m.Crashes && o.lost() && o.count(func(other *Member) bool {
 		return other.Group == m.Group && other.Ran && other.Pod != NoPod && other.Health != Down
 	}) == 0
 }
 
-// neverWorked reports whether the revision of a Pod may be what fails: no server ever served
-// in it, and the revision is not the one that all members ran last. A Pod of that one only
-// waits, for a node or for a volume.
+// neverWorked reports whether a Pod's revision may be the cause of its failure: the Pod never served, and its revision is
+// not the previous one. A Pod with the previous revision is only waiting for a node or a volume.
 func (m *Member) neverWorked() bool { return m.NeverServed && !m.Ran }
 
-// othersFirst reports whether a member that is down, and served before, waits for
-// one that has the newest revision already to serve and to settle. It does as long
-// as the quorum may come without it, unless all who could be that quorum say for
-// too long that they serve nobody.
-func (o *Observation) othersFirst(m *Member) bool {
+// waitsForUpdatedMember reports whether a failed member that served before waits for an updated member to serve and settle. It waits
+// while a quorum is possible without it, unless all those voters are still electing after the progress deadline.
+func (o *Observation) waitsForUpdatedMember(m *Member) bool {
 	voters := o.Voters()
 	lost := o.set(func(other *Member) bool {
 		return o.Voter(other) && (other == m || other.Health == Down && other.Lasting)
@@ -106,8 +97,7 @@ func (o *Observation) othersFirst(m *Member) bool {
 	}) > 0
 }
 
-// lost reports whether there certainly is no quorum: too few voters are left that
-// do not say themselves that they serve nobody.
+// lost reports whether the quorum is certainly lost: the voters that are neither down nor electing are no majority.
 func (o *Observation) lost() bool {
 	idle := o.set(func(m *Member) bool { return o.Voter(m) && (m.Health == Down || m.Health == Electing) })
 	return (o.Voters()&^idle).Len()+o.foreignVoters() < zkconfig.Majority(o.Electorate())
@@ -116,37 +106,34 @@ func (o *Observation) lost() bool {
 // served reports whether the ensemble has had a members record, and so a quorum.
 func (o *Observation) served() bool { return o.Record != nil || o.Unreadable }
 
-// newestFails reports whether a server of the newest revision does not run, as
-// far as is known. A member without a Pod may get one of that revision.
+// newestFails reports whether a server of the newest revision is not known to run. A missing Pod may get that revision.
 func (o *Observation) newestFails() bool {
 	due := UpTo(o.replicas()) & (UpTo(o.Groups[Voters].Desired) | o.Voters())
 	return due&^o.set(func(m *Member) bool {
-		return m.Group == Voters && (m.Health > Down || m.Pod != NoPod && m.Revision != Current || m.NeedsNewPod || o.excused(m))
+		return m.Group == Voters && (m.Health > Down || m.Pod != NoPod && m.Revision != Current || m.NeedsNewPod || o.failsForOtherCause(m))
 	}) != 0
 }
 
-// excused reports whether a server may never come while the quorum is lost, and the
-// newest revision is not to blame.
-func (o *Observation) excused(m *Member) bool {
+// failsForOtherCause reports whether the quorum is lost, and a server may never start for a cause other than the newest revision.
+func (o *Observation) failsForOtherCause(m *Member) bool {
 	return m.Group == Voters && (m.Revision == Current || m.Pod == Terminating) && (m.Stranded || m.NeedsRepair()) && o.lost()
 }
 
-// HoldsRepair reports whether a member keeps others that are down from getting the
-// newest revision, since it does not run with it or is only on its way.
+// HoldsRepair reports whether a member delays the update of failed members, because it is terminating or does not serve
+// with the newest revision.
 func (o *Observation) HoldsRepair(m *Member) bool {
 	repairs := o.count(func(m *Member) bool { return m.Pod == Present && m.Health == Down && m.Revision == Outdated }) > 0
 	return repairs && o.Wanted(m) && m.Group == Voters && (m.Pod == Terminating || m.Revision == Current && m.Health < Observing)
 }
 
-// restart is a step that has a member's Pod created anew.
+// restart returns a step that targets one member.
 func (o *Observation) restart(kind Action, reason Reason, m *Member) Decision {
 	d := o.decide(kind, reason)
 	d.Group, d.Ordinal = m.Group, m.Ordinal
 	return d
 }
 
-// outdated brings the newest revision to one member at a time. It comes after
-// every rule that waits for the health of voters, so all of them serve in sync.
+// outdated updates one member at a time. It follows every rule that waits for voters, so all of them serve in sync.
 func outdated(o *Observation) (Decision, bool) {
 	if o.count(func(m *Member) bool { return m.Revision == UnknownRevision && o.Wanted(m) }) > 0 {
 		return o.decide(Wait, RevisionUnknown), true
@@ -161,7 +148,7 @@ func outdated(o *Observation) (Decision, bool) {
 	return o.update(next), true
 }
 
-// update is the step that brings the newest revision to a member, or what holds it back.
+// update returns the step that gives a member the newest revision, or the wait that delays it.
 func (o *Observation) update(next *Member) Decision {
 	if o.Update.Uncertified || o.Update.SecretInvalid {
 		return o.decide(Wait, CertificateInvalid)
@@ -185,9 +172,8 @@ func (o *Observation) update(next *Member) Decision {
 	}
 }
 
-// nextOutdated is who gets the newest revision next: the followers from the
-// highest ordinal down, then the leader, so that a whole roll changes the leader
-// once; then the observers. New members that the servers would refuse come later.
+// nextOutdated returns the member to update next: the followers from the highest ordinal down, then the leader, so that
+// there is only one election, then the observers. New members that the servers would reject come later.
 func (o *Observation) nextOutdated() *Member {
 	due := func(m *Member) bool {
 		return m.Revision == Outdated && o.Wanted(m) && (!o.SuperuserUnknown || o.Listed(m.Group).Has(m.Ordinal))
@@ -205,7 +191,7 @@ func (o *Observation) nextOutdated() *Member {
 	return nil
 }
 
-// holdsBack says what keeps the roll from going on.
+// holdsBack returns the wait that delays the rolling update, if any.
 func (o *Observation) holdsBack(next *Member) (Decision, bool) {
 	u := &o.Update
 	dns, stale := o.waitsForDNS(o.electorsWithout(next))
@@ -237,21 +223,19 @@ func (o *Observation) needsApproval(next *Member) bool {
 	return u.Canary > 0 && !u.Approved && (o.updated() >= u.Canary || next.Health == Leading)
 }
 
-// observersMissing reports whether an observer that is wanted does not serve, or will not
-// for long.
+// observersMissing reports whether a desired observer does not serve or is terminating.
 func (o *Observation) observersMissing() bool {
 	return o.count(func(m *Member) bool { return m.Group == Observers && o.Wanted(m) && (m.Pod != Present || !serves(m)) }) > 0
 }
 
-// updated counts the voters, and those that are to vote, that run the newest
-// revision.
+// updated counts the current and future voters that run the newest revision.
 func (o *Observation) updated() int {
 	return o.count(func(m *Member) bool {
 		return m.Group == Voters && o.Wanted(m) && m.Pod == Present && m.Revision == Current
 	})
 }
 
-// templateWithheld says that a newer template waits for the end of a pause.
+// templateWithheld waits while spec.update.paused delays a newer template.
 func templateWithheld(o *Observation) (Decision, bool) {
 	return o.decide(Wait, UpdatePaused), o.Update.Withheld
 }

@@ -5,10 +5,8 @@ import (
 	"testing"
 )
 
-// TestASampleKeepsThePromises draws observations from the product of all values
-// of all fields, always the same ones, for what none of the parts of the
-// enumeration varies together.
-func TestASampleKeepsThePromises(t *testing.T) {
+// Checks a fixed random sample of all field values, to cover combinations that no enumeration varies together.
+func TestRandomObservations_Invariants(t *testing.T) {
 	t.Parallel()
 	draws := 400_000
 	switch {
@@ -31,8 +29,7 @@ func TestASampleKeepsThePromises(t *testing.T) {
 	})
 }
 
-// draw draws observations in which most is as it should be, since one that lacks
-// everything is decided by the first rules.
+// draw generates mostly healthy observations, because the first rules would decide all others.
 type draw struct{ *rand.Rand }
 
 // rarely is true for one in sixteen.
@@ -116,7 +113,7 @@ func (r *draw) update() Update {
 	}
 }
 
-// members are those of one group. The first server leads, for the most part.
+// members returns the members of one group. The first server usually leads.
 func (r *draw) members(n int32, g Group) []Member {
 	var all []Member
 	for ordinal := range n + r.upTo(1) {
@@ -134,7 +131,7 @@ func (r *draw) members(n int32, g Group) []Member {
 			m.Pod = Pod(r.IntN(3))
 		}
 		if m.Pod == NoPod {
-			m.Health = min(m.Health, Down) // who has no Pod serves nobody
+			m.Health = min(m.Health, Down) // a member without a Pod cannot serve
 		}
 		if r.IntN(3) == 0 {
 			m.Revision = Revision(r.IntN(3))

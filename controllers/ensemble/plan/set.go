@@ -23,8 +23,7 @@ func UpTo(n int32) Set { return ^from(n) }
 // from is the set of the ordinals from n on.
 func from(n int32) Set { return ^Set(0) << max(n, 0) }
 
-// With returns the set with an ordinal added. Ordinals that no set can hold are
-// left out.
+// With returns the set with an ordinal added. It ignores an ordinal that is out of range.
 func (s Set) With(ordinal int32) Set {
 	if ordinal < 0 {
 		return s

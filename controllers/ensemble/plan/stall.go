@@ -121,7 +121,7 @@ func (o *Observation) restartRisksQuorum(m *Member) bool {
 	}
 }
 
-// restartHelpsElection reports whether nobody leads, although this voter and others of a majority run.
+// restartHelpsElection reports whether there is no leader, although this voter and others of a majority run.
 func (o *Observation) restartHelpsElection(m *Member) bool {
 	idle := func(m *Member) bool { return o.Voter(m) && (m.Progress.Stalled || m.Progress.NotJoining) }
 	return idle(m) && o.count(leads)+o.count(o.stalledLeader) == 0 && !o.MajorityLost() &&

@@ -13,45 +13,44 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// TestTranscripts decides on the examples of testdata, which a person reads:
+// TestTranscripts runs the examples in testdata, which have these commands:
 //
 //	ensemble servers=3 observers=2   a settled ensemble, the first server leads
-//	blank servers=3                  an ensemble of which nothing is there yet
+//	blank servers=3                  a new ensemble without any objects
 //	facts                            what changed since, a fact a line
 //
-// After each comes the decision. A fact stays until it is stated again, but for
-// proved and unproved, which are of one pass. What the servers committed is what is
-// on record, the leader counts all who follow in sync, and a majority with a leader
-// commits, unless a fact says otherwise. Written anew by
-// go test ./controllers/ensemble/plan -run TestTranscripts -rewrite.
+// Each command is followed by the decision. A fact stays until it is stated again, except for proved and unproved, which
+// last one reconcile. By default the committed membership is the recorded one, the leader counts all synced followers, and
+// a majority with a leader commits. To update the files, run go test ./controllers/ensemble/plan -run TestTranscripts
+// -rewrite.
 func TestTranscripts(t *testing.T) {
 	t.Parallel()
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		t.Helper()
-		var told transcript
+		var facts transcript
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
-			told.proved, told.unproved = 0, 0
+			facts.proved, facts.unproved = 0, 0
 			switch d.Cmd {
 			case "ensemble":
-				told = settled(argument(t, d, "servers"), argument(t, d, "observers"))
+				facts = settled(argument(t, d, "servers"), argument(t, d, "observers"))
 			case "blank":
-				told = nothing(argument(t, d, "servers"))
+				facts = newEnsemble(argument(t, d, "servers"))
 			case "facts":
 			default:
 				d.Fatalf(t, "unknown command %s", d.Cmd)
 			}
 			for line := range strings.Lines(d.Input) {
-				if err := told.state(strings.Fields(line)); err != nil {
+				if err := facts.state(strings.Fields(line)); err != nil {
 					d.Fatalf(t, "%s: %v", strings.TrimSpace(line), err)
 				}
 			}
-			return inWords(Next(told.observation()))
+			return formatDecision(Next(facts.observation()))
 		})
 	})
 }
 
-// argument is the number that a command gives under a name, 0 when it gives none.
+// argument returns a command's numeric argument, or 0.
 func argument(t *testing.T, d *datadriven.TestData, name string) int32 {
 	t.Helper()
 	var n int32
@@ -59,7 +58,7 @@ func argument(t *testing.T, d *datadriven.TestData, name string) int32 {
 	return n
 }
 
-// transcript is what has been stated so far. What is nil follows from the rest.
+// transcript holds the facts stated so far. Nil fields are derived from the others.
 type transcript struct {
 	o                  Observation
 	committed          **Membership
@@ -68,8 +67,8 @@ type transcript struct {
 	proved, unproved   Set
 }
 
-// nothing is an ensemble of which nothing is there but its resource.
-func nothing(servers int32) transcript {
+// newEnsemble returns a new ensemble without any objects.
+func newEnsemble(servers int32) transcript {
 	return transcript{o: Observation{Formation: Missing, Groups: [2]GroupState{Voters: {Desired: servers}}}}
 }
 
@@ -96,7 +95,7 @@ func settled(servers, observers int32) transcript {
 	return transcript{o: o}
 }
 
-// observation is what was stated and what follows from it.
+// observation returns the stated and the derived facts.
 func (s *transcript) observation() *Observation {
 	o := s.o
 	o.Proved, o.Unproved = s.proved, s.unproved
@@ -110,7 +109,7 @@ func (s *transcript) observation() *Observation {
 	return &o
 }
 
-// stated is a fact, or what follows where nobody states it.
+// stated returns a fact, or a default if it was not stated.
 func stated[T any](fact *T, otherwise T) T {
 	if fact == nil {
 		return otherwise
@@ -118,7 +117,7 @@ func stated[T any](fact *T, otherwise T) T {
 	return *fact
 }
 
-// state takes one fact.
+// state parses one fact.
 func (s *transcript) state(words []string) error {
 	if len(words) == 0 {
 		return nil
@@ -207,8 +206,7 @@ func (s *transcript) sets() map[string]*Set {
 	}
 }
 
-// member states all of a member: its ordinals, its health, and what is not as it is
-// in a settled ensemble. One that is absent has neither Pod nor volume.
+// member parses ordinals, a health, and the differences from a settled member. An absent member has no Pod or PVC.
 func (s *transcript) member(g Group, words []string) error {
 	ordinals, words := ordinalsOf(words)
 	if ordinals == 0 || len(words) == 0 {
@@ -222,7 +220,7 @@ func (s *transcript) member(g Group, words []string) error {
 	for _, word := range words {
 		set, ok := memberWords[word]
 		if !ok {
-			return fmt.Errorf("no word of a member: %s; there are %s", word, strings.Join(slices.Sorted(maps.Keys(memberWords)), " "))
+			return fmt.Errorf("unknown member keyword %s; use one of %s", word, strings.Join(slices.Sorted(maps.Keys(memberWords)), " "))
 		}
 		set(&m)
 	}
@@ -282,7 +280,7 @@ var (
 	groupWords     = map[string]Group{"servers": Voters, "observers": Observers}
 )
 
-// hold states all of how a group makes Pods anew.
+// hold parses the [Hold] of a group.
 func (s *transcript) hold(words []string) error {
 	var g Group
 	if err := oneOf(&g, groupWords, words[:min(1, len(words))]); err != nil {
@@ -293,7 +291,7 @@ func (s *transcript) hold(words []string) error {
 	for _, word := range words[1:] {
 		flag, ok := flags[word]
 		if !ok {
-			return fmt.Errorf("no word of a hold: %s", word)
+			return fmt.Errorf("unknown hold keyword %s", word)
 		}
 		*flag = true
 	}
@@ -328,14 +326,14 @@ func membershipOf(words []string, into **Membership) error {
 		case "foreign-voters":
 			m.Foreign, m.ForeignVoters = true, of.Len()
 		default:
-			return fmt.Errorf("no part of a membership: %s", what)
+			return fmt.Errorf("unknown membership keyword %s", what)
 		}
 	}
 	*into = &m
 	return nil
 }
 
-// ordinalsOf takes the numbers at the beginning.
+// ordinalsOf parses the leading numbers.
 func ordinalsOf(words []string) (s Set, rest []string) {
 	for i, word := range words {
 		n, err := strconv.ParseInt(word, 10, 32)
@@ -347,7 +345,7 @@ func ordinalsOf(words []string) (s Set, rest []string) {
 	return s, nil
 }
 
-// oneOf sets what one word names.
+// oneOf parses a single keyword.
 func oneOf[T any](into *T, names map[string]T, words []string) error {
 	if len(words) == 1 {
 		if value, ok := names[words[0]]; ok {
@@ -378,8 +376,8 @@ func unread(words []string) error {
 	return nil
 }
 
-// inWords tells a decision as a person would note it.
-func inWords(d Decision) string {
+// formatDecision formats a decision for a transcript.
+func formatDecision(d Decision) string {
 	step := d.Action.String()
 	switch d.Action {
 	case ReplacePod, RestartMember, HandOver, MarkDeparted, DeleteVolumes, ReplaceVolumes, ExpandVolumes, PermitRepair, ScheduleRepair:

@@ -2,10 +2,9 @@ package plan
 
 import "github.com/zkensemble/zookeeper-operator/zkconfig"
 
-// volumeTooSmall expands the volumes of one member at a time, whatever the
-// health of the ensemble: a full disk may be the cause of its failure, and a volume is
-// expanded while it is used. Only members that may serve wait for one another, because
-// an expansion may never finish without a running Pod.
+// volumeTooSmall expands the volumes of one member at a time, regardless of health: a full disk may be the cause of a
+// failure, and expansion is online. Only members that may serve wait for one another, because an expansion may never
+// finish without a running Pod.
 func volumeTooSmall(o *Observation) (Decision, bool) {
 	mayServe := func(m *Member) bool { return m.Health != Down && m.Health != Electing }
 	growing := o.count(func(m *Member) bool { return m.Volumes == VolumesGrowing && mayServe(m) }) > 0
@@ -20,8 +19,7 @@ func volumeTooSmall(o *Observation) (Decision, bool) {
 	return d, true
 }
 
-// volumesSmall reports volumes that are not as specified. Nobody suffers from
-// them, so it comes after everything else.
+// volumesSmall reports volumes that are smaller than specified. They do not affect clients, so the rule comes late.
 func volumesSmall(o *Observation) (Decision, bool) {
 	if o.count(func(m *Member) bool { return m.Volumes == VolumesGrowing }) > 0 {
 		return o.decide(Wait, VolumeExpanding), true
@@ -29,11 +27,11 @@ func volumesSmall(o *Observation) (Decision, bool) {
 	return o.stalled(VolumeNotExpandable), o.count(func(m *Member) bool { return m.Volumes == VolumesFixed }) > 0
 }
 
-// volumesUnwanted deletes the volumes of a member that left, where the spec does
-// not retain them. That it left was read from the servers in this pass.
+// volumesUnwanted deletes the PVCs of a removed member, unless the spec retains them. The servers must have confirmed the
+// removal in this reconcile.
 //
-// While a life begins, the servers name nobody but its founder, and any volume may have the
-// best data of the life before. So none is deleted until the voters have the new data.
+// While a data generation starts, the membership has only its first voter, and any volume may have the newest data of the
+// previous generation. No PVC is therefore deleted until the voters have the new data.
 func volumesUnwanted(o *Observation) (Decision, bool) {
 	if o.FromBackup {
 		return Decision{}, false
@@ -53,35 +51,30 @@ func volumesUnwanted(o *Observation) (Decision, bool) {
 	return Decision{}, false
 }
 
-// dataAtRisk reports whether the volume claims of so many of the given voters are being
-// deleted that the others are no quorum: once the Pods are gone which keep them, those
-// that are left could never serve again. While the formation record is open there is
-// none yet.
+// dataAtRisk reports whether so many of the given voters have terminating PVCs that the rest are no majority, and could
+// never serve again once those Pods are gone. While the formation record is open, there is no data yet.
 func (o *Observation) dataAtRisk(voters Set) bool {
 	going := voters & o.Groups[Voters].Terminating
 	return o.Formation != Open && going != 0 && (voters&^going).Len() < zkconfig.Majority(voters.Len())
 }
 
-// holdsLastData reports whether the Pod of a server is left as it is, because it is
-// what keeps one of the last volumes with the data. A server without a vote may have
-// a copy of what the voters lose.
+// holdsLastData reports whether a Pod must stay because it keeps one of the last PVCs with the data from being deleted. A
+// non-voter may have a copy of what the voters lose.
 func (o *Observation) holdsLastData(m *Member) bool {
 	return m.Group == Voters && o.Groups[Voters].Terminating.Has(m.Ordinal) && o.dataAtRisk(o.Voters())
 }
 
-// deletesLastData reports whether the Pod of a member that is down is not replaced, because
-// its volume goes with it and may be needed. Without a quorum that holds for each
-// voter: its new volume would have no vote, and of the others one may be new already.
+// deletesLastData reports whether replacing a failed member's Pod would delete a PVC that may be needed. Without a quorum
+// that applies to every voter: its new volume would have no vote, and another voter's may already be empty.
 func (o *Observation) deletesLastData(m *Member) bool {
 	alone := o.Voter(m) && o.Groups[Voters].Terminating.Has(m.Ordinal) && o.Formation != Open && o.QuorumMissing() != ""
 	return alone || o.holdsLastData(m)
 }
 
-// repairDeletesData tells of members that are down and would be given a new Pod, were
-// it not for the volumes that go with the old one.
+// repairDeletesData reports failed members that would get a new Pod if that did not delete their PVCs.
 func repairDeletesData(o *Observation) (Decision, bool) {
 	return o.stalled(VolumesTerminating), o.count(func(m *Member) bool {
-		return o.Wanted(m) && o.holdsLastData(m) && (o.replaceIsFree(m) || o.extra(m))
+		return o.Wanted(m) && o.holdsLastData(m) && (o.replaceIsFree(m) || o.needsRollback(m))
 	}) > 0
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// lives are observations in which a life ends, begins, or is waited for.
+// lives returns observations in which a data generation ends, starts or is needed.
 func lives() []Observation {
 	lost := whole(3)
 	lost.Commits, lost.Synced = false, 0
@@ -19,82 +19,82 @@ func lives() []Observation {
 	return []Observation{lost, recovers, restores, ends}
 }
 
-// lifeDisk is the data of a member: of which life, and up to which transaction of it. A blank disk has none.
-type lifeDisk struct{ life, last int8 }
+// generationDisk is the data generation and last transaction of a member's disk. The zero value is an empty disk.
+type generationDisk struct{ generation, last int8 }
 
-func (d lifeDisk) zxid() int { return int(d.life)*10 + int(d.last) }
+func (d generationDisk) zxid() int { return int(d.generation)*10 + int(d.last) }
 
 const (
-	podless   = -1
-	mostLives = 5
+	podless        = -1
+	maxGenerations = 5
 )
 
-// lifeWorld is the true state of three members, their StatefulSet and their records.
-type lifeWorld struct {
-	disks [3]lifeDisk
-	pods  [3]int8 // the life of each
-	cut   Set     // cannot be reached from the operator, and run all the same
+// generationModel is the true state of three members, their StatefulSet and their records.
+type generationModel struct {
+	disks       [3]generationDisk
+	pods        [3]int8 // the data generation of each
+	unreachable Set     // running, but unreachable from the operator
 
 	replicas          int32
-	template, current int8 // the life of the newest template, and of the one with which Pods are made
+	template, current int8 // the data generations of the newest and the pinned template
 
-	life      int8
-	founder   int32
-	survivor  lifeDisk // zero where the life begins with a backup
-	spreads   bool
-	recorded  Set // the voters on record in this life
-	committed [mostLives]Set
+	generation int8
+	founder    int32
+	survivor   generationDisk // zero after a restore
+	restoring  bool
+	recorded   Set // the recorded voters of this data generation
+	committed  [maxGenerations]Set
 
 	faults int8 // that may still happen
 }
 
 // votes reports whether a member's agent starts a server with data.
-func (w *lifeWorld) votes(i int32) bool {
-	return w.pods[i] != podless && w.disks[i].last > 0 && w.disks[i].life == w.pods[i]
+func (w *generationModel) votes(i int32) bool {
+	return w.pods[i] != podless && w.disks[i].last > 0 && w.disks[i].generation == w.pods[i]
 }
 
-// quorum is who serves in a life, nobody without a majority.
-func (w *lifeWorld) quorum(life int8) (serving Set) {
+// quorum returns the members that serve in a data generation, or none without a majority.
+func (w *generationModel) quorum(generation int8) (serving Set) {
 	for i := range int32(3) {
-		if w.votes(i) && w.pods[i] == life {
+		if w.votes(i) && w.pods[i] == generation {
 			serving = serving.With(i)
 		}
 	}
-	if voters := w.committed[life]; voters == 0 || (serving&voters).Len() < zkconfig.Majority(voters.Len()) {
+	if voters := w.committed[generation]; voters == 0 || (serving&voters).Len() < zkconfig.Majority(voters.Len()) {
 		return 0
 	}
 	return serving
 }
 
-func (w *lifeWorld) observe() *Observation {
-	o := &Observation{Founders: 3, VolumeSpan: 3, FromBackup: w.spreads, Proved: UpTo(3)}
-	o.Groups[Voters] = GroupState{Live: w.replicas, Desired: 3, Hold: Hold{Exists: true, Changes: w.template < w.life, RolledOut: w.template == w.current}}
-	if w.spreads {
+func (w *generationModel) observe() *Observation {
+	o := &Observation{Founders: 3, VolumeSpan: 3, FromBackup: w.restoring, Proved: UpTo(3)}
+	o.Groups[Voters] = GroupState{Live: w.replicas, Desired: 3, Hold: Hold{Exists: true, Changes: w.template < w.generation, RolledOut: w.template == w.current}}
+	if w.restoring {
 		o.Founders, o.Life.Founder = 1, w.founder
 	}
 	if w.recorded != 0 {
 		o.Record = &Membership{Version: uint64(w.recorded.Len()), Voters: w.recorded}
 	} else {
-		o.Life.Ends = w.template < w.life || w.replicas == 0 && w.template != w.current
+		o.Life.Ends = w.template < w.generation || w.replicas == 0 && w.template != w.current
 	}
 	for i := range int32(3) {
-		o.Life.Ends = o.Life.Ends || w.recorded == 0 && w.pods[i] != podless && w.pods[i] < w.life
+		o.Life.Ends = o.Life.Ends || w.recorded == 0 && w.pods[i] != podless && w.pods[i] < w.generation
 		o.Members = append(o.Members, w.observeMember(o, i))
 	}
 	return o
 }
 
-func (w *lifeWorld) observeMember(o *Observation, i int32) Member {
-	m, life := Member{Ordinal: i, Pod: Present, Revision: Current, Health: Electing}, w.pods[i]
+func (w *generationModel) observeMember(o *Observation, i int32) Member {
+	m, generation := Member{Ordinal: i, Pod: Present, Revision: Current, Health: Electing}, w.pods[i]
 	switch {
-	case life == podless:
+	case generation == podless:
 		return Member{Ordinal: i, Revision: Current}
 	case i >= w.replicas:
 		m.Pod = Terminating
 	}
-	serving, voters := w.quorum(life), w.committed[life]
+	serving, voters := w.quorum(generation), w.committed[generation]
 	switch {
-	case w.cut.Has(i):
+	case w.unreachable.Has(i):
 		m.Health = Unknown
 	case serving.Has(i) && (serving&voters).first() == i:
 		m.Health, o.Commits, o.Synced, o.QuorumSize = Leading, true, (serving & voters).Len(), voters.Len()
@@ -102,22 +102,22 @@ func (w *lifeWorld) observeMember(o *Observation, i int32) Member {
 	case serving.Has(i):
 		m.Health = Following
 	default:
-		w.tellDisk(&o.Life, i)
-		o.BackupAwaited = o.BackupAwaited || w.awaits(i) && w.survivor == lifeDisk{}
+		w.reportDisk(&o.Life, i)
+		o.BackupAwaited = o.BackupAwaited || w.awaits(i) && w.survivor == generationDisk{}
 	}
 	return m
 }
 
-func (w *lifeWorld) tellDisk(l *Life, i int32) {
+func (w *generationModel) reportDisk(l *Life, i int32) {
 	l.Told[Voters] = l.Told[Voters].With(i)
 	switch d := w.disks[i]; {
 	case d.last == 0:
 		l.Empty = l.Empty.With(i)
 		return
-	case d.life < w.pods[i]:
+	case d.generation < w.pods[i]:
 		l.Earlier = l.Earlier.With(i)
-	case w.committed[d.life].Has(i):
-		l.Lists = append(l.Lists, Membership{Version: uint64(w.committed[d.life].Len()), Voters: w.committed[d.life]})
+	case w.committed[d.generation].Has(i):
+		l.Lists = append(l.Lists, Membership{Version: uint64(w.committed[d.generation].Len()), Voters: w.committed[d.generation]})
 	}
 	switch {
 	case l.Newest[Voters] == 0 || w.disks[i].zxid() > w.disks[l.Newest[Voters].first()].zxid():
@@ -127,37 +127,37 @@ func (w *lifeWorld) tellDisk(l *Life, i int32) {
 	}
 }
 
-// awaits reports whether a member is the first one of a life, and has no data of it.
-func (w *lifeWorld) awaits(i int32) bool {
-	return w.spreads && w.recorded == 0 && i == w.founder && w.pods[i] == w.life && !w.votes(i)
+// awaits reports whether a member is the first voter of a data generation, and still lacks its data.
+func (w *generationModel) awaits(i int32) bool {
+	return w.restoring && w.recorded == 0 && i == w.founder && w.pods[i] == w.generation && !w.votes(i)
 }
 
-// carryOut is what the controller does.
-func (w lifeWorld) carryOut(d Decision) lifeWorld {
+// execute executes a decision, as the controller does.
+func (w generationModel) execute(d Decision) generationModel {
 	if d.Apply {
-		w.replicas, w.template = d.Replicas, w.life
+		w.replicas, w.template = d.Replicas, w.generation
 	}
 	switch d.Action {
 	case Shrink:
 		w.replicas = d.Size
 	case BeginLife:
-		w.life, w.founder, w.survivor, w.spreads, w.recorded = w.life+1, d.Ordinal, lifeDisk{}, true, 0
+		w.generation, w.founder, w.survivor, w.restoring, w.recorded = w.generation+1, d.Ordinal, generationDisk{}, true, 0
 		if d.Reason == RecoveryBegins {
 			w.survivor = w.disks[d.Ordinal]
 		}
 	case RecordMembers:
-		w.recorded = w.committed[w.life]
+		w.recorded = w.committed[w.generation]
 	case AddMembers:
-		w.committed[w.life] |= d.Members
+		w.committed[w.generation] |= d.Members
 	case CloseFormation:
-		w.spreads = false
+		w.restoring = false
 	default:
 	}
 	return w
 }
 
-// progress is all that Kubernetes, the agents and a person with a backup may do next.
-func (w lifeWorld) progress() (next []lifeWorld) {
+// progress returns the states that Kubernetes, the agents or a user with a backup can cause next.
+func (w generationModel) progress() (next []generationModel) {
 	if w.replicas == 0 && w.pods == [3]int8{podless, podless, podless} && w.current != w.template {
 		seen := w
 		seen.current = w.template
@@ -172,8 +172,8 @@ func (w lifeWorld) progress() (next []lifeWorld) {
 			continue
 		case i >= w.replicas:
 			n.pods[i] = podless
-		case w.awaits(i) && (w.survivor == lifeDisk{} || w.survivor == w.disks[i]):
-			n.disks[i], n.committed[w.life] = lifeDisk{w.life, 1}, SetOf(i)
+		case w.awaits(i) && (w.survivor == generationDisk{} || w.survivor == w.disks[i]):
+			n.disks[i], n.committed[w.generation] = generationDisk{w.generation, 1}, SetOf(i)
 		case w.quorum(w.pods[i]) != 0 && !w.votes(i):
 			n.disks[i] = w.disks[w.quorum(w.pods[i]).first()]
 		default:
@@ -184,21 +184,21 @@ func (w lifeWorld) progress() (next []lifeWorld) {
 	return next
 }
 
-// mishaps are the faults: a disk is lost, one of the first life returns, a member cannot be reached.
-func (w lifeWorld) mishaps() (next []lifeWorld) {
+// afterFault returns the states after one fault: a disk is lost, a first-generation disk returns, or a member is unreachable.
+func (w generationModel) afterFault() (next []generationModel) {
 	if w.faults--; w.faults < 0 {
 		return nil
 	}
 	for i := range int32(3) {
-		lost, back, cut := w, w, w
-		lost.disks[i], back.disks[i], cut.cut = lifeDisk{}, lifeDisk{0, 2}, w.cut^SetOf(i)
-		next = append(next, lost, back, cut)
+		lost, back, unreachable := w, w, w
+		lost.disks[i], back.disks[i], unreachable.unreachable = generationDisk{}, generationDisk{0, 2}, w.unreachable^SetOf(i)
+		next = append(next, lost, back, unreachable)
 	}
 	return next
 }
 
-// wishes are all that a person can ask for, right or wrong.
-func wishes() []Life {
+// allRequests returns every valid and invalid restore or recovery request.
+func allRequests() []Life {
 	all := []Life{{}, {Restore: true}}
 	for from := range int32(3) {
 		for givenUp := range Set(8) {
@@ -208,60 +208,60 @@ func wishes() []Life {
 	return all
 }
 
-// judge returns the promise that a state breaks, or a decision in it, and else "".
-func (w *lifeWorld) judge(wish Life, d Decision) string {
+// violation returns the invariant that a state or its decision violates, or "".
+func (w *generationModel) violation(request Life, d Decision) string {
 	for i := range w.pods {
 		if other := w.pods[(i+1)%3]; w.pods[i] != podless && other != podless && w.pods[i] != other {
-			return "Pods of two lives never exist together"
+			return "Pods of two data generations never exist together"
 		}
 	}
 	switch {
-	case d.Action == RecordMembers && w.quorum(w.life) == 0:
-		return "no voters of an earlier life are recorded"
+	case d.Action == RecordMembers && w.quorum(w.generation) == 0:
+		return "no voters of an earlier data generation are recorded"
 	case d.Action == CloseFormation && w.recorded != UpTo(3):
-		return "clients come when all voters have the data"
+		return "clients are admitted only when all voters have the data"
 	case d.Action == ReplacePod || d.Action == RestartMember || d.Action == OpenFormation:
 		return "nothing else is done to a member"
-	case d.Action == BeginLife && !wish.Restore:
-		return w.judgeRecovery(wish.Recovery, d)
+	case d.Action == BeginLife && !request.Restore:
+		return w.recoveryViolation(request.Recovery, d)
 	case d.Reason == MajorityLost && w.mayServe():
-		return "a majority is not called lost that has its data"
+		return "a majority that has its data is not reported as lost"
 	}
 	return ""
 }
 
-// mayServe reports whether the disks of this life are a majority.
-func (w *lifeWorld) mayServe() bool {
+// mayServe reports whether the disks of this data generation are a majority.
+func (w *generationModel) mayServe() bool {
 	var hold Set
 	for i, d := range w.disks {
-		if d.last > 0 && d.life == w.life {
+		if d.last > 0 && d.generation == w.generation {
 			hold = hold.With(int32(i))
 		}
 	}
-	voters := w.committed[w.life]
+	voters := w.committed[w.generation]
 	return voters != 0 && (hold&voters).Len() >= zkconfig.Majority(voters.Len())
 }
 
-func (w *lifeWorld) judgeRecovery(asked *Recovery, d Decision) string {
+func (w *generationModel) recoveryViolation(asked *Recovery, d Decision) string {
 	switch {
 	case asked == nil || asked.From != d.Ordinal || asked.Moved || w.disks[d.Ordinal].last == 0:
-		return "a life begins only with the disk and the zxid that a person names"
+		return "a recovery starts only with the requested disk and zxid"
 	case w.mayServe():
-		return "no life begins while the disks of this one are a majority"
-	case w.cut != 0:
-		return "unreachable is never lost"
+		return "no recovery starts while the current disks are a majority"
+	case w.unreachable != 0:
+		return "an unreachable member never counts as lost"
 	}
 	for i, disk := range w.disks {
 		if disk.last > 0 && disk.zxid() > w.disks[d.Ordinal].zxid() || (disk.last == 0) != asked.GivenUp.Has(int32(i)) {
-			return "no disk holds more, and those that are lost are given up by name"
+			return "no disk has newer data, and the request lists exactly the lost disks"
 		}
 	}
 	return ""
 }
 
-// heals reports whether the ensemble comes to be as specified, with a person who does what the status says.
-func (w lifeWorld) heals() bool {
-	w.cut = 0
+// converges reports whether the ensemble reaches its spec if a user follows the instructions in the status.
+func (w generationModel) converges() bool {
+	w.unreachable = 0
 	for range 100 {
 		if next := w.progress(); len(next) > 0 {
 			w = next[0]
@@ -272,45 +272,45 @@ func (w lifeWorld) heals() bool {
 			if o.Life.Restore = o.Life.Newest[Voters] == 0; !o.Life.Restore {
 				o.Life.Recovery = &Recovery{From: o.Life.Newest[Voters].first(), GivenUp: o.Life.Empty}
 			}
-		} else if w.spreads && w.recorded == 0 && !o.Life.Ends && w.replicas > 0 && w.quorum(w.life) == 0 {
-			o.Life.Restore = true // every disk was lost while the life began
+		} else if w.restoring && w.recorded == 0 && !o.Life.Ends && w.replicas > 0 && w.quorum(w.generation) == 0 {
+			o.Life.Restore = true // every disk was lost while the data generation started
 		}
 		d := Next(o)
 		if d.Action == Done {
-			return w.quorum(w.life) == UpTo(3)
+			return w.quorum(w.generation) == UpTo(3)
 		}
-		w = w.carryOut(d)
+		w = w.execute(d)
 	}
 	return false
 }
 
-// TestLives explores three members of which disks are lost and return, and that cannot be reached,
-// at any moment of up to two restores or recoveries, which a person asks for in every way.
-func TestLives(t *testing.T) {
+// Explores three members whose disks are lost or return, and that become unreachable, at any point of up to two restores
+// or recoveries, with every possible request.
+func TestRestoreAndRecovery_SafeUnderFaults(t *testing.T) {
 	t.Parallel()
 	prereq.Slow(t, "searches with up to four faults")
-	start := lifeWorld{disks: [3]lifeDisk{{0, 1}, {0, 2}, {0, 2}}, replicas: 3, recorded: UpTo(3), committed: [mostLives]Set{UpTo(3)}, faults: 4}
-	known, open, asks := map[lifeWorld]bool{start: true}, []lifeWorld{start}, wishes()
+	start := generationModel{disks: [3]generationDisk{{0, 1}, {0, 2}, {0, 2}}, replicas: 3, recorded: UpTo(3), committed: [maxGenerations]Set{UpTo(3)}, faults: 4}
+	known, open, requests := map[generationModel]bool{start: true}, []generationModel{start}, allRequests()
 	begun := map[string]int{}
 	for len(open) > 0 {
 		w := open[len(open)-1]
 		open = open[:len(open)-1]
-		next, o := append(w.progress(), w.mishaps()...), w.observe()
-		for _, wish := range asks {
-			o.Life.Restore, o.Life.Recovery = wish.Restore, wish.Recovery
+		next, o := append(w.progress(), w.afterFault()...), w.observe()
+		for _, request := range requests {
+			o.Life.Restore, o.Life.Recovery = request.Restore, request.Recovery
 			d := Next(o)
-			if broken := w.judge(wish, d); broken != "" {
-				t.Fatalf("%+v\nasked: %+v\n%s", w, wish.Recovery, counterexample(broken, o))
+			if broken := w.violation(request, d); broken != "" {
+				t.Fatalf("%+v\nasked: %+v\n%s", w, request.Recovery, counterexample(broken, o))
 			}
 			if d.Action == BeginLife {
 				begun[fmt.Sprintf("%s with %d", d.Reason, d.Ordinal)]++
 			}
-			if (d.Action != BeginLife || w.life < 2) && (wish.Recovery == nil || d.Action == BeginLife) {
-				next = append(next, w.carryOut(d))
+			if (d.Action != BeginLife || w.generation < 2) && (request.Recovery == nil || d.Action == BeginLife) {
+				next = append(next, w.execute(d))
 			}
 		}
-		if !w.heals() {
-			t.Fatalf("there is no way to a whole ensemble from %+v", w)
+		if !w.converges() {
+			t.Fatalf("the ensemble does not recover from %+v", w)
 		}
 		for _, n := range next {
 			if !known[n] {
@@ -318,13 +318,13 @@ func TestLives(t *testing.T) {
 			}
 		}
 	}
-	if t.Logf("%d states; lives begun: %v", len(known), begun); len(begun) != 4 {
-		t.Errorf("a life begins with a backup, and with each disk: %v", begun)
+	if t.Logf("%d states; data generations started: %v", len(known), begun); len(begun) != 4 {
+		t.Errorf("want a restore, and a recovery from each disk: %v", begun)
 	}
 }
 
-// What stands in the way of one kind of life stands in the way of both.
-func TestWhatKeepsALifeFromBeginning(t *testing.T) {
+// Checks each obstacle against both a restore and a recovery.
+func TestRestoreAndRecovery_Obstacles(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change            func(*Observation)
@@ -332,10 +332,10 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 	}{
 		"nothing":          {func(*Observation) {}, NoObstacle, NoObstacle},
 		"an open record":   {func(o *Observation) { o.Formation = Open }, MajorityMayReturn, RecordsNotReady},
-		"a spoiled record": {func(o *Observation) { o.Record, o.Unreadable = nil, true }, MajorityMayReturn, RecordsNotReady},
+		"a corrupt record": {func(o *Observation) { o.Record, o.Unreadable = nil, true }, MajorityMayReturn, RecordsNotReady},
 		"a paused update":  {func(o *Observation) { o.Update.Withheld = true }, TemplateWithheld, TemplateWithheld},
 		"a canary":         {func(o *Observation) { o.Update.Canary, o.Groups[Voters].Hold = 1, Hold{Exists: true} }, TemplateWithheld, TemplateWithheld},
-		"a canary to come": {func(o *Observation) {
+		"a pending canary": {func(o *Observation) {
 			o.Update.Canary, o.Update.Approved, o.Groups[Voters].Hold = 1, true, Hold{Exists: true, RolledOut: true, Changes: true}
 		}, TemplateWithheld, TemplateWithheld},
 		"no node for another": {func(o *Observation) { o.Members[2].Stranded = true }, NoObstacle, NoObstacle},
@@ -343,9 +343,9 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 			o.Members[0].Health, o.Members[2].Stranded = Leading, true
 		}, MajorityMayReturn, VotersCannotRun},
 		"a refused write":   {func(o *Observation) { o.Life.Refused = true }, WritesRefused, WritesRefused},
-		"a claim that goes": {func(o *Observation) { o.Groups[Voters].Terminating = SetOf(0) }, VolumesGo, VolumesGo},
-		"a Pod that goes":   {func(o *Observation) { o.Members[2].Pod = Terminating }, MembersUnknown, MembersUnknown},
-		"a foreign claim":   {func(o *Observation) { o.Groups[Voters].Blocked = SetOf(2) }, VotersCannotRun, VotersCannotRun},
+		"a terminating PVC": {func(o *Observation) { o.Groups[Voters].Terminating = SetOf(0) }, VolumesGo, VolumesGo},
+		"a terminating Pod": {func(o *Observation) { o.Members[2].Pod = Terminating }, MembersUnknown, MembersUnknown},
+		"a foreign PVC":     {func(o *Observation) { o.Groups[Voters].Blocked = SetOf(2) }, VotersCannotRun, VotersCannotRun},
 		"no node":           {func(o *Observation) { o.Members[0].Stranded = true }, VotersCannotRun, VotersCannotRun},
 		"a large backup":    {func(o *Observation) { o.Life.TooLarge = true }, NoObstacle, NoRoom},
 		"a list of one":     {func(o *Observation) { o.Life.Lists = []Membership{{Voters: SetOf(0)}} }, MajorityMayReturn, NoObstacle},
@@ -372,9 +372,9 @@ func TestWhatKeepsALifeFromBeginning(t *testing.T) {
 	}
 }
 
-// A restore that waits must not begin for a moment in which less is known, as an election or a restart. This
-// tries all that three voters with data can be seen as.
-func TestARestoreStopsAServiceOnlyWhereAllVotersComeBack(t *testing.T) {
+// A waiting restore must not start just because less is known during an election or a restart. This checks every
+// observation of three voters with data.
+func TestRestore_StopsServingEnsembleOnlyIfAllVotersCanRestart(t *testing.T) {
 	t.Parallel()
 	all := []Observation{whole(3)}
 	all[0].Life.Restore = true
@@ -395,32 +395,32 @@ func TestARestoreStopsAServiceOnlyWhereAllVotersComeBack(t *testing.T) {
 		sure := run == 3 && o.count((*Member).CannotRun) == 0 && o.Life.Silent == 0 && o.Groups[Voters].Hold == Hold{Exists: true, RolledOut: true}
 		switch {
 		case begins && !o.Life.Outage && !sure:
-			t.Fatal(counterexample("a service is stopped only where all voters run the template and tell their room", &o))
+			t.Fatal(counterexample("a serving ensemble is stopped only if all voters run the template and report their free space", &o))
 		case !begins && o.Life.Outage && o.count((*Member).MayNotEnd) == 0 && !o.Members[0].CannotRun():
-			t.Fatal(counterexample("after a long outage a restore needs nobody but the first member", &o))
+			t.Fatal(counterexample("after a long outage, a restore needs only the first member", &o))
 		case !begins:
 			continue
 		}
 		begun[sure]++
 	}
 	if len(begun) != 2 {
-		t.Errorf("a restore begins where all is well, and after a long outage: %v", begun)
+		t.Errorf("want a restore in full health, and one after a long outage: %v", begun)
 	}
 }
 
-func TestObserversAreStartedToTellTheirDisks(t *testing.T) {
+func TestRecovery_StartsObserversToReadTheirDisks(t *testing.T) {
 	t.Parallel()
 	o := lives()[0]
 	o.Record = &Membership{Voters: UpTo(3), Observers: UpTo(2)}
 	if d := Next(&o); d.ObserverReplicas != 2 {
-		t.Errorf("nobody learns what the observers hold: %+v", d)
+		t.Errorf("the observers are not started: %+v", d)
 	}
 	if o.Stop = true; Next(&o).ObserverReplicas != 0 {
 		t.Errorf("they are started in an ensemble that is stopped: %+v", Next(&o))
 	}
 }
 
-func TestOneCopyOfARecoveryLetsClientsIn(t *testing.T) {
+func TestRecovery_ScalingToOneVoterAdmitsClients(t *testing.T) {
 	t.Parallel()
 	o := whole(3)
 	o.FromBackup, o.Founders, o.Life.Founder, o.Synced, o.QuorumSize = true, 1, 2, 1, 1
@@ -435,8 +435,8 @@ func TestOneCopyOfARecoveryLetsClientsIn(t *testing.T) {
 	}
 }
 
-// The write that takes the voters gives their template the new life. In a stop they serve the observers to the end.
-func TestALifeEndsWithTheVotersAndAStopWithTheObservers(t *testing.T) {
+// The write that stops the voters adds the new data generation to their template. In a stop, they outlast the observers.
+func TestShutdownOrder_VotersFirstForRestoreAndLastForStop(t *testing.T) {
 	t.Parallel()
 	ends := whole(3)
 	ends.Groups[Observers].Live = 1
@@ -449,10 +449,9 @@ func TestALifeEndsWithTheVotersAndAStopWithTheObservers(t *testing.T) {
 	}
 }
 
-// In a new life the servers name only its founder at first. This tries each founder of five with each
-// size that is specified and each set of voters and observers that has joined, and every volume without
-// a Pod says that its member has left.
-func TestALifeDeletesNoVolumeThatIsWantedOrMayBeNeeded(t *testing.T) {
+// A new data generation starts with a single voter. This checks each of five first voters with each specified size and
+// each set of joined members. Every PVC without a Pod is labeled as departed.
+func TestRecovery_DeletesNoNeededPVC(t *testing.T) {
 	t.Parallel()
 	all := []Observation{whole(5)}
 	all[0].Founders, all[0].Proved = 1, UpTo(5)
@@ -465,7 +464,7 @@ func TestALifeDeletesNoVolumeThatIsWantedOrMayBeNeeded(t *testing.T) {
 		o.Record = &Membership{Version: 1, Voters: UpTo(min(v, o.Groups[Voters].Live)).With(o.Life.Founder)}
 		o.Committed, o.Synced, o.QuorumSize = o.Record, o.Record.Voters.Len(), o.Record.Voters.Len()
 	}, 0, 1, 3, 5)
-	vary(&all, func(o *Observation, v bool) { o.SuperuserUnknown = v }, false, true) // then nobody can join
+	vary(&all, func(o *Observation, v bool) { o.SuperuserUnknown = v }, false, true) // no member can join
 	vary(&all, func(o *Observation, v bool) { o.FromBackup = v }, false, true)
 	deleted := 0
 	for _, o := range all {
@@ -485,7 +484,7 @@ func TestALifeDeletesNoVolumeThatIsWantedOrMayBeNeeded(t *testing.T) {
 		case d.Ordinal < o.Groups[d.Group].Desired:
 			t.Fatal(counterexample("a member that is specified has not left, although it has not joined yet", &o))
 		case d.Action == DeleteVolumes && o.FromBackup:
-			t.Fatal(counterexample("no volume is deleted until the voters have the data of the new life", &o))
+			t.Fatal(counterexample("no PVC is deleted until the voters have the new data generation", &o))
 		case d.Action == DeleteVolumes:
 			deleted++
 		}

@@ -1,9 +1,7 @@
 package plan
 
-// proven lets a step be taken that takes members away, once the ensemble has
-// committed something through every voter that stays, in this very pass. A voter
-// can look in sync to itself, and to its leader, for as long as it takes both to
-// notice that nothing passes between them.
+// proven allows a disruptive step once every remaining voter has passed a write check in this reconcile. A partitioned
+// voter appears to be in sync, to itself and to its leader, until both time out.
 func (o *Observation) proven(d Decision, taken Set) Decision {
 	stay := o.Voters() &^ taken
 	switch compared := o.afterComparison(d); {
@@ -18,9 +16,8 @@ func (o *Observation) proven(d Decision, taken Set) Decision {
 	}
 }
 
-// unproved tells of a voter through which nothing was committed. One of an older
-// revision is not waited for, because a new Pod may heal it: it is taken while it
-// is proved that all others commit.
+// unproved waits after a voter has failed its write check. It does not wait for an outdated voter, which a new Pod may
+// fix: that one is restarted once all others pass.
 func unproved(o *Observation) (Decision, bool) {
 	older := o.set(func(m *Member) bool { return m.Group == Voters && m.Revision == Outdated })
 	return o.decide(Wait, NotCommitting), o.Unproved&o.Voters()&^older != 0

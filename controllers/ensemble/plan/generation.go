@@ -6,75 +6,74 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// Life is what a restore in place, or a recovery from a lost majority, rests on. Both begin a new
-// life: all Pods go, one server is given data, and all others copy them.
+// Life is the input for an in-place restore, or a recovery from a lost majority. Both start a new data generation: all
+// Pods are deleted, one server gets the data, and the others copy it.
 type Life struct {
-	// Ends says that a new life is on record and has not served yet, and that a Pod of an earlier
-	// one exists or could still be made.
+	// Ends is true if a recorded data generation has not served yet, and a Pod of an earlier one exists or could be created.
 	Ends bool
 	// Founder is the ordinal of the first server in the formation record.
 	Founder int32
 
-	// Told are the members of each group of which it is known what their disks hold now.
+	// Told are the members of each group whose current disk contents are known.
 	Told [2]Set
 	// Newest are those of them whose disks end with the highest zxid.
 	Newest [2]Set
-	// Empty are the servers that certainly have no data or only corrupt files, and Earlier those that have only data
-	// of an earlier life. Neither votes.
+	// Empty are the servers that certainly have no data or only corrupt files, and Earlier those that only have data of an
+	// earlier generation. Neither votes.
 	Empty, Earlier Set
-	// Lists are the memberships on the disks of the servers that vote by them.
+	// Lists are the memberships that servers have on disk and vote with.
 	Lists []Membership
 
-	// Restore says that a person asks for a backup in place of this life.
+	// Restore is true if a user requests an in-place restore.
 	Restore bool
-	// TooLarge says that this backup certainly does not fit the volumes or the heap.
+	// TooLarge is true if its backup certainly does not fit the volumes or the heap.
 	TooLarge bool
-	// Silent are the servers whose agents do not answer, so that nobody knows their room.
+	// Silent are the servers whose agents do not respond, so that their free space is unknown.
 	Silent Set
-	// Outage says that nobody has served for longer than an election or a restart takes.
+	// Outage is true if no member has served for longer than an election or a restart takes.
 	Outage bool
-	// Refused says that the API server refuses a write without which a new life never serves.
+	// Refused is true if the API server rejects a write that a new data generation needs.
 	Refused bool
-	// Recovery is how a person asks to go on without the majority of this life, nil where nobody does.
+	// Recovery is the user's request to continue without the lost majority, or nil.
 	Recovery *Recovery
 }
 
-// Recovery is what a person has named to go on from one disk.
+// Recovery is a user's request to recover from one disk.
 type Recovery struct {
 	// From is the server with that disk.
 	From int32
-	// Moved says that the disk ends at another zxid than was named.
+	// Moved is true if the disk's last zxid differs from the requested one.
 	Moved bool
-	// GivenUp are the servers whose disks were named as lost.
+	// GivenUp are the servers whose disks the request declares lost.
 	GivenUp Set
 }
 
-// Obstacle is why no life begins although a person asks for it.
+// Obstacle is why a requested data generation does not start.
 type Obstacle uint8
 
 // The obstacles.
 const (
 	NoObstacle        Obstacle = iota
 	RecordsNotReady            // the formation record is not closed, or the members record cannot be read
-	TemplateWithheld           // all would start with a template that a person keeps from them
+	TemplateWithheld           // all members would start with a paused or unapproved template
 	VolumesGo                  // a volume would be deleted with its Pod
-	MembersUnknown             // a member cannot be asked, and its Pod may not end
-	VotersCannotRun            // a server that is needed has no node, or no volume of ours
+	MembersUnknown             // a member is unreachable, and its Pod may not terminate
+	VotersCannotRun            // a required server has no node, or a foreign PVC
 	MajorityMayReturn          // the disks that are left may be a quorum
-	DisksUnknown               // a disk may hold more than is known
-	DiskNotNewest              // another disk holds more
-	DiskMoved                  // the disk ends elsewhere than was named
-	OthersGivenUp              // other disks are lost than were named
+	DisksUnknown               // the contents of a disk are unknown
+	DiskNotNewest              // another disk has newer data
+	DiskMoved                  // the disk's last zxid differs from the requested one
+	OthersGivenUp              // the lost disks differ from those in the request
 	NoRoom                     // the backup does not fit
-	VotersAway                 // clients are served, and a voter does not show that it runs
+	VotersAway                 // clients are served, and a voter is not known to run
 	TemplateUntried            // clients are served, and not all voters have run the template
-	WritesRefused              // an object cannot be made what a new life needs
+	WritesRefused              // the API server rejects a required write
 	Migrating                  // a live migration is not complete
 )
 
-// MajorityLost reports whether there certainly never is a quorum again, unless a disk comes back.
-// Unreachable is never lost: every member has to tell its disk, or certainly have none. Every list on
-// a disk counts, and the members record unless one of them is newer.
+// MajorityLost reports whether no quorum is possible unless a disk returns. An unreachable member never counts as lost:
+// each must report its disk, or certainly have none. Every membership on a disk counts, and so does the members record
+// unless one of them is newer.
 func (o *Observation) MajorityLost() bool {
 	l := &o.Life
 	lost := l.Empty | l.Earlier
@@ -90,21 +89,21 @@ func (o *Observation) MajorityLost() bool {
 		return !suffices(*o.Record) || slices.ContainsFunc(l.Lists, func(m Membership) bool { return m.Version > o.Record.Version })
 	case len(l.Lists) > 0:
 		return true
-	default: // where no disk has any data, the ensemble may be forming
+	default: // if no disk has data, the ensemble may be bootstrapping
 		return l.Newest[Voters] != 0 && !suffices(Membership{Voters: o.Voters()})
 	}
 }
 
-// needsEveryDisk reports whether the observers on record are started without a quorum, as after a stop:
-// disks are lost, and theirs may hold more than any that is left.
+// needsEveryDisk reports whether to start the recorded observers without a quorum, for example after a stop: disks are
+// lost, and the observers may have newer data than the remaining voters.
 func (o *Observation) needsEveryDisk() bool {
 	return o.Life.Empty|o.Life.Earlier != 0 && o.Record != nil && o.count(serves) == 0
 }
 
-// Untold reports whether the disk of a member may hold anything.
+// Untold reports whether the contents of a member's disk are unknown.
 func (o *Observation) Untold(m *Member) bool { return !o.Life.Told[m.Group].Has(m.Ordinal) }
 
-// RecoveryObstacle is why the ensemble does not go on as a recovery asks.
+// RecoveryObstacle returns why a requested recovery does not start.
 func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 	switch l := &o.Life; {
 	case o.count(o.Untold) > 0 && o.count(serves) == 0:
@@ -118,26 +117,26 @@ func (o *Observation) RecoveryObstacle(r Recovery) Obstacle {
 	case r.GivenUp != l.Empty:
 		return OthersGivenUp
 	default:
-		return o.lifeObstacle(SetOf(r.From))
+		return o.generationObstacle(SetOf(r.From))
 	}
 }
 
-// MayServe reports whether clients are served, or may be after an election or a restart. Only then a
-// new life has a service to lose.
+// MayServe reports whether clients are served, or may be after an election or a restart. Only then can a new data
+// generation cause an outage.
 func (o *Observation) MayServe() bool {
 	return !o.FromBackup && (o.count(serves) > 0 || !o.Life.Outage && !o.MajorityLost())
 }
 
-// RestoreObstacle is why the members are not stopped for a restore. Clients come back only when all
-// voters have the data. So an ensemble that may serve is stopped only while each voter runs, with the
-// template that it will start with, and tells its room.
+// RestoreObstacle returns why the members are not stopped for a restore. Clients are readmitted only when all voters have
+// the data. An ensemble that may serve is therefore stopped only while each voter runs the template that it will restart
+// with, and reports its free space.
 func (o *Observation) RestoreObstacle() Obstacle {
 	voters := &o.Groups[Voters]
-	switch obstacle := o.lifeObstacle(UpTo(voters.Desired)); {
+	switch obstacle := o.generationObstacle(UpTo(voters.Desired)); {
 	case o.Life.TooLarge:
 		return NoRoom
 	case !o.MayServe():
-		return o.lifeObstacle(SetOf(0))
+		return o.generationObstacle(SetOf(0))
 	case obstacle != NoObstacle:
 		return obstacle
 	case o.Away() != 0:
@@ -149,7 +148,7 @@ func (o *Observation) RestoreObstacle() Obstacle {
 	}
 }
 
-// Away are the specified voters that do not run, or whose agents do not answer.
+// Away returns the specified voters that do not run, or whose agents do not respond.
 func (o *Observation) Away() Set {
 	run := o.set(func(m *Member) bool {
 		return m.Group == Voters && m.Pod == Present && (m.Health >= Electing || m.NeedsRepair())
@@ -157,8 +156,8 @@ func (o *Observation) Away() Set {
 	return UpTo(o.Groups[Voters].Desired) &^ (run &^ o.Life.Silent)
 }
 
-// lifeObstacle is why a life that needs some servers could not begin once all were stopped for it.
-func (o *Observation) lifeObstacle(needed Set) Obstacle {
+// generationObstacle returns why a data generation that needs the given servers could not start once all members are stopped.
+func (o *Observation) generationObstacle(needed Set) Obstacle {
 	voters := &o.Groups[Voters]
 	switch {
 	case o.Migration.Active():
@@ -180,25 +179,24 @@ func (o *Observation) lifeObstacle(needed Set) Obstacle {
 	}
 }
 
-// holdsTemplateBack reports whether a person keeps a template from the members. Nobody has approved one
-// that is not written yet.
+// holdsTemplateBack reports whether a template is paused or unapproved. One that is not written yet has no approval.
 func (o *Observation) holdsTemplateBack() bool {
 	u, h := &o.Update, &o.Groups[Voters].Hold
 	return u.Withheld || h.Exists && (o.withheld() && !h.RolledOut || (u.Paused || u.Canary > 0) && h.Changes)
 }
 
-// MayNotEnd reports whether nobody knows that a member's Pod goes when it is deleted.
+// MayNotEnd reports whether a member's Pod might not terminate when it is deleted.
 func (m *Member) MayNotEnd() bool {
 	return m.Pod == Terminating || m.Pod == Present && m.Health == Unknown
 }
 
-// CannotRun reports whether a server has no node, or is refused a Pod.
+// CannotRun reports whether a server has no node, or the API server rejects its Pod.
 func (m *Member) CannotRun() bool {
 	return m.Group == Voters && (m.Stranded || m.Pod == NoPod && m.Refused)
 }
 
-// lifeEnds takes all Pods away before a new life gets its first one. The voters go first, by the same
-// write that gives their template the new life.
+// lifeEnds deletes all Pods before a new data generation gets its first one. The voters go first, in the write that adds
+// the new generation to their template.
 func lifeEnds(o *Observation) (Decision, bool) {
 	if !o.Life.Ends {
 		return Decision{}, false
@@ -209,8 +207,8 @@ func lifeEnds(o *Observation) (Decision, bool) {
 	return o.decide(Wait, LifeEnds), true
 }
 
-// lifeBegins records a new life where a person asks for one and nothing stands in its way. A
-// restore comes first: it names all that the life is to have.
+// lifeBegins records a requested data generation unless there is an obstacle. A restore takes precedence over a recovery,
+// because it specifies all the data.
 func lifeBegins(o *Observation) (Decision, bool) {
 	switch l := &o.Life; {
 	case l.Restore && o.RestoreObstacle() == NoObstacle:
@@ -224,8 +222,7 @@ func lifeBegins(o *Observation) (Decision, bool) {
 	}
 }
 
-// majorityLost tells that only a person can help. While a life begins, its first server is meant to
-// be without data.
+// majorityLost stalls until a user acts. While a data generation starts, its first server is expected to have no data.
 func majorityLost(o *Observation) (Decision, bool) {
 	return o.stalled(MajorityLost), o.MajorityLost() && (o.Record != nil || !o.FromBackup)
 }

@@ -2,17 +2,17 @@ package plan
 
 var proofPromises = []promise{
 	{
-		"members are restarted, hand over or leave only once a new session through every voter that stays was committed in this pass",
+		"a restart, handover or removal needs a write check through every remaining voter in this reconcile",
 		func(t *derived, d Decision) bool {
 			stay := t.listed[Voters]
-			if d.Action != HandOver { // which takes no vote
+			if d.Action != HandOver { // the leader keeps its vote
 				stay &^= t.taken(d)
 			}
 			return d.Action != RestartMember && d.Action != HandOver && d.Action != RemoveMembers && d.Action != UnlistClientPorts && d.Action != RewriteServerLines || stay&^t.Proved == 0 && stay&t.Unproved == 0
 		},
 	},
 	{
-		"a proof is asked for a step that takes members away, of voters that were not asked yet, and changes nothing",
+		"a write check is requested only for a disruptive step and for unchecked voters, and changes nothing",
 		func(t *derived, d Decision) bool {
 			if d.Action != Prove {
 				return true
@@ -26,13 +26,13 @@ var proofPromises = []promise{
 		},
 	},
 	{
-		"only full health, but for voters that are certainly down, is worth a proof",
+		"a write check is requested only in full health, apart from voters that are confirmed down",
 		func(t *derived, d Decision) bool {
 			return d.Action != Prove || needsNoFullHealth(d) || t.healthyWithout(t.down)
 		},
 	},
 	{
-		"a voter of the newest revision through which nothing was committed is told before what can wait",
+		"a failed write check through an updated voter is reported before less urgent reasons",
 		func(t *derived, d Decision) bool {
 			older := t.any(func(m Member) bool { return t.votes(m) && m.Revision == Outdated && t.Unproved.Has(m.Ordinal) })
 			switch d.Reason {
