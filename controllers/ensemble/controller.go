@@ -71,6 +71,8 @@ type Reconciler struct {
 	// an ensemble becomes Ready, see [DefaultEndpointDelay].
 	EndpointDelay time.Duration
 
+	clock state.Clock
+
 	// In-memory state, one field for each package that keeps any.
 	observations observe.Caches
 	reports      status.Caches
@@ -180,7 +182,7 @@ func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot,
 		return ctrl.Result{}, state.Wrap(updateStatus, err)
 	}
 	r.counters.CountFailures(snap.Ensemble.UID, snap.Members)
-	delay := r.backoffs.after(snap.Ensemble.UID, decision, time.Now())
+	delay := r.backoffs.after(snap.Ensemble.UID, decision, r.clock.Now())
 	if snap.AnyMember(state.IsDelayed) {
 		delay = min(delay, 2*state.RequeueWhileChanging)
 	}

@@ -83,7 +83,7 @@ type standbyState struct {
 // and a log line are produced. If it is not, or a new generation stays unobserved, no operator is managing
 // the ensemble, and the conditions are set to say so.
 func (r *Reconciler) yieldToOwner(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, ownership owner.Ownership) {
-	message, now := r.otherOwnerMessage(e, ownership), time.Now()
+	message, now := r.otherOwnerMessage(e, ownership), r.clock.Now()
 	s, known := r.standby.Get(e.UID)
 	observed, probePending := e.Status.ObservedGeneration == e.Generation, e.Status.Activity == message
 	after := *e.Status.DeepCopy()

@@ -18,7 +18,7 @@ func (s Settings) Operator() string { return s.Namespace + "/" + s.Release }
 func (r *Reconciler) observer() *observe.Observer {
 	s := &r.Settings
 	return &observe.Observer{
-		Client: &r.Client, Members: r.Members, QueryBudget: r.Questions, EndpointDelay: r.EndpointDelay,
+		Client: &r.Client, Clock: r.clock, Members: r.Members, QueryBudget: r.Questions, EndpointDelay: r.EndpointDelay,
 		Settings: observe.Settings{AgentImage: s.AgentImage, ClusterDomain: s.ClusterDomain, Namespace: s.Namespace, Kubernetes: s.Kubernetes},
 		Caches:   &r.observations, Counters: &r.counters,
 	}
@@ -31,7 +31,7 @@ func (r *Reconciler) executor() *act.Executor {
 
 // reporter returns the status phase.
 func (r *Reconciler) reporter() *status.Reporter {
-	return &status.Reporter{Client: &r.Client, Recorder: r.Recorder, Caches: &r.reports}
+	return &status.Reporter{Client: &r.Client, Clock: r.clock, Recorder: r.Recorder, Caches: &r.reports}
 }
 
 // guard returns the ownership checks of this operator.

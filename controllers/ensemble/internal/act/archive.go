@@ -26,7 +26,7 @@ const restoreGracePeriod = time.Minute
 func (ex *Executor) supplyArchive(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) (err error) {
 	first := snap.Member(plan.Voters, 0)
 	if snap.RestoreUID() != "" && snap.FormationRecord.Data[agentapi.FormationDeliveryKey] != "" && first != nil && first.LivePod != nil {
-		waited := time.Since(first.LivePod.CreationTimestamp.Time)
+		waited := snap.Clock.Since(first.LivePod.CreationTimestamp.Time)
 		if outcome.Delivering, err = archiver.Delivers(ctx, ex.Client, snap.Ensemble, snap.RestoreUID(), snap.ArchiveSource(), waited); outcome.Delivering || err != nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func (ex *Executor) restoreArchive(ctx context.Context, snap *state.Snapshot, ou
 		return err
 	}
 	result, same := outcome.RestoreJob, archiver.SameWork(job, desired)
-	if lost := result.Succeeded && time.Since(result.Ended) > restoreGracePeriod; same && !lost && !result.Outgrown() {
+	if lost := result.Succeeded && snap.Clock.Since(result.Ended) > restoreGracePeriod; same && !lost && !result.Outgrown() {
 		return nil
 	}
 	outcome.RestoreJob = archiver.Outcome{}

@@ -26,7 +26,7 @@ func (ex *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, 
 		last, _ := snap.Member(plan.Voters, d.Ordinal).LastZxid()
 		known, survivor = max(known, last), last.String()
 	}
-	first, err := zkfiles.NewLife(known, time.Now())
+	first, err := zkfiles.NewLife(known, snap.Clock.Now())
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package act
 
 import (
 	"context"
-	"time"
 
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -30,7 +29,7 @@ func (ex *Executor) maintain(ctx context.Context, snap *state.Snapshot, outcome 
 	}
 	for _, c := range snap.PVCs {
 		changed := c.DeepCopy()
-		state.RecordExpansionEnd(changed, time.Now())
+		state.RecordExpansionEnd(changed, snap.Clock.Now())
 		outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, changed))
 	}
 	outcome.RecordOptional(ex.patchBudgetLimit(ctx, snap))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -36,7 +35,7 @@ func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, o
 		syncOwner(snap.Ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
 		workload.SetLifeOfClaim(&changed.ObjectMeta, snap.Incarnation)
-		state.RecordExpansionEnd(changed, time.Now())
+		state.RecordExpansionEnd(changed, snap.Clock.Now())
 		if differsInMetadata(c.PersistentVolumeClaim, changed) {
 			outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, changed))
 		}

@@ -3,7 +3,6 @@ package act
 import (
 	"context"
 	"fmt"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -30,7 +29,7 @@ func (ex *Executor) stageKeys(ctx context.Context, snap *state.Snapshot) error {
 	if !quorum.InUse() || quorum.Forming {
 		holders = nil // no need to wait for members until one uses TLS or has served with it
 	}
-	next, rotated, err := quorum.Ring.Turn(holders, quorum.DesiredKey, time.Now(), keyring.NewKey)
+	next, rotated, err := quorum.Ring.Turn(holders, quorum.DesiredKey, snap.Clock.Now(), keyring.NewKey)
 	switch {
 	case err != nil:
 		return err

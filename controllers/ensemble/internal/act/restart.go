@@ -3,7 +3,6 @@ package act
 import (
 	"context"
 	"fmt"
-	"time"
 
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,7 +21,7 @@ func (ex *Executor) recordAndRestart(ctx context.Context, snap *state.Snapshot, 
 	if d.Problem != plan.NoPodProblem {
 		pvc := snap.DataPVC(m)
 		changed := pvc.DeepCopy()
-		state.RecordRecreation(changed, d.Problem, m.LivePod.UID, time.Now())
+		state.RecordRecreation(changed, d.Problem, m.LivePod.UID, snap.Clock.Now())
 		if err := ex.Change(ctx, pvc, changed); err != nil {
 			return err
 		}

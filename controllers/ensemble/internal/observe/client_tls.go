@@ -31,7 +31,7 @@ func observeClientTLS(snap *state.Snapshot) {
 		return
 	}
 	snap.Facts.CertificateInvalid = len(c.Problems) > 0
-	if now := time.Now(); now.After(c.RenewBy) && now.Before(c.Expires) {
+	if now := snap.Clock.Now(); now.After(c.RenewBy) && now.Before(c.Expires) {
 		snap.Warnings = append(snap.Warnings, fmt.Sprintf("The server certificate for client TLS expires at %s and has not been renewed. "+
 			"Fix: Renew Secret %s; members reload it without a restart.", c.Expires.UTC().Format(time.RFC3339), workload.CertificateSecretName(snap.Ensemble)))
 	}
@@ -48,5 +48,5 @@ func rolloutBreaksClientTLS(snap *state.Snapshot) bool {
 
 // isOutdatedWithCertificate reports whether a member runs an older revision with working client TLS.
 func isOutdatedWithCertificate(m *state.Member) bool {
-	return m.Revision == plan.Outdated && m.ServingCertificate().Works(time.Now())
+	return m.Revision == plan.Outdated && m.ServingCertificate().Works(m.Clock.Now())
 }

@@ -18,7 +18,7 @@ import (
 // validateClientTLS checks the objects of spec.tls.client before a member with working client TLS is
 // restarted, because its Pod may hold the last valid copy.
 func (ob *Observer) validateClientTLS(ctx context.Context, snap *state.Snapshot) error {
-	e, now := snap.Ensemble, time.Now()
+	e, now := snap.Ensemble, snap.Clock.Now()
 	atRisk := func(m *state.Member) bool {
 		return isOutdatedWithCertificate(m) || state.NeedsRestart(m) && m.ServingCertificate().Works(now)
 	}

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"slices"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -54,7 +53,7 @@ func (c *treeCheck) noteAgreement(snap *state.Snapshot) {
 	case len(snap.Members) < 2:
 		f.Trees = plan.TreesKnown // a single member has nothing to be compared with
 	case f.Trees != plan.TreesKnown:
-	case time.Since(c.last.ended) > treeValidity:
+	case snap.Clock.Since(c.last.ended) > treeValidity:
 		f.Trees, snap.Data.Expired = plan.TreesUncompared, true
 	case c.last.recentlyEqual():
 		for _, m := range comparedMembers(snap) {

@@ -12,7 +12,7 @@ import (
 // queryBudgetSpent reports whether this reconcile has used up its time for queries. A query in progress is not
 // canceled. A slow ensemble continues in the next reconcile, where the earlier results are cached.
 func (ob *Observer) queryBudgetSpent(snap *state.Snapshot) bool {
-	return time.Since(snap.QueriedAt) > cmp.Or(ob.QueryBudget, defaultQueryBudget)
+	return snap.Clock.Since(snap.QueriedAt) > cmp.Or(ob.QueryBudget, defaultQueryBudget)
 }
 
 // defaultQueryBudget is the default time after which a reconcile starts no further queries.

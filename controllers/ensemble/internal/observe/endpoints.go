@@ -35,7 +35,7 @@ func (ob *Observer) observeEndpoints(ctx context.Context, snap *state.Snapshot) 
 	case !known:
 		// A restart of the operator must not make a Ready ensemble wait again.
 		if kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionReady).Reason != v1alpha1.ReasonAsSpecified {
-			since = time.Now()
+			since = snap.Clock.Now()
 		}
 		ob.firstEndpoints.Set(e.UID, since)
 	}
@@ -46,10 +46,10 @@ func (ob *Observer) observeEndpoints(ctx context.Context, snap *state.Snapshot) 
 		snap.Endpoints.Problem = fmt.Sprintf("Waiting for Service %s to exist and to select the members' Pods", e.Name)
 	case lagging:
 		snap.Endpoints.Problem = fmt.Sprintf("Waiting for kube-controller-manager to see the Ready Pods and to add them to Service %s", e.Name)
-	case time.Since(since) < ob.EndpointDelay:
+	case snap.Clock.Since(since) < ob.EndpointDelay:
 		snap.Endpoints = state.Endpoints{
 			Problem: fmt.Sprintf("Waiting for the endpoints of Service %s to reach the nodes", e.Name),
-			Wait:    ob.EndpointDelay - time.Since(since),
+			Wait:    ob.EndpointDelay - snap.Clock.Since(since),
 		}
 	}
 	return nil

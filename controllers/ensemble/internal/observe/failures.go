@@ -23,7 +23,7 @@ const reportDelay = 30 * time.Second
 func (ob *Observer) observeFailures(ctx context.Context, snap *state.Snapshot) error {
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		m.Failure = failureOf(snap, m, time.Now(), func() []corev1.Event { return ob.Events(ctx, m.LivePod) })
+		m.Failure = failureOf(snap, m, snap.Clock.Now(), func() []corev1.Event { return ob.Events(ctx, m.LivePod) })
 		m.VolumeFault = m.FailureReason() == agentapi.DiskFull || m.FailureReason() == agentapi.NotWritable
 	}
 	return nil

@@ -64,7 +64,7 @@ func servingMembers(snap *state.Snapshot) (serving []*state.Member, foreignLeade
 // queryCommitted queries the first member for the committed configuration, and all the others if that fails. It
 // records whether any member responded.
 func (ob *Observer) queryCommitted(ctx context.Context, snap *state.Snapshot, members []*state.Member) zkconfig.Membership {
-	started := time.Now()
+	started := snap.Clock.Now()
 	committed := ob.newestMembership(ctx, snap, members[:1])
 	if len(committed.Servers) == 0 {
 		committed = ob.newestMembership(ctx, snap, members[1:])
@@ -135,7 +135,7 @@ func (c *followerChecks) load(snap *state.Snapshot, members []*state.Member) boo
 		ttl = followerCheckTTL
 	}
 	// Check both clocks: the monotonic clock stops during suspend, and the wall clock can be set.
-	for _, since := range []time.Duration{time.Since(last.started), time.Now().Round(0).Sub(last.started.Round(0))} {
+	for _, since := range []time.Duration{snap.Clock.Since(last.started), snap.Clock.Now().Round(0).Sub(last.started.Round(0))} {
 		if since < 0 || since >= ttl {
 			return false
 		}

@@ -28,7 +28,7 @@ func health(m *state.Member, majorityUptime, timeout time.Duration, unreachableF
 		return plan.Down
 	case m.Diagnosis().Reason == agentapi.LoadTimeout: // the kubelet is about to kill it
 		return plan.Down
-	case report.NotServing && !m.IsLoading() && min(majorityUptime, conditionFor(m.LivePod, corev1.ConditionFalse), containerUptime(m), m.UnchangedFor) > timeout:
+	case report.NotServing && !m.IsLoading() && min(majorityUptime, conditionFor(m, corev1.ConditionFalse), containerUptime(m), m.UnchangedFor) > timeout:
 		return plan.Down
 	case report.NotServing || state.IsStarting(m):
 		return plan.Electing

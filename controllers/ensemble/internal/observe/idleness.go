@@ -43,7 +43,7 @@ type idleRecord struct {
 
 // observeIdleness determines which members wait for a quorum, and which have done so for too long.
 func (ob *Observer) observeIdleness(_ context.Context, snap *state.Snapshot) error {
-	ob.idleness.update(snap, snap.DownAfter(), time.Now())
+	ob.idleness.update(snap, snap.DownAfter(), snap.Clock.Now())
 	for i := range snap.Members {
 		// The kubelet would only start it again with the settings that made it exit.
 		if m := &snap.Members[i]; m.Health == plan.Down && m.Revision == plan.Outdated && !snap.AnyServes() && hasSpecFault(m) {
@@ -146,6 +146,6 @@ func runsAbandonedRevision(m *state.Member) bool {
 func wasShutOut(snap *state.Snapshot, m *state.Member, timeout time.Duration) bool {
 	return m.NeverServed && !m.Ran && snap.AnyMember(func(other *state.Member) bool {
 		return snap.Facts.Voter(&other.Member) && !other.NeverServed &&
-			containerUptime(m) > conditionFor(other.LivePod, corev1.ConditionFalse)+timeout
+			containerUptime(m) > conditionFor(other, corev1.ConditionFalse)+timeout
 	})
 }

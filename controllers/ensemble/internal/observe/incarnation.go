@@ -72,7 +72,7 @@ func (o *outageTracker) duration(snap *state.Snapshot, now time.Time) time.Durat
 // observeIncarnation determines whether an earlier incarnation must be stopped, what data the disks contain, and
 // whether the user has requested a recovery.
 func (ob *Observer) observeIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
-	snap.Facts.Life.Outage = ob.outages.duration(snap, time.Now()) > snap.DownAfter()
+	snap.Facts.Life.Outage = ob.outages.duration(snap, snap.Clock.Now()) > snap.DownAfter()
 	observeDisks(snap)
 	observeRecovery(snap)
 	if snap.Incarnation > 0 && snap.MembersRecord == nil {

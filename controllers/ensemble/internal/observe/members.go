@@ -95,7 +95,7 @@ func addMembers(snap *state.Snapshot, g plan.Group, set *appsv1.StatefulSet, siz
 		size = max(size, ordinal+1)
 	}
 	for ordinal := range size {
-		m := state.Member{ID: state.ServerID(snap.Ensemble, g, ordinal), LivePod: byOrdinal[ordinal]}
+		m := state.Member{Clock: snap.Clock, ID: state.ServerID(snap.Ensemble, g, ordinal), LivePod: byOrdinal[ordinal]}
 		m.Group, m.Ordinal = g, ordinal
 		m.Revision = revision(set, m.LivePod)
 		m.Ran = m.LivePod != nil && set.Status.CurrentRevision == m.LivePod.Labels[appsv1.ControllerRevisionHashLabelKey]
@@ -138,11 +138,11 @@ func (ob *Observer) queryMembers(ctx context.Context, snap *state.Snapshot) erro
 			targets, queried = append(targets, m.Target()), append(queried, m)
 		}
 	}
-	snap.QueriedAt = time.Now()
+	snap.QueriedAt = snap.Clock.Now()
 	reports := ob.zooKeeper(snap).Ask(ctx, ob.polls.targets(snap, targets))
 	ob.retryQueries(ctx, snap, queried, reports)
 	ob.completePoll(ctx, snap, queried, reports)
-	ob.Counters.CountQuery(snap.Ensemble.UID, time.Since(snap.QueriedAt))
+	ob.Counters.CountQuery(snap.Ensemble.UID, snap.Clock.Since(snap.QueriedAt))
 	for i, report := range reports {
 		m := queried[i]
 		m.Report = verifyReport(report, m.LivePod)
@@ -171,7 +171,7 @@ func (ob *Observer) retryQueries(ctx context.Context, snap *state.Snapshot, quer
 // evaluateMembers evaluates each member's health from its response and its Kubernetes status.
 func (ob *Observer) evaluateMembers(_ context.Context, snap *state.Snapshot) error {
 	timeout := snap.DownAfter()
-	ob.history.update(snap.Ensemble.UID, snap.Members, time.Now())
+	ob.history.update(snap.Ensemble.UID, snap.Members, snap.Clock.Now())
 	majorityUptime, unreachableFollower := servingMajority(snap), hasUnreachableFollower(snap)
 	for i := range snap.Members {
 		m := &snap.Members[i]
@@ -226,5 +226,5 @@ func containerUptime(m *state.Member) time.Duration {
 	if started.IsZero() {
 		return 0
 	}
-	return time.Since(started)
+	return m.Clock.Since(started)
 }

@@ -19,7 +19,7 @@ import (
 
 // Observe builds a snapshot by reading the Kubernetes objects and querying the members.
 func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, error) {
-	snap := &state.Snapshot{Ensemble: e, Config: ob.zooCfgs.configOf(e)}
+	snap := &state.Snapshot{Clock: ob.Clock, Ensemble: e, Config: ob.zooCfgs.configOf(e)}
 	for _, step := range []struct {
 		operation string
 		run       func(context.Context, *state.Snapshot) error

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
@@ -15,6 +16,7 @@ type Observer struct {
 	*kube.Client
 	*Caches
 
+	Clock         state.Clock
 	Members       *zkclient.Client
 	Counters      *metrics.Counters
 	Settings      Settings

@@ -32,7 +32,7 @@ func isPersistentFailure(m *state.Member, timeout time.Duration) bool {
 			}
 		}
 	}
-	return min(stoppedFor(pod, status), m.UnchangedFor) > timeout
+	return min(stoppedFor(m, status), m.UnchangedFor) > timeout
 }
 
 // isFinished reports whether a Pod is in a terminal phase.
@@ -68,13 +68,13 @@ func cannotRun(status *corev1.ContainerStatus, recentRestarts int32) bool {
 }
 
 // stoppedFor returns how long a stopped container has not been running.
-func stoppedFor(pod *corev1.Pod, status *corev1.ContainerStatus) time.Duration {
+func stoppedFor(m *state.Member, status *corev1.ContainerStatus) time.Duration {
 	for _, last := range []*corev1.ContainerStateTerminated{status.State.Terminated, status.LastTerminationState.Terminated} {
 		if last != nil && !last.FinishedAt.IsZero() {
-			return time.Since(last.FinishedAt.Time)
+			return m.Clock.Since(last.FinishedAt.Time)
 		}
 	}
-	return unreadyFor(pod)
+	return unreadyFor(m)
 }
 
 // neverServed reports whether the server in a Pod has never served. The kubelet sets the Pod's start time and
@@ -99,5 +99,5 @@ func stranded(m *state.Member) bool {
 	}
 	status := state.ContainerStatus(m.LivePod)
 	ran := status != nil && status.State.Running != nil && m.RecentRestarts < CrashLoopRestarts
-	return ran && (m.NodeState == state.NodeLost || time.Since(m.LivePod.DeletionTimestamp.Time) > 0)
+	return ran && (m.NodeState == state.NodeLost || m.Clock.Since(m.LivePod.DeletionTimestamp.Time) > 0)
 }

@@ -27,7 +27,7 @@ func observePodProblems(_ context.Context, snap *state.Snapshot) error {
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if m.Pod == plan.Present && !kube.IsTerminating(snap.StatefulSets()[m.Group].Live) {
-			m.Problem = podProblem(snap, m, time.Now())
+			m.Problem = podProblem(snap, m, snap.Clock.Now())
 		}
 	}
 	return nil

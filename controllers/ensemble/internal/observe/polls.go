@@ -136,7 +136,7 @@ func (ob *Observer) queryAgain(ctx context.Context, snap *state.Snapshot, report
 	for i, r := range reports {
 		targets[i] = r.Target
 	}
-	elapsed := time.Since(snap.QueriedAt)
+	elapsed := snap.Clock.Since(snap.QueriedAt)
 	for i, report := range ob.zooKeeper(snap).Ask(ctx, targets) {
 		report.Duration += elapsed // measured from the start of the first query
 		*reports[i] = report
@@ -153,7 +153,7 @@ func (ob *Observer) refreshLeaderCounts(ctx context.Context, snap *state.Snapsho
 	fresh := verifyReport(ob.zooKeeper(snap).Ask(ctx, []zkclient.Target{leader.Target()})[0], leader.LivePod)
 	f, cached := &snap.Facts, &leader.Report
 	cached.CountsCached = false
-	if fresh.Role != zkclient.Leader || fresh.QuorumSize != cached.QuorumSize || fresh.LeaderUptime < time.Since(snap.QueriedAt) {
+	if fresh.Role != zkclient.Leader || fresh.QuorumSize != cached.QuorumSize || fresh.LeaderUptime < snap.Clock.Since(snap.QueriedAt) {
 		fresh.SyncedFollowers, fresh.SyncedNonVoting = 0, 0
 	}
 	if fresh.SyncedVoters() != cached.SyncedVoters() {

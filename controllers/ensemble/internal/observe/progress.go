@@ -27,7 +27,7 @@ type serverRestart struct {
 
 func (r *serverRestarts) record(snap *state.Snapshot, d plan.Decision) {
 	if d.Action == plan.RestartServer {
-		r.Set(snap.Ensemble.UID, serverRestart{snap.Member(d.Group, d.Ordinal).LivePod.UID, time.Now()})
+		r.Set(snap.Ensemble.UID, serverRestart{snap.Member(d.Group, d.Ordinal).LivePod.UID, snap.Clock.Now()})
 	}
 }
 
@@ -37,7 +37,7 @@ func (ob *Observer) observeProgress(_ context.Context, snap *state.Snapshot) err
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		stall := m.ReportedProgress().Stall
-		restarted := m.LivePod != nil && m.LivePod.UID == last.pod && time.Since(last.at) < restartTime
+		restarted := m.LivePod != nil && m.LivePod.UID == last.pod && snap.Clock.Since(last.at) < restartTime
 		m.Progress = progressOf(snap, m)
 		m.Progress.Restarting = restarted && !m.Health.Serves() && (stall.Reason == "" || stall.Restarting)
 	}

@@ -49,7 +49,7 @@ func (ob *Observer) observeTLS(ctx context.Context, snap *state.Snapshot) error 
 		return nil
 	}
 	err := ob.observeKeys(ctx, snap)
-	snap.Facts.EncryptionChanges = !quorum.Reached() || !quorum.Ring.Meets(quorum.DesiredKey, time.Now()) || quorum.LaggingMembers != ""
+	snap.Facts.EncryptionChanges = !quorum.Reached() || !quorum.Ring.Meets(quorum.DesiredKey, snap.Clock.Now()) || quorum.LaggingMembers != ""
 	return err
 }
 
@@ -66,7 +66,7 @@ func (ob *Observer) observeUserKey(ctx context.Context, snap *state.Snapshot) er
 	if _, err := ob.FindLive(ctx, client.ObjectKey{Namespace: snap.Ensemble.Namespace, Name: name}, secret); err != nil {
 		return err
 	}
-	if quorum.DesiredKey.Key, quorum.UserKeyErr = keyring.ReadGiven(secret.Data, time.Now()); quorum.UserKeyErr != nil {
+	if quorum.DesiredKey.Key, quorum.UserKeyErr = keyring.ReadGiven(secret.Data, snap.Clock.Now()); quorum.UserKeyErr != nil {
 		quorum.UserKeyErr = fmt.Errorf("the Secret %s of spec.tls.quorum.secretName: %w", name, quorum.UserKeyErr)
 		snap.Facts.CertificateInvalid = true
 	}
@@ -167,7 +167,7 @@ func warnSlowKeys(snap *state.Snapshot) {
 	justStarted := snap.AnyMember(func(m *state.Member) bool {
 		return m.LivePod != nil && m.Report.Agent != nil && m.Report.Agent.Quorum == nil && containerUptime(m) < timeout
 	})
-	if cmp.Or(quorum.Ring.Next, quorum.Ring.Shown) == nil || quorum.LaggingMembers == "" || justStarted || time.Since(kube.LastWritten(quorum.Staged)) < timeout {
+	if cmp.Or(quorum.Ring.Next, quorum.Ring.Shown) == nil || quorum.LaggingMembers == "" || justStarted || snap.Clock.Since(kube.LastWritten(quorum.Staged)) < timeout {
 		return
 	}
 	snap.Warnings = append(snap.Warnings, fmt.Sprintf("Some members have not loaded the staged quorum TLS key: %s. "+

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -58,7 +57,7 @@ func (ob *Observer) requestProblem(ctx context.Context, snap *state.Snapshot, re
 	switch {
 	case mismatch || request.Pod != state.PodName(snap.Ensemble, named.Group, named.Ordinal):
 		return "is ignored, because the request does not name exactly the PVCs that the ensemble has for this member", nil
-	case time.Now().After(request.Until):
+	case snap.Clock.Now().After(request.Until):
 		return "has expired, and nothing was deleted", nil
 	case snap.Facts.Replacement.Phase == plan.ReplacementBegun:
 		return "waits until another member has been replaced", nil

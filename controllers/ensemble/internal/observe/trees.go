@@ -51,6 +51,7 @@ type treeCheck struct {
 // treeRun is one comparison.
 type treeRun struct {
 	treeScope
+	clock  state.Clock
 	cancel context.CancelFunc
 	done   chan struct{} // closed when the following fields are set
 
@@ -145,7 +146,7 @@ func (c *treeCheck) collect() {
 
 // recentlyEqual reports whether there was a comparison that found equal trees, and has not expired.
 func (r *treeRun) recentlyEqual() bool {
-	return r != nil && r.failure() == "" && len(r.result.Groups) == 1 && time.Since(r.ended) <= treeValidity
+	return r != nil && r.failure() == "" && len(r.result.Groups) == 1 && r.clock.Since(r.ended) <= treeValidity
 }
 
 // failure returns why the comparison does not cover the whole tree, or "".
@@ -163,7 +164,7 @@ func (r *treeRun) failure() string {
 // repeatDue reports whether a comparison that failed or found a difference is to be repeated. What is
 // known about a member that has stopped is kept.
 func (r *treeRun) repeatDue(now treeScope) bool {
-	return time.Since(r.ended) > max(treeRepeat, treeRepeatFactor*r.ended.Sub(r.began)) && (r.err != nil || now.covers(r.treeScope))
+	return r.clock.Since(r.ended) > max(treeRepeat, treeRepeatFactor*r.ended.Sub(r.began)) && (r.err != nil || now.covers(r.treeScope))
 }
 
 // compareTrees starts a comparison of the serving members, unless one is running or has a recent result.
@@ -178,7 +179,7 @@ func (ob *Observer) compareTrees(ctx context.Context, snap *state.Snapshot) {
 	for _, m := range comparedMembers(snap) {
 		members = append(members, treecompare.Member{Name: m.LivePod.Name, Addr: m.Target().ClientAddr})
 	}
-	c.running = &treeRun{treeScope: scope, done: make(chan struct{})}
+	c.running = &treeRun{treeScope: scope, clock: snap.Clock, done: make(chan struct{})}
 	ctx, c.running.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	t.checks.Set(snap.Ensemble.UID, c)
 	go t.run(ctx, c.running, ob.zooKeeper(snap), members, snap.SuperuserPassword())
@@ -199,11 +200,11 @@ func (t *treeChecks) run(ctx context.Context, run *treeRun, client *zkclient.Cli
 		run.err = ctx.Err()
 		return
 	}
-	run.began = time.Now()
+	run.began = run.clock.Now()
 	ctx, cancel := context.WithTimeout(ctx, treeTimeout)
 	defer cancel()
 	run.result, run.err = t.Compare(ctx, client, members, treecompare.Options{Password: password})
-	run.ended = time.Now()
+	run.ended = run.clock.Now()
 }
 
 // forget cancels the comparison of an ensemble and drops its result.

@@ -40,8 +40,8 @@ func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) err
 		if m.Pod != plan.Present || m.Revision != plan.Current {
 			continue
 		}
-		u.Settling = u.Settling || settle > 0 && m.Health.Serves() && readyFor(m.LivePod) < settle
-		u.Overdue = u.Overdue || unreadyFor(m.LivePod) > deadline && isLate(snap, m)
+		u.Settling = u.Settling || settle > 0 && m.Health.Serves() && readyFor(m) < settle
+		u.Overdue = u.Overdue || unreadyFor(m) > deadline && isLate(snap, m)
 		u.WrongVersion = u.WrongVersion || snap.WrongVersion(m)
 	}
 	u.Settling = cmp.Or(u.Settling, awaitsClientPorts(snap), snap.AnyMember(snap.VoterMayStall))
@@ -63,21 +63,21 @@ func isLate(snap *state.Snapshot, m *state.Member) bool {
 }
 
 // readyFor returns how long the Pod has been ready, or 0 if it is not ready.
-func readyFor(pod *corev1.Pod) time.Duration { return conditionFor(pod, corev1.ConditionTrue) }
+func readyFor(m *state.Member) time.Duration { return conditionFor(m, corev1.ConditionTrue) }
 
 // unreadyFor returns how long the Pod has not been ready, or 0 if it is ready. For a Pod without a Ready
 // condition it returns the Pod's age.
-func unreadyFor(pod *corev1.Pod) time.Duration {
-	if _, known := state.ReadyCondition(pod); !known {
-		return time.Since(pod.CreationTimestamp.Time)
+func unreadyFor(m *state.Member) time.Duration {
+	if _, known := state.ReadyCondition(m.LivePod); !known {
+		return m.Clock.Since(m.LivePod.CreationTimestamp.Time)
 	}
-	return conditionFor(pod, corev1.ConditionFalse)
+	return conditionFor(m, corev1.ConditionFalse)
 }
 
 // conditionFor returns how long the Pod's Ready condition has had the given status, or 0.
-func conditionFor(pod *corev1.Pod, status corev1.ConditionStatus) time.Duration {
-	if c, known := state.ReadyCondition(pod); known && c.Status == status {
-		return time.Since(c.LastTransitionTime.Time)
+func conditionFor(m *state.Member, status corev1.ConditionStatus) time.Duration {
+	if c, known := state.ReadyCondition(m.LivePod); known && c.Status == status {
+		return m.Clock.Since(c.LastTransitionTime.Time)
 	}
 	return 0
 }

@@ -41,7 +41,7 @@ func (ob *Observer) checkQuorumWrites(ctx context.Context, snap *state.Snapshot,
 	if ob.WriteChecks.isValid(uid, quorum, electedAt(snap, leader)) {
 		return true
 	}
-	started := time.Now()
+	started := snap.Clock.Now()
 	latest := slices.MaxFunc(serving, func(a, b *state.Member) int { return containerStartedAt(a).Compare(containerStartedAt(b)) })
 	first := make(chan plan.Set, 1)
 	go func() { first <- ob.checkWritesThrough(ctx, snap, plan.SetOf(latest.Ordinal)) }()

@@ -1,8 +1,6 @@
 package state
 
 import (
-	"time"
-
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -15,7 +13,7 @@ func (m *Member) Access() agentapi.Access {
 	}
 	// An agent that is too old to report Access shows the most common case in its certificate.
 	cert := agent.Client
-	if agent.Access.Problem == "" && cert != nil && cert.Problem != "" && cert.Until.Before(time.Now()) && workload.AccessOf(&m.LivePod.Spec).TLSOnly &&
+	if agent.Access.Problem == "" && cert != nil && cert.Problem != "" && cert.Until.Before(m.Clock.Now()) && workload.AccessOf(&m.LivePod.Spec).TLSOnly &&
 		cert.Problem != agentapi.HandshakeFails {
 		return agentapi.Access{Problem: "spec.tls.client: " + cert.Problem, AllClients: true}
 	}

@@ -20,6 +20,7 @@ import (
 // Member is the state of one member in a snapshot.
 type Member struct {
 	plan.Member
+	Clock   Clock // that of the snapshot
 	ID      int64
 	LivePod *corev1.Pod     // nil when there is none
 	Report  zkclient.Report // zero when the Pod has no address

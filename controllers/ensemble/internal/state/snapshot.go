@@ -23,6 +23,7 @@ import (
 // events are all based on it. It is not modified after the decision is made; see [Outcome]. Its objects are
 // shared with the cache and must never be modified.
 type Snapshot struct {
+	Clock        Clock
 	Ensemble     *v1alpha1.ZooKeeperEnsemble
 	Config       *workload.Config // the desired zoo.cfg
 	OwnershipErr error            // why the API server rejected this operator's annotation

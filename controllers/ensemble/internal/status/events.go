@@ -50,7 +50,7 @@ func (r *Reporter) recordConditionEvents(e *v1alpha1.ZooKeeperEnsemble, before, 
 	switch {
 	case current.Status == metav1.ConditionTrue && previous.Status != metav1.ConditionTrue:
 		r.Recorder.Eventf(e, nil, corev1.EventTypeNormal, current.Reason, "AvailableTrue", "%s", current.Message)
-	case current.Status != metav1.ConditionTrue && !slices.Contains(expectedOutages, current.Reason) && r.outages.shouldReport(e, current):
+	case current.Status != metav1.ConditionTrue && !slices.Contains(expectedOutages, current.Reason) && r.outages.shouldReport(e, current, r.Clock.Now()):
 		r.Recorder.Eventf(e, nil, corev1.EventTypeWarning, current.Reason, "Available"+string(current.Status), "%s", current.Message)
 	}
 	previous, current = kube.ConditionIn(before.Conditions, v1alpha1.ConditionStalled), kube.ConditionIn(after.Conditions, v1alpha1.ConditionStalled)
@@ -67,9 +67,9 @@ var expectedOutages = []string{v1alpha1.ReasonForming, v1alpha1.ReasonStopped}
 type outages struct{ state.Cache[int64] } // lastTransitionTime of Available
 
 // shouldReport returns true once per outage, when the outage has lasted longer than an election.
-func (o *outages) shouldReport(e *v1alpha1.ZooKeeperEnsemble, current metav1.Condition) bool {
+func (o *outages) shouldReport(e *v1alpha1.ZooKeeperEnsemble, current metav1.Condition, now time.Time) bool {
 	started := current.LastTransitionTime.Time
-	if current.Status == "" || time.Since(started) < MaxElection {
+	if current.Status == "" || now.Sub(started) < MaxElection {
 		return false
 	}
 	before, reported := o.Get(e.UID)

@@ -117,7 +117,7 @@ const maxEventAge = time.Hour
 func (r *Reporter) recordFailureEvents(snap *state.Snapshot) {
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		if f := &m.Failure; f.New && (!m.Health.Serves() || time.Since(f.Time.Time) < maxEventAge) {
+		if f := &m.Failure; f.New && (!m.Health.Serves() || snap.Clock.Since(f.Time.Time) < maxEventAge) {
 			r.Recorder.Eventf(snap.Ensemble, relatedPod(m), corev1.EventTypeWarning, string(state.KnownFailureReason(f.Reason)), "MemberFailed", "%s",
 				kube.Line(state.PodName(snap.Ensemble, m.Group, m.Ordinal)+" failed: "+f.Message))
 		}

@@ -25,6 +25,7 @@ type Reporter struct {
 	*kube.Client
 	*Caches
 
+	Clock    state.Clock
 	Recorder events.EventRecorder
 }
 
@@ -79,6 +80,7 @@ func (r *Reporter) ReportUnknown(ctx context.Context, e *v1alpha1.ZooKeeperEnsem
 	after.ObservedGeneration = e.Generation
 	after.Activity = activity + message
 	for _, c := range UnknownConditions(&after, e.Generation, reason, message) {
+		c.LastTransitionTime.Time = r.Clock.Now()
 		kube.SetCondition(&after.Conditions, e.Generation, c)
 	}
 	after, err := r.Write(ctx, e, after)
