@@ -138,6 +138,7 @@ linters:
           allow:
             - $gostd
             - github.com/zkensemble/zookeeper-operator/zkconfig
+            - github.com/zkensemble/zookeeper-operator/internal/planner/action
           deny:
             - {pkg: time, desc: planning has no clock}
             - {pkg: net$, desc: planning reaches nothing}
@@ -214,6 +215,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
+            - github.com/zkensemble/zookeeper-operator/internal/planner
         ensemble-state:
           list-mode: lax
           files: ["**/controllers/ensemble/internal/state/*.go"]
@@ -394,6 +396,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
+            - github.com/zkensemble/zookeeper-operator/internal/planner
         plugin-groups:
           list-mode: lax
           files: ["**/internal/plugin/*/*.go"]

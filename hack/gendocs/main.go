@@ -2,6 +2,7 @@
 // spec.config, from what the code knows, so that they cannot say anything else.
 package main
 
+//go:generate go run ./planner
 //go:generate go run .
 
 import (

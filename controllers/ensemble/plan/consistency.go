@@ -1,5 +1,7 @@
 package plan
 
+import "github.com/zkensemble/zookeeper-operator/internal/planner/action"
+
 // Trees is the state of the comparison of the members' whole trees. Its result is in
 // [Member.Diverged] and [Observation.LeaderSuspect].
 type Trees uint8
@@ -27,13 +29,7 @@ func (o *Observation) afterComparison(d Decision) Decision {
 	if o.Trees == TreesKnown || o.JoinsSource() && d.Action != CutOver { // until the cutover, the source has the data
 		return d
 	}
-	switch d.Action {
-	case RestartMember, HandOver, ScheduleRepair, ReplaceVolumes, DeleteVolumes, Grow, RemoveMembers, CutOver:
-	case AddMembers:
-		if d.Group == Voters && d.Members == o.suspended() {
-			return d
-		}
-	default:
+	if !action.Has(d.Action, action.MovesData) || d.Action == AddMembers && d.Group == Voters && d.Members == o.suspended() {
 		return d
 	}
 	return o.awaitComparison()

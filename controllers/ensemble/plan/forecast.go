@@ -1,6 +1,10 @@
 package plan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
+)
 
 // Step is a predicted decision and its context.
 type Step struct {
@@ -69,7 +73,7 @@ type forecast struct {
 func (f *forecast) step(d Decision) Step {
 	s := Step{Decision: d, Voters: f.Voters().Len()}
 	if leader := f.highest(leads); leader != nil && d.Group == Voters {
-		restarts := d.Action == RestartMember || d.Action == ReplacePod
+		restarts := action.Has(d.Action, action.RecreatesPod)
 		s.Leader = restarts && d.Ordinal == leader.Ordinal || d.Action == RemoveMembers && d.Members.Has(leader.Ordinal)
 	}
 	return s

@@ -1,5 +1,7 @@
 package plan
 
+import "github.com/zkensemble/zookeeper-operator/internal/planner/action"
+
 // Hold describes the revision at which a group's StatefulSet recreates a deleted Pod. A pinned StatefulSet uses the
 // previous revision, which all members ran last, and an unpinned one the newest. The zero value means no StatefulSet.
 type Hold struct {
@@ -27,7 +29,7 @@ func (o *Observation) holds(d Decision) (open [2]bool) {
 // unpins reports whether a group's StatefulSet is unpinned during a decision. A new template is pinned in the same write.
 func (o *Observation) unpins(g Group, d Decision) bool {
 	h := &o.Groups[g].Hold
-	taken := (d.Action == RestartMember || d.Action == ReplacePod) && d.Group == g
+	taken := action.Has(d.Action, action.RecreatesPod) && d.Group == g
 	switch {
 	case h.Changes || !h.Exists || o.Life.Ends:
 		return false

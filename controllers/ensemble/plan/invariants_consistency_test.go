@@ -148,6 +148,8 @@ func comparing(n int32) []Observation {
 	return all
 }
 
+func init() { examples = append(examples, suspendedVoters()) }
+
 // suspendedVoters is an ensemble of three in which only the first member has its vote.
 func suspendedVoters() *Observation {
 	s := settled(3, 0)

@@ -1,6 +1,10 @@
 package plan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
+)
 
 // Maintenance says how far the live objects can be relied on while the spec cannot be applied. The zero
 // value permits nothing.
@@ -78,7 +82,7 @@ func (o *Observation) maintenanceRules() []judgement {
 func (o *Observation) decideWithLiveRevision(rule judgement) (Decision, bool) {
 	for {
 		d, decides := rule(o)
-		if !decides || d.Action != ReplacePod && d.Action != RestartMember {
+		if !decides || !action.Has(d.Action, action.RecreatesPod) {
 			return d, decides
 		}
 		h := &o.Groups[d.Group].Hold

@@ -1,18 +1,16 @@
 package plan
 
 import (
-	"os"
-	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
+
+// examples reach the rules that no enumeration reaches. The test file of such a rule adds them in its init function.
+var examples []*Observation
 
 // everything is what can be looked at when it does not matter how much of it:
 // members of every kind in every context that any part of the enumeration uses,
@@ -51,11 +49,8 @@ func everything(visit func(*Observation) (goOn bool)) {
 			done.Store(true)
 		}
 	}
-	try(stalling("leader stalled follower"))
-	try(blockedPeer())
-	try(suspendedVoters())
-	for _, o := range recreating() {
-		try(o)
+	for _, example := range examples {
+		try(new(*example))
 	}
 	for _, o := range migrating() {
 		try(&o)
@@ -136,61 +131,5 @@ func TestEveryRuleMatters(t *testing.T) {
 		if !matters[i].Load() {
 			t.Errorf("the rule %q decides nothing that the other rules would not decide as well", rules[i].name)
 		}
-	}
-}
-
-// TestEveryActionHasAName finds an action that was added without one.
-func TestEveryActionHasAName(t *testing.T) {
-	t.Parallel()
-	source, err := os.ReadFile("decision.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	list, _, _ := strings.Cut(string(source), "\n)\n")
-	declared := regexp.MustCompile(`(?m)^\t([A-Z]\w+)`).FindAllStringSubmatch(list, -1)
-	if len(declared) != len(names) {
-		t.Fatalf("%d actions are declared, and %d have a name", len(declared), len(names))
-	}
-	for i, action := range declared {
-		if names[i] != action[1] {
-			t.Errorf("the action %s is called %q", action[1], names[i])
-		}
-	}
-}
-
-// TestEveryRuleIsDocumented keeps the table of the rules complete and in order.
-func TestEveryRuleIsDocumented(t *testing.T) {
-	t.Parallel()
-	page, err := os.ReadFile("../../../docs/design/reconciliation.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(page), "| rule | what it does |\n| --- | --- |\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	var documented, inForce []string
-	for row := range strings.Lines(table) {
-		documented = append(documented, strings.TrimSpace(strings.Split(row, "|")[1]))
-	}
-	for _, r := range rules {
-		inForce = append(inForce, r.name)
-	}
-	if diff := cmp.Diff(documented, inForce); diff != "" {
-		t.Errorf("docs/design/reconciliation.md has other rules, or another order, than the planner (-page +planner):\n%s", diff)
-	}
-}
-
-// TestEveryReasonIsDocumented keeps the page for people on call complete.
-func TestEveryReasonIsDocumented(t *testing.T) {
-	t.Parallel()
-	page, err := os.ReadFile("../../../docs/operations/steps.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var documented []Reason
-	for _, heading := range regexp.MustCompile("(?m)^### `([A-Za-z]+)`$").FindAllSubmatch(page, -1) {
-		documented = append(documented, Reason(heading[1]))
-	}
-	if diff := cmp.Diff(documented, Reasons()); diff != "" {
-		t.Errorf("docs/operations/steps.md has other reasons, or another order, than the planner (-page +planner):\n%s", diff)
 	}
 }

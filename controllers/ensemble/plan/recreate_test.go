@@ -2,6 +2,8 @@ package plan
 
 import "testing"
 
+func init() { examples = append(examples, recreating()...) }
+
 // recreating returns an observation for each rule that recreates a Pod.
 func recreating() []*Observation {
 	failing, serving, joining := settled(3, 0), settled(3, 0), settled(3, 0)

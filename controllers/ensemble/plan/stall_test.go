@@ -6,6 +6,8 @@ import (
 	"testing"
 )
 
+func init() { examples = append(examples, stalling("leader stalled follower"), blockedPeer()) }
+
 // stalling returns an ensemble with one voter for each word.
 func stalling(voters string) *Observation {
 	stalled := func(leader, logging, restartable bool) Member {

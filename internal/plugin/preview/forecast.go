@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
@@ -48,6 +49,7 @@ type step struct {
 	// Voters is how many voters there are when the step is taken.
 	Voters int `json:"voters"`
 	group  plan.Group
+	action plan.Action
 }
 
 // isDisruptive reports whether any step affects clients.
@@ -127,7 +129,7 @@ const maxStartupTime = time.Hour
 func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
 	var restarts int
 	for _, s := range steps {
-		if s.Step == plan.RestartMember.String() || s.Step == plan.ReplacePod.String() {
+		if action.Has(s.action, action.RecreatesPod) {
 			restarts++
 		}
 	}
@@ -147,34 +149,30 @@ func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
 
 // stepOf converts a planner step to its output form.
 func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) step {
-	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: clientImpact(d), Voters: d.Voters, group: d.Group}
-	pod := func(ordinal int32) string { return podName(e, d.Group, ordinal) }
-	switch d.Action {
-	case plan.RestartMember, plan.ReplacePod, plan.HandOver, plan.MarkDeparted, plan.DeleteVolumes, plan.ExpandVolumes,
-		plan.ScheduleRepair, plan.PermitRepair, plan.ReplaceVolumes, plan.RestartServer:
-		s.Members = []string{pod(d.Ordinal)}
-	case plan.AddMembers, plan.RemoveMembers:
-		for ordinal := range d.Members.All() {
-			s.Members = append(s.Members, pod(ordinal))
+	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: clientImpact(d), Voters: d.Voters, group: d.Group, action: d.Action}
+	var members plan.Set
+	switch action.Table[d.Action].Target {
+	case action.Pod, action.PVCs:
+		members = plan.SetOf(d.Ordinal)
+	case action.Members:
+		members = d.Members
+	case action.Replicas:
+		live := plan.UpTo(o.Groups[d.Group].Live)
+		members = live &^ plan.UpTo(d.Size)
+		if d.Action == plan.Grow {
+			members = plan.UpTo([2]int32{d.Replicas, d.ObserverReplicas}[d.Group]) &^ live
 		}
-	case plan.Grow:
-		size := [2]int32{plan.Voters: d.Replicas, plan.Observers: d.ObserverReplicas}[d.Group]
-		for ordinal := o.Groups[d.Group].Live; ordinal < size; ordinal++ {
-			s.Members = append(s.Members, pod(ordinal))
-		}
-	case plan.Shrink:
-		for ordinal := d.Size; ordinal < o.Groups[d.Group].Live; ordinal++ {
-			s.Members = append(s.Members, pod(ordinal))
-		}
-	case plan.Wait, plan.Done, plan.Prove, plan.OpenFormation, plan.CloseFormation, plan.BeginLife, plan.RecordMembers, plan.UnlistClientPorts,
-		plan.RewriteServerLines, plan.CutOver, plan.RollBack, plan.CompleteMigration:
+	case action.Ensemble:
+	}
+	for ordinal := range members.All() {
+		s.Members = append(s.Members, podName(e, d.Group, ordinal))
 	}
 	return s
 }
 
 // clientImpact describes how a step affects clients, or returns "" if it does not.
 func clientImpact(s plan.Step) string {
-	restarts := s.Action == plan.RestartMember || s.Action == plan.ReplacePod
+	restarts := action.Has(s.Action, action.RecreatesPod)
 	switch {
 	case s.Action == plan.Shrink && s.Reason == plan.Stopping:
 		return "all are disconnected"

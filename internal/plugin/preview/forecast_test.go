@@ -20,7 +20,7 @@ func TestEstimateRestartTime(t *testing.T) {
 			Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(at.Add(ready)),
 		}}}}
 	}
-	steps := []step{{Step: plan.RestartMember.String()}, {Step: plan.AddMembers.String()}, {Step: plan.ReplacePod.String()}}
+	steps := []step{{action: plan.RestartMember}, {action: plan.AddMembers}, {action: plan.ReplacePod}}
 	for _, c := range []struct {
 		steps []step
 		ready []time.Duration

@@ -1,6 +1,7 @@
 package preview
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -22,19 +24,6 @@ func printForecast(s cli.Streams, f *forecast, output string, separate bool) err
 		return err
 	}
 	return cli.Encode(s.Out, f, output)
-}
-
-// stepDescriptions are the descriptions of the steps. %s stands for the affected members.
-var stepDescriptions = map[string]string{
-	plan.OpenFormation.String(): "bootstrap a new ensemble on empty volumes", plan.CloseFormation.String(): "stop members with empty volumes from voting",
-	plan.RecordMembers.String(): "record the membership", plan.ReplacePod.String(): "replace %s", plan.RestartMember.String(): "restart %s",
-	plan.HandOver.String(): "hand over leadership from %s", plan.RemoveMembers.String(): "remove %s from the membership", plan.AddMembers.String(): "add %s to the membership",
-	plan.MarkDeparted.String(): "label the volumes of %s", plan.DeleteVolumes.String(): "delete the volumes of %s",
-	plan.ExpandVolumes.String(): "expand the volumes of %s", plan.Grow.String(): "start %s, not yet as members", plan.Shrink.String(): "stop %s",
-	plan.UnlistClientPorts.String(): "remove client ports from the server lines", plan.BeginLife.String(): "start a new data generation with one voter",
-	plan.RewriteServerLines.String(): "rewrite the server lines", plan.ReplaceVolumes.String(): "replace the volumes of %s",
-	plan.ScheduleRepair.String(): "schedule the repair of %s", plan.PermitRepair.String(): "repair %s",
-	plan.RestartServer.String(): "restart the server of %s",
 }
 
 func forecastText(s cli.Streams, f *forecast) string {
@@ -78,12 +67,8 @@ func writeSteps(b *strings.Builder, f *forecast) {
 		table := tabwriter.NewWriter(b, 0, 8, 2, ' ', 0)
 		fmt.Fprintln(table, "STEP\tREASON\tACTION\tCLIENT IMPACT")
 		for i, step := range f.Steps {
-			action := strings.Replace(stepDescriptions[step.Step], "%s", strings.Join(step.Members, ", "), 1)
-			clients := step.Clients
-			if clients == "" {
-				clients = "none"
-			}
-			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, action, clients)
+			description := strings.Replace(action.Table[step.action].Preview, "%s", strings.Join(step.Members, ", "), 1)
+			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, description, cmp.Or(step.Clients, "none"))
 		}
 		_ = table.Flush() // a strings.Builder cannot fail
 	}
@@ -120,7 +105,7 @@ func (f *forecast) networkImpact() string {
 // votersDuringRestart returns the number of voters while voters restart, or 0 if none does.
 func (f *forecast) votersDuringRestart() int {
 	for _, s := range f.Steps {
-		if s.Step == plan.RestartMember.String() && s.group == plan.Voters {
+		if s.action == plan.RestartMember && s.group == plan.Voters {
 			return s.Voters
 		}
 	}

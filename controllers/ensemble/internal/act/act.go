@@ -9,6 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -37,7 +38,7 @@ func (ex *Executor) Execute(ctx context.Context, snap *state.Snapshot, d plan.De
 		ex.retainPVCs(ctx, snap, outcome)
 		ex.takeStep(ctx, snap, d, outcome)
 		ex.maintain(ctx, snap, outcome)
-	case improvesSafety(d) && !needsNewestTemplate(snap, d):
+	case action.Has(d.Action, action.ImprovesSafety) && !needsNewestTemplate(snap, d):
 		ex.takeStep(ctx, snap, d, outcome)
 		ex.apply(ctx, snap, d, outcome)
 	default:
@@ -58,19 +59,8 @@ func (ex *Executor) Execute(ctx context.Context, snap *state.Snapshot, d plan.De
 // dependenciesApplied reports whether the objects that a step needs are up to date. A repair needs only its
 // StatefulSet, which is written after everything that a Pod needs.
 func dependenciesApplied(d plan.Decision, outcome *state.Outcome) bool {
-	repairs := improvesSafety(d) || d.Reason == plan.RepairScheduled
+	repairs := action.Has(d.Action, action.ImprovesSafety) || d.Reason == plan.RepairScheduled
 	return outcome.AllApplied() || repairs && outcome.StatefulSetsApplied[d.Group]
-}
-
-// improvesSafety reports whether a step makes the ensemble safer regardless of other problems, and depends only
-// on the object that it changes.
-func improvesSafety(d plan.Decision) bool {
-	switch d.Action {
-	case plan.CloseFormation, plan.RecordMembers, plan.ReplacePod, plan.MarkDeparted, plan.ExpandVolumes, plan.RestartServer, plan.PermitRepair:
-		return true
-	default:
-		return false
-	}
 }
 
 // needsNewestTemplate reports whether a step replaces a Pod and needs the StatefulSet to be up to date first. The
@@ -91,7 +81,7 @@ func needsNewestTemplate(snap *state.Snapshot, d plan.Decision) bool {
 // The StatefulSet controller must first observe that the pin is removed. Otherwise it would create the Pod at
 // the previous revision, and the member would restart twice.
 func unpinsRevision(snap *state.Snapshot, d plan.Decision) bool {
-	recreates := d.Action == plan.RestartMember || d.Action == plan.ReplacePod && !d.PutBack
+	recreates := action.Has(d.Action, action.RecreatesPod) && (action.Has(d.Action, action.Evicts) || !d.PutBack)
 	return recreates && d.Open[d.Group] && !workload.IsOpen(snap.StatefulSets()[d.Group].Live)
 }
 

@@ -17,17 +17,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
 
 // DryRunStep dry-runs a step that changes a Pod or PVC or starts a new incarnation. It returns an error if the
 // API server rejects the step permanently or times out. Other errors surface when the step is executed.
 func (ex *Executor) DryRunStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
-	switch d.Action {
-	case plan.ReplacePod, plan.RestartMember, plan.ExpandVolumes, plan.DeleteVolumes, plan.ReplaceVolumes:
-	case plan.BeginLife:
-		return ex.dryRunner().dryRunNewIncarnation(log.IntoContext(ctx, logr.Discard()), snap)
-	default:
+	switch {
+	case !action.Has(d.Action, action.DryRun):
 		return nil
+	case d.Action == plan.BeginLife:
+		return ex.dryRunner().dryRunNewIncarnation(log.IntoContext(ctx, logr.Discard()), snap)
 	}
 	err := withDeadline(ctx, time.Now().Add(OptionalRequestTimeout), func(ctx context.Context) error {
 		return ex.dryRunner().runStep(log.IntoContext(ctx, logr.Discard()), snap, d)

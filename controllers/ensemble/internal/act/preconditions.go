@@ -13,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
 
 // recheck reads the objects that a step depends on directly from the API server, because a user may have
@@ -27,10 +28,10 @@ func (ex *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.De
 	if err := ex.Owner.CheckOwner(ctx, snap.Ensemble); err != nil {
 		return err
 	}
-	switch d.Action {
-	case plan.Shrink, plan.ReplaceVolumes, plan.RestartMember, plan.ReplacePod:
+	switch {
+	case action.Has(d.Action, action.DeletesPods):
 		return ex.checkPVCsUnchanged(ctx, snap)
-	case plan.BeginLife:
+	case d.Action == plan.BeginLife:
 		return ex.checkRequestUnchanged(ctx, snap)
 	default:
 		return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
 
 // observeConsistency marks the members whose data is wrong, or the leader as suspect if that is not known.
@@ -135,7 +136,7 @@ func needsComparison(snap *state.Snapshot, d plan.Decision) bool {
 // member could copy a wrong leader, and an evicted leader could be succeeded by a wrong follower.
 // It does the same while an eviction could delete one of the last volumes.
 func blockEvictions(snap *state.Snapshot, d plan.Decision) {
-	evicts := d.Reason == plan.BudgetExhausted || d.Action == plan.ScheduleRepair || d.Action == plan.RestartMember || d.Action == plan.ReplaceVolumes
+	evicts := d.Reason == plan.BudgetExhausted || d.Action == plan.ScheduleRepair || action.Has(d.Action, action.Evicts)
 	if budget := snap.Desired.Budget; budget != nil && (snap.Disputed() || snap.Facts.LastVolumesTerminating()) && (!evicts || d.Group == plan.Observers) {
 		budget.Spec.WithMaxUnavailable(intstr.FromInt32(0))
 	}

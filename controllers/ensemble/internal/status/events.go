@@ -13,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
 
 // recordEvents emits events for an executed step, adopted objects, failures, pressure, condition changes and
@@ -21,8 +22,7 @@ func (r *Reporter) recordEvents(snap *state.Snapshot, d plan.Decision, outcome *
 	e := snap.Ensemble
 	if outcome.ExecutedStep(d) {
 		var related runtime.Object
-		if d.Action == plan.ReplacePod || d.Action == plan.RestartMember || d.Action == plan.HandOver || d.Action == plan.PermitRepair ||
-			d.Action == plan.ScheduleRepair || d.Action == plan.RestartServer {
+		if action.Table[d.Action].Target == action.Pod {
 			related = snap.Member(d.Group, d.Ordinal).LivePod
 		}
 		r.Recorder.Eventf(e, related, corev1.EventTypeNormal, string(d.Reason), d.Action.String(), "%s", activity(snap, d))

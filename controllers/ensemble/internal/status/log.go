@@ -9,6 +9,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
 
 // logReconcile logs one line for a reconcile that executed a step or changed the Ready condition. A reconcile that
@@ -30,14 +31,14 @@ func logReconcile(ctx context.Context, snap *state.Snapshot, d plan.Decision, ou
 
 // stepLogValues returns the target of a step as log key-value pairs.
 func stepLogValues(snap *state.Snapshot, d plan.Decision) []any {
-	switch d.Action {
-	case plan.ReplacePod, plan.RestartMember, plan.HandOver:
+	switch action.Table[d.Action].Target {
+	case action.Pod:
 		return []any{"pod", stepPodName(snap, d), "health", snap.Member(d.Group, d.Ordinal).Health.String()}
-	case plan.MarkDeparted, plan.DeleteVolumes, plan.ExpandVolumes:
+	case action.PVCs:
 		return []any{"pod", stepPodName(snap, d)}
-	case plan.AddMembers, plan.RemoveMembers:
+	case action.Members:
 		return []any{"pods", stepPodNames(snap, d)}
-	case plan.Grow, plan.Shrink:
+	case action.Replicas:
 		return []any{"servers", d.Replicas, "observers", d.ObserverReplicas}
 	default:
 		return nil
