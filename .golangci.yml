@@ -179,6 +179,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/internal/planner/rollout
         drift:
           list-mode: lax
           files: ["**/internal/drift/**", "!$test"]

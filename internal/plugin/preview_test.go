@@ -1,6 +1,8 @@
 package plugin
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -29,7 +32,7 @@ func TestPlan_OtherOperatorVersion(t *testing.T) {
 }
 
 // status.life is in the Pod template but not in the spec. It must not look like another operator version.
-func TestPlan_LaterIncarnation(t *testing.T) {
+func TestPlan_LaterDataGeneration(t *testing.T) {
 	d := newFixture(t)
 	objects, err := workload.Build(workload.Input{Ensemble: d.createEnsemble("zk"), Replicas: 3, AgentImage: "agent", Life: 7, Defaults: workload.AllDefaults()})
 	d.must(err)
@@ -40,14 +43,71 @@ func TestPlan_LaterIncarnation(t *testing.T) {
 	}
 }
 
-func TestPlan_DoesNotPredictAnEmptyBootstrapForAMigration(t *testing.T) {
-	const manifest = `{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperEnsemble, metadata: {name: zk}, spec: {
-  version: 3.9.7, replicas: 3, firstServerID: 21, storage: {data: {size: 1Gi}},
-  bootstrap: {from: Ensemble, ensemble: {servers: ["server.1=a:2888:3888", "server.2=b:2888:3888", "server.3=c:2888:3888"]}}}}`
-	got := newFixture(t).run(manifest, "plan -f -")
-	if got.code != exitFailed || got.out != "" || !strings.Contains(got.err, "kubectl zk migrate zk") {
-		t.Errorf("%+v", got)
+func TestPlan_Migration(t *testing.T) {
+	const follows, votes, roll = v1alpha1.MemberRoleNonVoter, v1alpha1.MemberRoleVoter, "jvm: {flags: [-Xss512k]},"
+	for name, c := range map[string]struct {
+		role              v1alpha1.MemberRole // of the members; "" for a new ensemble
+		sourcePods        int
+		stage, spec, want string
+	}{
+		"new":             {"", 3, "Follow", "", "start a live migration.*start zk-0, zk-1, zk-2.*Then: Following"},
+		"new at Cutover":  {"", 3, "Cutover", "", "would reject.*stage"},
+		"unsupported":     {follows, 3, "Follow", "observers: {replicas: 1},", "would reject.*spec.observers"},
+		"update":          {follows, 3, "Follow", roll, "(restart zk-. +its sessions move.*){3}Then: Following"},
+		"cutover":         {follows, 3, "Cutover", "", "move the votes to zk-0, zk-1, zk-2 +writes pause.*Then: SourceRunning"},
+		"cutover blocked": {follows, 2, "Cutover", roll, "(restart zk.*){3}Then: CutoverBlocked"},
+		"rollback":        {votes, 3, "Rollback", "", "return the votes.*Then: RolledBack"},
+		"update waits":    {votes, 3, "Cutover", roll, "Then: SourceRunning"},
+		"source deleted":  {votes, 0, "Cutover", roll, "complete the migration.*(restart zk.*){3}matches the spec"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newFixture(t)
+			for i := range c.sourcePods {
+				pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprint("old-", i)}}
+				pod.Spec.Containers = []corev1.Container{{Name: "zookeeper", Image: "zookeeper"}}
+				d.must(d.Create(t.Context(), pod))
+				pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+				d.must(d.Status().Update(t.Context(), pod))
+			}
+			if c.role != "" {
+				d.createMigratingEnsemble(c.role)
+			}
+			got := d.run(migratingManifest(c.stage, c.spec), "plan -f -")
+			restarts := strings.Contains(got.out, "restart zk")
+			if got.err != "" || !regexp.MustCompile("(?s)"+c.want).MatchString(got.out) || restarts != strings.Contains(c.want, "restart zk") {
+				t.Errorf("want %q, got:\n%s%s", c.want, got.out, got.err)
+			}
+		})
 	}
+}
+
+func migratingManifest(stage, spec string) string {
+	return fmt.Sprintf(`{apiVersion: zkensemble.dev/v1alpha1, kind: ZooKeeperEnsemble, metadata: {name: zk, namespace: default}, spec: {
+  version: 3.9.7, replicas: 3, firstServerID: 21, storage: {data: {size: 1Gi}}, %s
+  bootstrap: {from: Ensemble, ensemble: {stage: %s, servers: ["server.1=old-0.%s", "server.2=old-1.%[3]s", "server.3=old-2.%[3]s"]}}}}`,
+		spec, stage, "old.default.svc.cluster.local:2888:3888")
+}
+
+// createMigratingEnsemble creates the objects of a live migration whose members have a role.
+func (d *fixture) createMigratingEnsemble(role v1alpha1.MemberRole) {
+	e, set := &v1alpha1.ZooKeeperEnsemble{}, &appsv1.StatefulSet{}
+	d.must(yaml.Unmarshal([]byte(migratingManifest("Follow", "")), e))
+	d.must(d.Create(d.Context(), e))
+	for i := range int32(3) {
+		e.Status.Members = append(e.Status.Members, v1alpha1.MemberStatus{
+			ID: workload.VoterID(e, i), Ordinal: i, Pod: workload.PodName(e.Name, i), Role: role, Health: v1alpha1.MemberHealthServing, Revision: "first",
+		})
+	}
+	d.must(d.Status().Update(d.Context(), e))
+	source, err := workload.SpecifiedSource(e)
+	d.must(err)
+	d.must(d.Create(d.Context(), workload.MigrationRecord(e, source)))
+	objects, err := workload.Build(workload.Input{Ensemble: e, Replicas: 3, AgentImage: "agent", Defaults: workload.AllDefaults()})
+	d.must(err)
+	d.must(d.Apply(d.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
+	d.must(d.Get(d.Context(), client.ObjectKeyFromObject(e), set))
+	set.Status.CurrentRevision, set.Status.UpdateRevision = "first", "first"
+	d.must(d.Status().Update(d.Context(), set))
 }
 
 func TestPlan_VolumeExpansion(t *testing.T) {
@@ -56,13 +116,16 @@ func TestPlan_VolumeExpansion(t *testing.T) {
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: "example.com/disks"}
 	d.must(d.Create(t.Context(), class))
 	for _, m := range e.Status.Members {
-		d.must(d.Create(t.Context(), &corev1.PersistentVolumeClaim{
+		pvc := &corev1.PersistentVolumeClaim{
 			ObjectMeta: metav1.ObjectMeta{Namespace: e.Namespace, Name: "data-" + m.Pod, Labels: workload.Selector(e.Name)},
 			Spec: corev1.PersistentVolumeClaimSpec{
 				StorageClassName: &class.Name, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 				Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: e.Spec.Storage.Data.Size}},
 			},
-		}))
+		}
+		d.must(d.Create(t.Context(), pvc))
+		pvc.Status.Phase = corev1.ClaimBound
+		d.must(d.Status().Update(t.Context(), pvc))
 	}
 	d.expectGolden(t, "plan-volumes-fixed", "plan -f testdata/plan-volumes.yaml", exitOK)
 	class.AllowVolumeExpansion = new(true)

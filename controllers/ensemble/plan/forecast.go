@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
@@ -27,9 +28,9 @@ func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last De
 	waited := Decision{}
 	for range longestForecast {
 		d := Next(&f.Observation)
-		switch d.Action {
-		case Done:
-			if f.Groups[Voters].Hold.Changes || f.Groups[Observers].Hold.Changes {
+		switch {
+		case d.Action == Done, d.Reason == FollowingSource:
+			if f.changesTemplate() {
 				f.apply(d)
 				break
 			}
@@ -39,11 +40,11 @@ func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last De
 			for g := range f.Groups {
 				f.Groups[g].Hold.Changes = f.Groups[g].Hold.Exists
 			}
-		case Prove:
+		case d.Action == Prove:
 			f.Proved |= d.Members
 			continue
-		case Wait:
-			if d.Stalled || d == waited {
+		case d.Action == Wait:
+			if f.staysStalled(d) || d == waited {
 				return steps, d // waiting longer changes nothing
 			}
 			waited = d
@@ -67,6 +68,15 @@ const longestForecast = 1000
 type forecast struct {
 	Observation
 	deletes bool
+}
+
+func (f *forecast) changesTemplate() bool {
+	return f.Groups[Voters].Hold.Changes || f.Groups[Observers].Hold.Changes
+}
+
+// staysStalled reports whether no step follows a stalled decision. A stalled cutover does not block a rolling update.
+func (f *forecast) staysStalled(d Decision) bool {
+	return d.Stalled && (!f.JoinsSource() || !f.changesTemplate())
 }
 
 // step adds the context to a decision.
@@ -161,10 +171,12 @@ func (f *forecast) take(d Decision) {
 		f.Formation, f.Founders = Open, f.Groups[Voters].Desired
 		if f.FromBackup {
 			f.Formation, f.Founders, f.BackupAwaited = Closed, 1, true
+		} else if f.Migration.Active() {
+			f.Formation, f.Founders = Closed, 0
 		}
 	case CloseFormation:
 		f.Formation, f.FromBackup = Closed, false
-	case RecordMembers, AddMembers, RemoveMembers:
+	case RecordMembers, AddMembers, RemoveMembers, CutOver, RollBack, CompleteMigration:
 		f.takeMembership(d)
 	case Shrink:
 		f.Groups[d.Group].Live = d.Size
@@ -185,7 +197,6 @@ func (f *forecast) take(d Decision) {
 	case ScheduleRepair, PermitRepair, ReplacePod, RestartMember:
 		f.takeMember(d)
 	case Wait, Done, Prove, Grow, ReplaceVolumes, RestartServer, BeginLife: // apply sets the replicas, and no spec starts a data generation
-	case CutOver, RollBack, CompleteMigration: // migrations are not predicted
 	}
 }
 
@@ -233,6 +244,14 @@ func (f *forecast) takeMembership(d Decision) {
 		f.commit(func(m *Membership) { *m.group(d.Group) |= d.Members })
 	case RemoveMembers:
 		f.commit(func(m *Membership) { *m.group(d.Group) &^= d.Members })
+	case CutOver:
+		f.Migration.Voting = MembersVote
+		f.commit(func(m *Membership) { m.Voters, m.Foreign, m.ForeignVoters = d.Members, false, 0 })
+	case RollBack:
+		f.Migration.Voting = SourceVotes
+		f.commit(func(m *Membership) { m.Voters, m.Foreign, m.ForeignVoters = 0, true, f.Migration.Servers })
+	case CompleteMigration:
+		f.Migration = Migration{}
 	}
 }
 
@@ -246,7 +265,7 @@ func (m *Membership) group(g Group) *Set {
 
 // commit simulates a reconfiguration that is not recorded yet.
 func (f *forecast) commit(change func(*Membership)) {
-	next := *f.Record
+	next := *cmp.Or(f.membership(), &Membership{})
 	next.Version++
 	change(&next)
 	f.Committed = &next

@@ -7,6 +7,8 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/internal/planner/rollout"
 )
 
 // Annotations of the StatefulSet by which a later operator recognises what it
@@ -70,7 +72,7 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 	was, remembers := live.Annotations, live.Annotations[heldHashAnnotation] != "" && live.Annotations[heldImageAnnotation] != ""
 	newest := was[templateHashAnnotation]
 	switch {
-	case newest == hash && in.Complete && rolledOut(live):
+	case newest == hash && in.Complete && rollout.Complete(live):
 		return nil
 	case newest != hash && newest != "" && was[agentImageAnnotation] != "" && (in.Complete || in.Served && !remembers):
 		return heldAnnotations(live)
@@ -84,13 +86,6 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 		}
 	}
 	return kept
-}
-
-// rolledOut reports whether the template with which Kubernetes makes a Pod anew is the
-// newest.
-func rolledOut(live *appsv1.StatefulSet) bool {
-	s := &live.Status
-	return s.ObservedGeneration >= live.Generation && s.UpdateRevision != "" && s.CurrentRevision == s.UpdateRevision
 }
 
 // hashedTemplate is a Pod template without the agent's image, and a hash that tells it

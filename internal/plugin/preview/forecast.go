@@ -2,8 +2,8 @@ package preview
 
 import (
 	"context"
-	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,9 +47,10 @@ type step struct {
 	Members []string `json:"members,omitempty"`
 	Clients string   `json:"clients,omitempty"`
 	// Voters is how many voters there are when the step is taken.
-	Voters int `json:"voters"`
-	group  plan.Group
-	action plan.Action
+	Voters      int `json:"voters"`
+	group       plan.Group
+	action      plan.Action
+	description string
 }
 
 // isDisruptive reports whether any step affects clients.
@@ -62,10 +63,6 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	current, next, err := dryRunApply(ctx, c, manifest)
 	if err != nil {
 		return nil, err
-	}
-	if next.Migrating() {
-		return nil, fmt.Errorf("cannot predict the steps of %[1]s, because it migrates from another installation; "+
-			"run: kubectl zk migrate %[1]s --from statefulset/SOURCE --check", next.Name)
 	}
 	f := &forecast{Namespace: next.Namespace, Name: next.Name, New: current == nil, Profile: workload.ProfileSettings(next)}
 	if f.Changes, err = specDiff(current, next); err != nil {
@@ -167,6 +164,10 @@ func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) ste
 	for ordinal := range members.All() {
 		s.Members = append(s.Members, podName(e, d.Group, ordinal))
 	}
+	s.description = strings.Replace(action.Table[d.Action].Preview, "%s", strings.Join(s.Members, ", "), 1)
+	if d.Action == plan.OpenFormation && o.Migration.Active() {
+		s.description = "start a live migration"
+	}
 	return s
 }
 
@@ -178,9 +179,9 @@ func clientImpact(s plan.Step) string {
 		return "all are disconnected"
 	case s.Action == plan.Shrink:
 		return "sessions move"
-	case restarts && s.Group == plan.Voters && s.Voters < 3:
+	case restarts && s.Group == plan.Voters && s.Voters > 0 && s.Voters < 3: // followers of a source have no vote
 		return "outage until it is ready"
-	case s.Leader, s.Action == plan.HandOver:
+	case s.Leader, s.Action == plan.HandOver, s.Action == plan.CutOver, s.Action == plan.RollBack:
 		return "writes pause ~1 s"
 	case restarts:
 		return "its sessions move"

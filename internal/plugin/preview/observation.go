@@ -1,11 +1,15 @@
 package preview
 
 import (
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -30,54 +34,62 @@ func (s *clusterView) membership() *plan.Membership {
 
 // observation returns the planner's input, assuming that all members are healthy.
 func (s *clusterView) observation() (*plan.Observation, error) {
-	spec, update := &s.next.Spec, &s.next.Spec.Update
-	o := &plan.Observation{
-		Paused: spec.Mode == v1alpha1.ModePause, Stop: spec.Mode == v1alpha1.ModeStop,
-		Update: plan.Update{
-			Paused: update.Paused, Canary: int(update.Canary), Handover: update.LeaderHandover == v1alpha1.LeaderHandoverQuorumPort,
-		},
-	}
-	o.Groups[plan.Voters].Desired, o.Groups[plan.Observers].Desired = spec.Replicas, spec.Observers.Replicas
-	for i := range s.pvcs {
-		c := &s.pvcs[i]
-		switch {
-		case !c.departed() && !c.Observer && c.Volume == workload.DataVolume:
-			o.VolumeSpan = max(o.VolumeSpan, c.Ordinal+1)
-		case c.departed() && spec.Storage.Retention == v1alpha1.RetentionDelete:
-			o.Groups[c.group()].ToDelete = o.Groups[c.group()].ToDelete.With(c.Ordinal)
-		}
-	}
-	record := s.membership()
-	if record == nil {
-		o.FromBackup = spec.Bootstrap.Restores()
-		if set := s.sets[plan.Voters]; set != nil { // bootstrap is in progress
-			o.Formation, o.Founders = plan.Open, *set.Spec.Replicas
-			if o.FromBackup {
-				o.Formation, o.BackupAwaited = plan.Closed, true
-			}
-			return o, nil
-		}
-		o.Formation, o.EarlierEnsemble = plan.Missing, len(s.pvcs) > 0
-		return o, nil
-	}
-	o.Record, o.Committed, o.Founders = record, record, record.Voters.Span()
-	if set := s.sets[plan.Voters]; set != nil {
-		approved := s.next.Annotations[v1alpha1.AnnotationApprove]
-		o.Update.Approved = approved != "" && approved == set.Status.UpdateRevision
-		if o.Commits = *set.Spec.Replicas > 0; o.Commits {
-			o.Synced, o.QuorumSize = record.Voters.Len(), record.Voters.Len()
-		}
-	}
-	s.observeServerLines(o)
-	templates, err := s.templates()
-	if err != nil {
+	o := &plan.Observation{Record: s.membership()}
+	span, unwanted := facts.Retention(s.next, s.pvcs)
+	o.VolumeSpan, o.Committed = span, o.Record
+	o.Groups[plan.Voters].ToDelete, o.Groups[plan.Observers].ToDelete = unwanted[plan.Voters], unwanted[plan.Observers]
+	if !s.hasMembers() {
+		s.observeBootstrap(o)
+	} else if err := s.observeMembers(o); err != nil {
 		return nil, err
 	}
-	for g := range s.sets {
-		s.observeGroup(o, plan.Group(g), templates[g])
-	}
-	s.keepApproval(o)
+	s.observeMigration(o)
 	return o, nil
+}
+
+// hasMembers reports whether the members have served, or follow the source of a migration.
+func (s *clusterView) hasMembers() bool {
+	return s.membership() != nil || s.migration.Active() && s.sets[plan.Voters] != nil
+}
+
+// observeBootstrap describes an ensemble whose members have yet to start.
+func (s *clusterView) observeBootstrap(o *plan.Observation) {
+	facts.SetSpec(o, s.next, [2]*appsv1.StatefulSet{})
+	o.FromBackup = s.next.Spec.Bootstrap.Restores()
+	switch set := s.sets[plan.Voters]; {
+	case set == nil:
+		o.Formation, o.EarlierEnsemble = plan.Missing, len(s.pvcs) > 0
+	case o.FromBackup:
+		o.Formation, o.Founders, o.BackupAwaited = plan.Closed, *set.Spec.Replicas, true
+	default:
+		o.Formation, o.Founders = plan.Open, *set.Spec.Replicas
+	}
+}
+
+// observeMembers adds the members and the rollout state of each group.
+func (s *clusterView) observeMembers(o *plan.Observation) error {
+	templates, err := s.templates()
+	if err != nil {
+		return err
+	}
+	sets, paused := s.sets, s.next.Spec.Update.Paused
+	for g, t := range templates {
+		if t.rollback && !paused {
+			sets[g], templates[g].changes = sets[g].DeepCopy(), false
+			sets[g].Status.UpdateRevision = sets[g].Status.CurrentRevision
+		}
+	}
+	facts.SetSpec(o, s.next, sets)
+	for g, t := range templates {
+		o.Groups[g].Hold.Changes, o.Update.Withheld = t.changes && !paused, o.Update.Withheld || t.changes && paused
+		o.Members = append(o.Members, s.healthyMembers(plan.Group(g), sets[g])...)
+	}
+	if o.Record != nil && o.Groups[plan.Voters].Live > 0 {
+		o.Commits, o.Synced, o.QuorumSize = true, o.Record.Voters.Len(), o.Record.Voters.Len()
+	}
+	s.observeServerLines(o)
+	s.keepApproval(o)
+	return nil
 }
 
 // keepApproval disables the canary if the voters keep an approved revision. An approval names the voters'
@@ -100,7 +112,8 @@ func (s *clusterView) templates() (byGroup [2]templateChange, err error) {
 	if err != nil {
 		return byGroup, err
 	}
-	if voters := s.sets[plan.Voters]; voters != nil && kube.ConditionOf(s.current, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonAsSpecified {
+	reason := kube.ConditionOf(s.current, v1alpha1.ConditionReady).Reason
+	if voters := s.sets[plan.Voters]; voters != nil && (reason == v1alpha1.ReasonAsSpecified || reason == v1alpha1.ReasonFollowing) {
 		current, err := s.build(s.current, workload.ConfigOf(s.current))
 		if err != nil {
 			return byGroup, err
@@ -170,67 +183,26 @@ func (s *clusterView) stages(e *v1alpha1.ZooKeeperEnsemble) (all []stage) {
 	return all
 }
 
-// observeGroup adds the members and the rollout state of a group.
-func (s *clusterView) observeGroup(o *plan.Observation, g plan.Group, t templateChange) {
-	set := s.sets[g]
-	if set == nil {
-		return
-	}
-	rolledOut := set.Status.CurrentRevision == set.Status.UpdateRevision
-	newest := set.Status.UpdateRevision
-	switch {
-	case o.Update.Paused:
-		o.Update.Withheld, t = o.Update.Withheld || t.changes, templateChange{}
-	case t.rollback:
-		rolledOut, newest, t.changes = true, set.Status.CurrentRevision, false
-	}
-	if g == plan.Voters && rolledOut && !t.changes {
-		o.Update.Approved = true // the revision that all ran last needs no approval
-	}
-	o.Groups[g].Live = *set.Spec.Replicas
-	o.Groups[g].Hold = plan.Hold{Exists: true, Changes: t.changes, RolledOut: rolledOut}
-	for i := range s.current.Status.Members {
-		m := &s.current.Status.Members[i]
-		if m.Pod != podName(s.current, g, m.Ordinal) {
+// healthyMembers returns the members of a group in the status, assuming that each one that has a Pod is healthy.
+func (s *clusterView) healthyMembers(g plan.Group, set *appsv1.StatefulSet) (members []plan.Member) {
+	for _, status := range s.current.Status.Members {
+		if set == nil || status.Pod != podName(s.current, g, status.Ordinal) {
 			continue
 		}
-		o.Members = append(o.Members, s.healthyMember(g, m, newest, rolledOut))
-	}
-}
-
-// healthyMember returns a member's state, assuming that it is healthy. A member without a Pod returns with
-// the last fully rolled out revision.
-func (s *clusterView) healthyMember(g plan.Group, m *v1alpha1.MemberStatus, newest string, rolledOut bool) plan.Member {
-	podMissing := m.Revision == ""
-	member := plan.Member{
-		Group: g, Ordinal: m.Ordinal, Pod: plan.Present, Health: plan.Following, Revision: plan.Outdated,
-		Ran: !rolledOut && (podMissing || m.Revision == s.sets[g].Status.CurrentRevision), Volumes: s.volumes(g, m.Ordinal),
-	}
-	if m.Revision == newest || podMissing && rolledOut {
-		member.Revision = plan.Current
-	}
-	switch {
-	case podMissing:
-		member.Pod, member.Health = plan.NoPod, plan.Down
-	case g == plan.Observers:
-		member.Health = plan.Observing
-	case m.Pod == s.current.Status.Leader:
-		member.Health = plan.Leading
-	}
-	return member
-}
-
-// volumes returns whether a member's volumes need to be expanded, and can be.
-func (s *clusterView) volumes(g plan.Group, ordinal int32) plan.Volumes {
-	volumes := plan.VolumesFit
-	for i := range s.pvcs {
-		switch c := &s.pvcs[i]; {
-		case c.group() != g || c.Ordinal != ordinal || !s.tooSmall(c):
-		case c.notExpandable:
-			return plan.VolumesFixed
-		default:
-			volumes = plan.VolumesTooSmall
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{appsv1.ControllerRevisionHashLabelKey: status.Revision}}}
+		health := plan.Following
+		switch {
+		case status.Revision == "":
+			pod, health = nil, plan.Down
+		case g == plan.Observers:
+			health = plan.Observing
+		case status.Pod == s.current.Status.Leader:
+			health = plan.Leading
 		}
+		m := facts.Member(g, status.Ordinal, set, pod)
+		m.Health, m.Volumes = health, s.volumes[status.Pod]
+		m.Ran = m.Ran || pod == nil && m.Revision == plan.Outdated // it returns with the pinned revision
+		members = append(members, m)
 	}
-	return volumes
+	return members
 }

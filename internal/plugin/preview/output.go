@@ -9,7 +9,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -67,8 +66,7 @@ func writeSteps(b *strings.Builder, f *forecast) {
 		table := tabwriter.NewWriter(b, 0, 8, 2, ' ', 0)
 		fmt.Fprintln(table, "STEP\tREASON\tACTION\tCLIENT IMPACT")
 		for i, step := range f.Steps {
-			description := strings.Replace(action.Table[step.action].Preview, "%s", strings.Join(step.Members, ", "), 1)
-			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, description, cmp.Or(step.Clients, "none"))
+			fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", i+1, step.Reason, step.description, cmp.Or(step.Clients, "none"))
 		}
 		_ = table.Flush() // a strings.Builder cannot fail
 	}

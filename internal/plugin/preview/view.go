@@ -7,8 +7,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -27,22 +26,17 @@ type clusterView struct {
 	config        *workload.Config            // of next
 	sets          [2]*appsv1.StatefulSet      // by group; nil if it does not exist
 	configs       []*corev1.ConfigMap         // those of the current and the pinned revision
-	pvcs          []memberPVC
+	pvcs          []*corev1.PersistentVolumeClaim
+	volumes       map[string]plan.Volumes // by Pod name
+	migration     migrationView
 	portsListed   bool // the members ConfigMap lists client ports; read only if that may change
 	// otherVersion is true if the operator builds other Pod templates than this program: the ensemble is up to
 	// date, but its template differs from the one built here.
 	otherVersion bool
 }
 
-// memberPVC is a PVC of a member.
-type memberPVC struct {
-	*corev1.PersistentVolumeClaim
-	workload.ClaimName
-	notExpandable bool // its StorageClass does not allow expansion
-}
-
 func readClusterView(ctx context.Context, c *kube.Cluster, current, next *v1alpha1.ZooKeeperEnsemble) (*clusterView, error) {
-	s := &clusterView{current: current, next: next, config: workload.ConfigOf(next)}
+	s := &clusterView{current: current, next: next, config: workload.ConfigOf(next), volumes: map[string]plan.Volumes{}}
 	if current == nil {
 		s.current = &v1alpha1.ZooKeeperEnsemble{}
 	}
@@ -52,6 +46,7 @@ func readClusterView(ctx context.Context, c *kube.Cluster, current, next *v1alph
 		case err != nil:
 			return nil, err
 		case exists && metav1.IsControlledBy(set, s.current):
+			set.Status.ObservedGeneration = set.Generation // assume that its controller has caught up
 			s.sets[g] = set
 		}
 	}
@@ -77,7 +72,10 @@ func readClusterView(ctx context.Context, c *kube.Cluster, current, next *v1alph
 		listed, _ := zkconfig.ParseMembership(record.Data[agentapi.MembershipKey]) // the status reports a parse error
 		s.portsListed = listed.ListsClientPorts()
 	}
-	return s, readPVCs(ctx, c, s)
+	if err := readPVCs(ctx, c, s); err != nil {
+		return nil, err
+	}
+	return s, readMigration(ctx, c, s)
 }
 
 func statefulSetName(e *v1alpha1.ZooKeeperEnsemble, g plan.Group) string {
@@ -96,58 +94,29 @@ func readPVCs(ctx context.Context, c *kube.Cluster, s *clusterView) error {
 	if err := c.List(ctx, &list, client.InNamespace(s.next.Namespace), client.MatchingLabels{v1alpha1.LabelEnsemble: s.next.Name}); err != nil {
 		return fmt.Errorf("list the PVCs: %w", err)
 	}
-	notExpandable := map[string]bool{} // by class
+	classes := map[string]plan.Volumes{}
 	for i := range list.Items {
-		name, known := workload.ParseClaimName(s.next.Name, list.Items[i].Name)
+		pvc := &list.Items[i]
+		name, known := workload.ParseClaimName(s.next.Name, pvc.Name)
 		if !known {
 			continue
 		}
-		found := memberPVC{PersistentVolumeClaim: &list.Items[i], ClaimName: name}
-		if class := found.Spec.StorageClassName; class != nil && s.tooSmall(&found) {
-			if _, cached := notExpandable[*class]; !cached {
-				var err error
-				if notExpandable[*class], err = cannotExpand(ctx, c, *class); err != nil {
-					return err
-				}
-			}
-			found.notExpandable = notExpandable[*class]
+		if s.pvcs = append(s.pvcs, pvc); facts.VolumeState(s.next, name.Volume, pvc) != plan.VolumesTooSmall {
+			continue
 		}
-		s.pvcs = append(s.pvcs, found)
+		state, err := facts.Expandable(ctx, c, pvc, classes)
+		if err != nil {
+			return fmt.Errorf("read the StorageClass of PVC %s: %w", pvc.Name, err)
+		}
+		pod := podName(s.next, facts.GroupOf(name), name.Ordinal)
+		s.volumes[pod] = facts.WorseVolumeState(s.volumes[pod], state)
 	}
 	return nil
 }
 
-// cannotExpand reports whether a StorageClass forbids volume expansion. Without permission to read it,
-// expansion is assumed to work.
-func cannotExpand(ctx context.Context, c *kube.Cluster, name string) (bool, error) {
-	class := &storagev1.StorageClass{}
-	exists, err := c.GetIfExists(ctx, "", name, class)
-	if err != nil && !apierrors.IsForbidden(err) {
-		return false, err
-	}
-	return exists && (class.AllowVolumeExpansion == nil || !*class.AllowVolumeExpansion), nil
-}
-
-func (c *memberPVC) group() plan.Group {
-	if c.Observer {
-		return plan.Observers
-	}
-	return plan.Voters
-}
-
-func (c *memberPVC) departed() bool { return c.Labels[v1alpha1.LabelDeparted] != "" }
-
-func (s *clusterView) tooSmall(c *memberPVC) bool {
-	if c.Volume == workload.LogVolume && s.next.Spec.Storage.Log == nil {
-		return false
-	}
-	requested := c.Spec.Resources.Requests[corev1.ResourceStorage]
-	return !c.departed() && requested.Cmp(workload.ClaimSize(s.next, c.Volume)) < 0
-}
-
 // rejection returns why the operator would reject the next spec, or "" if it would accept it.
 func (s *clusterView) rejection() string {
-	err := s.config.Check()
+	err := errors.Join(s.migration.invalid, s.config.Check())
 	if s.membership() != nil { // an ensemble that never served accepts any change
 		running := []string{s.current.Status.Version, workload.HeldVersionOf(s.sets[plan.Voters])}
 		err = errors.Join(err, workload.CheckVersion(running, s.next.Spec.Version))

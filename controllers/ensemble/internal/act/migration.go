@@ -8,6 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -28,7 +29,7 @@ func (ex *Executor) migrate(ctx context.Context, snap *state.Snapshot, d plan.De
 // with a majority of both. The lines keep the source's format: Curator has replaced its connection
 // string with any client addresses in them, and would keep these if the new lines had none.
 func (ex *Executor) cutOver(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
-	source, err := snap.ReadSource(ctx, ex.Live, snap.Migration.Source)
+	source, err := facts.ReadSource(ctx, ex.Live, snap.Ensemble.Namespace, snap.Migration.Source, snap.MembersRecord)
 	if err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func (ex *Executor) cutOver(ctx context.Context, snap *state.Snapshot, d plan.De
 
 // rollBack returns the votes to the source, unless its Pods have changed since the decision.
 func (ex *Executor) rollBack(ctx context.Context, snap *state.Snapshot) error {
-	source, err := snap.ReadSource(ctx, ex.Live, snap.Migration.Source)
+	source, err := facts.ReadSource(ctx, ex.Live, snap.Ensemble.Namespace, snap.Migration.Source, snap.MembersRecord)
 	if err != nil {
 		return err
 	}

@@ -108,7 +108,7 @@ func (ob *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) er
 	snap.Config = snap.Input.Config
 	if last := ob.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {
 		snap.CachedComparison = last
-		return observeRevisionPins(snap)
+		return observeTemplateChanges(snap)
 	}
 	return ob.buildDesired(ctx, snap)
 }
@@ -131,9 +131,9 @@ func (ob *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err
 	}
 	if snap.Facts.Invalid = snap.SpecErr != nil; snap.Facts.Invalid {
 		snap.Desired = maintenanceObjects(snap)
-		return observeRevisionPins(snap) // the error is reported in the status and not retried until the spec changes
+		return observeTemplateChanges(snap) // the error is reported in the status and not retried until the spec changes
 	}
-	if err := observeRevisionPins(snap); err != nil {
+	if err := observeTemplateChanges(snap); err != nil {
 		return err
 	}
 	return ob.FindManaged(ctx, snap)

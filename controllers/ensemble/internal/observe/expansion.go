@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 )
 
 // A volume is running out of space if the data needs at least this percentage of it, or if less than this
@@ -36,7 +37,7 @@ func (ob *Observer) autoExpansion(
 ) (plan.Volumes, error) {
 	size, problem := nextSize(snap, m, c)
 	if size != nil {
-		volumes, err := ob.expandable(ctx, c, classes)
+		volumes, err := facts.Expandable(ctx, ob.Live, c.PersistentVolumeClaim, classes)
 		if err != nil || volumes == plan.VolumesTooSmall {
 			c.AutoSize = size
 			return volumes, err

@@ -16,6 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -96,36 +97,9 @@ func addMembers(snap *state.Snapshot, g plan.Group, set *appsv1.StatefulSet, siz
 	}
 	for ordinal := range size {
 		m := state.Member{Clock: snap.Clock, ID: state.ServerID(snap.Ensemble, g, ordinal), LivePod: byOrdinal[ordinal]}
-		m.Group, m.Ordinal = g, ordinal
-		m.Revision = revision(set, m.LivePod)
-		m.Ran = m.LivePod != nil && set.Status.CurrentRevision == m.LivePod.Labels[appsv1.ControllerRevisionHashLabelKey]
+		m.Member = facts.Member(g, ordinal, set, m.LivePod)
 		m.Departed = hasDeparted(snap, g, ordinal, m.LivePod)
-		switch {
-		case m.LivePod == nil:
-			m.Pod = plan.NoPod
-		case m.LivePod.DeletionTimestamp != nil:
-			m.Pod = plan.Terminating
-		default:
-			m.Pod = plan.Present
-		}
 		snap.Members = append(snap.Members, m)
-	}
-}
-
-// revision compares a Pod with the newest template of its StatefulSet. A missing Pod counts as current,
-// unless the StatefulSet is pinned to an older revision.
-func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
-	switch {
-	case pod == nil && sts != nil && !workload.IsOpen(sts) && !state.StatusIsStale(sts) && !state.RolledOut(sts):
-		return plan.Outdated
-	case pod == nil:
-		return plan.Current
-	case sts == nil || state.StatusIsStale(sts):
-		return plan.UnknownRevision
-	case pod.Labels[appsv1.ControllerRevisionHashLabelKey] == sts.Status.UpdateRevision:
-		return plan.Current
-	default:
-		return plan.Outdated
 	}
 }
 

@@ -2,7 +2,6 @@ package observe
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -16,14 +15,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 )
-
-// stages maps the stages of the API to those of the planner.
-var stages = map[v1alpha1.MigrationStage]plan.Stage{
-	v1alpha1.MigrationFollow:   plan.StageFollow,
-	v1alpha1.MigrationCutover:  plan.StageCutover,
-	v1alpha1.MigrationRollback: plan.StageRollback,
-}
 
 // observeMigration finds the source of a live migration, and reads its StatefulSet and Pods.
 func (ob *Observer) observeMigration(ctx context.Context, snap *state.Snapshot) (err error) {
@@ -37,14 +30,10 @@ func (ob *Observer) observeMigration(ctx context.Context, snap *state.Snapshot) 
 	if m.Source == nil {
 		return ob.observeFormerSource(ctx, snap)
 	}
-	if m.SourceObjects, err = snap.ReadSource(ctx, ob.Live, m.Source); err != nil {
+	if m.SourceObjects, err = facts.ReadSource(ctx, ob.Live, e.Namespace, m.Source, snap.MembersRecord); err != nil {
 		return err
 	}
-	servers := len(m.Source.Pods)
-	f.Migration = plan.Migration{
-		Servers: servers, Stage: stages[e.Spec.Bootstrap.Stage()],
-		SourceSet: m.SetExists, SourcePods: len(m.Pods), SourceReady: servers - len(m.NotReady), SourceUsable: m.Usable,
-	}
+	f.Migration = facts.Migration(e, m.Source, m.SourceObjects)
 	if begins {
 		return ob.checkSource(ctx, snap)
 	}
@@ -78,14 +67,7 @@ func findSource(snap *state.Snapshot) {
 func (ob *Observer) checkSource(ctx context.Context, snap *state.Snapshot) error {
 	e, m := snap.Ensemble, &snap.Migration
 	rival, err := ob.findRival(ctx, e, m.Source)
-	switch {
-	case snap.Facts.Migration.Stage != plan.StageFollow:
-		m.Invalid = errors.New("spec.bootstrap.ensemble.stage: a new ensemble must start at Follow; " +
-			"delete the ensemble, and create it with stage: Follow or, if the source is gone, restore a backup")
-	case m.Managed:
-		m.Invalid = fmt.Errorf("spec.bootstrap.ensemble.servers: StatefulSet %s belongs to a ZooKeeperEnsemble; "+
-			"copy its data with kubectl zk backup and kubectl zk restore instead", m.Source.StatefulSet)
-	case rival != "":
+	if m.Invalid = facts.CheckMigrationStart(e, m.Source, m.SourceObjects); m.Invalid == nil && rival != "" {
 		m.Invalid = fmt.Errorf("spec.bootstrap.ensemble.servers: ensemble %s already migrates from StatefulSet %s; delete one of the two ensembles",
 			rival, m.Source.StatefulSet)
 	}
@@ -141,7 +123,7 @@ func (ob *Observer) observeFormerSource(ctx context.Context, snap *state.Snapsho
 		return nil
 	}
 	if kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionMigrated).Status != metav1.ConditionTrue {
-		objects, err := snap.ReadSource(ctx, ob.Live, source)
+		objects, err := facts.ReadSource(ctx, ob.Live, e.Namespace, source, snap.MembersRecord)
 		snap.Migration.SourceRemains = objects.SetExists || len(objects.Pods) > 0
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -85,16 +86,7 @@ func (ob *Observer) observeObjects(ctx context.Context, snap *state.Snapshot) er
 	if err = ob.findSuperuser(ctx, snap); err != nil {
 		return err
 	}
-	f.Paused = e.Spec.Mode == v1alpha1.ModePause
-	f.Stop = e.Spec.Mode == v1alpha1.ModeStop
-	f.ManualRepair = e.Spec.Repair.Policy == v1alpha1.RepairManual
-	f.Groups[plan.Voters].Desired, f.Groups[plan.Observers].Desired = e.Spec.Replicas, e.Spec.Observers.Replicas
-	if snap.VoterSet != nil {
-		f.Groups[plan.Voters].Live = *snap.VoterSet.Spec.Replicas
-	}
-	if snap.ObserverSet != nil {
-		f.Groups[plan.Observers].Live = *snap.ObserverSet.Spec.Replicas
-	}
+	facts.SetSpec(f, e, [2]*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet})
 	return nil
 }
 
@@ -147,7 +139,7 @@ func (ob *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) er
 	if findIncarnation(snap); snap.MembersRecord != nil {
 		readMembersRecord(snap)
 	}
-	f.VolumeSpan = snap.PVCs.Span()
+	f.VolumeSpan, _ = facts.Retention(snap.Ensemble, snap.PVCs.Objects())
 	if snap.FormationRecord == nil {
 		f.Formation, f.FromBackup = plan.Missing, snap.Ensemble.Spec.Bootstrap.Restores()
 		remain, err := ob.pvcsMayHoldData(ctx, snap)

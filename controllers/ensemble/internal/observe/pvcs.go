@@ -8,8 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,6 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 )
 
 // mountsPVC reports whether one of the ensemble's StatefulSets has a Pod for the PVC's ordinal. That Pod mounts
@@ -140,11 +139,7 @@ func lacksPVCs(snap *state.Snapshot, pvcs []corev1.PersistentVolumeClaim) bool {
 // ParsePVC derives the member and volume from a PVC's name, regardless of who owns the PVC.
 func ParsePVC(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.PersistentVolumeClaim) (state.PVC, bool) {
 	parsed, ok := workload.ParseClaimName(e.Name, pvc.Name)
-	c := state.PVC{PersistentVolumeClaim: pvc, Group: plan.Voters, Ordinal: parsed.Ordinal, Volume: parsed.Volume}
-	if parsed.Observer {
-		c.Group = plan.Observers
-	}
-	return c, ok
+	return state.PVC{PersistentVolumeClaim: pvc, Group: facts.GroupOf(parsed), Ordinal: parsed.Ordinal, Volume: parsed.Volume}, ok
 }
 
 // deletedWithPreviousOwner reports whether a PVC is being deleted, or will be garbage collected because the ensemble
@@ -157,15 +152,17 @@ func deletedWithPreviousOwner(e *v1alpha1.ZooKeeperEnsemble, pvc *corev1.Persist
 
 // observeVolumes compares the PVCs with their specified sizes and finds the PVCs of departed members.
 func (ob *Observer) observeVolumes(ctx context.Context, snap *state.Snapshot) error {
+	_, unwanted := facts.Retention(snap.Ensemble, snap.PVCs.Objects())
 	classes := map[string]plan.Volumes{}
 	for i := range snap.PVCs {
 		c := &snap.PVCs[i]
-		if m := snap.Member(c.Group, c.Ordinal); m != nil {
+		m := snap.Member(c.Group, c.Ordinal)
+		if m != nil {
 			var err error
-			volumes := volumeState(snap.Ensemble, c)
+			volumes := facts.VolumeState(snap.Ensemble, c.Volume, c.PersistentVolumeClaim)
 			switch volumes {
 			case plan.VolumesTooSmall:
-				volumes, err = ob.expandable(ctx, c, classes)
+				volumes, err = facts.Expandable(ctx, ob.Live, c.PersistentVolumeClaim, classes)
 			case plan.VolumesFit:
 				volumes, err = ob.autoExpansion(ctx, snap, m, c, classes)
 			default:
@@ -173,9 +170,11 @@ func (ob *Observer) observeVolumes(ctx context.Context, snap *state.Snapshot) er
 			if err != nil {
 				return err
 			}
-			m.Volumes = worseVolumeState(m.Volumes, volumes)
+			m.Volumes = facts.WorseVolumeState(m.Volumes, volumes)
 		}
-		recordLeftoverPVC(snap, c)
+		if m == nil || m.LivePod == nil {
+			snap.Facts.Groups[c.Group].ToDelete |= unwanted[c.Group] & plan.SetOf(c.Ordinal)
+		}
 		recordTerminatingPVC(snap, c)
 	}
 	for i := range snap.ForeignPVCs {
@@ -186,73 +185,6 @@ func (ob *Observer) observeVolumes(ctx context.Context, snap *state.Snapshot) er
 	}
 	warnOwnedPVCs(snap)
 	return nil
-}
-
-// recordLeftoverPVC marks an unused PVC for deletion if the spec does not retain it. All of the member's PVCs must
-// be labeled as departed; otherwise none is marked.
-func recordLeftoverPVC(snap *state.Snapshot, c *state.PVC) {
-	m := snap.Member(c.Group, c.Ordinal)
-	if snap.Ensemble.Spec.Storage.Retention != v1alpha1.RetentionDelete || !snap.PVCs.Departed(c.Group, c.Ordinal, nil) ||
-		c.DeletionTimestamp != nil || m != nil && m.LivePod != nil {
-		return
-	}
-	leftover := &snap.Facts.Groups[c.Group].ToDelete
-	*leftover = leftover.With(c.Ordinal)
-}
-
-// worseVolumeState combines the states of two volumes. An expansion in progress takes precedence, so that it finishes
-// before the next one starts.
-func worseVolumeState(a, b plan.Volumes) plan.Volumes {
-	for _, volumes := range []plan.Volumes{plan.VolumesGrowing, plan.VolumesTooSmall, plan.VolumesFixed} {
-		if a == volumes || b == volumes {
-			return volumes
-		}
-	}
-	return plan.VolumesFit
-}
-
-// volumeState compares a PVC with its specified size. An unbound PVC has no size yet.
-func volumeState(e *v1alpha1.ZooKeeperEnsemble, c *state.PVC) plan.Volumes {
-	if c.Status.Phase != corev1.ClaimBound || c.DeletionTimestamp != nil {
-		return plan.VolumesFit
-	}
-	desired, requested, capacity := workload.ClaimSize(e, c.Volume), c.Spec.Resources.Requests[corev1.ResourceStorage], c.Status.Capacity[corev1.ResourceStorage]
-	switch {
-	case requested.Cmp(desired) < 0:
-		return plan.VolumesTooSmall
-	case capacity.Cmp(requested) < 0:
-		return plan.VolumesGrowing
-	default:
-		return plan.VolumesFit
-	}
-}
-
-// expandable checks whether the StorageClass of an undersized PVC allows expansion, reading each class once
-// per reconcile. If the operator is not permitted to read the class, it assumes so and leaves the check to
-// the API server.
-func (ob *Observer) expandable(ctx context.Context, c *state.PVC, classes map[string]plan.Volumes) (plan.Volumes, error) {
-	if c.Spec.StorageClassName == nil || *c.Spec.StorageClassName == "" {
-		return plan.VolumesFixed, nil
-	}
-	name := *c.Spec.StorageClassName
-	if volumes, known := classes[name]; known {
-		return volumes, nil
-	}
-	class := &storagev1.StorageClass{}
-	err := ob.Live.Get(ctx, client.ObjectKey{Name: name}, class)
-	switch {
-	case apierrors.IsNotFound(err):
-		classes[name] = plan.VolumesFixed
-	case apierrors.IsForbidden(err):
-		classes[name] = plan.VolumesTooSmall
-	case err != nil:
-		return plan.VolumesFit, err
-	case class.AllowVolumeExpansion != nil && *class.AllowVolumeExpansion:
-		classes[name] = plan.VolumesTooSmall
-	default:
-		classes[name] = plan.VolumesFixed
-	}
-	return classes[name], nil
 }
 
 // warnOwnedPVCs warns about PVCs that should be retained but would still be deleted with the ensemble, because

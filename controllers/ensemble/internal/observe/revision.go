@@ -6,25 +6,18 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/drift"
 )
 
-// observeRevisionPins records whether each StatefulSet is pinned to a revision, and whether this reconcile changes
-// its Pod template.
-func observeRevisionPins(snap *state.Snapshot) error {
+// observeTemplateChanges records whether this reconcile changes the Pod template of each StatefulSet.
+func observeTemplateChanges(snap *state.Snapshot) (err error) {
 	for g, set := range snap.StatefulSets() {
-		if set.Live == nil {
-			continue
-		}
 		h := &snap.Facts.Groups[g].Hold
-		*h = plan.Hold{Exists: true, Open: workload.IsOpen(set.Live), Lags: state.StatusIsStale(set.Live), RolledOut: state.RolledOut(set.Live)}
-		if set.Desired == nil {
+		if h.Changes = false; set.Live == nil || set.Desired == nil {
 			continue
 		}
-		var err error
 		if h.Changes, err = templateDiffers(set.Live, set.Desired); err != nil {
 			return err
 		}

@@ -25,14 +25,6 @@ const defaultProgressDeadline = 600
 // operator instance reaches the same conclusion.
 func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) error {
 	spec, u := snap.Ensemble.Spec.Update, &snap.Facts.Update
-	u.Paused = spec.Paused
-	u.Canary = int(spec.Canary)
-	u.Handover = spec.LeaderHandover == v1alpha1.LeaderHandoverQuorumPort
-	if set := snap.VoterSet; set != nil {
-		approved := snap.Ensemble.Annotations[v1alpha1.AnnotationApprove]
-		// The pinned revision, which all members ran last, needs no approval.
-		u.Approved = approved != "" && approved == set.Status.UpdateRevision || state.RolledOut(set)
-	}
 	settle := time.Duration(spec.SettleSeconds) * time.Second
 	deadline := time.Duration(cmp.Or(spec.ProgressDeadlineSeconds, defaultProgressDeadline)) * time.Second
 	for i := range snap.Members {

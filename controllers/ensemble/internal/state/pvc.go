@@ -94,15 +94,13 @@ func (pvcs PVCs) Has(g plan.Group, ordinal int32) bool {
 	return slices.ContainsFunc(pvcs, func(c PVC) bool { return c.Group == g && c.Ordinal == ordinal })
 }
 
-// Span returns one more than the highest ordinal of a voter whose data PVC is not labeled as departed.
-func (pvcs PVCs) Span() int32 {
-	span := int32(0)
-	for _, c := range pvcs {
-		if c.Group == plan.Voters && c.Volume == workload.DataVolume && !c.HasDeparted() {
-			span = max(span, c.Ordinal+1)
-		}
+// Objects returns the API objects of the PVCs.
+func (pvcs PVCs) Objects() []*corev1.PersistentVolumeClaim {
+	objects := make([]*corev1.PersistentVolumeClaim, len(pvcs))
+	for i, c := range pvcs {
+		objects[i] = c.PersistentVolumeClaim
 	}
-	return span
+	return objects
 }
 
 // HasDeparted reports whether the PVC is labeled as belonging to a departed member.

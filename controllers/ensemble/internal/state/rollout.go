@@ -12,6 +12,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/rollout"
 )
 
 // DesiredAnnotation records the desired number of members on a StatefulSet. Updating it changes the resource
@@ -46,16 +47,11 @@ func (snap *Snapshot) BlocksRollout(m *Member) bool {
 	return snap.Ensemble.Spec.Disruption.Budget == v1alpha1.BudgetNone && m.Pod == plan.Present && m.Revision == plan.Current && m.Health.Serves() && PodUnready(m)
 }
 
-// StatusIsStale reports whether the StatefulSet controller has not yet observed the latest generation.
-func StatusIsStale(set *appsv1.StatefulSet) bool {
-	return set.Status.ObservedGeneration < set.Generation || set.Status.UpdateRevision == ""
-}
+// StatusIsStale is [rollout.StatusIsStale].
+func StatusIsStale(set *appsv1.StatefulSet) bool { return rollout.StatusIsStale(set) }
 
-// RolledOut reports whether a StatefulSet recreates deleted Pods at the newest revision, either because all
-// members have run it or because there was never another.
-func RolledOut(set *appsv1.StatefulSet) bool {
-	return !StatusIsStale(set) && set.Status.CurrentRevision == set.Status.UpdateRevision
-}
+// RolledOut is [rollout.Complete].
+func RolledOut(set *appsv1.StatefulSet) bool { return rollout.Complete(set) }
 
 // StatefulSetPair pairs the desired and the live state of a StatefulSet.
 type StatefulSetPair struct {
@@ -125,7 +121,7 @@ func (snap *Snapshot) AllUpdatedAndServing() bool {
 // may be recreated with it, or may have data on its volume that it wrote. That is so until the newest revision is
 // fully rolled out.
 func (snap *Snapshot) MayUsePreviousTemplate(set *appsv1.StatefulSet) bool {
-	return set != nil && (!snap.AllUpdatedAndServing() || !RolledOut(set))
+	return set != nil && (!snap.AllUpdatedAndServing() || !rollout.Complete(set))
 }
 
 // ConfigsInUse returns the ConfigMaps that members use or may be started with, taking their responses into
