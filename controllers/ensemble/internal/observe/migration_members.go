@@ -2,15 +2,12 @@ package observe
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -107,42 +104,5 @@ func (ob *Observer) checkPeers(ctx context.Context, snap *state.Snapshot) {
 		migration.Connected = all
 		return
 	}
-	problems := make([][]string, all.Len())
-	var wg sync.WaitGroup
-	for ordinal := range all.All() {
-		wg.Go(func() { problems[ordinal] = ob.peerProblems(ctx, snap, snap.Member(plan.Voters, ordinal), all) })
-	}
-	wg.Wait()
-	for ordinal := range all.All() {
-		if len(problems[ordinal]) == 0 {
-			migration.Connected = migration.Connected.With(ordinal)
-		}
-	}
-	snap.Migration.PeerProblems = slices.Concat(problems...)
-}
-
-// peerProblems describes the members that one member cannot resolve or connect to.
-func (ob *Observer) peerProblems(ctx context.Context, snap *state.Snapshot, m *state.Member, all plan.Set) (problems []string) {
-	others := slices.Collect((all &^ plan.SetOf(m.Ordinal)).All())
-	report, err := ob.Members.AskPeers(ctx, m.Target().AgentAddr, others)
-	if err == nil && report.PodUID != string(m.LivePod.UID) {
-		err = errAnotherPod
-	}
-	if err != nil {
-		return []string{fmt.Sprintf("%s did not report its connections: %v", m.LivePod.Name, err)}
-	}
-	for _, ordinal := range others {
-		peer := snap.Member(plan.Voters, ordinal)
-		var election agentapi.Connection
-		if i := slices.IndexFunc(report.Lookups, func(l agentapi.Lookup) bool { return l.Ordinal == ordinal }); i >= 0 {
-			election = report.Lookups[i].Election
-		}
-		switch stale := dnsProblem(m, peer, report, nil); {
-		case stale != "" && snap.Ensemble.Annotations[v1alpha1.AnnotationSkipDNSCheck] != "true":
-			problems = append(problems, m.LivePod.Name+" "+stale)
-		case !election.Established:
-			problems = append(problems, fmt.Sprintf("%s cannot connect to %s: %s", m.LivePod.Name, peer.LivePod.Name, election.Error))
-		}
-	}
-	return problems
+	migration.Connected, snap.Migration.PeerProblems = ob.connectPeers(ctx, snap, all, all)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -21,46 +22,77 @@ func (ob *Observer) checkPeerPorts(ctx context.Context, snap *state.Snapshot, d 
 	if targets == 0 || snap.DNS.Connected || d.Action == plan.Wait || d.Action == plan.Done {
 		return false
 	}
-	problems := make([][]string, len(snap.Members))
-	var wg sync.WaitGroup
+	var from plan.Set
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		returns := snap.Facts.Voter(&m.Member) && m.Ordinal < snap.Facts.Groups[plan.Voters].Desired
 		if m.Group == plan.Voters && m.Health.Serves() && (targets.Has(m.Ordinal) || returns) {
-			wg.Go(func() { problems[i] = ob.connectionProblems(ctx, snap, m, targets&^plan.SetOf(m.Ordinal)) })
+			from = from.With(m.Ordinal)
 		}
 	}
-	wg.Wait()
-	snap.DNS.Connected, snap.DNS.Problems = true, slices.Concat(problems...)
-	snap.Facts.PeerUnreachable = len(snap.DNS.Problems) > 0
+	_, snap.DNS.Problems = ob.connectPeers(ctx, snap, from, targets)
+	snap.DNS.Connected, snap.Facts.PeerUnreachable = true, len(snap.DNS.Problems) > 0
 	return snap.Facts.PeerUnreachable
 }
 
-// connectionProblems returns none for an agent that is too old to try.
+// connectPeers has members connect to the targets in parallel. It returns those that reach all, and the others' problems.
+func (ob *Observer) connectPeers(ctx context.Context, snap *state.Snapshot, from, targets plan.Set) (connected plan.Set, _ []string) {
+	problems := make([][]string, from.Span())
+	var wg sync.WaitGroup
+	for i := range from.All() {
+		wg.Go(func() {
+			problems[i] = ob.connectionProblems(ctx, snap, snap.Member(plan.Voters, i), targets&^plan.SetOf(i))
+		})
+	}
+	wg.Wait()
+	for i := range from.All() {
+		if len(problems[i]) == 0 {
+			connected = connected.With(i)
+		}
+	}
+	return connected, slices.Concat(problems...)
+}
+
+// connectionProblems describes the targets that one member cannot reach. An agent that is too old to try passes, except
+// before a cutover: those members have never formed a quorum, and no other check covers their DNS lookups.
 func (ob *Observer) connectionProblems(ctx context.Context, snap *state.Snapshot, m *state.Member, targets plan.Set) (problems []string) {
+	cutover, skips := snap.Facts.JoinsSource(), snap.Ensemble.Annotations[v1alpha1.AnnotationSkipDNSCheck] == "true"
 	report, err := ob.Members.AskPeers(ctx, m.Target().AgentAddr, slices.Collect(targets.All()))
 	if err == nil && report.PodUID != string(m.LivePod.UID) {
 		err = errAnotherPod
 	}
 	switch {
-	case errors.Is(err, zkclient.ErrNoDNSReport):
+	case errors.Is(err, zkclient.ErrNoDNSReport) && !cutover:
 		return nil
 	case err != nil:
 		return []string{fmt.Sprintf("%s did not report its connections: %v", m.LivePod.Name, err)}
 	}
-	for _, l := range report.Lookups {
-		peer := snap.Member(plan.Voters, l.Ordinal)
-		if peer == nil || !targets.Has(l.Ordinal) {
+	for ordinal := range targets.All() {
+		peer := snap.Member(plan.Voters, ordinal)
+		if stale := dnsProblem(m, peer, report, nil); stale != "" && cutover && !skips {
+			problems = append(problems, m.LivePod.Name+" "+stale)
 			continue
 		}
-		if l.Quorum.Refused && peer.Health != plan.Leading { // only a leader listens there
-			l.Quorum.Error = ""
-		}
-		for _, c := range []agentapi.Connection{l.Election, l.Quorum} {
-			if c.Error != "" {
-				problems = append(problems, fmt.Sprintf("%s cannot connect to %s at port %d (%s)", m.LivePod.Name, peer.LivePod.Name, cmp.Or(c.Port, agentapi.ElectionPort), c.Error))
-			}
+		for _, c := range failedConnections(report, peer, cutover) {
+			problems = append(problems, fmt.Sprintf("%s cannot connect to %s at port %d (%s)",
+				m.LivePod.Name, peer.LivePod.Name, cmp.Or(c.Port, agentapi.ElectionPort), cmp.Or(c.Error, "not attempted")))
 		}
 	}
 	return problems
+}
+
+// failedConnections returns the failed connections to a peer. Only a leader listens on the quorum port, and before a
+// cutover no member leads.
+func failedConnections(report *agentapi.DNSReport, peer *state.Member, cutover bool) (failed []agentapi.Connection) {
+	var l agentapi.Lookup
+	if i := slices.IndexFunc(report.Lookups, func(l agentapi.Lookup) bool { return l.Ordinal == peer.Ordinal }); i >= 0 {
+		l = report.Lookups[i]
+	}
+	if l.Election.Error != "" || cutover && !l.Election.Established {
+		failed = append(failed, l.Election)
+	}
+	if l.Quorum.Error != "" && !cutover && (!l.Quorum.Refused || peer.Health == plan.Leading) {
+		failed = append(failed, l.Quorum)
+	}
+	return failed
 }
