@@ -1,33 +1,36 @@
 package plan
 
-import "slices"
+import (
+	"cmp"
+	"slices"
 
-// Step is a decision that is still to come, and what it meets.
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
+)
+
+// Step is a predicted decision and its context.
 type Step struct {
 	Decision
 	// Voters is how many voters there are when it is taken.
 	Voters int
-	// Leader says that it restarts the leader, or takes it out.
+	// Leader is true if the step restarts or removes the leader.
 	Leader bool
 }
 
-// Forecast returns the steps that follow from an observation when each of them
-// succeeds, every member comes up and nobody changes anything meanwhile. The last
-// decision is [Done], or the [Wait] that only a person, or a repair from outside, ends.
-// Where deletes is true, the volumes of members that leave are deleted. As many further
-// templates follow as rolls says, each once all members run the one before.
+// Forecast returns the steps that follow from an observation if each succeeds, every member starts and nothing else
+// changes. The last decision is [Done], or a [Wait] that needs a user or an external repair. If deletes is true, the PVCs
+// of removed members are deleted. rolls is the number of further templates, each applied once all members run the previous
+// one.
 //
-// The steps are those of [Next]. Only what comes of them is assumed, and always the
-// best: a forecast permits nothing and promises nothing.
+// The steps come from [Next], and their best outcome is assumed. A forecast neither permits nor guarantees anything.
 func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last Decision) {
 	f := forecast{Observation: *from, deletes: deletes}
 	f.Members = slices.Clone(from.Members)
 	waited := Decision{}
 	for range longestForecast {
 		d := Next(&f.Observation)
-		switch d.Action {
-		case Done:
-			if f.Groups[Voters].Hold.Changes || f.Groups[Observers].Hold.Changes {
+		switch {
+		case d.Action == Done, d.Reason == FollowingSource:
+			if f.changesTemplate() {
 				f.apply(d)
 				break
 			}
@@ -37,12 +40,12 @@ func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last De
 			for g := range f.Groups {
 				f.Groups[g].Hold.Changes = f.Groups[g].Hold.Exists
 			}
-		case Prove:
+		case d.Action == Prove:
 			f.Proved |= d.Members
 			continue
-		case Wait:
-			if d.Stalled || d == waited {
-				return steps, d // more of the same changes nothing
+		case d.Action == Wait:
+			if f.staysStalled(d) || d == waited {
+				return steps, d // waiting longer changes nothing
 			}
 			waited = d
 			f.apply(d)
@@ -58,27 +61,35 @@ func Forecast(from *Observation, deletes bool, rolls int) (steps []Step, last De
 	return steps, Next(&f.Observation)
 }
 
-// longestForecast bounds a forecast. No change of fifteen servers and as many observers
-// takes so many passes.
+// longestForecast bounds a forecast. No change of 15 voters and 15 observers takes this many reconciles.
 const longestForecast = 1000
 
-// forecast is an observation of what is still to come.
+// forecast is a predicted observation.
 type forecast struct {
 	Observation
 	deletes bool
 }
 
-// step tells what a decision meets.
+func (f *forecast) changesTemplate() bool {
+	return f.Groups[Voters].Hold.Changes || f.Groups[Observers].Hold.Changes
+}
+
+// staysStalled reports whether no step follows a stalled decision. A stalled cutover does not block a rolling update.
+func (f *forecast) staysStalled(d Decision) bool {
+	return d.Stalled && (!f.JoinsSource() || !f.changesTemplate())
+}
+
+// step adds the context to a decision.
 func (f *forecast) step(d Decision) Step {
 	s := Step{Decision: d, Voters: f.Voters().Len()}
 	if leader := f.highest(leads); leader != nil && d.Group == Voters {
-		restarts := d.Action == RestartMember || d.Action == ReplacePod
+		restarts := action.Has(d.Action, action.RecreatesPod)
 		s.Leader = restarts && d.Ordinal == leader.Ordinal || d.Action == RemoveMembers && d.Members.Has(leader.Ordinal)
 	}
 	return s
 }
 
-// apply brings the StatefulSets up to date, as every pass does that may.
+// apply updates the StatefulSets, if the decision allows it.
 func (f *forecast) apply(d Decision) {
 	if !d.Apply {
 		return
@@ -98,12 +109,12 @@ func (f *forecast) apply(d Decision) {
 	}
 }
 
-// create adds a member that has yet to come up.
+// create adds a member that is still starting.
 func (f *forecast) create(g Group, ordinal int32) {
 	hold := &f.Groups[g].Hold
 	m := Member{Group: g, Ordinal: ordinal, Pod: Present, Health: Electing, Revision: Current, Granted: f.Formation == Open}
 	if !slices.ContainsFunc(f.Members, func(m Member) bool { return m.Group == g }) {
-		hold.RolledOut = true // nobody runs another revision
+		hold.RolledOut = true // no member runs another revision
 	}
 	if !hold.RolledOut && !hold.Open {
 		m.Revision, m.Ran = Outdated, true
@@ -112,7 +123,7 @@ func (f *forecast) create(g Group, ordinal int32) {
 	f.Members = append(f.Members, m)
 }
 
-// settle lets everything come about that is being waited for.
+// settle completes everything that the planner can wait for.
 func (f *forecast) settle() {
 	for i := range f.Members {
 		m := &f.Members[i]
@@ -153,17 +164,19 @@ func (f *forecast) inSync(g Group) Health {
 	return Following
 }
 
-// take lets a step have its effect.
+// take simulates a step.
 func (f *forecast) take(d Decision) {
 	switch d.Action {
 	case OpenFormation:
 		f.Formation, f.Founders = Open, f.Groups[Voters].Desired
 		if f.FromBackup {
 			f.Formation, f.Founders, f.BackupAwaited = Closed, 1, true
+		} else if f.Migration.Active() {
+			f.Formation, f.Founders = Closed, 0
 		}
 	case CloseFormation:
 		f.Formation, f.FromBackup = Closed, false
-	case RecordMembers, AddMembers, RemoveMembers:
+	case RecordMembers, AddMembers, RemoveMembers, CutOver, RollBack, CompleteMigration:
 		f.takeMembership(d)
 	case Shrink:
 		f.Groups[d.Group].Live = d.Size
@@ -183,12 +196,11 @@ func (f *forecast) take(d Decision) {
 		f.elect(d.Ordinal)
 	case ScheduleRepair, PermitRepair, ReplacePod, RestartMember:
 		f.takeMember(d)
-	case Wait, Done, Prove, Grow, ReplaceVolumes, RestartServer, BeginLife: // sizes are applied with everything else, and no specification asks for a life
-	case CutOver, RollBack, CompleteMigration: // migrations are not predicted
+	case Wait, Done, Prove, Grow, ReplaceVolumes, RestartServer, BeginLife: // apply sets the replicas, and no spec starts a data generation
 	}
 }
 
-// takeMember lets a step have its effect on one member.
+// takeMember simulates a step that repairs or restarts one member.
 func (f *forecast) takeMember(d Decision) {
 	switch d.Action { //nolint:exhaustive // The others repair and restart no member.
 	case ScheduleRepair:
@@ -207,7 +219,7 @@ func (f *forecast) takeMember(d Decision) {
 	}
 }
 
-// takeVolumes lets a step have its effect on volumes.
+// takeVolumes simulates a step that changes PVCs.
 func (f *forecast) takeVolumes(d Decision) {
 	unwanted := &f.Groups[d.Group].ToDelete
 	switch d.Action { //nolint:exhaustive // The others change no volumes.
@@ -223,7 +235,7 @@ func (f *forecast) takeVolumes(d Decision) {
 	}
 }
 
-// takeMembership lets a step have its effect on who the members are.
+// takeMembership simulates a step that changes or records the membership.
 func (f *forecast) takeMembership(d Decision) {
 	switch d.Action { //nolint:exhaustive // The others change no membership.
 	case RecordMembers:
@@ -232,10 +244,18 @@ func (f *forecast) takeMembership(d Decision) {
 		f.commit(func(m *Membership) { *m.group(d.Group) |= d.Members })
 	case RemoveMembers:
 		f.commit(func(m *Membership) { *m.group(d.Group) &^= d.Members })
+	case CutOver:
+		f.Migration.Voting = MembersVote
+		f.commit(func(m *Membership) { m.Voters, m.Foreign, m.ForeignVoters = d.Members, false, 0 })
+	case RollBack:
+		f.Migration.Voting = SourceVotes
+		f.commit(func(m *Membership) { m.Voters, m.Foreign, m.ForeignVoters = 0, true, f.Migration.Servers })
+	case CompleteMigration:
+		f.Migration = Migration{}
 	}
 }
 
-// group are the ordinals of a group in a membership.
+// group returns the ordinals of a group in a membership.
 func (m *Membership) group(g Group) *Set {
 	if g == Observers {
 		return &m.Observers
@@ -243,15 +263,15 @@ func (m *Membership) group(g Group) *Set {
 	return &m.Voters
 }
 
-// commit has the servers commit another configuration, which is yet to be recorded.
+// commit simulates a reconfiguration that is not recorded yet.
 func (f *forecast) commit(change func(*Membership)) {
-	next := *f.Record
+	next := *cmp.Or(f.membership(), &Membership{})
 	next.Version++
 	change(&next)
 	f.Committed = &next
 }
 
-// agree has the one leader know all voters, who follow it in sync.
+// agree simulates a single leader with all voters in sync.
 func (f *forecast) agree() {
 	f.elect(-1)
 	if f.Record != nil && (f.Committed == nil || f.Committed.Version < f.Record.Version) {
@@ -261,13 +281,12 @@ func (f *forecast) agree() {
 	f.Synced, f.QuorumSize = f.count(f.votes), f.Electorate()
 }
 
-// elect has the voter with the highest ordinal lead where none does, but for one that
-// was just restarted, as long as there is another.
-func (f *forecast) elect(but int32) {
+// elect makes the voter with the highest ordinal the leader if there is none. It avoids the one that just restarted.
+func (f *forecast) elect(restarted int32) {
 	if f.count(leads) > 0 {
 		return
 	}
-	next := f.highest(func(m *Member) bool { return f.votes(m) && m.Ordinal != but })
+	next := f.highest(func(m *Member) bool { return f.votes(m) && m.Ordinal != restarted })
 	if next == nil {
 		next = f.highest(f.votes)
 	}
@@ -276,7 +295,7 @@ func (f *forecast) elect(but int32) {
 	}
 }
 
-// change changes the member that a step is about.
+// change modifies the member that a step targets.
 func (f *forecast) change(d Decision, change func(*Member)) {
 	f.each(d.Group, func(m *Member) {
 		if m.Ordinal == d.Ordinal {

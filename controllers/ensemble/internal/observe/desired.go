@@ -59,7 +59,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 		PlaintextClosed:   snap.Access.Least().Unadvertised,
 		CredentialsHash:   snap.Credentials.Hash,
 		Spreads:           snap.FormationRecord != nil && snap.Facts.FromBackup,
-		Life:              snap.Incarnation,
+		Life:              snap.DataGeneration,
 		Live:              snap.VoterSet,
 		LiveObservers:     snap.ObserverSet,
 		Source:            snap.Migration.Source,
@@ -80,7 +80,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 // StatefulSet is correct.
 func (ob *Observer) clusterDomain(snap *state.Snapshot) string {
 	domain := workload.DomainOf(snap.Ensemble, snap.RecordedMembership)
-	if domain == "" && snap.Incarnation > 0 && snap.FormationRecord != nil { // existing disks use the same domain
+	if domain == "" && snap.DataGeneration > 0 && snap.FormationRecord != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(snap.FormationRecord.Data[agentapi.FormationServersKey])
 		domain = workload.DomainOf(snap.Ensemble, first)
 	}
@@ -108,7 +108,7 @@ func (ob *Observer) observeDesired(ctx context.Context, snap *state.Snapshot) er
 	snap.Config = snap.Input.Config
 	if last := ob.lastComparison(ctx, snap); last != nil && snap.NameConflict == nil && checkChange(snap, snap.ConfigsInUse()) == nil {
 		snap.CachedComparison = last
-		return observeRevisionPins(snap)
+		return observeTemplateChanges(snap)
 	}
 	return ob.buildDesired(ctx, snap)
 }
@@ -131,9 +131,9 @@ func (ob *Observer) buildDesired(ctx context.Context, snap *state.Snapshot) (err
 	}
 	if snap.Facts.Invalid = snap.SpecErr != nil; snap.Facts.Invalid {
 		snap.Desired = maintenanceObjects(snap)
-		return observeRevisionPins(snap) // the error is reported in the status and not retried until the spec changes
+		return observeTemplateChanges(snap) // the error is reported in the status and not retried until the spec changes
 	}
-	if err := observeRevisionPins(snap); err != nil {
+	if err := observeTemplateChanges(snap); err != nil {
 		return err
 	}
 	return ob.FindManaged(ctx, snap)

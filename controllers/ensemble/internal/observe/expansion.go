@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 )
 
 // A volume is running out of space if the data needs at least this percentage of it, or if less than this
@@ -34,18 +35,18 @@ const expansionSettles = 30 * time.Second
 func (ob *Observer) autoExpansion(
 	ctx context.Context, snap *state.Snapshot, m *state.Member, c *state.PVC, classes map[string]plan.Volumes,
 ) (plan.Volumes, error) {
+	const warning = "spec.storage.%s.autoExpandLimit: PVC %s is running out of space, and %s"
 	size, problem := nextSize(snap, m, c)
 	if size != nil {
-		volumes, err := ob.expandable(ctx, c, classes)
+		volumes, err := facts.Expandable(ctx, ob.Live, c.PersistentVolumeClaim, classes)
 		if err != nil || volumes == plan.VolumesTooSmall {
 			c.AutoSize = size
 			return volumes, err
 		}
-		problem = "its StorageClass does not allow expansion. Fix: Set allowVolumeExpansion on the class, or raise the size and run: " +
-			workload.ReplaceCommand(snap.Ensemble, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
-	}
-	if problem != "" {
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("spec.storage.%s.autoExpandLimit: PVC %s is running out of space, and %s", c.Volume, c.Name, problem))
+		snap.SuggestReplacement(fmt.Sprintf(warning, c.Volume, c.Name, "its StorageClass does not allow expansion"),
+			"Set allowVolumeExpansion on the class, or raise the size and run: "+workload.ReplaceCommand(snap.Ensemble, state.PodName(snap.Ensemble, m.Group, m.Ordinal)))
+	} else if problem != "" {
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf(warning, c.Volume, c.Name, problem))
 	}
 	return plan.VolumesFit, nil
 }

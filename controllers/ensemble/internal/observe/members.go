@@ -16,6 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -95,37 +96,10 @@ func addMembers(snap *state.Snapshot, g plan.Group, set *appsv1.StatefulSet, siz
 		size = max(size, ordinal+1)
 	}
 	for ordinal := range size {
-		m := state.Member{ID: state.ServerID(snap.Ensemble, g, ordinal), LivePod: byOrdinal[ordinal]}
-		m.Group, m.Ordinal = g, ordinal
-		m.Revision = revision(set, m.LivePod)
-		m.Ran = m.LivePod != nil && set.Status.CurrentRevision == m.LivePod.Labels[appsv1.ControllerRevisionHashLabelKey]
+		m := state.Member{Clock: snap.Clock, ID: state.ServerID(snap.Ensemble, g, ordinal), LivePod: byOrdinal[ordinal]}
+		m.Member = facts.Member(g, ordinal, set, m.LivePod)
 		m.Departed = hasDeparted(snap, g, ordinal, m.LivePod)
-		switch {
-		case m.LivePod == nil:
-			m.Pod = plan.NoPod
-		case m.LivePod.DeletionTimestamp != nil:
-			m.Pod = plan.Terminating
-		default:
-			m.Pod = plan.Present
-		}
 		snap.Members = append(snap.Members, m)
-	}
-}
-
-// revision compares a Pod with the newest template of its StatefulSet. A missing Pod counts as current,
-// unless the StatefulSet is pinned to an older revision.
-func revision(sts *appsv1.StatefulSet, pod *corev1.Pod) plan.Revision {
-	switch {
-	case pod == nil && sts != nil && !workload.IsOpen(sts) && !state.StatusIsStale(sts) && !state.RolledOut(sts):
-		return plan.Outdated
-	case pod == nil:
-		return plan.Current
-	case sts == nil || state.StatusIsStale(sts):
-		return plan.UnknownRevision
-	case pod.Labels[appsv1.ControllerRevisionHashLabelKey] == sts.Status.UpdateRevision:
-		return plan.Current
-	default:
-		return plan.Outdated
 	}
 }
 
@@ -138,11 +112,11 @@ func (ob *Observer) queryMembers(ctx context.Context, snap *state.Snapshot) erro
 			targets, queried = append(targets, m.Target()), append(queried, m)
 		}
 	}
-	snap.QueriedAt = time.Now()
+	snap.QueriedAt = snap.Clock.Now()
 	reports := ob.zooKeeper(snap).Ask(ctx, ob.polls.targets(snap, targets))
 	ob.retryQueries(ctx, snap, queried, reports)
 	ob.completePoll(ctx, snap, queried, reports)
-	ob.Counters.CountQuery(snap.Ensemble.UID, time.Since(snap.QueriedAt))
+	ob.Counters.CountQuery(snap.Ensemble.UID, snap.Clock.Since(snap.QueriedAt))
 	for i, report := range reports {
 		m := queried[i]
 		m.Report = verifyReport(report, m.LivePod)
@@ -171,7 +145,7 @@ func (ob *Observer) retryQueries(ctx context.Context, snap *state.Snapshot, quer
 // evaluateMembers evaluates each member's health from its response and its Kubernetes status.
 func (ob *Observer) evaluateMembers(_ context.Context, snap *state.Snapshot) error {
 	timeout := snap.DownAfter()
-	ob.history.update(snap.Ensemble.UID, snap.Members, time.Now())
+	ob.history.update(snap.Ensemble.UID, snap.Members, snap.Clock.Now())
 	majorityUptime, unreachableFollower := servingMajority(snap), hasUnreachableFollower(snap)
 	for i := range snap.Members {
 		m := &snap.Members[i]
@@ -226,5 +200,5 @@ func containerUptime(m *state.Member) time.Duration {
 	if started.IsZero() {
 		return 0
 	}
-	return time.Since(started)
+	return m.Clock.Since(started)
 }

@@ -14,12 +14,13 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
 // Observe builds a snapshot by reading the Kubernetes objects and querying the members.
 func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, error) {
-	snap := &state.Snapshot{Ensemble: e, Config: ob.zooCfgs.configOf(e)}
+	snap := &state.Snapshot{Clock: ob.Clock, Ensemble: e, Config: ob.zooCfgs.configOf(e)}
 	for _, step := range []struct {
 		operation string
 		run       func(context.Context, *state.Snapshot) error
@@ -36,7 +37,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"find stuck members", ob.observeIdleness},
 		{"find stalled servers", ob.observeProgress},
 		{"compare the members' data", ob.observeConsistency},
-		{"find Pods of an earlier incarnation", ob.observeIncarnation},
+		{"find Pods of an earlier data generation", ob.observeDataGeneration},
 		{"read the TLS state", ob.observeTLS},
 		{"determine the client access settings", ob.observeAccess},
 		{"read the SASL credentials", ob.observeCredentials},
@@ -85,16 +86,7 @@ func (ob *Observer) observeObjects(ctx context.Context, snap *state.Snapshot) er
 	if err = ob.findSuperuser(ctx, snap); err != nil {
 		return err
 	}
-	f.Paused = e.Spec.Mode == v1alpha1.ModePause
-	f.Stop = e.Spec.Mode == v1alpha1.ModeStop
-	f.ManualRepair = e.Spec.Repair.Policy == v1alpha1.RepairManual
-	f.Groups[plan.Voters].Desired, f.Groups[plan.Observers].Desired = e.Spec.Replicas, e.Spec.Observers.Replicas
-	if snap.VoterSet != nil {
-		f.Groups[plan.Voters].Live = *snap.VoterSet.Spec.Replicas
-	}
-	if snap.ObserverSet != nil {
-		f.Groups[plan.Observers].Live = *snap.ObserverSet.Spec.Replicas
-	}
+	facts.SetSpec(f, e, [2]*appsv1.StatefulSet{snap.VoterSet, snap.ObserverSet})
 	return nil
 }
 
@@ -144,17 +136,17 @@ func (ob *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) er
 	if err := ob.findPVCs(ctx, snap); err != nil {
 		return err
 	}
-	if findIncarnation(snap); snap.MembersRecord != nil {
+	if findDataGeneration(snap); snap.MembersRecord != nil {
 		readMembersRecord(snap)
 	}
-	f.VolumeSpan = snap.PVCs.Span()
+	f.VolumeSpan, _ = facts.Retention(snap.Ensemble, snap.PVCs.Objects())
 	if snap.FormationRecord == nil {
 		f.Formation, f.FromBackup = plan.Missing, snap.Ensemble.Spec.Bootstrap.Restores()
 		remain, err := ob.pvcsMayHoldData(ctx, snap)
 		if err != nil {
 			return err
 		}
-		f.EarlierEnsemble = remain || snap.VoterSet != nil || snap.MembersRecord != nil || snap.Incarnation > 0
+		f.EarlierEnsemble = remain || snap.VoterSet != nil || snap.MembersRecord != nil || snap.DataGeneration > 0
 	} else {
 		readFormationRecord(snap)
 	}

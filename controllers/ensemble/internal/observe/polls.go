@@ -39,7 +39,7 @@ func (p *polls) targets(snap *state.Snapshot, targets []zkclient.Target) []zkcli
 	return targets
 }
 
-// completePoll adds to the reports what srvr does not tell: the leader's counts or, if there is no single
+// completePoll adds to the reports what srvr lacks: the leader's counts or, if there is no single
 // leader, the number of voters that each serving member knows.
 func (ob *Observer) completePoll(ctx context.Context, snap *state.Snapshot, queried []*state.Member, reports []zkclient.Report) {
 	uid := snap.Ensemble.UID
@@ -136,7 +136,7 @@ func (ob *Observer) queryAgain(ctx context.Context, snap *state.Snapshot, report
 	for i, r := range reports {
 		targets[i] = r.Target
 	}
-	elapsed := time.Since(snap.QueriedAt)
+	elapsed := snap.Clock.Since(snap.QueriedAt)
 	for i, report := range ob.zooKeeper(snap).Ask(ctx, targets) {
 		report.Duration += elapsed // measured from the start of the first query
 		*reports[i] = report
@@ -144,7 +144,7 @@ func (ob *Observer) queryAgain(ctx context.Context, snap *state.Snapshot, report
 }
 
 // refreshLeaderCounts replaces cached counts with the leader's current ones, and reports whether the
-// decision must be made again. A leader that does not respond, or was elected meanwhile, counts nobody.
+// decision must be made again. A leader that does not respond, or was elected meanwhile, counts no follower.
 func (ob *Observer) refreshLeaderCounts(ctx context.Context, snap *state.Snapshot) bool {
 	leader := snap.Leader()
 	if leader == nil || !leader.Report.CountsCached {
@@ -153,7 +153,7 @@ func (ob *Observer) refreshLeaderCounts(ctx context.Context, snap *state.Snapsho
 	fresh := verifyReport(ob.zooKeeper(snap).Ask(ctx, []zkclient.Target{leader.Target()})[0], leader.LivePod)
 	f, cached := &snap.Facts, &leader.Report
 	cached.CountsCached = false
-	if fresh.Role != zkclient.Leader || fresh.QuorumSize != cached.QuorumSize || fresh.LeaderUptime < time.Since(snap.QueriedAt) {
+	if fresh.Role != zkclient.Leader || fresh.QuorumSize != cached.QuorumSize || fresh.LeaderUptime < snap.Clock.Since(snap.QueriedAt) {
 		fresh.SyncedFollowers, fresh.SyncedNonVoting = 0, 0
 	}
 	if fresh.SyncedVoters() != cached.SyncedVoters() {

@@ -25,14 +25,6 @@ const defaultProgressDeadline = 600
 // operator instance reaches the same conclusion.
 func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) error {
 	spec, u := snap.Ensemble.Spec.Update, &snap.Facts.Update
-	u.Paused = spec.Paused
-	u.Canary = int(spec.Canary)
-	u.Handover = spec.LeaderHandover == v1alpha1.LeaderHandoverQuorumPort
-	if set := snap.VoterSet; set != nil {
-		approved := snap.Ensemble.Annotations[v1alpha1.AnnotationApprove]
-		// The pinned revision, which all members ran last, needs no approval.
-		u.Approved = approved != "" && approved == set.Status.UpdateRevision || state.RolledOut(set)
-	}
 	settle := time.Duration(spec.SettleSeconds) * time.Second
 	deadline := time.Duration(cmp.Or(spec.ProgressDeadlineSeconds, defaultProgressDeadline)) * time.Second
 	for i := range snap.Members {
@@ -40,8 +32,8 @@ func (ob *Observer) observeUpdate(ctx context.Context, snap *state.Snapshot) err
 		if m.Pod != plan.Present || m.Revision != plan.Current {
 			continue
 		}
-		u.Settling = u.Settling || settle > 0 && m.Health.Serves() && readyFor(m.LivePod) < settle
-		u.Overdue = u.Overdue || unreadyFor(m.LivePod) > deadline && isLate(snap, m)
+		u.Settling = u.Settling || settle > 0 && m.Health.Serves() && readyFor(m) < settle
+		u.Overdue = u.Overdue || unreadyFor(m) > deadline && isLate(snap, m)
 		u.WrongVersion = u.WrongVersion || snap.WrongVersion(m)
 	}
 	u.Settling = cmp.Or(u.Settling, awaitsClientPorts(snap), snap.AnyMember(snap.VoterMayStall))
@@ -56,28 +48,28 @@ func awaitsClientPorts(snap *state.Snapshot) bool {
 
 // isLate reports whether a member should be serving by now, provided that its Pod is old enough. During a
 // restore, the age of the first member's Pod includes the wait for the backup and is not meaningful. In a
-// later incarnation that applies to all Pods.
+// later data generation that applies to all Pods.
 func isLate(snap *state.Snapshot, m *state.Member) bool {
-	awaitsData := snap.Facts.FromBackup && (snap.MembersRecord == nil || snap.Incarnation > 0)
+	awaitsData := snap.Facts.FromBackup && (snap.MembersRecord == nil || snap.DataGeneration > 0)
 	return !m.Health.Serves() && (!awaitsData || m.Crashes)
 }
 
 // readyFor returns how long the Pod has been ready, or 0 if it is not ready.
-func readyFor(pod *corev1.Pod) time.Duration { return conditionFor(pod, corev1.ConditionTrue) }
+func readyFor(m *state.Member) time.Duration { return conditionFor(m, corev1.ConditionTrue) }
 
 // unreadyFor returns how long the Pod has not been ready, or 0 if it is ready. For a Pod without a Ready
 // condition it returns the Pod's age.
-func unreadyFor(pod *corev1.Pod) time.Duration {
-	if _, known := state.ReadyCondition(pod); !known {
-		return time.Since(pod.CreationTimestamp.Time)
+func unreadyFor(m *state.Member) time.Duration {
+	if _, known := state.ReadyCondition(m.LivePod); !known {
+		return m.Clock.Since(m.LivePod.CreationTimestamp.Time)
 	}
-	return conditionFor(pod, corev1.ConditionFalse)
+	return conditionFor(m, corev1.ConditionFalse)
 }
 
 // conditionFor returns how long the Pod's Ready condition has had the given status, or 0.
-func conditionFor(pod *corev1.Pod, status corev1.ConditionStatus) time.Duration {
-	if c, known := state.ReadyCondition(pod); known && c.Status == status {
-		return time.Since(c.LastTransitionTime.Time)
+func conditionFor(m *state.Member, status corev1.ConditionStatus) time.Duration {
+	if c, known := state.ReadyCondition(m.LivePod); known && c.Status == status {
+		return m.Clock.Since(c.LastTransitionTime.Time)
 	}
 	return 0
 }
