@@ -2,16 +2,33 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/go-zookeeper/zk"
-	"golang.org/x/sync/errgroup"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 )
 
-// bulkWidth is how many writes of overwrite and grow are in flight.
+// bulkWidth is how many writes of fill, overwrite and grow are in flight.
 const bulkWidth = 8
+
+// fill creates megabytes of znodes below /tree. The data is random, so a backup of it is no smaller.
+func fill(ctx context.Context, server, megabytes string) error {
+	const znodeSize = 2000
+	size, err := strconv.Atoi(megabytes)
+	if err != nil {
+		return fmt.Errorf("megabytes of the tree: %w", err)
+	}
+	return within(ctx, 10*time.Minute, server, func(conn *zk.Conn) error {
+		if _, err := conn.Create("/tree", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+			return fmt.Errorf("create /tree: %w", err)
+		}
+		znode := func(i int) (string, []byte) { return fmt.Sprint("/tree/", i), testtree.Random(znodeSize) }
+		return testtree.Tree{Count: size * 1e6 / znodeSize, Znode: znode, Batch: 50, Concurrency: bulkWidth}.Create(ctx, conn)
+	})
+}
 
 // overwrite sets the data of one znode many times.
 func overwrite(ctx context.Context, server, path, count, size string) error {
@@ -39,25 +56,11 @@ func bulk(ctx context.Context, server, path, count, size string, write func(*zk.
 	if err != nil {
 		return fmt.Errorf("size of a write: %w", err)
 	}
-	data := make([]byte, length)
-	_, _ = rand.Read(data)
+	data := testtree.Random(int(length))
 	return within(ctx, crowdTimeout, server, func(conn *zk.Conn) error {
 		if err := ensure(conn, path); err != nil {
 			return err
 		}
-		group, running := errgroup.WithContext(ctx)
-		group.SetLimit(bulkWidth)
-		for n := 0; n < writes && running.Err() == nil; n++ {
-			group.Go(func() error {
-				if err := write(conn, data); err != nil {
-					return fmt.Errorf("write %d of %d to %s: %w", n+1, writes, path, err)
-				}
-				return nil
-			})
-		}
-		if err := group.Wait(); err != nil {
-			return err
-		}
-		return ctx.Err()
+		return testtree.Repeat(ctx, writes, bulkWidth, func(int) error { return write(conn, data) })
 	})
 }

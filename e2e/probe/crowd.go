@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
-	"golang.org/x/sync/errgroup"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 )
 
 const (
@@ -30,12 +31,7 @@ func crowd(ctx context.Context, server, first, count string) error {
 		return fmt.Errorf("number of znodes: %w", err)
 	}
 	return within(ctx, crowdTimeout, server, func(conn *zk.Conn) error {
-		var group errgroup.Group
-		group.SetLimit(crowdWidth)
-		for n := range names {
-			group.Go(func() error { return comeAndGo(conn, from+n) })
-		}
-		return group.Wait()
+		return testtree.Repeat(ctx, names, crowdWidth, func(n int) error { return comeAndGo(conn, from+n) })
 	})
 }
 

@@ -4,14 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
 )
-
-var servedEpoch = regexp.MustCompile(`Zxid: 0x([0-9a-f]+)[0-9a-f]{8}\n`)
 
 // restoreEpochs is less than the epochs that a restore skips, and more than elections use during one.
 const restoreEpochs = 10
@@ -20,17 +16,13 @@ const restoreEpochs = 10
 func outage(ctx context.Context, out io.Writer, service string) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
 	defer cancel()
-	var lastEpoch int64
+	var lastEpoch uint64
 	var lastServed time.Time
 	for tick := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-tick {
 		response, _ := fourletter.Ask(ctx, 500*time.Millisecond, service, "srvr")
-		match := servedEpoch.FindStringSubmatch(response)
-		if match == nil {
+		_, epoch, err := fourletter.ParseServer(response)
+		if err != nil || epoch == 0 {
 			continue
-		}
-		epoch, err := strconv.ParseInt(match[1], 16, 64)
-		if err != nil {
-			return err
 		}
 		if lastEpoch > 0 && epoch > lastEpoch+restoreEpochs {
 			_, err := fmt.Fprint(out, time.Since(lastServed))

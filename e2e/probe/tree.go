@@ -1,14 +1,16 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
-	"path"
-	"slices"
 
 	"github.com/go-zookeeper/zk"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 )
 
 // The digest credentials that protect a part of the sample tree.
@@ -46,32 +48,13 @@ func sample(ctx context.Context, server string) error {
 
 // tree prints the data hash, ACL and stat of every znode at or below a path.
 func tree(ctx context.Context, out io.Writer, server, top string) error {
-	return asSampleUser(ctx, server, func(conn *zk.Conn) error { return printTree(out, conn, top) })
-}
-
-func printTree(out io.Writer, conn *zk.Conn, top string) error {
-	data, stat, err := conn.Get(top)
-	if err != nil {
-		return fmt.Errorf("get %s: %w", top, err)
-	}
-	acl, _, err := conn.GetACL(top)
-	if err != nil {
-		return fmt.Errorf("get the ACL of %s: %w", top, err)
-	}
-	if _, err := fmt.Fprintf(out, "%s %x %v %+v\n", top, sha256.Sum256(data), acl, *stat); err != nil {
-		return err
-	}
-	names, _, err := conn.Children(top)
-	if err != nil {
-		return fmt.Errorf("list %s: %w", top, err)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		if err := printTree(out, conn, path.Join(top, name)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return asSampleUser(ctx, server, func(conn *zk.Conn) error {
+		buffered := bufio.NewWriter(out) // Flush returns the first error
+		err := testtree.Walk(conn, top, func(path string, z testtree.Znode) {
+			fmt.Fprintf(buffered, "%s %x %v %+v\n", path, sha256.Sum256([]byte(z.Data)), z.ACL, z.Stat)
+		})
+		return errors.Join(err, buffered.Flush())
+	})
 }
 
 func asSampleUser(ctx context.Context, server string, f func(*zk.Conn) error) error {

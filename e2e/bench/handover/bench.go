@@ -14,6 +14,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/bench/load"
 	"github.com/zkensemble/zookeeper-operator/e2e/bench/loopback"
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -32,6 +34,30 @@ type bench struct {
 	burner   *burner
 	meter    *load.Meter
 	writers  []*writer
+}
+
+// grow creates znodes of mixed sizes through all servers, and returns the data size that the leader reports.
+func grow(ctx context.Context, e *loopback.Ensemble, megabytes int) (int64, error) {
+	log.Printf("building a tree of %d MB", megabytes)
+	sessions := make([]*zk.Conn, 8)
+	for i := range sessions {
+		conn, done, err := session.Connect(ctx, e.Servers[i%len(e.Servers)].ClientAddr())
+		if err != nil {
+			return 0, err
+		}
+		defer done()
+		sessions[i] = conn
+	}
+	sizesKiB, sum := []int{1, 2, 5, 10, 20, 50, 100}, 188<<10
+	tree := testtree.Tree{
+		Count: (megabytes*1e6 + sum - 1) / sum * len(sizesKiB), Flags: zk.FlagSequence, Concurrency: len(sessions),
+		Znode: func(i int) (string, []byte) { return "/data-", testtree.Random(sizesKiB[i%len(sizesKiB)] << 10) },
+	}
+	if err := tree.Create(ctx, sessions...); err != nil {
+		return 0, err
+	}
+	all, err := e.Await(ctx, loopback.Patience, loopback.States.InSync)
+	return all[all.Leader()].DataSize, err
 }
 
 // run measures all pairs and prints each run when it is over.
@@ -144,16 +170,16 @@ func (b *bench) settle(ctx context.Context) (loopback.States, *loopback.Server, 
 	return all, b.ensemble.Server(all.Leader()), nil
 }
 
-// afterNextWrite returns what was seen until the ensemble works again.
-func (b *bench) afterNextWrite(ctx context.Context) (load.Reading, error) {
-	for start := time.Now(); ; {
-		if seen, ok := b.meter.Seen(start); ok {
-			return seen, nil
+// afterNextWrite returns the meter's reading once another write is acknowledged.
+func (b *bench) afterNextWrite(ctx context.Context) (seen load.Reading, err error) {
+	start, written := time.Now(), false
+	err = poll.Until(ctx, writeInterval, loopback.Patience, func(context.Context) error {
+		if seen, written = b.meter.Seen(start); !written {
+			return errors.New("no write is acknowledged")
 		}
-		if err := load.Pause(ctx, writeInterval); err != nil {
-			return load.Reading{}, err
-		}
-	}
+		return nil
+	})
+	return seen, err
 }
 
 // stop kills the leader and returns who leads in its place. Only then it starts

@@ -6,10 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/e2e/bench/loopback"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // keepSnapshots is autopurge.snapRetainCount. The servers themselves purge every
@@ -37,41 +36,32 @@ func prune(s *loopback.Server) error {
 
 // obsolete chooses among the names of files.
 func obsolete(names []string) []string {
-	snapshots, logs := numbered(names, "snapshot."), numbered(names, "log.")
+	snapshots, logs := filesOf(names, zkfiles.Snapshot), filesOf(names, zkfiles.Log)
 	if len(snapshots) <= keepSnapshots {
 		return nil
 	}
 	var remove []string
-	oldest := snapshots[len(snapshots)-keepSnapshots].zxid
+	oldest := snapshots[len(snapshots)-keepSnapshots].Zxid
 	for _, snapshot := range snapshots[:len(snapshots)-keepSnapshots] {
-		remove = append(remove, snapshot.name)
+		remove = append(remove, snapshot.String())
 	}
 	// The log that begins last before the oldest snapshot that stays may hold
 	// what follows it.
 	for i, file := range logs {
-		if i+1 < len(logs) && logs[i+1].zxid <= oldest {
-			remove = append(remove, file.name)
+		if i+1 < len(logs) && logs[i+1].Zxid <= oldest {
+			remove = append(remove, file.String())
 		}
 	}
 	return remove
 }
 
-type numberedFile struct {
-	name string
-	zxid uint64
-}
-
-func numbered(names []string, prefix string) []numberedFile {
-	var files []numberedFile
+// filesOf returns the files of one kind, ordered by zxid.
+func filesOf(names []string, kind zkfiles.Kind) (files []zkfiles.Name) {
 	for _, name := range names {
-		suffix, ok := strings.CutPrefix(name, prefix)
-		if !ok {
-			continue
-		}
-		if zxid, err := strconv.ParseUint(suffix, 16, 64); err == nil {
-			files = append(files, numberedFile{name, zxid})
+		if file, ok := zkfiles.ParseName(name); ok && file.Kind == kind {
+			files = append(files, file)
 		}
 	}
-	slices.SortFunc(files, func(a, b numberedFile) int { return cmp.Compare(a.zxid, b.zxid) })
+	slices.SortFunc(files, func(a, b zkfiles.Name) int { return cmp.Compare(a.Zxid, b.Zxid) })
 	return files
 }

@@ -6,8 +6,6 @@ package loopback
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha1"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net"
@@ -20,6 +18,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -124,13 +123,10 @@ func (s *Server) Data() string { return filepath.Join(s.folder, "data") }
 // prepare writes what the agent of a new member would write, with the marker
 // that lets a blank disk vote in the formation of the ensemble.
 func (e *Ensemble) prepare(s *Server) error {
-	digest := sha1.Sum([]byte("super:" + e.Password))
 	properties := append(workload.Defaults(),
 		zkconfig.Property{Key: "dataDir", Value: s.Data()},
 		zkconfig.Property{Key: "dataLogDir", Value: s.Data()},
-		zkconfig.Property{
-			Key: "DigestAuthenticationProvider.superDigest", Value: "super:" + base64.StdEncoding.EncodeToString(digest[:]),
-		})
+		zkconfig.Property{Key: "DigestAuthenticationProvider.superDigest", Value: agentapi.SuperuserDigest(e.Password)})
 	for _, override := range e.options.Set {
 		properties = slices.DeleteFunc(properties, func(p zkconfig.Property) bool { return p.Key == override.Key })
 		properties = append(properties, override)

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/zkensemble/zookeeper-operator/e2e/bench/load"
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
 )
 
 // Names of the two ensembles and of their StatefulSets.
@@ -182,17 +182,10 @@ func (e *ensemble) replace(ctx context.Context, ordinal int) error {
 	})
 }
 
-// await looks until check finds nothing to wait for.
+// await polls until check passes.
 func await(ctx context.Context, what string, check func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	for {
-		err := check(ctx)
-		if err == nil {
-			return nil
-		}
-		if ended := load.Pause(ctx, lookPace); ended != nil {
-			return fmt.Errorf("%s: %w: %w", what, ended, err)
-		}
+	if err := poll.Until(ctx, lookPace, patience, check); err != nil {
+		return fmt.Errorf("%s: %w", what, err)
 	}
+	return nil
 }

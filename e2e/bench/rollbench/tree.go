@@ -2,14 +2,15 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log"
+	"slices"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 )
 
 const (
@@ -41,10 +42,11 @@ func (e *ensemble) grow(ctx context.Context, megabytes int) error {
 			return fmt.Errorf("create %s: %w", parent, err)
 		}
 	}
-	for n := 0; n*znodeSize < megabytes*1e6; n += batch {
-		if _, err := conn.Multi(znodes(n)...); err != nil {
-			return fmt.Errorf("create %d znodes: %w", batch, err)
-		}
+	znodes := testtree.Tree{Count: megabytes * 1e6 / znodeSize, Batch: batch, Znode: func(i int) (string, []byte) {
+		return fmt.Sprintf("%s/%06d", tree, i), make([]byte, znodeSize)
+	}}
+	if err := znodes.Create(ctx, conn); err != nil {
+		return err
 	}
 	return await(ctx, "every member holds the tree", func(ctx context.Context) error {
 		for name, state := range fourletter.AskAll(ctx, e.addrs()) {
@@ -56,21 +58,8 @@ func (e *ensemble) grow(ctx context.Context, megabytes int) error {
 	})
 }
 
-// znodes makes one batch of the tree, which begins at a number.
-func znodes(from int) []any {
-	data := make([]byte, znodeSize)
-	operations := make([]any, 0, batch)
-	for n := from; n < from+batch; n++ {
-		operations = append(operations, &zk.CreateRequest{
-			Path: fmt.Sprintf("%s/%06d", tree, n), Data: data, Acl: zk.WorldACL(zk.PermAll),
-		})
-	}
-	return operations
-}
-
 // prune removes a folder with all its records.
 func prune(conn *zk.Conn, folder string) error {
-	const many = 1000
 	names, _, err := conn.Children(folder)
 	if err != nil {
 		return err
@@ -80,13 +69,10 @@ func prune(conn *zk.Conn, folder string) error {
 		operations = append(operations, &zk.DeleteRequest{Path: folder + "/" + name, Version: -1})
 	}
 	operations = append(operations, &zk.DeleteRequest{Path: folder, Version: -1})
-	for len(operations) > 0 && err == nil {
-		n := min(many, len(operations))
-		_, err = conn.Multi(operations[:n]...)
-		operations = operations[n:]
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("remove %s", folder), err)
+	for chunk := range slices.Chunk(operations, 1000) {
+		if _, err := conn.Multi(chunk...); err != nil {
+			return fmt.Errorf("remove %s: %w", folder, err)
+		}
 	}
 	return nil
 }

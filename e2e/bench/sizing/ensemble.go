@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -14,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 )
 
 // ensemble is three members, and the files that the operator would mount for them.
@@ -61,15 +63,21 @@ func (e *ensemble) mount(name, content string) error {
 	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o700))
 }
 
+// pathOf puts 1000 znodes below each parent.
+func pathOf(i int) string { return fmt.Sprintf("/app/group-%05d/znode-%08d", i/1000, i) }
+
 // form starts all members from the same tree, and returns the size of its snapshot.
 func (e *ensemble) form(ctx context.Context, znodes, dataBytes int) (size int64, err error) {
+	const seedZxid, seedName, seedEpoch = 0x100000001, "snapshot.100000001", "1"
+	data := testtree.Random(dataBytes)
+	tree := testtree.Tree{Count: znodes, Znode: func(i int) (string, []byte) { return pathOf(i), data }}
 	for _, m := range e.members {
 		file := func(name string) string { return m.path("data", "version-2", name) }
 		if err := os.MkdirAll(file(""), 0o700); err != nil {
 			return 0, err
 		}
 		if m == e.members[0] {
-			size, err = writeSnapshot(file(seedName), znodes, dataBytes)
+			size, err = tree.WriteSnapshot(file(seedName), seedZxid)
 		} else {
 			err = os.Link(e.members[0].path("data", "version-2", seedName), file(seedName))
 		}
@@ -104,25 +112,21 @@ func (e *ensemble) recordMembers(ctx context.Context) error {
 }
 
 // awaitSync waits until all members vote and serve. It returns them with the leader last.
-func (e *ensemble) awaitSync(ctx context.Context) ([]*member, error) {
-	ctx, cancel := context.WithTimeout(ctx, loopback.Patience)
-	defer cancel()
+func (e *ensemble) awaitSync(ctx context.Context) (order []*member, err error) {
 	addrs := map[*member]string{}
 	for _, m := range e.members {
 		addrs[m] = m.clientAddr()
 	}
-	for {
+	err = await(ctx, 150*time.Millisecond, e.members, func(ctx context.Context) error {
 		states := fourletter.AskAll(ctx, addrs)
-		if states.InSync() {
-			leader := states.Leader().ordinal
-			return []*member{e.members[(leader+1)%3], e.members[(leader+2)%3], e.members[leader]}, nil
+		if !states.InSync() {
+			return errors.New("the members are not in sync")
 		}
-		for _, m := range e.members {
-			if err := m.pause(ctx, 50*time.Millisecond); err != nil {
-				return nil, fmt.Errorf("wait until all members are in sync: %w", err)
-			}
-		}
-	}
+		leader := states.Leader().ordinal
+		order = slices.Concat(e.members[leader+1:], e.members[:leader+1])
+		return nil
+	})
+	return order, err
 }
 
 func (e *ensemble) stop() {

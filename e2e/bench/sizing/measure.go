@@ -2,15 +2,14 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log"
 	"os"
-	"sync"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/e2e/bench/load"
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 )
 
 const (
@@ -60,17 +59,11 @@ func fillLog(ctx context.Context, m *member, znodes int, o *options) error {
 		return err
 	}
 	defer done()
-	errs, data := make([]error, 64), make([]byte, o.dataBytes)
-	var group sync.WaitGroup
-	for writer := range errs {
-		group.Go(func() {
-			for i := writer; i < o.writes && errs[writer] == nil; i += len(errs) {
-				_, errs[writer] = conn.Set(pathOf(i%znodes), data, -1)
-			}
-		})
-	}
-	group.Wait()
-	return errors.Join(errs...)
+	data := make([]byte, o.dataBytes)
+	return testtree.Repeat(ctx, o.writes, 64, func(i int) error {
+		_, err := conn.Set(pathOf(i%znodes), data, -1)
+		return err
+	})
 }
 
 // measureRoll restarts the members in the operator's order, while a client of each one writes.

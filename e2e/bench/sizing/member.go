@@ -16,10 +16,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zkensemble/zookeeper-operator/e2e/bench/load"
 	"github.com/zkensemble/zookeeper-operator/e2e/bench/loopback"
 	"github.com/zkensemble/zookeeper-operator/e2e/fourletter"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
 )
 
 // member is an agent, its server and their folder.
@@ -101,15 +101,15 @@ func (m *member) restart(ctx context.Context) (checks, loading time.Duration, er
 	if err := m.start(ctx); err != nil {
 		return 0, 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, loopback.Patience)
-	defer cancel()
-	for { // the server accepts the connection early, and responds once it has loaded
-		if answer, _ := fourletter.Ask(ctx, loopback.Patience, m.clientAddr(), "ruok"); answer == "imok" {
-			break
+	// The server accepts the connection early, and responds once it has loaded.
+	err = await(ctx, 20*time.Millisecond, []*member{m}, func(ctx context.Context) error {
+		if answer, _ := fourletter.Ask(ctx, loopback.Patience, m.clientAddr(), "ruok"); answer != "imok" {
+			return errors.New("the server has not loaded its data")
 		}
-		if err := m.pause(ctx, 20*time.Millisecond); err != nil {
-			return 0, 0, err
-		}
+		return nil
+	})
+	if err != nil {
+		return 0, 0, err
 	}
 	started, err := os.Stat(m.path(pidFile))
 	if err != nil {
@@ -118,14 +118,20 @@ func (m *member) restart(ctx context.Context) (checks, loading time.Duration, er
 	return started.ModTime().Sub(began), time.Since(started.ModTime()), nil
 }
 
-// pause waits, and fails if the agent has exited.
-func (m *member) pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-m.exited:
-		return fmt.Errorf("the agent has exited; see %s", m.path("log"))
-	default:
-		return load.Pause(ctx, d)
-	}
+// await polls until check passes, and fails early if the agent of a member exits.
+func await(ctx context.Context, pause time.Duration, members []*member, check func(context.Context) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	return poll.Until(ctx, pause, loopback.Patience, func(ctx context.Context) error {
+		for _, m := range members {
+			select {
+			case <-m.exited:
+				cancel(fmt.Errorf("the agent has exited; see %s", m.path("log")))
+			default:
+			}
+		}
+		return check(ctx)
+	})
 }
 
 var (
