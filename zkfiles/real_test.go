@@ -15,7 +15,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -23,6 +22,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -49,9 +50,7 @@ func TestRealCuts(t *testing.T) {
 				data, logs := history.folder.version2()
 				for _, mark := range history.marks {
 					cut, err := PlanCut(data, logs, mark.at)
-					if err != nil {
-						t.Fatal(err)
-					}
+					require.NoError(t, err)
 					t.Logf("%s: %s and %d logs", mark.at, cut.Base.Name, len(cut.Logs))
 					compareTrees(t, mark.tree, startFrom(t, release, cut), "the server at %s and the cut of %s", mark.at, cut.Base.Name)
 					compareNodes(t, mark.tree, cut)
@@ -68,9 +67,7 @@ func TestRealCuts(t *testing.T) {
 func compareNodes(t *testing.T, tree map[string]string, cut *Cut) {
 	t.Helper()
 	nodes, err := cut.Tree("/")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if reserved := 2; len(nodes)+reserved != len(tree) {
 		t.Errorf("the cut at %s has %d nodes, and the server %d", cut.At, len(nodes)+reserved, len(tree))
 	}
@@ -118,40 +115,34 @@ func TestRealServersNeedTheRepair(t *testing.T) {
 	}
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
-			must := func(err error) {
-				t.Helper()
-				if err != nil {
-					t.Fatal(err)
-				}
-			}
 			folder := realFolder(t.TempDir())
 			var last mark
 			for _, change := range starts {
-				server, port := folder.launch(t, release, "")
-				client := dial(t, port)
-				must(change(client))
+				server := folder.launch(t, release, "")
+				client := server.Connect()
+				require.NoError(t, change(client))
 				last = readMark(t, client)
-				kill(t, server)
+				server.Kill()
 			}
 			data, logs := folder.version2()
 			files, err := ReadFolder(data)
-			must(err)
+			require.NoError(t, err)
 			early, late := files.Snapshots[len(files.Snapshots)-2], files.Snapshots[len(files.Snapshots)-1]
 			forged, err := (&Cut{Base: late, data: data}).Repair()
-			must(err)
+			require.NoError(t, err)
 			forged.keys.all = forged.keys.all[:len(forged.keys.all)-1] // the newest ACL
 			snapshots := filepath.Join(string(folder), "data", "version-2")
-			must(os.WriteFile(filepath.Join(snapshots, early.String()), written(t, forged), 0o644))
-			must(os.Remove(filepath.Join(snapshots, late.String())))
+			require.NoError(t, os.WriteFile(filepath.Join(snapshots, early.String()), written(t, forged), 0o644))
+			require.NoError(t, os.Remove(filepath.Join(snapshots, late.String())))
 
 			cut, err := PlanCut(data, logs, last.at)
-			must(err)
+			require.NoError(t, err)
 			if diff := cmp.Diff(last.tree, startFrom(t, release, cut)); diff != "" || cut.Base.Name != early.Name {
 				t.Errorf("from %s after the repair (- want, + got)\n%s", cut.Base.Name, diff)
 			}
-			server, port := folder.launch(t, release, "")
-			defer kill(t, server)
-			client := dial(t, port)
+			server := folder.launch(t, release, "")
+			defer server.Kill()
+			client := server.Connect()
 			if _, _, err := client.Get("/a"); err == nil {
 				t.Error("this release keeps the ACL without a repair")
 			}
@@ -171,13 +162,9 @@ func compareBases(t *testing.T, release string, data, logs fs.FS, from, to Zxid)
 	}
 	at := from + (to-from)/2
 	newest, err := PlanCut(data, logs, at)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	oldest, err := PlanCut(beginning{data}, logs, at)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Logf("%s: %s and %s", at, newest.Base.Name, oldest.Base.Name)
 	compareTrees(t, startFrom(t, release, oldest), startFrom(t, release, newest), "%s from %s and from %s", at, oldest.Base.Name, newest.Base.Name)
 }
@@ -197,59 +184,12 @@ func (f realFolder) version2() (data, logs fs.FS) {
 	return os.DirFS(filepath.Join(string(f), "data", "version-2")), os.DirFS(filepath.Join(string(f), "log", "version-2"))
 }
 
-// launch starts a server of an ensemble of one and returns its client port.
-func (f realFolder) launch(t *testing.T, release, more string) (*zkserver.Server, int) {
+// launch starts an ensemble of one in the directory.
+func (f realFolder) launch(t *testing.T, release, properties string) *zkserver.Member {
 	t.Helper()
-	p := zkserver.FreePorts(t)
-	config := fmt.Sprintf(`dataDir=%s/data
-dataLogDir=%s/log
-tickTime=500
-initLimit=20
-syncLimit=10
-maxSessionTimeout=600000
-standaloneEnabled=false
-extendedTypesEnabled=true
-admin.enableServer=false
-preAllocSize=64
-server.1=127.0.0.1:%d:%d;127.0.0.1:%d
-%s`, f, f, p.Quorum, p.Election, p.Client, more)
-	server := zkserver.Launch(t, zkserver.Jars(t, release), string(f), config, 1)
-	deadline := time.After(3 * time.Minute)
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for !zkserver.HasSession(t.Context(), p.Client) {
-		select {
-		case <-server.Done:
-			t.Fatalf("the server ended\n%s", server.Tail())
-		case <-deadline:
-			t.Fatalf("the server does not serve\n%s", server.Tail())
-		case <-tick.C:
-		}
-	}
-	return server, p.Client
-}
-
-func kill(t *testing.T, server *zkserver.Server) {
-	t.Helper()
-	if err := server.Command.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	<-server.Done
-}
-
-type quiet struct{}
-
-func (quiet) Printf(string, ...any) {}
-
-// dial opens a session that outlives the test.
-func dial(t *testing.T, port int) *zk.Conn {
-	t.Helper()
-	client, _, err := zk.Connect([]string{"127.0.0.1:" + strconv.Itoa(port)}, 5*time.Minute, zk.WithLogger(quiet{}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
-	return client
+	server := zkserver.NewMember(t, release, "dataLogDir="+string(f)+"/log\ntickTime=500\nmaxSessionTimeout=600000\nextendedTypesEnabled=true\npreAllocSize=64\n"+properties)
+	server.Dir = string(f)
+	return server.Start()
 }
 
 // mark is a tree that was read while nobody wrote.
@@ -273,33 +213,23 @@ func writeHistory(t *testing.T, release string, compression Compression) history
 		config += "snapshot.compression.method=" + string(compression) + "\n"
 	}
 	for range 2 {
-		server, port := h.folder.launch(t, release, config)
-		client := dial(t, port)
+		server := h.folder.launch(t, release, config)
+		client := server.Connect()
 		for range 2 {
 			burst(t, client, len(h.marks))
 			h.marks = append(h.marks, readMark(t, client))
 		}
-		kill(t, server)
+		server.Kill()
 	}
 	return h
 }
 
 func burst(t *testing.T, client *zk.Conn, number int) {
 	t.Helper()
-	var writers sync.WaitGroup
-	errs := make(chan error, 8)
-	for writer := range cap(errs) {
-		writers.Go(func() {
-			errs <- write(client, fmt.Sprintf("/burst%d-%d", number, writer), bytes.Repeat([]byte{byte('a' + writer)}, 2000), 12)
-		})
-	}
-	writers.Wait()
-	close(errs)
-	for err := range errs {
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	const writers = 8
+	require.NoError(t, testtree.Repeat(t.Context(), writers, writers, func(writer int) error {
+		return write(client, fmt.Sprintf("/burst%d-%d", number, writer), bytes.Repeat([]byte{byte('a' + writer)}, 2000), 12)
+	}))
 }
 
 // write makes every kind of change below a node.
@@ -341,9 +271,7 @@ func readMark(t *testing.T, client *zk.Conn) mark {
 		t.Fatal(err)
 	}
 	stat, err := client.Set("/mark", []byte("here"), -1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return mark{at: Zxid(stat.Mzxid), tree: readTree(t, client)}
 }
 
@@ -351,28 +279,10 @@ func readMark(t *testing.T, client *zk.Conn) mark {
 func readTree(t *testing.T, client *zk.Conn) map[string]string {
 	t.Helper()
 	tree := map[string]string{}
-	var read func(path string)
-	read = func(path string) {
-		data, stat, err := client.Get(path)
-		if err != nil {
-			t.Fatalf("%s: %v", path, err)
-		}
-		acl, _, err := client.GetACL(path)
-		if err != nil {
-			t.Fatalf("%s: %v", path, err)
-		}
-		tree[path] = fmt.Sprintf("%s, %+v, %v", describeData(data), *stat, acl)
-		children, _, err := client.Children(path)
-		if err != nil {
-			t.Fatalf("%s: %v", path, err)
-		}
-		for _, child := range children {
-			if path != "/zookeeper" || child != "config" {
-				read(strings.TrimSuffix(path, "/") + "/" + child)
-			}
-		}
-	}
-	read("/")
+	require.NoError(t, testtree.Walk(client, "/", func(path string, z testtree.Znode) {
+		tree[path] = fmt.Sprintf("%s, %+v, %v", describeData([]byte(z.Data)), z.Stat, z.ACL)
+	}))
+	delete(tree, "/zookeeper/config")
 	return tree
 }
 
@@ -398,21 +308,17 @@ func startFrom(t *testing.T, release string, cut *Cut) map[string]string {
 		}
 		return os.Create(path)
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	repair, err := cut.Repair()
 	if err == nil && repair.Nodes > 0 {
 		t.Logf("%s needs a repair of %d nodes", cut.Base.Name, repair.Nodes)
 		snapshots := filepath.Join(string(folder), "data", "version-2")
 		err = errors.Join(os.Remove(filepath.Join(snapshots, cut.Base.String())), os.WriteFile(filepath.Join(snapshots, repair.Name().String()), written(t, repair), 0o644))
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	server, port := folder.launch(t, release, "db.autocreate=false\n")
-	defer kill(t, server)
-	client := dial(t, port)
+	require.NoError(t, err)
+	server := folder.launch(t, release, "db.autocreate=false\n")
+	defer server.Kill()
+	client := server.Connect()
 	tree := readTree(t, client)
 	if server.Logged("is not covering the snapshot digest zxid") || server.Logged("Digests are not matching") {
 		t.Errorf("the server says that its files do not fit together\n%s", server.Tail())
@@ -438,32 +344,22 @@ func TestFilesOfRealServers(t *testing.T) {
 // restart.
 func writeSample(t *testing.T, release, folder string) {
 	t.Helper()
-	if err := os.RemoveAll(folder); err != nil {
-		t.Fatal(err)
-	}
-	server := realFolder(t.TempDir())
+	require.NoError(t, os.RemoveAll(folder))
+	dir := realFolder(t.TempDir())
 	for _, root := range []string{"/first", "/second"} {
-		process, port := server.launch(t, release, "preAllocSize=4\n")
-		client := dial(t, port)
-		if err := write(client, root, []byte("some data of a node"), 1); err != nil {
-			t.Fatal(err)
-		}
+		server := dir.launch(t, release, "preAllocSize=4\n")
+		client := server.Connect()
+		require.NoError(t, write(client, root, []byte("some data of a node"), 1))
 		client.Close()
-		other := dial(t, port)
-		if _, err := other.Set(root, []byte("last"), -1); err != nil {
-			t.Fatal(err)
-		}
-		kill(t, process)
+		other := server.Connect()
+		require.NoError(t, require.Err(other.Set(root, []byte("last"), -1)))
+		server.Kill()
 	}
 	for _, place := range []string{"data", "log"} {
-		if err := os.CopyFS(folder, os.DirFS(filepath.Join(string(server), place, "version-2"))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.CopyFS(folder, os.DirFS(filepath.Join(string(dir), place, "version-2"))))
 	}
 	for _, name := range []string{"acceptedEpoch", "currentEpoch"} {
-		if err := os.Remove(filepath.Join(folder, name)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Remove(filepath.Join(folder, name)))
 	}
 }
 
@@ -471,9 +367,7 @@ func writeSample(t *testing.T, release, folder string) {
 func listing(t *testing.T, fsys fs.FS) string {
 	t.Helper()
 	check, err := CheckFolder(fsys, fsys)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var b strings.Builder
 	for _, file := range check.Files {
 		if file.File.Kind == Log {
@@ -488,17 +382,11 @@ func listing(t *testing.T, fsys fs.FS) string {
 		fmt.Fprintln(&b, problem)
 	}
 	folder, err := ReadFolder(fsys)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for txn, err := range Transactions(fsys, folder.Logs) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		changes, digest, err := txn.Changes()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		fmt.Fprintf(&b, "%s %s, digest: %v\n", txn.Zxid, txn.Type, digest != nil)
 		for _, c := range changes {
 			fmt.Fprintf(&b, "  %s %q %q ACL %d version %d ephemeral %v TTL %s timeout %s error %d rolled back %v deleted %q\n",
@@ -518,16 +406,12 @@ func TestAgreesWithZooKeepersTools(t *testing.T) {
 			jars := zkserver.Jars(t, release)
 			folder := filepath.Join("testdata", release)
 			files, err := ReadFolder(os.DirFS(folder))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for _, log := range files.Logs {
 				want := transactionsOf(runTool(t, jars, "persistence.TxnLogToolkit", filepath.Join(folder, log.String())))
 				var got []string
 				for txn, err := range Transactions(os.DirFS(folder), []File{log}) {
-					if err != nil {
-						t.Fatal(err)
-					}
+					require.NoError(t, err)
 					got = append(got, fmt.Sprintf("session %s cxid 0x%x zxid %s %s", txn.Session, uint32(txn.Cxid), txn.Zxid, txn.Type))
 				}
 				if diff := cmp.Diff(want, got); diff != "" || len(got) == 0 {
@@ -554,9 +438,7 @@ func checkAgainstFormatter(t *testing.T, jars, folder string, snapshot File) {
 	t.Helper()
 	output := runTool(t, jars, "SnapshotFormatter", filepath.Join(folder, snapshot.String()))
 	content, err := os.Open(filepath.Join(folder, snapshot.String()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer content.Close()
 	var got []string
 	info, err := ReadSnapshot(content, snapshot.String(), Visitor{
@@ -566,9 +448,7 @@ func checkAgainstFormatter(t *testing.T, jars, folder string, snapshot File) {
 			return nil
 		},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	slices.Sort(got)
 	if diff := cmp.Diff(nodesOf(output), got); diff != "" {
 		t.Errorf("%s (- tool, + here)\n%s", snapshot.Name, diff)
@@ -605,9 +485,7 @@ func runTool(t *testing.T, jars, class, file string) string {
 	t.Helper()
 	var classpath []string
 	all, err := filepath.Glob(filepath.Join(jars, "*.jar"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, jar := range all {
 		if !logging.MatchString(filepath.Base(jar)) {
 			classpath = append(classpath, jar)

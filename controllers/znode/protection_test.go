@@ -134,12 +134,11 @@ func TestRealServersProtectQuotas(t *testing.T) {
 				s.must(create(anonymous, s.at("$/a"), "1234"))
 				s.has(quotaRoot+"$/"+statsName, "[world:anyone:r] count=2,bytes=4")
 				s.sync("AsSpecified", "path: $, quota: {}, "+enforced)
-				_, err = (&zkclient.Client{SessionTimeout: time.Minute}).Membership(t.Context(), s.addr)
+				_, err = (&zkclient.Client{SessionTimeout: time.Minute}).Membership(t.Context(), s.server.Addr)
 				s.must(err)
 
 				anonymous.Close()
-				s.must(server.Command.Process.Kill())
-				<-server.Done
+				server.Kill()
 				if server.Logged("Digests are not matching") || server.Logged("First digest mismatch") {
 					t.Fatalf("the server reports a digest mismatch:\n%s", server.Tail())
 				}

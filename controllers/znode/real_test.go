@@ -10,8 +10,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"net"
 	"os"
 	"os/exec"
@@ -23,19 +21,15 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
-
-const superPassword = "superuser password"
 
 // realServer is an ensemble of one real server that enforces quotas and has SASL.
 type realServer struct {
 	*fixture
 
-	jars, folder, addr string
-	ports              zkserver.Ports
+	server *zkserver.Member
 }
 
 func newRealServer(t *testing.T, release string) *realServer {
@@ -43,44 +37,35 @@ func newRealServer(t *testing.T, release string) *realServer {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	s := &realServer{jars: zkserver.Jars(t, release), folder: t.TempDir(), ports: zkserver.FreePorts(t)}
-	s.addr = fmt.Sprint("127.0.0.1:", s.ports.Client)
-	s.fixture = newFixture(t, connectTo(s.addr, superPassword), "")
-	return s
+	server := zkserver.NewMember(t, release, "reconfigEnabled=true\nforceSync=no\nenforceQuota=true\nfips-mode=false\n"+
+		"authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"+zkserver.SuperuserConfig)
+	return &realServer{newFixture(t, connectTo(server.Addr, zkserver.Password), ""), server}
 }
 
 func (s *realServer) file(name, content string) string {
 	s.Helper()
-	s.must(os.WriteFile(filepath.Join(s.folder, name), []byte(content), 0o600))
-	return filepath.Join(s.folder, name)
+	s.must(os.WriteFile(filepath.Join(s.server.Dir, name), []byte(content), 0o600))
+	return filepath.Join(s.server.Dir, name)
 }
 
 // start starts the server with a JAAS login module, further properties and JVM flags.
 func (s *realServer) start(module, properties string, flags ...string) *zkserver.Server {
 	s.Helper()
-	config := fmt.Sprintf("tickTime=2000\ninitLimit=10\nsyncLimit=5\nstandaloneEnabled=false\nreconfigEnabled=true\nadmin.enableServer=false\nforceSync=no\n"+
-		"enforceQuota=true\nfips-mode=false\nauthProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"+
-		"DigestAuthenticationProvider.superDigest=%s\ndataDir=%s/data\nserver.1=127.0.0.1:%d:%d;%s\n%s",
-		agentapi.SuperuserDigest(superPassword), s.folder, s.ports.Quorum, s.ports.Election, s.addr, properties)
-	server := zkserver.Launch(s.T, s.jars, s.folder, config, 1, append(flags, "-Djava.security.auth.login.config="+s.file("server.conf", "Server { "+module+"; };"))...)
-	zkserver.Await(s.T, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(s.Context(), s.ports.Client) }, server)
-	return server
+	s.server.Config += properties
+	return s.server.Start(append(flags, "-Djava.security.auth.login.config="+s.file("server.conf", "Server { "+module+"; };"))...).Server
 }
 
 // client connects without credentials, or with a certificate.
 func (s *realServer) client(certificate *tls.Certificate) *zk.Conn {
 	s.Helper()
-	addr, dial := s.addr, net.DialTimeout
+	addr, dial := s.server.Addr, net.DialTimeout
 	if certificate != nil {
 		config := &tls.Config{Certificates: []tls.Certificate{*certificate}, RootCAs: x509.NewCertPool(), ServerName: "localhost"}
 		config.RootCAs.AddCert(certificate.Leaf)
-		addr = fmt.Sprint("127.0.0.1:", s.ports.Secure)
+		addr = fmt.Sprint("127.0.0.1:", s.server.Ports.Secure)
 		dial = func(network, addr string, _ time.Duration) (net.Conn, error) { return tls.Dial(network, addr, config) }
 	}
-	conn, _, err := zk.Connect([]string{addr}, 30*time.Second, zk.WithDialer(dial), zk.WithLogger(log.New(io.Discard, "", 0)))
-	s.must(err)
-	s.Cleanup(conn.Close)
-	return conn
+	return zkserver.Connect(s.T, addr, zk.WithDialer(dial))
 }
 
 // cli runs commands in ZooKeeper's own client, logged in with a JAAS module, and returns the output.
@@ -90,7 +75,7 @@ func (s *realServer) cli(module, commands string, flags ...string) string {
 	defer cancel()
 	command := exec.CommandContext(ctx, "java", slices.Concat(flags, []string{
 		"-Xmx64m", "-XX:TieredStopAtLevel=1", "-Dzookeeper.fips-mode=false", "-Djava.security.auth.login.config=" + s.file("client.conf", "Client { "+module+"; };"),
-		"-cp", s.jars + "/*", "org.apache.zookeeper.ZooKeeperMain", "-server", s.addr,
+		"-cp", zkserver.Jars(s.T, s.server.Release) + "/*", "org.apache.zookeeper.ZooKeeperMain", "-server", s.server.Addr,
 	})...)
 	command.Stdin = strings.NewReader(commands + "\nquit\n")
 	out, _ := command.CombinedOutput() // the caller checks the effect
@@ -115,7 +100,7 @@ func (s *realServer) selfSigned() (*tls.Certificate, string) {
 	s.must(err)
 	return &certificate, fmt.Sprintf("serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\nsecureClientPortAddress=127.0.0.1\nsecureClientPort=%d\n"+
 		"ssl.hostnameVerification=false\nssl.keyStore.location=%s\nssl.trustStore.location=%s\n",
-		s.ports.Secure, s.file("pair.pem", string(private)+string(public)), s.file("trust.pem", string(public)))
+		s.server.Ports.Secure, s.file("pair.pem", string(private)+string(public)), s.file("trust.pem", string(public)))
 }
 
 func (f *fixture) expect(what string, err, want error) {
@@ -190,7 +175,7 @@ func TestRealServers(t *testing.T) {
 			})
 			run("a wrong superuser password is reported", func(f *fixture) {
 				f.sync("AsSpecified", "path: $, "+forOrders)
-				f.session = connectTo(s.addr, "outdated")
+				f.session = connectTo(s.server.Addr, "outdated")
 				if message := f.sync("RequestFailed", "path: $, "+enforced)[0].message; !strings.Contains(message, "superuser password") {
 					f.Errorf("the message is %q", message)
 				}
@@ -201,8 +186,8 @@ func TestRealServers(t *testing.T) {
 				f.expect("deleting a chroot", anonymous.Delete(f.root, -1), zk.ErrNoAuth)
 				f.expect("a write in a chroot", create(anonymous, f.at("$/a"), ""), nil)
 				operator := &zkclient.Client{SessionTimeout: time.Minute}
-				_, err := operator.Membership(f.Context(), s.addr)
-				f.must(errors.Join(err, operator.ProveCommit(f.Context(), s.addr)))
+				_, err := operator.Membership(f.Context(), s.server.Addr)
+				f.must(errors.Join(err, operator.ProveCommit(f.Context(), s.server.Addr)))
 			})
 		})
 	}
@@ -213,29 +198,9 @@ func TestRealServersMatchKerberosPrincipals(t *testing.T) {
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			s := newRealServer(t, release)
-			kdcAddr := fmt.Sprint("127.0.0.1:", s.ports.Admin) // TCP only: the reservation holds the UDP port
-			config := s.file("krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_realm = EXAMPLE.ORG\nudp_preference_limit = 1\n[realms]\nEXAMPLE.ORG = {\n"+
-				"kdc = %[1]s\nkdc_listen = \"\"\nkdc_tcp_listen = %[1]s\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", kdcAddr, s.folder))
-			t.Setenv("PATH", os.Getenv("PATH")+":/usr/sbin")
-			t.Setenv("KRB5_CONFIG", config)
-			t.Setenv("KRB5_KDC_PROFILE", config)
-			keytab := s.folder + "/keytab"
-			for _, line := range []string{
-				"kdb5_util create -s -P master", "kadmin.local addprinc -randkey zookeeper/zk", "kadmin.local addprinc -randkey orders/host",
-				"kadmin.local ktadd -k " + keytab + " zookeeper/zk orders/host",
-			} {
-				words := strings.Fields(line)
-				if out, err := exec.CommandContext(t.Context(), words[0], words[1:]...).CombinedOutput(); err != nil {
-					t.Fatalf("%s: %v: %s", line, err, out)
-				}
-			}
-			kdc := exec.CommandContext(t.Context(), "krb5kdc", "-n")
-			s.must(kdc.Start())
-			t.Cleanup(func() { _ = kdc.Wait() })
-			zkserver.Await(t, time.Minute, "the KDC listens", func() bool {
-				conn, err := zkserver.Dial(t.Context(), s.ports.Admin)
-				return err == nil && conn.Close() == nil
-			})
+			config, keytab := s.server.Dir+"/krb5.conf", s.server.Dir+"/keytab"
+			startKDC := zkserver.NewRealm(t, config, map[string]string{"zookeeper/zk": keytab, "orders/host": keytab})
+			startKDC()
 
 			module := fmt.Sprintf("com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true keyTab=%q principal=", keytab)
 			s.start(module+`"zookeeper/zk"`, "", "-Djava.security.krb5.conf="+config)

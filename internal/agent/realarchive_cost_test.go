@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"crypto/rand"
 	"fmt"
 	"net/http"
 	"os"
@@ -11,11 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/go-zookeeper/zk"
-	"golang.org/x/sync/errgroup"
-
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -27,27 +25,19 @@ func BenchmarkArchive(b *testing.B) {
 		b.Skip("measures: set ZK_ARCHIVE_MB=200")
 	}
 	const nodeSize = 2000
-	a := newArchived(b, zkserver.Releases[len(zkserver.Releases)-1], "")
+	a := newArchived(b, zkserver.Newest, "")
 	a.heap = fmt.Sprintf("%dm", 128+4*megabytes)
 	a.start(0, 1, 2)
 	leader, _ := a.leader()
 	client := a.members[leader].connect()
-	var filling errgroup.Group
-	filling.SetLimit(64)
-	for i := range megabytes * 1e6 / nodeSize {
-		filling.Go(func() error {
-			data := make([]byte, nodeSize)
-			_, _ = rand.Read(data)
-			return second(client.Create(fmt.Sprint("/n", i), data, 0, zk.WorldACL(zk.PermAll)))
-		})
-	}
-	a.must(filling.Wait())
+	znode := func(i int) (string, []byte) { return fmt.Sprint("/n", i), testtree.Random(nodeSize) }
+	require.NoError(a, testtree.Tree{Count: megabytes * 1e6 / nodeSize, Znode: znode, Concurrency: 64}.Create(b.Context(), client))
 
 	// write does so until it is told that it is enough, and returns how long each write took.
 	write := func(enough func() bool) (took []time.Duration) {
 		for len(took) == 0 || !enough() {
 			began := time.Now()
-			a.must(second(client.Set("/n0", make([]byte, 200), -1)))
+			require.NoError(a, second(client.Set("/n0", make([]byte, 200), -1)))
 			took = append(took, time.Since(began))
 		}
 		return took
@@ -74,8 +64,8 @@ func BenchmarkArchive(b *testing.B) {
 
 	began, asked := time.Now(), lasting(0)
 	response, err := http.Post("http://"+r.address+contract.BasesPath+"?name=measured", "", nil)
-	a.must(err)
-	a.must(response.Body.Close())
+	require.NoError(a, err)
+	require.NoError(a, response.Body.Close())
 	tell("during a base", write(func() bool {
 		if !asked() {
 			return false
@@ -93,7 +83,7 @@ func BenchmarkArchive(b *testing.B) {
 	restore := a.command(contract.Restore, "--member", to.openArchive(func() agentapi.State { return agentapi.State{} }))
 	_, _ = to.volumes.prepare(b.Context(), to.Options)
 	began = time.Now()
-	a.must(restore.Run())
+	require.NoError(a, restore.Run())
 	b.ReportMetric(time.Since(began).Seconds(), "restore-s")
 	b.ReportMetric(float64(restore.ProcessState.SysUsage().(*syscall.Rusage).Maxrss>>10), "restore-MiB")
 }

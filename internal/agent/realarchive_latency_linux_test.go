@@ -7,7 +7,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -43,7 +43,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 	if len(pairs) < 2 || rate < 100 || runtime.NumCPU() < 2 {
 		b.Fatal("needs two CPUs, a ZK_ARCHIVE_DURATION of at least 21s and a ZK_ARCHIVE_RATE of at least 100")
 	}
-	a := newArchived(b, zkserver.Releases[len(zkserver.Releases)-1], "snapCount=100000000\n")
+	a := newArchived(b, zkserver.Newest, "snapCount=100000000\n")
 	defer a.pin(0, runtime.NumCPU()-1)
 	a.pin(0, 0)
 	a.moveStoreToMemory()
@@ -52,7 +52,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 	a.start(0, 1, 2)
 	leader, _ := a.leader()
 	client := a.members[leader].connect()
-	a.must(second(client.Create("/n", nil, 0, zk.WorldACL(zk.PermAll))))
+	require.NoError(a, second(client.Create("/n", nil, 0, zk.WorldACL(zk.PermAll))))
 	a.caughtUp(r)
 	segments := func() int {
 		files, _ := filepath.Glob(filepath.Join(a.store.Folder, "some/where/ns/zk/*/log/*"))
@@ -81,9 +81,9 @@ func BenchmarkArchiveLatency(b *testing.B) {
 func (a *archived) moveStoreToMemory() {
 	a.store.Stop()
 	memory, err := os.MkdirTemp("/dev/shm", "store") // TempDir is on the servers' disk.
-	a.must(err)
-	a.Cleanup(func() { a.must(os.RemoveAll(memory)) })
-	a.must(os.CopyFS(memory, os.DirFS(filepath.Join(a.store.Folder, "../.."))))
+	require.NoError(a, err)
+	a.Cleanup(func() { require.NoError(a, os.RemoveAll(memory)) })
+	require.NoError(a, os.CopyFS(memory, os.DirFS(filepath.Join(a.store.Folder, "../.."))))
 	a.store.Folder = filepath.Join(memory, "buckets", a.store.Bucket)
 	a.store.Start()
 }
@@ -91,10 +91,7 @@ func (a *archived) moveStoreToMemory() {
 // pin restricts this process, and those that it starts later, to a range of CPUs.
 func (a *archived) pin(first, last int) {
 	a.Helper()
-	command := exec.CommandContext(a.Context(), "taskset", "--all-tasks", "--cpu-list", "--pid", fmt.Sprintf("%d-%d", first, last), strconv.Itoa(os.Getpid()))
-	if output, err := command.CombinedOutput(); err != nil {
-		a.Fatalf("taskset: %v: %s", err, output)
-	}
+	zkserver.Run(a, "taskset", "--all-tasks", "--cpu-list", "--pid", fmt.Sprintf("%d-%d", first, last), strconv.Itoa(os.Getpid()))
 }
 
 // latencyRound writes at a fixed rate, and returns sorted latencies in milliseconds. Each counts from
@@ -112,11 +109,11 @@ func (a *archived) latencyRound(r archiver, client *zk.Conn, rate int, with bool
 	}
 	took := make([]float64, measured+gap)
 	var writes errgroup.Group
-	a.must(r.Process.Signal(syscall.SIGCONT))
+	require.NoError(a, r.Process.Signal(syscall.SIGCONT))
 	began := time.Now()
 	for i := range took {
 		if i == suspend {
-			a.must(r.Process.Signal(syscall.SIGSTOP))
+			require.NoError(a, r.Process.Signal(syscall.SIGSTOP))
 		}
 		data, due := make([]byte, 200), began.Add(time.Duration(i)*step)
 		_, _ = cryptorand.Read(data[:100]) // compresses about 2:1
@@ -131,7 +128,7 @@ func (a *archived) latencyRound(r archiver, client *zk.Conn, rate int, with bool
 		})
 		runtime.Gosched() // lets the write start before this thread sleeps
 	}
-	a.must(writes.Wait())
+	require.NoError(a, writes.Wait())
 	return slices.Sorted(slices.Values(took[first : first+measured]))
 }
 

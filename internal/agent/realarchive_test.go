@@ -24,38 +24,33 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
-	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // archived is three real servers with their agents, a real store, and the real archiver.
 type archived struct {
 	testing.TB
-	release, program, settings, heap string
-	members                          [3]*keeper
-	servers                          [3]*zkserver.Server
-	store                            *zkserver.S3
-	config                           contract.Config
-	written                          int
-	identities                       string // the file with every private key that there has been
+	program, heap string
+	members       [3]*keeper
+	servers       zkserver.Ensemble
+	store         *zkserver.S3
+	config        contract.Config
+	written       int
+	identities    string // the file with every private key that there has been
 }
 
 func newArchived(tb testing.TB, release, more string) *archived {
 	tb.Helper()
-	a := &archived{TB: tb, release: release, heap: "128m", program: filepath.Join(tb.TempDir(), contract.Program), store: zkserver.LaunchS3(tb)}
-	if output, err := exec.CommandContext(tb.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
-		tb.Fatalf("%v: %s", err, output)
-	}
+	a := &archived{TB: tb, heap: "128m", program: zkserver.Build(tb, contract.Program), store: zkserver.LaunchS3(tb)}
 	a.identities = filepath.Join(tb.TempDir(), contract.Identity)
-	a.settings = "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n" + more
+	a.servers = zkserver.NewEnsemble(tb, release, 3, "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\n4lw.commands.whitelist=srvr,mntr\n"+more)
 	var agents []string
 	for i := range a.members {
-		k, p := newKeeper(tb, "", nil), zkserver.FreePorts(tb)
-		k.clientAddr, k.checkWrite = fmt.Sprintf("127.0.0.1:%d", p.Client), new(zkclient.Client).ProveCommit
+		k := newKeeper(tb, "", nil)
+		k.attach(a.servers[i])
 		a.members[i], agents = k, append(agents, k.openArchive(func() agentapi.State { return agentapi.State{} }))
-		a.settings += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;%s\n", i+1, p.Quorum, p.Election, k.clientAddr)
 	}
 	a.config = contract.Config{
 		Store:    contract.Store{S3: &contract.S3{Bucket: a.store.Bucket, Prefix: "some/where", Endpoint: a.store.Endpoint, PathStyle: true}},
@@ -65,33 +60,19 @@ func newArchived(tb testing.TB, release, more string) *archived {
 	return a
 }
 
-func (a *archived) must(err error) {
-	a.Helper()
-	if err != nil {
-		a.Fatal(err)
-	}
-}
-
-// start starts servers. One that comes back gets a snapshot, and so keeps its old logs.
+// start starts servers. A restarted one receives a snapshot, and so keeps its old logs.
 func (a *archived) start(ordinals ...int) {
+	var started zkserver.Ensemble
 	for _, i := range ordinals {
-		k := a.members[i]
-		config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\n%s", k.DataDir, k.LogDir, a.settings)
-		a.servers[i] = zkserver.Launch(a.TB, zkserver.Jars(a.TB, a.release), filepath.Dir(k.DataDir), config, i+1,
-			"-Dzookeeper.forceSnapshotSync=true", "-Xmx"+a.heap)
+		started = append(started, a.servers[i])
 	}
-	for _, i := range ordinals {
-		a.await(fmt.Sprintf("server %d serves", i+1), func() bool {
-			_, err := fourletter.Ask(a.Context(), a.members[i].clientAddr, "srvr")
-			return err == nil
-		})
-	}
+	started.Launch("-Dzookeeper.forceSnapshotSync=true", "-Xmx"+a.heap)
+	started.AwaitServing()
 }
 
 func (a *archived) kill(ordinals ...int) {
 	for _, i := range ordinals {
-		a.must(a.servers[i].Command.Process.Kill())
-		<-a.servers[i].Done
+		a.servers[i].Kill()
 	}
 }
 
@@ -122,7 +103,7 @@ func (a *archived) write(n int) {
 	defer client.Close()
 	for range n {
 		a.written++
-		a.must(second(client.Create(fmt.Sprintf("/w-%05d", a.written), []byte("x"), 0, zk.WorldACL(zk.PermAll))))
+		require.NoError(a, second(client.Create(fmt.Sprintf("/w-%05d", a.written), []byte("x"), 0, zk.WorldACL(zk.PermAll))))
 	}
 }
 
@@ -134,7 +115,7 @@ type archiver struct {
 
 func (a *archived) command(args ...string) *exec.Cmd {
 	config, err := json.Marshal(a.config)
-	a.must(err)
+	require.NoError(a, err)
 	command := exec.CommandContext(a.Context(), a.program, append(args, "--credentials-dir", a.store.Credentials,
 		"--superuser-dir", a.members[0].SuperuserDir, "--scratch-dir", a.TempDir(), "--result-file", os.DevNull, "--identity", a.identities)...)
 	command.Env = []string{contract.EnvConfig + "=" + string(config)}
@@ -145,9 +126,9 @@ func (a *archived) command(args ...string) *exec.Cmd {
 func (a *archived) newKey() {
 	a.Helper()
 	key, err := age.GenerateX25519Identity()
-	a.must(err)
+	require.NoError(a, err)
 	before, _ := os.ReadFile(a.identities) // there is none before the first key
-	a.must(os.WriteFile(a.identities, fmt.Appendln(before, key), 0o600))
+	require.NoError(a, os.WriteFile(a.identities, fmt.Appendln(before, key), 0o600))
 	a.config.Recipients = []string{key.Recipient().String()}
 }
 
@@ -155,7 +136,7 @@ func (a *archived) archive(interval string) archiver {
 	address := ports.Address(a.TB)
 	r := archiver{a.command(contract.Run, "--listen", address, "--interval", interval), address}
 	r.Stderr = a.Output()
-	a.must(r.Start())
+	require.NoError(a, r.Start())
 	a.Cleanup(r.kill)
 	return r
 }
@@ -203,11 +184,11 @@ func (a *archived) nodes(k *keeper) map[string]zkfiles.Zxid {
 	client := k.connect()
 	defer client.Close()
 	names, _, err := client.Children("/")
-	a.must(err)
+	require.NoError(a, err)
 	nodes := map[string]zkfiles.Zxid{}
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == "zookeeper" }) {
 		_, stat, err := client.Exists("/" + name)
-		a.must(err)
+		require.NoError(a, err)
 		nodes["/"+name] = zkfiles.Zxid(stat.Czxid)
 	}
 	return nodes
@@ -227,9 +208,9 @@ func (a *archived) haunt(path string) (leader int, others []int) {
 	leader, _ = a.leader()
 	others = []int{(leader + 1) % 3, (leader + 2) % 3}
 	client := a.members[leader].connect()
-	a.must(second(client.Sync("/")))
+	require.NoError(a, second(client.Sync("/")))
 	for _, i := range others {
-		a.must(a.servers[i].Command.Process.Signal(syscall.SIGSTOP))
+		a.servers[i].Signal(syscall.SIGSTOP)
 		a.await("a follower is frozen", func() bool {
 			stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", a.servers[i].Command.Process.Pid))
 			return bytes.Contains(stat, []byte(") T "))
@@ -353,9 +334,8 @@ func archiveRealServers(t *testing.T) {
 	r.kill()
 	purgedFrom := a.written
 	a.write(1200) // six logs at least
-	purge := exec.CommandContext(t.Context(), "java", "-cp", zkserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
+	zkserver.Run(t, "java", "-cp", zkserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
 		a.members[ghostly].LogDir, a.members[ghostly].DataDir, "-n", "3")
-	a.must(purge.Run())
 	r = a.archive("100ms")
 	if now := len(a.caughtUp(r).Bases); now != bases+1 {
 		t.Errorf("%d bases after a purge, and %d before", now, bases)
@@ -387,7 +367,7 @@ func archiveRealServers(t *testing.T) {
 			t.Fatalf("write %d: %+v: %v", n, result, err)
 		}
 		tree, err := cut.Tree("/")
-		a.must(err)
+		require.NoError(a, err)
 		same := slices.EqualFunc(tree[1:], names[:n], func(z zkfiles.Znode, name string) bool { return z.Path == name })
 		if !same || result.Nodes != int64(n+1) {
 			t.Errorf("write %d: %d nodes: %+v", n, len(tree), result)
@@ -409,14 +389,14 @@ func archiveRealServers(t *testing.T) {
 	}
 
 	t.Log("a plain server has what the files of the latest state say")
-	dir, port := t.TempDir(), zkserver.FreePorts(t).Client
+	dir := t.TempDir()
 	latest := a.do(contract.Unpack, dir)
-	zkserver.Launch(t, zkserver.Jars(t, release), t.TempDir(),
-		fmt.Sprintf("dataDir=%s\nclientPort=%d\nadmin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\n", dir, port), 1)
-	if result := a.do(contract.Verify, "--server", fmt.Sprintf("127.0.0.1:%d", port), "--wait", "2m", dir); result != latest || result.Nodes != int64(a.written+1) {
+	plain := zkserver.NewStandalone(t, release, "dataDir="+dir+"\n4lw.commands.whitelist=srvr,mntr\n")
+	plain.Launch()
+	if result := a.do(contract.Verify, "--server", plain.Addr, "--wait", "2m", dir); result != latest || result.Nodes != int64(a.written+1) {
 		t.Errorf("%+v, after %+v", result, latest)
 	}
 	list := a.command(contract.List, "--from", "ns/zk/1c2d3e4f")
 	list.Stdout, list.Stderr = t.Output(), io.Discard
-	a.must(list.Run())
+	require.NoError(a, list.Run())
 }

@@ -3,7 +3,6 @@ package agent
 import (
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -33,13 +33,13 @@ func TestLauncherWithOtherImages(t *testing.T) {
 		"unused overrides":  {spec: realSpec{shell: "CLASSPATH=" + treeWithoutOverrides(t) + ":$CLASSPATH"}, starts: 2, reason: "self-test failed"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c.spec.release = defaultRelease
+			c.spec.release = zkserver.Newest
 			m := c.spec.start(t, 1)[0]
 			m.eventually("it reports its protection", func() bool {
 				state, _ := m.state()
 				return state.Replay != nil && state.Replay.Protected == (c.reason == "") && strings.Contains(state.Replay.Reason, c.reason)
 			})
-			if !strings.Contains(m.logged(), c.logged) {
+			if !m.Logged(c.logged) {
 				t.Errorf("the server did not log %q", c.logged)
 			}
 			m.signalServer(syscall.SIGKILL) // a crash must not start an unprotected server
@@ -58,12 +58,8 @@ final class ProtectedTree extends org.apache.zookeeper.server.DataTree {
     java.util.Optional<String> lostAcl() { return java.util.Optional.empty(); }
 }`
 	file := filepath.Join(t.TempDir(), "ProtectedTree.java")
-	if err := os.WriteFile(file, []byte(source), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if output, err := exec.Command("javac", "-proc:none", "-cp", zkserver.Jars(t, defaultRelease)+"/*", "-d", filepath.Dir(file), file).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, output)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(source), 0o600))
+	zkserver.Run(t, "javac", "-proc:none", "-cp", zkserver.Jars(t, zkserver.Newest)+"/*", "-d", filepath.Dir(file), file)
 	return filepath.Dir(file)
 }
 
@@ -76,12 +72,12 @@ func TestLauncherKeepsExitCodesAndMessages(t *testing.T) {
 	} {
 		var messages [2][]string
 		for i := range messages {
-			all, _ := realSpec{release: defaultRelease, shell: `echo ` + properties + ` >>"$2"`, unprotected: i == 1}.configure(t, 1)
+			all := realSpec{release: zkserver.Newest, shell: `echo ` + properties + ` >>"$2"`, unprotected: i == 1}.configure(t, 1)
 			all[0].launch()
 			if got := all[0].awaitExit(); got != code || len(all[0].serverPIDs()) != 1 {
-				t.Errorf("%s: exit code %d, want %d after one start\n%s", properties, got, code, all[0].logged())
+				t.Errorf("%s: exit code %d, want %d after one start\n%s", properties, got, code, all[0].OutputFrom(0))
 			}
-			messages[i] = message.FindAllString(all[0].logged(), -1)
+			messages[i] = message.FindAllString(all[0].OutputFrom(0), -1)
 		}
 		if len(messages[0]) == 0 || !slices.Equal(messages[0], messages[1]) {
 			t.Errorf("%s: the launcher logged %q, and ZooKeeper %q", properties, messages[0], messages[1])
@@ -91,9 +87,9 @@ func TestLauncherKeepsExitCodesAndMessages(t *testing.T) {
 
 // awaitExit returns the agent's exit code.
 func (m *realPod) awaitExit() int {
-	m.eventually("the server exits", func() bool { return strings.Contains(m.logged(), "the server exited with code") })
-	_ = m.agent.Wait() // the code is in ProcessState
-	return m.agent.ProcessState.ExitCode()
+	m.eventually("the server exits", func() bool { return m.Logged("the server exited with code") })
+	<-m.Done
+	return m.Command.ProcessState.ExitCode()
 }
 
 // TestLauncherReportsALostACL replaces the snapshot after the agent has checked it, as a leader's copy does.
@@ -109,8 +105,8 @@ class LoseAcl {
         new org.apache.zookeeper.server.persistence.FileTxnSnapLog(data, data).save(tree, new java.util.concurrent.ConcurrentHashMap<>(), false);
     }
 }`
-	shell := `(cd "${0%/*}" && [ -e LoseAcl.java ] && java -cp '` + zkserver.Jars(t, defaultRelease) + `/*' LoseAcl.java data && rm LoseAcl.java)`
-	all, _ := realSpec{release: defaultRelease, shell: shell}.configure(t, 1)
+	shell := `(cd "${0%/*}" && [ -e LoseAcl.java ] && java -cp '` + zkserver.Jars(t, zkserver.Newest) + `/*' LoseAcl.java data && rm LoseAcl.java)`
+	all := realSpec{release: zkserver.Newest, shell: shell}.configure(t, 1)
 	m := all[0]
 	m.write("LoseAcl.java", source, 0o600)
 	for range 2 { // the report outlives a restart
@@ -124,6 +120,6 @@ class LoseAcl {
 			t.Errorf("a client reads the znode: %v", err)
 		}
 		client.Close()
-		m.kill()
+		m.Stop()
 	}
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
-	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,14 +15,14 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 const (
-	limitsRelease = "3.9.7"
-	largeFlag     = "-Djute.maxbuffer=10485760"
-	largeConfig   = "jute.maxbuffer.extrasize=16777216\n"
-	ttlConfig     = "extendedTypesEnabled=true\n"
+	largeFlag   = "-Djute.maxbuffer=10485760"
+	largeConfig = "jute.maxbuffer.extrasize=16777216\n"
+	ttlConfig   = "extendedTypesEnabled=true\n"
 )
 
 var anyone = zk.WorldACL(zk.PermAll)
@@ -39,7 +37,7 @@ func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
 	from := newKeeper(t, "", nil)
 	server := from.launchLarge()
 	from.createEachKind("/in-snapshot")
-	stopServer(server)
+	server.Stop()
 	server = from.launchLarge() // a new leader writes a snapshot
 
 	a := archivedToFolder(from)
@@ -50,13 +48,10 @@ func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
 	from.exitWithEphemerals(180)
 	want := from.sizes("/")
 	from.must(second(from.connect().Create("/in-log/container/lock", nil, zk.FlagEphemeral, anyone)))
-	code, saved := from.asks(http.MethodGet, "", password, http.NoBody)
-	if code != http.StatusOK {
-		t.Fatalf("%d: %s", code, saved)
-	}
+	saved := from.download("")
 	a.caughtUp(r)
 	r.kill()
-	stopServer(server)
+	server.Stop()
 
 	checked := a.do(contract.Check)
 	if checked.TTLNodes != 4 || checked.LargestRecordBytes < 18_000_000 {
@@ -84,23 +79,18 @@ func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
 		}
 		to.expires("/in-snapshot")
 		to.expires("/in-log")
-		stopServer(server)
+		server.Stop()
 	}
 
 	// This is why a restore without the setting is refused, and why the setting cannot be removed.
-	fromFile.launch(limitsRelease, largeConfig, largeFlag, "-Xmx384m")
+	fromFile.launch(zkserver.Newest, largeConfig, largeFlag, "-Xmx384m")
 	if exists, _, err := fromFile.connect().Exists("/in-log/long-ttl"); exists || err != nil {
 		t.Errorf("a leader without %s keeps a TTL znode: %v", agentapi.ExtendedTypesKey, err)
 	}
 }
 
-func (k *keeper) launchLarge() *zkserver.Server {
-	return k.launch(limitsRelease, ttlConfig+largeConfig, largeFlag, "-Xmx384m", "-Dznode.container.checkIntervalMs=200")
-}
-
-func stopServer(server *zkserver.Server) {
-	_ = server.Command.Process.Kill()
-	<-server.Done
+func (k *keeper) launchLarge() *zkserver.Member {
+	return k.launch(zkserver.Newest, ttlConfig+largeConfig, largeFlag, "-Xmx384m", "-Dznode.container.checkIntervalMs=200")
 }
 
 // awaitingKeeper returns a member with a zoo.cfg that waits for a backup.
@@ -117,21 +107,17 @@ func awaitingKeeper(t *testing.T, config string) *keeper {
 
 // archivedToFolder builds the archiver for a single member.
 func archivedToFolder(k *keeper) *archived {
-	a := &archived{TB: k.TB, program: filepath.Join(k.TempDir(), contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
-	if output, err := exec.CommandContext(k.Context(), "go", "build", "-buildvcs=false", "-o", a.program, "../../cmd/"+contract.Program).CombinedOutput(); err != nil {
-		k.Fatalf("%v: %s", err, output)
-	}
+	a := &archived{TB: k.TB, program: zkserver.Build(k.TB, contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
 	a.config = contract.Config{
 		Store: contract.Store{Folder: k.TempDir()}, Ensemble: contract.Ensemble{Namespace: "ns", Name: "zk", UID: "1c2d3e4f-aaaa"},
-		Version: limitsRelease, Servers: k.openArchive(func() agentapi.State { return agentapi.State{} }), Continuous: true,
+		Version: zkserver.Newest, Servers: k.openArchive(func() agentapi.State { return agentapi.State{} }), Continuous: true,
 	}
 	return a
 }
 
 // createEachKind creates znodes below a root. Those that would expire at once have a child, which keeps them.
 func (k *keeper) createEachKind(root string) {
-	client, _, err := zk.Connect([]string{k.clientAddr}, 5*time.Minute, zk.WithLogger(quiet{}), zk.WithMaxConnBufferSize(6<<20))
-	k.must(err)
+	client := zkserver.Connect(k.TB, k.clientAddr, zk.WithMaxConnBufferSize(6<<20))
 	defer client.Close()
 	k.must(second(client.Create(root, nil, 0, anyone)))
 	k.must(second(client.Create(root+"/large", bytes.Repeat([]byte("x"), 5<<20), 0, anyone)))
@@ -164,19 +150,12 @@ func (k *keeper) awaitDeleted(znode string) {
 
 // sizes returns the size of the data of each znode below a root, except /zookeeper.
 func (k *keeper) sizes(root string) map[string]int {
-	client, sizes := k.connect(), map[string]int{}
-	for queue := []string{root}; len(queue) > 0; queue = queue[1:] {
-		data, _, err := client.Get(queue[0])
-		k.must(err)
-		sizes[queue[0]] = len(data)
-		names, _, err := client.Children(queue[0])
-		k.must(err)
-		for _, name := range names {
-			if name != "zookeeper" {
-				queue = append(queue, path.Join(queue[0], name))
-			}
+	sizes := map[string]int{}
+	k.must(testtree.Walk(k.connect(), root, func(path string, z testtree.Znode) {
+		if !strings.HasPrefix(path, "/zookeeper") {
+			sizes[path] = len(z.Data)
 		}
-	}
+	}))
 	return sizes
 }
 

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -17,37 +18,27 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/catchup"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
-// realConfig is the zoo.cfg of a server in a folder, without the server list.
-func realConfig(t *testing.T, folder string) string {
-	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
-	return fmt.Sprintf("dataDir=%s/data\ntickTime=500\ninitLimit=240\nsyncLimit=20\nstandaloneEnabled=false\n"+
-		"admin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=mntr,ruok\n", folder)
-}
-
-func newestJars(t *testing.T) string {
-	t.Helper()
-	return zkserver.Jars(t, zkserver.Releases[len(zkserver.Releases)-1])
-}
+// loadingConfig allows two minutes for a synchronization.
+const loadingConfig = "tickTime=500\ninitLimit=240\nsyncLimit=20\npreAllocSize=64\n4lw.commands.whitelist=mntr,ruok\n"
 
 // TestRealServersAreAliveWhileTheyLoad blocks the load on a FIFO with the name of a snapshot.
 func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
 	for _, factory := range []string{"NIO", "Netty"} {
 		t.Run(factory, func(t *testing.T) {
-			folder, p := t.TempDir(), zkserver.FreePorts(t)
-			config := realConfig(t, folder) + fmt.Sprintf("serverCnxnFactory=org.apache.zookeeper.server.%sServerCnxnFactory\n"+
-				"server.1=127.0.0.1:%d:%d;127.0.0.1:%d\n", factory, p.Quorum, p.Election, p.Client)
-			fifo := filepath.Join(folder, "data/version-2/snapshot.ffff00000000")
-			noError(t, os.MkdirAll(filepath.Dir(fifo), 0o700))
-			noError(t, syscall.Mkfifo(fifo, 0o600))
-			server := zkserver.Launch(t, newestJars(t), folder, config, 1)
-			probed := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod", func(*agentapi.State) {})
+			server := zkserver.NewMember(t, zkserver.Newest, loadingConfig+"serverCnxnFactory=org.apache.zookeeper.server."+factory+"ServerCnxnFactory\n")
+			fifo := filepath.Join(server.Files(), "snapshot.ffff00000000")
+			require.NoError(t, os.MkdirAll(filepath.Dir(fifo), 0o700))
+			require.NoError(t, syscall.Mkfifo(fifo, 0o600))
+			server.Launch()
+			probed := probe.NewMember(server.Addr, "pod", func(*agentapi.State) {})
 			probed.Update(func(s *agentapi.State) { s.Phase = agentapi.Running })
 			go logLoading(t.Context(), probed)
 			passes := func(path string) bool {
@@ -56,10 +47,10 @@ func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 				return answer.Code == http.StatusOK
 			}
 
-			zkserver.Await(t, 2*time.Minute, "it begins to load", func() bool { return server.Logged("zookeeper.snapshot.compression.method") }, server)
-			conn, err := zkserver.Dial(t.Context(), p.Client)
+			zkserver.Await(t, 2*time.Minute, "it begins to load", func() bool { return server.Logged("zookeeper.snapshot.compression.method") }, server.Server)
+			conn, err := zkserver.Dial(t.Context(), server.Ports.Client)
 			if err == nil {
-				noError(t, conn.Close())
+				require.NoError(t, conn.Close())
 			}
 			if listens := err == nil; listens != (factory == "NIO") {
 				t.Errorf("a connection to the loading server: %v", err)
@@ -69,73 +60,67 @@ func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 			}
 
 			writer, err := os.OpenFile(fifo, os.O_WRONLY|syscall.O_NONBLOCK, 0) // fails unless the server waits at the other end
-			noError(t, err)
-			noError(t, os.Remove(fifo))
-			noError(t, writer.Close())
-			zkserver.Await(t, time.Minute, "loading ends without any probe", func() bool { return probed.State().Diagnosis == nil }, server)
-			zkserver.Await(t, time.Minute, "it is ready", func() bool { return passes(agentapi.ReadyPath) }, server)
+			require.NoError(t, err)
+			require.NoError(t, os.Remove(fifo))
+			require.NoError(t, writer.Close())
+			zkserver.Await(t, time.Minute, "loading ends without any probe", func() bool { return probed.State().Diagnosis == nil }, server.Server)
+			zkserver.Await(t, time.Minute, "it is ready", func() bool { return passes(agentapi.ReadyPath) }, server.Server)
 
-			noError(t, server.Command.Process.Signal(syscall.SIGSTOP))
-			zkserver.Await(t, 15*time.Second, "the frozen server fails the liveness probe", func() bool { return !passes(agentapi.LivePath) }, server)
+			server.Signal(syscall.SIGSTOP)
+			zkserver.Await(t, 15*time.Second, "the frozen server fails the liveness probe", func() bool { return !passes(agentapi.LivePath) }, server.Server)
 		})
 	}
 }
 
 // TestRealServersAreSeenToSynchronize holds back what the leader sends to an observer.
 func TestRealServersAreSeenToSynchronize(t *testing.T) {
-	leaderFolder, folder := t.TempDir(), t.TempDir()
-	leader, own := zkserver.FreePorts(t), zkserver.FreePorts(t)
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+	servers := zkserver.NewEnsemble(t, zkserver.Newest, 2, loadingConfig)
+	leader, server := servers[0], servers[1]
 	relay, err := net.Listen("tcp", "127.0.0.1:0")
-	noError(t, err)
+	require.NoError(t, err)
 	defer relay.Close()
 	relayPort := relay.Addr().(*net.TCPAddr).Port
-	list := func(quorumPort int) string {
-		return fmt.Sprintf("server.1=127.0.0.1:%d:%d;127.0.0.1:%d\nserver.2=127.0.0.1:%d:%d:observer;127.0.0.1:%d\n",
-			quorumPort, leader.Election, leader.Client, own.Quorum, own.Election, own.Client)
-	}
-	config := realConfig(t, folder) + "peerType=observer\n" + list(relayPort)
-	server := zkserver.Launch(t, newestJars(t), folder, config, 2)
+	leader.ServerList = strings.Replace(leader.ServerList, "participant;"+server.Addr, "observer;"+server.Addr, 1)
+	server.ServerList = strings.Replace(leader.ServerList, fmt.Sprintf(":%d:", leader.Ports.Quorum), fmt.Sprintf(":%d:", relayPort), 1)
+	server.Config += "peerType=observer\n"
+	server.Launch()
 	detector, pid := &catchup.Detector{QuorumPorts: []int{relayPort}}, server.Command.Process.Pid
 	answers := func(word string) bool {
-		_, err := fourletter.Ask(t.Context(), fmt.Sprintf("127.0.0.1:%d", own.Client), word)
+		_, err := fourletter.Ask(t.Context(), server.Addr, word)
 		return err == nil
 	}
-	zkserver.Await(t, 2*time.Minute, "it has loaded", func() bool { return answers("ruok") }, server)
+	servers.Await(2*time.Minute, "it has loaded", func() bool { return answers("ruok") })
 	if d := detector.Diagnose(pid, time.Now()); d != nil {
 		t.Fatalf("a server without a leader: %+v", d)
 	}
 
-	first := zkserver.Launch(t, newestJars(t), leaderFolder, realConfig(t, leaderFolder)+list(leader.Quorum), 1)
-	zkserver.Await(t, 2*time.Minute, "it synchronizes", func() bool {
+	leader.Launch()
+	servers.Await(2*time.Minute, "it synchronizes", func() bool {
 		d := detector.Diagnose(pid, time.Now())
 		return d != nil && d.Reason == agentapi.Synchronizing
-	}, server, first)
+	})
 	if !answers("ruok") || answers("mntr") {
 		t.Error("a synchronizing server must be alive and must not serve")
 	}
 
-	zkserver.Await(t, time.Minute, "the leader serves", func() bool { return zkserver.HasSession(t.Context(), leader.Client) }, first)
+	servers.Await(time.Minute, "the leader serves", leader.HasSession)
 	from, err := relay.Accept()
-	noError(t, err)
+	require.NoError(t, err)
 	defer from.Close()
-	to, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", leader.Quorum))
-	noError(t, err)
+	to, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", leader.Ports.Quorum))
+	require.NoError(t, err)
 	defer to.Close()
 	go func() { _, _ = io.Copy(to, from) }()
 	go func() { _, _ = io.Copy(from, to) }()
-	zkserver.Await(t, time.Minute, "it serves", func() bool { return zkserver.HasSession(t.Context(), own.Client) }, server, first)
+	servers.Await(time.Minute, "it serves", server.HasSession)
 
-	noError(t, first.Command.Process.Kill())
-	noError(t, from.Close())
-	noError(t, relay.Close())
-	zkserver.Await(t, time.Minute, "it looks for a leader, with no diagnosis", func() bool {
+	leader.Kill()
+	require.NoError(t, from.Close())
+	require.NoError(t, relay.Close())
+	servers.Await(time.Minute, "it looks for a leader, with no diagnosis", func() bool {
 		return answers("ruok") && !answers("mntr") && detector.Diagnose(pid, time.Now()) == nil
-	}, server)
-}
-
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
@@ -26,7 +27,7 @@ func TestRealServersAreJudgedByProgress(t *testing.T) { //nolint:tparallel // Ot
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			all := newRealEnsemble(t, release)
+			all := realSpec{release: release}.start(t, 3)
 			expectHeartbeatsOnly(all)
 			paused := inMode(all, "follower")
 			paused.signalServer(syscall.SIGSTOP)
@@ -49,7 +50,7 @@ func inMode(all []*realPod, mode string) *realPod {
 
 func (m *realPod) srvr() fourletter.Status {
 	status, err := fourletter.Srvr(m.t.Context(), m.client)
-	m.must(err)
+	require.NoError(m.t, err)
 	return status
 }
 
@@ -81,7 +82,7 @@ func expectHeartbeatsOnly(all []*realPod) {
 		}
 	}
 	descriptors, err := os.ReadDir(process + "/fd")
-	leader.must(err)
+	require.NoError(leader.t, err)
 	if kept := slices.DeleteFunc(descriptors, func(fd os.DirEntry) bool {
 		target, _ := os.Readlink(process + "/fd/" + fd.Name())
 		return !strings.HasPrefix(timers[target], "02:00000") // keepalive, in hundredths of a second
@@ -106,9 +107,9 @@ func (m *realPod) stallAndRestart(thread string) {
 	if err := restart("wrong"); !errors.Is(err, zkclient.ErrBadSignature) {
 		m.t.Errorf("a wrong signature: %v", err)
 	}
-	m.must(restart(password))
-	m.eventually("it exits", func() bool { return strings.Contains(m.logged(), "the operator restarted it") })
-	m.kill()
+	require.NoError(m.t, restart(password))
+	m.eventually("it exits", func() bool { return m.Logged("the operator restarted it") })
+	m.Stop()
 	if dump, err := os.ReadFile(m.path("state/thread-dump.txt")); !strings.Contains(string(dump), `"`+thread) {
 		m.t.Errorf("the thread dump lacks %s: %v", thread, err)
 	}
@@ -122,11 +123,11 @@ func (m *realPod) stallAndRestart(thread string) {
 // stopThreads stops all threads of a name. Older versions keep the SyncThread of each earlier quorum.
 func (m *realPod) stopThreads(prefix string) {
 	tasks, err := filepath.Glob("/proc/" + strconv.Itoa(m.serverPID()) + "/task/*")
-	m.must(err)
+	require.NoError(m.t, err)
 	for _, task := range tasks {
 		if name, _ := os.ReadFile(task + "/comm"); strings.HasPrefix(string(name), prefix) { // the thread may have ended
 			tid, err := strconv.Atoi(filepath.Base(task))
-			m.must(err)
+			require.NoError(m.t, err)
 			m.t.Logf("stopping thread %d, %s", tid, prefix)
 			m.stopThread(tid)
 		}
@@ -152,5 +153,5 @@ func (m *realPod) stopThread(tid int) {
 			}
 		}
 	}()
-	m.must(<-stopped)
+	require.NoError(m.t, <-stopped)
 }

@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -20,6 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
@@ -34,24 +33,24 @@ func TestRealServersAreRepaired(t *testing.T) {
 	}
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
-			all := newRealEnsemble(t, release)
+			all := realSpec{release: release}.start(t, 3)
 			emptied, stale, intact := all[0], all[1], all[2]
 			intact.create("/before")
-			stale.kill()
+			stale.Stop()
 			emptied.awaitServing()
 			emptied.create("/acknowledged")
 			emptied.awaitWatermark()
 			log := emptied.newestLog()
-			emptied.must(os.Truncate(log, 0))
-			intact.kill() // the other server deletes its empty log when it loses the quorum
-			emptied.kill()
+			require.NoError(emptied.t, os.Truncate(log, 0))
+			intact.Stop() // the other server deletes its empty log when it loses the quorum
+			emptied.Stop()
 
 			emptied.launch()
 			stale.launch()
 			if state := emptied.awaitRepair(agentapi.RepairRequested); state.Diagnosis.Reason != agentapi.IncompleteLog || !strings.Contains(state.Diagnosis.Message, filepath.Dir(log)) {
 				t.Fatalf("got %+v", state.Diagnosis)
 			}
-			stale.eventually("the stale server has loaded its data", func() bool { return strings.Contains(stale.logged(), "has loaded its data") })
+			stale.eventually("the stale server has loaded its data", func() bool { return stale.Logged("has loaded its data") })
 			emptied.eventually("the disk is surveyed", func() bool { state, _ := emptied.state(); return state.Disk != nil })
 			if stale.serves() {
 				t.Fatal("the stale member has a quorum")
@@ -66,11 +65,11 @@ func TestRealServersAreRepaired(t *testing.T) {
 
 			// The header is zeroed while the member is stopped.
 			stale.create("/later")
-			stale.kill()
+			stale.Stop()
 			file, err := os.OpenFile(stale.newestLog(), os.O_WRONLY, 0)
-			stale.must(err)
-			stale.must(second(file.Write(make([]byte, 4096))))
-			stale.must(file.Close())
+			require.NoError(stale.t, err)
+			require.NoError(stale.t, second(file.Write(make([]byte, 4096))))
+			require.NoError(stale.t, file.Close())
 			stale.launch()
 			if state := stale.awaitRepair(agentapi.RepairRequested); state.Diagnosis.Reason != agentapi.CorruptLog {
 				t.Fatalf("got %+v", state.Diagnosis)
@@ -82,7 +81,7 @@ func TestRealServersAreRepaired(t *testing.T) {
 			load := startWorkload(t, all, treemodel.Options{Rate: 200, Fill: 200})
 			emptied.create("/last")
 			for _, m := range all {
-				m.kill()
+				m.Stop()
 			}
 			for _, m := range all {
 				m.write("data/version-2/log.ff00000001", "", 0o600) // as a full volume leaves it
@@ -90,17 +89,17 @@ func TestRealServersAreRepaired(t *testing.T) {
 			}
 			for _, m := range all {
 				m.expectNode("/last")
-				m.must(m.compare(load))
+				require.NoError(m.t, m.compare(load))
 			}
 		})
 	}
 }
 
-// realPod is an agent with a real server.
+// realPod is a member whose server is started by an agent. Its process is the agent's.
 type realPod struct {
 	*pod
+	*zkserver.Member
 	ordinal int
-	agent   *exec.Cmd
 	flags   []string // of the agent
 }
 
@@ -112,104 +111,72 @@ type realSpec struct {
 	unprotected bool
 }
 
-// configure returns the members of a new ensemble and their server list, and starts nothing.
-func (s realSpec) configure(tb testing.TB, count int) (all []*realPod, list string) {
+// configure returns the members of a new ensemble, and starts nothing.
+func (s realSpec) configure(tb testing.TB, count int) (all []*realPod) {
 	tb.Helper()
 	script := zkserver.StartScript(tb, s.release)
-	for i := range count {
-		m, ports := &realPod{pod: newPod(tb), ordinal: i}, zkserver.FreePorts(tb)
+	const config = "tickTime=1000\ninitLimit=20\nsyncLimit=10\nreconfigEnabled=true\ndb.autocreate=false\npreAllocSize=64\n4lw.commands.whitelist=srvr,mntr,ruok\n"
+	for i, member := range zkserver.NewEnsemble(tb, s.release, count, config+s.properties) {
+		m := &realPod{pod: newPod(tb), Member: member, ordinal: i}
 		if s.unprotected {
 			m.flags = []string{"--" + agentapi.FlagReplayProtection + "=false"}
 		}
-		m.client = fmt.Sprint("127.0.0.1:", ports.Client)
-		list += fmt.Sprintf("server.%d=127.0.0.1:%d:%d:participant;%s\n", i+1, ports.Quorum, ports.Election, m.client)
+		m.client, m.Dir = m.Addr, m.root
 		m.write("superuser/digest", agentapi.SuperuserDigest(password), 0o600)
-		m.write("config/zoo.cfg", "dataDir="+m.path("data")+"\ntickTime=1000\ninitLimit=20\nsyncLimit=10\nstandaloneEnabled=false\nreconfigEnabled=true\n"+
-			"db.autocreate=false\nadmin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr,mntr,ruok\n"+s.properties, 0o644)
+		m.write("config/zoo.cfg", "dataDir="+m.path("data")+"\n"+m.Config, 0o644)
 		m.write("server", fmt.Sprintf("#!/bin/sh\necho $$ >>%s\n%s\nexec %s \"$@\"\n", m.path("pids"), s.shell, script), 0o755)
-		tb.Cleanup(m.kill)
+		m.write("formation/servers", m.ServerList, 0o644)
+		m.write("formation/state", "open", 0o644)
 		all = append(all, m)
 	}
-	for _, m := range all {
-		m.write("formation/servers", list, 0o644)
-		m.write("formation/state", "open", 0o644)
-	}
-	return all, list
+	return all
 }
 
 // start returns when all members serve.
 func (s realSpec) start(tb testing.TB, count int) []*realPod {
 	tb.Helper()
-	all, list := s.configure(tb, count)
+	all := s.configure(tb, count)
 	for _, m := range all {
 		m.launch()
 	}
 	for _, m := range all {
 		m.awaitServing()
 		m.write("formation/state", "closed", 0o644)
-		m.write("members/membership", list+"version=100000000\n", 0o644)
+		m.write("members/membership", m.ServerList+"version=100000000\n", 0o644)
 	}
 	return all
-}
-
-func newRealEnsemble(t *testing.T, release string) []*realPod {
-	t.Helper()
-	return realSpec{release: release}.start(t, 3)
 }
 
 // serverPIDs returns the process ID of each start of the server.
 func (m *realPod) serverPIDs() []string {
 	pids, err := os.ReadFile(m.path("pids"))
-	m.must(err)
+	require.NoError(m.t, err)
 	return strings.Fields(string(pids))
 }
 
 func (m *realPod) serverPID() int {
 	pids := m.serverPIDs()
 	pid, err := strconv.Atoi(pids[len(pids)-1])
-	m.must(err)
+	require.NoError(m.t, err)
 	return pid
 }
 
-func (m *realPod) signalServer(signal syscall.Signal) { m.must(syscall.Kill(m.serverPID(), signal)) }
-
-func (m *realPod) must(err error) {
-	if m.t.Helper(); err != nil {
-		m.t.Fatal(err)
-	}
+func (m *realPod) signalServer(signal syscall.Signal) {
+	require.NoError(m.t, syscall.Kill(m.serverPID(), signal))
 }
 
 func (m *realPod) launch() {
-	m.agent = exec.Command(os.Args[0], "run", "--host-suffix=zk-servers.ns.svc", "--data-dir="+m.path("data"), "--config-dir="+m.path("config"),
-		"--members-dir="+m.path("members"), "--formation-dir="+m.path("formation"), "--superuser-dir="+m.path("superuser"), "--state-dir="+m.path("state"),
-		"--listen="+m.listen, "--metrics-listen="+m.metrics, "--backup-listen=127.0.0.1:0", "--client-addr="+m.client, "--resolv-conf=", "--server="+m.path("server"))
-	m.agent.Args = append(m.agent.Args, m.flags...)
-	m.agent.Env = append(os.Environ(), asAgent+"=1", fmt.Sprint("POD_NAME=zk-", m.ordinal), "POD_UID=pod-a", "POD_IP=127.0.0.1")
-	log, err := os.Create(m.path("log"))
-	m.must(err)
-	defer log.Close()
-	m.agent.Stdout, m.agent.Stderr = log, log
-	m.must(m.agent.Start())
-}
-
-// kill stops the agent, which kills its server at once.
-func (m *realPod) kill() {
-	if m.agent != nil {
-		_ = m.agent.Process.Signal(syscall.SIGTERM) // it may have exited
-		_ = m.agent.Wait()
-		m.agent = nil
+	line := []string{
+		os.Args[0], "run", "--host-suffix=zk-servers.ns.svc", "--data-dir=" + m.path("data"), "--config-dir=" + m.path("config"),
+		"--members-dir=" + m.path("members"), "--formation-dir=" + m.path("formation"), "--superuser-dir=" + m.path("superuser"), "--state-dir=" + m.path("state"),
+		"--listen=" + m.listen, "--metrics-listen=" + m.metrics, "--backup-listen=127.0.0.1:0", "--client-addr=" + m.client, "--resolv-conf=", "--server=" + m.path("server"),
 	}
+	m.Server = zkserver.LaunchAgent(m.t, slices.Concat(line, m.flags), asAgent+"=1", fmt.Sprint("POD_NAME=zk-", m.ordinal), "POD_UID=pod-a", "POD_IP=127.0.0.1")
 }
 
 func (m *realPod) eventually(what string, is func() bool) {
 	m.t.Helper()
-	defer func() {
-		if m.t.Failed() {
-			log := m.logged()
-			m.t.Log(log[max(0, len(log)-4000):])
-		}
-	}()
-	zkserver.Await(m.t, 90*time.Second, fmt.Sprintf("zk-%d: %s", m.ordinal, what), is)
+	zkserver.Await(m.t, 90*time.Second, fmt.Sprintf("zk-%d: %s", m.ordinal, what), is, m.Server)
 }
 
 func (m *realPod) serves() bool {
@@ -244,10 +211,10 @@ func (m *realPod) repair() {
 	m.t.Helper()
 	nonce := m.awaitRepair(agentapi.RepairRequested).Repair.Nonce
 	body, err := json.Marshal(agentapi.SignRepair(agentapi.SuperuserDigest(password), "pod-a", agentapi.RepairPermit, nonce))
-	m.must(err)
+	require.NoError(m.t, err)
 	response, err := http.Post("http://"+m.listen+agentapi.RepairPath, "application/json", bytes.NewReader(body))
-	m.must(err)
-	m.must(response.Body.Close())
+	require.NoError(m.t, err)
+	require.NoError(m.t, response.Body.Close())
 	if response.StatusCode != http.StatusNoContent {
 		m.t.Fatal(response.Status)
 	}
@@ -262,26 +229,21 @@ func (m *realPod) repair() {
 
 func (m *realPod) newestLog() string {
 	folder, err := zkfiles.ReadFolder(os.DirFS(m.path("data/version-2")))
-	m.must(err)
+	require.NoError(m.t, err)
 	return m.path("data/version-2/" + folder.Logs[len(folder.Logs)-1].String())
 }
 
 func (m *realPod) connect() *zk.Conn {
 	m.t.Helper()
-	m.eventually("it opens a session", func() bool {
-		address := netip.MustParseAddrPort(m.client)
-		return zkserver.HasSession(m.t.Context(), int(address.Port()))
-	})
-	client, _, err := zk.Connect([]string{m.client}, 20*time.Second, zk.WithLogger(quiet{}))
-	m.must(err)
-	return client
+	m.eventually("it opens a session", m.HasSession)
+	return zkserver.Connect(m.t, m.Addr)
 }
 
 func (m *realPod) create(path string) {
 	m.t.Helper()
 	client := m.connect()
 	defer client.Close()
-	m.must(second(client.Create(path, nil, 0, anyone)))
+	zkserver.Create(m.t, client, path)
 }
 
 func (m *realPod) expectNode(path string) {
@@ -289,5 +251,5 @@ func (m *realPod) expectNode(path string) {
 	client := m.connect()
 	defer client.Close()
 	_, _, err := client.Get(path)
-	m.must(err)
+	require.NoError(m.t, err)
 }

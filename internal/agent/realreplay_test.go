@@ -14,16 +14,14 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 // replayProperties omits fsync, so that many transactions commit while a snapshot is written.
 const replayProperties = "extendedTypesEnabled=true\nforceSync=no\n"
-
-var defaultRelease = zkserver.Releases[len(zkserver.Releases)-1]
 
 // replayScenario makes a member replay transactions over a snapshot, and returns that member.
 type replayScenario struct {
@@ -52,15 +50,13 @@ func (s replayScenario) test(t *testing.T, releases []string, rounds int) {
 	}
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
-			if err := s.repeat(t, realSpec{release: release}, rounds, false); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, s.repeat(t, realSpec{release: release}, rounds, false))
 		})
 	}
 	// A lost ACL stops the server before it shows a lost child, so each defect gets its own run.
 	for name, sameACLs := range map[string]bool{"unprotected ACLs": false, "unprotected children": true} {
 		t.Run(name, func(t *testing.T) {
-			err := s.repeat(t, realSpec{release: defaultRelease, unprotected: true}, 20, sameACLs)
+			err := s.repeat(t, realSpec{release: zkserver.Newest, unprotected: true}, 20, sameACLs)
 			if _, differs := errors.AsType[treemodel.Differences](err); !differs && (sameACLs || !errors.Is(err, errMissingACL)) {
 				t.Fatalf("the workload does not reach the defect: %v", err)
 			}
@@ -97,7 +93,7 @@ func (s replayScenario) repeat(t *testing.T, spec realSpec, rounds int, sameACLs
 // copySnapshot restarts the members in turn, so that each copy becomes the source of later ones.
 func copySnapshot(all []*realPod, load *treemodel.Workload, round int) *realPod {
 	m := all[round%len(all)]
-	m.kill()
+	m.Stop()
 	m.awaitWrites(load, 200)
 	m.launch()
 	m.awaitSync(0, "Getting a snapshot from leader")
@@ -107,17 +103,14 @@ func copySnapshot(all []*realPod, load *treemodel.Workload, round int) *realPod 
 // truncateLeader leaves an uncommitted transaction in the leader's log. The leader's process survives,
 // so it reloads a snapshot that the agent has not repaired.
 func truncateLeader(all []*realPod, load *treemodel.Workload, _ int) *realPod {
-	index := slices.IndexFunc(all, func(m *realPod) bool {
-		status, err := fourletter.Srvr(m.t.Context(), m.client)
-		return err == nil && status.Mode == "leader"
-	})
+	index := slices.IndexFunc(all, func(m *realPod) bool { return m.Status().Mode == "leader" })
 	leader, followers := all[index], slices.Delete(slices.Clone(all), index, index+1)
 	leader.eventually("its newest snapshot was written during changes", leader.hasFuzzySnapshot)
-	leader.must(load.Pause(leader.t.Context()))
+	require.NoError(leader.t, load.Pause(leader.t.Context()))
 	defer load.Resume()
 	client := leader.connect()
 	defer client.Close()
-	leader.must(second(client.Sync("/")))
+	require.NoError(leader.t, second(client.Sync("/")))
 	for _, m := range followers {
 		m.signalServer(syscall.SIGSTOP)
 		m.eventually("its server has stopped", func() bool { // until then, it could log the transaction
@@ -131,19 +124,19 @@ func truncateLeader(all []*realPod, load *treemodel.Workload, _ int) *realPod {
 		return err == nil && strings.Contains(string(log), "/uncommitted")
 	})
 	leader.signalServer(syscall.SIGSTOP)
-	offset := len(leader.logged())
+	offset := len(leader.OutputFrom(0))
 	for _, m := range followers {
-		m.kill()
+		m.Stop()
 		m.launch()
 	}
 	for _, m := range followers {
-		m.eventually("it has loaded its data", func() bool { return strings.Contains(m.logged(), "LOOKING") })
+		m.eventually("it has loaded its data", func() bool { return m.Logged("LOOKING") })
 	}
 	for _, m := range followers {
 		// An agent's session would be a transaction of the new epoch, after which a leader sends SNAP instead of TRUNC.
 		// The pause must be short, because nothing reads the server's output meanwhile.
-		m.must(m.agent.Process.Signal(syscall.SIGSTOP))
-		defer func() { m.must(m.agent.Process.Signal(syscall.SIGCONT)) }()
+		m.Signal(syscall.SIGSTOP)
+		defer m.Signal(syscall.SIGCONT)
 	}
 	for _, m := range followers {
 		m.awaitServing()
@@ -156,18 +149,18 @@ func truncateLeader(all []*realPod, load *treemodel.Workload, _ int) *realPod {
 func (m *realPod) hasFuzzySnapshot() bool {
 	files := os.DirFS(m.path("data/version-2"))
 	folder, err := zkfiles.ReadFolder(files)
-	m.must(err)
+	require.NoError(m.t, err)
 	needed, err := zkfiles.NeedsRepair(files, files, folder.Snapshots[len(folder.Snapshots)-1])
 	return err == nil && needed // the server may still be writing it
 }
 
 // awaitSync waits until the server has logged how it synchronized, and then serves or has failed.
 func (m *realPod) awaitSync(offset int, message string) {
-	m.eventually("it logs: "+message, func() bool { return strings.Contains(m.logged()[offset:], message) })
+	m.eventually("it logs: "+message, func() bool { return strings.Contains(m.OutputFrom(offset), message) })
 	m.eventually("it serves", func() bool { return m.serves() || m.missesACL() })
 }
 
-func (m *realPod) missesACL() bool { return strings.Contains(m.logged(), "Failed to fetch acls") }
+func (m *realPod) missesACL() bool { return m.Logged("Failed to fetch acls") }
 
 func (m *realPod) awaitWrites(load *treemodel.Workload, count int64) {
 	target := load.Acknowledged() + count
@@ -190,7 +183,7 @@ func startWorkload(tb testing.TB, all []*realPod, options treemodel.Options) *tr
 		options.Servers = append(options.Servers, m.client)
 	}
 	load, err := treemodel.Start(tb.Context(), options)
-	all[0].must(err)
+	require.NoError(all[0].t, err)
 	tb.Cleanup(load.Stop)
 	return load
 }
@@ -215,22 +208,20 @@ func throughputRatio(b *testing.B, first int) float64 {
 	var writes [2]float64
 	order := []int{first, 1 - first}
 	for _, i := range order {
-		all := realSpec{release: defaultRelease, properties: replayProperties, unprotected: i == 1}.start(b, 3)
+		all := realSpec{release: zkserver.Newest, properties: replayProperties, unprotected: i == 1}.start(b, 3)
 		for _, m := range all {
-			defer m.kill()
+			defer m.Stop()
 		}
 		loads[i] = startWorkload(b, all, treemodel.Options{Seed: 1, Clients: 24, Fill: 2400, FillBytes: 100, Reuse: true, TTL: true})
 		defer loads[i].Stop()
-		all[0].must(loads[i].Pause(b.Context()))
+		require.NoError(all[0].t, loads[i].Pause(b.Context()))
 	}
 	for turn := range warmUp + turns {
 		for _, i := range order {
 			before, start := loads[i].Acknowledged(), time.Now()
 			loads[i].Resume()
 			<-time.After(window)
-			if err := loads[i].Pause(b.Context()); err != nil {
-				b.Fatal(err)
-			}
+			require.NoError(b, loads[i].Pause(b.Context()))
 			if turn >= warmUp {
 				writes[i] += float64(loads[i].Acknowledged()-before) / time.Since(start).Seconds() / turns
 			}

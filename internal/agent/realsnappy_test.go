@@ -1,8 +1,6 @@
 package agent
 
 import (
-	"bytes"
-	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
@@ -20,7 +18,7 @@ func TestRealServersRecoverFromSnappySnapshots(t *testing.T) {
 	from := newKeeper(t, "", nil)
 	server := from.launch(release, snappy)
 	from.must(second(from.connect().Create("/kept", nil, 0, zk.WorldACL(zk.PermAll))))
-	stopServer(server)
+	server.Stop()
 	if names, _ := filepath.Glob(from.DataDir + "/version-2/snapshot.*.snappy"); len(names) == 0 {
 		t.Fatal("the server wrote no Snappy snapshot")
 	}
@@ -28,17 +26,8 @@ func TestRealServersRecoverFromSnappySnapshots(t *testing.T) {
 	if disk.Problem != "" || disk.Last == "" {
 		t.Errorf("the survey reports %+v", disk)
 	}
-	code, saved := from.asks(http.MethodGet, agentapi.BackupUncommitted+"=true", password, http.NoBody)
-	if code != http.StatusOK {
-		t.Fatalf("%d: %s", code, saved)
-	}
-	to := newKeeper(t, "", awaited)
-	if result, _ := to.volumes.prepare(t.Context(), to.Options); !result.AwaitsBackup {
-		t.Fatal("the member does not wait for a backup")
-	}
-	if code, answer := to.asks(http.MethodPut, "", password, bytes.NewReader(saved)); code != http.StatusOK {
-		t.Fatalf("%d: %s", code, answer)
-	}
+	saved := from.download(agentapi.BackupUncommitted + "=true")
+	to := newKeeper(t, "", awaited).upload(saved)
 	to.launch(release, snappy)
 	_, _, err := to.connect().Get("/kept")
 	to.must(err)

@@ -21,6 +21,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -44,25 +45,22 @@ func TestRealServersNeverFillASmallVolume(t *testing.T) {
 		"snappy":   {"3.7.2", 1, 1_000_000, "snapshot.compression.method=snappy\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			jars := zkserver.Jars(t, c.release)
+			zkserver.Jars(t, c.release) // a skip in the child process would count as a pass
 			if !inMountNamespace(t) {
 				return
 			}
 			members := make([]*smallMember, c.members)
-			config := c.config + "tickTime=2000\ninitLimit=30\nsyncLimit=10\nstandaloneEnabled=false\nadmin.enableServer=false\n"
-			for i := range members {
-				p := zkserver.FreePorts(t)
-				members[i] = newSmallMember(t, i, p.Client)
-				config += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", i+1, p.Quorum, p.Election, p.Client)
+			for i, server := range zkserver.NewEnsemble(t, c.release, c.members, c.config+"syncLimit=10\n") {
+				members[i] = newSmallMember(t, server)
 			}
-			startAll(members, jars, config)
+			startAll(members)
 			writes := 20 * smallVolume / c.size
 			members[0].overwrite(c.size, writes, members)
 			for _, m := range members {
 				m.stop()
 				m.fill()
 			}
-			startAll(members, jars, config)
+			startAll(members)
 			for _, m := range members {
 				if _, stat, err := m.connect().Get("/node"); err != nil || int(stat.Version) != writes {
 					t.Errorf("after a restart the znode has %+v, want version %d: %v", stat, writes, err)
@@ -96,55 +94,51 @@ func inMountNamespace(t *testing.T) bool {
 type smallMember struct {
 	*keeper
 
-	id, port int
-	server   *zkserver.Server
-	stop     func()
+	config string // without the properties that depend on the volume
+	server *zkserver.Member
+	stop   func()
 }
 
-func newSmallMember(t *testing.T, ordinal, port int) *smallMember {
+func newSmallMember(t *testing.T, server *zkserver.Member) *smallMember {
 	t.Helper()
-	m := &smallMember{keeper: newKeeper(t, "", nil), id: ordinal + 1, port: port}
-	m.PodName, m.LogDir, m.clientAddr = fmt.Sprintf("zk-%d", ordinal), m.DataDir, fmt.Sprintf("127.0.0.1:%d", port)
+	m := &smallMember{keeper: newKeeper(t, "", nil), server: server, config: server.Config}
+	server.Dir = filepath.Dir(m.DataDir)
+	m.PodName, m.LogDir, m.clientAddr = fmt.Sprintf("zk-%d", server.ID-1), m.DataDir, server.Addr
 	m.repairs.Options, m.repairs.Logf = m.Options, t.Logf
-	output, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", fmt.Sprintf("size=%d", smallVolume), "tmpfs", m.DataDir).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, output)
-	}
+	zkserver.Run(t, "mount", "-t", "tmpfs", "-o", fmt.Sprintf("size=%d", smallVolume), "tmpfs", m.DataDir)
 	t.Cleanup(func() { m.must(syscall.Unmount(m.DataDir, 0)) })
 	return m
 }
 
-func startAll(members []*smallMember, jars, config string) {
+func startAll(members []*smallMember) {
 	for _, m := range members {
 		m.Helper()
-		full := config + m.fitVolumes().Further.Render() + "dataDir=" + m.DataDir + "\n"
+		m.server.Config = m.config + m.fitVolumes().Further.Render()
 		// After fill, the purge frees a quarter of the server's own files, whose size depends on where the last log began.
 		if free := m.Free().Data; free < smallVolume/100 {
 			m.Fatalf("only %d bytes are free before the start", free)
 		}
 		// The server keeps the last 500 transactions on its heap.
-		m.server = zkserver.Launch(m.TB, jars, filepath.Dir(m.DataDir), full, m.id, "-Xmx2g", "-XX:TieredStopAtLevel=4")
+		m.server.Launch("-Xmx2g", "-XX:TieredStopAtLevel=4")
 		ctx, cancel := context.WithCancel(m.Context())
 		var purging sync.WaitGroup
 		purging.Go(func() { m.space().Run(ctx) })
 		m.Cleanup(purging.Wait)
 		m.stop = func() {
 			cancel()
-			m.must(m.server.Command.Process.Kill())
-			<-m.server.Done
+			m.server.Kill()
 			purging.Wait()
 		}
 	}
 	for _, m := range members {
-		zkserver.Await(m.TB, 2*time.Minute, "the server serves", func() bool { return zkserver.HasSession(m.Context(), m.port) }, m.server)
+		zkserver.Await(m.TB, 2*time.Minute, "the server serves", m.server.HasSession, m.server.Server)
 	}
 }
 
 // overwrite sets one znode from 32 concurrent writers, and fails the test at the first error.
 func (m *smallMember) overwrite(size, writes int, members []*smallMember) {
 	m.Helper()
-	client, data := m.connect(), make([]byte, size)
-	m.must(second(rand.Read(data)))
+	client, data := m.connect(), testtree.Random(size)
 	m.must(second(client.Create("/node", nil, 0, zk.WorldACL(zk.PermAll))))
 	var started atomic.Int64
 	var writers sync.WaitGroup

@@ -2,14 +2,12 @@ package agent
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
-	"strconv"
 	"testing"
 	"time"
 
@@ -26,7 +24,6 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	newest := zkserver.Releases[len(zkserver.Releases)-1]
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			from := newKeeper(t, "", nil)
@@ -36,24 +33,15 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 				from.must(second(client.Create(fmt.Sprintf("/kept-%d", i), bytes.Repeat([]byte("x"), i), 0, zk.WorldACL(zk.PermAll))))
 			}
 			from.must(second(client.Create("/lock", nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))))
-			old := from.session(0, session{})
+			old := from.session(0, zkserver.Session{})
 			if old = from.session(0, old); old.Timeout <= 0 {
 				t.Fatalf("a client cannot go on with its session: %+v", old)
 			}
-			code, saved := from.asks(http.MethodGet, "", password, http.NoBody)
-			if code != http.StatusOK {
-				t.Fatalf("%d: %s", code, saved)
-			}
+			saved := from.download("")
 			from.must(second(client.Create("/later", nil, 0, zk.WorldACL(zk.PermAll))))
 
-			for _, next := range []string{release, newest} {
-				to := newKeeper(t, "", awaited)
-				if result, _ := to.volumes.prepare(t.Context(), to.Options); !result.AwaitsBackup {
-					t.Fatal("the member does not wait for a backup")
-				}
-				if code, answer := to.asks(http.MethodPut, "", password, bytes.NewReader(saved)); code != http.StatusOK {
-					t.Fatalf("%d: %s", code, answer)
-				}
+			for _, next := range []string{release, zkserver.Newest} {
+				to := newKeeper(t, "", awaited).upload(saved)
 				server := to.launch(next, "db.autocreate=false\n")
 				begins := to.connect()
 				for i := range 50 {
@@ -71,7 +59,7 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 				if now := to.session(seen, old); now.Timeout != 0 {
 					t.Errorf("a session of before is not over: %+v", now)
 				}
-				if now := to.session(seen, session{}); now.Timeout <= 0 {
+				if now := to.session(seen, zkserver.Session{}); now.Timeout <= 0 {
 					t.Errorf("a client of before gets no new session: %+v", now)
 				}
 				if server.Logged("is not covering the snapshot digest zxid") || server.Logged("Digests are not matching") {
@@ -84,59 +72,54 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 
 func second[T any](_ T, err error) error { return err }
 
-// launch starts a server on the volumes of a member.
-func (k *keeper) launch(release, more string, flags ...string) *zkserver.Server {
-	k.Helper()
-	p := zkserver.FreePorts(k.TB)
-	k.clientAddr, k.checkWrite = net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Client)), new(zkclient.Client).ProveCommit
-	config := fmt.Sprintf("dataDir=%s\ndataLogDir=%s\ntickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=600000\nstandaloneEnabled=false\n"+
-		"admin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=srvr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n%s",
-		k.DataDir, k.LogDir, p.Quorum, p.Election, p.Client, more)
-	server := zkserver.Launch(k.TB, zkserver.Jars(k.TB, release), filepath.Dir(k.DataDir), config, 1, flags...)
-	zkserver.Await(k.TB, time.Minute, "the server serves", func() bool { return zkserver.HasSession(k.Context(), p.Client) }, server)
-	return server
+// attach makes a server use the member's volumes, and the agent use that server.
+func (k *keeper) attach(server *zkserver.Member) {
+	server.Dir = filepath.Dir(k.DataDir)
+	server.Config += "dataLogDir=" + k.LogDir + "\n"
+	k.clientAddr, k.checkWrite = server.Addr, new(zkclient.Client).ProveCommit
 }
 
-type quiet struct{}
-
-func (quiet) Printf(string, ...any) {}
-
-func (k *keeper) connect() *zk.Conn {
+// launch starts an ensemble of one on the member's volumes.
+func (k *keeper) launch(release, properties string, flags ...string) *zkserver.Member {
 	k.Helper()
-	client, _, err := zk.Connect([]string{k.clientAddr}, 5*time.Minute, zk.WithLogger(quiet{}))
-	k.must(err)
-	k.Cleanup(client.Close)
-	return client
+	server := zkserver.NewMember(k.TB, release, "tickTime=500\nmaxSessionTimeout=600000\npreAllocSize=64\n"+properties)
+	k.attach(server)
+	return server.Start(flags...)
 }
 
-// session is what a client shows to go on after it lost its connection.
-type session struct {
-	Timeout  int32 // in ms: 0 for a session that is over, -1 where the server hung up
-	ID       int64
-	Length   int32
-	Password [16]byte
+// download returns a backup from the member.
+func (k *keeper) download(query string) []byte {
+	k.Helper()
+	code, body := k.asks(http.MethodGet, query, password, http.NoBody)
+	if code != http.StatusOK {
+		k.Fatalf("%d: %s", code, body)
+	}
+	return body
 }
 
-// session asks for a session, or for one that a client has already. A server hangs up on
-// whoever has seen more than it has.
-func (k *keeper) session(seen int64, old session) session {
+// upload restores a backup on a member that must be waiting for one.
+func (k *keeper) upload(backup []byte) *keeper {
 	k.Helper()
-	conn, err := new(net.Dialer).DialContext(k.Context(), "tcp", k.clientAddr)
+	if result, _ := k.volumes.prepare(k.Context(), k.Options); !result.AwaitsBackup {
+		k.Fatal("the member does not wait for a backup")
+	}
+	if code, body := k.asks(http.MethodPut, "", password, bytes.NewReader(backup)); code != http.StatusOK {
+		k.Fatalf("%d: %s", code, body)
+	}
+	return k
+}
+
+func (k *keeper) connect() *zk.Conn { return zkserver.Connect(k.TB, k.clientAddr) }
+
+// session opens or resumes a session as a client that has seen a zxid.
+func (k *keeper) session(seen int64, session zkserver.Session) zkserver.Session {
+	k.Helper()
+	conn, err := net.Dial("tcp", k.clientAddr)
 	k.must(err)
 	defer conn.Close()
 	k.must(conn.SetDeadline(time.Now().Add(10 * time.Second)))
-	old.Timeout, old.Length = 600_000, 16
-	k.must(binary.Write(conn, binary.BigEndian, struct {
-		Length, Protocol int32
-		Seen             int64
-		session
-	}{44, 0, seen, old}))
-	var answer struct {
-		Length, Protocol int32
-		session
-	}
-	if err := binary.Read(conn, binary.BigEndian, &answer); err != nil {
-		return session{Timeout: -1}
-	}
-	return answer.session
+	session.Timeout = 600_000
+	session, err = zkserver.Handshake(conn, seen, session)
+	k.must(err)
+	return session
 }

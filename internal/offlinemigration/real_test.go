@@ -19,6 +19,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/data"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -91,22 +92,21 @@ func (s source) run(t *testing.T) (h history) {
 	for i := range dirs {
 		dirs[i] = volumes(t.TempDir())
 	}
-	servers := newEnsemble(t, s.release, s.config, dirs...)
-	start(t, servers...)
-	leader := awaitLeader(t, servers)
-	client := servers[leader].connectAsOwner(t)
+	servers := startEnsemble(t, s.release, s.config, dirs...)
+	leader := servers.AwaitLeader()
+	client := connectAsOwner(t, servers[leader])
 	s.createFixedZnodes(t, client)
 	s.write(t, client, "/first")
 	if !s.snapshotless() {
-		servers[leader].kill(t)
+		servers[leader].Kill()
 		if s.voters == 1 {
-			start(t, servers...)
+			servers.Launch()
 		} else {
 			servers = slices.Delete(servers, leader, leader+1) // it stays behind
 		}
-		leader = awaitLeader(t, servers)
+		leader = servers.AwaitLeader()
 	}
-	client = servers[leader].connectAsOwner(t)
+	client = connectAsOwner(t, servers[leader])
 	s.write(t, client, "/second")
 	for i := range 3 { // so that no snapshot is in progress, or ends at the last transaction
 		awaitSnapshots(t, servers[leader])
@@ -123,14 +123,14 @@ func (s source) run(t *testing.T) (h history) {
 	h.last = zkfiles.Zxid(h.after[lastPath].Stat.Czxid)
 	for _, server := range servers {
 		zkserver.Await(t, patience, "the server has logged the last write", func() bool {
-			last, err := zkfiles.FindLast(os.DirFS(server.data()), os.DirFS(server.logs()), math.MaxInt64)
+			last, err := zkfiles.FindLast(os.DirFS(server.Files()), os.DirFS(volumes(server.Dir).logs()), math.MaxInt64)
 			return err == nil && last.Zxid == h.last
 		})
 	}
 	for _, server := range servers {
-		server.kill(t)
+		server.Kill()
 	}
-	h.newest = pickNewest(t, servers[leader].volumes, dirs)
+	h.newest = pickNewest(t, volumes(servers[leader].Dir), dirs)
 	if snapshots, _ := h.newest.files(t); s.snapshotless() != (len(snapshots) == 0) {
 		t.Fatalf("the server wrote %d snapshots", len(snapshots))
 	}
@@ -172,14 +172,14 @@ func purge(t *testing.T, v volumes, upTo zkfiles.Zxid) {
 }
 
 // awaitSnapshots waits until the server has finished the snapshots that it began.
-func awaitSnapshots(t *testing.T, s *server) {
+func awaitSnapshots(t *testing.T, s *zkserver.Member) {
 	t.Helper()
 	zkserver.Await(t, patience, "the newest snapshot is complete", func() bool {
-		snapshots, _ := s.files(t)
+		snapshots, _ := volumes(s.Dir).files(t)
 		if len(snapshots) == 0 {
 			return true
 		}
-		checked, err := zkfiles.CheckFile(zkfiles.WithSnappy(os.DirFS(s.data()), snappystream.NewReader), snapshots[len(snapshots)-1])
+		checked, err := zkfiles.CheckFile(zkfiles.WithSnappy(os.DirFS(s.Files()), snappystream.NewReader), snapshots[len(snapshots)-1])
 		return err == nil && checked.Problem == nil
 	}, s.Server)
 }
@@ -188,15 +188,15 @@ func (s source) createFixedZnodes(t *testing.T, client *zk.Conn) {
 	t.Helper()
 	open := zk.WorldACL(zk.PermAll)
 	errs := []error{
-		failure(client.Create(locksPath, nil, 0, open)),
-		failure(client.Create(quotaPath+"/first", nil, 0, open)),
-		failure(client.Create(privatePath, []byte("private"), 0, zk.AuthACL(zk.PermAll))),
+		require.Err(client.Create(locksPath, nil, 0, open)),
+		require.Err(client.Create(quotaPath+"/first", nil, 0, open)),
+		require.Err(client.Create(privatePath, []byte("private"), 0, zk.AuthACL(zk.PermAll))),
 	}
 	if s.release != "3.4.10" {
 		errs = append(errs,
-			failure(client.CreateTTL("/ttl", []byte("ttl"), zk.FlagTTL, open, 100*24*time.Hour)),
-			failure(client.CreateContainer("/container", nil, zk.FlagContainer, open)),
-			failure(client.Create("/container/child", nil, 0, open)))
+			require.Err(client.CreateTTL("/ttl", []byte("ttl"), zk.FlagTTL, open, 100*24*time.Hour)),
+			require.Err(client.CreateContainer("/container", nil, zk.FlagContainer, open)),
+			require.Err(client.Create("/container/child", nil, 0, open)))
 	}
 	must(t, errors.Join(errs...))
 }
@@ -205,7 +205,7 @@ func (s source) createFixedZnodes(t *testing.T, client *zk.Conn) {
 func (s source) write(t *testing.T, client *zk.Conn, root string) {
 	t.Helper()
 	open := zk.WorldACL(zk.PermAll)
-	must(t, failure(client.Create(root, []byte(s.name), 0, open)))
+	must(t, require.Err(client.Create(root, []byte(s.name), 0, open)))
 	errs := make([]error, 8)
 	var writers sync.WaitGroup
 	for i := range errs {
@@ -213,14 +213,14 @@ func (s source) write(t *testing.T, client *zk.Conn, root string) {
 		acl := slices.Concat(zk.DigestACL(zk.PermAll, "owner", "secret"), []zk.ACL{{Perms: zk.PermRead, Scheme: "ip", ID: fmt.Sprint("10.0.0.", i)}})
 		writers.Go(func() {
 			errs[i] = errors.Join(
-				failure(client.Create(name, []byte("created"), 0, open)),
-				failure(client.Create(name+"/s-", nil, zk.FlagSequence, acl)),
-				failure(client.Create(locksPath+"/lock-", nil, zk.FlagEphemeral|zk.FlagSequence, open)),
-				failure(client.Create(name+"/deleted", nil, 0, open)),
-				failure(client.SetACL(name, acl, -1)),
-				failure(client.Multi(&zk.CreateRequest{Path: name + "/multi", Data: []byte("größer"), Acl: open}, &zk.SetDataRequest{Path: name, Data: []byte("set"), Version: 0})),
+				require.Err(client.Create(name, []byte("created"), 0, open)),
+				require.Err(client.Create(name+"/s-", nil, zk.FlagSequence, acl)),
+				require.Err(client.Create(locksPath+"/lock-", nil, zk.FlagEphemeral|zk.FlagSequence, open)),
+				require.Err(client.Create(name+"/deleted", nil, 0, open)),
+				require.Err(client.SetACL(name, acl, -1)),
+				require.Err(client.Multi(&zk.CreateRequest{Path: name + "/multi", Data: []byte("größer"), Acl: open}, &zk.SetDataRequest{Path: name, Data: []byte("set"), Version: 0})),
 				client.Delete(name+"/deleted", -1))
-			if failure(client.Multi(&zk.DeleteRequest{Path: name + "/multi", Version: -1}, &zk.CheckVersionRequest{Path: name, Version: 99})) == nil {
+			if require.Err(client.Multi(&zk.DeleteRequest{Path: name + "/multi", Version: -1}, &zk.CheckVersionRequest{Path: name, Version: 99})) == nil {
 				errs[i] = errors.New("a multi with a wrong version succeeded")
 			}
 		})
@@ -228,8 +228,6 @@ func (s source) write(t *testing.T, client *zk.Conn, root string) {
 	writers.Wait()
 	must(t, errors.Join(errs...))
 }
-
-func failure[T any](_ T, err error) error { return err }
 
 // migrate restores a copy and starts an ensemble on it. The other voters start empty, and each must have the tree.
 func migrate(t *testing.T, from volumes, last zkfiles.Zxid, want map[string]znode, voters int) {
@@ -246,29 +244,28 @@ func migrate(t *testing.T, from volumes, last zkfiles.Zxid, want map[string]znod
 	for len(dirs) < voters {
 		dirs = append(dirs, volumes(t.TempDir()))
 	}
-	servers := newEnsemble(t, targetRelease, "standaloneEnabled=false\nreconfigEnabled=true\n", dirs...)
-	start(t, servers...)
+	servers := startEnsemble(t, targetRelease, "standaloneEnabled=false\nreconfigEnabled=true\n", dirs...)
 	for _, s := range servers {
-		client := s.connectAsOwner(t)
+		client := connectAsOwner(t, s)
 		got, ephemeral := readTree(t, client)
 		if diff := gocmp.Diff(want, got); diff != "" || len(ephemeral) > 0 {
-			t.Errorf("server %d has the ephemeral znodes %v, and this tree (-want +got):\n%s", s.id, ephemeral, diff)
+			t.Errorf("server %d has the ephemeral znodes %v, and this tree (-want +got):\n%s", s.ID, ephemeral, diff)
 		}
 		if config, _, err := client.Get("/zookeeper/config"); err != nil || strings.Count(string(config), "server.") != voters {
 			t.Errorf("/zookeeper/config is %q, %v", config, err)
 		}
-		if _, _, err := s.connect(t).Get(privatePath); !errors.Is(err, zk.ErrNoAuth) {
+		if _, _, err := s.Connect().Get(privatePath); !errors.Is(err, zk.ErrNoAuth) {
 			t.Errorf("a client without credentials reads %s: %v", privatePath, err)
 		}
 	}
 	// A client that has seen the source's zxids is accepted only by a server with a later one.
-	stat, err := servers[0].connectAsOwner(t).Set(privatePath, nil, -1)
+	stat, err := connectAsOwner(t, servers[0]).Set(privatePath, nil, -1)
 	if err != nil || zkfiles.Zxid(stat.Mzxid).Epoch() <= last.Epoch() {
 		t.Errorf("a write after the migration: %+v, %v", stat, err)
 	}
 	for _, s := range servers {
-		if s.kill(t); s.Logged("Digests are not matching") {
-			t.Errorf("server %d reports a digest mismatch:\n%s", s.id, s.Tail())
+		if s.Kill(); s.Logged("Digests are not matching") {
+			t.Errorf("server %d reports a digest mismatch:\n%s", s.ID, s.Tail())
 		}
 	}
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
-	"github.com/zkensemble/zookeeper-operator/internal/testing/realensemble"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -44,7 +44,7 @@ func TestVerifyRejectsInvalidFlags(t *testing.T) {
 // realPods forwards to real servers, and to a backup port that serves the files of zk-0.
 type realPods struct {
 	*fakePods
-	servers []*realensemble.Member
+	servers zkserver.Ensemble
 	backups string
 }
 
@@ -58,15 +58,15 @@ func (p realPods) PortForward(_ context.Context, pod client.ObjectKey, port int3
 	return "", errors.New("the port is closed")
 }
 
-func (d *fixture) startRealMembers() []*realensemble.Member {
+func (d *fixture) startRealMembers() zkserver.Ensemble {
 	d.createEnsemble("zk")
-	secret := &corev1.Secret{StringData: map[string]string{workload.SuperuserPasswordKey: realensemble.Password}}
+	secret := &corev1.Secret{StringData: map[string]string{workload.SuperuserPasswordKey: zkserver.Password}}
 	secret.Namespace, secret.Name = "default", workload.SuperuserName("zk")
 	d.must(client.IgnoreNotFound(d.Delete(d.Context(), secret)))
 	d.must(d.Create(d.Context(), secret))
-	servers := realensemble.New(d.T, "3.9.7", 3)
+	servers := zkserver.StartEnsemble(d.T, "3.9.7", 3)
 	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		files := os.DirFS(servers[0].Files)
+		files := os.DirFS(servers[0].Files())
 		cut, _, err := zkfiles.PlanLast(files, files, zkfiles.PlanCut)
 		if err == nil {
 			err = backupfile.Write(w, backupfile.Manifest{}, cut)
@@ -111,18 +111,18 @@ func TestRealServersAreVerifiedAndGetALostZnodeBack(t *testing.T) {
 	writer.Close()
 	expect("verify zk", exitOK, "default/zk: 0 differences in 6 znodes on zk-0, zk-1, zk-2\n", "compared 1 of about 6 znodes\n")
 
-	realensemble.KillAll(servers...)
+	servers.Shutdown()
 	expect("verify zk", exitFailed, "read the tree of zk-0", "--members")
-	realensemble.StartAll(servers...)
-	realensemble.KillAll(servers...)
-	late, _ := realensemble.NewestSnapshot(servers...)
+	servers.Start()
+	servers.Shutdown()
+	late, _ := servers.NewestSnapshot()
 	servers[0].SetSnapshot(late, early.Czxid)
 	servers[1].SetSnapshot(late, early.Czxid)
 	moved := filepath.Join(t.TempDir(), "version-2.corrupt-1")
-	d.must(os.CopyFS(moved, os.DirFS(servers[0].Files)))
+	d.must(os.CopyFS(moved, os.DirFS(servers[0].Files())))
 	d.must(os.RemoveAll(moved + "/snapshot.0")) // only the snapshot that servers replay incorrectly is left
-	realensemble.StartAll(servers[:2]...)
-	realensemble.StartAll(servers[2])
+	servers[:2].Start()
+	servers[2].Start()
 	expect("verify zk", exitFindings, "Unlisted     /p/c on zk-0, zk-1\n", "another member has: zk-2\n", "--member zk-2 --history")
 	expect("verify zk --members zk-0,zk-1", exitFindings, "Orphans      / on zk-0, zk-1: 1 znode that no member lists\n")
 	var result treecompare.Result
@@ -132,16 +132,16 @@ func TestRealServersAreVerifiedAndGetALostZnodeBack(t *testing.T) {
 	}
 
 	// All members get the snapshot of the defective leader.
-	realensemble.KillAll(servers...)
-	defective, zxid := realensemble.NewestSnapshot(servers[:2]...)
+	servers.Shutdown()
+	defective, zxid := servers[:2].NewestSnapshot()
 	for _, s := range servers {
 		s.SetSnapshot(defective, zxid)
 	}
-	realensemble.StartAll(servers...)
+	servers.Start()
 	expect("verify zk", exitOK, "0 differences in 5 znodes")
 	expect("txlog "+moved+" --path /p/c", exitOK, "create")
 	saved := writeFile(t, "p.json", expect("export -f "+moved+" --path /p", exitOK, `"/p/c"`))
-	expect("export -f "+servers[0].Files+" --path /p", exitOK, `"/p/c"`) // from the oldest snapshot
+	expect("export -f "+servers[0].Files()+" --path /p", exitOK, `"/p/c"`) // from the oldest snapshot
 	expect("diff zk -f "+saved, exitFindings, "+ /p/c\n")
 	expect("import zk -f "+saved, exitOK, "create  /p/c\n")
 	expect("verify zk", exitOK, "0 differences in 6 znodes")

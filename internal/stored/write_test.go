@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"os"
 	"os/exec"
@@ -33,7 +32,7 @@ type writer struct {
 	root, programs, output string
 	life                   agentapi.Life
 	source                 string // the server lines of a live migration
-	agent                  *exec.Cmd
+	agent                  *zkserver.Server
 	client                 *zk.Conn
 }
 
@@ -91,7 +90,7 @@ func (w *writer) records(committed string) {
 }
 
 func (w *writer) start() {
-	arguments := []string{"run", "--host-suffix=" + hostSuffix, "--resolv-conf=", "--server=" + w.root + "/server", "--log-dir=" + w.root + "/datalog"}
+	arguments := []string{w.programs + "/zookeeper-agent", "run", "--host-suffix=" + hostSuffix, "--resolv-conf=", "--server=" + w.root + "/server", "--log-dir=" + w.root + "/datalog"}
 	for _, name := range []string{"data", "config", "members", "formation", "superuser", "state"} {
 		arguments = append(arguments, fmt.Sprintf("--%s-dir=%s/%[1]s", name, w.root))
 	}
@@ -101,26 +100,19 @@ func (w *writer) start() {
 	if w.source != "" {
 		arguments = append(arguments, fmt.Sprintf("--%s=%d", agentapi.FlagIDOffset, migratingID))
 	}
-	agent := exec.CommandContext(w.Context(), w.programs+"/zookeeper-agent", arguments...)
-	agent.Env, agent.Stderr = append(os.Environ(), "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1"), os.Stderr
-	agent.Cancel = func() error { return agent.Process.Signal(syscall.SIGTERM) }
-	must(w.T, agent.Start())
-	w.agent = agent
+	w.agent = zkserver.LaunchAgent(w.T, arguments, "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1")
 }
 
 // stop ends the server before the client, so that the session stays open in the files.
 func (w *writer) stop() {
-	must(w.T, w.agent.Cancel())
-	_ = w.agent.Wait() // its exit code is that of the killed server
+	w.agent.Kill()
 	w.client.Close()
 }
 
 func (w *writer) connect() {
-	zkserver.Await(w.T, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(w.Context(), agentapi.ClientPort) })
-	client, _, err := zk.Connect([]string{"127.0.0.1:2181"}, 40*time.Second, zk.WithLogger(log.New(io.Discard, "", 0)))
-	must(w.T, err)
-	must(w.T, client.AddAuth("digest", []byte(agentapi.Superuser+":"+password)))
-	w.client = client
+	zkserver.Await(w.T, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(w.Context(), agentapi.ClientPort) }, w.agent)
+	w.client = zkserver.Connect(w.T, "127.0.0.1:2181")
+	must(w.T, w.client.AddAuth("digest", []byte(agentapi.Superuser+":"+password)))
 }
 
 // create writes znodes of each kind, with each kind of transaction.
@@ -240,7 +232,7 @@ func (w *writer) restoreInPlace(saved []byte) {
 	w.life = laterLife
 	w.records("")
 	w.start()
-	zkserver.Await(w.T, time.Minute, "the member takes the backup", func() bool { return w.request(http.MethodPut, backupURL, saved) != nil })
+	zkserver.Await(w.T, time.Minute, "the member takes the backup", func() bool { return w.request(http.MethodPut, backupURL, saved) != nil }, w.agent)
 	w.connect()
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -37,9 +37,7 @@ func kinds() []zkfiles.Znode {
 func fileOf(t *testing.T, znodes []zkfiles.Znode) string {
 	t.Helper()
 	var file bytes.Buffer
-	if _, err := (Export{"/app", 7, znodes}).Write(&file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, require.Err((Export{"/app", 7, znodes}).Write(&file)))
 	return file.String()
 }
 
@@ -130,9 +128,7 @@ func TestWrites(t *testing.T) {
 func TestWhatIsAskedOrRefusedBeforeTheFirstWrite(t *testing.T) {
 	t.Parallel()
 	writes, _, err := Writes(nil, kinds(), Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for limits, want := range map[agentapi.Limits]string{
 		{MaxBuffer: 1000, TTL: true}: "<nil>",
 		{MaxBuffer: 1000}:            `"/app/ttl" has a TTL, but TTL znodes are not enabled in the ensemble: set extendedTypesEnabled`,
@@ -159,30 +155,20 @@ func TestWhatIsAskedOrRefusedBeforeTheFirstWrite(t *testing.T) {
 // TestARealServerGetsWhatIsWanted reads each result from the files of the server.
 func TestARealServerGetsWhatIsWanted(t *testing.T) {
 	t.Parallel()
-	const password = "correct-horse"
-	folder, port := t.TempDir(), zkserver.FreePorts(t).Client
-	server := zkserver.Launch(t, zkserver.Jars(t, "3.9.7"), folder, fmt.Sprintf(
-		"dataDir=%s/data\nclientPort=%d\nadmin.enableServer=false\npreAllocSize=64\nextendedTypesEnabled=true\nDigestAuthenticationProvider.superDigest=%s\n",
-		folder, port, agentapi.SuperuserDigest(password)), 1, "-Djute.maxbuffer=10485760")
-	zkserver.Await(t, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(t.Context(), port) }, server)
+	const password = zkserver.Password
+	server := zkserver.NewStandalone(t, zkserver.Newest, "preAllocSize=64\nextendedTypesEnabled=true\n"+zkserver.SuperuserConfig).Start("-Djute.maxbuffer=10485760")
 	tree := func() []zkfiles.Znode {
-		files := os.DirFS(filepath.Join(folder, "data", "version-2"))
+		files := os.DirFS(server.Files())
 		cut, _, err := zkfiles.PlanLast(files, files, zkfiles.PlanCut)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		znodes, err := cut.Tree("/app")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return znodes
 	}
 	send := func(password string, is, wanted []zkfiles.Znode) (int, error) {
 		writes, _, err := Writes(is, wanted, Options{Overwrite: true, Prune: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return new(zkclient.Client).Write(t.Context(), fmt.Sprintf("127.0.0.1:%d", port), password, writes, func(int) {})
+		require.NoError(t, err)
+		return new(zkclient.Client).Write(t.Context(), server.Addr, password, writes, func(int) {})
 	}
 
 	large := kinds()
@@ -194,9 +180,7 @@ func TestARealServerGetsWhatIsWanted(t *testing.T) {
 	changed := kinds()
 	changed[1].Data, changed[3].ACL, changed[3].Data = []byte("other"), open, nil
 	for _, wanted := range [][]zkfiles.Znode{large, changed} {
-		if _, err := send(password, tree(), wanted); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, require.Err(send(password, tree(), wanted)))
 		if left := Diff(tree(), wanted); len(left) > 0 {
 			t.Fatalf("%d differences are left, the first at %s in %v", len(left), left[0].Path(), left[0].Fields())
 		}
@@ -207,9 +191,7 @@ func TestARealServerGetsWhatIsWanted(t *testing.T) {
 		t.Errorf("with a wrong password: %d writes, %v", done, err)
 	}
 	again[3].Data, again[3].ACL, again[1].Data = []byte("a client's"), open, changed[1].Data
-	if _, err := send(password, before, again); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, require.Err(send(password, before, again)))
 	done, err := send(password, before, kinds())
 	if done != 0 || !errors.Is(err, zkclient.ErrBadVersion) || !strings.Contains(err.Error(), `setData "/app/text"`) || len(Diff(tree(), again)) > 0 {
 		t.Errorf("over what a client has written meanwhile: %d writes, %v", done, err)

@@ -19,7 +19,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
-	"github.com/zkensemble/zookeeper-operator/internal/testing/realensemble"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
@@ -28,39 +28,23 @@ import (
 
 var open = zk.WorldACL(zk.PermAll)
 
-func second[T any](_ T, err error) error { return err }
-
-func must(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func startEnsemble(t *testing.T, release string) (servers []*realensemble.Member, members []Member) {
+func startEnsemble(t *testing.T, release string) (servers zkserver.Ensemble, members []Member) {
 	t.Helper()
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	servers = realensemble.New(t, release, 3)
+	servers = zkserver.StartEnsemble(t, release, 3)
 	for _, s := range servers {
-		members = append(members, Member{Name: s.Name, Addr: s.Addr})
+		members = append(members, Member{Name: fmt.Sprint("zk-", s.ID-1), Addr: s.Addr})
 	}
 	return servers, members
 }
 
-func create(t *testing.T, client *zk.Conn, paths ...string) {
-	t.Helper()
-	for _, path := range paths {
-		must(t, second(client.Create(path, nil, 0, open)))
-	}
-}
-
 func compare(t *testing.T, o Options, members ...Member) *Result {
 	t.Helper()
-	o.Password = realensemble.Password
+	o.Password = zkserver.Password
 	result, err := Compare(t.Context(), &zkclient.Client{}, members, o)
-	must(t, err)
+	require.NoError(t, err)
 	return result
 }
 
@@ -68,8 +52,8 @@ func compare(t *testing.T, o Options, members ...Member) *Result {
 func keepChanging(t *testing.T, client *zk.Conn, path string) {
 	t.Helper()
 	done := make(chan error)
-	t.Cleanup(func() { must(t, <-done) })
-	create(t, client, path+"/0")
+	t.Cleanup(func() { require.NoError(t, <-done) })
+	zkserver.Create(t, client, path+"/0")
 	go func() {
 		var err error
 		for i := 0; err == nil && t.Context().Err() == nil; i++ {
@@ -88,17 +72,17 @@ func TestRealServersAreEqualUnderLoad(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			servers, members := startEnsemble(t, release)
 			client := servers[0].Connect()
-			create(t, client, "/busy", "/zookeeper/quota/busy")
-			must(t, second(client.Create("/large", make([]byte, 1_000_000), 0, zk.DigestACL(zk.PermAll, "a", "b"))),
-				second(client.Create("/zookeeper/quota/busy/zookeeper_limits", []byte("count=100,bytes=-1"), 0, open)),
-				second(client.Create("/zookeeper/quota/busy/zookeeper_stats", []byte("count=0,bytes=0"), 0, open)))
-			realensemble.KillAll(servers[1]) // one member has replayed its log
-			realensemble.StartAll(servers[1])
+			zkserver.Create(t, client, "/busy", "/zookeeper/quota/busy")
+			require.NoError(t, require.Err(client.Create("/large", make([]byte, 1_000_000), 0, zk.DigestACL(zk.PermAll, "a", "b"))),
+				require.Err(client.Create("/zookeeper/quota/busy/zookeeper_limits", []byte("count=100,bytes=-1"), 0, open)),
+				require.Err(client.Create("/zookeeper/quota/busy/zookeeper_stats", []byte("count=0,bytes=0"), 0, open)))
+			servers[1:2].Shutdown() // one member has replayed its log
+			servers[1].Start()
 			keepChanging(t, servers[1].Connect(), "/busy")
 			load, err := treemodel.Start(t.Context(), treemodel.Options{
-				Servers: []string{members[0].Addr, members[1].Addr, members[2].Addr}, Seed: 1, Clients: 4, Rate: 100, Fill: 500, FillBytes: 100, TTL: true, Reuse: true,
+				Servers: servers.Addrs(), Seed: 1, Clients: 4, Rate: 100, Fill: 500, FillBytes: 100, TTL: true, Reuse: true,
 			})
-			must(t, err)
+			require.NoError(t, err)
 			defer load.Stop()
 			recounted, before := false, load.Acknowledged()
 			for run := 0; run < 5 || load.Acknowledged() < before+1500; run++ {
@@ -171,22 +155,22 @@ func expect(t *testing.T, r *Result, want ...string) {
 func TestRealServersThatDifferAreFound(t *testing.T) {
 	servers, members := startEnsemble(t, "3.9.7")
 	client := servers[0].Connect()
-	create(t, client, "/p", "/busy", "/busy/kept", "/lost", "/lost/c", "/stat", "/old", "/old/c")
-	must(t, second(client.Create("/data", []byte("value-1"), 0, open)), second(client.Create("/acl", nil, 0, zk.WorldACL(zk.PermRead))),
-		second(client.Create("/closed", nil, 0, zk.WorldACL(zk.PermWrite))))
+	zkserver.Create(t, client, "/p", "/busy", "/busy/kept", "/lost", "/lost/c", "/stat", "/old", "/old/c")
+	require.NoError(t, require.Err(client.Create("/data", []byte("value-1"), 0, open)), require.Err(client.Create("/acl", nil, 0, zk.WorldACL(zk.PermRead))),
+		require.Err(client.Create("/closed", nil, 0, zk.WorldACL(zk.PermWrite))))
 	_, early, err := client.Exists("/acl")
-	must(t, err, client.Delete("/p", -1))
-	create(t, client, "/p", "/p/c", "/p/c/d")
+	require.NoError(t, err, client.Delete("/p", -1))
+	zkserver.Create(t, client, "/p", "/p/c", "/p/c/d")
 	client.Close()
-	realensemble.KillAll(servers...)
-	realensemble.StartAll(servers...)
-	realensemble.KillAll(servers...)
-	late, zxid := realensemble.NewestSnapshot(servers...)
+	servers.Shutdown()
+	servers.Start()
+	servers.Shutdown()
+	late, zxid := servers.NewestSnapshot()
 
 	// zk-0 replays the recreation of /p over a snapshot that has it. zk-1 is like a copy of zk-0.
 	servers[0].SetSnapshot(late, early.Czxid)
 	servers[1].SetSnapshot(unseal(late).without("/p/c/d").without("/p/c").set("/p", pzxidAt, early.Czxid).without("/busy/kept").seal(), zxid)
-	realensemble.StartAll(servers...)
+	servers.Start()
 	t.Run("replay defect", func(t *testing.T) {
 		writer := servers[2].Connect()
 		keepChanging(t, writer, "/busy")
@@ -201,26 +185,26 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 		}
 	})
 	t.Run("writes below an unlisted znode", func(t *testing.T) {
-		realensemble.KillAll(servers[1]) // as the leader, it would refuse them
-		defer realensemble.StartAll(servers[1])
+		servers[1:2].Shutdown() // as the leader, it would refuse them
+		defer servers[1].Start()
 		writer := servers[0].Connect()
 		// A deletion during the walk causes a recount, before which an unlisted znode gets another child.
-		create(t, writer, "/busy/deleted")
+		zkserver.Create(t, writer, "/busy/deleted")
 		var deleted, created sync.Once
 		expect(t, compare(t, Options{Progress: func(p Progress) {
-			deleted.Do(func() { must(t, writer.Delete("/busy/deleted", -1)) })
+			deleted.Do(func() { require.NoError(t, writer.Delete("/busy/deleted", -1)) })
 			if p.Recounting {
-				created.Do(func() { create(t, writer, "/p/c/new") })
+				created.Do(func() { zkserver.Create(t, writer, "/p/c/new") })
 			}
 		}}, members[0], members[2]), "Unlisted /p/c [zk-0] x1", "equal [[zk-0] [zk-2]], complete [zk-2]")
 	})
 
-	realensemble.KillAll(servers...)
+	servers.Shutdown()
 	world := func(perms byte) []byte { return text([]byte{0, 0, 0, perms}, "world") }
 	servers[0].SetSnapshot(unseal(bytes.Replace(late, world(zk.PermWrite), world(0), 1)).set("/lost", aclKeyAt, 999).seal(), zxid)
 	servers[1].SetSnapshot(unseal(bytes.Replace(late, []byte("value-1"), []byte("value-2"), 1)).
 		set("/acl", aclKeyAt, -1).set("/stat", mtimeAt, 1).without("/old/c").set("/old", pzxidAt, zxid).seal(), zxid)
-	realensemble.StartAll(servers...)
+	servers.Start()
 	t.Run("ACLs and conflicts", func(t *testing.T) {
 		keepChanging(t, servers[2].Connect(), "/p")
 		const groups = " [[zk-0 zk-2] [zk-1]] x1"
@@ -237,12 +221,12 @@ func TestRealServersAreComparedLongerThanATunnelLasts(t *testing.T) {
 	servers, members := startEnsemble(t, "3.9.7")
 	for i := range members {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		must(t, err)
+		require.NoError(t, err)
 		defer listener.Close()
 		members[i].Addr = listener.Addr().String()
 		go func() {
 			for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
-				go tunnel.Serve(t.Context(), conn, agentapi.SuperuserDigest(realensemble.Password), func(context.Context, tunnel.Purpose) (net.Conn, error) {
+				go tunnel.Serve(t.Context(), conn, agentapi.SuperuserDigest(zkserver.Password), func(context.Context, tunnel.Purpose) (net.Conn, error) {
 					return net.Dial("tcp", servers[i].Addr)
 				})
 			}
@@ -251,21 +235,21 @@ func TestRealServersAreComparedLongerThanATunnelLasts(t *testing.T) {
 	writer := servers[0].Connect()
 	const depth = 25
 	for i := range depth {
-		create(t, writer, strings.Repeat("/d", i+1))
+		zkserver.Create(t, writer, strings.Repeat("/d", i+1))
 	}
 	load, err := treemodel.Start(t.Context(), treemodel.Options{Servers: []string{servers[1].Addr}, Seed: 2, Clients: 2, Rate: 30, Fill: 100, FillBytes: 10, Reuse: true})
-	must(t, err)
+	require.NoError(t, err)
 	defer load.Stop()
 	client := &zkclient.Client{Dial: func(ctx context.Context, addr string, purpose tunnel.Purpose) (net.Conn, error) {
-		return tunnel.Dial(ctx, addr, realensemble.Password, purpose)
+		return tunnel.Dial(ctx, addr, zkserver.Password, purpose)
 	}}
 	delays := map[bool]int{}
-	r, err := Compare(t.Context(), client, members, Options{Password: realensemble.Password, Progress: func(p Progress) {
+	r, err := Compare(t.Context(), client, members, Options{Password: zkserver.Password, Progress: func(p Progress) {
 		if delays[p.Recounting]++; delays[p.Recounting] <= depth {
 			<-time.After(65 * time.Second / depth)
 		}
 	}})
-	if must(t, err); !r.Equal() || delays[true] < depth || !servers[0].Logged("Using org.apache.zookeeper.server.Netty") {
+	if require.NoError(t, err); !r.Equal() || delays[true] < depth || !servers[0].Logged("Using org.apache.zookeeper.server.Netty") {
 		t.Errorf("after the steps %v: %+v", delays, r)
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/zkensemble/zookeeper-operator/internal/testing/realensemble"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 // readerOf returns a reader that receives fixed bytes.
@@ -65,10 +65,10 @@ func TestRealServersNotifyOnceWhileAReaderChangesSessions(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	server := realensemble.New(t, "3.9.7", 1)[0]
+	server := zkserver.StartEnsemble(t, "3.9.7", 1)[0]
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	r := new(Client).NewReader(ctx, server.Addr, realensemble.Password)
+	r := new(Client).NewReader(ctx, server.Addr, zkserver.Password)
 	defer r.Close()
 	r.renewAfter = 0
 	want, err := r.Count()

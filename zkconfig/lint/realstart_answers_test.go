@@ -1,15 +1,19 @@
 package lint
 
 import (
+	"context"
 	"crypto/tls"
-	"io"
+	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"strconv"
-	"strings"
 	"testing"
+	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
 func adminAnswers(t *testing.T, p zkserver.Ports) {
@@ -34,18 +38,14 @@ func getAdmin(t *testing.T, p zkserver.Ports) (*http.Response, error) {
 	t.Helper()
 	url := "http://" + net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Admin)) + "/commands"
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return http.DefaultClient.Do(request)
 }
 
 func handshakeFails(t *testing.T, p zkserver.Ports) {
 	t.Helper()
 	connection, err := zkserver.Dial(t.Context(), p.Secure)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer connection.Close()
 	// Nobody is trusted with anything here: only the handshake matters.
 	client := tls.Client(connection, &tls.Config{InsecureSkipVerify: true})
@@ -56,16 +56,9 @@ func handshakeFails(t *testing.T, p zkserver.Ports) {
 
 func ruokIsRefused(t *testing.T, p zkserver.Ports) {
 	t.Helper()
-	connection, err := zkserver.Dial(t.Context(), p.Client)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer connection.Close()
-	if _, err := io.WriteString(connection, "ruok"); err != nil {
-		t.Fatal(err)
-	}
-	answer, err := io.ReadAll(connection)
-	if err != nil || !strings.Contains(string(answer), "not in the whitelist") {
-		t.Fatalf("ruok is answered with %q, %v", answer, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	defer cancel()
+	if answer, err := fourletter.Ask(ctx, fmt.Sprint("127.0.0.1:", p.Client), "ruok"); !errors.Is(err, fourletter.ErrNotAllowed) {
+		t.Fatalf("ruok returns %q, %v", answer, err)
 	}
 }

@@ -1,10 +1,7 @@
 package lint
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
 // realEnsemble is one server list that looks wrong or harmless, what real
@@ -84,186 +80,83 @@ func TestRealEnsembles(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := zkserver.Jars(t, "3.9.7")
 	for _, ensemble := range realEnsembles {
 		t.Run(ensemble.name, func(t *testing.T) {
-			running := ensemble.start(t, jars)
-			running.await(t, "every server serves", func(ctx context.Context) bool { return running.serving(ctx) == len(ensemble.ids) })
+			members := ensemble.start(t)
+			members.Await(realStartDeadline, "every server serves", func() bool { return serving(members) == len(members) })
 			for id, want := range ensemble.modes {
-				if mode := running.members[id].mode(t.Context()); mode != want {
-					t.Errorf("server %d says %q, want %q", id, mode, want)
+				if mode := members[slices.Index(ensemble.ids, id)].Status().Mode; mode != want {
+					t.Errorf("server %d has the mode %q, want %q", id, mode, want)
 				}
 			}
 			if ensemble.spreads {
-				running.await(t, "the wildcard of one server is in the list of another", running.hasForeignWildcard)
+				members.Await(realStartDeadline, "the wildcard of one server is in the list of another", func() bool { return hasForeignWildcard(members) })
 			}
-			running.lose(t, ensemble.lost)
-			left := len(ensemble.ids) - 1
+			lost := slices.Index(ensemble.ids, ensemble.lost)
+			if ensemble.lost == 0 {
+				if lost = members.Leader(); lost < 0 {
+					t.Fatal("there is no leader")
+				}
+			}
+			members[lost].Kill()
+			members = slices.Delete(members, lost, lost+1)
 			if ensemble.serves {
-				running.await(t, "those who are left serve", func(ctx context.Context) bool { return running.serving(ctx) == left })
+				members.Await(realStartDeadline, "the remaining servers serve", func() bool { return serving(members) == len(members) })
 				return
 			}
-			running.await(t, "nobody serves", func(ctx context.Context) bool { return running.serving(ctx) == 0 })
-			running.neverServes(t, 10*time.Second)
+			members.Await(realStartDeadline, "no server serves", func() bool { return serving(members) == 0 })
+			began := time.Now()
+			members.Await(realStartDeadline, "there was time for several elections", func() bool {
+				if n := serving(members); n > 0 {
+					t.Fatalf("%d servers serve", n)
+				}
+				return time.Since(began) > 10*time.Second
+			})
 		})
 	}
 }
 
-// realMember is one running server of an ensemble.
-type realMember struct {
-	*zkserver.Server
-	ports  zkserver.Ports
-	folder string
-	text   string
-}
-
-type runningEnsemble struct{ members map[int]*realMember }
-
-func (e realEnsemble) start(t *testing.T, jars string) runningEnsemble {
+// start validates each server's zoo.cfg, and launches the server with it.
+func (e realEnsemble) start(t *testing.T) zkserver.Ensemble {
 	t.Helper()
-	all := map[int]zkserver.Ports{}
-	for _, id := range e.ids {
-		all[id] = zkserver.FreePorts(t)
-	}
-	running := runningEnsemble{members: map[int]*realMember{}}
-	for _, reader := range e.ids {
-		folder, p := t.TempDir(), all[reader]
-		lines := e.more
-		for _, id := range e.ids {
-			lines += e.line(id, reader, all[id]) + "\n"
+	members := zkserver.NewEnsemble(t, "3.9.7", len(e.ids), "")
+	for i, m := range members {
+		m.ID, m.ServerList = e.ids[i], ""
+		for j, id := range e.ids {
+			m.ServerList += e.line(id, m.ID, members[j].Ports) + "\n"
 		}
-		text := strings.NewReplacer(
-			"DATA", filepath.Join(folder, "data"), "LOG", filepath.Join(folder, "log"), "ADMIN", fmt.Sprint(p.Admin),
-		).Replace(realStartBase + lines)
-		e.checkRule(t, text, reader)
-		running.members[reader] = &realMember{zkserver.Launch(t, jars, folder, text, reader), p, folder, text}
-	}
-	return running
-}
-
-// checkRule makes sure that the validator speaks of the row's rule, and without
-// one of no error.
-func (e realEnsemble) checkRule(t *testing.T, text string, reader int) {
-	t.Helper()
-	properties, err := zkconfig.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	findings := Validate(Config{Static: properties, MyID: new(zkconfig.FormatMyID(int64(reader)))}, zkconfig.Version{Major: 3, Minor: 9, Patch: 5})
-	if e.rule == "" && hasFinding(findings, func(f Finding) bool { return f.Severity == Error }) {
-		t.Errorf("errors about what runs: %v", findings)
-	}
-	if e.rule != "" && !hasFinding(findings, func(f Finding) bool { return f.Rule == e.rule }) {
-		t.Errorf("no finding of the rule %s among %v", e.rule, findings)
-	}
-}
-
-// await returns once a condition holds.
-func (r runningEnsemble) await(t *testing.T, what string, holds func(context.Context) bool) {
-	t.Helper()
-	deadline := time.After(realStartDeadline)
-	tick := time.NewTicker(200 * time.Millisecond)
-	defer tick.Stop()
-	for !holds(t.Context()) {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			for _, id := range slices.Sorted(maps.Keys(r.members)) {
-				t.Logf("server %d\n%s\n%s", id, r.members[id].text, r.members[id].Tail())
-			}
-			t.Fatalf("it is not so that %s, after %s", what, realStartDeadline)
+		m.Config = strings.NewReplacer("DATA", m.Dir+"/data", "LOG", m.Dir+"/log", "ADMIN", fmt.Sprint(m.Ports.Admin)).Replace(realStartBase + e.more)
+		findings := expectRule(t, m.Config+m.ServerList, m.ID, e.rule)
+		if e.rule == "" && hasFinding(findings, func(f Finding) bool { return f.Severity == Error }) {
+			t.Errorf("errors for a working configuration: %v", findings)
 		}
+		m.Launch()
 	}
+	return members
 }
 
-// neverServes fails when somebody gets a session within a time that is long
-// enough for several elections.
-func (r runningEnsemble) neverServes(t *testing.T, quiet time.Duration) {
-	t.Helper()
-	end := time.After(quiet)
-	tick := time.NewTicker(500 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		select {
-		case <-end:
-			return
-		case <-tick.C:
-			if n := r.serving(t.Context()); n > 0 {
-				t.Fatalf("%d servers serve", n)
-			}
-		}
-	}
-}
-
-// serving counts the servers that give sessions.
-func (r runningEnsemble) serving(ctx context.Context) int {
-	n := 0
-	for _, member := range r.members {
-		if zkserver.HasSession(ctx, member.ports.Client) {
+// serving counts the servers that grant a session.
+func serving(members zkserver.Ensemble) (n int) {
+	for _, m := range members {
+		if m.HasSession() {
 			n++
 		}
 	}
 	return n
 }
 
-// hasForeignWildcard reports whether a server wrote down the wildcard address for
-// another one.
-func (r runningEnsemble) hasForeignWildcard(context.Context) bool {
-	for reader, member := range r.members {
-		files, err := filepath.Glob(filepath.Join(member.folder, "conf", "zoo.cfg.dynamic.*"))
-		if err != nil {
-			return false
-		}
+// hasForeignWildcard reports whether a server has stored the wildcard address for another server.
+func hasForeignWildcard(members zkserver.Ensemble) bool {
+	for _, m := range members {
+		files, _ := filepath.Glob(filepath.Join(m.Dir, "conf", "zoo.cfg.dynamic.*"))
 		for _, file := range files {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				return false
-			}
-			for id := range r.members {
-				if id != reader && strings.Contains(string(text), fmt.Sprintf("server.%d=0.0.0.0:", id)) {
+			text, _ := os.ReadFile(file) // the server may have removed it
+			for _, other := range members {
+				if other != m && strings.Contains(string(text), fmt.Sprintf("server.%d=0.0.0.0:", other.ID)) {
 					return true
 				}
 			}
 		}
 	}
 	return false
-}
-
-// lose kills a server, the leader for 0.
-func (r runningEnsemble) lose(t *testing.T, id int) {
-	t.Helper()
-	for other, member := range r.members {
-		if id == 0 && member.mode(t.Context()) == "leader" {
-			id = other
-			break
-		}
-	}
-	member := r.members[id]
-	if member == nil {
-		t.Fatal("there is no leader to lose")
-	}
-	if err := member.Command.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	<-member.Done
-	delete(r.members, id)
-}
-
-// mode returns what srvr says about the role of a server.
-func (m *realMember) mode(ctx context.Context) string {
-	connection, err := zkserver.Dial(ctx, m.ports.Client)
-	if err != nil {
-		return ""
-	}
-	defer connection.Close()
-	if _, err := io.WriteString(connection, "srvr"); err != nil {
-		return ""
-	}
-	answer, err := io.ReadAll(connection)
-	if err != nil {
-		return ""
-	}
-	_, mode, _ := strings.Cut(string(answer), "Mode: ")
-	mode, _, _ = strings.Cut(mode, "\n")
-	return mode
 }

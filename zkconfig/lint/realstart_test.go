@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
@@ -117,38 +118,30 @@ func (s realStart) check(t *testing.T, jars string) {
 	t.Helper()
 	folder, p := t.TempDir(), zkserver.FreePorts(t)
 	text := s.text(folder, p)
-	s.checkRule(t, text)
+	expectRule(t, text, s.ownID(), s.rule)
 	server := zkserver.Launch(t, jars, folder, text, s.ownID())
-	deadline := time.After(realStartDeadline)
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	var quietUntil time.Time
-	for {
-		select {
-		case <-server.Done:
+	t.Log(text)
+	var logged time.Time
+	zkserver.Await(t, realStartDeadline, "there is an outcome", func() bool {
+		switch {
+		case server.Exited():
 			if code := server.Command.ProcessState.ExitCode(); s.exit == 0 || code != s.exit {
-				t.Errorf("exit code %d, want %d (0: keeps running)\n%s\n%s", code, s.exit, text, server.Tail())
+				t.Errorf("exit code %d, want %d (0: keeps running)\n%s", code, s.exit, server.Tail())
 			}
-			return
-		case <-deadline:
-			t.Fatalf("no outcome in %s\n%s\n%s", realStartDeadline, text, server.Tail())
-		case now := <-tick.C:
-			session := zkserver.HasSession(t.Context(), p.Client)
-			switch {
-			case session && s.serves:
-				if s.also != nil {
-					s.also(t, p)
-				}
-				return
-			case session:
-				t.Fatalf("a client got a session\n%s\n%s", text, server.Tail())
-			case s.log != "" && quietUntil.IsZero() && server.Logged(s.log):
-				quietUntil = now.Add(5 * time.Second)
-			case !quietUntil.IsZero() && now.After(quietUntil):
-				return
+			return true
+		case zkserver.HasSession(t.Context(), p.Client):
+			if !s.serves {
+				t.Fatalf("a client got a session\n%s", server.Tail())
 			}
+			if s.also != nil {
+				s.also(t, p)
+			}
+			return true
+		case s.log != "" && logged.IsZero() && server.Logged(s.log):
+			logged = time.Now()
 		}
-	}
+		return !logged.IsZero() && time.Since(logged) > 5*time.Second
+	}, server)
 }
 
 func (s realStart) text(folder string, p zkserver.Ports) string {
@@ -176,16 +169,14 @@ func (s realStart) ownID() int {
 	return s.id
 }
 
-// checkRule makes sure that the validator says about the row what the row says
-// about the server.
-func (s realStart) checkRule(t *testing.T, text string) {
+// expectRule validates the zoo.cfg of a server, and returns the findings. They must include the rule, unless it is empty.
+func expectRule(t *testing.T, text string, id int, rule Rule) []Finding {
 	t.Helper()
 	properties, err := zkconfig.Parse(text)
-	if err != nil {
-		t.Fatal(err)
+	require.NoError(t, err)
+	findings := Validate(Config{Static: properties, MyID: new(zkconfig.FormatMyID(int64(id)))}, zkconfig.Version{Major: 3, Minor: 9, Patch: 5})
+	if rule != "" && !hasFinding(findings, func(f Finding) bool { return f.Rule == rule }) {
+		t.Errorf("no finding of the rule %s among %v", rule, findings)
 	}
-	findings := Validate(Config{Static: properties, MyID: new(zkconfig.FormatMyID(int64(s.ownID())))}, zkconfig.Version{Major: 3, Minor: 9, Patch: 5})
-	if s.rule != "" && !hasFinding(findings, func(f Finding) bool { return f.Rule == s.rule }) {
-		t.Errorf("no finding of the rule %s among %v", s.rule, findings)
-	}
+	return findings
 }

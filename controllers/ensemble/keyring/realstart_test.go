@@ -5,16 +5,14 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"net"
 	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -28,28 +26,21 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			ring, _, err := Ring{}.Turn(nil, Wish{}, time.Now(), NewKey)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s := start(t, release, ring)
 			first := ring.Shown.Certificate
 			now := time.Now().Add(life) // so the key is old
-			s.await("all have the next key, and accept no other", func() bool {
+			s.servers.Await(2*time.Minute, "all have the next key, and accept no other", func() bool {
 				next, turned, err := ring.Turn(s.look(), Wish{}, now, NewKey)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				if turned {
 					ring, now = next, time.Now()
 					s.stage(ring)
 				}
 				return !turned && ring.Next == nil && len(ring.Accepted) == 1 && !contains(ring.Accepted, first)
 			})
-			if err := s.running[2].Command.Process.Kill(); err != nil {
-				t.Fatal(err)
-			}
-			<-s.running[2].Done
-			s.await("the others serve without the last one", func() bool { return s.serves(0) && s.serves(1) })
+			s.servers[2].Kill()
+			s.servers[:2].AwaitSessions()
 		})
 	}
 }
@@ -79,12 +70,10 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 			}
 			for i, key := range given[1:] {
 				wish := Wish{Given: true, Key: key}
-				s.await(fmt.Sprintf("all have key %d, and accept no other", i+1), func() bool {
+				s.servers.Await(2*time.Minute, fmt.Sprintf("all have key %d, and accept no other", i+1), func() bool {
 					members := s.look()
 					next, _, err := ring.Turn(members, wish, time.Now(), NewKey)
-					if err != nil {
-						t.Fatal(err)
-					}
+					require.NoError(t, err)
 					ring = next
 					s.stage(ring)
 					return ring.Meets(wish, time.Now()) && !slices.ContainsFunc(members, ring.Delays)
@@ -92,7 +81,9 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 				if s.admits(given[i]) {
 					t.Errorf("key %d is still accepted", i)
 				}
-				s.restartOne(i)
+				s.servers[i].Kill()
+				s.servers[i].Launch()
+				s.servers.AwaitSessions()
 			}
 		})
 	}
@@ -103,9 +94,7 @@ func (s *encrypted) admits(key *Key) bool {
 	s.Helper()
 	text := Ring{Shown: key}.Data(nil)[agentapi.QuorumPair]
 	pair, err := tls.X509KeyPair(text, text)
-	if err != nil {
-		s.Fatal(err)
-	}
+	require.NoError(s, err)
 	dialer := tls.Dialer{Config: &tls.Config{
 		InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12, // in which a refusal ends the handshake
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil },
@@ -117,71 +106,35 @@ func (s *encrypted) admits(key *Key) bool {
 	return err == nil
 }
 
-// restartOne has a server start anew and find the others, with what is installed now.
-func (s *encrypted) restartOne(i int) {
-	s.Helper()
-	if err := s.running[i].Command.Process.Kill(); err != nil {
-		s.Fatal(err)
-	}
-	<-s.running[i].Done
-	s.running[i] = s.launch[i]()
-	s.await("all serve again", func() bool { return s.serves(0) && s.serves(1) && s.serves(2) })
-}
-
 // encrypted are three servers that speak TLS with one another.
 type encrypted struct {
 	*testing.T
 	staged  string
 	keys    []*keys.Keys
-	ports   []zkserver.Ports
-	running []*zkserver.Server
-	launch  []func() *zkserver.Server
+	servers zkserver.Ensemble
 }
 
 func start(t *testing.T, release string, ring Ring) *encrypted {
 	t.Helper()
-	s := &encrypted{T: t, staged: t.TempDir()}
+	s := &encrypted{T: t, staged: t.TempDir(), servers: zkserver.NewEnsemble(t, release, 3, "initLimit=10\nsyncLimit=5\n")}
 	s.stage(ring)
-	var list string
-	for id := range 3 {
-		p := zkserver.FreePorts(t)
-		list += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", id+1, p.Quorum, p.Election, p.Client)
-		s.ports = append(s.ports, p)
-		s.keys = append(s.keys, &keys.Keys{
-			Staged: s.staged, Installed: t.TempDir(), Election: net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Election)),
-		})
+	for _, server := range s.servers {
+		k := &keys.Keys{Staged: s.staged, Installed: t.TempDir(), Election: fmt.Sprint("127.0.0.1:", server.Ports.Election)}
+		require.NoError(t, require.Err(k.Install()))
+		server.Config += k.Properties(zkconfig.QuorumOnly, keys.Watchable(true, false)).Render()
+		s.keys = append(s.keys, k)
 	}
-	jars := zkserver.Jars(t, release)
-	for id, k := range s.keys {
-		if _, err := k.Install(); err != nil {
-			t.Fatal(err)
-		}
-		folder := t.TempDir()
-		config := "tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=" + filepath.Join(folder, "data") + "\n" +
-			k.Properties(zkconfig.QuorumOnly, keys.Watchable(true, false)).Render() + list
-		s.launch = append(s.launch, func() *zkserver.Server { return zkserver.Launch(t, jars, folder, config, id+1) })
-		s.running = append(s.running, s.launch[id]())
-	}
-	s.await("all serve", func() bool { return s.serves(0) && s.serves(1) && s.serves(2) })
+	s.servers.Start()
 	return s
 }
 
-func (s *encrypted) stage(ring Ring) {
-	s.Helper()
-	for name, content := range ring.Data(nil) {
-		if err := os.WriteFile(filepath.Join(s.staged, name), content, 0o600); err != nil {
-			s.Fatal(err)
-		}
-	}
-}
+func (s *encrypted) stage(ring Ring) { zkserver.WriteFiles(s, s.staged, ring.Data(nil)) }
 
 // look has each server take what is staged, and asks it what it uses.
 func (s *encrypted) look() (members []Member) {
 	s.Helper()
 	for _, k := range s.keys {
-		if _, err := k.Install(); err != nil {
-			s.Fatal(err)
-		}
+		require.NoError(s, require.Err(k.Install()))
 		m := Member{}
 		if seen, err := k.Look(s.Context()); err == nil {
 			m.Certificates = &seen
@@ -189,11 +142,4 @@ func (s *encrypted) look() (members []Member) {
 		members = append(members, m)
 	}
 	return members
-}
-
-func (s *encrypted) serves(i int) bool { return zkserver.HasSession(s.Context(), s.ports[i].Client) }
-
-func (s *encrypted) await(what string, is func() bool) {
-	s.Helper()
-	zkserver.Await(s.T, 2*time.Minute, what, is, s.running...)
 }

@@ -2,10 +2,8 @@ package workload
 
 import (
 	"encoding/hex"
-	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
@@ -72,17 +71,12 @@ func TestRealServersLogAsSpecified(t *testing.T) {
 				continue
 			}
 			t.Run(release+" "+string(format), func(t *testing.T) {
-				e, folder, port := logging(release, format), t.TempDir(), zkserver.FreePorts(t).Client
-				for name, text := range loggingFiles(e, AllDefaults()) {
-					if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
-						t.Fatal(err)
-					}
-				}
-				config := fmt.Sprintf("dataDir=%s/data\nclientPort=%d\nadmin.enableServer=false\n", folder, port)
-				server := zkserver.Launch(t, zkserver.Jars(t, release), folder, config, 1, strings.Replace(loggingFlags(e)[0], agentapi.ConfigDir, folder, 1))
+				e, server := logging(release, format), zkserver.NewStandalone(t, release, "")
+				zkserver.WriteFiles(t, server.Dir, loggingFiles(e, AllDefaults()))
+				server.Start(strings.Replace(loggingFlags(e)[0], agentapi.ConfigDir, server.Dir, 1))
 				zkserver.Await(t, time.Minute, "the one class tells of a session", func() bool {
-					return zkserver.HasSession(t.Context(), port) && server.Logged(before+"DEBUG")
-				}, server)
+					return server.HasSession() && server.Logged(before+"DEBUG")
+				}, server.Server)
 				if !server.Logged(before+"WARN") || server.Logged(before+"INFO") {
 					t.Errorf("all other classes log warnings and nothing less:\n%s", server.Tail())
 				}
@@ -124,21 +118,13 @@ func TestRealServersLogNoPasswordAtTrace(t *testing.T) {
 	for _, release := range zkserver.Releases {
 		for defaults, want := range map[DefaultSet]bool{0: true, DefaultLogRedaction: false} {
 			t.Run(release+" "+defaults.String(), func(t *testing.T) {
-				e, folder, port := logging(release, ""), t.TempDir(), zkserver.FreePorts(t).Client
+				e, server := logging(release, ""), zkserver.NewStandalone(t, release, "serverCnxnFactory="+nettyLogger+"Factory\n")
 				e.Spec.Logging = v1alpha1.Logging{Level: "TRACE"}
-				for name, text := range loggingFiles(e, defaults) {
-					if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
-						t.Fatal(err)
-					}
-				}
-				config := fmt.Sprintf("dataDir=%s/data\nclientPortAddress=127.0.0.1\nclientPort=%d\nadmin.enableServer=false\nserverCnxnFactory=%sFactory\n", folder, port, nettyLogger)
-				server := zkserver.Launch(t, zkserver.Jars(t, release), folder, config, 1, logLibraryOf(e).flagFor(folder))
-				zkserver.Await(t, 3*time.Minute, "the server serves", func() bool { return zkserver.HasSession(t.Context(), port) }, server)
-				err := (&zkclient.Client{SessionTimeout: time.Minute}).AsSuperuser(t.Context(), fmt.Sprint("127.0.0.1:", port), password, func(*zkclient.Tree) error { return nil })
-				if err != nil {
-					t.Fatal(err)
-				}
-				zkserver.Await(t, time.Minute, "the request after the login is logged", func() bool { return server.Logged("type:sync") }, server)
+				zkserver.WriteFiles(t, server.Dir, loggingFiles(e, defaults))
+				server.Start(logLibraryOf(e).flagFor(server.Dir))
+				err := (&zkclient.Client{SessionTimeout: time.Minute}).AsSuperuser(t.Context(), server.Addr, password, func(*zkclient.Tree) error { return nil })
+				require.NoError(t, err)
+				zkserver.Await(t, time.Minute, "the request after the login is logged", func() bool { return server.Logged("type:sync") }, server.Server)
 				if got := server.Logged(password) || server.Logged(hex.EncodeToString([]byte(password))); got != want {
 					t.Errorf("the log has the password: %t, want %t", got, want)
 				}

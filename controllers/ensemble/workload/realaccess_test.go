@@ -18,6 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
@@ -83,24 +84,12 @@ func TestRealServersTakeTickets(t *testing.T) {
 			m := newRealMember(t, release)
 			m.start(kerberized) // without keytab and realm: the member's vote is needed
 
-			// The KDC listens on TCP only, because the reservation holds the UDP port.
-			port, config := zkserver.FreePorts(t).Admin, agentapi.SASLDir+"/"+agentapi.Krb5Conf
-			m.write(config, fmt.Sprintf("[libdefaults]\ndefault_realm = EXAMPLE.ORG\nudp_preference_limit = 1\n[realms]\nEXAMPLE.ORG = {\n"+
-				"kdc = 127.0.0.1:%[1]d\nkdc_listen = \"\"\nkdc_tcp_listen = 127.0.0.1:%[1]d\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", port, m.root))
-			t.Setenv("KRB5_CONFIG", m.root+config)
-			t.Setenv("KRB5_KDC_PROFILE", m.root+config)
-			m.run("/usr/sbin/kdb5_util", "create", "-s", "-P", "master")
-			const server = "zookeeper/zk-0.localhost"
-			for principal, keytab := range map[string]string{server: agentapi.SASLDir + "/" + agentapi.Keytab, "alice": "/alice", "zookeeper/other": "/other"} {
-				m.run("/usr/sbin/kadmin.local", "addprinc", "-randkey", principal)
-				m.run("/usr/sbin/kadmin.local", "ktadd", "-k", m.root+keytab, principal)
-			}
-			m.start(kerberized) // while the KDC is away
-
-			kdc := exec.CommandContext(t.Context(), "/usr/sbin/krb5kdc", "-n")
-			m.must(kdc.Start())
-			t.Cleanup(func() { _ = kdc.Wait() })
-			zkserver.Await(t, time.Minute, "the KDC listens", func() bool { return connects(fmt.Sprint("127.0.0.1:", port)) == nil })
+			const server, config = "zookeeper/zk-0.localhost", agentapi.SASLDir + "/" + agentapi.Krb5Conf
+			startKDC := zkserver.NewRealm(t, m.root+config, map[string]string{
+				server: m.root + agentapi.SASLDir + "/" + agentapi.Keytab, "alice": m.root + "/alice", "zookeeper/other": m.root + "/other",
+			})
+			m.start(kerberized) // while the KDC is down
+			startKDC()
 			login := fmt.Sprintf(`com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="%s/alice" principal="alice"`, m.root)
 			for service, want := range map[string]bool{server: true, "zookeeper/other": false} {
 				m.expectLogin(want, login, "-Djava.security.krb5.conf="+m.root+config, "-Dzookeeper.server.principal="+service)
@@ -119,11 +108,11 @@ func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
 		t.Skipf("this machine allows no user namespace: %v: %s", err, out)
 	}
 	company, err := certs.New("company")
-	m.must(err)
+	require.NoError(m, err)
 	m.write(agentapi.ClientTLSDir+"/"+agentapi.ClientCAs, string(company.PEM))
 	certify := func(life time.Duration) {
 		pair, err := company.Issue("zookeeper", life)
-		m.must(err)
+		require.NoError(m, err)
 		m.write(agentapi.ClientTLSDir+"/"+agentapi.Certificate, string(pair.Certificate))
 		m.write(agentapi.ClientTLSDir+"/"+agentapi.PrivateKey, string(pair.Key))
 	}
@@ -153,11 +142,11 @@ func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
 type realMember struct {
 	*testing.T
 
-	release, root string
-	operator      *zkclient.Client
-	addr          string // at which the operator asks
-	agent         *exec.Cmd
-	within        []string // a command that runs the agent
+	release, root, program string
+	operator               *zkclient.Client
+	addr                   string // at which the operator asks
+	agent                  *zkserver.Server
+	within                 []string // a command that runs the agent
 }
 
 const superPassword = "of the super user"
@@ -176,58 +165,36 @@ func newRealMember(t *testing.T, release string) *realMember {
 	}
 	m := &realMember{T: t, release: release, root: t.TempDir(), operator: new(zkclient.Client).ThroughTunnels(superPassword)}
 	for _, folder := range folders {
-		m.must(os.MkdirAll(m.root+folder, 0o700))
+		require.NoError(m, os.MkdirAll(m.root+folder, 0o700))
 	}
-	m.run("go", "build", "-o", m.root+"/agent", "../../../cmd/zookeeper-agent")
+	m.program = zkserver.Build(t, "zookeeper-agent")
 	m.write("/server", fmt.Sprintf("#!/bin/sh\nexec %s$CLASSPATH $SERVER_JVMFLAGS $JVMFLAGS org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n", strings.Join(m.java(), " ")))
 	m.write(agentapi.SuperuserDir+"/"+agentapi.Digest, agentapi.SuperuserDigest(superPassword))
 	m.write(agentapi.FormationDir+"/"+agentapi.FormationStateKey, string(agentapi.FormationOpen))
 	m.write(agentapi.FormationDir+"/"+agentapi.FormationServersKey, "server.1=127.0.0.1:2888:3888:participant;0.0.0.0:2181\n")
-	t.Cleanup(m.stop)
 	return m
 }
 
 func (m *realMember) java() []string {
 	logging, err := filepath.Abs("../../../hack/lib/zookeeper/conf/logback.xml")
-	m.must(err)
+	require.NoError(m, err)
 	return []string{"java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=" + logging, "-cp", zkserver.Jars(m.T, m.release) + "/*:"}
-}
-
-func (m *realMember) must(err error) {
-	m.Helper()
-	if err != nil {
-		m.Fatal(err)
-	}
-}
-
-func (m *realMember) run(program string, arguments ...string) {
-	m.Helper()
-	if out, err := exec.CommandContext(m.Context(), program, arguments...).CombinedOutput(); err != nil {
-		m.Fatalf("%s: %v\n%s", program, err, out)
-	}
 }
 
 func (m *realMember) write(path, content string) {
 	m.Helper()
-	m.must(os.WriteFile(m.root+path, []byte(content), 0o700))
-}
-
-func (m *realMember) stop() {
-	if m.agent != nil {
-		_ = m.agent.Process.Signal(syscall.SIGTERM)
-		_ = m.agent.Wait() // its error is the signal
-	}
+	require.NoError(m, os.WriteFile(m.root+path, []byte(content), 0o700))
 }
 
 // start replaces the Pod by one of a specification, and returns when the operator commits through it.
 func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	m.Helper()
-	m.stop()
-	m.must(errors.Join(os.RemoveAll(m.root+agentapi.TLSDir), os.Mkdir(m.root+agentapi.TLSDir, 0o700)))
+	m.agent.Stop()
+	require.NoError(m, errors.Join(os.RemoveAll(m.root+agentapi.TLSDir), os.Mkdir(m.root+agentapi.TLSDir, 0o700)))
 	in := admitting(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = m.release; change(s) })
 	in.QuorumTLS = workload.WantedQuorumTLS(in.Ensemble)
 	objects, err := workload.Build(in)
-	m.must(err)
+	require.NoError(m, err)
 	below := strings.NewReplacer("=/", "="+m.root+"/").Replace
 	for name, content := range objects.ConfigMap.Data {
 		m.write(agentapi.ConfigDir+"/"+name, below(content))
@@ -237,22 +204,19 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	for flag, folder := range folders {
 		line += " --" + flag + "=" + folder
 	}
-	log := &zkserver.Server{}
-	command := slices.Concat(m.within, []string{m.root + "/agent"}, strings.Fields(below(line)))
-	m.agent = exec.Command(command[0], command[1:]...)
-	m.agent.Stdout, m.agent.Stderr, m.agent.Env = log, log, append(os.Environ(), "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1")
+	env := []string{"POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1"}
 	for _, v := range container.Env {
 		if v.Value != nil {
-			m.agent.Env = append(m.agent.Env, below(*v.Name+"="+*v.Value))
+			env = append(env, below(*v.Name+"="+*v.Value))
 		}
 	}
-	m.must(m.agent.Start())
+	m.agent = zkserver.LaunchAgent(m, slices.Concat(m.within, []string{m.program}, strings.Fields(below(line))), env...)
 	if m.addr = "127.0.0.2:2181"; in.Access.TLS {
 		m.addr = "127.0.0.2:8077"
 	}
 	zkserver.Await(m.T, time.Minute, "the operator sees it lead, and commits", func() bool {
 		return m.ask().Role == zkclient.Leader && m.operator.ProveCommit(m.Context(), m.addr) == nil
-	}, log)
+	}, m.agent)
 }
 
 func (m *realMember) ask() zkclient.Report {
@@ -262,7 +226,7 @@ func (m *realMember) ask() zkclient.Report {
 func (m *realMember) unlistPorts() {
 	m.Helper()
 	before, err := m.operator.Membership(m.Context(), m.addr)
-	m.must(err)
+	require.NoError(m, err)
 	change := zkclient.Change{Version: before.Version, Joining: before.WithoutClientPorts().Servers}
 	if _, err := m.operator.Reconfig(m.Context(), m.addr, "guess", change); !errors.Is(err, zkclient.ErrNoAuth) {
 		m.Errorf("the tunnel alone makes a super user: %v", err)
@@ -275,15 +239,11 @@ func (m *realMember) unlistPorts() {
 
 // takesPlaintext asks at another address of this machine than 127.0.0.1.
 func (*realMember) takesPlaintext() bool {
-	return !errors.Is(connects("127.0.0.2:2181"), syscall.ECONNREFUSED)
-}
-
-func connects(addr string) error {
-	conn, err := net.Dial("tcp", addr)
-	if err != nil {
-		return err
+	conn, err := net.Dial("tcp", plaintextAddr)
+	if err == nil {
+		defer conn.Close()
 	}
-	return conn.Close()
+	return !errors.Is(err, syscall.ECONNREFUSED)
 }
 
 // expectLogin has ZooKeeper's own client log in with a module of JAAS, and read.

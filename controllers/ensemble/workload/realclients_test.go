@@ -1,18 +1,18 @@
 package workload_test
 
 import (
-	"io"
-	"net"
+	"context"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
 const plaintextAddr = "127.0.0.2:2181"
@@ -36,14 +36,11 @@ func TestRealServersRunEachProfile(t *testing.T) {
 					t.Errorf("%s: the server does not have %s=%s:\n%s", profile, setting.Key, setting.Value, conf)
 				}
 			case "fourLetterWords":
-				if answer := m.word(setting.Value); strings.Contains(answer, "whitelist") {
-					t.Errorf("%s: %s", profile, answer)
-				}
+				m.word(setting.Value)
 			}
 		}
 		limit := int(workload.ConfigOf(e).BufferLimits().Request)
-		conn, _, err := zk.Connect([]string{plaintextAddr}, patience, zk.WithLogger(unheard{}), zk.WithMaxConnBufferSize(2*limit))
-		m.must(err)
+		conn := zkserver.Connect(m, plaintextAddr, zk.WithMaxConnBufferSize(2*limit))
 		if _, err := conn.Create("/"+string(profile), make([]byte, limit-100), 0, zk.WorldACL(zk.PermAll)); err != nil {
 			t.Errorf("%s: a znode just below %d bytes: %v", profile, limit, err)
 		}
@@ -74,15 +71,14 @@ func TestRealServersKeepTheirClientsWhenTheServerLinesChange(t *testing.T) {
 // rewriteLines changes the form of the server lines. A connected client must stay connected, and a new one must get in.
 func (m *realMember) rewriteLines(withPorts bool) {
 	m.Helper()
-	conn, _, err := zk.Connect([]string{plaintextAddr}, patience, zk.WithLogger(unheard{}))
-	m.must(err)
+	conn := zkserver.Connect(m, plaintextAddr)
 	defer conn.Close()
-	_, _, err = conn.Exists("/")
-	m.must(err)
+	_, _, err := conn.Exists("/")
+	require.NoError(m, err)
 	session := conn.SessionID()
 
 	before, err := m.operator.Membership(m.Context(), m.addr)
-	m.must(err)
+	require.NoError(m, err)
 	change := zkclient.Change{Version: before.Version, Joining: before.WithoutClientPorts().Servers}
 	if withPorts {
 		change.Joining = workload.WithClientPorts(before)
@@ -93,19 +89,15 @@ func (m *realMember) rewriteLines(withPorts bool) {
 	if _, _, err := conn.Exists("/"); err != nil || conn.SessionID() != session {
 		m.Errorf("the client lost its connection or its session: %v", err)
 	}
-	m.must(new(zkclient.Client).ProveCommit(m.Context(), plaintextAddr))
+	require.NoError(m, new(zkclient.Client).ProveCommit(m.Context(), plaintextAddr))
 }
 
-// word returns the server's answer to a four-letter word.
+// word returns the server's answer to a four-letter word, and fails the test if the word is not allowed.
 func (m *realMember) word(word string) string {
 	m.Helper()
-	conn, err := net.Dial("tcp", plaintextAddr)
-	m.must(err)
-	defer conn.Close()
-	m.must(conn.SetDeadline(time.Now().Add(patience)))
-	_, err = io.WriteString(conn, word)
-	m.must(err)
-	answer, err := io.ReadAll(conn)
-	m.must(err)
-	return string(answer)
+	ctx, cancel := context.WithTimeout(m.Context(), patience)
+	defer cancel()
+	answer, err := fourletter.Ask(ctx, plaintextAddr, word)
+	require.NoError(m, err)
+	return answer
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
@@ -89,7 +89,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 		}
 		s := &quorumServer{id: int64(i + 1), folder: t.TempDir(), addr: net.JoinHostPort(host, strconv.Itoa(q.ports.Client))}
 		// The marker lets a blank disk vote, as in a formation.
-		q.must(errors.Join(os.Mkdir(s.folder+"/data", 0o700), os.WriteFile(s.folder+"/data/initialize", nil, 0o600)))
+		zkserver.WriteFiles(t, s.folder, map[string]string{"data/initialize": ""})
 		q.all = append(q.all, s)
 		q.list.Servers = append(q.list.Servers, zkconfig.Server{
 			ID: s.id, Role: role, ClientHost: host, ClientPort: q.ports.Client,
@@ -104,7 +104,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 	q.await("all serve in sync", q.inSync)
 	var err error
 	q.clients, err = treemodel.Start(t.Context(), treemodel.Options{Servers: addrs, Rate: 20, Unprotected: true})
-	q.must(err)
+	require.NoError(q, err)
 	t.Cleanup(q.clients.Stop)
 	q.serves()
 	return q
@@ -114,19 +114,8 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 func stageKey(t *testing.T, dir string) {
 	t.Helper()
 	ring, _, err := keyring.Ring{}.Turn(nil, keyring.Wish{}, time.Now(), keyring.NewKey)
-	for name, content := range ring.Data(nil) {
-		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), content, 0o600))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func (q *realQuorum) must(err error) {
-	q.Helper()
-	if err != nil {
-		q.Fatal(err)
-	}
+	require.NoError(t, err)
+	zkserver.WriteFiles(t, dir, ring.Data(nil))
 }
 
 // launch starts a server with what the operator and the agent write, but for places and ports.
@@ -141,7 +130,7 @@ func (q *realQuorum) launch(s *quorumServer, way zkconfig.QuorumTLS) {
 	list := q.list.Lines()
 	if s.way = way; q.list.Version != 0 {
 		file := fmt.Sprintf("%s/conf/zoo.cfg.dynamic.%x", s.folder, q.list.Version)
-		q.must(os.WriteFile(file, []byte(list), 0o600))
+		require.NoError(q, os.WriteFile(file, []byte(list), 0o600))
 		list = "dynamicConfigFile=" + file + "\n"
 	}
 	s.process = zkserver.Launch(q.T, q.jars, s.folder, properties.Render()+list, int(s.id))
@@ -150,8 +139,7 @@ func (q *realQuorum) launch(s *quorumServer, way zkconfig.QuorumTLS) {
 func (q *realQuorum) kill(s *quorumServer) {
 	q.Helper()
 	if s.process != nil {
-		q.must(s.process.Command.Process.Kill())
-		<-s.process.Done
+		s.process.Kill()
 		s.process = nil
 	}
 }
@@ -187,7 +175,7 @@ func (q *realQuorum) handOver() {
 	line.Addresses[0].QuorumPort = q.ports.Quorum + q.ports.Admin - line.Addresses[0].QuorumPort // the other one of the two
 	_, err := operator.Reconfig(q.Context(), last.addr, superPassword, zkclient.Change{Version: q.list.Version, Joining: []zkconfig.Server{line}})
 	if !errors.Is(err, zkclient.ErrUnknownOutcome) {
-		q.must(err)
+		require.NoError(q, err)
 	}
 	q.await("another one leads", func() bool { return q.inSync() && q.leader != last })
 	q.serves()
@@ -210,12 +198,8 @@ func (q *realQuorum) serves() {
 	}
 	var err error
 	q.list, err = (&zkclient.Client{SessionTimeout: patience}).Membership(q.Context(), q.leader.addr)
-	q.must(err)
+	require.NoError(q, err)
 }
-
-type unheard struct{}
-
-func (unheard) Printf(string, ...any) {}
 
 // inSync reports whether all servers that run serve under one leader, and notes who that is.
 func (q *realQuorum) inSync() bool {

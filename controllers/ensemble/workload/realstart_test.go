@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -20,6 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/keys"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -87,7 +87,7 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 					}
 				}
 				var shown atomic.Bool
-				s.keys.Address = fmt.Sprintf("127.0.0.1:%d", s.ports.Secure)
+				s.keys.Address = fmt.Sprintf("127.0.0.1:%d", s.server.Ports.Secure)
 				var following sync.WaitGroup
 				ctx, stop := context.WithCancel(t.Context())
 				defer following.Wait()
@@ -105,14 +105,10 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 func (s *secured) client(name string) (*certs.Authority, tls.Certificate) {
 	s.Helper()
 	by, err := certs.New("company") // all have one name, as after renewals
-	if err != nil {
-		s.Fatal(err)
-	}
+	require.NoError(s, err)
 	pair := s.issue(by, name)
 	certificate, err := tls.X509KeyPair(pair.Certificate, pair.Key)
-	if err != nil {
-		s.Fatal(err)
-	}
+	require.NoError(s, err)
 	return by, certificate
 }
 
@@ -120,30 +116,26 @@ func (s *secured) client(name string) (*certs.Authority, tls.Certificate) {
 type secured struct {
 	*testing.T
 
-	release  string
 	asked    v1alpha1.ClientCertificates
 	keys     *keys.Clients
-	ports    zkserver.Ports
 	trusted  *x509.CertPool
 	protocol uint16 // of the last client
-	server   *zkserver.Server
+	server   *zkserver.Member
 }
 
 func startSecure(t *testing.T, release string) *secured {
 	t.Helper()
 	return &secured{
-		T: t, release: release, asked: v1alpha1.ClientCertificatesOptional,
-		keys:  &keys.Clients{Mounted: t.TempDir(), Installed: t.TempDir(), Asked: true},
-		ports: zkserver.FreePorts(t), trusted: x509.NewCertPool(), protocol: tls.VersionTLS12,
+		T: t, asked: v1alpha1.ClientCertificatesOptional,
+		keys:   &keys.Clients{Mounted: t.TempDir(), Installed: t.TempDir(), Asked: true},
+		server: zkserver.NewMember(t, release, ""), trusted: x509.NewCertPool(), protocol: tls.VersionTLS12,
 	}
 }
 
 func (s *secured) issue(by *certs.Authority, name string) certs.Pair {
 	s.Helper()
 	pair, err := by.Issue(name, time.Hour, "localhost")
-	if err != nil {
-		s.Fatal(err)
-	}
+	require.NoError(s, err)
 	return pair
 }
 
@@ -154,11 +146,7 @@ func (s *secured) keep(pair certs.Pair, authorities ...*certs.Authority) {
 	for _, one := range authorities {
 		known = append(known, one.PEM...)
 	}
-	for name, content := range map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key, agentapi.ClientCAs: known} {
-		if err := os.WriteFile(filepath.Join(s.keys.Mounted, name), content, 0o600); err != nil {
-			s.Fatal(err)
-		}
-	}
+	zkserver.WriteFiles(s, s.keys.Mounted, map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key, agentapi.ClientCAs: known})
 	if told := s.keys.Install(); told.Problem != "" {
 		s.Fatal(told.Problem)
 	}
@@ -167,26 +155,14 @@ func (s *secured) keep(pair certs.Pair, authorities ...*certs.Authority) {
 // launch starts the server with what the operator writes, but for places and ports.
 func (s *secured) launch() {
 	s.Helper()
-	in, folder := input(secure), s.TempDir()
-	in.Ensemble.Spec.Version, in.Ensemble.Spec.TLS.Client.ClientCertificates = s.release, s.asked
+	in := input(secure)
+	in.Ensemble.Spec.Version, in.Ensemble.Spec.TLS.Client.ClientCertificates = s.server.Release, s.asked
 	if s.asked == v1alpha1.ClientCertificatesIgnored {
 		in.Ensemble.Spec.TLS.Client.ClientCAs = nil
 	}
-	var config strings.Builder
-	for _, p := range workload.ConfigOf(in.Ensemble).Properties {
-		switch p.Key {
-		case "dataDir", "dataLogDir":
-			p.Value = filepath.Join(folder, "data")
-		case "secureClientPort":
-			p.Value = fmt.Sprint(s.ports.Secure)
-		case "db.autocreate":
-			p.Value = "true"
-		}
-		fmt.Fprintf(&config, "%s=%s\n", p.Key, strings.ReplaceAll(p.Value, agentapi.TLSDir, s.keys.Installed))
-	}
-	fmt.Fprintf(&config, "server.1=127.0.0.1:%d:%d;127.0.0.1:%d\n", s.ports.Quorum, s.ports.Election, s.ports.Client)
-	s.server = zkserver.Launch(s.T, zkserver.Jars(s.T, s.release), folder, config.String(), 1)
-	s.await("the server serves in plain text", func() bool { return zkserver.HasSession(s.Context(), s.ports.Client) })
+	s.server.Config = strings.ReplaceAll(workload.ConfigOf(in.Ensemble).Properties.Render(), agentapi.TLSDir, s.keys.Installed) +
+		fmt.Sprintf("dataDir=%s/data\ndataLogDir=%[1]s/data\nsecureClientPort=%d\ndb.autocreate=true\n", s.server.Dir, s.server.Ports.Secure)
+	s.server.Start()
 }
 
 // shows is the name in the certificate that the server shows a client to which it speaks, "" where
@@ -198,7 +174,7 @@ func (s *secured) shows(client tls.Certificate) string {
 	if client.Certificate != nil {
 		config.Certificates = []tls.Certificate{client}
 	}
-	plain, err := zkserver.Dial(s.Context(), s.ports.Secure)
+	plain, err := zkserver.Dial(s.Context(), s.server.Ports.Secure)
 	if err != nil {
 		return ""
 	}
@@ -215,5 +191,5 @@ func (s *secured) shows(client tls.Certificate) string {
 
 func (s *secured) await(what string, is func() bool) {
 	s.Helper()
-	zkserver.Await(s.T, time.Minute, what, is, s.server)
+	zkserver.Await(s.T, time.Minute, what, is, s.server.Server)
 }

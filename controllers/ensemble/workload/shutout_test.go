@@ -1,18 +1,19 @@
 package workload
 
 import (
-	"bufio"
 	"context"
+	"errors"
 	"fmt"
-	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
@@ -28,11 +29,7 @@ func extremesOf(d *catalogue.Definition) []string {
 		return []string{"true", "false"}
 	case catalogue.Word:
 		return d.Allowed
-	case catalogue.Integer:
-		return []string{"0", "1", "-1"}
-	case catalogue.Long:
-		return []string{"0", "1", "-1"}
-	case catalogue.Decimal:
+	case catalogue.Integer, catalogue.Long, catalogue.Decimal:
 		return []string{"0", "1", "-1"}
 	case catalogue.List, catalogue.Path, catalogue.Text:
 		return []string{"x"}
@@ -51,9 +48,9 @@ func TestNothingAcceptedShutsTheOperatorOut(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	jars := zkserver.Jars(t, newest)
+	zkserver.Jars(t, newest) // a skipped batch would count as a failure
 	for batch := range slices.Chunk(acceptedExtremes(t), 10) {
-		if culprits := shutOutBy(t, jars, batch); len(culprits) > 0 {
+		if culprits := shutOutBy(t, batch); len(culprits) > 0 {
 			t.Errorf("accepted, and nobody can ask the server: %v", culprits)
 		}
 	}
@@ -64,9 +61,7 @@ func TestNothingAcceptedShutsTheOperatorOut(t *testing.T) {
 func acceptedExtremes(t *testing.T) []extreme {
 	t.Helper()
 	version, err := zkconfig.ParseVersion(newest)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var rounds [3][]extreme
 	for _, d := range catalogue.All() {
 		for i, value := range extremesOf(&d) {
@@ -93,11 +88,11 @@ func propertiesOf(batch []extreme) map[string]string {
 
 // shutOutBy finds which of several values keep a server from answering. It tries
 // them together, and halves of them where that fails.
-func shutOutBy(t *testing.T, jars string, batch []extreme) []extreme {
+func shutOutBy(t *testing.T, batch []extreme) []extreme {
 	t.Helper()
 	if acceptable(batch...) {
 		answers := false
-		t.Run(fmt.Sprint(batch), func(t *testing.T) { answers = answersEverybody(t, jars, batch) })
+		t.Run(fmt.Sprint(batch), func(t *testing.T) { answers = answersEverybody(t, batch) })
 		if answers || t.Context().Err() != nil {
 			return nil
 		}
@@ -109,56 +104,30 @@ func shutOutBy(t *testing.T, jars string, batch []extreme) []extreme {
 		return nil
 	}
 	half := len(batch) / 2
-	return slices.Concat(shutOutBy(t, jars, batch[:half]), shutOutBy(t, jars, batch[half:]))
+	return slices.Concat(shutOutBy(t, batch[:half]), shutOutBy(t, batch[half:]))
 }
 
 // answersEverybody starts an ensemble of one as the operator configures it, and
 // reports whether it tells the agent that it leads, and gives a session.
-func answersEverybody(t *testing.T, jars string, batch []extreme) bool {
+func answersEverybody(t *testing.T, batch []extreme) bool {
 	t.Helper()
-	folder, p := t.TempDir(), zkserver.FreePorts(t)
-	merged := map[string]string{}
-	for _, property := range Defaults() {
-		merged[property.Key] = property.Value
-	}
-	maps.Copy(merged, propertiesOf(batch))
-	maps.Copy(merged, map[string]string{
-		"dataDir": filepath.Join(folder, "data"), "dataLogDir": filepath.Join(folder, "log"), "db.autocreate": "true",
-		"server.1": fmt.Sprintf("127.0.0.1:%d:%d;127.0.0.1:%d", p.Quorum, p.Election, p.Client),
+	server := zkserver.NewMember(t, newest, "")
+	server.Config = Defaults().Render() + zkconfig.PropertiesOf(propertiesOf(batch)).Render() + "dataLogDir=" + server.Dir + "/log\ndb.autocreate=true\n"
+	server.Launch()
+	err := poll.Until(t.Context(), 200*time.Millisecond, 30*time.Second, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		mntr := map[string]string{}
+		err := fourletter.Each(ctx, server.Addr, func(key, value string) { mntr[key] = value })
+		leads := mntr["zk_server_state"] == "leader" && mntr["zk_synced_followers"] == "0" && mntr["zk_quorum_size"] == "1"
+		if server.Exited() || leads && server.HasSession() {
+			return nil
+		}
+		return errors.Join(errors.New("the server does not lead or grants no session"), err)
 	})
-	server := zkserver.Launch(t, jars, folder, zkconfig.PropertiesOf(merged).Render(), 1)
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-	defer cancel()
-	for ctx.Err() == nil {
-		if leads(ctx, p.Client) && zkserver.HasSession(ctx, p.Client) {
-			return true
-		}
-		select {
-		case <-server.Done:
-			t.Logf("the server ended: %s", server.Tail())
-			return false
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
-		}
-	}
-	t.Logf("the server does not answer: %s", server.Tail())
-	return false
-}
-
-// leads asks for the state as the agent does.
-func leads(ctx context.Context, port int) bool {
-	connection, err := zkserver.Dial(ctx, port)
-	if err != nil {
+	if err != nil || server.Exited() {
+		t.Logf("exited: %t, error: %v\n%s", server.Exited(), err, server.Tail())
 		return false
 	}
-	defer connection.Close()
-	if _, err := connection.Write([]byte("mntr")); err != nil {
-		return false
-	}
-	told := map[string]string{}
-	for lines := bufio.NewScanner(connection); lines.Scan(); {
-		key, value, _ := strings.Cut(lines.Text(), "\t")
-		told[key] = value
-	}
-	return told["zk_server_state"] == "leader" && told["zk_synced_followers"] == "0" && told["zk_quorum_size"] == "1"
+	return true
 }

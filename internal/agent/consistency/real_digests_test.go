@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -38,17 +39,15 @@ func repeat(t *testing.T, writers int, interval time.Duration, send func(path st
 
 func TestRealServersDifferOnlyIfDivergedWhenTheLeaderMispredicts(t *testing.T) {
 	members := newMembers(t, 3)
-	for _, m := range members {
-		m.start()
-	}
-	leader := slices.IndexFunc(members, func(m *member) bool { return m.awaitServing().Mode == "leader" })
+	members.Launch()
+	leader := members.AwaitLeader()
 	odd, healthy := (leader+1)%3, (leader+2)%3
-	must(t, second(members[odd].connect().Create("/a", []byte("value-ccc"), 0, open)))
-	members[odd].diverge()
-	client := members[leader].connect()
+	must(t, require.Err(members[odd].Connect().Create("/a", []byte("value-ccc"), 0, open)))
+	diverge(t, members[odd])
+	client := members[leader].Connect()
 	// The leader predicts the digest of a container, and the servers create a persistent znode.
 	mispredicted := func(path string) []error {
-		return []error{second(client.Create(path, nil, zk.FlagContainer, open)), second(client.Set("/", nil, -1)), client.Delete(path, -1)}
+		return []error{require.Err(client.Create(path, nil, zk.FlagContainer, open)), require.Err(client.Set("/", nil, -1)), client.Delete(path, -1)}
 	}
 	var watchers []*Watcher
 	now := time.Now()
@@ -56,8 +55,8 @@ func TestRealServersDifferOnlyIfDivergedWhenTheLeaderMispredicts(t *testing.T) {
 		watchers = nil
 		var agents []string
 		for _, m := range members {
-			w := m.watcher()
-			agent := httptest.NewServer(probe.NewMember(m.addr, "pod", func(s *agentapi.State) { s.Consistency = new(w.Result()) }).Handler())
+			w := watcherOf(m)
+			agent := httptest.NewServer(probe.NewMember(m.Addr, "pod", func(s *agentapi.State) { s.Consistency = new(w.Result()) }).Handler())
 			t.Cleanup(agent.Close)
 			agents = append(agents, agent.Listener.Addr().String())
 			w.Leader = func(ctx context.Context, epoch uint32) agentapi.Mismatches {
@@ -87,7 +86,7 @@ func TestRealServersDifferOnlyIfDivergedWhenTheLeaderMispredicts(t *testing.T) {
 
 	reset()
 	stop = repeat(t, 1, 200*time.Millisecond, mispredicted)
-	defer repeat(t, 1, time.Millisecond, func(string) []error { return []error{second(client.Set("/zookeeper", nil, -1))} })()
+	defer repeat(t, 1, time.Millisecond, func(string) []error { return []error{require.Err(client.Set("/zookeeper", nil, -1))} })()
 	zkserver.Await(t, 2*time.Minute, "the diverged member is found under load", func() bool {
 		check()
 		return watchers[odd].Result().Digests == agentapi.DigestsDiffer
@@ -103,27 +102,27 @@ func TestRealServersStartAfterDigestEnabledChanges(t *testing.T) {
 	for name, compression := range map[string]string{"uncompressed": "", "gz": "gz", "snappy": "snappy"} {
 		t.Run(name, func(t *testing.T) {
 			m := newMembers(t, 1)[0]
-			config := m.config + "snapshot.compression.method=" + compression + "\n"
-			v := Volumes{DataDir: m.folder + "/data", LogDir: m.folder + "/data", Logf: t.Logf}
+			config := m.Config + "snapshot.compression.method=" + compression + "\n"
+			v := Volumes{DataDir: m.Dir + "/data", LogDir: m.Dir + "/data", Logf: t.Logf}
 			for i, digests := range []bool{true, false, true} {
-				m.config = fmt.Sprintf("%sdigest.enabled=%t\n", config, digests)
+				m.Config = fmt.Sprintf("%sdigest.enabled=%t\n", config, digests)
 				if i == 1 && compression == "" {
-					m.start()
-					zkserver.Await(t, 2*time.Minute, "the server rejects the snapshot", func() bool { return m.server.Logged("Not able to find valid snapshots") }, m.server)
-					<-m.server.Done
+					m.Launch()
+					zkserver.Await(t, 2*time.Minute, "the server rejects the snapshot", func() bool { return m.Logged("Not able to find valid snapshots") }, m.Server)
+					<-m.Done
 				}
 				must(t, v.AdaptTrailer(digests), v.Protect())
-				m.start()
-				client := m.connect()
+				m.Launch()
+				client := m.Connect()
 				children, _, err := client.Children("/")
-				must(t, err, second(client.Create(fmt.Sprint("/", i), make([]byte, 100_000), 0, open)))
-				if len(children) != i+1 || m.server.Logged("problem reading snap file") || m.server.Logged("Digests are not matching") {
-					t.Fatalf("with digest.enabled=%t, the server has %v\n%s", digests, children, m.server.Tail())
+				must(t, err, require.Err(client.Create(fmt.Sprint("/", i), make([]byte, 100_000), 0, open)))
+				if len(children) != i+1 || m.Logged("problem reading snap file") || m.Logged("Digests are not matching") {
+					t.Fatalf("with digest.enabled=%t, the server has %v\n%s", digests, children, m.Tail())
 				}
 				client.Close()
-				m.kill()
+				m.Kill()
 			}
-			files := snappystream.DirFS(m.files())
+			files := snappystream.DirFS(m.Files())
 			_, _, err := zkfiles.PlanLast(files, files, zkfiles.PlanHistory)
 			must(t, err)
 		})

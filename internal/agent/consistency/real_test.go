@@ -20,92 +20,44 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// member is a real server of 3.9.7.
-type member struct {
-	t                    *testing.T
-	id                   int
-	folder, config, addr string
-	server               *zkserver.Server
-}
-
 // newMembers configures an ensemble, and starts no server.
-func newMembers(t *testing.T, count int) (members []*member) {
+func newMembers(t *testing.T, count int) zkserver.Ensemble {
 	t.Helper()
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	list := ""
-	for id := 1; id <= count; id++ {
-		p := zkserver.FreePorts(t)
-		list += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", id, p.Quorum, p.Election, p.Client)
-		members = append(members, &member{t: t, id: id, folder: t.TempDir(), addr: fmt.Sprint("127.0.0.1:", p.Client)})
-	}
-	for _, m := range members {
-		m.config = fmt.Sprintf("dataDir=%s/data\ntickTime=2000\ninitLimit=30\nsyncLimit=15\nstandaloneEnabled=false\n"+
-			"admin.enableServer=false\npreAllocSize=64\n4lw.commands.whitelist=mntr,ruok\n%s", m.folder, list)
-	}
-	return members
+	return zkserver.NewEnsemble(t, "3.9.7", count, "preAllocSize=64\n4lw.commands.whitelist=mntr,ruok\n")
 }
 
-func (m *member) start() {
-	m.server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.7"), m.folder, m.config, m.id)
-}
-
-func (m *member) kill() {
-	must(m.t, m.server.Command.Process.Kill())
-	<-m.server.Done
-}
-
-func (m *member) awaitServing() (status fourletter.Status) {
-	zkserver.Await(m.t, 3*time.Minute, "the server serves", func() bool {
-		status, _ = fourletter.Srvr(m.t.Context(), m.addr)
-		return status.Serving()
-	}, m.server)
-	return status
-}
-
-func (m *member) connect() *zk.Conn {
-	m.awaitServing()
-	client, _, err := zk.Connect([]string{m.addr}, 40*time.Second, zk.WithLogger(quiet{}))
-	must(m.t, err)
-	m.t.Cleanup(client.Close)
-	return client
-}
-
-func (m *member) files() string { return filepath.Join(m.folder, "data", dataVersion) }
-
-func (m *member) watcher() *Watcher {
+func watcherOf(m *zkserver.Member) *Watcher {
 	client := &zkclient.Client{SessionTimeout: 30 * time.Second}
 	unknown := func(context.Context, uint32) agentapi.Mismatches { return agentapi.Mismatches{} }
-	return &Watcher{Addr: m.addr, Leader: unknown, Commit: func(ctx context.Context) error { return client.ProveCommit(ctx, m.addr) }}
+	return &Watcher{Addr: m.Addr, Leader: unknown, Commit: func(ctx context.Context) error { return client.ProveCommit(ctx, m.Addr) }}
 }
 
 // diverge restarts the server with another value of /a.
-func (m *member) diverge() {
-	m.kill()
-	names, err := filepath.Glob(filepath.Join(m.files(), "*.*"))
-	must(m.t, err)
+func diverge(t *testing.T, m *zkserver.Member) {
+	t.Helper()
+	m.Kill()
+	names, err := filepath.Glob(filepath.Join(m.Files(), "*.*"))
+	must(t, err)
 	for _, name := range names {
 		content, err := os.ReadFile(name)
-		must(m.t, err, os.WriteFile(name, bytes.ReplaceAll(content, []byte("value-ccc"), []byte("value-dad")), 0o644)) // the same Adler-32
+		must(t, err, os.WriteFile(name, bytes.ReplaceAll(content, []byte("value-ccc"), []byte("value-dad")), 0o644)) // the same Adler-32
 	}
-	m.start()
-	if data, _, err := m.connect().Get("/a"); err != nil || string(data) != "value-dad" {
-		m.t.Fatalf("the follower serves %q: %v", data, err)
+	m.Launch()
+	if data, _, err := m.Connect().Get("/a"); err != nil || string(data) != "value-dad" {
+		t.Fatalf("the follower serves %q: %v", data, err)
 	}
 }
-
-type quiet struct{}
-
-func (quiet) Printf(string, ...any) {}
-
-func second[T any](_ T, err error) error { return err }
 
 var open = zk.WorldACL(zk.PermAll)
 
@@ -134,7 +86,7 @@ func TestRealServersKeepTheirTreeAtARestart(t *testing.T) {
 	}{
 		"ACL": {
 			change: func(c *zk.Conn) []error {
-				return []error{second(c.SetACL("/a", zk.WorldACL(perms), -1)), second(c.SetACL("/b", zk.WorldACL(perms), -1))}
+				return []error{require.Err(c.SetACL("/a", zk.WorldACL(perms), -1)), require.Err(c.SetACL("/b", zk.WorldACL(perms), -1))}
 			},
 			forge: func(snapshot []byte) []byte { return withoutACL(snapshot, perms) },
 			intact: func(c *zk.Conn) bool {
@@ -145,7 +97,7 @@ func TestRealServersKeepTheirTreeAtARestart(t *testing.T) {
 		},
 		"child": {
 			change: func(c *zk.Conn) []error {
-				return []error{c.Delete("/a", -1), second(c.Create("/a", nil, 0, open)), second(c.Create("/a/child", nil, 0, open))}
+				return []error{c.Delete("/a", -1), require.Err(c.Create("/a", nil, 0, open)), require.Err(c.Create("/a/child", nil, 0, open))}
 			},
 			forge: slices.Clone[[]byte],
 			intact: func(c *zk.Conn) bool {
@@ -158,39 +110,39 @@ func TestRealServersKeepTheirTreeAtARestart(t *testing.T) {
 			m := newMembers(t, 1)[0]
 			for _, change := range []func(*zk.Conn) []error{ // a new leader writes a snapshot first
 				func(c *zk.Conn) []error {
-					return []error{second(c.Create("/a", nil, 0, open)), second(c.Create("/b", nil, 0, open)), second(c.Create("/c", nil, 0, open))}
+					return []error{require.Err(c.Create("/a", nil, 0, open)), require.Err(c.Create("/b", nil, 0, open)), require.Err(c.Create("/c", nil, 0, open))}
 				},
 				c.change,
-				func(c *zk.Conn) []error { return []error{second(c.Create("/last", nil, 0, open))} },
+				func(c *zk.Conn) []error { return []error{require.Err(c.Create("/last", nil, 0, open))} },
 			} {
-				m.start()
-				client := m.connect()
+				m.Launch()
+				client := m.Connect()
 				must(t, change(client)...)
 				client.Close()
-				m.kill()
+				m.Kill()
 			}
-			folder, err := zkfiles.ReadFolder(os.DirFS(m.files()))
+			folder, err := zkfiles.ReadFolder(os.DirFS(m.Files()))
 			must(t, err)
 			path := func(fromEnd int) string {
-				return filepath.Join(m.files(), folder.Snapshots[len(folder.Snapshots)-fromEnd].String())
+				return filepath.Join(m.Files(), folder.Snapshots[len(folder.Snapshots)-fromEnd].String())
 			}
 			late, err := os.ReadFile(path(1))
 			must(t, err, os.WriteFile(path(2), c.forge(late), 0o644), os.Remove(path(1)))
 
 			unprotected := newMembers(t, 1)[0]
-			must(t, os.CopyFS(unprotected.files(), os.DirFS(m.files())))
-			unprotected.start()
-			if c.intact(unprotected.connect()) {
+			must(t, os.CopyFS(unprotected.Files(), os.DirFS(m.Files())))
+			unprotected.Launch()
+			if c.intact(unprotected.Connect()) {
 				t.Error("the server does not need the protection")
 			}
-			unprotected.kill()
+			unprotected.Kill()
 
-			v := Volumes{DataDir: filepath.Dir(m.files()), LogDir: filepath.Dir(m.files()), Logf: t.Logf}
+			v := Volumes{DataDir: filepath.Dir(m.Files()), LogDir: filepath.Dir(m.Files()), Logf: t.Logf}
 			must(t, v.Protect())
-			m.start()
-			client := m.connect()
-			if !c.intact(client) || v.Defect() != "" || m.server.Logged("Digests are not matching") {
-				t.Errorf("the tree has changed; the defect is %q\n%s", v.Defect(), m.server.Tail())
+			m.Launch()
+			client := m.Connect()
+			if !c.intact(client) || v.Defect() != "" || m.Logged("Digests are not matching") {
+				t.Errorf("the tree has changed; the defect is %q\n%s", v.Defect(), m.Tail())
 			}
 			_, _, err = client.Get("/last")
 			must(t, err)
@@ -201,29 +153,27 @@ func TestRealServersKeepTheirTreeAtARestart(t *testing.T) {
 // TestRealServersThatDivergeAreNoticed changes a znode in the files of a follower.
 func TestRealServersThatDivergeAreNoticed(t *testing.T) {
 	members := newMembers(t, 3)
-	for _, m := range members {
-		m.start()
-	}
-	odd := slices.IndexFunc(members, func(m *member) bool { return m.awaitServing().Mode == "follower" })
-	client := members[odd].connect()
-	must(t, second(client.Create("/a", []byte("value-ccc"), 0, open)))
+	members.Launch()
+	odd := (members.AwaitLeader() + 1) % 3
+	client := members[odd].Connect()
+	must(t, require.Err(client.Create("/a", []byte("value-ccc"), 0, open)))
 	client.Close()
 	expect := func(want func(i int) agentapi.Digests) {
 		t.Helper()
 		for i, m := range members {
-			w := m.watcher()
+			w := watcherOf(m)
 			zkserver.Await(t, 2*time.Minute, "there is a result", func() bool {
 				w.Check(t.Context(), time.Now())
 				return w.Result().Digests != ""
-			}, m.server)
+			}, m.Server)
 			if got := w.Result(); got.Digests != want(i) {
-				t.Fatalf("server %d: %+v, want %s", m.id, got, want(i))
+				t.Fatalf("server %d: %+v, want %s", m.ID, got, want(i))
 			}
 		}
 	}
 	expect(func(int) agentapi.Digests { return agentapi.DigestsMatch })
 
-	members[odd].diverge()
+	diverge(t, members[odd])
 	expect(func(i int) agentapi.Digests {
 		if i == odd {
 			return agentapi.DigestsDiffer
@@ -231,20 +181,20 @@ func TestRealServersThatDivergeAreNoticed(t *testing.T) {
 		return agentapi.DigestsMatch
 	})
 
-	members[odd].kill()
-	must(t, os.RemoveAll(members[odd].files()))
-	members[odd].start()
+	members[odd].Kill()
+	must(t, os.RemoveAll(members[odd].Files()))
+	members[odd].Launch()
 	expect(func(int) agentapi.Digests { return agentapi.DigestsMatch })
 }
 
 // TestRealServersHaveHealthChecksOfConstantCost counts the bytes that a leader sends in a simulated hour.
 func TestRealServersHaveHealthChecksOfConstantCost(t *testing.T) {
 	m := newMembers(t, 1)[0]
-	m.start()
-	client := m.connect()
+	m.Launch()
+	client := m.Connect()
 	var sent atomic.Int64
 	relay := listen(t, func(conn net.Conn) {
-		server, err := net.Dial("tcp", m.addr)
+		server, err := net.Dial("tcp", m.Addr)
 		if err != nil {
 			return
 		}
@@ -255,11 +205,8 @@ func TestRealServersHaveHealthChecksOfConstantCost(t *testing.T) {
 		_, _ = conn.Write(response)
 	})
 	cost := func(from, to int) (checks, digests, mntr int64) {
-		var creates []any
-		for i := from; i < to; i++ {
-			creates = append(creates, &zk.CreateRequest{Path: fmt.Sprint("/top-", i), Acl: open})
-		}
-		must(t, second(client.Multi(creates...)))
+		znode := func(i int) (string, []byte) { return fmt.Sprint("/top-", from+i), nil }
+		must(t, testtree.Tree{Count: to - from, Batch: to - from, Znode: znode}.Create(t.Context(), client))
 		sent.Store(0)
 		probed := probe.NewMember(relay, "pod", func(*agentapi.State) {})
 		probed.Update(func(s *agentapi.State) { s.Phase = agentapi.Running })

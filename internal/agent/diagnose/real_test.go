@@ -43,12 +43,8 @@ func eachVariant(t *testing.T, test func(*testing.T, variant)) {
 type member struct {
 	Watcher
 	variant
-	t              *testing.T
-	id             int
-	folder, config string
-	ports          zkserver.Ports
-
-	process *zkserver.Server
+	t       *testing.T
+	process *zkserver.Member
 	stream  io.Writer
 	read    int
 }
@@ -59,20 +55,14 @@ func newEnsemble(t *testing.T, v variant, size int) []*member {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
 	var members []*member
-	list := ""
-	for i := range size {
-		m := &member{t: t, variant: v, id: i + 1, folder: t.TempDir(), ports: zkserver.FreePorts(t)}
-		list += fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n", m.id, m.ports.Quorum, m.ports.Election, m.ports.Client)
-		members = append(members, m)
-	}
-	voters, err := zkconfig.ParseMembership(list)
-	must(t, err)
-	for _, m := range members {
-		m.Server = serverAt(filepath.Join(m.folder, "data"))
+	for _, process := range zkserver.NewEnsemble(t, v.release, size, "tickTime=500\ninitLimit=40\nsyncLimit=20\npreAllocSize=64\nforceSync=no\n4lw.commands.whitelist=mntr\n") {
+		voters, err := zkconfig.ParseMembership(process.ServerList)
+		must(t, err)
+		m := &member{t: t, variant: v, process: process}
+		m.Server = serverAt(filepath.Join(m.process.Dir, "data"))
 		m.LeaderSocket = func() string { return "" }
-		m.QuorumEpoch = func(ctx context.Context) int64 { return QuorumEpoch(ctx, voters.Servers, int64(m.id)) }
-		m.config = "dataDir=" + m.DataDir + "\ntickTime=500\ninitLimit=40\nsyncLimit=20\nstandaloneEnabled=false\nadmin.enableServer=false\n" +
-			"preAllocSize=64\nforceSync=no\n4lw.commands.whitelist=mntr\n" + list
+		m.QuorumEpoch = func(ctx context.Context) int64 { return QuorumEpoch(ctx, voters.Servers, int64(m.process.ID)) }
+		members = append(members, m)
 	}
 	return members
 }
@@ -84,39 +74,26 @@ func (m *member) start(flags ...string) {
 	if m.format == "JSON" {
 		encoder = `<encoder class="ch.qos.logback.classic.encoder.JsonEncoder"/>`
 	}
-	logback, log4j := filepath.Join(m.folder, "logback.xml"), filepath.Join(m.folder, "log4j.properties")
+	logback, log4j := filepath.Join(m.process.Dir, "logback.xml"), filepath.Join(m.process.Dir, "log4j.properties")
 	must(m.t, os.WriteFile(logback, fmt.Appendf(nil, `<configuration><appender name="C" class="ch.qos.logback.core.ConsoleAppender">%s</appender>`+
 		`<root level=%q><appender-ref ref="C"/></root></configuration>`, encoder, m.level), 0o600))
 	must(m.t, os.WriteFile(log4j, fmt.Appendf(nil, "log4j.rootLogger=%s, C\nlog4j.appender.C=org.apache.log4j.ConsoleAppender\n"+
 		"log4j.appender.C.layout=org.apache.log4j.PatternLayout\nlog4j.appender.C.layout.ConversionPattern=%s\n", m.level, pattern), 0o600))
 	m.Log, m.outage = new(Log), outage{}
 	m.stream, m.read = m.Log.Stream(), 0
-	m.process = zkserver.Launch(m.t, zkserver.Jars(m.t, m.release), m.folder, m.config, m.id,
-		append(flags, "-XX:+ExitOnOutOfMemoryError", "-Dlogback.configurationFile="+logback, "-Dlog4j.configuration=file:"+log4j)...)
-}
-
-func (m *member) address() string { return fmt.Sprintf("127.0.0.1:%d", m.ports.Client) }
-
-func (m *member) kill() {
-	_ = m.process.Command.Process.Kill() // it may have exited
-	<-m.process.Done
+	m.process.Launch(append(flags, "-XX:+ExitOnOutOfMemoryError", "-Dlogback.configurationFile="+logback, "-Dlog4j.configuration=file:"+log4j)...)
 }
 
 // examine does what the agent does once a second.
 func (m *member) examine() (d *agentapi.Diagnosis, serves bool) {
-	exited := false
-	select {
-	case <-m.process.Done:
-		exited = true
-	default:
-	}
+	exited := m.process.Exited()
 	n, _ := io.WriteString(m.stream, m.process.OutputFrom(m.read))
 	if m.read += n; exited {
 		return new(m.Exited(m.t.Context(), Exit{Code: m.process.Command.ProcessState.ExitCode()})), false
 	}
 	ctx, cancel := context.WithTimeout(m.t.Context(), time.Second)
 	defer cancel()
-	switch monitor, err := fourletter.Mntr(ctx, m.address()); {
+	switch monitor, err := fourletter.Mntr(ctx, m.process.Addr); {
 	case err == nil && monitor.Serving():
 		m.Served(time.Now())
 		return nil, true
@@ -129,7 +106,7 @@ func (m *member) examine() (d *agentapi.Diagnosis, serves bool) {
 
 func (m *member) awaitDiagnosis() (d *agentapi.Diagnosis) {
 	m.t.Helper()
-	zkserver.Await(m.t, time.Minute, "there is a diagnosis", func() bool { d, _ = m.examine(); return d != nil }, m.process)
+	zkserver.Await(m.t, time.Minute, "there is a diagnosis", func() bool { d, _ = m.examine(); return d != nil }, m.process.Server)
 	m.t.Log(d.TerminationMessage())
 	return d
 }
@@ -142,7 +119,7 @@ func (m *member) awaitServing() {
 			m.t.Fatalf("a healthy server has %+v\n%s", d, m.process.Tail())
 		}
 		return serves
-	}, m.process)
+	}, m.process.Server)
 }
 
 func startAll(members []*member) {
@@ -152,18 +129,6 @@ func startAll(members []*member) {
 	for _, m := range members {
 		m.awaitServing()
 	}
-}
-
-type quiet struct{}
-
-func (quiet) Printf(string, ...any) {}
-
-func (m *member) connect() *zk.Conn {
-	m.t.Helper()
-	client, _, err := zk.Connect([]string{m.address()}, 10*time.Second, zk.WithLogger(quiet{}))
-	must(m.t, err)
-	m.t.Cleanup(client.Close)
-	return client
 }
 
 func create(client *zk.Conn, path string, size int, flags int32) error {
@@ -199,8 +164,8 @@ func TestRealDamagedFiles(t *testing.T) {
 		t.Helper()
 		seed := newEnsemble(t, v, 1)[0]
 		startAll([]*member{seed})
-		must(t, create(seed.connect(), "/a", 1000, 0))
-		seed.kill()
+		must(t, create(seed.process.Connect(), "/a", 1000, 0))
+		seed.process.Stop()
 		for _, c := range cases {
 			if !c.sample && v != variants[0] {
 				continue
@@ -231,7 +196,7 @@ func TestRealUnknownError(t *testing.T) {
 	eachVariant(t, func(t *testing.T, v variant) {
 		t.Helper()
 		m := newEnsemble(t, v, 1)[0]
-		taken, err := net.Listen("tcp", m.address())
+		taken, err := net.Listen("tcp", m.process.Addr)
 		must(t, err)
 		defer taken.Close()
 		m.start()
@@ -247,11 +212,11 @@ func TestRealAcceptedEpochAhead(t *testing.T) {
 		startAll(members[1:])
 		m := members[0]
 		startAll(members[:1])
-		m.kill()
+		m.process.Stop()
 		must(t, os.WriteFile(m.epochFile(epochs.Accepted), []byte("99"), 0o600))
 		m.start()
 		want(t, m.awaitDiagnosis(), agentapi.InconsistentEpoch, m.epochFile(epochs.Accepted), "epoch 99", "leader of epoch")
-		members[1].kill()
+		members[1].process.Stop()
 		if epoch := m.QuorumEpoch(t.Context()); epoch != 0 {
 			t.Errorf("without a majority the epoch is %d", epoch)
 		}
@@ -263,7 +228,7 @@ func TestRealLargeCloseSession(t *testing.T) {
 		t.Helper()
 		members := newEnsemble(t, v, 3)
 		startAll(members)
-		client := members[0].connect()
+		client := members[0].process.Connect()
 		for i := range 25 {
 			must(t, create(client, fmt.Sprint("/", i, strings.Repeat("x", 100_000)), 0, zk.FlagEphemeral))
 		}
@@ -273,7 +238,7 @@ func TestRealLargeCloseSession(t *testing.T) {
 			for _, m := range members {
 				d, _ := m.examine()
 				if d != nil && repair.Repairable(d.Reason) {
-					t.Fatalf("server %d: %+v", m.id, d)
+					t.Fatalf("server %d: %+v", m.process.ID, d)
 				}
 				if d != nil && d.Reason == agentapi.RecordTooLarge && !named[m] {
 					t.Logf("after %v: %s", time.Since(closed).Round(time.Second), d.Message)
@@ -282,12 +247,12 @@ func TestRealLargeCloseSession(t *testing.T) {
 				}
 			}
 			return len(named) >= 2
-		}, members[0].process, members[1].process, members[2].process)
+		}, members[0].process.Server, members[1].process.Server, members[2].process.Server)
 
 		// The suggested value is enough.
 		for _, m := range members {
-			m.kill()
-			m.config += "jute.maxbuffer.extrasize=16777216\n"
+			m.process.Stop()
+			m.process.Config += "jute.maxbuffer.extrasize=16777216\n"
 			m.Limits.ExtraSize = 16 << 20
 		}
 		startAll(members)
@@ -303,9 +268,9 @@ func TestRealSyncTimeout(t *testing.T) {
 	defer silent.Close()
 	m, port := members[0], silent.Addr().(*net.TCPAddr).Port
 	for _, other := range members[1:] {
-		m.config = strings.Replace(m.config, fmt.Sprintf(":%d:", other.ports.Quorum), fmt.Sprintf(":%d:", port), 1)
+		m.process.ServerList = strings.Replace(m.process.ServerList, fmt.Sprintf(":%d:", other.process.Ports.Quorum), fmt.Sprintf(":%d:", port), 1)
 	}
-	m.config, m.InitLimit = strings.Replace(m.config, "initLimit=40", "initLimit=12", 1), 6*time.Second
+	m.process.Config, m.InitLimit = strings.Replace(m.process.Config, "initLimit=40", "initLimit=12", 1), 6*time.Second
 	m.LeaderSocket = func() string {
 		return (&catchup.Detector{QuorumPorts: []int{port}}).LeaderSocket(m.process.Command.Process.Pid)
 	}
@@ -317,7 +282,7 @@ func TestRealHeapExhausted(t *testing.T) {
 	m := newEnsemble(t, variants[1], 1)[0]
 	m.start("-Xmx32m")
 	m.awaitServing()
-	client := m.connect()
+	client := m.process.Connect()
 	for i := 0; i < 200 && create(client, fmt.Sprint("/", i), 400_000, 0) == nil; {
 		i++
 	}
@@ -340,7 +305,7 @@ func TestRealVolumeFaults(t *testing.T) {
 				return
 			}
 			startAll([]*member{m})
-			client := m.connect()
+			client := m.process.Connect()
 			for i := 0; i < 100 && create(client, fmt.Sprint("/", i), 100_000, 0) == nil; {
 				i++
 			}

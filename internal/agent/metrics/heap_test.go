@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -37,10 +38,6 @@ func TestGarbageIsNotLiveData(t *testing.T) {
 	}
 }
 
-type silent struct{}
-
-func (silent) Printf(string, ...any) {}
-
 // TestRealHeapEstimate overwrites a small tree with twice the heap's size, then grows it until the server exits.
 func TestRealHeapEstimate(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
@@ -48,28 +45,18 @@ func TestRealHeapEstimate(t *testing.T) {
 	}
 	for _, collector := range []string{"G1", "Serial", "Parallel"} {
 		t.Run(collector, func(t *testing.T) {
-			folder, p := t.TempDir(), zkserver.FreePorts(t)
-			config := fmt.Sprintf("dataDir=%s/data\ntickTime=2000\ninitLimit=20\nsyncLimit=20\nstandaloneEnabled=false\nadmin.enableServer=false\n"+
-				"forceSync=no\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n", folder, p.Quorum, p.Election, p.Client)
-			server := zkserver.Launch(t, zkserver.Jars(t, "3.9.7"), folder, config, 1, "-Xmx96m", "-XX:+Use"+collector+"GC", "-XX:+ExitOnOutOfMemoryError")
-			zkserver.Await(t, 2*time.Minute, "it serves", func() bool { return zkserver.HasSession(t.Context(), p.Client) }, server)
+			server := zkserver.NewMember(t, zkserver.Newest, "forceSync=no\n").Start("-Xmx96m", "-XX:+Use"+collector+"GC", "-XX:+ExitOnOutOfMemoryError")
 			var heap Heap
 			go heap.Follow(t.Context(), server.Command.Process.Pid)
 			share := func() float64 {
 				live, limit := heap.Estimate()
 				return float64(live) / float64(max(limit, 1))
 			}
-			client, _, err := zk.Connect([]string{fmt.Sprintf("127.0.0.1:%d", p.Client)}, 30*time.Second, zk.WithLogger(silent{}))
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer client.Close()
+			client := server.Connect()
 
 			data, highest := make([]byte, 10_000), 0.0
 			for range 20_000 {
-				if _, err := client.Set("/", data, -1); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, require.Err(client.Set("/", data, -1)))
 				highest = max(highest, share())
 			}
 			if highest > 0.6 {

@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
@@ -131,15 +132,9 @@ func TestVolumes(t *testing.T) {
 	saved := time.Unix(1_700_000_000, 0)
 	write := func(name, content string, at time.Time) {
 		path := filepath.Join(source.DataDir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Chtimes(path, at, at); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+		require.NoError(t, os.Chtimes(path, at, at))
 	}
 	write("version-2/snapshot.100000000", "x", saved)
 	write("version-2/snapshot.0", "x", saved.Add(-time.Hour))
@@ -249,28 +244,15 @@ func TestEveryMetricIsThere(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			folder, p := t.TempDir(), zkserver.FreePorts(t)
-			data := filepath.Join(folder, "data")
-			server := zkserver.Launch(t, zkserver.Jars(t, release), folder, fmt.Sprintf("dataDir=%s\ninitLimit=30\nsyncLimit=5\nstandaloneEnabled=false\n"+
-				"reconfigEnabled=true\nadmin.enableServer=false\n4lw.commands.whitelist=mntr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n",
-				data, p.Quorum, p.Election, p.Client), 1)
-			if err := os.Symlink(filepath.Join(folder, "conf"), filepath.Join(data, "conf")); err != nil { // where a member has it
-				t.Fatal(err)
-			}
-			m := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod-a", func(s *agentapi.State) {
+			server := zkserver.NewMember(t, release, "reconfigEnabled=true\n4lw.commands.whitelist=mntr\n")
+			server.Launch()
+			data := filepath.Join(server.Dir, "data")
+			require.NoError(t, os.Symlink(server.Dir+"/conf", data+"/conf")) // as on a member's volume
+			m := probe.NewMember(server.Addr, "pod-a", func(s *agentapi.State) {
 				s.Usage = agentapi.Usage{DataCapacity: 1 << 30, HeapMax: 1, Memory: 1, MemoryLimit: 1}
 			})
 			m.Update(func(s *agentapi.State) { s.ID, s.Phase = 1, agentapi.Running })
-			deadline := time.Now().Add(time.Minute)
-			for monitor, _ := m.Monitor(); !monitor.Serving(); monitor, _ = m.Monitor() {
-				if time.Now().After(deadline) {
-					t.Fatal("the server does not serve")
-				}
-				select {
-				case <-t.Context().Done():
-				case <-time.After(100 * time.Millisecond):
-				}
-			}
+			zkserver.Await(t, time.Minute, "the server serves", func() bool { monitor, _ := m.Monitor(); return monitor.Serving() }, server.Server)
 			purged := func() (files, bytes int64) { return 1, 1 }
 			handler := metrics.Source{Member: m, DataDir: data, LogDir: data, Purged: purged, PID: func() int { return server.Command.Process.Pid }}.Handler()
 			wantJVM(t, scrape(t, handler))

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,10 +15,10 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
-	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -36,15 +34,15 @@ func TestRealMigration_CutoverAndRollback(t *testing.T) {
 			m := newRealMigration(t, c.release, c.clientPorts, true)
 			m.awaitConfig(m.members, m.source)
 			m.startWriter()
-			m.members[0].kill()
+			m.members[0].Stop()
 			m.start(m.members[0]) // its volume has the source's list
 			committed := m.awaitConfig(m.members, m.source)
-			if _, err := m.client.Reconfig(t.Context(), m.members[0].addr(), "wrong", zkclient.Replacement(committed, m.target)); !errors.Is(err, zkclient.ErrNoAuth) {
+			if _, err := m.client.Reconfig(t.Context(), m.members[0].Addr, "wrong", zkclient.Replacement(committed, m.target)); !errors.Is(err, zkclient.ErrNoAuth) {
 				t.Fatalf("cutover with a wrong password: %v, want %v", err, zkclient.ErrNoAuth)
 			}
 			m.replace(m.target)
 			m.replace(m.source)
-			if m.leader(m.sources) == nil {
+			if m.sources.Leader() < 0 {
 				t.Error("no source server leads after the rollback")
 			}
 			m.finish()
@@ -57,15 +55,15 @@ func TestRealMigration_EnableReconfig(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			m := newRealMigration(t, release, true, false)
 			m.await("a member reports version 0", func() bool {
-				committed, err := m.client.Membership(t.Context(), m.members[0].addr())
+				committed, err := m.client.Membership(t.Context(), m.members[0].Addr)
 				return err == nil && committed.Version == 0 && len(committed.Voters()) == len(m.sources)
 			})
 			m.startWriter()
 			m.reconfig = true
 			for _, s := range slices.Backward(m.sources) {
-				s.kill()
+				s.Stop()
 				m.start(s)
-				m.awaitServing(m.sources)
+				m.sources.AwaitServing()
 				m.awaitWrites()
 			}
 			m.awaitConfig(m.members, m.source)
@@ -82,26 +80,26 @@ func TestRealMigration_FailureDuringCutover(t *testing.T) {
 				m := newRealMigration(t, release, true, true)
 				committed := m.awaitConfig(m.members, m.source)
 				m.startWriter()
-				leader := m.leader(m.sources)
+				leader := m.sources[m.sources.Leader()]
 				m.signal(m.members[1:], syscall.SIGSTOP)
 				var request sync.WaitGroup
 				defer request.Wait()
 				request.Go(func() {
-					_, err := m.client.Reconfig(t.Context(), m.members[0].addr(), migrationPassword, zkclient.Replacement(committed, m.target))
+					_, err := m.client.Reconfig(t.Context(), m.members[0].Addr, migrationPassword, zkclient.Replacement(committed, m.target))
 					t.Logf("the interrupted cutover returned: %v", err)
 				})
 				m.await("every source server has the proposal", func() bool {
-					return !slices.ContainsFunc(m.sources, func(s *migrationServer) bool {
-						proposed, _ := readList(filepath.Join(s.folder, "conf", proposedList))
+					return !slices.ContainsFunc(m.sources, func(s *zkserver.Member) bool {
+						proposed, _ := readList(filepath.Join(s.Dir, "conf", proposedList))
 						return proposed.Lines() != m.target.Lines()
 					})
 				})
 				if victims == "leader" {
-					leader.kill()
+					leader.Stop()
 					m.signal(m.members[1:], syscall.SIGCONT)
 				} else {
 					for _, s := range m.members {
-						s.kill()
+						s.Stop()
 					}
 					for _, s := range m.members {
 						m.start(s)
@@ -115,30 +113,14 @@ func TestRealMigration_FailureDuringCutover(t *testing.T) {
 	}
 }
 
-// migrationServer is a source server, or a member if it has volumes.
-type migrationServer struct {
-	*zkserver.Server
-	id      int64
-	host    string
-	folder  string
-	ports   zkserver.Ports
-	volumes *diskDir
-}
-
-func (s *migrationServer) addr() string { return fmt.Sprintf("127.0.0.1:%d", s.ports.Client) }
-
-func (s *migrationServer) kill() {
-	_ = s.Command.Process.Kill() // it may have ended
-	<-s.Done
-}
-
 // realMigration is a source, members that the agent prepares, and a client of all of them.
 type realMigration struct {
 	t                *testing.T
 	client           zkclient.Client
 	release, hosts   string
 	reconfig         bool
-	sources, members []*migrationServer
+	sources, members zkserver.Ensemble
+	volumes          map[int]*diskDir // of the members, by ID
 	source, target   zkconfig.Membership
 
 	holder   *zk.Conn // keeps an ephemeral znode
@@ -153,12 +135,14 @@ func newRealMigration(t *testing.T, release string, clientPorts, reconfig bool) 
 	}
 	root := scratch(t)
 	m := &realMigration{t: t, client: zkclient.Client{SessionTimeout: 20 * time.Second}, release: release, hosts: filepath.Join(root, "hosts"), reconfig: reconfig}
+	m.volumes = map[int]*diskDir{}
 	var hosts strings.Builder
-	add := func(list *zkconfig.Membership, id int, host string) *migrationServer {
-		s := &migrationServer{id: int64(id), host: host, folder: filepath.Join(root, host), ports: zkserver.FreePorts(t)}
-		line := fmt.Sprintf("%s:%d:%d", host, s.ports.Quorum, s.ports.Election)
+	add := func(list *zkconfig.Membership, id int, host string) *zkserver.Member {
+		s := zkserver.NewMember(t, release, "")
+		s.ID, s.Dir = id, filepath.Join(root, host)
+		line := fmt.Sprintf("%s:%d:%d", host, s.Ports.Quorum, s.Ports.Election)
 		if clientPorts {
-			line += ";" + s.addr()
+			line += ";" + s.Addr
 		}
 		list.Servers = append(list.Servers, must(zkconfig.ParseServer(fmt.Sprintf("server.%d", id), line)))
 		fmt.Fprintf(&hosts, "127.0.0.1 %s\n", host)
@@ -168,21 +152,21 @@ func newRealMigration(t *testing.T, release string, clientPorts, reconfig bool) 
 		m.sources = append(m.sources, add(&m.source, 1+i, fmt.Sprintf("old-%d.old.ns.svc", i)))
 		m.members = append(m.members, add(&m.target, 21+i, fmt.Sprintf("zk-%d.zk-servers.ns.svc", i)))
 	}
-	m.check(os.WriteFile(m.hosts, []byte("127.0.0.1 localhost\n"+hosts.String()), 0o644))
+	require.NoError(m.t, os.WriteFile(m.hosts, []byte("127.0.0.1 localhost\n"+hosts.String()), 0o644))
 	for _, s := range m.sources {
 		m.start(s)
 	}
-	m.awaitServing(m.sources)
+	m.sources.AwaitServing()
 	for _, s := range m.members {
-		s.volumes = build(t, s.folder, diskCase{})
-		s.volumes.put(t, map[string]string{
+		m.volumes[s.ID] = build(t, s.Dir, diskCase{})
+		m.volumes[s.ID].put(t, map[string]string{
 			"formation/state": "closed", "formation/source": m.source.Lines(), "formation/migration": "uid",
 			"superuser/digest": zk.DigestACL(zk.PermAll, "super", migrationPassword)[0].ID,
-			"config/zoo.cfg":   realConfig(s.folder, true),
+			"config/zoo.cfg":   realConfig(s.Dir, true),
 		})
 		m.start(s)
 	}
-	m.awaitServing(m.members)
+	m.members.AwaitServing()
 	return m
 }
 
@@ -191,80 +175,44 @@ func realConfig(folder string, reconfig bool) string {
 		"tickTime=2000\ninitLimit=10\nsyncLimit=10\nmaxSessionTimeout=300000\n", filepath.Join(folder, "data"), reconfig)
 }
 
-func (m *realMigration) check(err error) {
-	m.t.Helper()
-	if err != nil {
-		m.t.Fatal(err)
-	}
-}
-
 // start starts a source server from its static configuration, or a member from what the agent renders.
-func (m *realMigration) start(s *migrationServer) {
+func (m *realMigration) start(s *zkserver.Member) {
 	m.t.Helper()
 	flags := []string{"-Djdk.net.hosts.file=" + m.hosts, "-Dzookeeper.jmx.log4j.disable=true", "-XX:+UseSerialGC"}
-	clientPort := fmt.Sprintf("clientPort=%d\nclientPortAddress=127.0.0.1\n", s.ports.Client)
-	if s.volumes == nil {
-		config := realConfig(s.folder, m.reconfig) + clientPort + m.source.Lines()
-		s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, m.release), s.folder, config, int(s.id), flags...)
+	clientPort := fmt.Sprintf("clientPort=%d\nclientPortAddress=127.0.0.1\n", s.Ports.Client)
+	if m.volumes[s.ID] == nil {
+		config := realConfig(s.Dir, m.reconfig) + clientPort + m.source.Lines()
+		s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, m.release), s.Dir, config, s.ID, flags...)
 		return
 	}
-	o := s.volumes.options()
-	o.PodName, _, _ = strings.Cut(s.host, ".")
-	o.IDOffset = m.members[0].id
+	o := m.volumes[s.ID].options()
+	o.PodName, _, _ = strings.Cut(filepath.Base(s.Dir), ".")
+	o.IDOffset = int64(m.members[0].ID)
 	result, err := Run(m.t.Context(), o)
-	m.check(err)
-	config := strings.NewReplacer(":2888:3888", fmt.Sprintf(":%d:%d", s.ports.Quorum, s.ports.Election), "0.0.0.0:2181", s.addr(), "clientPort=2181\n", clientPort).
+	require.NoError(m.t, err)
+	config := strings.NewReplacer(":2888:3888", fmt.Sprintf(":%d:%d", s.Ports.Quorum, s.Ports.Election), "0.0.0.0:2181", s.Addr, "clientPort=2181\n", clientPort).
 		Replace(string(must(os.ReadFile(result.ConfigFile))))
-	s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.7"), o.DataDir, config, int(s.id), append(flags, "-Dzookeeper.db.autocreate=false")...)
+	s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, "3.9.7"), o.DataDir, config, s.ID, append(flags, "-Dzookeeper.db.autocreate=false")...)
 }
 
-func (m *realMigration) signal(servers []*migrationServer, signal syscall.Signal) {
+func (m *realMigration) signal(servers zkserver.Ensemble, signal syscall.Signal) {
 	m.t.Helper()
 	for _, s := range servers {
-		m.check(s.Command.Process.Signal(signal))
+		s.Signal(signal)
 	}
 }
 
 func (m *realMigration) await(what string, holds func() bool) {
 	m.t.Helper()
-	var started []*zkserver.Server
-	for _, s := range slices.Concat(m.sources, m.members) {
-		if s.Server != nil {
-			started = append(started, s.Server)
-		}
-	}
-	zkserver.Await(m.t, 4*time.Minute, what, holds, started...)
-}
-
-func (m *realMigration) status(s *migrationServer) fourletter.Status {
-	ctx, cancel := context.WithTimeout(m.t.Context(), 10*time.Second)
-	defer cancel()
-	status, _ := fourletter.Srvr(ctx, s.addr()) // zero unless it serves
-	return status
-}
-
-func (m *realMigration) awaitServing(servers []*migrationServer) {
-	m.t.Helper()
-	for _, s := range servers {
-		m.await(s.host+" serves", func() bool { return m.status(s).Serving() })
-	}
-}
-
-func (m *realMigration) leader(servers []*migrationServer) *migrationServer {
-	for _, s := range servers {
-		if m.status(s).Mode == "leader" {
-			return s
-		}
-	}
-	return nil
+	slices.Concat(m.sources, m.members).Await(4*time.Minute, what, holds)
 }
 
 // awaitConfig waits until a session through each server returns the same one of some configurations.
-func (m *realMigration) awaitConfig(through []*migrationServer, allowed ...zkconfig.Membership) (committed zkconfig.Membership) {
+func (m *realMigration) awaitConfig(through zkserver.Ensemble, allowed ...zkconfig.Membership) (committed zkconfig.Membership) {
 	m.t.Helper()
 	m.await(fmt.Sprintf("the servers agree on one of %v", allowed), func() bool {
 		for i, s := range through {
-			got, err := m.client.Membership(m.t.Context(), s.addr())
+			got, err := m.client.Membership(m.t.Context(), s.Addr)
 			if err != nil || i > 0 && got.String() != committed.String() {
 				return false
 			}
@@ -283,14 +231,11 @@ func (m *realMigration) replace(next zkconfig.Membership) {
 		if committed.Lines() == next.Lines() {
 			return true
 		}
-		through := m.leader(m.members)
-		if through == nil {
-			through = m.members[0]
-		}
-		_, err := m.client.Reconfig(m.t.Context(), through.addr(), migrationPassword, zkclient.Replacement(committed, next))
+		through := m.members[max(0, m.members.Leader())]
+		_, err := m.client.Reconfig(m.t.Context(), through.Addr, migrationPassword, zkclient.Replacement(committed, next))
 		m.t.Logf("reconfig to server %d and its peers: %v", next.Servers[0].ID, err)
 		if !errors.Is(err, zkclient.ErrUnknownOutcome) && !errors.Is(err, zkclient.ErrNoSession) && !errors.Is(err, zkclient.ErrNewConfigNoQuorum) {
-			m.check(err)
+			require.NoError(m.t, err)
 		}
 		return false
 	})
@@ -301,21 +246,16 @@ func (m *realMigration) replace(next zkconfig.Membership) {
 // has no replay protection.
 func (m *realMigration) startWriter() {
 	m.t.Helper()
-	var addrs []string
-	for _, s := range slices.Concat(m.sources, m.members) {
-		addrs = append(addrs, s.addr())
-	}
-	var err error
-	m.holder, _, err = zk.Connect(addrs, 5*time.Minute, zk.WithLogger(log.New(io.Discard, "", 0)))
-	m.check(err)
+	addrs := slices.Concat(m.sources, m.members).Addrs()
+	m.holder = zkserver.Connect(m.t, strings.Join(addrs, ","))
 	m.await("the ephemeral znode exists", func() bool {
 		_, err := m.holder.Create("/lock", nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
 		return err == nil || errors.Is(err, zk.ErrNodeExists)
 	})
 	m.session = m.holder.SessionID()
-	m.t.Cleanup(m.holder.Close)
+	var err error
 	m.workload, err = treemodel.Start(m.t.Context(), treemodel.Options{Servers: addrs, Rate: 50, Unprotected: true})
-	m.check(err)
+	require.NoError(m.t, err)
 	m.t.Cleanup(m.workload.Stop)
 	m.awaitWrites()
 }
@@ -331,29 +271,28 @@ func (m *realMigration) finish() {
 	m.t.Helper()
 	m.replace(m.target)
 	for _, s := range m.members {
-		if saved, _ := Committed(s.volumes.options().DataDir); saved.Lines() != m.target.Lines() {
-			m.t.Errorf("%s has on its volume:\n%s", s.host, saved)
+		if saved, _ := Committed(m.volumes[s.ID].options().DataDir); saved.Lines() != m.target.Lines() {
+			m.t.Errorf("server %d has on its volume:\n%s", s.ID, saved)
 		}
 	}
 	for _, s := range m.sources {
-		s.kill()
+		s.Stop()
 	}
-	m.members[0].kill()
-	m.check(os.Remove(m.members[0].volumes.path("formation/source")))
+	m.members[0].Stop()
+	require.NoError(m.t, os.Remove(m.volumes[m.members[0].ID].path("formation/source")))
 	m.start(m.members[0])
 	m.awaitConfig(m.members, m.target)
 	m.awaitWrites()
 	ctx, cancel := context.WithTimeout(m.t.Context(), 2*time.Minute)
 	defer cancel()
 	for _, s := range m.members {
-		conn, _, err := zk.Connect([]string{s.addr()}, time.Minute, zk.WithLogger(log.New(io.Discard, "", 0)))
-		m.check(err)
-		m.check(second(conn.Sync("/")))
-		if err := m.workload.Check(ctx, s.addr()); err != nil {
-			m.t.Errorf("%s: %v", s.host, err)
+		conn := zkserver.Connect(m.t, s.Addr)
+		require.NoError(m.t, second(conn.Sync("/")))
+		if err := m.workload.Check(ctx, s.Addr); err != nil {
+			m.t.Errorf("server %d: %v", s.ID, err)
 		}
 		if _, stat, err := conn.Get("/lock"); err != nil || stat.EphemeralOwner != m.session || m.holder.SessionID() != m.session {
-			m.t.Errorf("the session did not survive on %s: %v, %+v", s.host, err, stat)
+			m.t.Errorf("the session did not survive on server %d: %v, %+v", s.ID, err, stat)
 		}
 		conn.Close()
 	}

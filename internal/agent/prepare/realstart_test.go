@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"maps"
 	"os"
 	"path/filepath"
@@ -19,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -62,8 +61,8 @@ type treeAt struct {
 // realMember is a member whose disk of the first life was written by a real server.
 type realMember struct {
 	*living
-	t    *testing.T
-	jars string
+	t       *testing.T
+	release string
 
 	old         string // a copy of that disk
 	last, saved treeAt // where it ends, and an earlier state
@@ -81,39 +80,39 @@ func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
 	t.Helper()
 	m := &realMember{
 		living: &living{diskDir: build(t, filepath.Join(scratch(t), "member"), diskCase{twoVolumes: twoVolumes})},
-		t:      t, jars: zkserver.Jars(t, release), loaded: map[string]tree{}, led: map[string]tree{},
+		t:      t, release: release, loaded: map[string]tree{}, led: map[string]tree{},
 	}
-	m.write(map[string]string{"formation/state": "open", "formation/servers": alone, "config/zoo.cfg": m.folders() +
+	zkserver.WriteFiles(m.t, m.root, map[string]string{"formation/state": "open", "formation/servers": alone, "config/zoo.cfg": m.folders() +
 		"tickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=600000\nsnapCount=20\nstandaloneEnabled=false\nreconfigEnabled=true\n"})
-	m.check(second(Run(t.Context(), m.diskDir.options())))
+	require.NoError(m.t, second(Run(t.Context(), m.diskDir.options())))
 	server := m.launch(look(t, m.root)["data/conf/zoo.cfg"])
-	client, open := server.connect(), zk.WorldACL(zk.PermAll)
-	m.check(second(client.Create("/lock", nil, zk.FlagEphemeral, open)))
-	m.check(second(client.Create("/zookeeper/quota/kept-0", nil, 0, open)))
+	client, open := server.Connect(), zk.WorldACL(zk.PermAll)
+	require.NoError(m.t, second(client.Create("/lock", nil, zk.FlagEphemeral, open)))
+	require.NoError(m.t, second(client.Create("/zookeeper/quota/kept-0", nil, 0, open)))
 	for i := range 50 {
-		m.check(second(client.Create(fmt.Sprintf("/kept-%d", i), []byte("first"), 0, open)))
+		require.NoError(m.t, second(client.Create(fmt.Sprintf("/kept-%d", i), []byte("first"), 0, open)))
 	}
 	zkserver.Await(t, time.Minute, "a snapshot has a part of the tree", func() bool {
 		return len(must(filepath.Glob(m.path("data", dataVersion, "snapshot.1*")))) > 0
 	}, server.Server)
-	m.saved = treeAt{server.read(client), server.zxid()}
-	m.check(second(client.Set("/kept-1", []byte("second"), -1)))
-	m.check(client.Delete("/kept-2", -1))
-	m.check(second(client.Create("/later", nil, 0, open)))
-	m.last = treeAt{server.read(client), server.zxid()}
-	server.kill() // so the session stays open
+	m.saved = treeAt{m.read(client), m.zxid(server)}
+	require.NoError(m.t, second(client.Set("/kept-1", []byte("second"), -1)))
+	require.NoError(m.t, client.Delete("/kept-2", -1))
+	require.NoError(m.t, second(client.Create("/later", nil, 0, open)))
+	m.last = treeAt{m.read(client), m.zxid(server)}
+	server.Stop() // so the session stays open
 	client.Close()
 
 	// It was one of three, and died while a list was proposed.
-	m.write(map[string]string{
+	zkserver.WriteFiles(m.t, m.root, map[string]string{
 		"data/conf/zoo.cfg.dynamic.100000000": first + self + third,
 		"data/conf/" + proposedList:           first + self + third + "version=200000000\n",
 	})
 	m.old = scratch(t)
-	m.check(copyVolumes(m.old, m.root))
+	require.NoError(m.t, copyVolumes(m.old, m.root))
 	data, logs := m.options().Files()
 	var archive bytes.Buffer
-	m.check(backupfile.Write(&archive, backupfile.Manifest{}, must(zkfiles.PlanHistory(data, logs, m.last.zxid))))
+	require.NoError(m.t, backupfile.Write(&archive, backupfile.Manifest{}, must(zkfiles.PlanHistory(data, logs, m.last.zxid))))
 	m.archive = archive.Bytes()
 	return m
 }
@@ -123,7 +122,7 @@ func (m *realMember) crashEverywhere(source string, with treeAt) {
 	m.t.Helper()
 	want := maps.Clone(with.tree)
 	delete(want, "/lock")
-	m.write(map[string]string{
+	zkserver.WriteFiles(m.t, m.root, map[string]string{
 		"formation/state": "closed", "formation/data": "backup", "formation/life": thisLife.String(),
 		"formation/survivor": map[string]string{"survivor": with.zxid.String()}[source],
 	})
@@ -165,7 +164,7 @@ func (m *realMember) crashes(at zkfiles.Zxid) (all []realCrash) {
 		}
 		return err
 	}}, at)
-	m.check(copyVolumes(note("at the end"), m.root))
+	require.NoError(m.t, copyVolumes(note("at the end"), m.root))
 	return all
 }
 
@@ -183,11 +182,11 @@ func (m *realMember) load() tree {
 	key := m.contentOf("/" + dataVersion + "/")
 	if _, known := m.loaded[key]; !known {
 		server := m.launch(m.folders() + "clientPort=2181\nmaxSessionTimeout=600000\n")
-		defer server.kill()
-		if m.loaded[key] = nil; !server.Logged(refusal) && !strings.Contains(server.ask(), noData) {
-			client := server.connect()
+		defer server.Stop()
+		if m.loaded[key] = nil; !server.Logged(refusal) && m.zxid(server) != noData {
+			client := server.Connect()
 			defer client.Close()
-			m.loaded[key] = server.read(client)
+			m.loaded[key] = m.read(client)
 		}
 	}
 	return m.loaded[key]
@@ -199,15 +198,15 @@ func (m *realMember) lead() tree {
 	if _, known := m.led[key]; !known {
 		base := must(zkfiles.ReadFolder(os.DirFS(m.path("data", dataVersion)))).Snapshots[0]
 		server := m.launch(look(m.t, m.root)["data/conf/zoo.cfg"])
-		defer server.kill()
-		client := server.connect()
+		defer server.Stop()
+		client := server.Connect()
 		defer client.Close()
-		m.led[key] = server.read(client)
+		m.led[key] = m.read(client)
 		list, _, err := client.Get("/zookeeper/config") // which came with the data, and named other ports
-		m.check(err)
-		leads := strings.Contains(server.ask(), "Mode: leader") && server.zxid().Epoch() > uint32(thisLife)
-		if !leads || bytes.Count(list, []byte("server.")) != 1 || !bytes.Contains(list, []byte(server.address)) {
-			m.t.Errorf("the server does not lead alone in this life:\n%s\n%s", list, server.ask())
+		require.NoError(m.t, err)
+		leads := server.Status().Mode == "leader" && m.zxid(server).Epoch() > uint32(thisLife)
+		if !leads || bytes.Count(list, []byte("server.")) != 1 || !bytes.Contains(list, []byte(server.Addr)) {
+			m.t.Errorf("the server does not lead alone in this life:\n%s\n%+v", list, server.Status())
 		}
 		// A server says so of any snapshot that ends at its name, since it replays only what is later.
 		const uncovered = "is not covering the snapshot digest zxid "
@@ -237,13 +236,7 @@ func (m *realMember) folders() string {
 		m.path("data"), m.path(m.logVolume()))
 }
 
-func (m *realMember) write(files map[string]string) {
-	for name, content := range files {
-		m.check(os.WriteFile(m.path(name), []byte(content), 0o644))
-	}
-}
-
-func (m *realMember) putBack(volumes string) { m.check(copyVolumes(m.root, volumes)) }
+func (m *realMember) putBack(volumes string) { require.NoError(m.t, copyVolumes(m.root, volumes)) }
 
 // copyVolumes replaces the volumes in one folder by those in another.
 func copyVolumes(to, from string) (err error) {
@@ -253,75 +246,37 @@ func copyVolumes(to, from string) (err error) {
 	return err
 }
 
-func (m *realMember) check(err error) {
-	if m.t.Helper(); err != nil {
-		m.t.Fatal(err)
-	}
-}
-
 func second[T any](_ T, err error) error { return err }
-
-// realServer runs on the volumes of a member.
-type realServer struct {
-	*zkserver.Server
-	m       *realMember
-	address string
-}
 
 const (
 	// refusal is why a server ends that finds logs and no snapshot.
 	refusal = "No snapshot found, but there are log entries"
 	// noData is what a server says that finds neither. It lets no client in.
-	noData = "Zxid: 0xffffffffffffffff"
+	noData = ^zkfiles.Zxid(0)
 )
 
-// launch starts a server with its zoo.cfg beside the lists of the data volume, and waits until it serves or refuses.
-func (m *realMember) launch(config string) realServer {
-	p := zkserver.FreePorts(m.t)
-	config = strings.NewReplacer(
-		":2888:3888:", fmt.Sprintf(":%d:%d:", p.Quorum, p.Election), "2181\n", fmt.Sprintln(p.Client),
-	).Replace(config)
-	s := realServer{zkserver.Launch(m.t, m.jars, m.path("data"), config, 2), m, fmt.Sprint("127.0.0.1:", p.Client)}
-	zkserver.Await(m.t, 2*time.Minute, "the server serves", func() bool {
-		return s.Logged(refusal) || strings.Contains(s.askWithin(3*time.Second), "Mode: ") // one that starts may never answer
-	}, s.Server)
+// launch starts a server with its zoo.cfg beside the server lists on the data volume, and waits until it serves or rejects its files.
+func (m *realMember) launch(config string) *zkserver.Member {
+	s := zkserver.NewMember(m.t, m.release, "")
+	config = strings.NewReplacer(":2888:3888:", fmt.Sprintf(":%d:%d:", s.Ports.Quorum, s.Ports.Election), "2181\n", fmt.Sprintln(s.Ports.Client)).Replace(config)
+	s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, m.release), m.path("data"), config, 2)
+	zkserver.Await(m.t, 2*time.Minute, "the server serves", func() bool { return s.Logged(refusal) || s.Status().Mode != "" }, s.Server)
 	return s
 }
 
-func (s realServer) kill() {
-	_ = s.Command.Process.Kill() // it may have ended by itself
-	<-s.Done
-}
-
-// ask returns what the server says of itself, "" while it does not serve.
-func (s realServer) ask() string { return s.askWithin(time.Minute) }
-
-func (s realServer) askWithin(patience time.Duration) string {
-	ctx, cancel := context.WithTimeout(s.m.t.Context(), patience)
+func (m *realMember) zxid(s *zkserver.Member) zkfiles.Zxid {
+	ctx, cancel := context.WithTimeout(m.t.Context(), time.Minute)
 	defer cancel()
-	says, _ := fourletter.Ask(ctx, s.address, "srvr")
-	return says
+	return zkfiles.Zxid(must(fourletter.Srvr(ctx, s.Addr)).Zxid)
 }
 
-func (s realServer) zxid() zkfiles.Zxid {
-	_, rest, _ := strings.Cut(s.ask(), "Zxid: ")
-	text, _, _ := strings.Cut(rest, "\n")
-	return must(zkfiles.ParseZxid(text))
-}
-
-func (s realServer) connect() *zk.Conn {
-	client, _, err := zk.Connect([]string{s.address}, 5*time.Minute, zk.WithLogger(log.New(io.Discard, "", 0)))
-	s.m.check(err)
-	return client
-}
-
-func (s realServer) read(client *zk.Conn) tree {
+func (m *realMember) read(client *zk.Conn) tree {
 	names, _, err := client.Children("/")
-	s.m.check(err)
+	require.NoError(m.t, err)
 	nodes := tree{}
 	for _, name := range append(names, "zookeeper/quota/kept-0") {
 		data, stat, err := client.Get("/" + name)
-		s.m.check(err)
+		require.NoError(m.t, err)
 		nodes["/"+name] = znode{string(data), *stat}
 	}
 	delete(nodes, "/zookeeper")

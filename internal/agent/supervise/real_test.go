@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
@@ -36,9 +37,7 @@ func TestRealServersLogNoSuperuserDigest(t *testing.T) {
 				_, err := tree.Children("/")
 				return err
 			})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			output := strings.ReplaceAll(stop(), `\/`, "/")
 			if plain, masked := strings.Count(output, strings.TrimPrefix(digest, "super:")), strings.Count(output, "super:*"); plain > 0 || masked == 0 {
 				t.Errorf("the log has %d readable digests and %d masked ones", plain, masked)
@@ -51,20 +50,14 @@ func TestRealServersLogNoSuperuserDigest(t *testing.T) {
 func superviseServer(t *testing.T, files map[string]string) (stop func() string) {
 	t.Helper()
 	folder := t.TempDir()
-	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	zkserver.WriteFiles(t, folder, files)
 	var output strings.Builder
 	command := exec.Command(os.Args[0]) // killing it would leave the server running
 	command.Stdout, command.Stderr = &output, &output
-	command.Env = append(os.Environ(), "FOLDER="+folder, "CLASSPATH="+zkserver.Jars(t, zkserver.Releases[len(zkserver.Releases)-1])+"/*",
+	command.Env = append(os.Environ(), "FOLDER="+folder, "CLASSPATH="+zkserver.Jars(t, zkserver.Newest)+"/*",
 		script+`=cd "$FOLDER"; java -Xmx128m -XX:TieredStopAtLevel=1 -Dlogback.configurationFile=logback.xml org.apache.zookeeper.server.ZooKeeperServerMain ./zoo.cfg &
 		while [ -e zoo.cfg ]; do sleep 0.1; done; kill -9 $!; wait`)
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, command.Start())
 	stop = func() string {
 		_, _ = os.Remove(filepath.Join(folder, "zoo.cfg")), command.Wait() // both fail on a second call
 		return output.String()

@@ -18,8 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/data" //nolint:depguard // As in copy.go.
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/data"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
@@ -113,9 +114,7 @@ func TestInspect_RealServers(t *testing.T) {
 			}
 			zkserver.Await(t, time.Minute, "a session is logged", func() bool { return zkserver.HasSession(t.Context(), s.settings.ClientPort) }, started...)
 			dir, err := remote{cluster: c, dataDir: s.dataDir, logDir: s.logDir, running: true}.fetch(t.Context(), t.TempDir(), io.Discard)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if state, err := data.ExamineCopy(data.ServerCopy{DataDir: dir, WrittenBy34: s.is34()}); err != nil || state.LastZxid == 0 {
 				t.Errorf("the copy: %+v, %v", state, err)
 			}
@@ -138,9 +137,7 @@ func TestInspect_RealHiddenConfig(t *testing.T) {
 	}
 	zkserver.Await(t, 3*time.Minute, "the server can be inspected", inspect, started...)
 	conn, _, err := zk.Connect([]string{fmt.Sprint("127.0.0.1:", f.servers[0].settings.ClientPort)}, time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer conn.Close()
 	for _, tt := range []struct {
 		acl     []zk.ACL
@@ -151,9 +148,7 @@ func TestInspect_RealHiddenConfig(t *testing.T) {
 		expectOne(t, "through a session", f.plan().problems, tt.problem)
 		f.servers[0].mode, f.servers[0].configHidden = "", false // as without a plaintext port
 		p, job := f.plan(), copier{facts: f, streams: cli.Streams{Out: io.Discard, Now: time.Now}, cluster: c}
-		if err := job.checkFiles(t.Context(), p); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, job.checkFiles(t.Context(), p))
 		expectOne(t, "from the files", p.problems, tt.problem)
 	}
 }
@@ -173,12 +168,8 @@ func launch(t *testing.T, root, release string, reconfig bool, pods []corev1.Pod
 		dir := filepath.Join(root, pods[i].Name)
 		own := fmt.Sprintf("clientPortAddress=127.0.0.1\nclientPort=%d\n", ports[i].Client)
 		started = append(started, zkserver.Launch(t, zkserver.Jars(t, release), dir, config+own, i+1))
-		if err := os.Mkdir(filepath.Join(dir, "proc"), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Symlink(fmt.Sprint("/proc/", started[i].Command.Process.Pid), filepath.Join(dir, "proc", "1")); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Mkdir(filepath.Join(dir, "proc"), 0o700))
+		require.NoError(t, os.Symlink(fmt.Sprint("/proc/", started[i].Command.Process.Pid), filepath.Join(dir, "proc", "1")))
 		pods[i].Status.Phase, pods[i].Spec.Containers[0].VolumeMounts = corev1.PodRunning, []corev1.VolumeMount{{Name: "data", MountPath: dir}}
 	}
 	return started

@@ -15,23 +15,13 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestWithARealServer(t *testing.T) {
-	folder, port := t.TempDir(), zkserver.FreePorts(t).Client
-	config := fmt.Sprintf("dataDir=%s/data\nclientPortAddress=127.0.0.1\nclientPort=%d\ntickTime=200\nmaxSessionTimeout=60000\n"+
-		"admin.enableServer=false\nforceSync=no\nextendedTypesEnabled=true\n", folder, port)
-	server := zkserver.Launch(t, zkserver.Jars(t, slices.Max(zkserver.Releases)), folder, config, 1, "-Dznode.container.checkIntervalMs=200")
-	zkserver.Await(t, time.Minute, "the server serves", func() bool { return zkserver.HasSession(t.Context(), port) }, server)
-	addr := fmt.Sprint("127.0.0.1:", port)
+	const config = "tickTime=200\nmaxSessionTimeout=60000\nforceSync=no\nextendedTypesEnabled=true\n"
+	addr := zkserver.NewStandalone(t, zkserver.Newest, config).Start("-Dznode.container.checkIntervalMs=200").Addr
 	t.Run("unknown outcomes and expired sessions cause no difference", func(t *testing.T) { testUnknownOutcomes(t, addr) })
 	t.Run("each kind of difference is named", func(t *testing.T) { testDifferences(t, addr) })
 }
@@ -79,20 +69,20 @@ func testUnknownOutcomes(t *testing.T, addr string) {
 	t.Helper()
 	var n network
 	w, err := Start(t.Context(), Options{Servers: []string{addr}, Connect: n.connect, Clients: 8, Rate: 1000, Fill: 40, Reuse: true, TTL: true})
-	must(t, err)
+	require.NoError(t, err)
 	defer w.Stop()
 	n.lossy.Store(true)
 	zkserver.Await(t, time.Minute, "requests are repeated", func() bool { return w.Repeated() > 200 })
 	n.lossy.Store(false)
 	awaitWrites(t, w, 1000)
-	must(t, w.Check(t.Context(), addr))
+	require.NoError(t, w.Check(t.Context(), addr))
 
 	direct, done, err := connect(t.Context(), addr)
-	must(t, err)
+	require.NoError(t, err)
 	defer done()
 	session := w.clients[0].conn.SessionID()
 	_, err = w.clients[0].conn.Create("/session", nil, zk.FlagEphemeral, openACL)
-	must(t, err)
+	require.NoError(t, err)
 	n.down.Store(true)
 	zkserver.Await(t, time.Minute, "the session expires", func() bool {
 		exists, _, err := direct.Exists("/session")
@@ -100,7 +90,7 @@ func testUnknownOutcomes(t *testing.T, addr string) {
 	})
 	n.down.Store(false)
 	awaitWrites(t, w, 500)
-	must(t, w.Check(t.Context(), addr))
+	require.NoError(t, w.Check(t.Context(), addr))
 	if w.clients[0].conn.SessionID() == session {
 		t.Error("the client still has its first session")
 	}
@@ -109,11 +99,11 @@ func testUnknownOutcomes(t *testing.T, addr string) {
 func testDifferences(t *testing.T, addr string) {
 	t.Helper()
 	w, err := Start(t.Context(), Options{Servers: []string{addr}, Root: "/m", Clients: 1, Rate: 1000, Fill: 10, FillBytes: 10, TTL: true})
-	must(t, err)
+	require.NoError(t, err)
 	defer w.Stop()
 	awaitWrites(t, w, 500)
-	must(t, w.Pause(t.Context()))
-	must(t, w.Check(t.Context(), addr))
+	require.NoError(t, w.Pause(t.Context()))
+	require.NoError(t, w.Check(t.Context(), addr))
 
 	names := slices.Sorted(maps.Keys(w.model.znodes))
 	ttl := names[slices.IndexFunc(names, func(name string) bool { return w.model.znodes[name].ttl == longTTL })]
@@ -129,7 +119,7 @@ func testDifferences(t *testing.T, addr string) {
 		{operation{verb: setACL, path: "/m/0/jobs/2", acl: zk.WorldACL(zk.PermRead)}, []string{"has the ACL", "has aversion 1"}},
 		{operation{verb: setACL, path: "/m/0/jobs/3", acl: zk.WorldACL(zk.PermWrite)}, []string{"cannot be read"}},
 	} {
-		must(t, request{c.change}.send(w.clients[0].conn))
+		require.NoError(t, request{c.change}.send(w.clients[0].conn))
 		err := w.Check(t.Context(), addr)
 		found, _ := errors.AsType[Differences](err)
 		for _, want := range c.want {
@@ -139,7 +129,7 @@ func testDifferences(t *testing.T, addr string) {
 		}
 	}
 
-	must(t, request{{verb: setData, path: "/m/0/queue", version: -1}}.send(w.clients[0].conn))
+	require.NoError(t, request{{verb: setData, path: "/m/0/queue", version: -1}}.send(w.clients[0].conn))
 	w.Resume()
 	awaitWrites(t, w, 300)
 	found, _ := errors.AsType[Differences](w.Check(t.Context(), addr))

@@ -1,0 +1,152 @@
+// Package zkserver runs real ZooKeeper servers on loopback for tests.
+// Most tests use an [Ensemble]. A test that writes the whole zoo.cfg calls [Launch].
+package zkserver
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+)
+
+// Server is the process of a server, or of an agent that runs one. It stops when the test ends.
+type Server struct {
+	Command *exec.Cmd
+	// Done is closed when the process has exited.
+	Done chan struct{}
+
+	tb     testing.TB
+	mutex  sync.Mutex
+	output bytes.Buffer
+}
+
+// Launch writes zoo.cfg and myid below dir, and starts a server with additional JVM flags.
+func Launch(tb testing.TB, jars, dir, config string, id int, flags ...string) *Server {
+	tb.Helper()
+	WriteFiles(tb, dir, map[string]string{"data/myid": strconv.Itoa(id) + "\n", "log/.keep": "", "conf/zoo.cfg": config})
+	logging := filepath.Join(root(tb), "hack/lib/zookeeper/conf")
+	command := exec.CommandContext(tb.Context(), "java", slices.Concat([]string{
+		"-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true",
+		"-Dlogback.configurationFile=" + logging + "/logback.xml",
+		"-Dlog4j.configuration=file:" + logging + "/log4j.properties", // for 3.7 and earlier
+	}, flags, []string{"-cp", jars + "/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(dir, "conf/zoo.cfg")})...)
+	command.Dir = dir
+	return start(tb, command)
+}
+
+// LaunchAgent runs an agent's command line with additional environment variables.
+func LaunchAgent(tb testing.TB, line []string, env ...string) *Server {
+	tb.Helper()
+	command := exec.CommandContext(tb.Context(), line[0], line[1:]...)
+	command.Env = append(os.Environ(), env...)
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // the agent then kills its server
+	return start(tb, command)
+}
+
+func start(tb testing.TB, command *exec.Cmd) *Server {
+	tb.Helper()
+	s := &Server{Command: command, Done: make(chan struct{}), tb: tb}
+	command.Stdout, command.Stderr = s, s
+	require.NoError(tb, command.Start())
+	go func() {
+		defer close(s.Done)
+		_ = command.Wait() // the exit code is in ProcessState
+	}()
+	tb.Cleanup(func() { <-s.Done })
+	return s
+}
+
+// WriteFiles writes files by their paths below dir, and creates their directories.
+func WriteFiles[T string | []byte](tb testing.TB, dir string, files map[string]T) {
+	tb.Helper()
+	for name, content := range files {
+		path := filepath.Join(dir, name)
+		require.NoError(tb, os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644))
+	}
+}
+
+// Kill kills the server and waits for its exit. It fails the test if the process has already exited.
+func (s *Server) Kill() {
+	s.tb.Helper()
+	require.NoError(s.tb, s.Command.Cancel())
+	<-s.Done
+}
+
+// Stop is [Server.Kill] for a server that may have exited, or is nil.
+func (s *Server) Stop() {
+	if s != nil {
+		_ = s.Command.Cancel()
+		<-s.Done
+	}
+}
+
+// Signal sends a signal to the process.
+func (s *Server) Signal(signal syscall.Signal) {
+	s.tb.Helper()
+	require.NoError(s.tb, s.Command.Process.Signal(signal))
+}
+
+// Exited reports whether the process has exited.
+func (s *Server) Exited() bool {
+	select {
+	case <-s.Done:
+		return true
+	default:
+		return false
+	}
+}
+
+// Write appends to the server's output.
+func (s *Server) Write(p []byte) (int, error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.output.Write(p)
+}
+
+// Logged reports whether the server has logged a text.
+func (s *Server) Logged(text string) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return bytes.Contains(s.output.Bytes(), []byte(text))
+}
+
+// OutputFrom returns what the server has logged after a number of bytes.
+func (s *Server) OutputFrom(offset int) string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return string(s.output.Bytes()[offset:])
+}
+
+// Tail returns the end of the server's output.
+func (s *Server) Tail() string {
+	text := s.OutputFrom(0)
+	return text[max(0, len(text)-6000):]
+}
+
+// Await polls a condition. After the timeout, it logs the output of the servers and fails the test.
+func Await(tb testing.TB, timeout time.Duration, what string, condition func() bool, servers ...*Server) {
+	tb.Helper()
+	err := poll.Until(tb.Context(), 200*time.Millisecond, timeout, func(context.Context) error {
+		if condition() {
+			return nil
+		}
+		return fmt.Errorf("waited %v until %s", timeout, what)
+	})
+	for _, server := range servers {
+		if err != nil && server != nil {
+			tb.Log(server.Tail())
+		}
+	}
+	require.NoError(tb, err)
+}
