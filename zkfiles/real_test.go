@@ -27,15 +27,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
-var keep = flag.Bool("keep", false, "write the files of real servers in testdata anew")
+var keep = flag.Bool("keep", false, "write the files of real servers in testdata again")
 
 // recordedReleases wrote the files in testdata.
 var recordedReleases = []string{"3.7.2", "3.8.6", "3.9.5"}
 
 // TestRealCuts starts real servers from cuts. A server is written to and read at
 // several zxids, killed, and started again in between. Each of those zxids is cut from
-// its files, and a server that starts from the cut must have the same tree. It is part
-// of the nightly level: set ZK_REAL_STARTS=1.
+// its files, and a server that starts from the cut must have the same tree.
 func TestRealCuts(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -63,7 +62,7 @@ func TestRealCuts(t *testing.T) {
 	}
 }
 
-// compareNodes holds what a cut tells of its nodes against the tree that a client has read.
+// compareNodes compares the znodes of a cut with the tree that a client has read.
 func compareNodes(t *testing.T, tree map[string]string, cut *Cut) {
 	t.Helper()
 	nodes, err := cut.Tree("/")
@@ -163,21 +162,21 @@ func compareBases(t *testing.T, release string, data, logs fs.FS, from, to Zxid)
 	at := from + (to-from)/2
 	newest, err := PlanCut(data, logs, at)
 	require.NoError(t, err)
-	oldest, err := PlanCut(beginning{data}, logs, at)
+	oldest, err := PlanCut(firstSnapshotOnly{data}, logs, at)
 	require.NoError(t, err)
 	t.Logf("%s: %s and %s", at, newest.Base.Name, oldest.Base.Name)
 	compareTrees(t, startFrom(t, release, oldest), startFrom(t, release, newest), "%s from %s and from %s", at, oldest.Base.Name, newest.Base.Name)
 }
 
-// beginning is a folder with the first of its snapshots only.
-type beginning struct{ fs.FS }
+// firstSnapshotOnly is a folder with the first of its snapshots only.
+type firstSnapshotOnly struct{ fs.FS }
 
-func (b beginning) ReadDir(name string) ([]fs.DirEntry, error) {
+func (b firstSnapshotOnly) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(b.FS, name)
 	return slices.DeleteFunc(entries, func(entry fs.DirEntry) bool { return !strings.HasPrefix(entry.Name(), "snapshot.0") }), err
 }
 
-// realFolder is that of a server, with its snapshots and logs in two places.
+// realFolder is a server's directory, with a separate dataLogDir.
 type realFolder string
 
 func (f realFolder) version2() (data, logs fs.FS) {
@@ -192,7 +191,7 @@ func (f realFolder) launch(t *testing.T, release, properties string) *zkserver.M
 	return server.Start()
 }
 
-// mark is a tree that was read while nobody wrote.
+// mark is a tree that was read while no client wrote.
 type mark struct {
 	at   Zxid
 	tree map[string]string
@@ -275,7 +274,7 @@ func readMark(t *testing.T, client *zk.Conn) mark {
 	return mark{at: Zxid(stat.Mzxid), tree: readTree(t, client)}
 }
 
-// readTree reads all but the list of servers, which each server writes anew.
+// readTree reads all but the list of servers, which each server rewrites.
 func readTree(t *testing.T, client *zk.Conn) map[string]string {
 	t.Helper()
 	tree := map[string]string{}
@@ -321,13 +320,13 @@ func startFrom(t *testing.T, release string, cut *Cut) map[string]string {
 	client := server.Connect()
 	tree := readTree(t, client)
 	if server.Logged("is not covering the snapshot digest zxid") || server.Logged("Digests are not matching") {
-		t.Errorf("the server says that its files do not fit together\n%s", server.Tail())
+		t.Errorf("the server reports a digest mismatch\n%s", server.Tail())
 	}
 	return tree
 }
 
 // TestFilesOfRealServers reads files that real servers of each release wrote. With
-// -keep and ZK_REAL_STARTS=1 it has them written anew.
+// -keep and ZK_REAL_STARTS=1 it regenerates them.
 func TestFilesOfRealServers(t *testing.T) {
 	for _, release := range recordedReleases {
 		t.Run(release, func(t *testing.T) {
@@ -363,7 +362,7 @@ func writeSample(t *testing.T, release, folder string) {
 	}
 }
 
-// listing says what is in a folder, without times and sessions.
+// listing describes the files of a directory, without times and sessions.
 func listing(t *testing.T, fsys fs.FS) string {
 	t.Helper()
 	check, err := CheckFolder(fsys, fsys)
@@ -479,8 +478,8 @@ func nodesOf(output string) []string {
 	return nodes
 }
 
-// runTool runs one of ZooKeeper's tools on a file. Without a logging library it says
-// nothing but its answer.
+// runTool runs one of ZooKeeper's tools on a file. Without a logging library it prints
+// only its result.
 func runTool(t *testing.T, jars, class, file string) string {
 	t.Helper()
 	var classpath []string

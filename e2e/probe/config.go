@@ -15,19 +15,19 @@ import (
 // configPath is the znode of the committed configuration.
 const configPath = "/zookeeper/config"
 
-// followConfig tells the configuration that a member has committed, and every
+// followConfig prints the configuration that a member has committed, and every
 // change of it at once.
 func followConfig(ctx context.Context, out *printer, conn *zk.Conn, name string) error {
-	told := ""
+	printed := ""
 	for {
 		text, _, changed, err := conn.GetW(configPath)
-		if err == nil && string(text) != told {
-			told = string(text)
-			if err := out.print(configEntry(name, told)); err != nil {
+		if err == nil && string(text) != printed {
+			printed = string(text)
+			if err := out.print(configEntry(name, printed)); err != nil {
 				return err
 			}
 		}
-		// After an error there is nothing to be told by, so it is read again.
+		// After an error no watch is set, so it is read again.
 		var again <-chan time.Time
 		if err != nil {
 			changed, again = nil, time.After(readPace)
@@ -42,8 +42,8 @@ func followConfig(ctx context.Context, out *printer, conn *zk.Conn, name string)
 }
 
 // configEntry names the members of a configuration by their Pods, which the
-// servers' host names begin with. One that cannot be read is trouble: nothing
-// could be judged without it.
+// servers' host names begin with. An unparsable configuration is reported,
+// because the invariants cannot be checked without it.
 func configEntry(member, text string) history.Entry {
 	membership, err := zkconfig.ParseMembership(text)
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 const (
 	contended      = root + "/contended"
 	contenders     = 6
-	contendPace    = 150 * time.Millisecond // of each of them
-	contendSession = 20 * time.Second       // for which each of them stays with a session
+	contendPace    = 150 * time.Millisecond // per client
+	contendSession = 20 * time.Second       // the duration of each session
 	// A few znodes at a time are contended for, and others after a while: the time
 	// to check the history of one grows fast with its length.
 	keysAtOnce = 3
@@ -33,7 +33,7 @@ const (
 )
 
 // contend lets clients work on the same znodes through different members until
-// the input ends, reads all znodes once more through each client, and tells every
+// the input ends, reads all znodes once more through each client, and prints every
 // operation.
 func contend(ctx context.Context, in io.Reader, out io.Writer, members []member) error {
 	stopping, stop := context.WithCancel(ctx)
@@ -48,7 +48,7 @@ func contend(ctx context.Context, in io.Reader, out io.Writer, members []member)
 		group.Go(func() error {
 			c := &contender{contest: all, id: i, addrs: rotated(members, i), seen: map[string]znodeSeen{}}
 			for stopping.Err() == nil {
-				if err := c.play(ctx, stopping); err != nil {
+				if err := c.runSession(ctx, stopping); err != nil {
 					return err
 				}
 			}
@@ -74,7 +74,7 @@ type contest struct {
 	out   *json.Encoder
 }
 
-func (c *contest) tell(o linear.Op) error {
+func (c *contest) record(o linear.Op) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.out.Encode(o)
@@ -85,14 +85,14 @@ func (c *contest) now() time.Duration { return time.Since(c.began) }
 // generation numbers the znodes that are contended for now.
 func (c *contest) generation() int { return int(c.now() / keysLast) }
 
-// keyOf is one of them. Those of another contest have other names.
+// keyOf returns the path of a znode. Each run has its own paths.
 func (c *contest) keyOf(generation, n int) string {
 	return fmt.Sprintf("%s/%d-%05d-%d", contended, c.began.Unix(), generation, n)
 }
 
-// znodeSeen is what a client believes of a znode.
+// znodeSeen is a client's last known state of a znode.
 type znodeSeen struct {
-	there   bool
+	exists  bool
 	version int32
 }
 
@@ -106,9 +106,9 @@ type contender struct {
 
 func (c *contender) name() string { return fmt.Sprintf("contender-%d", c.id) }
 
-// play is one session of the client, which ends between two operations. The next
+// runSession is one session of the client, which ends between two operations. The next
 // one begins with another member.
-func (c *contender) play(ctx, stopping context.Context) error {
+func (c *contender) runSession(ctx, stopping context.Context) error {
 	conn, done, err := session.ConnectAny(ctx, c.addrs...)
 	if err != nil {
 		return err
@@ -127,21 +127,21 @@ func (c *contender) play(ctx, stopping context.Context) error {
 	})
 }
 
-// step draws an operation, does it, and tells it.
+// step executes and records a random operation.
 func (c *contender) step(conn *zk.Conn) error {
 	o := c.draw()
 	sent := c.do(conn, &o)
 	if !sent {
 		return nil
 	}
-	c.learn(o)
-	return c.tell(o)
+	c.remember(o)
+	return c.record(o)
 }
 
 func (c *contender) draw() linear.Op {
 	o := linear.Op{Client: c.id, Key: c.keyOf(c.generation(), rand.IntN(keysAtOnce))}
 	draw := rand.IntN(20)
-	if !c.seen[o.Key].there && draw >= 8 {
+	if !c.seen[o.Key].exists && draw >= 8 {
 		draw = 16
 	}
 	switch {
@@ -166,8 +166,8 @@ func (c *contender) draw() linear.Op {
 }
 
 // do does an operation and reports whether it was sent. A read that was not
-// answered, or by another session than the one that has written before it, tells
-// nothing and counts as one that was not sent.
+// answered, or by another session than the one that has written before it, proves
+// nothing and counts as not sent.
 func (c *contender) do(conn *zk.Conn, o *linear.Op) (sent bool) {
 	o.Called = c.now()
 	defer func() { o.Returned = c.now() }()
@@ -206,8 +206,7 @@ func readKey(conn *zk.Conn, o *linear.Op) bool {
 	return o.Result != linear.Unknown
 }
 
-// resultOf reads an answer. Whatever else went wrong says nothing about whether
-// the operation was done.
+// resultOf classifies a response. After any other error, the outcome is unknown.
 func resultOf(err error) linear.Result {
 	switch {
 	case err == nil:
@@ -223,15 +222,15 @@ func resultOf(err error) linear.Result {
 	}
 }
 
-// learn keeps what an operation showed of its znode.
-func (c *contender) learn(o linear.Op) {
+// remember keeps what an operation showed of its znode.
+func (c *contender) remember(o linear.Op) {
 	switch {
 	case o.Result == linear.Absent, o.Result == linear.Done && o.Kind == linear.Delete:
 		c.seen[o.Key] = znodeSeen{}
 	case o.Result == linear.Done:
-		c.seen[o.Key] = znodeSeen{there: true, version: o.Version}
+		c.seen[o.Key] = znodeSeen{exists: true, version: o.Version}
 	case o.Result == linear.Exists:
-		c.seen[o.Key] = znodeSeen{there: true, version: c.seen[o.Key].version}
+		c.seen[o.Key] = znodeSeen{exists: true, version: c.seen[o.Key].version}
 	default:
 	}
 }
@@ -246,7 +245,7 @@ func (c *contender) readAll(ctx context.Context) error {
 		switch {
 		case err == nil:
 			for _, o := range reads {
-				if err := c.tell(o); err != nil {
+				if err := c.record(o); err != nil {
 					return err
 				}
 			}

@@ -12,15 +12,14 @@ import (
 )
 
 const (
-	// crowdTimeout bounds the making of one part of a crowd.
+	// crowdTimeout bounds one command that creates many znodes.
 	crowdTimeout = 80 * time.Second
-	// crowdWidth is how many creates of one session are under way at once.
+	// crowdWidth is how many creates of one session are in flight.
 	crowdWidth = 32
 )
 
 // crowd makes many znodes at the root, numbered from first, and deletes every
-// second one again. A server counts for each name that its root ever had, and
-// never forgets one.
+// second one again. A server keeps metrics for every top-level name that ever existed.
 func crowd(ctx context.Context, server, first, count string) error {
 	from, err := strconv.Atoi(first)
 	if err != nil {
@@ -31,12 +30,12 @@ func crowd(ctx context.Context, server, first, count string) error {
 		return fmt.Errorf("number of znodes: %w", err)
 	}
 	return within(ctx, crowdTimeout, server, func(conn *zk.Conn) error {
-		return testtree.Repeat(ctx, names, crowdWidth, func(n int) error { return comeAndGo(conn, from+n) })
+		return testtree.Repeat(ctx, names, crowdWidth, func(n int) error { return createAndDeleteOdd(conn, from+n) })
 	})
 }
 
-// comeAndGo makes one znode, and deletes it again if its number is odd.
-func comeAndGo(conn *zk.Conn, n int) error {
+// createAndDeleteOdd makes one znode, and deletes it again if its number is odd.
+func createAndDeleteOdd(conn *zk.Conn, n int) error {
 	path := fmt.Sprintf("/one-of-the-crowd-%08d", n)
 	if _, err := conn.Create(path, nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		return fmt.Errorf("create %s: %w", path, err)

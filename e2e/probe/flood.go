@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// floodPace is for how long a connection of a flood is kept. What counts is how
-	// many there are at once: any server can be given more to do than it can.
+	// floodPace is for how long a connection of a flood is kept. The test is about
+	// concurrent connections, because a high enough request rate overloads any server.
 	floodPace = 10 * time.Second
 	// floodDial bounds the wait for a connection.
 	floodDial = 2 * time.Second
@@ -41,8 +41,7 @@ var junk = []string{
 }
 
 // flood keeps a number of connections to each address for a time, and sends junk
-// through them. No answer is understood, and no failure ends it. At the end it
-// prints what became of the connections.
+// through them. It ignores responses and errors, and finally prints the connection counts.
 func flood(ctx context.Context, out io.Writer, seconds, connections string, addresses []string) error {
 	length, err := time.ParseDuration(seconds + "s")
 	if err != nil {
@@ -55,27 +54,27 @@ func flood(ctx context.Context, out io.Writer, seconds, connections string, addr
 	ctx, cancel := context.WithTimeout(ctx, length)
 	defer cancel()
 	var all sync.WaitGroup
-	tides := make([]tide, len(addresses))
+	targets := make([]floodTarget, len(addresses))
 	for i, address := range addresses {
-		tides[i].Address = address
+		targets[i].Address = address
 		for n := range each {
-			all.Go(func() { tides[i].rise(ctx, n) })
+			all.Go(func() { targets[i].connectRepeatedly(ctx, n) })
 		}
 	}
 	all.Wait()
-	for i := range tides {
-		if err := json.NewEncoder(out).Encode(tides[i].Tide); err != nil {
-			return fmt.Errorf("tell what became of the flood: %w", err)
+	for i := range targets {
+		if err := json.NewEncoder(out).Encode(targets[i].Tide); err != nil {
+			return fmt.Errorf("print the connection counts: %w", err)
 		}
 	}
 	return nil
 }
 
-// tide is the part of a flood that goes to one address.
-type tide struct{ history.Tide }
+// floodTarget is the part of a flood that goes to one address.
+type floodTarget struct{ history.Tide }
 
-// rise opens one connection after another, each for a while.
-func (t *tide) rise(ctx context.Context, n int) {
+// connectRepeatedly opens one connection after another, each for a while.
+func (t *floodTarget) connectRepeatedly(ctx context.Context, n int) {
 	wait := rand.N(floodPace) // they do not all come at once
 	for {
 		select {
@@ -90,14 +89,14 @@ func (t *tide) rise(ctx context.Context, n int) {
 			atomic.AddInt64(&t.Failed, 1)
 		case err == nil:
 			atomic.AddInt64(&t.Opened, 1)
-			bother(ctx, conn, junk[n%len(junk)])
+			sendJunk(ctx, conn, junk[n%len(junk)])
 			wait = 0
 		}
 	}
 }
 
-// bother sends junk, reads what comes, and hangs up after a while.
-func bother(ctx context.Context, conn net.Conn, junk string) {
+// sendJunk sends junk, discards the response, and closes the connection after floodPace.
+func sendJunk(ctx context.Context, conn net.Conn, junk string) {
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()

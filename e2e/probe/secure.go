@@ -21,8 +21,7 @@ import (
 // refusalTimeout is how long a server that refuses a client is tried.
 const refusalTimeout = 8 * time.Second
 
-// secure makes a znode by TLS, or finds it there, and prints it. Who has a certificate lets
-// nobody else see the znode.
+// secure creates a znode over TLS unless it exists, and prints it. With a client certificate, the ACL allows only its subject.
 func secure(ctx context.Context, in io.Reader, out io.Writer, server, path, data string) error {
 	var own history.Credentials
 	if err := json.NewDecoder(in).Decode(&own); err != nil {
@@ -53,11 +52,11 @@ func secure(ctx context.Context, in io.Reader, out io.Writer, server, path, data
 	})
 }
 
-// credentials are those of a client in the library's terms, and who it lets see what it makes.
+// credentials returns a client's TLS configuration, and the ACL for the znodes that it creates.
 func credentials(own history.Credentials) (*tls.Config, []zk.ACL, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: x509.NewCertPool()}
 	if !config.RootCAs.AppendCertsFromPEM(own.Authority) {
-		return nil, nil, errors.New("the authority of the servers is no certificate")
+		return nil, nil, errors.New("the servers' CA is not a PEM certificate")
 	}
 	if len(own.Certificate) == 0 {
 		return config, zk.WorldACL(zk.PermAll), nil
@@ -70,7 +69,7 @@ func credentials(own history.Credentials) (*tls.Config, []zk.ACL, error) {
 	return config, []zk.ACL{{Perms: zk.PermAll, Scheme: "x509", ID: pair.Leaf.Subject.String()}}, nil
 }
 
-// certificate is the hash of the one that a server shows.
+// certificate returns the hash of the server's certificate.
 func certificate(ctx context.Context, config *tls.Config, server string) (string, error) {
 	conn, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", server)
 	if err != nil {

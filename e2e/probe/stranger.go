@@ -22,8 +22,7 @@ import (
 // they keep the connection that it opens.
 const strangerID = 250
 
-// voteRequest is what a server says at an election port: who it is, and for whom it votes.
-// Whoever is asked so answers with the present vote.
+// voteRequest is an election message with the sender's ID and vote. A server responds with its current vote.
 func voteRequest() []byte {
 	const address, vote = "stranger:3888", 40
 	b := binary.BigEndian.AppendUint64(nil, 1<<64-65536) // version of the greeting
@@ -36,8 +35,7 @@ func voteRequest() []byte {
 	return append(b, make([]byte, vote-12)...)
 }
 
-// dataRequest is what an observer says at the quorum port of a leader, which then tells it
-// everything.
+// dataRequest is an observer's first message to the quorum port. A leader responds with all its data.
 func dataRequest() []byte {
 	const observerInfo, protocol = 16, 0x10000
 	b := binary.BigEndian.AppendUint32(nil, observerInfo)
@@ -49,17 +47,17 @@ func dataRequest() []byte {
 	return binary.BigEndian.AppendUint32(b, 1<<32-1) // no authentication
 }
 
-// stranger asks for a vote and for the data, as a server does that is none of the ensemble, in
-// plain text and by TLS with a key of its own, and prints what each way was answered with.
+// stranger requests a vote and the data as a server outside the ensemble, in plain text and over TLS
+// with a self-signed certificate. It prints each response.
 func stranger(ctx context.Context, out io.Writer, election, quorum string) error {
-	own, err := ownKey()
+	own, err := selfSigned()
 	if err != nil {
 		return err
 	}
 	encoder := json.NewEncoder(out)
 	for _, way := range []struct {
 		name, address string
-		says          []byte
+		request       []byte
 		keys          []tls.Certificate
 	}{
 		{"ask for a vote in plain text", election, voteRequest(), nil},
@@ -67,7 +65,7 @@ func stranger(ctx context.Context, out io.Writer, election, quorum string) error
 		{"ask for the data in plain text", quorum, dataRequest(), nil},
 		{"ask for the data with a key of one's own", quorum, dataRequest(), own},
 	} {
-		answer, err := converse(ctx, way.address, way.says, way.keys)
+		answer, err := exchange(ctx, way.address, way.request, way.keys)
 		attempt := history.Attempt{What: way.name, Refused: err != nil, Answer: fmt.Sprintf("%x %v", answer, err)}
 		if err := encoder.Encode(attempt); err != nil {
 			return err
@@ -76,8 +74,8 @@ func stranger(ctx context.Context, out io.Writer, election, quorum string) error
 	return nil
 }
 
-// converse says something and returns the first bytes of the answer.
-func converse(ctx context.Context, address string, says []byte, keys []tls.Certificate) ([]byte, error) {
+// exchange sends a request and returns the first bytes of the answer.
+func exchange(ctx context.Context, address string, request []byte, keys []tls.Certificate) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	connection, err := new(net.Dialer).DialContext(ctx, "tcp", address)
@@ -91,7 +89,7 @@ func converse(ctx context.Context, address string, says []byte, keys []tls.Certi
 	if keys != nil {
 		connection = tls.Client(connection, &tls.Config{Certificates: keys, InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12})
 	}
-	if _, err := connection.Write(says); err != nil {
+	if _, err := connection.Write(request); err != nil {
 		return nil, err
 	}
 	answer := make([]byte, 4)
@@ -99,8 +97,8 @@ func converse(ctx context.Context, address string, says []byte, keys []tls.Certi
 	return answer, err
 }
 
-// ownKey makes a key with a certificate that nobody knows.
-func ownKey() ([]tls.Certificate, error) {
+// selfSigned returns a key with an untrusted certificate.
+func selfSigned() ([]tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err

@@ -13,7 +13,7 @@ import (
 )
 
 // unauthorized tries to change the configuration of an ensemble as a client that
-// is not the super-user, and prints what each way was answered with.
+// is not the super-user, and prints the response to each attempt.
 func unauthorized(ctx context.Context, out io.Writer, server, leaving string) error {
 	remove := func(conn *zk.Conn) error {
 		_, err := conn.IncrementalReconfig(nil, []string{leaving}, -1)

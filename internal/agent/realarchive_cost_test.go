@@ -25,7 +25,7 @@ func BenchmarkArchive(b *testing.B) {
 		b.Skip("measures: set ZK_ARCHIVE_MB=200")
 	}
 	const nodeSize = 2000
-	a := newArchived(b, zkserver.Newest, "")
+	a := newArchiveFixture(b, zkserver.Newest, "")
 	a.heap = fmt.Sprintf("%dm", 128+4*megabytes)
 	a.start(0, 1, 2)
 	leader, _ := a.leader()
@@ -33,7 +33,7 @@ func BenchmarkArchive(b *testing.B) {
 	znode := func(i int) (string, []byte) { return fmt.Sprint("/n", i), testtree.Random(nodeSize) }
 	require.NoError(a, testtree.Tree{Count: megabytes * 1e6 / nodeSize, Znode: znode, Concurrency: 64}.Create(b.Context(), client))
 
-	// write does so until it is told that it is enough, and returns how long each write took.
+	// write writes until enough returns true, and returns how long each write took.
 	write := func(enough func() bool) (took []time.Duration) {
 		for len(took) == 0 || !enough() {
 			began := time.Now()
@@ -46,14 +46,14 @@ func BenchmarkArchive(b *testing.B) {
 		end := time.Now().Add(d)
 		return func() bool { return time.Now().After(end) }
 	}
-	tell := func(what string, took []time.Duration) {
+	report := func(what string, took []time.Duration) {
 		slices.Sort(took)
 		b.Logf("%s: %d writes, p50 %s, p99 %s", what, len(took), took[len(took)/2], took[len(took)*99/100])
 	}
 
 	r := a.archive("5s")
 	a.caughtUp(r)
-	// The writer never rests, so the age of the newest stored write is the lag.
+	// The writer never pauses, so the age of the newest stored write is the lag.
 	var oldest time.Duration
 	for began := time.Now(); time.Since(began) < 20*time.Second; {
 		write(lasting(250 * time.Millisecond))
@@ -66,7 +66,7 @@ func BenchmarkArchive(b *testing.B) {
 	response, err := http.Post("http://"+r.address+contract.BasesPath+"?name=measured", "", nil)
 	require.NoError(a, err)
 	require.NoError(a, response.Body.Close())
-	tell("during a base", write(func() bool {
+	report("during a base", write(func() bool {
 		if !asked() {
 			return false
 		}

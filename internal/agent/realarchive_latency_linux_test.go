@@ -43,7 +43,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 	if len(pairs) < 2 || rate < 100 || runtime.NumCPU() < 2 {
 		b.Fatal("needs two CPUs, a ZK_ARCHIVE_DURATION of at least 21s and a ZK_ARCHIVE_RATE of at least 100")
 	}
-	a := newArchived(b, zkserver.Newest, "snapCount=100000000\n")
+	a := newArchiveFixture(b, zkserver.Newest, "snapCount=100000000\n")
 	defer a.pin(0, runtime.NumCPU()-1)
 	a.pin(0, 0)
 	a.moveStoreToMemory()
@@ -78,7 +78,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 }
 
 // moveStoreToMemory restarts the empty store on tmpfs. A real store does not compete with the servers' fsyncs.
-func (a *archived) moveStoreToMemory() {
+func (a *archiveFixture) moveStoreToMemory() {
 	a.store.Stop()
 	memory, err := os.MkdirTemp("/dev/shm", "store") // TempDir is on the servers' disk.
 	require.NoError(a, err)
@@ -89,7 +89,7 @@ func (a *archived) moveStoreToMemory() {
 }
 
 // pin restricts this process, and those that it starts later, to a range of CPUs.
-func (a *archived) pin(first, last int) {
+func (a *archiveFixture) pin(first, last int) {
 	a.Helper()
 	zkserver.Run(a, "taskset", "--all-tasks", "--cpu-list", "--pid", fmt.Sprintf("%d-%d", first, last), strconv.Itoa(os.Getpid()))
 }
@@ -100,7 +100,7 @@ func (a *archived) pin(first, last int) {
 // The archiver is suspended between rounds, and polls as soon as it resumes. A round with it begins
 // at that moment. A round without it begins after the poll, when it is suspended again. So both
 // kinds take equally long, and leave the same backlog.
-func (a *archived) latencyRound(r archiver, client *zk.Conn, rate int, with bool) []float64 {
+func (a *archiveFixture) latencyRound(r archiver, client *zk.Conn, rate int, with bool) []float64 {
 	step := time.Second / time.Duration(rate)
 	measured, gap := int(latencyRound/step), int(latencyGap/step)
 	first, suspend := gap, gap

@@ -29,8 +29,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// archived is three real servers with their agents, a real store, and the real archiver.
-type archived struct {
+// archiveFixture is three real servers with their agents, a real store, and the real archiver.
+type archiveFixture struct {
 	testing.TB
 	program, heap string
 	members       [3]*keeper
@@ -38,12 +38,12 @@ type archived struct {
 	store         *zkserver.S3
 	config        contract.Config
 	written       int
-	identities    string // the file with every private key that there has been
+	identities    string // the file with all current and earlier private keys
 }
 
-func newArchived(tb testing.TB, release, more string) *archived {
+func newArchiveFixture(tb testing.TB, release, more string) *archiveFixture {
 	tb.Helper()
-	a := &archived{TB: tb, heap: "128m", program: zkserver.Build(tb, contract.Program), store: zkserver.LaunchS3(tb)}
+	a := &archiveFixture{TB: tb, heap: "128m", program: zkserver.Build(tb, contract.Program), store: zkserver.LaunchS3(tb)}
 	a.identities = filepath.Join(tb.TempDir(), contract.Identity)
 	a.servers = zkserver.NewEnsemble(tb, release, 3, "tickTime=1000\ninitLimit=60\nsyncLimit=30\nmaxSessionTimeout=600000\n4lw.commands.whitelist=srvr,mntr\n"+more)
 	var agents []string
@@ -61,7 +61,7 @@ func newArchived(tb testing.TB, release, more string) *archived {
 }
 
 // start starts servers. A restarted one receives a snapshot, and so keeps its old logs.
-func (a *archived) start(ordinals ...int) {
+func (a *archiveFixture) start(ordinals ...int) {
 	var started zkserver.Ensemble
 	for _, i := range ordinals {
 		started = append(started, a.servers[i])
@@ -70,19 +70,19 @@ func (a *archived) start(ordinals ...int) {
 	started.AwaitServing()
 }
 
-func (a *archived) kill(ordinals ...int) {
+func (a *archiveFixture) kill(ordinals ...int) {
 	for _, i := range ordinals {
 		a.servers[i].Kill()
 	}
 }
 
-func (a *archived) await(what string, is func() bool) {
+func (a *archiveFixture) await(what string, is func() bool) {
 	a.Helper()
 	zkserver.Await(a.TB, 3*time.Minute, what, is)
 }
 
-// leader waits for one, and returns its ordinal and its zxid.
-func (a *archived) leader() (ordinal int, at zkfiles.Zxid) {
+// leader waits for a leader, and returns its ordinal and its zxid.
+func (a *archiveFixture) leader() (ordinal int, at zkfiles.Zxid) {
 	a.Helper()
 	a.await("a server leads", func() bool {
 		ordinal = slices.IndexFunc(a.members[:], func(k *keeper) bool {
@@ -96,7 +96,7 @@ func (a *archived) leader() (ordinal int, at zkfiles.Zxid) {
 }
 
 // write creates numbered nodes.
-func (a *archived) write(n int) {
+func (a *archiveFixture) write(n int) {
 	a.Helper()
 	leader, _ := a.leader()
 	client := a.members[leader].connect()
@@ -107,13 +107,13 @@ func (a *archived) write(n int) {
 	}
 }
 
-// archiver is a running one.
+// archiver is a running archiver process.
 type archiver struct {
 	*exec.Cmd
 	address string
 }
 
-func (a *archived) command(args ...string) *exec.Cmd {
+func (a *archiveFixture) command(args ...string) *exec.Cmd {
 	config, err := json.Marshal(a.config)
 	require.NoError(a, err)
 	command := exec.CommandContext(a.Context(), a.program, append(args, "--credentials-dir", a.store.Credentials,
@@ -123,7 +123,7 @@ func (a *archived) command(args ...string) *exec.Cmd {
 }
 
 // newKey has the next archiver encrypt to a new key.
-func (a *archived) newKey() {
+func (a *archiveFixture) newKey() {
 	a.Helper()
 	key, err := age.GenerateX25519Identity()
 	require.NoError(a, err)
@@ -132,7 +132,7 @@ func (a *archived) newKey() {
 	a.config.Recipients = []string{key.Recipient().String()}
 }
 
-func (a *archived) archive(interval string) archiver {
+func (a *archiveFixture) archive(interval string) archiver {
 	address := ports.Address(a.TB)
 	r := archiver{a.command(contract.Run, "--listen", address, "--interval", interval), address}
 	r.Stderr = a.Output()
@@ -155,8 +155,8 @@ func (r archiver) state() contract.State {
 	return s
 }
 
-// caughtUp waits until the store has all that the leader has, and nothing is wrong.
-func (a *archived) caughtUp(r archiver) (s contract.State) {
+// caughtUp waits until the store has all that the leader has, and the archiver reports no problem.
+func (a *archiveFixture) caughtUp(r archiver) (s contract.State) {
 	a.Helper()
 	a.await("the archive has everything", func() bool {
 		_, at := a.leader()
@@ -167,7 +167,7 @@ func (a *archived) caughtUp(r archiver) (s contract.State) {
 }
 
 // do runs a command to its end.
-func (a *archived) do(args ...string) (result contract.Result) {
+func (a *archiveFixture) do(args ...string) (result contract.Result) {
 	a.Helper()
 	command := a.command(args...)
 	var log bytes.Buffer
@@ -180,7 +180,7 @@ func (a *archived) do(args ...string) (result contract.Result) {
 }
 
 // nodes returns the zxid of each numbered node of a server.
-func (a *archived) nodes(k *keeper) map[string]zkfiles.Zxid {
+func (a *archiveFixture) nodes(k *keeper) map[string]zkfiles.Zxid {
 	client := k.connect()
 	defer client.Close()
 	names, _, err := client.Children("/")
@@ -203,8 +203,8 @@ func (k *keeper) hasLogged(text string) bool {
 	})
 }
 
-// haunt leaves a write in the log of the leader that no quorum ever sees, and ends all servers.
-func (a *archived) haunt(path string) (leader int, others []int) {
+// leaveUncommitted leaves a write in the log of the leader that no quorum receives, and kills all servers.
+func (a *archiveFixture) leaveUncommitted(path string) (leader int, others []int) {
 	leader, _ = a.leader()
 	others = []int{(leader + 1) % 3, (leader + 2) % 3}
 	client := a.members[leader].connect()
@@ -217,14 +217,14 @@ func (a *archived) haunt(path string) (leader int, others []int) {
 		})
 	}
 	go func() { _, _ = client.Create(path, nil, 0, zk.WorldACL(zk.PermAll)) }()
-	a.await("the leader has logged what nobody else has", func() bool { return a.members[leader].hasLogged(path) })
+	a.await("the leader has logged the uncommitted write", func() bool { return a.members[leader].hasLogged(path) })
 	a.kill(others[0], others[1], leader)
 	client.Close()
 	return leader, others
 }
 
-// TestRealServersAreArchived takes an archive through all that may happen to it, and then compares
-// many of its states with the writes. It runs where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
+// TestRealServersAreArchived injects faults into the archiver, the store and the servers, and then
+// compares many points of the archive with the writes.
 func TestRealServersAreArchived(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -234,10 +234,10 @@ func TestRealServersAreArchived(t *testing.T) {
 	}
 }
 
-// archiveRealServers has its release as its name.
+// archiveRealServers takes its release from the test's name.
 func archiveRealServers(t *testing.T) {
 	release := filepath.Base(t.Name())
-	a := newArchived(t, release, "preAllocSize=64\nsnapCount=200\n")
+	a := newArchiveFixture(t, release, "preAllocSize=64\nsnapCount=200\n")
 	a.start(0, 1, 2)
 	r := a.archive("100ms")
 	a.caughtUp(r)
@@ -262,7 +262,7 @@ func archiveRealServers(t *testing.T) {
 	t.Log("the store is down")
 	a.store.Stop()
 	a.write(50)
-	a.await("the archiver tells", func() bool { p := r.state().Problem; return p != nil && p.Kind == contract.StoreUnreachable })
+	a.await("the archiver reports it", func() bool { p := r.state().Problem; return p != nil && p.Kind == contract.StoreUnreachable })
 	a.store.Start()
 	a.caughtUp(r)
 
@@ -276,20 +276,20 @@ func archiveRealServers(t *testing.T) {
 	r = a.archive("100ms")
 	a.caughtUp(r)
 
-	t.Log("a leader dies with a write that is not committed, while the archiver asks")
-	ghostly, others := a.haunt("/ghost-1")
+	t.Log("a leader crashes with an uncommitted write, while the archiver polls")
+	oldLeader, others := a.leaveUncommitted("/uncommitted-1")
 	a.start(others...)
 	a.write(20)
-	a.start(ghostly)
+	a.start(oldLeader)
 	a.write(20)
 	s := a.caughtUp(r)
 	if len(s.Bases) != 1 || s.Bases[0].UntilZxid != s.Zxid {
-		t.Errorf("the chain has not held: %+v", s.Bases)
+		t.Errorf("the archive has a gap: %+v", s.Bases)
 	}
 
 	t.Log("an idle ensemble stays idle")
 	_, before := a.leader()
-	<-time.After(time.Second) // nothing is to happen
+	<-time.After(time.Second) // nothing may be written
 	if _, after := a.leader(); after != before || r.state().StoredBytes != s.StoredBytes {
 		t.Errorf("from %s to %s, and %d bytes more", before, after, r.state().StoredBytes-s.StoredBytes)
 	}
@@ -302,23 +302,23 @@ func archiveRealServers(t *testing.T) {
 	a.await("there is an encrypted base", func() bool { bases := r.state().Bases; return len(bases) > 0 && bases[0].Recipients != "" })
 	a.write(30)
 	if s = a.caughtUp(r); len(s.Bases) != 2 || s.Bases[1].UntilZxid != s.Zxid {
-		t.Errorf("the chain has not held: %+v", s.Bases)
+		t.Errorf("the archive has a gap: %+v", s.Bases)
 	}
 
 	t.Log("such a leader gets a snapshot, keeps that write in its log, and leads again before the archiver is back")
 	r.kill()
 	gapFrom := a.written
-	ghostly, others = a.haunt("/ghost-2")
+	oldLeader, others = a.leaveUncommitted("/uncommitted-2")
 	a.start(others...)
 	a.write(10)
-	a.start(ghostly)
-	a.await("it gets a snapshot", func() bool { return a.servers[ghostly].Logged("Getting a snapshot from leader") })
+	a.start(oldLeader)
+	a.await("it gets a snapshot", func() bool { return a.servers[oldLeader].Logged("Getting a snapshot from leader") })
 	a.kill(others[0])
 	a.write(10) // so that it is ahead of the one that comes back
 	a.kill(others[1])
 	a.start(others[0])
-	if leader, _ := a.leader(); leader != ghostly || !a.members[ghostly].hasLogged("/ghost-2") {
-		t.Fatalf("server %d leads, and is to be %d with the ghost in its log", leader+1, ghostly+1)
+	if leader, _ := a.leader(); leader != oldLeader || !a.members[oldLeader].hasLogged("/uncommitted-2") {
+		t.Fatalf("server %d leads, want %d with the uncommitted write in its log", leader+1, oldLeader+1)
 	}
 	a.start(others[1])
 	r = a.archive("100ms")
@@ -335,14 +335,14 @@ func archiveRealServers(t *testing.T) {
 	purgedFrom := a.written
 	a.write(1200) // six logs at least
 	zkserver.Run(t, "java", "-cp", zkserver.Jars(t, release)+"/*", "org.apache.zookeeper.server.PurgeTxnLog",
-		a.members[ghostly].LogDir, a.members[ghostly].DataDir, "-n", "3")
+		a.members[oldLeader].LogDir, a.members[oldLeader].DataDir, "-n", "3")
 	r = a.archive("100ms")
 	if now := len(a.caughtUp(r).Bases); now != bases+1 {
 		t.Errorf("%d bases after a purge, and %d before", now, bases)
 	}
 	purgedTo := a.written
 	a.write(30)
-	live := a.nodes(a.members[ghostly])
+	live := a.nodes(a.members[oldLeader])
 	a.caughtUp(r)
 	r.kill()
 	a.kill(0, 1, 2)
@@ -374,7 +374,7 @@ func archiveRealServers(t *testing.T) {
 		}
 	}
 
-	t.Log("a member begins with a state that spans three epochs, and is encrypted in part")
+	t.Log("a member is restored to a state that spans three epochs, and is encrypted in part")
 	to := newKeeper(t, "", awaited)
 	address := to.openArchive(func() agentapi.State { return agentapi.State{} })
 	_, _ = to.volumes.prepare(t.Context(), to.Options)
@@ -388,7 +388,7 @@ func archiveRealServers(t *testing.T) {
 		t.Errorf("%d nodes instead of %d\n%s", len(got), len(want), server.Tail())
 	}
 
-	t.Log("a plain server has what the files of the latest state say")
+	t.Log("a standalone server loads the latest state")
 	dir := t.TempDir()
 	latest := a.do(contract.Unpack, dir)
 	plain := zkserver.NewStandalone(t, release, "dataDir="+dir+"\n4lw.commands.whitelist=srvr,mntr\n")

@@ -106,8 +106,8 @@ func awaitingKeeper(t *testing.T, config string) *keeper {
 }
 
 // archivedToFolder builds the archiver for a single member.
-func archivedToFolder(k *keeper) *archived {
-	a := &archived{TB: k.TB, program: zkserver.Build(k.TB, contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
+func archivedToFolder(k *keeper) *archiveFixture {
+	a := &archiveFixture{TB: k.TB, program: zkserver.Build(k.TB, contract.Program), members: [3]*keeper{k, k, k}, store: &zkserver.S3{}}
 	a.config = contract.Config{
 		Store: contract.Store{Folder: k.TempDir()}, Ensemble: contract.Ensemble{Namespace: "ns", Name: "zk", UID: "1c2d3e4f-aaaa"},
 		Version: zkserver.Newest, Servers: k.openArchive(func() agentapi.State { return agentapi.State{} }), Continuous: true,

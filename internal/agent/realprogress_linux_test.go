@@ -19,8 +19,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
-// TestRealServersAreJudgedByProgress has no clients.
-func TestRealServersAreJudgedByProgress(t *testing.T) { //nolint:tparallel // Other tests would distort the measured times.
+// TestRealStalledServersBecomeUnreadyAndRestart has no clients.
+func TestRealStalledServersBecomeUnreadyAndRestart(t *testing.T) { //nolint:tparallel // Other tests would distort the measured times.
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}

@@ -17,9 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// TestRealServersBeginWithBackups saves the tree of a real server while it serves, and starts
-// another one from it, of its own release and of the newest. It runs where ZK_REAL_STARTS=1 is
-// set, as hack/e2e.sh does.
+// TestRealServersBeginWithBackups backs up a running server, and restores the backup on the same release and on the newest.
 func TestRealServersBeginWithBackups(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -35,7 +33,7 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 			from.must(second(client.Create("/lock", nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))))
 			old := from.session(0, zkserver.Session{})
 			if old = from.session(0, old); old.Timeout <= 0 {
-				t.Fatalf("a client cannot go on with its session: %+v", old)
+				t.Fatalf("a client cannot resume its session: %+v", old)
 			}
 			saved := from.download("")
 			from.must(second(client.Create("/later", nil, 0, zk.WorldACL(zk.PermAll))))
@@ -43,27 +41,27 @@ func TestRealServersBeginWithBackups(t *testing.T) {
 			for _, next := range []string{release, zkserver.Newest} {
 				to := newKeeper(t, "", awaited).upload(saved)
 				server := to.launch(next, "db.autocreate=false\n")
-				begins := to.connect()
+				restored := to.connect()
 				for i := range 50 {
-					if data, _, err := begins.Get(fmt.Sprintf("/kept-%d", i)); err != nil || len(data) != i {
+					if data, _, err := restored.Get(fmt.Sprintf("/kept-%d", i)); err != nil || len(data) != i {
 						t.Errorf("/kept-%d has %d bytes: %v", i, len(data), err)
 					}
 				}
 				for _, gone := range []string{"/lock", "/later"} {
-					if _, _, err := begins.Get(gone); !errors.Is(err, zk.ErrNoNode) {
-						t.Errorf("%s is there, or %v", gone, err)
+					if _, _, err := restored.Get(gone); !errors.Is(err, zk.ErrNoNode) {
+						t.Errorf("%s must not exist: %v", gone, err)
 					}
 				}
-				// Clients of the ensemble that was saved have seen much since, and come now.
+				// Clients of the old ensemble have seen later zxids than the backup has.
 				const seen = 0x900000000
 				if now := to.session(seen, old); now.Timeout != 0 {
-					t.Errorf("a session of before is not over: %+v", now)
+					t.Errorf("an old session has not expired: %+v", now)
 				}
 				if now := to.session(seen, zkserver.Session{}); now.Timeout <= 0 {
-					t.Errorf("a client of before gets no new session: %+v", now)
+					t.Errorf("an old client gets no new session: %+v", now)
 				}
 				if server.Logged("is not covering the snapshot digest zxid") || server.Logged("Digests are not matching") {
-					t.Errorf("the server says that its files do not fit together\n%s", server.Tail())
+					t.Errorf("the server reports a digest mismatch\n%s", server.Tail())
 				}
 			}
 		})

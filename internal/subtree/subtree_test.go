@@ -23,7 +23,7 @@ var (
 	closed = []zkfiles.ACL{{Perms: 5, Scheme: "digest", ID: "app:c2VjcmV0"}, {Scheme: "ip", ID: "10.0.0.1"}}
 )
 
-// kinds has a node of each kind, and data of each.
+// kinds has each kind of znode and of data.
 func kinds() []zkfiles.Znode {
 	return []zkfiles.Znode{
 		{Path: "/app", ACL: closed},
@@ -41,7 +41,7 @@ func fileOf(t *testing.T, znodes []zkfiles.Znode) string {
 	return file.String()
 }
 
-func TestAFileHoldsAllButEphemeralNodes(t *testing.T) {
+func TestExportOmitsEphemeralZnodes(t *testing.T) {
 	t.Parallel()
 	got, err := Read(strings.NewReader(fileOf(t, append(kinds(), zkfiles.Znode{Path: "/app/use", ACL: open, Owner: 1}))))
 	if diff := cmp.Diff(Export{"/app", 7, kinds()}, got); err != nil || diff != "" {
@@ -50,7 +50,7 @@ func TestAFileHoldsAllButEphemeralNodes(t *testing.T) {
 }
 
 // With --prune, a part of a file would delete the rest of the tree.
-func TestNoPartOfAFileIsRead(t *testing.T) {
+func TestTruncatedExportIsRejected(t *testing.T) {
 	t.Parallel()
 	file := strings.TrimSpace(fileOf(t, kinds()))
 	for length := range len(file) {
@@ -60,7 +60,7 @@ func TestNoPartOfAFileIsRead(t *testing.T) {
 	}
 }
 
-func TestEditsThatAreRefused(t *testing.T) {
+func TestInvalidExportIsRejected(t *testing.T) {
 	t.Parallel()
 	file := fileOf(t, kinds())
 	for _, c := range []struct{ old, edited, want string }{
@@ -125,7 +125,7 @@ func TestWrites(t *testing.T) {
 	}
 }
 
-func TestWhatIsAskedOrRefusedBeforeTheFirstWrite(t *testing.T) {
+func TestLimitsAndRisksOfWrites(t *testing.T) {
 	t.Parallel()
 	writes, _, err := Writes(nil, kinds(), Options{})
 	require.NoError(t, err)
@@ -152,8 +152,8 @@ func TestWhatIsAskedOrRefusedBeforeTheFirstWrite(t *testing.T) {
 	}
 }
 
-// TestARealServerGetsWhatIsWanted reads each result from the files of the server.
-func TestARealServerGetsWhatIsWanted(t *testing.T) {
+// TestImportIntoARealServer reads each result from the files of the server.
+func TestImportIntoARealServer(t *testing.T) {
 	t.Parallel()
 	const password = zkserver.Password
 	server := zkserver.NewStandalone(t, zkserver.Newest, "preAllocSize=64\nextendedTypesEnabled=true\n"+zkserver.SuperuserConfig).Start("-Djute.maxbuffer=10485760")

@@ -47,7 +47,7 @@ func handshakeFails(t *testing.T, p zkserver.Ports) {
 	connection, err := zkserver.Dial(t.Context(), p.Secure)
 	require.NoError(t, err)
 	defer connection.Close()
-	// Nobody is trusted with anything here: only the handshake matters.
+	// Only the handshake matters, so the certificate is not verified.
 	client := tls.Client(connection, &tls.Config{InsecureSkipVerify: true})
 	if err := client.HandshakeContext(t.Context()); err == nil {
 		t.Fatal("the handshake succeeds without a key store")

@@ -12,21 +12,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
-// realEnsemble is one server list that looks wrong or harmless, what real
-// servers make of it, and the rule that speaks of it.
+// realEnsemble is a server list, the behavior of real servers with it, and the rule that reports it.
 type realEnsemble struct {
 	name string
 	// line returns the line of a server in the file of the server that reads it.
 	line func(id, reader int, p zkserver.Ports) string
 	ids  []int
 	more string // lines of every file
-	// modes are what srvr must say of single servers.
+	// modes are the expected srvr modes by server ID.
 	modes map[int]string
 	// lost is the server that is killed at the end, 0 for the leader; afterwards
 	// the others serve, or do not.
 	lost int
-	// spreads says that the address of a server's own line ends up in the
-	// membership file of another one, where it means that one.
+	// spreads is true if a server's wildcard address is copied to another server's
+	// dynamic configuration, where it refers to the wrong host.
 	spreads bool
 	serves  bool
 	rule    Rule // "" when nothing is wrong
@@ -74,8 +73,7 @@ var realEnsembles = []realEnsemble{
 	},
 }
 
-// TestRealEnsembles runs real servers for each row, on loopback, where [TestRealStarts]
-// runs its own.
+// TestRealEnsembles runs real servers for each row.
 func TestRealEnsembles(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")

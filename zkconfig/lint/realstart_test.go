@@ -13,8 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// realStart is one configuration of an ensemble of one, what a real server
-// makes of it, and the rule that warns of it.
+// realStart is a configuration of an ensemble of one, a real server's behavior with it, and the rule that reports it.
 type realStart struct {
 	name string
 	// lines are added to those of realStartBase, which they override.
@@ -24,7 +23,7 @@ type realStart struct {
 	exit int
 	// serves is true when a client gets a session.
 	serves bool
-	// log must appear before the outcome is judged, to tell a server that will
+	// log must appear before the outcome is checked, to distinguish a server that will
 	// never serve from a slow one.
 	log string
 	// also checks more of a server that serves.
@@ -46,7 +45,7 @@ var realStarts = []realStart{
 	{name: "a malformed number", lines: "snapCount=10k\n", serves: true, rule: MalformedValue},
 	{name: "no log size", lines: "snapSizeLimitInKb=0\n", log: "by zero", rule: LogSize},
 	{name: "no size of commits", lines: "commitProcessor.maxCommitBatchSize=0\n", log: "maxCommitBatchSize", rule: OutOfBounds},
-	{name: "words in the wrong language", lines: "leaderServes=false\nskipACL=true\nforceSync=false\n", serves: true, rule: OutOfBounds},
+	{name: "true and false instead of yes and no", lines: "leaderServes=false\nskipACL=true\nforceSync=false\n", serves: true, rule: OutOfBounds},
 	{name: "the admin server switched off with a capital", lines: "admin.enableServer=False\n", serves: true, also: adminAnswers, rule: MalformedValue},
 	{name: "a leader that does not serve, alone", lines: "leaderServes=no\n", log: "LEADING - LEADER ELECTION TOOK", rule: NoServing},
 	{name: "authentication enforced without schemes", lines: "enforce.auth.enabled=true\n", log: "enforce.auth.schemes", rule: EnforcedAuth},
@@ -95,8 +94,7 @@ admin.serverAddress=127.0.0.1
 // realStartDeadline is for one server on a busy machine.
 const realStartDeadline = 3 * time.Minute
 
-// TestRealStarts runs a real server for each row, where ZK_REAL_STARTS=1 is set, as
-// hack/e2e.sh does.
+// TestRealStarts runs a real server for each row.
 func TestRealStarts(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("ZK_REAL_STARTS") == "" {

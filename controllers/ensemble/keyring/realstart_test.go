@@ -17,9 +17,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// TestRealServersTakeTheNextKey has real servers speak nothing but TLS, and gives them another
-// key while they run. It runs where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
-func TestRealServersTakeTheNextKey(t *testing.T) {
+// TestRealServersRotateTheQuorumKey rotates the key of running servers that require TLS.
+func TestRealServersRotateTheQuorumKey(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
@@ -31,7 +30,7 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 			first := ring.Shown.Certificate
 			now := time.Now().Add(life) // so the key is old
 			s.servers.Await(2*time.Minute, "all have the next key, and accept no other", func() bool {
-				next, turned, err := ring.Turn(s.look(), Wish{}, now, NewKey)
+				next, turned, err := ring.Turn(s.installAndInspect(), Wish{}, now, NewKey)
 				require.NoError(t, err)
 				if turned {
 					ring, now = next, time.Now()
@@ -45,9 +44,9 @@ func TestRealServersTakeTheNextKey(t *testing.T) {
 	}
 }
 
-// TestRealServersSpeakWithGivenKeys takes real servers through RSA and ECDSA keys that [ReadGiven]
-// accepts, and has them elect with it. Another certificate of the same authority is refused.
-func TestRealServersSpeakWithGivenKeys(t *testing.T) {
+// TestRealServersUseUserProvidedKeys rotates through RSA and ECDSA keys that [ReadGiven]
+// accepts, and restarts a server with each. Another certificate of the same CA is rejected.
+func TestRealServersUseUserProvidedKeys(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
@@ -65,20 +64,20 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			ring := Ring{Shown: given[0], Accepted: [][]byte{given[0].Certificate}}
 			s := start(t, release, ring)
-			if !s.admits(given[0]) || s.admits(given[1]) {
-				t.Error("the servers do not tell their certificate from another one of its authority and name")
+			if !s.accepts(given[0]) || s.accepts(given[1]) {
+				t.Error("the servers do not distinguish their certificate from another with the same CA and name")
 			}
 			for i, key := range given[1:] {
 				wish := Wish{Given: true, Key: key}
 				s.servers.Await(2*time.Minute, fmt.Sprintf("all have key %d, and accept no other", i+1), func() bool {
-					members := s.look()
+					members := s.installAndInspect()
 					next, _, err := ring.Turn(members, wish, time.Now(), NewKey)
 					require.NoError(t, err)
 					ring = next
 					s.stage(ring)
 					return ring.Meets(wish, time.Now()) && !slices.ContainsFunc(members, ring.Delays)
 				})
-				if s.admits(given[i]) {
+				if s.accepts(given[i]) {
 					t.Errorf("key %d is still accepted", i)
 				}
 				s.servers[i].Kill()
@@ -89,8 +88,8 @@ func TestRealServersSpeakWithGivenKeys(t *testing.T) {
 	}
 }
 
-// admits reports whether the first server completes a handshake with somebody who has a key.
-func (s *encrypted) admits(key *Key) bool {
+// accepts reports whether the first server completes a handshake with a peer that has a key.
+func (s *tlsEnsemble) accepts(key *Key) bool {
 	s.Helper()
 	text := Ring{Shown: key}.Data(nil)[agentapi.QuorumPair]
 	pair, err := tls.X509KeyPair(text, text)
@@ -106,17 +105,17 @@ func (s *encrypted) admits(key *Key) bool {
 	return err == nil
 }
 
-// encrypted are three servers that speak TLS with one another.
-type encrypted struct {
+// tlsEnsemble is three servers with quorum TLS.
+type tlsEnsemble struct {
 	*testing.T
 	staged  string
 	keys    []*keys.Keys
 	servers zkserver.Ensemble
 }
 
-func start(t *testing.T, release string, ring Ring) *encrypted {
+func start(t *testing.T, release string, ring Ring) *tlsEnsemble {
 	t.Helper()
-	s := &encrypted{T: t, staged: t.TempDir(), servers: zkserver.NewEnsemble(t, release, 3, "initLimit=10\nsyncLimit=5\n")}
+	s := &tlsEnsemble{T: t, staged: t.TempDir(), servers: zkserver.NewEnsemble(t, release, 3, "initLimit=10\nsyncLimit=5\n")}
 	s.stage(ring)
 	for _, server := range s.servers {
 		k := &keys.Keys{Staged: s.staged, Installed: t.TempDir(), Election: fmt.Sprint("127.0.0.1:", server.Ports.Election)}
@@ -128,10 +127,10 @@ func start(t *testing.T, release string, ring Ring) *encrypted {
 	return s
 }
 
-func (s *encrypted) stage(ring Ring) { zkserver.WriteFiles(s, s.staged, ring.Data(nil)) }
+func (s *tlsEnsemble) stage(ring Ring) { zkserver.WriteFiles(s, s.staged, ring.Data(nil)) }
 
-// look has each server take what is staged, and asks it what it uses.
-func (s *encrypted) look() (members []Member) {
+// installAndInspect installs the staged keys, and returns the certificates that each server uses.
+func (s *tlsEnsemble) installAndInspect() (members []Member) {
 	s.Helper()
 	for _, k := range s.keys {
 		require.NoError(s, require.Err(k.Install()))

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// logging is an ensemble whose servers log warnings, and more of one class.
+// logging is an ensemble whose servers log warnings, and one class at DEBUG.
 func logging(version string, format v1alpha1.LogFormat) *v1alpha1.ZooKeeperEnsemble {
 	e := ensembleWith(nil)
 	e.Spec.Version = version
@@ -50,7 +50,7 @@ func TestLoggingIsConfiguredInOnePlace(t *testing.T) {
 	}
 }
 
-func TestTheOrderOfLoggersRestartsNobody(t *testing.T) {
+func TestLoggerOrderCausesNoRestart(t *testing.T) {
 	t.Parallel()
 	e := logging("3.9.5", "")
 	before := ConfigOf(e).files()
@@ -60,7 +60,6 @@ func TestTheOrderOfLoggersRestartsNobody(t *testing.T) {
 	}
 }
 
-// TestRealServersLogAsSpecified runs where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
 func TestRealServersLogAsSpecified(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -74,7 +73,7 @@ func TestRealServersLogAsSpecified(t *testing.T) {
 				e, server := logging(release, format), zkserver.NewStandalone(t, release, "")
 				zkserver.WriteFiles(t, server.Dir, loggingFiles(e, AllDefaults()))
 				server.Start(strings.Replace(loggingFlags(e)[0], agentapi.ConfigDir, server.Dir, 1))
-				zkserver.Await(t, time.Minute, "the one class tells of a session", func() bool {
+				zkserver.Await(t, time.Minute, "the DEBUG logger logs a session", func() bool {
 					return server.HasSession() && server.Logged(before+"DEBUG")
 				}, server.Server)
 				if !server.Logged(before+"WARN") || server.Logged(before+"INFO") {

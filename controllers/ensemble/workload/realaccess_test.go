@@ -23,15 +23,15 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// TestRealServersCloseTheirDoors runs the real agent and a real server with the operator's Pod
-// template. No certificate is ever mounted: the operator has to get in without one.
-func TestRealServersCloseTheirDoors(t *testing.T) {
+// TestRealServersCloseThePlaintextPortWhenTLSIsRequired runs the real agent and a real server with the operator's Pod
+// template. No certificate is ever mounted: the operator must connect without one.
+func TestRealServersCloseThePlaintextPortWhenTLSIsRequired(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			m.start(secure)
 			m.unlistPorts()
-			if !m.takesPlaintext() {
+			if !m.acceptsPlaintext() {
 				t.Error("port 2181 was closed without a restart")
 			}
 
@@ -40,7 +40,7 @@ func TestRealServersCloseTheirDoors(t *testing.T) {
 				s.TLS.Client.Mode, s.Authentication.RequireAnyOf = v1alpha1.ClientTLSRequired, []v1alpha1.Scheme{v1alpha1.SchemeX509}
 			})
 			m.unlistPorts()
-			if m.takesPlaintext() {
+			if m.acceptsPlaintext() {
 				t.Error("port 2181 is open")
 			}
 			if err := new(zkclient.Client).ProveCommit(t.Context(), "127.0.0.1:2181"); err == nil {
@@ -48,19 +48,19 @@ func TestRealServersCloseTheirDoors(t *testing.T) {
 			}
 
 			m.start(func(*v1alpha1.ZooKeeperEnsembleSpec) {})
-			if !m.takesPlaintext() {
+			if !m.acceptsPlaintext() {
 				t.Error("port 2181 stays closed without TLS")
 			}
 		})
 	}
 }
 
-// TestRealServersTakePasswords also shows why the operator gives none to older releases.
-func TestRealServersTakePasswords(t *testing.T) {
+// TestRealServersAuthenticateWithPasswords also shows why the operator rejects passwords on older releases.
+func TestRealServersAuthenticateWithPasswords(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			const user, odd = "1st.user-a", `a "b" \c; $d`
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			m.write(agentapi.SASLDir+"/"+user, odd)
 			m.write(agentapi.SASLDir+"/super", "guess")
 			m.start(func(s *v1alpha1.ZooKeeperEnsembleSpec) { locked(s); s.Version = "3.9.7" })
@@ -71,17 +71,17 @@ func TestRealServersTakePasswords(t *testing.T) {
 			login(false, "super", "guess")
 			login(false, user, "guess")
 			login(true, user, odd)
-			honest := input(locked, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = release })
-			login(workload.ConfigOf(honest.Ensemble).Check() != nil, "super", odd)
+			actual := input(locked, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = release })
+			login(workload.ConfigOf(actual.Ensemble).Check() != nil, "super", odd)
 		})
 	}
 }
 
-// TestRealServersTakeTickets needs the Debian packages krb5-kdc and krb5-admin-server, which hack/e2e.sh installs.
-func TestRealServersTakeTickets(t *testing.T) {
+// TestRealServersAuthenticateWithKerberos needs the Debian packages krb5-kdc and krb5-admin-server, which hack/e2e.sh installs.
+func TestRealServersAuthenticateWithKerberos(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			m.start(kerberized) // without keytab and realm: the member's vote is needed
 
 			const server, config = "zookeeper/zk-0.localhost", agentapi.SASLDir + "/" + agentapi.Krb5Conf
@@ -98,27 +98,27 @@ func TestRealServersTakeTickets(t *testing.T) {
 	}
 }
 
-// TestARealServerThatCannotWatchItsFiles runs where no inotify instance is left. The server would end
-// at its start for the key of the members, and would show a certificate of before without a word.
-func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
-	m := newRealMember(t, input().Ensemble.Spec.Version)
-	// The limit holds for a user namespace of its own, so nothing else on the machine suffers.
-	m.within = []string{"unshare", "--map-root-user", "sh", "-c", `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`, "sh"}
-	if out, err := exec.CommandContext(t.Context(), m.within[0], m.within[1:]...).CombinedOutput(); err != nil {
+// TestRealServerWithoutInotifyReportsAStaleCertificate has no inotify instance left. Without the agent's handling,
+// the server would exit when it watches the quorum key, and would silently present an outdated client certificate.
+func TestRealServerWithoutInotifyReportsAStaleCertificate(t *testing.T) {
+	m := newRenderedPod(t, input().Ensemble.Spec.Version)
+	// The limit holds for a user namespace of its own, so nothing else on the machine is affected.
+	m.wrapper = []string{"unshare", "--map-root-user", "sh", "-c", `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`, "sh"}
+	if out, err := exec.CommandContext(t.Context(), m.wrapper[0], m.wrapper[1:]...).CombinedOutput(); err != nil {
 		t.Skipf("this machine allows no user namespace: %v: %s", err, out)
 	}
-	company, err := certs.New("company")
+	ca, err := certs.New("company")
 	require.NoError(m, err)
-	m.write(agentapi.ClientTLSDir+"/"+agentapi.ClientCAs, string(company.PEM))
-	certify := func(life time.Duration) {
-		pair, err := company.Issue("zookeeper", life)
+	m.write(agentapi.ClientTLSDir+"/"+agentapi.ClientCAs, string(ca.PEM))
+	certify := func(validity time.Duration) {
+		pair, err := ca.Issue("zookeeper", validity)
 		require.NoError(m, err)
 		m.write(agentapi.ClientTLSDir+"/"+agentapi.Certificate, string(pair.Certificate))
 		m.write(agentapi.ClientTLSDir+"/"+agentapi.PrivateKey, string(pair.Key))
 	}
-	tells := func(what string, is func(*agentapi.ClientCertificate) bool) {
+	awaitReport := func(what string, is func(*agentapi.ClientCertificate) bool) {
 		t.Helper()
-		zkserver.Await(t, 30*time.Second, "the agent tells "+what, func() bool {
+		zkserver.Await(t, 30*time.Second, "the agent reports "+what, func() bool {
 			state := m.ask().Agent
 			return state != nil && state.Client != nil && is(state.Client)
 		})
@@ -130,26 +130,26 @@ func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
 	stageKey(t, m.root+agentapi.StagedTLSDir)
 	certify(time.Hour)
 	m.start(encrypted)
-	tells("of the first certificate", func(c *agentapi.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
+	awaitReport("the first certificate", func(c *agentapi.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
 	certify(3 * time.Hour)
-	tells("that a restart is needed", func(c *agentapi.ClientCertificate) bool { return strings.Contains(c.Problem, "until it restarts") })
+	awaitReport("that a restart is needed", func(c *agentapi.ClientCertificate) bool { return strings.Contains(c.Problem, "until it restarts") })
 	m.start(encrypted)
-	tells("of the renewed one", func(c *agentapi.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
+	awaitReport("the renewed one", func(c *agentapi.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
 }
 
-// realMember is the only member of an ensemble, with the folders of its Pod below a root. It has
-// the ports of a Pod, so no other test may run beside it.
-type realMember struct {
+// renderedPod runs an ensemble of one from the operator's Pod template, with the Pod's directories below root.
+// It uses a Pod's fixed ports, so its tests cannot run in parallel.
+type renderedPod struct {
 	*testing.T
 
 	release, root, program string
 	operator               *zkclient.Client
-	addr                   string // at which the operator asks
+	addr                   string // that the operator connects to
 	agent                  *zkserver.Server
-	within                 []string // a command that runs the agent
+	wrapper                []string // a command that runs the agent
 }
 
-const superPassword = "of the super user"
+const superPassword = "the super user"
 
 // folders are those of a Pod, by the agent's flags.
 var folders = map[string]string{
@@ -158,12 +158,12 @@ var folders = map[string]string{
 	"staged-tls-dir": agentapi.StagedTLSDir,
 }
 
-func newRealMember(t *testing.T, release string) *realMember {
+func newRenderedPod(t *testing.T, release string) *renderedPod {
 	t.Helper()
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
-	m := &realMember{T: t, release: release, root: t.TempDir(), operator: new(zkclient.Client).ThroughTunnels(superPassword)}
+	m := &renderedPod{T: t, release: release, root: t.TempDir(), operator: new(zkclient.Client).ThroughTunnels(superPassword)}
 	for _, folder := range folders {
 		require.NoError(m, os.MkdirAll(m.root+folder, 0o700))
 	}
@@ -175,19 +175,19 @@ func newRealMember(t *testing.T, release string) *realMember {
 	return m
 }
 
-func (m *realMember) java() []string {
+func (m *renderedPod) java() []string {
 	logging, err := filepath.Abs("../../../hack/lib/zookeeper/conf/logback.xml")
 	require.NoError(m, err)
 	return []string{"java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=" + logging, "-cp", zkserver.Jars(m.T, m.release) + "/*:"}
 }
 
-func (m *realMember) write(path, content string) {
+func (m *renderedPod) write(path, content string) {
 	m.Helper()
 	require.NoError(m, os.WriteFile(m.root+path, []byte(content), 0o700))
 }
 
-// start replaces the Pod by one of a specification, and returns when the operator commits through it.
-func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
+// start replaces the Pod by one for a changed spec, and returns when the operator commits through it.
+func (m *renderedPod) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	m.Helper()
 	m.agent.Stop()
 	require.NoError(m, errors.Join(os.RemoveAll(m.root+agentapi.TLSDir), os.Mkdir(m.root+agentapi.TLSDir, 0o700)))
@@ -210,7 +210,7 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 			env = append(env, below(*v.Name+"="+*v.Value))
 		}
 	}
-	m.agent = zkserver.LaunchAgent(m, slices.Concat(m.within, []string{m.program}, strings.Fields(below(line))), env...)
+	m.agent = zkserver.LaunchAgent(m, slices.Concat(m.wrapper, []string{m.program}, strings.Fields(below(line))), env...)
 	if m.addr = "127.0.0.2:2181"; in.Access.TLS {
 		m.addr = "127.0.0.2:8077"
 	}
@@ -219,11 +219,11 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	}, m.agent)
 }
 
-func (m *realMember) ask() zkclient.Report {
+func (m *renderedPod) ask() zkclient.Report {
 	return m.operator.Ask(m.Context(), []zkclient.Target{{ClientAddr: m.addr, AgentAddr: "127.0.0.2:8079"}})[0]
 }
 
-func (m *realMember) unlistPorts() {
+func (m *renderedPod) unlistPorts() {
 	m.Helper()
 	before, err := m.operator.Membership(m.Context(), m.addr)
 	require.NoError(m, err)
@@ -237,8 +237,8 @@ func (m *realMember) unlistPorts() {
 	}
 }
 
-// takesPlaintext asks at another address of this machine than 127.0.0.1.
-func (*realMember) takesPlaintext() bool {
+// acceptsPlaintext connects to a loopback address other than 127.0.0.1.
+func (*renderedPod) acceptsPlaintext() bool {
 	conn, err := net.Dial("tcp", plaintextAddr)
 	if err == nil {
 		defer conn.Close()
@@ -247,7 +247,7 @@ func (*realMember) takesPlaintext() bool {
 }
 
 // expectLogin has ZooKeeper's own client log in with a module of JAAS, and read.
-func (m *realMember) expectLogin(want bool, module string, flags ...string) {
+func (m *renderedPod) expectLogin(want bool, module string, flags ...string) {
 	m.Helper()
 	m.write("/client.conf", "Client { "+module+"; };")
 	ctx, cancel := context.WithTimeout(m.Context(), time.Minute)

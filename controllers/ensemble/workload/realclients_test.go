@@ -20,7 +20,7 @@ const plaintextAddr = "127.0.0.2:2181"
 // TestRealServersRunEachProfile asks a real server for the settings of its profile, and writes
 // the largest znode that the profile allows. The next profile must load it.
 func TestRealServersRunEachProfile(t *testing.T) {
-	m := newRealMember(t, input().Ensemble.Spec.Version)
+	m := newRenderedPod(t, input().Ensemble.Spec.Version)
 	for _, profile := range []v1alpha1.Profile{
 		v1alpha1.ProfileHBase, v1alpha1.ProfilePinot, v1alpha1.ProfileKafka, v1alpha1.ProfileClickHouse, v1alpha1.ProfileSolr, v1alpha1.ProfilePulsar,
 	} {
@@ -55,7 +55,7 @@ func TestRealServersRunEachProfile(t *testing.T) {
 func TestRealServersKeepTheirClientsWhenTheServerLinesChange(t *testing.T) {
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			for _, change := range []func(*v1alpha1.ZooKeeperEnsembleSpec){func(*v1alpha1.ZooKeeperEnsembleSpec) {}, secure} {
 				m.start(change)
 				m.rewriteLines(false)
@@ -68,8 +68,8 @@ func TestRealServersKeepTheirClientsWhenTheServerLinesChange(t *testing.T) {
 	}
 }
 
-// rewriteLines changes the form of the server lines. A connected client must stay connected, and a new one must get in.
-func (m *realMember) rewriteLines(withPorts bool) {
+// rewriteLines changes the form of the server lines. A connected client must stay connected, and a new one must be able to connect.
+func (m *renderedPod) rewriteLines(withPorts bool) {
 	m.Helper()
 	conn := zkserver.Connect(m, plaintextAddr)
 	defer conn.Close()
@@ -93,9 +93,9 @@ func (m *realMember) rewriteLines(withPorts bool) {
 }
 
 // word returns the server's answer to a four-letter word, and fails the test if the word is not allowed.
-func (m *realMember) word(word string) string {
+func (m *renderedPod) word(word string) string {
 	m.Helper()
-	ctx, cancel := context.WithTimeout(m.Context(), patience)
+	ctx, cancel := context.WithTimeout(m.Context(), slowTimeout)
 	defer cancel()
 	answer, err := fourletter.Ask(ctx, plaintextAddr, word)
 	require.NoError(m, err)

@@ -23,33 +23,33 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// TestRealServersElectInEveryMixture goes from plain text to TLS alone and back, and kills the leader
-// in each step. Of two servers the higher id keeps its connection, so ids matter: the higher follower
-// takes each step first, which is the one with more TLS on the way up, and with less on the way down.
-func TestRealServersElectInEveryMixture(t *testing.T) {
+// TestRealServersElectWithMixedTLSModes enables and disables quorum TLS, and kills the leader at each step.
+// Of two servers, the one with the higher ID keeps its connection. The follower with the higher ID takes each
+// step first, so it has the stricter mode while TLS is enabled, and the less strict one while it is disabled.
+func TestRealServersElectWithMixedTLSModes(t *testing.T) {
 	const plain, accept, speak, only = zkconfig.QuorumPlain, zkconfig.QuorumAccept, zkconfig.QuorumSpeak, zkconfig.QuorumOnly
 	q := startQuorum(t, 3, plain, plain, plain)
 	for step, next := range []zkconfig.QuorumTLS{accept, speak, only, speak, accept, plain} {
 		leader := q.leader
 		followers := slices.DeleteFunc(slices.Clone(q.all), func(s *quorumServer) bool { return s == leader })
 		q.replace(followers[1], next)
-		q.lose(leader)
+		q.killAndAwait(leader)
 		q.replace(leader, next)
 		q.replace(followers[0], next)
-		if step < 3 { // once in each way that has TLS
+		if step < 3 { // once in each mode that has TLS
 			q.handOver()
 		}
 	}
 }
 
-// TestFiveRealVotersElectInAMixture leaves a bare majority, in which each vote is needed, and an
-// observer behind it. Half of the servers speak TLS, and the others plain text.
-func TestFiveRealVotersElectInAMixture(t *testing.T) {
+// TestRealFiveVotersElectWithMixedTLSModes leaves a bare majority, in which each vote is needed, and an
+// observer. Half of the servers speak TLS, and the others plain text.
+func TestRealFiveVotersElectWithMixedTLSModes(t *testing.T) {
 	const accept, speak = zkconfig.QuorumAccept, zkconfig.QuorumSpeak
 	q := startQuorum(t, 5, accept, speak, accept, speak, accept, speak)
 	leader := q.leader
-	unlike := q.all[slices.IndexFunc(q.all, func(s *quorumServer) bool { return s.way != leader.way })]
-	q.lose(unlike, leader)
+	unlike := q.all[slices.IndexFunc(q.all, func(s *quorumServer) bool { return s.mode != leader.mode })]
+	q.killAndAwait(unlike, leader)
 }
 
 // realQuorum is an ensemble of real servers with the operator's properties, and a key of the operator's.
@@ -68,12 +68,12 @@ type realQuorum struct {
 type quorumServer struct {
 	id           int64
 	folder, addr string
-	way          zkconfig.QuorumTLS
+	mode         zkconfig.QuorumTLS
 	process      *zkserver.Server // nil while it does not run
 }
 
-// startQuorum starts a server for each way. Those after the voters observe.
-func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuorum {
+// startQuorum starts a server for each TLS mode. Those after the voters are observers.
+func startQuorum(t *testing.T, voters int, modes ...zkconfig.QuorumTLS) *realQuorum {
 	t.Helper()
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -82,7 +82,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 		T: t, jars: zkserver.Jars(t, input().Ensemble.Spec.Version), keys: keys.Keys{Installed: t.TempDir()}, ports: zkserver.FreePorts(t),
 	}
 	stageKey(t, q.keys.Installed)
-	for i := range ways {
+	for i := range modes {
 		host, role := fmt.Sprint("127.0.1.", i+1), zkconfig.Participant
 		if i >= voters {
 			role = zkconfig.Observer
@@ -98,7 +98,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 	}
 	var addrs []string
 	for i, s := range q.all {
-		q.launch(s, ways[i])
+		q.launch(s, modes[i])
 		addrs = append(addrs, s.addr)
 	}
 	q.await("all serve in sync", q.inSync)
@@ -106,7 +106,7 @@ func startQuorum(t *testing.T, voters int, ways ...zkconfig.QuorumTLS) *realQuor
 	q.clients, err = treemodel.Start(t.Context(), treemodel.Options{Servers: addrs, Rate: 20, Unprotected: true})
 	require.NoError(q, err)
 	t.Cleanup(q.clients.Stop)
-	q.serves()
+	q.verify()
 	return q
 }
 
@@ -118,17 +118,17 @@ func stageKey(t *testing.T, dir string) {
 	zkserver.WriteFiles(t, dir, ring.Data(nil))
 }
 
-// launch starts a server with what the operator and the agent write, but for places and ports.
-func (q *realQuorum) launch(s *quorumServer, way zkconfig.QuorumTLS) {
+// launch starts a server with what the operator and the agent write, except for paths and ports.
+func (q *realQuorum) launch(s *quorumServer, mode zkconfig.QuorumTLS) {
 	q.Helper()
 	properties := append(workload.Defaults(), zkconfig.PropertiesOf(map[string]string{
 		"dataDir": s.folder + "/data", "DigestAuthenticationProvider.superDigest": agentapi.SuperuserDigest(superPassword),
 	})...)
-	if way != zkconfig.QuorumPlain {
-		properties = append(properties, q.keys.Properties(way, keys.Watchable(true, false))...)
+	if mode != zkconfig.QuorumPlain {
+		properties = append(properties, q.keys.Properties(mode, keys.Watchable(true, false))...)
 	}
 	list := q.list.Lines()
-	if s.way = way; q.list.Version != 0 {
+	if s.mode = mode; q.list.Version != 0 {
 		file := fmt.Sprintf("%s/conf/zoo.cfg.dynamic.%x", s.folder, q.list.Version)
 		require.NoError(q, os.WriteFile(file, []byte(list), 0o600))
 		list = "dynamicConfigFile=" + file + "\n"
@@ -144,32 +144,32 @@ func (q *realQuorum) kill(s *quorumServer) {
 	}
 }
 
-// replace starts a server anew with another way, and returns when all serve.
-func (q *realQuorum) replace(s *quorumServer, way zkconfig.QuorumTLS) {
+// replace restarts a server in another TLS mode, and returns when all serve.
+func (q *realQuorum) replace(s *quorumServer, mode zkconfig.QuorumTLS) {
 	q.Helper()
 	q.kill(s)
-	q.launch(s, way)
-	q.serves()
+	q.launch(s, mode)
+	q.verify()
 }
 
-// lose kills servers, and returns when the others serve. These must speak in different ways.
-func (q *realQuorum) lose(servers ...*quorumServer) {
+// killAndAwait kills servers, and returns when the others serve. These must have different TLS modes.
+func (q *realQuorum) killAndAwait(servers ...*quorumServer) {
 	q.Helper()
 	for _, s := range servers {
 		q.kill(s)
 	}
 	voters := slices.DeleteFunc(q.running(), func(s *quorumServer) bool { return !q.list.Voter(s.id) })
-	if !slices.ContainsFunc(voters, func(s *quorumServer) bool { return s.way != voters[0].way }) {
-		q.Fatalf("no mixture is left: %s", q)
+	if !slices.ContainsFunc(voters, func(s *quorumServer) bool { return s.mode != voters[0].mode }) {
+		q.Fatalf("all remaining voters have the same TLS mode: %s", q)
 	}
-	q.serves()
+	q.verify()
 	q.Logf("elected: %s", q)
 }
 
 // handOver gives the leader another quorum port, as spec.update.leaderHandover does.
 func (q *realQuorum) handOver() {
 	q.Helper()
-	last, operator := q.leader, zkclient.Client{SessionTimeout: patience}
+	last, operator := q.leader, zkclient.Client{SessionTimeout: slowTimeout}
 	line, _ := q.list.Server(last.id)
 	line.Addresses = slices.Clone(line.Addresses)
 	line.Addresses[0].QuorumPort = q.ports.Quorum + q.ports.Admin - line.Addresses[0].QuorumPort // the other one of the two
@@ -178,18 +178,18 @@ func (q *realQuorum) handOver() {
 		require.NoError(q, err)
 	}
 	q.await("another one leads", func() bool { return q.inSync() && q.leader != last })
-	q.serves()
+	q.verify()
 	q.Logf("handed over: %s", q)
 }
 
-// patience is for what takes a second or two on a machine that has nothing else to do.
-const patience = 90 * time.Second
+// slowTimeout bounds operations that take a second or two on an idle machine.
+const slowTimeout = 90 * time.Second
 
-// serves waits for all servers that run. Each then has every write so far, and commits a new session.
-func (q *realQuorum) serves() {
+// verify waits for all servers that run. Each then has every write so far, and commits a new session.
+func (q *realQuorum) verify() {
 	q.Helper()
 	q.await("all serve in sync", q.inSync)
-	ctx, cancel := context.WithTimeout(q.Context(), patience)
+	ctx, cancel := context.WithTimeout(q.Context(), slowTimeout)
 	defer cancel()
 	for _, s := range q.running() {
 		if err := q.clients.Check(ctx, s.addr); err != nil {
@@ -197,11 +197,11 @@ func (q *realQuorum) serves() {
 		}
 	}
 	var err error
-	q.list, err = (&zkclient.Client{SessionTimeout: patience}).Membership(q.Context(), q.leader.addr)
+	q.list, err = (&zkclient.Client{SessionTimeout: slowTimeout}).Membership(q.Context(), q.leader.addr)
 	require.NoError(q, err)
 }
 
-// inSync reports whether all servers that run serve under one leader, and notes who that is.
+// inSync reports whether all servers that run serve under one leader, and records the leader.
 func (q *realQuorum) inSync() bool {
 	var leaders []*quorumServer
 	for _, s := range q.running() {
@@ -229,14 +229,14 @@ func (q *realQuorum) await(what string, is func() bool) {
 	for _, s := range q.running() {
 		processes = append(processes, s.process)
 	}
-	zkserver.Await(q.T, patience, fmt.Sprintf("%s: %s", what, q), is, processes...)
+	zkserver.Await(q.T, slowTimeout, fmt.Sprintf("%s: %s", what, q), is, processes...)
 }
 
-// String names the servers that run, with their ways. The last known leader has a star.
+// String names the servers that run, with their TLS modes. The last known leader has a star.
 func (q *realQuorum) String() string {
 	all := make([]string, 0, len(q.all))
 	for _, s := range q.running() {
-		all = append(all, fmt.Sprint(s.id, ":", s.way, map[bool]string{true: "*"}[s == q.leader]))
+		all = append(all, fmt.Sprint(s.id, ":", s.mode, map[bool]string{true: "*"}[s == q.leader]))
 	}
 	return fmt.Sprint(all)
 }

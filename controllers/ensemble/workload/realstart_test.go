@@ -23,44 +23,42 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
-// TestRealServersSpeakTLSWithClients starts real servers with the properties of an ensemble, and
-// gives them another certificate and other authorities while they run. It runs where
-// ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
-func TestRealServersSpeakTLSWithClients(t *testing.T) {
+// TestRealServersReloadClientTLSFiles replaces the certificate and the client CAs of a running server.
+func TestRealServersReloadClientTLSFiles(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
-			s := startSecure(t, release)
-			authorities := map[string]*certs.Authority{}
+			s := newTLSServer(t, release)
+			cas := map[string]*certs.Authority{}
 			clients := map[string]tls.Certificate{}
 			for _, name := range []string{"servers", "alice", "bob"} {
-				authorities[name], clients[name] = s.client(name)
+				cas[name], clients[name] = s.client(name)
 			}
-			s.trusted.AppendCertsFromPEM(authorities["servers"].PEM)
-			s.keep(s.issue(authorities["servers"], "first"), authorities["servers"], authorities["alice"])
+			s.trusted.AppendCertsFromPEM(cas["servers"].PEM)
+			s.install(s.issue(cas["servers"], "first"), cas["servers"], cas["alice"])
 			s.launch()
 			s.await("the server speaks TLS with alice, and not with bob", func() bool {
-				return s.shows(clients["alice"]) == "first" && s.shows(clients["bob"]) == ""
+				return s.presentedName(clients["alice"]) == "first" && s.presentedName(clients["bob"]) == ""
 			})
-			if got := s.shows(tls.Certificate{}); got != "first" {
-				t.Errorf("who has no certificate sees %q", got)
+			if got := s.presentedName(tls.Certificate{}); got != "first" {
+				t.Errorf("a client without a certificate sees %q", got)
 			}
-			// One file at a time: a server may miss the second of two, and no agent reminds it here.
-			next := s.issue(authorities["servers"], "next")
-			s.keep(next, authorities["servers"], authorities["alice"])
-			s.await("the server shows the next certificate", func() bool { return s.shows(clients["alice"]) == "next" })
-			s.keep(next, authorities["servers"], authorities["bob"])
-			s.await("the server shows the next certificate to bob, and not to alice", func() bool {
-				return s.shows(clients["bob"]) == "next" && s.shows(clients["alice"]) == ""
+			// One file at a time: a server may miss the second of two, and no agent triggers another reload here.
+			next := s.issue(cas["servers"], "next")
+			s.install(next, cas["servers"], cas["alice"])
+			s.await("the server presents the next certificate", func() bool { return s.presentedName(clients["alice"]) == "next" })
+			s.install(next, cas["servers"], cas["bob"])
+			s.await("the server presents the next certificate to bob, and not to alice", func() bool {
+				return s.presentedName(clients["bob"]) == "next" && s.presentedName(clients["alice"]) == ""
 			})
 		})
 	}
 }
 
-// TestRealServersIgnoreOrRequireCertificates shows the two other values of clientCertificates, and that the
-// agent learns what its server shows although it has no certificate.
+// TestRealServersIgnoreOrRequireCertificates covers the other two values of clientCertificates.
+// The agent must read the server's certificate although it has none of its own.
 func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -68,22 +66,22 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		for asked, others := range map[v1alpha1.ClientCertificates]string{v1alpha1.ClientCertificatesIgnored: "server", v1alpha1.ClientCertificatesRequired: ""} {
 			t.Run(release+" "+string(asked), func(t *testing.T) {
-				s := startSecure(t, release)
+				s := newTLSServer(t, release)
 				s.asked, s.keys.Asked = asked, asked == v1alpha1.ClientCertificatesRequired
 				ours, alice := s.client("alice")
-				_, stranger := s.client("stranger")
+				_, untrusted := s.client("stranger")
 				s.trusted.AppendCertsFromPEM(ours.PEM)
-				s.keep(s.issue(ours, "server"), ours)
+				s.install(s.issue(ours, "server"), ours)
 				s.launch()
-				s.await("the server speaks TLS with alice", func() bool { return s.shows(alice) == "server" })
+				s.await("the server speaks TLS with alice", func() bool { return s.presentedName(alice) == "server" })
 				for range 2 { // both protocols
-					if got := s.shows(tls.Certificate{}); got != others {
-						t.Errorf("who has no certificate sees %q", got)
+					if got := s.presentedName(tls.Certificate{}); got != others {
+						t.Errorf("a client without a certificate sees %q", got)
 					}
 				}
 				for range 2 {
-					if got := s.shows(stranger); got != others {
-						t.Errorf("a stranger sees %q", got)
+					if got := s.presentedName(untrusted); got != others {
+						t.Errorf("an untrusted client sees %q", got)
 					}
 				}
 				var shown atomic.Bool
@@ -93,7 +91,7 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 				defer following.Wait()
 				defer stop()
 				following.Go(func() {
-					s.keys.Follow(ctx, func(told agentapi.ClientCertificate) { shown.Store(told.Problem == "" && !told.Until.IsZero()) })
+					s.keys.Follow(ctx, func(status agentapi.ClientCertificate) { shown.Store(status.Problem == "" && !status.Until.IsZero()) })
 				})
 				s.await("the agent has seen the certificate", shown.Load)
 			})
@@ -101,8 +99,8 @@ func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
 	}
 }
 
-// client is a new authority, and a certificate of it.
-func (s *secured) client(name string) (*certs.Authority, tls.Certificate) {
+// client returns a new CA and a client certificate that it issued.
+func (s *tlsServer) client(name string) (*certs.Authority, tls.Certificate) {
 	s.Helper()
 	by, err := certs.New("company") // all have one name, as after renewals
 	require.NoError(s, err)
@@ -112,8 +110,8 @@ func (s *secured) client(name string) (*certs.Authority, tls.Certificate) {
 	return by, certificate
 }
 
-// secured is a server that speaks TLS with clients.
-type secured struct {
+// tlsServer is a server that speaks TLS with clients.
+type tlsServer struct {
 	*testing.T
 
 	asked    v1alpha1.ClientCertificates
@@ -123,37 +121,37 @@ type secured struct {
 	server   *zkserver.Member
 }
 
-func startSecure(t *testing.T, release string) *secured {
+func newTLSServer(t *testing.T, release string) *tlsServer {
 	t.Helper()
-	return &secured{
+	return &tlsServer{
 		T: t, asked: v1alpha1.ClientCertificatesOptional,
 		keys:   &keys.Clients{Mounted: t.TempDir(), Installed: t.TempDir(), Asked: true},
 		server: zkserver.NewMember(t, release, ""), trusted: x509.NewCertPool(), protocol: tls.VersionTLS12,
 	}
 }
 
-func (s *secured) issue(by *certs.Authority, name string) certs.Pair {
+func (s *tlsServer) issue(by *certs.Authority, name string) certs.Pair {
 	s.Helper()
 	pair, err := by.Issue(name, time.Hour, "localhost")
 	require.NoError(s, err)
 	return pair
 }
 
-// keep changes what the server is given.
-func (s *secured) keep(pair certs.Pair, authorities ...*certs.Authority) {
+// install replaces the server's key pair and client CAs.
+func (s *tlsServer) install(pair certs.Pair, cas ...*certs.Authority) {
 	s.Helper()
 	var known []byte
-	for _, one := range authorities {
+	for _, one := range cas {
 		known = append(known, one.PEM...)
 	}
 	zkserver.WriteFiles(s, s.keys.Mounted, map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key, agentapi.ClientCAs: known})
-	if told := s.keys.Install(); told.Problem != "" {
-		s.Fatal(told.Problem)
+	if status := s.keys.Install(); status.Problem != "" {
+		s.Fatal(status.Problem)
 	}
 }
 
-// launch starts the server with what the operator writes, but for places and ports.
-func (s *secured) launch() {
+// launch starts the server with what the operator writes, except for paths and ports.
+func (s *tlsServer) launch() {
 	s.Helper()
 	in := input(secure)
 	in.Ensemble.Spec.Version, in.Ensemble.Spec.TLS.Client.ClientCertificates = s.server.Release, s.asked
@@ -165,9 +163,8 @@ func (s *secured) launch() {
 	s.server.Start()
 }
 
-// shows is the name in the certificate that the server shows a client to which it speaks, "" where
-// it refuses the client.
-func (s *secured) shows(client tls.Certificate) string {
+// presentedName returns the common name of the server's certificate, or "" if the server rejects the client.
+func (s *tlsServer) presentedName(client tls.Certificate) string {
 	s.Helper()
 	s.protocol = tls.VersionTLS12 + tls.VersionTLS13 - s.protocol // both in turn
 	config := &tls.Config{MinVersion: s.protocol, MaxVersion: s.protocol, RootCAs: s.trusted, ServerName: "localhost"}
@@ -189,7 +186,7 @@ func (s *secured) shows(client tls.Certificate) string {
 	return conn.ConnectionState().PeerCertificates[0].Subject.CommonName
 }
 
-func (s *secured) await(what string, is func() bool) {
+func (s *tlsServer) await(what string, is func() bool) {
 	s.Helper()
 	zkserver.Await(s.T, time.Minute, what, is, s.server.Server)
 }

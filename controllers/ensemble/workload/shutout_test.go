@@ -19,11 +19,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
-// extreme is one value at the end of what a property can be.
-type extreme struct{ key, value string }
+// boundary is a property with a boundary value.
+type boundary struct{ key, value string }
 
-// extremesOf are the values of a property that go as far as its type does.
-func extremesOf(d *catalogue.Definition) []string {
+// boundaryValues returns the boundary values of a property's type.
+func boundaryValues(d *catalogue.Definition) []string {
 	switch d.Type {
 	case catalogue.Boolean:
 		return []string{"true", "false"}
@@ -34,51 +34,47 @@ func extremesOf(d *catalogue.Definition) []string {
 	case catalogue.List, catalogue.Path, catalogue.Text:
 		return []string{"x"}
 	case catalogue.Class:
-		// One that is not there ends the server, and everybody sees that.
+		// A missing class makes the server exit, which is visible.
 	}
 	return nil
 }
 
-// TestNothingAcceptedShutsTheOperatorOut starts a real server with every extreme
-// value that a user of ZooKeeperEnsemble may set: whatever is accepted, the
-// server answers the agent and gives the operator a session. It runs where
-// ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
-func TestNothingAcceptedShutsTheOperatorOut(t *testing.T) {
+// With any value that validation accepts, the server must respond to the agent and grant the operator a session.
+func TestRealServerRespondsWithEveryAcceptedBoundaryValue(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
 	}
 	zkserver.Jars(t, newest) // a skipped batch would count as a failure
-	for batch := range slices.Chunk(acceptedExtremes(t), 10) {
-		if culprits := shutOutBy(t, batch); len(culprits) > 0 {
-			t.Errorf("accepted, and nobody can ask the server: %v", culprits)
+	for batch := range slices.Chunk(acceptedBoundaries(t), 10) {
+		if culprits := blockingValues(t, batch); len(culprits) > 0 {
+			t.Errorf("accepted, but the server does not respond: %v", culprits)
 		}
 	}
 }
 
-// acceptedExtremes are the extremes that are accepted one by one, those of one
-// property far from each other.
-func acceptedExtremes(t *testing.T) []extreme {
+// acceptedBoundaries returns the values that are valid individually. Those of one property are far apart.
+func acceptedBoundaries(t *testing.T) []boundary {
 	t.Helper()
 	version, err := zkconfig.ParseVersion(newest)
 	require.NoError(t, err)
-	var rounds [3][]extreme
+	var rounds [3][]boundary
 	for _, d := range catalogue.All() {
-		for i, value := range extremesOf(&d) {
-			if strings.ContainsAny(d.Name, "<") || !d.KnownIn(version) || !acceptable(extreme{d.Name, value}) {
+		for i, value := range boundaryValues(&d) {
+			if strings.ContainsAny(d.Name, "<") || !d.KnownIn(version) || !acceptable(boundary{d.Name, value}) {
 				continue
 			}
-			rounds[i%len(rounds)] = append(rounds[i%len(rounds)], extreme{d.Name, value})
+			rounds[i%len(rounds)] = append(rounds[i%len(rounds)], boundary{d.Name, value})
 		}
 	}
 	return slices.Concat(rounds[:]...)
 }
 
-func acceptable(batch ...extreme) bool {
+func acceptable(batch ...boundary) bool {
 	return !slices.ContainsFunc(configFindings(propertiesOf(batch)), func(f lint.Finding) bool { return f.Severity == lint.Error })
 }
 
-func propertiesOf(batch []extreme) map[string]string {
+func propertiesOf(batch []boundary) map[string]string {
 	properties := map[string]string{}
 	for _, e := range batch {
 		properties[e.key] = e.value
@@ -86,13 +82,12 @@ func propertiesOf(batch []extreme) map[string]string {
 	return properties
 }
 
-// shutOutBy finds which of several values keep a server from answering. It tries
-// them together, and halves of them where that fails.
-func shutOutBy(t *testing.T, batch []extreme) []extreme {
+// blockingValues bisects a batch to find the values that prevent a server from responding.
+func blockingValues(t *testing.T, batch []boundary) []boundary {
 	t.Helper()
 	if acceptable(batch...) {
 		answers := false
-		t.Run(fmt.Sprint(batch), func(t *testing.T) { answers = answersEverybody(t, batch) })
+		t.Run(fmt.Sprint(batch), func(t *testing.T) { answers = serverResponds(t, batch) })
 		if answers || t.Context().Err() != nil {
 			return nil
 		}
@@ -104,12 +99,12 @@ func shutOutBy(t *testing.T, batch []extreme) []extreme {
 		return nil
 	}
 	half := len(batch) / 2
-	return slices.Concat(shutOutBy(t, batch[:half]), shutOutBy(t, batch[half:]))
+	return slices.Concat(blockingValues(t, batch[:half]), blockingValues(t, batch[half:]))
 }
 
-// answersEverybody starts an ensemble of one as the operator configures it, and
-// reports whether it tells the agent that it leads, and gives a session.
-func answersEverybody(t *testing.T, batch []extreme) bool {
+// serverResponds starts an ensemble of one as the operator configures it, and
+// reports whether it leads according to mntr, and grants a session.
+func serverResponds(t *testing.T, batch []boundary) bool {
 	t.Helper()
 	server := zkserver.NewMember(t, newest, "")
 	server.Config = Defaults().Render() + zkconfig.PropertiesOf(propertiesOf(batch)).Render() + "dataLogDir=" + server.Dir + "/log\ndb.autocreate=true\n"

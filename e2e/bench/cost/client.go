@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
 )
 
-// client has one request under way at a time, through a session that it shares.
+// client has one request in flight at a time, through a session that it shares.
 type client struct {
 	conn *zk.Conn
 	path string
@@ -35,7 +35,7 @@ func (c *client) read() error {
 	return err
 }
 
-// connect opens a session at each server, for some clients with a znode each; by TLS where a port is given.
+// connect opens a session at each server, shared by clients with one znode each. It uses TLS if securePort is set.
 func connect(ctx context.Context, e *loopback.Ensemble, each int, securePort string) ([]*client, error) {
 	open := session.Connect
 	if securePort != "" {
@@ -101,7 +101,7 @@ func drive(ctx context.Context, clients []*client, length time.Duration, request
 // scrapeInterval is shorter than that of most installations.
 const scrapeInterval = 5 * time.Second
 
-// scrape reads the metrics of all servers, again and again, as an agent does.
+// scrape reads the metrics of all servers periodically, as an agent does.
 func scrape(ctx context.Context, e *loopback.Ensemble) {
 	for ctx.Err() == nil {
 		for _, s := range e.Servers {

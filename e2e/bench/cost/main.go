@@ -1,11 +1,10 @@
-// Command cost measures what something costs a real ZooKeeper ensemble, by the throughput
+// Command cost measures the cost of a feature to a real ZooKeeper ensemble, by the throughput
 // and the latency of clients that write and read as fast as they can: ZooKeeper's metrics
 // provider, or TLS. Ensembles with each subject and one without any take turns, another one
 // going first in each round, so that all have the same noise. With -reconnects it measures
-// instead how long many clients take that come to one server at the same moment.
+// instead how long many clients take to reconnect to one server at once.
 //
-// Three servers run as plain processes, with the operator's own properties. Nothing of
-// the operator takes part.
+// Three servers run as plain processes, with the operator's own properties. The operator is not involved.
 package main
 
 import (
@@ -27,7 +26,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// options is what the command line says.
+// options holds the command-line flags.
 type options struct {
 	loopback.Options
 	of             string
@@ -92,8 +91,7 @@ func compare(ctx context.Context, out io.Writer, o *options) error {
 	return nil
 }
 
-// withServers starts three servers with what is measured, and ends them after their use. The port
-// is the one for TLS, "" where they have none.
+// withServers runs three servers with a subject's properties while use runs. securePort is empty without client TLS.
 func withServers(ctx context.Context, o *options, with subject, use func(ctx context.Context, e *loopback.Ensemble, securePort string) error) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -185,13 +183,13 @@ func setting(key, value string) subject {
 	return func(string) (zkconfig.Properties, error) { return zkconfig.Properties{{Key: key, Value: value}}, nil }
 }
 
-// providerProperties are what a server needs to tell its metrics.
+// providerProperties are what a server needs to export its metrics.
 func providerProperties(string) (zkconfig.Properties, error) {
 	return zkconfig.PropertiesOf(map[string]string{
 		"metricsProvider.className": "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
 		"metricsProvider.httpHost":  "127.0.0.1",
 		"metricsProvider.httpPort":  fmt.Sprint(metricsPort),
-		// The server's own million of samples that wait takes 100 MB of the heap.
+		// The default queue of a million samples takes 100 MB of the heap.
 		"metricsProvider.maxQueueSize": "100000",
 	}), nil
 }

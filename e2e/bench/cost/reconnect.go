@@ -52,15 +52,15 @@ func compareReconnects(ctx context.Context, out io.Writer, o *options, turns []s
 	return nil
 }
 
-// storm is how the clients of one server came to another one.
-type storm struct {
+// reconnectResult describes how the clients of one server reconnected to another.
+type reconnectResult struct {
 	took            []time.Duration // until each had an answer, the shortest first
 	failed, expired int
 }
 
 // reconnect opens sessions at one follower, cuts their connections, and has all resume at the other
 // follower at once, as after the restart of a member; by TLS where a port is given.
-func reconnect(ctx context.Context, e *loopback.Ensemble, clients int, securePort string) (s storm, err error) {
+func reconnect(ctx context.Context, e *loopback.Ensemble, clients int, securePort string) (s reconnectResult, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loopback.Patience)
 	defer cancel() // which closes the connections
 	states, err := e.Await(ctx, loopback.Patience, loopback.States.InSync)
@@ -104,7 +104,7 @@ func reconnect(ctx context.Context, e *loopback.Ensemble, clients int, securePor
 func abandon(ctx context.Context, addr string, clients int) ([]credentials, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	const atOnce = 25 // fewer than a server keeps waiting, or the first sessions would grow old
+	const atOnce = 25 // below the server's listen backlog, or the first sessions would approach their timeout
 	sessions, errs := make([]credentials, clients), make([]error, clients)
 	for first := 0; first < clients; first += atOnce {
 		var group sync.WaitGroup
@@ -121,7 +121,7 @@ func abandon(ctx context.Context, addr string, clients int) ([]credentials, erro
 // credentials are those of a session, as they are on the wire. No library resumes a session at a
 // given moment and counts its attempts.
 type credentials struct {
-	ID             int64 // 0 asks for a new session, and answers that one has expired
+	ID             int64 // 0 requests a new session; in a response it means expired
 	PasswordLength int32
 	Password       [16]byte
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Each run is compared with its neighbour, whatever the machine did meanwhile.
+// Each run is compared within its pair, so changes of the machine's speed cancel out.
 func TestTheSummaryComparesWithinPairs(t *testing.T) {
 	t.Parallel()
 	half := func(r run) run {

@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// quorumTLS has servers speak nothing but TLS with one another, with a key of the operator's.
+// quorumTLS requires TLS between servers, with a key that the operator generates.
 func quorumTLS(folder string) (zkconfig.Properties, error) {
 	ring, _, err := keyring.Ring{}.Turn(nil, keyring.Wish{}, time.Now(), keyring.NewKey)
 	if err != nil {
@@ -26,18 +26,18 @@ func quorumTLS(folder string) (zkconfig.Properties, error) {
 	return server.Properties(zkconfig.QuorumOnly, true), writeAll(folder, ring.Data(nil))
 }
 
-// clientTLS has servers speak TLS with clients, with the operator's properties.
+// clientTLS enables TLS for clients, with the operator's properties.
 func clientTLS(folder string) (zkconfig.Properties, error) {
-	company, err := certs.New("company")
+	ca, err := certs.New("company")
 	if err != nil {
 		return nil, err
 	}
-	pair, err := company.Issue("zookeeper", time.Hour)
+	pair, err := ca.Issue("zookeeper", time.Hour)
 	if err = errors.Join(err, writeAll(folder, map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key})); err != nil {
 		return nil, err
 	}
-	if told := (&keys.Clients{Mounted: folder, Installed: folder}).Install(); told.Problem != "" {
-		return nil, errors.New(told.Problem)
+	if status := (&keys.Clients{Mounted: folder, Installed: folder}).Install(); status.Problem != "" {
+		return nil, errors.New(status.Problem)
 	}
 	e := &v1alpha1.ZooKeeperEnsemble{Spec: v1alpha1.ZooKeeperEnsembleSpec{Version: "3.9.7"}}
 	e.Spec.TLS.Client = &v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSOptional}

@@ -71,7 +71,7 @@ func (b *bench) run(ctx context.Context, out io.Writer, size int64) error {
 	printHeader(out, b.options, b.ensemble.Collector(), size)
 	var runs []run
 	for pair := range b.options.pairs {
-		// Whatever one way leaves behind for the next must not favour one of them.
+		// The order alternates, so that the effects of the previous run favor neither method.
 		order := []way{plain, handover}
 		if pair%2 == 1 {
 			order = []way{handover, plain}
@@ -90,9 +90,8 @@ func (b *bench) run(ctx context.Context, out io.Writer, size int64) error {
 	return nil
 }
 
-// quiet is for how long the writer is watched before each run, under the load,
-// as a measure of the noise.
-const quiet = 2 * time.Second
+// baseline is how long the noise is measured under load before each run.
+const baseline = 2 * time.Second
 
 // measure restarts the leader in one way, from full health to full health.
 func (b *bench) measure(ctx context.Context, way way) (run, error) {
@@ -117,7 +116,7 @@ func (b *bench) measure(ctx context.Context, way way) (run, error) {
 	if r.move, err = b.afterNextWrite(ctx); err != nil {
 		return run{}, err
 	}
-	if err := b.burner.rest(); err != nil {
+	if err := b.burner.pause(); err != nil {
 		return run{}, err
 	}
 	if r.moved == leader.ID {
@@ -156,11 +155,11 @@ func (b *bench) settle(ctx context.Context) (loopback.States, *loopback.Server, 
 			return nil, nil, err
 		}
 	}
-	if err := b.burner.work(); err != nil {
+	if err := b.burner.resume(); err != nil {
 		return nil, nil, err
 	}
 	b.meter.Reset()
-	if err := load.Pause(ctx, quiet); err != nil {
+	if err := load.Pause(ctx, baseline); err != nil {
 		return nil, nil, err
 	}
 	all, err := b.ensemble.Await(ctx, loopback.Patience, loopback.States.InSync)
@@ -182,8 +181,8 @@ func (b *bench) afterNextWrite(ctx context.Context) (seen load.Reading, err erro
 	return seen, err
 }
 
-// stop kills the leader and returns who leads in its place. Only then it starts
-// again, because a new Pod needs longer than that.
+// stop kills the leader and returns the new one. The old leader restarts only after
+// the election, because a new Pod would take longer than that.
 func (b *bench) stop(ctx context.Context, leader *loopback.Server, _ uint64) (int64, error) {
 	leader.Kill()
 	all, err := b.ensemble.Await(ctx, loopback.Patience, func(all loopback.States) bool {
@@ -191,14 +190,14 @@ func (b *bench) stop(ctx context.Context, leader *loopback.Server, _ uint64) (in
 		return other != 0 && other != leader.ID
 	})
 	if err != nil {
-		return 0, fmt.Errorf("nobody leads in its place: %w", err)
+		return 0, fmt.Errorf("no new leader: %w", err)
 	}
 	return all.Leader(), nil
 }
 
 // handover moves the leadership and waits until the old leader follows in sync
-// with its vote. Then it can be restarted as the follower that it is. If the
-// others do not reach the one that is to lead, there is an election, which the
+// with its vote. Then it can be restarted as a follower. If the
+// others do not reach the designated leader, there is an election, which the
 // old leader may win.
 func (b *bench) handover(ctx context.Context, leader *loopback.Server, epoch uint64) (int64, error) {
 	if err := b.changeQuorumPort(ctx, leader); err != nil {
@@ -221,8 +220,7 @@ func (b *bench) handover(ctx context.Context, leader *loopback.Server, epoch uin
 // handoverPort is the quorum port of a server after every other handover.
 const handoverPort = 2889
 
-// changeQuorumPort asks the leader itself. That the answer is lost is no error:
-// what follows shows whether the port has changed.
+// changeQuorumPort sends the reconfig to the leader. A lost response is not an error, because the caller checks the result.
 func (b *bench) changeQuorumPort(ctx context.Context, leader *loopback.Server) error {
 	conn, done, err := session.Connect(ctx, leader.ClientAddr())
 	if err != nil {

@@ -35,11 +35,11 @@ func startBurner(ctx context.Context, loops int) (*burner, error) {
 	return &burner{command.Process}, nil
 }
 
-// rest lets the processors go until work.
-func (b *burner) rest() error { return b.signal(syscall.SIGSTOP) }
+// pause suspends the busy loops.
+func (b *burner) pause() error { return b.signal(syscall.SIGSTOP) }
 
-// work makes them busy again.
-func (b *burner) work() error { return b.signal(syscall.SIGCONT) }
+// resume continues them.
+func (b *burner) resume() error { return b.signal(syscall.SIGCONT) }
 
 func (b *burner) signal(s syscall.Signal) error {
 	if b.process == nil {
@@ -51,7 +51,7 @@ func (b *burner) signal(s syscall.Signal) error {
 	return nil
 }
 
-// burn does nothing, on as many processors as there are loops, until in ends.
+// burn runs busy loops until in is closed.
 func burn(in io.Reader, loops int) {
 	for range loops {
 		go func() {

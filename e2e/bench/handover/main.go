@@ -8,10 +8,10 @@
 //
 // Three servers run as plain processes, with the operator's own defaults, a tree
 // of a given size, a writer with one connection for each server, and a CPU load
-// beside them, which rests while the restarted server loads its tree. The two ways take turns on one ensemble, so that both have the
-// same noise. Every run is printed, as a row of a Markdown table.
+// beside them, which pauses while the restarted server loads its tree. The two methods alternate
+// on one ensemble, so that both have the same noise. Every run is printed, as a row of a Markdown table.
 //
-// Nothing of the operator takes part: this measures the servers.
+// The operator is not involved: this measures the servers.
 package main
 
 import (
@@ -33,7 +33,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// options is what the command line says.
+// options holds the command-line flags.
 type options struct {
 	loopback.Options
 	treeMB, pairs int

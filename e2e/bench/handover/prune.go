@@ -34,7 +34,7 @@ func prune(s *loopback.Server) error {
 	return errors.Join(errs...)
 }
 
-// obsolete chooses among the names of files.
+// obsolete returns the names of the files to remove.
 func obsolete(names []string) []string {
 	snapshots, logs := filesOf(names, zkfiles.Snapshot), filesOf(names, zkfiles.Log)
 	if len(snapshots) <= keepSnapshots {
@@ -45,8 +45,7 @@ func obsolete(names []string) []string {
 	for _, snapshot := range snapshots[:len(snapshots)-keepSnapshots] {
 		remove = append(remove, snapshot.String())
 	}
-	// The log that begins last before the oldest snapshot that stays may hold
-	// what follows it.
+	// The last log that starts before the oldest retained snapshot may contain later transactions.
 	for i, file := range logs {
 		if i+1 < len(logs) && logs[i+1].Zxid <= oldest {
 			remove = append(remove, file.String())

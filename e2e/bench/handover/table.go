@@ -14,10 +14,9 @@ import (
 type run struct {
 	pair int
 	way  way
-	// from led before; moved led before the restart, which is another one unless
-	// a handover failed; to led after all.
+	// The leaders at the start, before the restart and at the end. moved equals from if a handover failed.
 	from, moved, to int64
-	// changes counts leaderships that began, elections those of them for which a
+	// changes counts the leader changes, and elections those for which a
 	// server that was not restarted had to look for a leader.
 	changes, elections int
 	// noise is the largest gap between two acknowledged writes before the run.
@@ -50,7 +49,7 @@ func printRun(out io.Writer, r run) {
 		r.Largest.Milliseconds(), r.Total.Milliseconds(), r.Failed, r.took.Seconds())
 }
 
-// leaders names those who led, one after the other.
+// leaders lists the leaders in order.
 func (r run) leaders() string {
 	text := fmt.Sprintf("%d → %d", r.from, r.moved)
 	if r.to != r.moved {
@@ -63,7 +62,7 @@ func (r run) leaders() string {
 var measures = []struct {
 	name string
 	of   func(run) float64
-	// decides says that the comparison of the two ways is about this.
+	// decides is true if the verdict uses this measure.
 	decides bool
 }{
 	{"move: largest gap, ms", func(r run) float64 { return milliseconds(r.move.Largest) }, true},
@@ -97,7 +96,7 @@ func ofWay(runs []run, w way) []run {
 	return slices.DeleteFunc(slices.Clone(runs), func(r run) bool { return r.way != w })
 }
 
-// extent is the middle and the end of a distribution.
+// extent is the median and the maximum of a distribution.
 type extent struct{ median, maximum float64 }
 
 // spread returns zeros for no runs.
@@ -117,12 +116,12 @@ func spread(runs []run, of func(run) float64) extent {
 	}
 }
 
-// verdict is how the handovers did beside the plain stops.
+// verdict compares the handovers with the plain stops.
 type verdict struct {
 	// handovers were measured; worse counts those that were worse than every
 	// plain stop.
 	handovers, worse int
-	// pairs are complete; in lostPairs the handover was worse than its neighbour.
+	// pairs are complete; in lostPairs the handover was worse than the plain stop.
 	pairs, lostPairs int
 }
 

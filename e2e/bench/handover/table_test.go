@@ -23,7 +23,7 @@ var measurements = []run{
 
 func total(r run) float64 { return milliseconds(r.Total) }
 
-func TestJudge(t *testing.T) {
+func TestVerdict(t *testing.T) {
 	t.Parallel()
 	want := verdict{handovers: 4, worse: 1, pairs: 3, lostPairs: 1}
 	if got := verdictOf(measurements, total); got != want {
@@ -47,7 +47,7 @@ func TestSpread(t *testing.T) {
 	}
 }
 
-// TestPrint holds that every run is a row, and that the rows of a table have as
+// TestPrint checks that every run is a row, and that the rows of a table have as
 // many columns as its head.
 func TestPrint(t *testing.T) {
 	t.Parallel()
@@ -58,7 +58,7 @@ func TestPrint(t *testing.T) {
 	}
 	printHeader(&b, o, "-XX:+UseSerialGC", 1)
 	if !strings.Contains(b.String(), "but for syncLimit=7,") {
-		t.Errorf("what differs from the defaults is not told: %s", b.String())
+		t.Errorf("what differs from the defaults is not printed: %s", b.String())
 	}
 	for _, r := range measurements {
 		printRun(&b, r)
@@ -80,7 +80,7 @@ func TestPrint(t *testing.T) {
 	}
 }
 
-// TestLeaders holds that a handover that fails can be told from one that does not.
+// TestLeaders checks that a handover that fails can be distinguished from one that does not.
 func TestLeaders(t *testing.T) {
 	t.Parallel()
 	for want, r := range map[string]run{

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Meter tells for how long no client had a write acknowledged. Several clients
+// Meter measures for how long no client had a write acknowledged. Several clients
 // share one.
 type Meter struct {
 	threshold time.Duration
@@ -17,10 +17,9 @@ type Meter struct {
 
 // Reading is what a meter saw in one window of time.
 type Reading struct {
-	// Largest is the longest time between two acknowledged writes, whoever wrote
-	// them.
+	// Largest is the longest time between two acknowledged writes of any clients.
 	Largest time.Duration
-	// Gaps are those such times that are no shorter than the threshold, and Total
+	// Gaps are the intervals without writes that reach the threshold, and Total
 	// is their sum.
 	Gaps  []Gap
 	Total time.Duration
@@ -59,7 +58,7 @@ func (m *Meter) Failed() {
 	m.reading.Failed++
 }
 
-// Reset ends the window, begins the next, and returns what was seen. Silence at
+// Reset ends the window, begins the next, and returns what was seen. A gap at
 // either end of a window counts.
 func (m *Meter) Reset() Reading {
 	m.mu.Lock()
@@ -67,8 +66,7 @@ func (m *Meter) Reset() Reading {
 	return m.reset(time.Now())
 }
 
-// Seen is the window up to the last acknowledged write, if that came after a
-// moment.
+// Seen returns the reading up to the last acknowledged write, and whether that write came after a given time.
 func (m *Meter) Seen(after time.Time) (Reading, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestMeterCountsGapsAndTheSilenceAtBothEnds(t *testing.T) {
+func TestMeterCountsGapsIncludingBothEndsOfAWindow(t *testing.T) {
 	t.Parallel()
 	m := NewMeter(100 * time.Millisecond)
 	start := m.last

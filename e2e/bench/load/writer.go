@@ -60,10 +60,8 @@ func (w *Writer) Write(ctx context.Context) {
 
 func (w *Writer) record(n int64) string { return w.folder + "/" + strconv.FormatInt(n, 10) }
 
-// Check reads through another session which records are there, after what was
-// committed before the call, and fails when one is missing that was
-// acknowledged. The session must have written before: so its server has caught
-// up. It returns how many were acknowledged.
+// Check returns the number of acknowledged records, and fails if one of them is missing when read through
+// another session. That session must have written before, so that its server has caught up.
 func (w *Writer) Check(through *zk.Conn) (acknowledged int, err error) {
 	w.mu.Lock()
 	wanted := slices.Clone(w.acknowledged)

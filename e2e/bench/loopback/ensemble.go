@@ -32,11 +32,11 @@ const (
 
 const (
 	voters = 3
-	// Patience is for everything that comes in the end unless something broke.
+	// Patience is the timeout for steps that always complete unless something has failed.
 	Patience = 5 * time.Minute
 )
 
-// Options say what the servers are, and how they are started.
+// Options configure the servers.
 type Options struct {
 	Java    string              // the program that runs them
 	Jars    string              // folder with the server and its libraries
@@ -56,7 +56,7 @@ type Ensemble struct {
 	folder  string
 }
 
-// Server is one JVM, which comes and goes, and its folder.
+// Server is a server's directory and its current JVM.
 type Server struct {
 	ID int64
 
@@ -93,8 +93,7 @@ func New(o Options) (*Ensemble, error) {
 	return e, nil
 }
 
-// FreeAddresses returns the first three numbers of loopback addresses on which
-// nobody listens.
+// FreeAddresses returns the first three octets of unused loopback addresses.
 func FreeAddresses() (string, error) {
 	for n := range 250 {
 		prefix := fmt.Sprintf("127.89.%d", (os.Getpid()+n)%250)
@@ -132,7 +131,7 @@ func (e *Ensemble) prepare(s *Server) error {
 		properties = append(properties, override)
 	}
 	for i, p := range properties {
-		if p.Key == "metricsProvider.httpHost" || p.Key == "secureClientPortAddress" { // they are not alone at 127.0.0.1, as each is in a Pod
+		if p.Key == "metricsProvider.httpHost" || p.Key == "secureClientPortAddress" { // unlike Pods, the servers share 127.0.0.1
 			properties[i].Value = s.host
 		}
 	}
@@ -155,7 +154,7 @@ func (e *Ensemble) prepare(s *Server) error {
 }
 
 // Start starts the server's JVM with the flags that the operator sets, and the
-// garbage collector that a JVM takes by itself in a container of such a size.
+// garbage collector that a JVM selects by default in a container of such a size.
 func (e *Ensemble) Start(ctx context.Context, s *Server) error {
 	logging, err := filepath.Abs(e.options.Logging)
 	if err != nil {
@@ -184,10 +183,10 @@ func (e *Ensemble) Start(ctx context.Context, s *Server) error {
 	return nil
 }
 
-// smallContainerMiB is the memory below which a JVM takes the serial collector.
+// smallContainerMiB is the memory below which a JVM selects the serial collector.
 const smallContainerMiB = 1792
 
-// Collector is what a JVM takes in a container of which the heap is 60 %.
+// Collector is what a JVM selects in a container of which the heap is 60 %.
 func (e *Ensemble) Collector() string { return Collector(e.options.HeapMiB) }
 
 // Collector is [Ensemble.Collector] for any heap.
@@ -242,7 +241,7 @@ func (e *Ensemble) Remove() error {
 // Server is the server of an id.
 func (e *Ensemble) Server(id int64) *Server { return e.Servers[id-1] }
 
-// Epoch is the number of the present leadership.
+// Epoch returns the leader's epoch.
 func (e *Ensemble) Epoch(ctx context.Context, leader int64) (uint64, error) {
 	answer, err := fourletter.Ask(ctx, fourletter.Timeout, e.Server(leader).ClientAddr(), "srvr")
 	if err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
 )
 
-// States are what the servers say, by their ids.
+// States are the servers' responses to mntr, by ID.
 type States = fourletter.States[int64]
 
-// pollInterval is short beside what is measured, and cheap for the servers.
+// pollInterval is short compared with what is measured, and cheap for the servers.
 const pollInterval = 50 * time.Millisecond
 
 // Await polls all servers until want accepts their states.

@@ -8,19 +8,17 @@ import (
 )
 
 const (
-	// share is which part of the plain StatefulSet's time without writes a roll of
-	// ours may take, one in so many.
+	// The operator's time without writes may be at most 1/share of the plain StatefulSet's.
 	share = 3
 	// cachedShare replaces share where DNS answers are cached.
 	cachedShare = 5
-	// longest is how long a roll of ours may be without writes.
+	// longest limits the time without writes in one rolling update by the operator.
 	longest = 5 * time.Second
-	// fewest is how many rolls of each it takes to claim anything, by default.
+	// fewest is the default minimum number of rolling updates of each ensemble.
 	fewest = 5
 )
 
-// claim says whether what is promised of a roll was seen, and fails when it was
-// not.
+// claim checks the documented guarantees of a rolling update, and prints them if they hold.
 func claim(out io.Writer, o *options, rolls []roll) error {
 	broken := checkClaims(o, rolls)
 	if err := errors.Join(broken...); err != nil {
@@ -38,7 +36,7 @@ func (o *options) share() time.Duration {
 	return share
 }
 
-// checkClaims returns what the rolls break of the claims.
+// checkClaims returns the violated guarantees.
 func checkClaims(o *options, rolls []roll) (broken []error) {
 	theirs, own := rollsOf(rolls, plain), rollsOf(rolls, ours)
 	if min(len(theirs), len(own)) < max(o.minRolls, 1) {

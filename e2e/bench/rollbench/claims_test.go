@@ -58,7 +58,7 @@ func TestClaims(t *testing.T) {
 	}
 }
 
-func TestADNSCacheAllowsAFifth(t *testing.T) {
+func TestDNSCacheLowersTheAllowedDowntimeToAFifth(t *testing.T) {
 	t.Parallel()
 	o, rolls := &options{minRolls: 1, dnsCache: true}, goodRolls()[:2]
 	for total, holds := range map[time.Duration]bool{5 * time.Second: true, 4999 * time.Millisecond: false} {

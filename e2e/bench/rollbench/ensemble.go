@@ -26,16 +26,16 @@ const (
 const (
 	members    = 3
 	clientPort = 2181
-	// patience is for everything that comes in the end unless something broke.
-	patience = 5 * time.Minute
-	// lookPace is how often Pods and members are looked at while a roll goes on.
-	lookPace = 500 * time.Millisecond
+	// stepTimeout bounds steps that always complete unless something has failed.
+	stepTimeout = 5 * time.Minute
+	// pollInterval is how often Pods and members are checked during a rolling update.
+	pollInterval = 500 * time.Millisecond
 )
 
 // headless are the Services that give the members their names.
 var headless = map[string]string{plain: "plain-hs", ours: "ours-servers"}
 
-// ensemble is one of the two, and how to reach it.
+// ensemble is the plain StatefulSet or the ZooKeeperEnsemble.
 type ensemble struct {
 	name, namespace string
 	kube            kubernetes.Interface
@@ -62,9 +62,8 @@ func (e *ensemble) addrs() map[string]string {
 	return out
 }
 
-// lasting are addresses that stay while Pods come and go: a Service for each
-// member.
-func (e *ensemble) lasting() []string {
+// serviceAddrs returns the address of each member's Service, which outlives its Pods.
+func (e *ensemble) serviceAddrs() []string {
 	var out []string
 	for ordinal := range members {
 		out = append(out, fmt.Sprintf("%s-client.%s.svc.cluster.local.:%d", e.member(ordinal), e.namespace, clientPort))
@@ -80,15 +79,15 @@ func (e *ensemble) restart(ctx context.Context) error {
 	return err
 }
 
-// updated finds nothing when every Pod has the newest template and all members
+// updated returns nil when every Pod has the newest template and all members
 // are in sync.
 func (e *ensemble) updated(ctx context.Context) error {
-	return e.look(ctx, func(*corev1.Pod) error { return nil })
+	return e.checkPods(ctx, func(*corev1.Pod) error { return nil })
 }
 
-// settled finds nothing when every Pod is also ready in the eyes of Kubernetes.
+// settled returns nil when every Pod is also Ready.
 func (e *ensemble) settled(ctx context.Context) error {
-	return e.look(ctx, func(pod *corev1.Pod) error {
+	return e.checkPods(ctx, func(pod *corev1.Pod) error {
 		for _, condition := range pod.Status.Conditions {
 			if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue {
 				return nil
@@ -98,7 +97,7 @@ func (e *ensemble) settled(ctx context.Context) error {
 	})
 }
 
-func (e *ensemble) look(ctx context.Context, check func(*corev1.Pod) error) error {
+func (e *ensemble) checkPods(ctx context.Context, check func(*corev1.Pod) error) error {
 	set, err := e.kube.AppsV1().StatefulSets(e.namespace).Get(ctx, e.name, metav1.GetOptions{})
 	switch {
 	case err != nil:
@@ -140,7 +139,7 @@ func (e *ensemble) leader(ctx context.Context) (leader int, err error) {
 				return nil
 			}
 		}
-		return errors.New("there is no one leader")
+		return errors.New("there is not exactly one leader")
 	})
 	return leader, err
 }
@@ -161,7 +160,7 @@ func (e *ensemble) lead(ctx context.Context, wanted int) error {
 			return err
 		}
 	}
-	return fmt.Errorf("member %d does not come to lead", wanted)
+	return fmt.Errorf("member %d does not become the leader", wanted)
 }
 
 // replace deletes a Pod and waits for another one in its place.
@@ -184,7 +183,7 @@ func (e *ensemble) replace(ctx context.Context, ordinal int) error {
 
 // await polls until check passes.
 func await(ctx context.Context, what string, check func(context.Context) error) error {
-	if err := poll.Until(ctx, lookPace, patience, check); err != nil {
+	if err := poll.Until(ctx, pollInterval, stepTimeout, check); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
 	return nil

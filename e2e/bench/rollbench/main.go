@@ -10,7 +10,7 @@
 // template starts every roll, as kubectl rollout restart does, and leadership
 // is brought to the same ordinal before each. The two ways take turns, so that
 // both have the same noise. Every run is printed as a row of a Markdown table;
-// the exit code tells whether the claims hold.
+// the exit code reports whether the claims hold.
 package main
 
 import (
@@ -27,7 +27,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// options is what the command line says.
+// options holds the command-line flags.
 type options struct {
 	rolls     int
 	leader    int

@@ -14,8 +14,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/session"
 )
 
-// quiet is for how long is written before each roll, as a measure of the noise.
-const quiet = 5 * time.Second
+// baseline is how long the noise is measured before each roll.
+const baseline = 5 * time.Second
 
 // cacheLifetime is how long CoreDNS keeps an answer with hack/lib/dns-cache.sh on.
 const cacheLifetime = 30 * time.Second
@@ -28,8 +28,8 @@ type roll struct {
 	begun time.Time
 	// from and to are the ordinals that led before and after.
 	from, to int
-	// changes counts the leaderships that began, numbers what they used up.
-	changes, numbers int
+	// changes counts the leader changes, and epochs the epochs that they used.
+	changes, epochs int
 	// noise is the largest gap between two acknowledged writes before the roll.
 	noise time.Duration
 	// members is what the connections to single members saw together, stock what
@@ -58,7 +58,7 @@ func (e *ensemble) measure(ctx context.Context, o *options, number int) (roll, e
 		return roll{}, err
 	}
 	defer writing.end()
-	if err := load.Pause(ctx, quiet); err != nil {
+	if err := load.Pause(ctx, baseline); err != nil {
 		return roll{}, err
 	}
 	r := roll{number: number, ensemble: e.name}
@@ -81,15 +81,15 @@ func (e *ensemble) measure(ctx context.Context, o *options, number int) (roll, e
 		return roll{}, err
 	}
 	writing.end()
-	r.changes, r.numbers = writing.watcher.changes()
+	r.changes, r.epochs = writing.watcher.changes()
 	r.checked, err = e.check(ctx, writing)
 	return r, err
 }
 
-// writing is what goes on beside a roll: a writer through each member, a writer
+// writing is the load during a roll: a writer through each member, a writer
 // with a stock client, and a watcher of the leadership.
 type writing struct {
-	end            func() // stops it, and returns when nothing goes on
+	end            func() // stops it, and waits for its goroutines
 	members, stock *load.Meter
 	writers        []*load.Writer
 	folders        []string
@@ -128,7 +128,7 @@ func (e *ensemble) startWriting(ctx context.Context, o *options, number int) (*w
 				return err
 			}
 		}
-		conn, done, err := session.ConnectStock(ctx, e.lasting())
+		conn, done, err := session.ConnectStock(ctx, e.serviceAddrs())
 		if err != nil {
 			return err
 		}

@@ -25,8 +25,8 @@ func printHeader(out io.Writer, o *options) {
 
 func printRoll(out io.Writer, r roll) {
 	changes := fmt.Sprint(r.changes)
-	if r.numbers != r.changes {
-		changes += fmt.Sprintf(" (%d elections)", r.numbers)
+	if r.epochs != r.changes {
+		changes += fmt.Sprintf(" (%d elections)", r.epochs)
 	}
 	fmt.Fprintf(out, "| %d | %s | %d → %d | %s | %d | %d | %d | %d | %d | %d | %d | %.1f | %d |\n",
 		r.number, r.ensemble, r.from, r.to, changes, r.noise.Milliseconds(),
@@ -74,8 +74,7 @@ func printSummary(out io.Writer, rolls []roll) {
 	}
 }
 
-// printGaps tells the gaps that a change of the leader makes from the many small
-// ones of a busy machine.
+// printGaps lists each gap, to distinguish leader changes from the short pauses of a busy machine.
 func printGaps(out io.Writer, rolls []roll) {
 	fmt.Fprint(out, "\nThe gaps that count, as seconds after the beginning and their length in milliseconds:\n\n")
 	for _, r := range rolls {
@@ -91,10 +90,10 @@ func rollsOf(rolls []roll, ensemble string) []roll {
 	return slices.DeleteFunc(slices.Clone(rolls), func(r roll) bool { return r.ensemble != ensemble })
 }
 
-// extent is the middle and the end of a distribution.
+// extent is the median and the maximum of a distribution.
 type extent[T cmp.Ordered] struct{ median, maximum T }
 
-// spread is over at least one roll. Of an even number, the median is the larger
+// spread needs at least one roll. Of an even number, the median is the larger
 // of the two in the middle.
 func spread[T cmp.Ordered](rolls []roll, of func(roll) T) extent[T] {
 	values := make([]T, len(rolls))

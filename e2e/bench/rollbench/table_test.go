@@ -8,7 +8,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/e2e/bench/load"
 )
 
-func TestTablesTellEveryRoll(t *testing.T) {
+func TestTablesListEveryRollingUpdate(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()
 	rolls := goodRolls()
@@ -18,7 +18,7 @@ func TestTablesTellEveryRoll(t *testing.T) {
 		{Began: begun.Add(12340 * time.Millisecond), Length: 700 * time.Millisecond},
 	}
 	rolls[3].members = reading(4 * time.Second)
-	rolls[5].numbers = 3
+	rolls[5].epochs = 3
 
 	var out strings.Builder
 	for _, r := range rolls {

@@ -12,14 +12,13 @@ import (
 // watchPace is how often every member is asked whether it leads.
 const watchPace = 100 * time.Millisecond
 
-// watcher notes who led, by the number that each leadership has.
+// watcher records the leader of each epoch.
 type watcher struct {
 	mu      sync.Mutex
 	leaders map[uint64]string
 }
 
-// watch asks every member by itself until the context ends: one that does not
-// answer must not keep the others from being asked.
+// watch polls each member separately until the context ends, so that an unresponsive one does not delay the others.
 func (w *watcher) watch(ctx context.Context, addrs map[string]string) {
 	var group sync.WaitGroup
 	for name, addr := range addrs {
@@ -38,7 +37,7 @@ func (w *watcher) watch(ctx context.Context, addrs map[string]string) {
 func (w *watcher) note(name, answer string) {
 	role, epoch, err := fourletter.ParseServer(answer)
 	if err != nil || role != fourletter.Leading {
-		return // it serves nobody now, or follows
+		return // it does not serve, or follows
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -48,10 +47,9 @@ func (w *watcher) note(name, answer string) {
 	w.leaders[epoch] = name
 }
 
-// changes is how many leaderships began after the first that was seen, and how
-// many numbers they used up: more, when somebody was elected and did not come
-// to lead.
-func (w *watcher) changes() (seen, numbers int) {
+// changes returns the number of observed leader changes, and of the epochs that they used.
+// There are more epochs if an elected server never served.
+func (w *watcher) changes() (seen, epochs int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var first, last uint64

@@ -19,7 +19,7 @@ import (
 	"syscall"
 )
 
-// options is what the command line says.
+// options holds the command-line flags.
 type options struct {
 	agent, jars, logging string
 	sizes                string

@@ -37,13 +37,13 @@ func repeat(t *testing.T, writers int, interval time.Duration, send func(path st
 	return func() { cancel(); running.Wait() }
 }
 
-func TestRealServersDifferOnlyIfDivergedWhenTheLeaderMispredicts(t *testing.T) {
+func TestRealWrongLeaderDigestsCauseNoFalseDivergence(t *testing.T) {
 	members := newMembers(t, 3)
 	members.Launch()
 	leader := members.AwaitLeader()
-	odd, healthy := (leader+1)%3, (leader+2)%3
-	must(t, require.Err(members[odd].Connect().Create("/a", []byte("value-ccc"), 0, open)))
-	diverge(t, members[odd])
+	diverged, healthy := (leader+1)%3, (leader+2)%3
+	must(t, require.Err(members[diverged].Connect().Create("/a", []byte("value-ccc"), 0, open)))
+	diverge(t, members[diverged])
 	client := members[leader].Connect()
 	// The leader predicts the digest of a container, and the servers create a persistent znode.
 	mispredicted := func(path string) []error {
@@ -68,8 +68,8 @@ func TestRealServersDifferOnlyIfDivergedWhenTheLeaderMispredicts(t *testing.T) {
 	check := func() {
 		now = now.Add(time.Hour)
 		for i, w := range watchers {
-			if w.Check(t.Context(), now); i != odd && w.Result().Digests == agentapi.DigestsDiffer || i == odd && w.Result().Digests == agentapi.DigestsMatch {
-				t.Fatalf("server %d reports %+v; %d has diverged and %d leads", i, w.Result(), odd, leader)
+			if w.Check(t.Context(), now); i != diverged && w.Result().Digests == agentapi.DigestsDiffer || i == diverged && w.Result().Digests == agentapi.DigestsMatch {
+				t.Fatalf("server %d reports %+v; %d has diverged and %d leads", i, w.Result(), diverged, leader)
 			}
 		}
 	}
@@ -89,7 +89,7 @@ func TestRealServersDifferOnlyIfDivergedWhenTheLeaderMispredicts(t *testing.T) {
 	defer repeat(t, 1, time.Millisecond, func(string) []error { return []error{require.Err(client.Set("/zookeeper", nil, -1))} })()
 	zkserver.Await(t, 2*time.Minute, "the diverged member is found under load", func() bool {
 		check()
-		return watchers[odd].Result().Digests == agentapi.DigestsDiffer
+		return watchers[diverged].Result().Digests == agentapi.DigestsDiffer
 	})
 	stop()
 	zkserver.Await(t, 2*time.Minute, "the healthy member matches", func() bool {

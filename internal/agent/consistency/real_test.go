@@ -150,12 +150,12 @@ func TestRealServersKeepTheirTreeAtARestart(t *testing.T) {
 	}
 }
 
-// TestRealServersThatDivergeAreNoticed changes a znode in the files of a follower.
-func TestRealServersThatDivergeAreNoticed(t *testing.T) {
+// TestRealDivergedServerIsDetected changes a znode in the files of a follower.
+func TestRealDivergedServerIsDetected(t *testing.T) {
 	members := newMembers(t, 3)
 	members.Launch()
-	odd := (members.AwaitLeader() + 1) % 3
-	client := members[odd].Connect()
+	diverged := (members.AwaitLeader() + 1) % 3
+	client := members[diverged].Connect()
 	must(t, require.Err(client.Create("/a", []byte("value-ccc"), 0, open)))
 	client.Close()
 	expect := func(want func(i int) agentapi.Digests) {
@@ -173,17 +173,17 @@ func TestRealServersThatDivergeAreNoticed(t *testing.T) {
 	}
 	expect(func(int) agentapi.Digests { return agentapi.DigestsMatch })
 
-	diverge(t, members[odd])
+	diverge(t, members[diverged])
 	expect(func(i int) agentapi.Digests {
-		if i == odd {
+		if i == diverged {
 			return agentapi.DigestsDiffer
 		}
 		return agentapi.DigestsMatch
 	})
 
-	members[odd].Kill()
-	must(t, os.RemoveAll(members[odd].Files()))
-	members[odd].Launch()
+	members[diverged].Kill()
+	must(t, os.RemoveAll(members[diverged].Files()))
+	members[diverged].Launch()
 	expect(func(int) agentapi.Digests { return agentapi.DigestsMatch })
 }
 

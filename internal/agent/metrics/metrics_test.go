@@ -70,8 +70,7 @@ func scrape(t *testing.T, handler http.Handler) map[string]float64 {
 	return samples
 }
 
-// TestStates holds what Prometheus is told about every state of a member, which has to be
-// one of them at any time.
+// A member reports exactly one state at any time.
 func TestStates(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -110,14 +109,13 @@ func TestStates(t *testing.T) {
 			}
 			_, versioned := samples[`zookeeper_member_info{version="3.9.5"}`]
 			if inQuorum := slices.Contains([]string{"leading", "following", "observing", "syncing"}, c.want); versioned != inQuorum {
-				t.Errorf("the version is told: %t", versioned)
+				t.Errorf("the version is exported: %t", versioned)
 			}
 		})
 	}
 }
 
-// What is on the volumes is told, whatever the server does; and nothing of what is not
-// known.
+// Volume metrics do not depend on the server's state. Unknown values are omitted.
 func TestVolumes(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
@@ -125,7 +123,7 @@ func TestVolumes(t *testing.T) {
 	source := running(t, e)
 	source.Member.Update(func(s *agentapi.State) { s.Blank = true })
 	for _, name := range []string{"zookeeper_member_voting", "zookeeper_member_last_snapshot_timestamp_seconds"} {
-		if value, told := scrape(t, source.Handler())[name]; told {
+		if value, mntrLines := scrape(t, source.Handler())[name]; mntrLines {
 			t.Errorf("on a blank volume %s is %v", name, value)
 		}
 	}
@@ -148,8 +146,8 @@ func TestVolumes(t *testing.T) {
 			"zookeeper_member_last_snapshot_timestamp_seconds": 1_700_000_000,
 		}
 		for name, value := range want {
-			if got, told := samples[name]; !told || got != value {
-				t.Errorf("%s: %s is %v, %t; want %v", role, name, got, told, value)
+			if got, mntrLines := samples[name]; !mntrLines || got != value {
+				t.Errorf("%s: %s is %v, %t; want %v", role, name, got, mntrLines, value)
 			}
 		}
 		for _, volume := range []string{"data", "log"} {
@@ -165,8 +163,8 @@ func TestVolumes(t *testing.T) {
 	}
 }
 
-// told are lines of a real server of 3.9.5.
-const told = `zk_znode_count	7
+// mntrLines are lines of a real server of 3.9.5.
+const mntrLines = `zk_znode_count	7
 zk_connection_rejected	3
 zk_leader_uptime	1500
 zk_avg_fsynctime	0.5
@@ -177,13 +175,13 @@ zk_sum_fsynctime	2500
 zk_cnt_snapshottime	1
 `
 
-// The server's numbers have the units of Prometheus. What a server does not tell is not
-// there, and no metric is about a single znode, however many there are.
-func TestServersNumbers(t *testing.T) {
+// The server's values are converted to Prometheus units. Values that it does not report are omitted,
+// and there are no metrics per znode.
+func TestServerMetrics(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string]string{"a few znodes": "", "20,000 znodes": zkclienttest.TopLevel(20_000)} {
 		e := zkclienttest.New(t, 3)
-		e.Lie(1, zkclienttest.Lies{Monitor: before + told})
+		e.Lie(1, zkclienttest.Lies{Monitor: before + mntrLines})
 		source := running(t, e)
 		samples := scrape(t, source.Handler())
 		for key, want := range map[string]float64{
@@ -205,8 +203,7 @@ func TestServersNumbers(t *testing.T) {
 	}
 }
 
-// However many ask, the server is asked once.
-func TestAFloodCostsTheServerNothing(t *testing.T) {
+func TestManyScrapesQueryTheServerOnce(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	var asked atomic.Int32
@@ -223,7 +220,7 @@ func TestAFloodCostsTheServerNothing(t *testing.T) {
 }
 
 // A scrape has ten seconds, whatever the server does.
-func TestAHungServerHoldsNoScrapeUp(t *testing.T) {
+func TestHungServerDoesNotBlockScrapes(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	e.Set(1, zkclienttest.Hung)
@@ -234,9 +231,7 @@ func TestAHungServerHoldsNoScrapeUp(t *testing.T) {
 	}
 }
 
-// TestEveryMetricIsThere starts a real server of each release: all that is described is
-// told by one that leads. It runs where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
-func TestEveryMetricIsThere(t *testing.T) {
+func TestRealLeaderExportsEveryMetric(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -299,7 +294,7 @@ func names() []string {
 func TestConventions(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
-	e.Lie(1, zkclienttest.Lies{Monitor: told})
+	e.Lie(1, zkclienttest.Lies{Monitor: mntrLines})
 	problems, err := promlint.New(strings.NewReader(ask(t, running(t, e).Handler()))).Lint()
 	if err != nil || len(problems) > 0 {
 		t.Errorf("%v, %v", problems, err)

@@ -23,10 +23,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// TestRealServersStartAfterEveryCrash begins a life on the disk of a real server, and looks at the volumes
-// as they are before each change. A server that is started on them without the agent loads the old tree,
-// the new one or none. After the agent has run again, it leads alone with the new one. The test runs
-// where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
+// TestRealServersStartAfterEveryCrash starts a new data generation on a real server's volumes, and copies them
+// before each change. On each copy, a server without the agent must load the old tree, the new tree or none.
+// After the agent has run again, the server must lead alone with the new tree.
 func TestRealServersStartAfterEveryCrash(t *testing.T) {
 	if os.Getenv("ZK_REAL_STARTS") == "" {
 		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
@@ -34,22 +33,22 @@ func TestRealServersStartAfterEveryCrash(t *testing.T) {
 	for _, release := range zkserver.Releases {
 		for name, twoVolumes := range map[string]bool{"one volume": false, "two volumes": true} {
 			t.Run(release+"/"+name, func(t *testing.T) {
-				m := newRealMember(t, release, twoVolumes)
-				m.crashEverywhere("survivor", m.last)
-				m.crashEverywhere("backup", m.saved)
+				m := newCrashFixture(t, release, twoVolumes)
+				m.crashAtEachStep("survivor", m.last)
+				m.crashAtEachStep("backup", m.saved)
 				t.Logf("%d servers were started", 1+len(m.loaded)+len(m.led))
 			})
 		}
 	}
 }
 
-// znode is what tells one state of a node from another.
+// znode is the part of a znode that the test compares.
 type znode struct {
 	Data string
 	Stat zk.Stat
 }
 
-// tree is the znodes by their paths, without the root, and of /zookeeper only a quota.
+// tree has the znodes by path. It omits the root, and all of /zookeeper except one quota.
 type tree map[string]znode
 
 // treeAt is the tree after a transaction.
@@ -58,14 +57,14 @@ type treeAt struct {
 	zxid zkfiles.Zxid
 }
 
-// realMember is a member whose disk of the first life was written by a real server.
-type realMember struct {
+// crashFixture is a member whose first data generation was written by a real server.
+type crashFixture struct {
 	*living
 	t       *testing.T
 	release string
 
-	old         string // a copy of that disk
-	last, saved treeAt // where it ends, and an earlier state
+	old         string // a copy of those volumes
+	last, saved treeAt // the final state and an earlier one
 	archive     []byte // a backup that has both
 
 	// A server is started once for each content of the files that it reads.
@@ -76,9 +75,9 @@ type realMember struct {
 // alone is the server list of the member. Each server gets free ports in the place of these.
 const alone = "server.2=127.0.0.1:2888:3888:participant;127.0.0.1:2181\n"
 
-func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
+func newCrashFixture(t *testing.T, release string, twoVolumes bool) *crashFixture {
 	t.Helper()
-	m := &realMember{
+	m := &crashFixture{
 		living: &living{diskDir: build(t, filepath.Join(scratch(t), "member"), diskCase{twoVolumes: twoVolumes})},
 		t:      t, release: release, loaded: map[string]tree{}, led: map[string]tree{},
 	}
@@ -103,7 +102,7 @@ func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
 	server.Stop() // so the session stays open
 	client.Close()
 
-	// It was one of three, and died while a list was proposed.
+	// It was one of three voters, and crashed during a reconfiguration.
 	zkserver.WriteFiles(m.t, m.root, map[string]string{
 		"data/conf/zoo.cfg.dynamic.100000000": first + self + third,
 		"data/conf/" + proposedList:           first + self + third + "version=200000000\n",
@@ -117,8 +116,8 @@ func newRealMember(t *testing.T, release string, twoVolumes bool) *realMember {
 	return m
 }
 
-// crashEverywhere begins a life with a state, from the member's own disk or from a backup.
-func (m *realMember) crashEverywhere(source string, with treeAt) {
+// crashAtEachStep starts a data generation from the member's own volumes or from a backup.
+func (m *crashFixture) crashAtEachStep(source string, with treeAt) {
 	m.t.Helper()
 	want := maps.Clone(with.tree)
 	delete(want, "/lock")
@@ -126,18 +125,18 @@ func (m *realMember) crashEverywhere(source string, with treeAt) {
 		"formation/state": "closed", "formation/data": "backup", "formation/life": thisLife.String(),
 		"formation/survivor": map[string]string{"survivor": with.zxid.String()}[source],
 	})
-	m.putBack(m.old)
+	m.restoreVolumes(m.old)
 	before, crashes := look(m.t, m.root), m.crashes(with.zxid)
 	for _, c := range crashes {
-		m.putBack(c.volumes)
+		m.restoreVolumes(c.volumes)
 		if got := m.load(); len(got) > 0 && !maps.Equal(got, m.last.tree) && !maps.Equal(got, want) {
-			m.t.Errorf("%s, dead %s: a server loads neither the old tree nor the new one (-old +got):\n%s", source, c.when, cmp.Diff(m.last.tree, got))
+			m.t.Errorf("%s, crash %s: a server loads neither the old tree nor the new one (-old +got):\n%s", source, c.when, cmp.Diff(m.last.tree, got))
 		}
-		m.putBack(c.volumes)
+		m.restoreVolumes(c.volumes)
 		m.runAgent(disk{}, with.zxid)
 		m.keeps(m.t, before)
 		if diff := cmp.Diff(want, m.lead()); diff != "" {
-			m.t.Errorf("%s, dead %s: the life begins with another tree (-want +got):\n%s", source, c.when, diff)
+			m.t.Errorf("%s, crash %s: the data generation starts with another tree (-want +got):\n%s", source, c.when, diff)
 		}
 	}
 	if len(crashes) < 12 {
@@ -145,11 +144,11 @@ func (m *realMember) crashEverywhere(source string, with treeAt) {
 	}
 }
 
-// realCrash is a copy of the volumes at the moment of a crash. Unlike an error, that tidies nothing up.
+// realCrash is a copy of the volumes at the moment of a crash. Unlike an error, a crash runs no cleanup.
 type realCrash struct{ when, volumes string }
 
-// crashes lets the agent begin the life, and returns the volumes before each change, within each write, and at the end.
-func (m *realMember) crashes(at zkfiles.Zxid) (all []realCrash) {
+// crashes lets the agent start the data generation, and returns the volumes before each change, within each write, and at the end.
+func (m *crashFixture) crashes(at zkfiles.Zxid) (all []realCrash) {
 	copies := scratch(m.t)
 	note := func(when string) string {
 		all = append(all, realCrash{when, filepath.Join(copies, fmt.Sprint(len(all)))})
@@ -168,8 +167,8 @@ func (m *realMember) crashes(at zkfiles.Zxid) (all []realCrash) {
 	return all
 }
 
-// runAgent runs with a clock that stands still, so that the same work writes the same bytes.
-func (m *realMember) runAgent(d disk, at zkfiles.Zxid) {
+// runAgent runs with a frozen clock, so that the same work writes the same bytes.
+func (m *crashFixture) runAgent(d disk, at zkfiles.Zxid) {
 	synctest.Test(m.t, func(t *testing.T) {
 		if err := m.beginWith(t, d, m.archive, at); err != nil {
 			t.Fatal(err)
@@ -177,8 +176,8 @@ func (m *realMember) runAgent(d disk, at zkfiles.Zxid) {
 	})
 }
 
-// load returns the tree of a server that is started on the data as it lies, and none where it refuses that.
-func (m *realMember) load() tree {
+// load returns the tree of a server that starts on the unprepared files, or nil if it rejects them.
+func (m *crashFixture) load() tree {
 	key := m.contentOf("/" + dataVersion + "/")
 	if _, known := m.loaded[key]; !known {
 		server := m.launch(m.folders() + "clientPort=2181\nmaxSessionTimeout=600000\n")
@@ -192,8 +191,8 @@ func (m *realMember) load() tree {
 	return m.loaded[key]
 }
 
-// lead returns the tree of the server that the agent has prepared, which has to lead alone in an epoch of this life.
-func (m *realMember) lead() tree {
+// lead returns the tree of the server that the agent has prepared, which has to lead alone in an epoch of this data generation.
+func (m *crashFixture) lead() tree {
 	key := m.contentOf("/"+dataVersion+"/", "/conf/", "/initialize")
 	if _, known := m.led[key]; !known {
 		base := must(zkfiles.ReadFolder(os.DirFS(m.path("data", dataVersion)))).Snapshots[0]
@@ -206,19 +205,19 @@ func (m *realMember) lead() tree {
 		require.NoError(m.t, err)
 		leads := server.Status().Mode == "leader" && m.zxid(server).Epoch() > uint32(thisLife)
 		if !leads || bytes.Count(list, []byte("server.")) != 1 || !bytes.Contains(list, []byte(server.Addr)) {
-			m.t.Errorf("the server does not lead alone in this life:\n%s\n%+v", list, server.Status())
+			m.t.Errorf("the server does not lead alone in this data generation:\n%s\n%+v", list, server.Status())
 		}
-		// A server says so of any snapshot that ends at its name, since it replays only what is later.
+		// A server logs this for any snapshot that ends at the zxid in its name, because it replays only later transactions.
 		const uncovered = "is not covering the snapshot digest zxid "
 		if server.Logged(uncovered) && !server.Logged(uncovered+base.Zxid.String()+",") || server.Logged("Digests are not matching") {
-			m.t.Errorf("the server says that its files do not fit together\n%s", server.Tail())
+			m.t.Errorf("the server reports a digest mismatch\n%s", server.Tail())
 		}
 	}
 	return m.led[key]
 }
 
-// contentOf is all files whose paths have one of some parts, as one text.
-func (m *realMember) contentOf(parts ...string) string {
+// contentOf returns all files whose paths contain one of the parts, as one text.
+func (m *crashFixture) contentOf(parts ...string) string {
 	files := map[string]string{}
 	for name, content := range look(m.t, m.root) {
 		for _, part := range parts {
@@ -231,12 +230,14 @@ func (m *realMember) contentOf(parts ...string) string {
 }
 
 // folders is the part of zoo.cfg that all servers have.
-func (m *realMember) folders() string {
+func (m *crashFixture) folders() string {
 	return fmt.Sprintf("dataDir=%s\ndataLogDir=%s\ndb.autocreate=false\npreAllocSize=64\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n",
 		m.path("data"), m.path(m.logVolume()))
 }
 
-func (m *realMember) putBack(volumes string) { require.NoError(m.t, copyVolumes(m.root, volumes)) }
+func (m *crashFixture) restoreVolumes(volumes string) {
+	require.NoError(m.t, copyVolumes(m.root, volumes))
+}
 
 // copyVolumes replaces the volumes in one folder by those in another.
 func copyVolumes(to, from string) (err error) {
@@ -249,14 +250,14 @@ func copyVolumes(to, from string) (err error) {
 func second[T any](_ T, err error) error { return err }
 
 const (
-	// refusal is why a server ends that finds logs and no snapshot.
+	// refusal is logged by a server that exits because it has logs and no snapshot.
 	refusal = "No snapshot found, but there are log entries"
-	// noData is what a server says that finds neither. It lets no client in.
+	// noData is the zxid of a server that has neither. It accepts no client.
 	noData = ^zkfiles.Zxid(0)
 )
 
 // launch starts a server with its zoo.cfg beside the server lists on the data volume, and waits until it serves or rejects its files.
-func (m *realMember) launch(config string) *zkserver.Member {
+func (m *crashFixture) launch(config string) *zkserver.Member {
 	s := zkserver.NewMember(m.t, m.release, "")
 	config = strings.NewReplacer(":2888:3888:", fmt.Sprintf(":%d:%d:", s.Ports.Quorum, s.Ports.Election), "2181\n", fmt.Sprintln(s.Ports.Client)).Replace(config)
 	s.Server = zkserver.Launch(m.t, zkserver.Jars(m.t, m.release), m.path("data"), config, 2)
@@ -264,13 +265,13 @@ func (m *realMember) launch(config string) *zkserver.Member {
 	return s
 }
 
-func (m *realMember) zxid(s *zkserver.Member) zkfiles.Zxid {
+func (m *crashFixture) zxid(s *zkserver.Member) zkfiles.Zxid {
 	ctx, cancel := context.WithTimeout(m.t.Context(), time.Minute)
 	defer cancel()
 	return zkfiles.Zxid(must(fourletter.Srvr(ctx, s.Addr)).Zxid)
 }
 
-func (m *realMember) read(client *zk.Conn) tree {
+func (m *crashFixture) read(client *zk.Conn) tree {
 	names, _, err := client.Children("/")
 	require.NoError(m.t, err)
 	nodes := tree{}
