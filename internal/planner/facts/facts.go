@@ -12,6 +12,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/planner/rollout"
 )
 
+// UntilSeparator precedes the optional RFC 3339 expiry in [v1alpha1.AnnotationAcceptDataOf].
+const UntilSeparator = ",until="
+
 // SetSpec sets the facts that follow from the spec and from each group's StatefulSet, which may be nil.
 func SetSpec(o *plan.Observation, e *v1alpha1.ZooKeeperEnsemble, sets [2]*appsv1.StatefulSet) {
 	spec, u := &e.Spec, &o.Update

@@ -35,6 +35,7 @@ const expansionSettles = 30 * time.Second
 func (ob *Observer) autoExpansion(
 	ctx context.Context, snap *state.Snapshot, m *state.Member, c *state.PVC, classes map[string]plan.Volumes,
 ) (plan.Volumes, error) {
+	const warning = "spec.storage.%s.autoExpandLimit: PVC %s is running out of space, and %s"
 	size, problem := nextSize(snap, m, c)
 	if size != nil {
 		volumes, err := facts.Expandable(ctx, ob.Live, c.PersistentVolumeClaim, classes)
@@ -42,11 +43,10 @@ func (ob *Observer) autoExpansion(
 			c.AutoSize = size
 			return volumes, err
 		}
-		problem = "its StorageClass does not allow expansion. Fix: Set allowVolumeExpansion on the class, or raise the size and run: " +
-			workload.ReplaceCommand(snap.Ensemble, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
-	}
-	if problem != "" {
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("spec.storage.%s.autoExpandLimit: PVC %s is running out of space, and %s", c.Volume, c.Name, problem))
+		snap.SuggestReplacement(fmt.Sprintf(warning, c.Volume, c.Name, "its StorageClass does not allow expansion"),
+			"Set allowVolumeExpansion on the class, or raise the size and run: "+workload.ReplaceCommand(snap.Ensemble, state.PodName(snap.Ensemble, m.Group, m.Ordinal)))
+	} else if problem != "" {
+		snap.Warnings = append(snap.Warnings, fmt.Sprintf(warning, c.Volume, c.Name, problem))
 	}
 	return plan.VolumesFit, nil
 }

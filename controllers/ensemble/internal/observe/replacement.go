@@ -32,7 +32,7 @@ func (ob *Observer) observeReplacement(ctx context.Context, snap *state.Snapshot
 	remove := fmt.Sprintf("kubectl annotate zke %s %s- -n %s", e.Name, v1alpha1.AnnotationReplaceMember, e.Namespace)
 	request, invalid := workload.ReplacementRequestOf(e)
 	if invalid != nil {
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("No member is replaced: %v. Fix: Use kubectl zk replace-member, or run: %s", invalid, remove))
+		snap.SuggestReplacement("No member is replaced: "+invalid.Error(), "Use kubectl zk replace-member, or run: "+remove)
 	}
 	i := slices.IndexFunc(snap.PVCs, func(c state.PVC) bool { return request.Names(c.PersistentVolumeClaim) })
 	if i < 0 || snap.Replaces(&snap.PVCs[i]) {
@@ -111,12 +111,12 @@ func (ob *Observer) warnOtherClasses(ctx context.Context, snap *state.Snapshot) 
 		if next == "" {
 			continue
 		}
-		fix := "Replace one member at a time: " + workload.ReplaceCommand(e, next)
+		problem := fmt.Sprintf("spec.storage.%s.storageClassName: The PVCs of %s do not have the class %q", volume, workload.Some(pods), *workload.StorageClass(e, volume))
 		if missing, _ := ob.missingClass(ctx, snap, volume); missing != "" { // an error only affects the warning
-			fix = "Create StorageClass " + missing + ", which does not exist, or correct the name."
+			snap.Warnings = append(snap.Warnings, problem+". Fix: Create StorageClass "+missing+", which does not exist, or correct the name.")
+		} else {
+			snap.SuggestReplacement(problem, "Replace one member at a time: "+workload.ReplaceCommand(e, next))
 		}
-		snap.Warnings = append(snap.Warnings, fmt.Sprintf("spec.storage.%s.storageClassName: The PVCs of %s do not have the class %q. Fix: %s",
-			volume, workload.Some(pods), *workload.StorageClass(e, volume), fix))
 	}
 }
 

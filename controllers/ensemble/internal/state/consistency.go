@@ -1,12 +1,14 @@
 package state
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
 )
 
@@ -70,7 +72,7 @@ func (snap *Snapshot) Disputed() bool {
 
 // AcceptedMember returns the serving voter whose data the user has accepted, or nil.
 func (snap *Snapshot) AcceptedMember() *Member {
-	uid, deadline, expires := strings.Cut(snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf], ",until=")
+	uid, deadline, expires := strings.Cut(snap.Ensemble.Annotations[v1alpha1.AnnotationAcceptDataOf], facts.UntilSeparator)
 	if expires {
 		if until, err := time.Parse(time.RFC3339, deadline); err != nil || snap.QueriedAt.After(until) {
 			return nil
@@ -88,3 +90,23 @@ func (snap *Snapshot) AcceptedMember() *Member {
 // DataDiffers reports whether the members may differ from one another or from the source of a migration. Any
 // volume may then hold the last copy of a write, so no message may suggest deleting one.
 func (snap *Snapshot) DataDiffers() bool { return snap.Disputed() || snap.AnyMember(snap.Differs) }
+
+// SuggestReplacement adds a warning whose fix replaces volumes. Whether that is safe is known only after all queries.
+func (snap *Snapshot) SuggestReplacement(problem, fix string) {
+	if snap.replacementAdvice == nil {
+		snap.replacementAdvice = map[string]string{}
+	}
+	warning := problem + ". Fix: " + fix
+	snap.Warnings, snap.replacementAdvice[warning] = append(snap.Warnings, warning), problem
+}
+
+// SafeWarnings returns the warnings, without fixes that replace volumes while the members' data differs.
+func (snap *Snapshot) SafeWarnings() []string {
+	warnings := slices.Clone(snap.Warnings)
+	for i, warning := range warnings {
+		if problem, replaces := snap.replacementAdvice[warning]; replaces && snap.DataDiffers() {
+			warnings[i] = problem + ". Fix: Keep all volumes while the members' data differs; see the condition Consistent."
+		}
+	}
+	return warnings
+}

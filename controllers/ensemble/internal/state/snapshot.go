@@ -61,6 +61,7 @@ type Snapshot struct {
 	ServiceStatuses    []v1alpha1.ServiceStatus // Service addresses for the status
 	SpecErr            error                    // why the spec cannot be applied
 	Warnings           []string                 // warnings for the status
+	replacementAdvice  map[string]string        // see [Snapshot.SuggestReplacement]; the problems by warning
 	NameConflict       error                    // objects that belong to something else
 	Orphans            []client.Object          // objects to adopt; see [IsOrphan]
 	TerminatingObjects []client.Object          // the ensemble's objects that are being deleted

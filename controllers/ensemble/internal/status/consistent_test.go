@@ -106,9 +106,9 @@ func TestNoAdviceDeletesDataWhileAFollowerDiffers(t *testing.T) {
 		})
 		f, m := &snap.Facts, &snap.Members[0]
 		snap.Ensemble.Spec.Repair.Policy, f.Record, m.Diverged = v1alpha1.RepairManual, &plan.Membership{Voters: plan.UpTo(3)}, true
-		snap.Warnings = []string{"The class differs. Fix: kubectl zk replace-member zk zk-1"}
+		snap.SuggestReplacement("The class differs", "kubectl zk replace-member zk zk-1")
 		c.change(f, m)
-		messages := append(observedWarnings(snap),
+		messages := append(snap.SafeWarnings(),
 			consistentCondition(snap).Message, repairNeededMessage(snap, plan.Decision{}), memberStatus(snap, m).Message, blockerMessage(snap))
 		all := strings.Join(messages, "\n")
 		if strings.Contains(all, "replace-member") || strings.Contains(all, "rm -r") || !strings.Contains(consistentCondition(snap).Message, c.says) {

@@ -98,20 +98,6 @@ func orReplace(snap *state.Snapshot, pod string) string {
 	return ", or give the member new volumes: " + workload.ReplaceCommand(snap.Ensemble, pod)
 }
 
-// observedWarnings returns the snapshot's warnings. While the members' data differs, it omits fixes that replace volumes.
-func observedWarnings(snap *state.Snapshot) []string {
-	if !snap.DataDiffers() {
-		return snap.Warnings
-	}
-	warnings := slices.Clone(snap.Warnings)
-	for i, warning := range warnings {
-		if problem, fix, _ := strings.Cut(warning, "Fix: "); strings.Contains(fix, "kubectl zk replace-member") {
-			warnings[i] = problem + "Fix: Keep all volumes while the members' data differs; see the condition Consistent."
-		}
-	}
-	return warnings
-}
-
 // needsManualRepair reports whether a diverged member gets no automatic repair, even after a pending update.
 func needsManualRepair(f *plan.Observation, m *state.Member) bool {
 	return m.Diverged && (f.ManualRepair || f.JoinsSource() || m.Repair == plan.RepairStopped)
