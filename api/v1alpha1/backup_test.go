@@ -92,7 +92,7 @@ func TestBackupsAndArchives(t *testing.T) {
 	expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(named("zk-archiver")), client.DryRunAll), "ends with -archiver")
 }
 
-func TestABackupIsOfOneEnsemble(t *testing.T) {
+func TestBackup_EnsembleReference(t *testing.T) {
 	backup := &v1alpha1.ZooKeeperBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: strings.Repeat("a", 64)}, Spec: v1alpha1.ZooKeeperBackupSpec{Ensemble: "zk"},
 	}

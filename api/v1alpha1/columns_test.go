@@ -14,8 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// TestPrintColumns holds what kubectl get shows: how many members serve, and in
-// one word what is the matter, before anything else.
+// kubectl get shows the number of serving members and the status reason first.
 func TestPrintColumns(t *testing.T) {
 	e := ensemble(named("columns"))
 	if err := server.Client(t).Create(t.Context(), e); err != nil {
@@ -38,8 +37,7 @@ func TestPrintColumns(t *testing.T) {
 	}
 }
 
-// columns are what kubectl get shows of an ensemble apart from its age, and what
-// -o wide adds.
+// columns returns the columns of kubectl get without the age, and those that -o wide adds.
 func columns(t *testing.T, name string) (normal, wide string) {
 	t.Helper()
 	var cells [2][]string
@@ -53,7 +51,7 @@ func columns(t *testing.T, name string) (normal, wide string) {
 	return strings.Join(cells[0], " "), strings.Join(cells[1], " ")
 }
 
-// tableOf asks the API server for an ensemble in the form in which kubectl does.
+// tableOf requests an ensemble as a table, as kubectl does.
 func tableOf(t *testing.T, name string) metav1.Table {
 	t.Helper()
 	caller, request := httpGet(t, "/apis/zkensemble.dev/v1alpha1/namespaces/default/zookeeperensembles/"+name)

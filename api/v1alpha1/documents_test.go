@@ -25,8 +25,7 @@ import (
 // yamlBlock is a block of YAML in a document.
 var yamlBlock = regexp.MustCompile("(?s)\n```yaml\n(.*?)\n```\n")
 
-// TestDocumentsAreValid offers every ensemble that a document shows to the API
-// server, which must know each of its fields.
+// The API server must accept every ensemble in the documentation, without unknown fields.
 func TestDocumentsAreValid(t *testing.T) {
 	manifests := documented(t)
 	if len(manifests) < 2 {
@@ -41,8 +40,7 @@ func TestDocumentsAreValid(t *testing.T) {
 	}
 }
 
-// TestManifestsOfDocumentsAreValid offers the objects of other kinds that a
-// document shows to the API server, but for those of kinds that it does not have.
+// The API server must accept the other objects in the documentation, except for kinds that it does not have.
 func TestManifestsOfDocumentsAreValid(t *testing.T) {
 	offered := 0
 	for where, text := range blocks(t) {
@@ -67,12 +65,11 @@ func isBuiltIn(group string) bool {
 	return !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
 }
 
-// overrides are what the quickstart's command changes of the Pod that it runs.
+// overrides matches the Pod overrides in the quickstart's command.
 var overrides = regexp.MustCompile("(?s)kubectl run zkcli .*?--overrides='(.*?)'")
 
-// TestTheClientOfTheQuickstartMayRun makes the Pod that kubectl would make where
-// the restricted Pod security standard is enforced, as it is for the ensembles.
-func TestTheClientOfTheQuickstartMayRun(t *testing.T) {
+// Creates the quickstart's client Pod under the restricted Pod Security Standard, which also applies to ensembles.
+func TestQuickstartClient_MeetsRestrictedPodSecurity(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "quickstart.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -112,7 +109,7 @@ func TestTheClientOfTheQuickstartMayRun(t *testing.T) {
 	}
 }
 
-// documented are the ensembles in the documents, by their place.
+// documented returns the ensembles in the documentation by location.
 func documented(t *testing.T) map[string]string {
 	t.Helper()
 	manifests := blocks(t)
@@ -122,7 +119,7 @@ func documented(t *testing.T) map[string]string {
 	return manifests
 }
 
-// blocks are the YAML in the documents and in the chart's page, by its place.
+// blocks returns the YAML blocks in the documentation and the chart's README by location.
 func blocks(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
@@ -154,7 +151,7 @@ func blocks(t *testing.T) map[string]string {
 
 // A client-side kubectl apply, which is also the default of Argo CD, keeps the whole object in an annotation.
 // A quarter of the limit stays free for the annotations and labels that tools add, and for the next fields.
-func TestTheDefinitionCanBeApplied(t *testing.T) {
+func TestCRD_FitsClientSideApply(t *testing.T) {
 	files, err := filepath.Glob("../../charts/zookeeper-operator/files/crds/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found no CRD: %v", err)

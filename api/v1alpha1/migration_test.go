@@ -63,7 +63,7 @@ func TestMigration_Update(t *testing.T) {
 	}
 }
 
-func TestMigration_IsNoSourceOfARestore(t *testing.T) {
+func TestRestore_RejectsMigrationSource(t *testing.T) {
 	restore := &v1alpha1.ZooKeeperRestore{
 		ObjectMeta: metav1.ObjectMeta{Name: "migration", Namespace: "default"},
 		Spec:       v1alpha1.ZooKeeperRestoreSpec{Ensemble: "zk", Confirm: "Manual", From: v1alpha1.BootstrapEnsemble},

@@ -16,13 +16,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// reservedName is what the API server says of a name that another ensemble's
-// objects have.
+// reservedName is the validation message for a name that conflicts with another ensemble's objects.
 const reservedName = "metadata.name ends with -observers or -servers"
 
-// TestNamesOfAnothersObjects checks which endings a name must not have: those
-// that would give two ensembles an object of one kind and name.
-func TestNamesOfAnothersObjects(t *testing.T) {
+// A suffix is reserved if it could give two ensembles an object of the same kind and name.
+func TestName_RejectsReservedSuffixes(t *testing.T) {
 	for name, refused := range map[string]string{
 		"zk-observers": reservedName,
 		"zk-servers":   reservedName,
@@ -39,9 +37,8 @@ func TestNamesOfAnothersObjects(t *testing.T) {
 	}
 }
 
-// TestNamesOfBeforeKeepWorking creates an ensemble while the API server does not
-// know the rule yet, and then has its status and its spec written under the rule.
-func TestNamesOfBeforeKeepWorking(t *testing.T) {
+// An ensemble that was created before the rule existed still accepts status and spec updates.
+func TestName_ExistingReservedNameStaysWritable(t *testing.T) {
 	e := ensemble(named("zk-observers"))
 	storeDespite(t, e, reservedName)
 
@@ -58,8 +55,8 @@ func TestNamesOfBeforeKeepWorking(t *testing.T) {
 	expectRefusal(t, server.Client(t).Create(t.Context(), ensemble(named("zk-observers")), client.DryRunAll), reservedName)
 }
 
-// A property that became the operator's must not keep an ensemble from being told so, paused or corrected.
-func TestPropertiesOfBeforeKeepWorking(t *testing.T) {
+// A property that the operator now manages must not block status updates, a pause or its own removal.
+func TestConfig_ExistingManagedPropertyStaysWritable(t *testing.T) {
 	const refused = "dataDir is managed by the operator"
 	e := ensemble(named("stored"), config("dataDir", "/x"))
 	storeDespite(t, e, refused, "spec", "config")
@@ -77,8 +74,7 @@ func TestPropertiesOfBeforeKeepWorking(t *testing.T) {
 	expectRefusal(t, server.Client(t).Update(t.Context(), e), "")
 }
 
-// storeDespite creates an ensemble while the CRD lacks the rule of a message. The fields lead to
-// the place of that rule.
+// storeDespite creates an ensemble while the CRD lacks the rule with a message. fields is the path to that rule.
 func storeDespite(t *testing.T, e *v1alpha1.ZooKeeperEnsemble, message string, fields ...string) {
 	t.Helper()
 	crd := &unstructured.Unstructured{}
@@ -108,7 +104,7 @@ func schemaOf(crd *unstructured.Unstructured, fields []string) map[string]any {
 	return schema
 }
 
-// install writes a CRD, and waits until the API server validates a probe by it.
+// install writes a CRD, and waits until the API server validates a probe object with it.
 func install(t *testing.T, crd *unstructured.Unstructured, probe *v1alpha1.ZooKeeperEnsemble, refused string) {
 	t.Helper()
 	if err := server.Client(t).Update(t.Context(), crd); err != nil {

@@ -102,7 +102,7 @@ func (ex *Executor) runStep(ctx context.Context, snap *state.Snapshot, d plan.De
 	case plan.CloseFormation:
 		return ex.closeFormation(ctx, snap)
 	case plan.BeginLife:
-		return ex.startIncarnation(ctx, snap, d)
+		return ex.startDataGeneration(ctx, snap, d)
 	case plan.RecordMembers:
 		return ex.recordMembers(ctx, snap)
 	case plan.ReplacePod, plan.RestartMember:

@@ -69,7 +69,7 @@ func (ex *Executor) restoreArchive(ctx context.Context, snap *state.Snapshot, ou
 func (ex *Executor) createRestoreJob(ctx context.Context, snap *state.Snapshot, desired *batchv1.Job, outcome *state.Outcome) error {
 	e := snap.Ensemble
 	// A restore in place has an exact zxid, and a new ensemble's own name means its predecessor.
-	if source := snap.ArchiveSource(); snap.Incarnation == 0 {
+	if source := snap.ArchiveSource(); snap.DataGeneration == 0 {
 		check := archiver.IncompleteBase
 		if source.Ensemble.Name == e.Name {
 			check = archiver.LostBase
@@ -94,12 +94,12 @@ func (ex *Executor) archiverInput(snap *state.Snapshot) archiver.Input {
 	return archiver.Input{Ensemble: snap.Ensemble, Members: snap.VoterSet, Image: ex.AgentImage}
 }
 
-// archiveJob returns the Job that restores the data of the current incarnation. All incarnations use the same
+// archiveJob returns the Job that restores the data of the current data generation. All data generations use the same
 // Job name, so each Job replaces the previous one.
 func (ex *Executor) archiveJob(snap *state.Snapshot) *batchv1.Job {
 	in, name := ex.archiverInput(snap), workload.BootstrapName(snap.Ensemble.Name)
-	if snap.Incarnation == 0 {
+	if snap.DataGeneration == 0 {
 		return archiver.BootstrapJob(in, name)
 	}
-	return archiver.RestoreJob(in, name, snap.ArchiveSource(), snap.Incarnation)
+	return archiver.RestoreJob(in, name, snap.ArchiveSource(), snap.DataGeneration)
 }

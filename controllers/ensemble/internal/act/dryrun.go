@@ -20,14 +20,14 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
 
-// DryRunStep dry-runs a step that changes a Pod or PVC or starts a new incarnation. It returns an error if the
+// DryRunStep dry-runs a step that changes a Pod or PVC or starts a new data generation. It returns an error if the
 // API server rejects the step permanently or times out. Other errors surface when the step is executed.
 func (ex *Executor) DryRunStep(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
 	switch {
 	case !action.Has(d.Action, action.DryRun):
 		return nil
 	case d.Action == plan.BeginLife:
-		return ex.dryRunner().dryRunNewIncarnation(log.IntoContext(ctx, logr.Discard()), snap)
+		return ex.dryRunner().dryRunNewDataGeneration(log.IntoContext(ctx, logr.Discard()), snap)
 	}
 	err := withDeadline(ctx, time.Now().Add(OptionalRequestTimeout), func(ctx context.Context) error {
 		return ex.dryRunner().runStep(log.IntoContext(ctx, logr.Discard()), snap, d)

@@ -74,7 +74,7 @@ func (ex *Executor) checkPodsUnchanged(ctx context.Context, snap *state.Snapshot
 	})
 }
 
-// checkRequestUnchanged verifies with uncached reads that the user's request for a new incarnation, the Pods and the
+// checkRequestUnchanged verifies with uncached reads that the user's request for a new data generation, the Pods and the
 // PVCs are unchanged.
 func (ex *Executor) checkRequestUnchanged(ctx context.Context, snap *state.Snapshot) error {
 	live := &v1alpha1.ZooKeeperEnsemble{}

@@ -20,7 +20,7 @@ import (
 )
 
 // syncPVCMetadata updates PVC metadata: it removes the departed label when a member returns, syncs the owner
-// reference with the retention policy, and sets the incarnation and the operator's label. The departed label
+// reference with the retention policy, and sets the data generation and the operator's label. The departed label
 // is removed before the member can join, so a delayed deletion that was planned while the member was away
 // fails its resource version precondition.
 func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, outcome *state.Outcome) {
@@ -34,7 +34,7 @@ func (ex *Executor) syncPVCMetadata(ctx context.Context, snap *state.Snapshot, o
 		}
 		syncOwner(snap.Ensemble, changed)
 		maps.Copy(changed.Labels, workload.ManagedLabels())
-		workload.SetLifeOfClaim(&changed.ObjectMeta, snap.Incarnation)
+		workload.SetLifeOfClaim(&changed.ObjectMeta, snap.DataGeneration)
 		state.RecordExpansionEnd(changed, snap.Clock.Now())
 		if differsInMetadata(c.PersistentVolumeClaim, changed) {
 			outcome.RecordOptional(ex.Change(ctx, c.PersistentVolumeClaim, changed))

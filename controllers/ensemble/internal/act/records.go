@@ -58,7 +58,7 @@ func (ex *Executor) replacementFormationRecord(snap *state.Snapshot) *corev1.Con
 	case snap.Migration.Source != nil:
 		return workload.MigrationRecord(snap.Ensemble, snap.Migration.Source)
 	case !snap.StillRestoring():
-	case snap.Incarnation == 0:
+	case snap.DataGeneration == 0:
 		return workload.BackupRecord(snap.Input)
 	default:
 		record.Data[agentapi.FormationDataKey] = agentapi.FormationBackup
@@ -68,7 +68,7 @@ func (ex *Executor) replacementFormationRecord(snap *state.Snapshot) *corev1.Con
 
 // closedFormationRecord returns a closed formation record whose initial servers are those in the members record.
 func closedFormationRecord(snap *state.Snapshot) *corev1.ConfigMap {
-	return workload.InLife(workload.FormationRecord(snap.Ensemble, agentapi.FormationClosed, snap.RecordedMembership), snap.Incarnation)
+	return workload.InLife(workload.FormationRecord(snap.Ensemble, agentapi.FormationClosed, snap.RecordedMembership), snap.DataGeneration)
 }
 
 // createFormation creates the formation record. As the first object of an ensemble, it also records the
@@ -81,7 +81,7 @@ func (ex *Executor) createFormation(ctx context.Context, snap *state.Snapshot, r
 
 // recordMembers writes the committed membership to the members record.
 func (ex *Executor) recordMembers(ctx context.Context, snap *state.Snapshot) error {
-	record, existing := workload.InLife(workload.MembersRecord(snap.Ensemble, snap.CommittedMembership), snap.Incarnation), cmp.Or(snap.MembersRecord, snap.PreviousMembersRecord)
+	record, existing := workload.InLife(workload.MembersRecord(snap.Ensemble, snap.CommittedMembership), snap.DataGeneration), cmp.Or(snap.MembersRecord, snap.PreviousMembersRecord)
 	if existing == nil {
 		return ex.createRecord(ctx, record)
 	}

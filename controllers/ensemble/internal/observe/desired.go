@@ -59,7 +59,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 		PlaintextClosed:   snap.Access.Least().Unadvertised,
 		CredentialsHash:   snap.Credentials.Hash,
 		Spreads:           snap.FormationRecord != nil && snap.Facts.FromBackup,
-		Life:              snap.Incarnation,
+		Life:              snap.DataGeneration,
 		Live:              snap.VoterSet,
 		LiveObservers:     snap.ObserverSet,
 		Source:            snap.Migration.Source,
@@ -80,7 +80,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 // StatefulSet is correct.
 func (ob *Observer) clusterDomain(snap *state.Snapshot) string {
 	domain := workload.DomainOf(snap.Ensemble, snap.RecordedMembership)
-	if domain == "" && snap.Incarnation > 0 && snap.FormationRecord != nil { // existing disks use the same domain
+	if domain == "" && snap.DataGeneration > 0 && snap.FormationRecord != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(snap.FormationRecord.Data[agentapi.FormationServersKey])
 		domain = workload.DomainOf(snap.Ensemble, first)
 	}

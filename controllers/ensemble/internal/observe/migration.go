@@ -58,7 +58,7 @@ func findSource(snap *state.Snapshot) {
 	lost := snap.Facts.Formation == plan.Missing || snap.Facts.Formation == plan.Unreadable
 	migrated := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionMigrated)
 	migrating := migrated.Status == metav1.ConditionFalse && migrated.Reason != v1alpha1.ReasonRecordRestored
-	if lost && migrating && snap.VoterSet != nil && snap.Incarnation == 0 && e.Spec.Bootstrap.Ensemble != nil {
+	if lost && migrating && snap.VoterSet != nil && snap.DataGeneration == 0 && e.Spec.Bootstrap.Ensemble != nil {
 		m.Source, _ = workload.SpecifiedSource(e) // nil if it is invalid
 	}
 }

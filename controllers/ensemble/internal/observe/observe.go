@@ -37,7 +37,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"find stuck members", ob.observeIdleness},
 		{"find stalled servers", ob.observeProgress},
 		{"compare the members' data", ob.observeConsistency},
-		{"find Pods of an earlier incarnation", ob.observeIncarnation},
+		{"find Pods of an earlier data generation", ob.observeDataGeneration},
 		{"read the TLS state", ob.observeTLS},
 		{"determine the client access settings", ob.observeAccess},
 		{"read the SASL credentials", ob.observeCredentials},
@@ -136,7 +136,7 @@ func (ob *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) er
 	if err := ob.findPVCs(ctx, snap); err != nil {
 		return err
 	}
-	if findIncarnation(snap); snap.MembersRecord != nil {
+	if findDataGeneration(snap); snap.MembersRecord != nil {
 		readMembersRecord(snap)
 	}
 	f.VolumeSpan, _ = facts.Retention(snap.Ensemble, snap.PVCs.Objects())
@@ -146,7 +146,7 @@ func (ob *Observer) observeRecords(ctx context.Context, snap *state.Snapshot) er
 		if err != nil {
 			return err
 		}
-		f.EarlierEnsemble = remain || snap.VoterSet != nil || snap.MembersRecord != nil || snap.Incarnation > 0
+		f.EarlierEnsemble = remain || snap.VoterSet != nil || snap.MembersRecord != nil || snap.DataGeneration > 0
 	} else {
 		readFormationRecord(snap)
 	}

@@ -39,7 +39,7 @@ func (p *polls) targets(snap *state.Snapshot, targets []zkclient.Target) []zkcli
 	return targets
 }
 
-// completePoll adds to the reports what srvr does not tell: the leader's counts or, if there is no single
+// completePoll adds to the reports what srvr lacks: the leader's counts or, if there is no single
 // leader, the number of voters that each serving member knows.
 func (ob *Observer) completePoll(ctx context.Context, snap *state.Snapshot, queried []*state.Member, reports []zkclient.Report) {
 	uid := snap.Ensemble.UID
@@ -144,7 +144,7 @@ func (ob *Observer) queryAgain(ctx context.Context, snap *state.Snapshot, report
 }
 
 // refreshLeaderCounts replaces cached counts with the leader's current ones, and reports whether the
-// decision must be made again. A leader that does not respond, or was elected meanwhile, counts nobody.
+// decision must be made again. A leader that does not respond, or was elected meanwhile, counts no follower.
 func (ob *Observer) refreshLeaderCounts(ctx context.Context, snap *state.Snapshot) bool {
 	leader := snap.Leader()
 	if leader == nil || !leader.Report.CountsCached {

@@ -104,7 +104,7 @@ func TestSettledPollsSendNoMntr(t *testing.T) {
 	}
 }
 
-func TestAChangeEndsCachedCounts(t *testing.T) {
+func TestPolls_ChangeInvalidatesCachedCounts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(*polled)

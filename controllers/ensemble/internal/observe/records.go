@@ -36,8 +36,8 @@ func readInitialVoters(snap *state.Snapshot) {
 		return
 	}
 	switch formation := agentapi.FormationState(data[agentapi.FormationStateKey]); {
-	case cmp.Or(data[agentapi.LifeKey], "0") != snap.Incarnation.String(), snap.Incarnation > 0 && formation == agentapi.FormationOpen:
-		markFormationUnreadable(snap, agentapi.LifeKey, fmt.Errorf("the ensemble is in data generation %s, in which members with empty volumes cannot vote", snap.Incarnation))
+	case cmp.Or(data[agentapi.LifeKey], "0") != snap.DataGeneration.String(), snap.DataGeneration > 0 && formation == agentapi.FormationOpen:
+		markFormationUnreadable(snap, agentapi.LifeKey, fmt.Errorf("the ensemble is in data generation %s, in which members with empty volumes cannot vote", snap.DataGeneration))
 		return
 	case formation == agentapi.FormationOpen && len(initial.Voters()) == 0:
 		markFormationUnreadable(snap, agentapi.FormationServersKey, errNoVoter)

@@ -23,7 +23,7 @@ import (
 var recoverFrom = regexp.MustCompile(`^(\d{1,2})@(0x[0-9a-f]{1,16})/life-(\d{1,10})(?:,lost=(\d{1,2}(?:\.\d{1,2}){0,14}))?$`)
 
 // observeRecovery parses the annotation in which the user selects the disk to recover from. A request for
-// another incarnation is ignored, because it was already completed or was meant for another ensemble.
+// another data generation is ignored, because it was already completed or was meant for another ensemble.
 func observeRecovery(snap *state.Snapshot) {
 	value, requested := snap.Ensemble.Annotations[v1alpha1.AnnotationRecoverFrom]
 	if !requested {
@@ -35,7 +35,7 @@ func observeRecovery(snap *state.Snapshot) {
 			"Fix: Copy it from status.activity, which has it when a majority of the volumes is lost.", v1alpha1.AnnotationRecoverFrom))
 		return
 	}
-	if match[3] != snap.Incarnation.String() {
+	if match[3] != snap.DataGeneration.String() {
 		return
 	}
 	from, _ := strconv.ParseInt(match[1], 10, 32)
@@ -55,7 +55,7 @@ func observeRecovery(snap *state.Snapshot) {
 
 // +kubebuilder:rbac:groups=zkensemble.dev,resources=zookeeperrestores,verbs=get;list;watch
 
-// observeRestore finds the oldest ZooKeeperRestore that confirms the current incarnation and has passed its
+// observeRestore finds the oldest ZooKeeperRestore that confirms the current data generation and has passed its
 // checks. A restore that is too large does not block one that fits.
 func (ob *Observer) observeRestore(ctx context.Context, snap *state.Snapshot) error {
 	e, list := snap.Ensemble, &v1alpha1.ZooKeeperRestoreList{}
@@ -67,7 +67,7 @@ func (ob *Observer) observeRestore(ctx context.Context, snap *state.Snapshot) er
 	}
 	pending := slices.DeleteFunc(list.Items, func(restore v1alpha1.ZooKeeperRestore) bool {
 		checked := restore.Spec.Archive == nil || isDownloaded(&restore) && e.Spec.Backup != nil
-		return restore.Spec.Ensemble != e.Name || restore.Confirmed() != v1alpha1.Confirmation(e, int32(snap.Incarnation)) || !checked || kube.IsTerminating(&restore)
+		return restore.Spec.Ensemble != e.Name || restore.Confirmed() != v1alpha1.Confirmation(e, int32(snap.DataGeneration)) || !checked || kube.IsTerminating(&restore)
 	})
 	if len(pending) == 0 {
 		return nil

@@ -48,9 +48,9 @@ func awaitsClientPorts(snap *state.Snapshot) bool {
 
 // isLate reports whether a member should be serving by now, provided that its Pod is old enough. During a
 // restore, the age of the first member's Pod includes the wait for the backup and is not meaningful. In a
-// later incarnation that applies to all Pods.
+// later data generation that applies to all Pods.
 func isLate(snap *state.Snapshot, m *state.Member) bool {
-	awaitsData := snap.Facts.FromBackup && (snap.MembersRecord == nil || snap.Incarnation > 0)
+	awaitsData := snap.Facts.FromBackup && (snap.MembersRecord == nil || snap.DataGeneration > 0)
 	return !m.Health.Serves() && (!awaitsData || m.Crashes)
 }
 

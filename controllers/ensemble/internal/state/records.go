@@ -11,7 +11,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// WritesClientService reports whether a client Service should be written. A Service left from an earlier incarnation
+// WritesClientService reports whether a client Service should be written. A Service left from an earlier data generation
 // is rewritten so that it selects no Pods.
 func (snap *Snapshot) WritesClientService(exists bool) bool {
 	return snap.Bootstrapped() || exists && snap.Input.Spreads
@@ -31,7 +31,7 @@ func (snap *Snapshot) Bootstrapped() bool {
 // formation record is lost. That is the case if no client was ever admitted and a single disk has or awaits
 // the data.
 func (snap *Snapshot) StillRestoring() bool {
-	if snap.Incarnation > 0 { // only the members record still shows who has the data
+	if snap.DataGeneration > 0 { // only the members record still shows who has the data
 		return len(snap.RecordedMembership.Voters()) == 1 && snap.Ensemble.Spec.Replicas > 1
 	}
 	singleCopy := snap.MembersRecord == nil && snap.Facts.VolumeSpan <= 1 || snap.MembersRecord != nil && snap.VoterSet != nil && len(snap.RecordedMembership.Voters()) <= 1
@@ -39,7 +39,7 @@ func (snap *Snapshot) StillRestoring() bool {
 }
 
 // AwaitsArchive reports whether the first member is waiting for a backup that comes from an archive. The
-// planner does not distinguish the restore Job from a user who uploads a file. An incarnation that has
+// planner does not distinguish the restore Job from a user who uploads a file. A data generation that has
 // already served is never restored again, because the archive is older than the members' data.
 func (snap *Snapshot) AwaitsArchive(d plan.Decision) bool {
 	return d.Reason == plan.BackupAwaited && snap.ArchiveSource() != nil && snap.MembersRecord == nil && snap.VoterSet != nil
@@ -48,18 +48,18 @@ func (snap *Snapshot) AwaitsArchive(d plan.Decision) bool {
 // HasServed reports whether the ensemble has a members record, which implies that it once had a quorum.
 func (snap *Snapshot) HasServed() bool { return snap.MembersRecord != nil }
 
-// IncarnationOf returns the incarnation of a record. A nil or unreadable record belongs to the first incarnation.
+// IncarnationOf returns the data generation of a record. A nil or unreadable record belongs to the first data generation.
 func IncarnationOf(record *corev1.ConfigMap) agentapi.Life {
 	if record == nil {
 		return 0
 	}
-	incarnation, _ := agentapi.ParseLife(record.Data[agentapi.LifeKey])
-	return incarnation
+	generation, _ := agentapi.ParseLife(record.Data[agentapi.LifeKey])
+	return generation
 }
 
 // Keys of the formation record that only the operator reads.
 const (
-	// RestoreKey holds the UID of the ZooKeeperRestore that started the incarnation.
+	// RestoreKey holds the UID of the ZooKeeperRestore that started the data generation.
 	RestoreKey = "restore"
 	// ArchiveKey holds that restore's source as JSON, in case it is deleted before the data is restored.
 	ArchiveKey = "archive"
@@ -76,18 +76,18 @@ func (snap *Snapshot) RestoreCapacity() workload.Capacity {
 	return capacity
 }
 
-// RestoreUID returns the UID of the ZooKeeperRestore that started this incarnation, or "" if none is
+// RestoreUID returns the UID of the ZooKeeperRestore that started this data generation, or "" if none is
 // recorded.
 func (snap *Snapshot) RestoreUID() string {
-	if snap.FormationRecord == nil || IncarnationOf(snap.FormationRecord) != snap.Incarnation {
+	if snap.FormationRecord == nil || IncarnationOf(snap.FormationRecord) != snap.DataGeneration {
 		return ""
 	}
 	return snap.FormationRecord.Data[RestoreKey]
 }
 
-// ArchiveSource returns the archive that this incarnation is restored from, or nil.
+// ArchiveSource returns the archive that this data generation is restored from, or nil.
 func (snap *Snapshot) ArchiveSource() *v1alpha1.ArchiveSource {
-	if snap.Incarnation == 0 {
+	if snap.DataGeneration == 0 {
 		return snap.Ensemble.Spec.Bootstrap.Archive
 	}
 	source := &v1alpha1.ArchiveSource{}

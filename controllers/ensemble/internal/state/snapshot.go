@@ -35,8 +35,8 @@ type Snapshot struct {
 	FormationRecord       *corev1.ConfigMap                       // formation record, or nil
 	ClientServiceExists   bool                                    // client Service exists; set in a migration, or if a restore lost its record
 	MembersRecord         *corev1.ConfigMap                       // members record, or nil
-	PreviousMembersRecord *corev1.ConfigMap                       // members record of an earlier incarnation, or nil
-	Incarnation           agentapi.Life                           // current incarnation
+	PreviousMembersRecord *corev1.ConfigMap                       // members record of an earlier data generation, or nil
+	DataGeneration        agentapi.Life                           // current data generation
 	Restore               *v1alpha1.ZooKeeperRestore              // pending in-place restore, or nil
 	Superuser             *corev1.Secret                          // superuser Secret, or nil
 	SuperuserAge          int                                     // reconciles since that Secret was read

@@ -64,7 +64,7 @@ func TestConsistentCondition(t *testing.T) {
 	}
 }
 
-func TestNoHarmfulAdviceBesideAWrongLeader(t *testing.T) {
+func TestDivergedLeader_NoHarmfulAdvice(t *testing.T) {
 	t.Parallel()
 	for _, suspect := range []bool{false, true} {
 		snap := oneMember(plan.Leading, &agentapi.State{

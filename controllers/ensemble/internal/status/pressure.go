@@ -49,7 +49,7 @@ func volumeUnderPressure(capacity, needed, free int64, active bool) bool {
 	return neededThreshold.exceeded(needed, capacity, active) || free < ample && usedThreshold.exceeded(capacity-free, capacity, active)
 }
 
-// measure reports whether an agent's report shows a kind of pressure, and whether it has the values to tell.
+// measure reports whether an agent's report shows a kind of pressure, and whether it has the necessary values.
 func measure(reason string, agent *agentapi.State, active bool) (pressure, known bool) {
 	if agent == nil {
 		return false, false

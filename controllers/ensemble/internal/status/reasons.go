@@ -45,14 +45,14 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return "Waiting for the first members to serve: " + quorumMessage(snap) + "; not serving: " + nonServingMembers(snap)
 	}},
 	plan.RestoreBegins: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
-		return fmt.Sprintf("Replacing data generation %s for a restore: stopping all members, then loading the backup into %s", snap.Incarnation, stepPodName(snap, d))
+		return fmt.Sprintf("Replacing data generation %s for a restore: stopping all members, then loading the backup into %s", snap.DataGeneration, stepPodName(snap, d))
 	}},
 	plan.RecoveryBegins: {Requeue: state.RequeueAfterStep, Message: func(snap *state.Snapshot, d plan.Decision) string {
 		return fmt.Sprintf("Replacing data generation %s for a recovery: stopping all members, then recovering from %s, up to %s",
-			snap.Incarnation, stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Disk().Last)
+			snap.DataGeneration, stepPodName(snap, d), snap.Member(d.Group, d.Ordinal).Disk().Last)
 	}},
 	plan.LifeEnds: {Requeue: state.RequeueWhileChanging, Message: func(snap *state.Snapshot, _ plan.Decision) string {
-		line := fmt.Sprintf("Waiting for old Pods to terminate before starting data generation %s", snap.Incarnation)
+		line := fmt.Sprintf("Waiting for old Pods to terminate before starting data generation %s", snap.DataGeneration)
 		if left := snap.DescribeMembers(func(m *state.Member) bool { return m.LivePod != nil }); left != "" {
 			line += ": " + left
 		}

@@ -18,8 +18,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// incarnationWarnings explains why a requested recovery or restore has not started.
-func incarnationWarnings(snap *state.Snapshot, d plan.Decision, failed error) (warnings []string) {
+// generationWarnings explains why a requested recovery or restore has not started.
+func generationWarnings(snap *state.Snapshot, d plan.Decision, failed error) (warnings []string) {
 	f := &snap.Facts
 	if recovery := f.Life.Recovery; recovery != nil && d.Action != plan.BeginLife {
 		if obstacle := f.RecoveryObstacle(*recovery); obstacle != plan.NoObstacle {
@@ -49,7 +49,7 @@ var obstacleMessages = map[plan.Obstacle]string{
 	plan.MajorityMayReturn: "a majority of the voters still have their data",
 }
 
-// obstacleMessage describes what prevents a new incarnation from starting and what the user can do.
+// obstacleMessage describes what prevents a new data generation from starting and what the user can do.
 func obstacleMessage(snap *state.Snapshot, obstacle plan.Obstacle) string {
 	switch obstacle {
 	case plan.VolumesGo:
@@ -124,11 +124,11 @@ func newestDataMessage(snap *state.Snapshot) string {
 
 // MajorityLostMessage describes what data remains and what the user would lose by recovering from it.
 func MajorityLostMessage(snap *state.Snapshot) string {
-	incarnation := &snap.Facts.Life
+	generation := &snap.Facts.Life
 	var lost []string
-	for ordinal := range (incarnation.Empty | incarnation.Earlier).All() {
+	for ordinal := range (generation.Empty | generation.Earlier).All() {
 		current := "empty"
-		if m := snap.Member(plan.Voters, ordinal); incarnation.Earlier.Has(ordinal) {
+		if m := snap.Member(plan.Voters, ordinal); generation.Earlier.Has(ordinal) {
 			current = "from an earlier data generation"
 		} else if m != nil && m.HasCorruptFiles() {
 			current = corruptDisk(m)
@@ -157,9 +157,9 @@ func uncomparedDisks(snap *state.Snapshot) string {
 	return "Observers' disks were not compared, and may have newer data: " + workload.Some(names) + ". "
 }
 
-// recoveryInstructions returns the instructions for starting a new incarnation from the newest disk.
+// recoveryInstructions returns the instructions for starting a new data generation from the newest disk.
 func recoveryInstructions(snap *state.Snapshot) string {
-	incarnation, m, name := &snap.Facts.Life, memberWithNewestData(snap), snap.Ensemble.Name
+	generation, m, name := &snap.Facts.Life, memberWithNewestData(snap), snap.Ensemble.Name
 	switch {
 	case m == nil && snap.AnyMember((*state.Member).HasCorruptFiles):
 		return fmt.Sprintf("No disk is intact: kubectl zk restore %s --in-place -f FILE", name)
@@ -169,18 +169,18 @@ func recoveryInstructions(snap *state.Snapshot) string {
 		return fmt.Sprintf("The newest data is on %s. To recover from it and lose all later writes: kubectl zk backup %[2]s --member %[3]s -o last.tar.gz && "+
 			"kubectl zk restore %[2]s --in-place -f last.tar.gz", newestDataMessage(snap), name, state.PodName(snap.Ensemble, m.Group, m.Ordinal))
 	}
-	value, risk := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.Disk().Last, snap.Incarnation), ""
-	if incarnation.Empty != 0 {
-		value += ",lost=" + ordinalsOf(incarnation.Empty)
+	value, risk := fmt.Sprintf("%d@%s/life-%s", m.Ordinal, m.Disk().Last, snap.DataGeneration), ""
+	if generation.Empty != 0 {
+		value += ",lost=" + ordinalsOf(generation.Empty)
 	}
-	if neverServed := snap.Facts.FromBackup && snap.MembersRecord == nil; incarnation.Empty != 0 || !neverServed {
+	if neverServed := snap.Facts.FromBackup && snap.MembersRecord == nil; generation.Empty != 0 || !neverServed {
 		risk = " Later writes are lost, even acknowledged ones. Power off the nodes that had the lost disks first, or two ensembles may serve."
 	}
 	return fmt.Sprintf("The newest data is on %s.%s To recover from it: kubectl annotate zke %s %s=%s --overwrite",
 		newestDataMessage(snap), risk, name, v1alpha1.AnnotationRecoverFrom, value)
 }
 
-// rollbackInstructions returns the instructions for returning to the previous incarnation's data while the new
+// rollbackInstructions returns the instructions for returning to the previous data generation's data while the new
 // one has none.
 func rollbackInstructions(snap *state.Snapshot) string {
 	if f := &snap.Facts; !f.FromBackup || f.Life.Earlier == 0 || !f.MajorityLost() {
@@ -198,7 +198,7 @@ func applyRestoreJobStatus(snap *state.Snapshot, restore archiver.Outcome, deliv
 	switch {
 	case delivering:
 		message = fmt.Sprintf("Job %s is sending the downloaded backup to %s", archiver.DownloadName(e.Name, snap.RestoreUID()), state.PodName(e, plan.Voters, 0))
-	case restore.Failed && snap.Incarnation > 0:
+	case restore.Failed && snap.DataGeneration > 0:
 		reason, message = v1alpha1.ReasonArchiveNotRestored, fmt.Sprintf(
 			"The archive was not restored: %s; try again with: kubectl delete job %s", restore.Why, job)+rollbackInstructions(snap)
 	case restore.Failed:

@@ -30,7 +30,7 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 	if rejection != nil {
 		s.Activity = withRejection(s.Activity, d, rejection)
 	}
-	s.Warnings = slices.Concat(incarnationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.SafeWarnings(), credentialWarnings(snap, d), dataWarnings(snap), memoryWarnings(snap), outcome.Warnings)
+	s.Warnings = slices.Concat(generationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.SafeWarnings(), credentialWarnings(snap, d), dataWarnings(snap), memoryWarnings(snap), outcome.Warnings)
 	for _, c := range append(conditions, FaultTolerance(snap), pressureCondition(snap), consistentCondition(snap)) {
 		c.LastTransitionTime.Time = snap.Clock.Now()
 		kube.SetCondition(&s.Conditions, snap.Ensemble.Generation, c)
@@ -51,7 +51,7 @@ func observedStatus(snap *state.Snapshot, statefulSetWritten bool) v1alpha1.ZooK
 		Version:            commonVersion(snap),
 		ConnectString:      workload.ConnectString(snap.Ensemble, snap.Input.ClientPort()),
 		Services:           snap.ServiceStatuses,
-		Life:               int32(snap.Incarnation),
+		Life:               int32(snap.DataGeneration),
 		RestoreUID:         snap.RestoreUID(),
 		Backup:             *snap.Ensemble.Status.Backup.DeepCopy(), // the backup controller writes it
 	}

@@ -19,9 +19,8 @@ func from(name string, source corev1.EnvVarSource) func(*v1alpha1.ZooKeeperEnsem
 	return variable(corev1.EnvVar{Name: name, ValueFrom: &source})
 }
 
-// TestOwnedPropertiesHaveOneDoor tries every way round spec.config and
-// spec.jvm, where properties, flags and the heap are checked.
-func TestOwnedPropertiesHaveOneDoor(t *testing.T) {
+// Tries every way to bypass the validation of properties, flags and the heap in spec.config and spec.jvm.
+func TestManagedProperties_CannotBeOverridden(t *testing.T) {
 	secret := corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "x"}, Key: "x"}}
 	value := func(name, value string) func(*v1alpha1.ZooKeeperEnsemble) {
 		return variable(corev1.EnvVar{Name: name, Value: value})
@@ -43,7 +42,7 @@ func TestOwnedPropertiesHaveOneDoor(t *testing.T) {
 		{"which scripts are found", env("PATH"), "use spec.config"},
 		{"what every script reads first", env("BASH_ENV"), "use spec.config"},
 
-		{"a file of arguments", flags("@/conf/flags"), "flags cannot be read from a file"},
+		{"a file of arguments", flags("github.com/zkensemble/zookeeper-operator/conf/flags"), "flags cannot be read from a file"},
 		{"a file of HotSpot flags", flags("-XX:Flags=/conf/flags"), "flags cannot be read from a file"},
 		{"a file of options", flags("-XX:VMOptionsFile=/conf/flags"), "flags cannot be read from a file"},
 		{"a file of OpenJ9 options", flags("-Xoptionsfile=/conf/flags"), "flags cannot be read from a file"},
@@ -64,9 +63,8 @@ func TestOwnedPropertiesHaveOneDoor(t *testing.T) {
 	}
 }
 
-// TestRootIsChosenTwice checks that nobody gets servers that run as root, or that
-// cannot run, by half a choice.
-func TestRootIsChosenTwice(t *testing.T) {
+// A partial security context must not make servers run as root, or fail to start.
+func TestRunAsRoot_NeedsConsistentSettings(t *testing.T) {
 	context := func(user *int64, nonRoot *bool) func(*v1alpha1.ZooKeeperEnsemble) {
 		return spec(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsUser: user, RunAsNonRoot: nonRoot}

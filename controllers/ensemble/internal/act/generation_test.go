@@ -16,7 +16,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 )
 
-func TestADryRunThatProvesNothingHoldsBackOnlyALifeWithAService(t *testing.T) {
+func TestInconclusiveDryRun_BlocksRestoreOnlyWhileServing(t *testing.T) {
 	t.Parallel()
 	fails := func(err error) func(context.Context, *state.Outcome) {
 		return func(_ context.Context, outcome *state.Outcome) { outcome.Record(err) }
@@ -31,7 +31,7 @@ func TestADryRunThatProvesNothingHoldsBackOnlyALifeWithAService(t *testing.T) {
 	claims := corev1.Resource("persistentvolumeclaims")
 	for name, c := range map[string]struct {
 		write            func(context.Context, *state.Outcome)
-		service, nothing bool // whether it holds back a life that has this to lose
+		service, nothing bool // whether it blocks a new data generation with and without serving members
 	}{
 		"accepted":               {fails(nil), false, false},
 		"refused":                {fails(apierrors.NewForbidden(claims, "data-zk-1", errors.New("denied by a policy"))), true, true},

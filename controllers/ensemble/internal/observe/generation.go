@@ -15,27 +15,27 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// findIncarnation determines the ensemble's incarnation: the highest one found in a record or Pod template. An
+// findDataGeneration determines the ensemble's data generation: the highest one found in a record or Pod template. An
 // ensemble that is recreated on existing PVCs takes it from the PVCs. A members record from an earlier
-// incarnation lists no current member and is treated as missing.
-func findIncarnation(snap *state.Snapshot) {
-	snap.Incarnation = max(state.IncarnationOf(snap.FormationRecord), state.IncarnationOf(snap.MembersRecord))
+// data generation lists no current member and is treated as missing.
+func findDataGeneration(snap *state.Snapshot) {
+	snap.DataGeneration = max(state.IncarnationOf(snap.FormationRecord), state.IncarnationOf(snap.MembersRecord))
 	for _, set := range snap.StatefulSets() {
 		if set.Live != nil {
-			snap.Incarnation = max(snap.Incarnation, workload.LifeOf(&set.Live.Spec.Template.Spec))
+			snap.DataGeneration = max(snap.DataGeneration, workload.LifeOf(&set.Live.Spec.Template.Spec))
 		}
 	}
 	if snap.FormationRecord == nil && snap.VoterSet == nil {
 		for _, c := range snap.PVCs {
-			snap.Incarnation = max(snap.Incarnation, workload.LifeOfClaim(&c.ObjectMeta))
+			snap.DataGeneration = max(snap.DataGeneration, workload.LifeOfClaim(&c.ObjectMeta))
 		}
 	}
-	if snap.MembersRecord != nil && state.IncarnationOf(snap.MembersRecord) < snap.Incarnation {
+	if snap.MembersRecord != nil && state.IncarnationOf(snap.MembersRecord) < snap.DataGeneration {
 		snap.MembersRecord, snap.PreviousMembersRecord = nil, snap.MembersRecord
 	}
 }
 
-// hasData reports whether the ensemble has served in any incarnation, and so has data that it may return to.
+// hasData reports whether the ensemble has served in any data generation, and so has data that it may return to.
 func hasData(snap *state.Snapshot) bool {
 	return snap.MembersRecord != nil || snap.PreviousMembersRecord != nil
 }
@@ -69,24 +69,24 @@ func (o *outageTracker) duration(snap *state.Snapshot, now time.Time) time.Durat
 	return now.Sub(outage.first)
 }
 
-// observeIncarnation determines whether an earlier incarnation must be stopped, what data the disks contain, and
+// observeDataGeneration determines whether an earlier data generation must be stopped, what data the disks contain, and
 // whether the user has requested a recovery.
-func (ob *Observer) observeIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
+func (ob *Observer) observeDataGeneration(ctx context.Context, snap *state.Snapshot) (err error) {
 	snap.Facts.Life.Outage = ob.outages.duration(snap, snap.Clock.Now()) > snap.DownAfter()
 	observeDisks(snap)
 	observeRecovery(snap)
-	if snap.Incarnation > 0 && snap.MembersRecord == nil {
-		snap.Facts.Life.Ends, err = ob.previousIncarnationRemains(ctx, snap)
+	if snap.DataGeneration > 0 && snap.MembersRecord == nil {
+		snap.Facts.Life.Ends, err = ob.previousDataGenerationRemains(ctx, snap)
 	}
 	return err
 }
 
-// previousIncarnationRemains reports whether a Pod of an earlier incarnation exists, according to an uncached read,
+// previousDataGenerationRemains reports whether a Pod of an earlier data generation exists, according to an uncached read,
 // or could still be created. A StatefulSet creates Pods from a new template only after its controller has
 // observed that template with no Pods left.
-func (ob *Observer) previousIncarnationRemains(ctx context.Context, snap *state.Snapshot) (bool, error) {
+func (ob *Observer) previousDataGenerationRemains(ctx context.Context, snap *state.Snapshot) (bool, error) {
 	createsPrevious := func(set *appsv1.StatefulSet) bool {
-		return set != nil && (workload.LifeOf(&set.Spec.Template.Spec) < snap.Incarnation || *set.Spec.Replicas == 0 && !state.RolledOut(set))
+		return set != nil && (workload.LifeOf(&set.Spec.Template.Spec) < snap.DataGeneration || *set.Spec.Replicas == 0 && !state.RolledOut(set))
 	}
 	groups := &snap.Facts.Groups
 	observers := groups[plan.Voters].Live == 0 && (groups[plan.Observers].Live > 0 || createsPrevious(snap.ObserverSet))
@@ -94,45 +94,45 @@ func (ob *Observer) previousIncarnationRemains(ctx context.Context, snap *state.
 		return true, nil
 	}
 	pods, err := state.ListLivePods(ctx, ob.Live, snap.Ensemble)
-	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return isOfPreviousIncarnation(snap, &pod) }), err
+	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return isOfPreviousDataGeneration(snap, &pod) }), err
 }
 
-// isOfPreviousIncarnation reports whether a Pod is a member Pod of an earlier incarnation.
-func isOfPreviousIncarnation(snap *state.Snapshot, pod *corev1.Pod) bool {
+// isOfPreviousDataGeneration reports whether a Pod is a member Pod of an earlier data generation.
+func isOfPreviousDataGeneration(snap *state.Snapshot, pod *corev1.Pod) bool {
 	name := snap.Ensemble.Name
-	return (createdByStatefulSet(name, pod) || createdByStatefulSet(workload.ObserversName(name), pod)) && workload.LifeOf(&pod.Spec) < snap.Incarnation
+	return (createdByStatefulSet(name, pod) || createdByStatefulSet(workload.ObserversName(name), pod)) && workload.LifeOf(&pod.Spec) < snap.DataGeneration
 }
 
 // observeDisks determines which member has which data from the agents' reports and the PVCs.
 func observeDisks(snap *state.Snapshot) {
-	incarnation := &snap.Facts.Life
+	generation := &snap.Facts.Life
 	var newest zkfiles.Zxid
 	for i := range snap.Members {
 		m := &snap.Members[i]
 		if m.Group == plan.Voters && m.Report.Agent == nil {
-			incarnation.Silent = incarnation.Silent.With(m.Ordinal)
+			generation.Silent = generation.Silent.With(m.Ordinal)
 		}
 		last, hasZxid := m.LastZxid()
 		switch {
 		case hasZxid && !m.HasCorruptFiles():
 			recordVoterList(snap, m)
 			if last > newest {
-				newest, incarnation.Newest = last, [2]plan.Set{}
+				newest, generation.Newest = last, [2]plan.Set{}
 			}
 			if last == newest {
-				incarnation.Newest[m.Group] = incarnation.Newest[m.Group].With(m.Ordinal)
+				generation.Newest[m.Group] = generation.Newest[m.Group].With(m.Ordinal)
 			}
 		case !m.HasCorruptFiles() && !hasNoData(snap, m):
 			continue
 		case m.Group == plan.Voters:
-			incarnation.Empty = incarnation.Empty.With(m.Ordinal)
+			generation.Empty = generation.Empty.With(m.Ordinal)
 		}
-		incarnation.Told[m.Group] = incarnation.Told[m.Group].With(m.Ordinal)
+		generation.Told[m.Group] = generation.Told[m.Group].With(m.Ordinal)
 	}
-	for _, list := range incarnation.Lists { // the ensemble may have been recreated on too few volumes
+	for _, list := range generation.Lists { // the ensemble may have been recreated on too few volumes
 		for ordinal := range list.Voters.All() {
 			if snap.Member(plan.Voters, ordinal) == nil && !hasVolume(snap, plan.Voters, ordinal) {
-				incarnation.Empty = incarnation.Empty.With(ordinal)
+				generation.Empty = generation.Empty.With(ordinal)
 			}
 		}
 	}
@@ -157,11 +157,11 @@ func hasVolume(snap *state.Snapshot, g plan.Group, ordinal int32) bool {
 
 // recordVoterList records the voter list that a server with data would use in an election.
 func recordVoterList(snap *state.Snapshot, m *state.Member) {
-	incarnation, disk := &snap.Facts.Life, m.Disk()
+	generation, disk := &snap.Facts.Life, m.Disk()
 	switch {
 	case m.Group != plan.Voters:
 	case disk.Earlier:
-		incarnation.Earlier = incarnation.Earlier.With(m.Ordinal)
+		generation.Earlier = generation.Earlier.With(m.Ordinal)
 	case slices.Contains(disk.Voters, m.ID):
 		list := plan.Membership{Version: configVersion(m)}
 		for _, id := range disk.Voters {
@@ -171,6 +171,6 @@ func recordVoterList(snap *state.Snapshot, m *state.Member) {
 				list.ForeignVoters++
 			}
 		}
-		incarnation.Lists = append(incarnation.Lists, list)
+		generation.Lists = append(generation.Lists, list)
 	}
 }

@@ -18,10 +18,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// startIncarnation records a new incarnation. The write fails if the formation record changed since it was read, so
+// startDataGeneration records a new data generation. The write fails if the formation record changed since it was read, so
 // if two operators race, one of them fails.
-func (ex *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
-	known, survivor := max(zkfiles.Zxid(snap.Incarnation)<<32, zkfiles.Zxid(snap.RecordedMembership.Version)), ""
+func (ex *Executor) startDataGeneration(ctx context.Context, snap *state.Snapshot, d plan.Decision) error {
+	known, survivor := max(zkfiles.Zxid(snap.DataGeneration)<<32, zkfiles.Zxid(snap.RecordedMembership.Version)), ""
 	if d.Reason == plan.RecoveryBegins {
 		last, _ := snap.Member(plan.Voters, d.Ordinal).LastZxid()
 		known, survivor = max(known, last), last.String()
@@ -46,12 +46,12 @@ func (ex *Executor) startIncarnation(ctx context.Context, snap *state.Snapshot, 
 	return nil
 }
 
-// dryRunNewIncarnation dry-runs the writes that follow the start of a new incarnation and returns those that are
+// dryRunNewDataGeneration dry-runs the writes that follow the start of a new data generation and returns those that are
 // rejected. No voter can join while a write is rejected, so a serving ensemble would be stopped indefinitely.
-func (ex *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapshot) (err error) {
+func (ex *Executor) dryRunNewDataGeneration(ctx context.Context, snap *state.Snapshot) (err error) {
 	next := *snap
-	next.Incarnation++
-	next.Input.Life, next.Input.Spreads = next.Incarnation, true
+	next.DataGeneration++
+	next.Input.Life, next.Input.Spreads = next.DataGeneration, true
 	next.Managed, next.Versions = nil, nil
 	if len(next.TerminatingObjects) > 0 {
 		return kube.Terminating(next.TerminatingObjects[0])
@@ -63,7 +63,7 @@ func (ex *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapsh
 	if err := ex.FindManaged(ctx, &next); err != nil {
 		return err
 	}
-	// Check the StatefulSets first: the timeout may expire, and no incarnation can start without them.
+	// Check the StatefulSets first: the timeout may expire, and no data generation can start without them.
 	writes := []func(context.Context, *state.Outcome){func(ctx context.Context, outcome *state.Outcome) {
 		ex.applyStatefulSets(ctx, &next, plan.Decision{}, outcome)
 	}}
@@ -77,7 +77,7 @@ func (ex *Executor) dryRunNewIncarnation(ctx context.Context, snap *state.Snapsh
 }
 
 // dryRunWrites runs dry-run writes within a fraction of the reconcile timeout. A transient error or a timeout is
-// inconclusive, so it blocks the new incarnation only if the ensemble may still be serving.
+// inconclusive, so it blocks the new data generation only if the ensemble may still be serving.
 func dryRunWrites(ctx context.Context, writes []func(context.Context, *state.Outcome), mayServe bool) error {
 	timeout, isBlocking := OptionalRequestTimeout, isRejected
 	if mayServe {
