@@ -94,17 +94,17 @@ func (snap *Snapshot) DataDiffers() bool { return snap.Disputed() || snap.AnyMem
 // SuggestReplacement adds a warning whose fix replaces volumes. Whether that is safe is known only after all queries.
 func (snap *Snapshot) SuggestReplacement(problem, fix string) {
 	if snap.replacementAdvice == nil {
-		snap.replacementAdvice = map[int]string{}
+		snap.replacementAdvice = map[string]string{}
 	}
-	snap.replacementAdvice[len(snap.Warnings)] = problem
-	snap.Warnings = append(snap.Warnings, problem+". Fix: "+fix)
+	warning := problem + ". Fix: " + fix
+	snap.Warnings, snap.replacementAdvice[warning] = append(snap.Warnings, warning), problem
 }
 
 // SafeWarnings returns the warnings, without fixes that replace volumes while the members' data differs.
 func (snap *Snapshot) SafeWarnings() []string {
 	warnings := slices.Clone(snap.Warnings)
-	if snap.DataDiffers() {
-		for i, problem := range snap.replacementAdvice {
+	for i, warning := range warnings {
+		if problem, replaces := snap.replacementAdvice[warning]; replaces && snap.DataDiffers() {
 			warnings[i] = problem + ". Fix: Keep all volumes while the members' data differs; see the condition Consistent."
 		}
 	}
