@@ -36,9 +36,7 @@ var recordedReleases = []string{"3.7.2", "3.8.6", "3.9.5"}
 // several zxids, killed, and started again in between. Each of those zxids is cut from
 // its files, and a server that starts from the cut must have the same tree.
 func TestRealCuts(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Releases {
 		for _, compression := range []Compression{Uncompressed, Gzip} {
 			if compression == Gzip && release != "3.9.7" {
@@ -91,9 +89,7 @@ func describeData(data []byte) string {
 // TestRealServersNeedTheRepair forges a snapshot that got its name and its table before some changes, and its
 // nodes after them: two nodes get a new ACL, and another is deleted and created again with a child.
 func TestRealServersNeedTheRepair(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	open := zk.WorldACL(zk.PermAll)
 	create := func(client *zk.Conn, paths ...string) (err error) {
 		for _, path := range paths {

@@ -34,9 +34,7 @@ type realServer struct {
 
 func newRealServer(t *testing.T, release string) *realServer {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	server := zkserver.NewMember(t, release, "reconfigEnabled=true\nforceSync=no\nenforceQuota=true\nfips-mode=false\n"+
 		"authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"+zkserver.SuperuserConfig)
 	return &realServer{newFixture(t, connectTo(server.Addr, zkserver.Password), ""), server}

@@ -226,9 +226,7 @@ func (a *archiveFixture) leaveUncommitted(path string) (leader int, others []int
 // TestRealServersAreArchived injects faults into the archiver, the store and the servers, and then
 // compares many points of the archive with the writes.
 func TestRealServersAreArchived(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Releases {
 		t.Run(release, archiveRealServers)
 	}

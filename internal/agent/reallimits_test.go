@@ -31,9 +31,7 @@ var anyone = zk.WorldACL(zk.PermAll)
 // and log both have TTL znodes, containers and a znode of 5 MiB. The log also has closeSession
 // transactions of 2.5 MB and 18 MB.
 func TestRealServersRestoreTTLNodesAndLargeRecords(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	from := newKeeper(t, "", nil)
 	server := from.launchLarge()
 	from.createEachKind("/in-snapshot")

@@ -28,9 +28,7 @@ const loadingConfig = "tickTime=500\ninitLimit=240\nsyncLimit=20\npreAllocSize=6
 
 // TestRealServersAreAliveWhileTheyLoad blocks the load on a FIFO with the name of a snapshot.
 func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, factory := range []string{"NIO", "Netty"} {
 		t.Run(factory, func(t *testing.T) {
 			server := zkserver.NewMember(t, zkserver.Newest, loadingConfig+"serverCnxnFactory=org.apache.zookeeper.server."+factory+"ServerCnxnFactory\n")
@@ -74,9 +72,7 @@ func TestRealServersAreAliveWhileTheyLoad(t *testing.T) {
 
 // TestRealServersAreSeenToSynchronize holds back what the leader sends to an observer.
 func TestRealServersAreSeenToSynchronize(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	servers := zkserver.NewEnsemble(t, zkserver.Newest, 2, loadingConfig)
 	leader, server := servers[0], servers[1]
 	relay, err := net.Listen("tcp", "127.0.0.1:0")

@@ -21,9 +21,7 @@ import (
 
 // TestRealStalledServersBecomeUnreadyAndRestart has no clients.
 func TestRealStalledServersBecomeUnreadyAndRestart(t *testing.T) { //nolint:tparallel // Other tests would distort the measured times.
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

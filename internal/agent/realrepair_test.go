@@ -28,9 +28,7 @@ import (
 // TestRealServersAreRepaired runs three agents with real servers. A member whose log was emptied must
 // not form a quorum with a stale one, because that would lose an acknowledged write.
 func TestRealServersAreRepaired(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Releases {
 		t.Run(release, func(t *testing.T) {
 			all := realSpec{release: release}.start(t, 3)

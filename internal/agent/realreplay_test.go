@@ -45,9 +45,7 @@ func TestRealServersTruncateTheirLog(t *testing.T) {
 // test expects no difference with the launcher, and one without it.
 func (s replayScenario) test(t *testing.T, releases []string, rounds int) {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			require.NoError(t, s.repeat(t, realSpec{release: release}, rounds, false))

@@ -1,19 +1,17 @@
 package agent
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 func TestRealServersRecoverFromSnappySnapshots(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	const release, snappy = "3.9.7", "snapshot.compression.method=snappy\n"
 	from := newKeeper(t, "", nil)
 	server := from.launch(release, snappy)

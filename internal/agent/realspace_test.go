@@ -30,9 +30,7 @@ const smallVolume = 200 << 20
 // TestRealServersNeverFillASmallVolume writes 20 times the size of a tmpfs to one znode at full
 // speed. Then it fills the volumes completely, and restarts the servers.
 func TestRealServersNeverFillASmallVolume(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for name, c := range map[string]struct {
 		release       string
 		members, size int

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -19,9 +18,7 @@ import (
 
 // TestRealServersBeginWithBackups backs up a running server, and restores the backup on the same release and on the newest.
 func TestRealServersBeginWithBackups(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			from := newKeeper(t, "", nil)

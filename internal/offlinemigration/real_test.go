@@ -58,9 +58,7 @@ func (s source) snapshotless() bool { return s.config == "" }
 // TestRealServersMigrate restores the files of killed servers into a current release, and compares the
 // data, ACL and stat of every znode. It does so again with the last record torn.
 func TestRealServersMigrate(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, s := range sources {
 		t.Run(s.name, func(t *testing.T) {
 			h := s.run(t)

@@ -82,9 +82,7 @@ func (d *fixture) startRealMembers() zkserver.Ensemble {
 
 // TestRealServersAreVerifiedAndGetALostZnodeBack follows docs/operations/verify.md.
 func TestRealServersAreVerifiedAndGetALostZnodeBack(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	d := newFixture(t)
 	servers := d.startRealMembers()
 	d.clock = func() time.Time { d.now = d.now.Add(time.Minute); return d.now }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash/adler32"
 	"net"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -30,9 +29,7 @@ var open = zk.WorldACL(zk.PermAll)
 
 func startEnsemble(t *testing.T, release string) (servers zkserver.Ensemble, members []Member) {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	servers = zkserver.StartEnsemble(t, release, 3)
 	for _, s := range servers {
 		members = append(members, Member{Name: fmt.Sprint("zk-", s.ID-1), Addr: s.Addr})

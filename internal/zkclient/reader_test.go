@@ -8,7 +8,6 @@ import (
 	"io"
 	"math"
 	"net"
-	"os"
 	"runtime"
 	"slices"
 	"testing"
@@ -62,9 +61,7 @@ func TestReaderRejectsInvalidResponsesInBoundedMemory(t *testing.T) {
 }
 
 func TestRealServersNotifyOnceWhileAReaderChangesSessions(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	server := zkserver.StartEnsemble(t, "3.9.7", 1)[0]
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()

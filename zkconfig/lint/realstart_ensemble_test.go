@@ -75,9 +75,7 @@ var realEnsembles = []realEnsemble{
 
 // TestRealEnsembles runs real servers for each row.
 func TestRealEnsembles(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, ensemble := range realEnsembles {
 		t.Run(ensemble.name, func(t *testing.T) {
 			members := ensemble.start(t)

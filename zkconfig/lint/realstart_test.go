@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -97,9 +96,7 @@ const realStartDeadline = 3 * time.Minute
 // TestRealStarts runs a real server for each row.
 func TestRealStarts(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	jars := zkserver.Jars(t, "3.9.7")
 	slots := make(chan struct{}, 2) // a JVM for each core of a small machine
 	for _, start := range realStarts {

@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -19,9 +18,7 @@ import (
 
 // TestRealServersRotateTheQuorumKey rotates the key of running servers that require TLS.
 func TestRealServersRotateTheQuorumKey(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			ring, _, err := Ring{}.Turn(nil, Wish{}, time.Now(), NewKey)
@@ -47,9 +44,7 @@ func TestRealServersRotateTheQuorumKey(t *testing.T) {
 // TestRealServersUseUserProvidedKeys rotates through RSA and ECDSA keys that [ReadGiven]
 // accepts, and restarts a server with each. Another certificate of the same CA is rejected.
 func TestRealServersUseUserProvidedKeys(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	byECDSA, byRSA := issuerWith(t, ecdsaKey(t, elliptic.P521())), issuerWith(t, rsaKey(t, 2048))
 	signed := func(algorithm x509.SignatureAlgorithm) func(*x509.Certificate) {
 		return func(c *x509.Certificate) { c.SignatureAlgorithm = algorithm }

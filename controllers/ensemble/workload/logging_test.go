@@ -3,7 +3,6 @@ package workload
 import (
 	"encoding/hex"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -61,9 +60,7 @@ func TestLoggerOrderCausesNoRestart(t *testing.T) {
 }
 
 func TestRealServersLogAsSpecified(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		for format, before := range map[v1alpha1.LogFormat]string{v1alpha1.LogFormatText: "] - ", v1alpha1.LogFormatJSON: `"level":"`} {
 			if format == v1alpha1.LogFormatJSON && !logsJSON(release) {
@@ -110,9 +107,7 @@ func TestNettyConnectionsNeverLogAtTrace(t *testing.T) {
 }
 
 func TestRealServersLogNoPasswordAtTrace(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	const password = "correct-horse"
 	for _, release := range zkserver.Releases {
 		for defaults, want := range map[DefaultSet]bool{0: true, DefaultLogRedaction: false} {

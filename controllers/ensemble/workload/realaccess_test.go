@@ -160,9 +160,7 @@ var folders = map[string]string{
 
 func newRenderedPod(t *testing.T, release string) *renderedPod {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	m := &renderedPod{T: t, release: release, root: t.TempDir(), operator: new(zkclient.Client).ThroughTunnels(superPassword)}
 	for _, folder := range folders {
 		require.NoError(m, os.MkdirAll(m.root+folder, 0o700))

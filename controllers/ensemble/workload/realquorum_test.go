@@ -75,9 +75,7 @@ type quorumServer struct {
 // startQuorum starts a server for each TLS mode. Those after the voters are observers.
 func startQuorum(t *testing.T, voters int, modes ...zkconfig.QuorumTLS) *realQuorum {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	q := &realQuorum{
 		T: t, jars: zkserver.Jars(t, input().Ensemble.Spec.Version), keys: keys.Keys{Installed: t.TempDir()}, ports: zkserver.FreePorts(t),
 	}

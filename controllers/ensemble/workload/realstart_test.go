@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -25,9 +24,7 @@ import (
 
 // TestRealServersReloadClientTLSFiles replaces the certificate and the client CAs of a running server.
 func TestRealServersReloadClientTLSFiles(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			s := newTLSServer(t, release)
@@ -60,9 +57,7 @@ func TestRealServersReloadClientTLSFiles(t *testing.T) {
 // TestRealServersIgnoreOrRequireCertificates covers the other two values of clientCertificates.
 // The agent must read the server's certificate although it has none of its own.
 func TestRealServersIgnoreOrRequireCertificates(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		for asked, others := range map[v1alpha1.ClientCertificates]string{v1alpha1.ClientCertificatesIgnored: "server", v1alpha1.ClientCertificatesRequired: ""} {
 			t.Run(release+" "+string(asked), func(t *testing.T) {

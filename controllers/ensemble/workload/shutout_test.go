@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -42,9 +41,7 @@ func boundaryValues(d *catalogue.Definition) []string {
 // With any value that validation accepts, the server must respond to the agent and grant the operator a session.
 func TestRealServerRespondsWithEveryAcceptedBoundaryValue(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	zkserver.Jars(t, newest) // a skipped batch would count as a failure
 	for batch := range slices.Chunk(acceptedBoundaries(t), 10) {
 		if culprits := blockingValues(t, batch); len(culprits) > 0 {

@@ -31,9 +31,7 @@ import (
 // newMembers configures an ensemble, and starts no server.
 func newMembers(t *testing.T, count int) zkserver.Ensemble {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	return zkserver.NewEnsemble(t, "3.9.7", count, "preAllocSize=64\n4lw.commands.whitelist=mntr,ruok\n")
 }
 

@@ -51,9 +51,7 @@ type member struct {
 
 func newEnsemble(t *testing.T, v variant, size int) []*member {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	var members []*member
 	for _, process := range zkserver.NewEnsemble(t, v.release, size, "tickTime=500\ninitLimit=40\nsyncLimit=20\npreAllocSize=64\nforceSync=no\n4lw.commands.whitelist=mntr\n") {
 		voters, err := zkconfig.ParseMembership(process.ServerList)

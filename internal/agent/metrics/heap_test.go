@@ -2,7 +2,6 @@ package metrics
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
@@ -40,9 +39,7 @@ func TestGarbageIsNotLiveData(t *testing.T) {
 
 // TestRealHeapEstimate overwrites a small tree with twice the heap's size, then grows it until the server exits.
 func TestRealHeapEstimate(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, collector := range []string{"G1", "Serial", "Parallel"} {
 		t.Run(collector, func(t *testing.T) {
 			server := zkserver.NewMember(t, zkserver.Newest, "forceSync=no\n").Start("-Xmx96m", "-XX:+Use"+collector+"GC", "-XX:+ExitOnOutOfMemoryError")

@@ -233,9 +233,7 @@ func TestHungServerDoesNotBlockScrapes(t *testing.T) {
 
 func TestRealLeaderExportsEveryMetric(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

@@ -130,9 +130,7 @@ type realMigration struct {
 
 func newRealMigration(t *testing.T, release string, clientPorts, reconfig bool) *realMigration {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	root := scratch(t)
 	m := &realMigration{t: t, client: zkclient.Client{SessionTimeout: 20 * time.Second}, release: release, hosts: filepath.Join(root, "hosts"), reconfig: reconfig}
 	m.volumes = map[int]*diskDir{}

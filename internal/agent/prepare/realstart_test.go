@@ -27,9 +27,7 @@ import (
 // before each change. On each copy, a server without the agent must load the old tree, the new tree or none.
 // After the agent has run again, the server must lead alone with the new tree.
 func TestRealServersStartAfterEveryCrash(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.Releases {
 		for name, twoVolumes := range map[string]bool{"one volume": false, "two volumes": true} {
 			t.Run(release+"/"+name, func(t *testing.T) {

@@ -16,9 +16,7 @@ import (
 )
 
 func TestRealServersLogNoSuperuserDigest(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	const password = "correct-horse"
 	digest := agentapi.SuperuserDigest(password)
 	for format, encoder := range map[string]string{

@@ -86,9 +86,7 @@ func (p localPods) Exec(ctx context.Context, pod client.ObjectKey, _ string, com
 }
 
 func TestInspect_RealServers(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("set ZK_REAL_STARTS=1 to start real servers")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, tt := range []struct {
 		release  string
 		servers  int
@@ -123,9 +121,7 @@ func TestInspect_RealServers(t *testing.T) {
 }
 
 func TestInspect_RealHiddenConfig(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("set ZK_REAL_STARTS=1 to start real servers")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	t.Setenv("JAVA_TOOL_OPTIONS", "-Dzookeeper.skipACL=yes")
 	local := localPods{root: t.TempDir()}
 	c, f := &kube.Cluster{Pods: local, Commands: local}, bitnami(1)

@@ -20,8 +20,17 @@ var Releases = []string{"3.7.2", "3.8.6", Newest}
 var AllReleases = slices.Concat(Releases, []string{"3.8.7", "3.9.5"})
 
 // OldReleases are unsupported releases that users migrate from. Only hack/lib/real-servers.sh provides
-// their jars, so tests that start them must require ZK_REAL_STARTS.
+// their jars, so tests that start them must call [SkipUnlessEnabled].
 var OldReleases = []string{"3.4.10", "3.5.10", "3.6.4"}
+
+// SkipUnlessEnabled skips a test unless ZK_REAL_STARTS is set. Call it from a test file,
+// because hack/lib/real-servers.sh searches those for this name.
+func SkipUnlessEnabled(tb testing.TB) {
+	tb.Helper()
+	if os.Getenv("ZK_REAL_STARTS") == "" {
+		tb.Skip("starts real servers: set ZK_REAL_STARTS=1")
+	}
+}
 
 // Jars returns the directory with a release's jars. It ends the test as [prereq.Jars] does.
 func Jars(tb testing.TB, release string) string {

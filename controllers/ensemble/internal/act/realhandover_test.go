@@ -2,7 +2,6 @@ package act
 
 import (
 	"context"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,9 +16,7 @@ import (
 
 // The planner relies on this to make the only complete voter lead, whatever its ID.
 func TestRealSuspendingTheOtherVotesChoosesTheLeader(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	servers := zkserver.NewEnsemble(t, zkserver.Newest, 3, "syncLimit=5\nreconfigEnabled=true\nsnapshotSizeFactor=-1\n"+zkserver.SuperuserConfig)
 	servers.Launch("-Xmx384m")
 	// awaitLeader waits until all three serve, in a new epoch.
