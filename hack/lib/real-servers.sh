@@ -28,7 +28,7 @@ PATH=$PATH:/usr/sbin need_packages "${JAVA_PACKAGES[@]}" krb5kdc=krb5-kdc kadmin
 KUBEBUILDER_ASSETS=$("$LIB/envtest-assets.sh")
 export KUBEBUILDER_ASSETS
 # Whole packages, found by the variable, so that no test that asks for it is left out.
-mapfile -t packages < <(grep -rl --include='*_test.go' 'Getenv("ZK_REAL_STARTS")' . | xargs -n1 dirname | sort -u | grep "${filter[@]}")
+mapfile -t packages < <(grep -rlE --include='*_test.go' 'SkipUnlessEnabled|Getenv\("ZK_REAL_STARTS"' . | xargs -n1 dirname | sort -u | grep "${filter[@]}")
 ((${#packages[@]})) || die "no test${PART:+ of the part $PART} reads ZK_REAL_STARTS"
 log "starting real servers on $(java -version 2>&1 | sed -n 1p), for ${packages[*]}"
 ZK_REAL_STARTS=1 ZK_TEST_STRICT=1 go test -count 1 -p 1 -timeout 30m "$@" "${packages[@]}"

@@ -17,7 +17,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/data"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
@@ -177,7 +177,7 @@ func awaitSnapshots(t *testing.T, s *zkserver.Member) {
 		if len(snapshots) == 0 {
 			return true
 		}
-		checked, err := zkfiles.CheckFile(zkfiles.WithSnappy(os.DirFS(s.Files()), snappystream.NewReader), snapshots[len(snapshots)-1])
+		checked, err := zkfiles.CheckFile(datadir.Open(s.Files()), snapshots[len(snapshots)-1])
 		return err == nil && checked.Problem == nil
 	}, s.Server)
 }

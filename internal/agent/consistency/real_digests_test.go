@@ -12,8 +12,8 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
-	"github.com/zkensemble/zookeeper-operator/internal/agent/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
@@ -122,7 +122,7 @@ func TestRealServersStartAfterDigestEnabledChanges(t *testing.T) {
 				client.Close()
 				m.Kill()
 			}
-			files := snappystream.DirFS(m.Files())
+			files := datadir.Open(m.Files())
 			_, _, err := zkfiles.PlanLast(files, files, zkfiles.PlanHistory)
 			must(t, err)
 		})

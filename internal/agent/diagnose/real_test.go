@@ -19,9 +19,9 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/catchup"
-	"github.com/zkensemble/zookeeper-operator/internal/agent/epochs"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/repair"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -153,10 +153,10 @@ func TestRealDamagedFiles(t *testing.T) {
 		{"damaged snapshot", "snapshot.0", put(100, 0xff), agentapi.CorruptSnapshot, true},
 		{"emptied snapshot", "snapshot.0", text(""), agentapi.CorruptSnapshot, false},
 		{"unfinished newer snapshot", "snapshot.100000002", text("ZKSN"), "", false},
-		{"garbage epoch", epochs.Current, text("\x00x"), agentapi.InconsistentEpoch, true},
-		{"old epoch", epochs.Current, text("0"), agentapi.InconsistentEpoch, false},
-		{"old accepted epoch", epochs.Accepted, text("0"), agentapi.InconsistentEpoch, false},
-		{"missing epoch", epochs.Current, nil, "", false},
+		{"garbage epoch", datadir.CurrentEpoch, text("\x00x"), agentapi.InconsistentEpoch, true},
+		{"old epoch", datadir.CurrentEpoch, text("0"), agentapi.InconsistentEpoch, false},
+		{"old accepted epoch", datadir.AcceptedEpoch, text("0"), agentapi.InconsistentEpoch, false},
+		{"missing epoch", datadir.CurrentEpoch, nil, "", false},
 	}
 	eachVariant(t, func(t *testing.T, v variant) {
 		t.Helper()
@@ -211,9 +211,9 @@ func TestRealAcceptedEpochAhead(t *testing.T) {
 		m := members[0]
 		startAll(members[:1])
 		m.process.Stop()
-		must(t, os.WriteFile(m.epochFile(epochs.Accepted), []byte("99"), 0o600))
+		must(t, os.WriteFile(m.epochFile(datadir.AcceptedEpoch), []byte("99"), 0o600))
 		m.start()
-		want(t, m.awaitDiagnosis(), agentapi.InconsistentEpoch, m.epochFile(epochs.Accepted), "epoch 99", "leader of epoch")
+		want(t, m.awaitDiagnosis(), agentapi.InconsistentEpoch, m.epochFile(datadir.AcceptedEpoch), "epoch 99", "leader of epoch")
 		members[1].process.Stop()
 		if epoch := m.QuorumEpoch(t.Context()); epoch != 0 {
 			t.Errorf("without a majority the epoch is %d", epoch)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/facts"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
@@ -104,9 +105,6 @@ func (r *replacement) run(ctx context.Context, yes bool, timeout time.Duration) 
 	return r.reportDone()
 }
 
-// acceptedUntil precedes the expiry with which this command accepts the leader's data.
-const acceptedUntil = ",until="
-
 // resumeWindow is how long after its expiry a leftover request counts as the same replacement.
 const resumeWindow = 2 * time.Hour
 
@@ -151,7 +149,7 @@ func (r *replacement) submit(ctx context.Context, yes bool, timeout time.Duratio
 		}
 		metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationReplaceMember, request.String())
 		if r.acceptedUID != "" {
-			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationAcceptDataOf, r.acceptedUID+acceptedUntil+request.Until.UTC().Format(time.RFC3339))
+			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationAcceptDataOf, r.acceptedUID+facts.UntilSeparator+request.Until.UTC().Format(time.RFC3339))
 		}
 		return nil
 	})
@@ -280,7 +278,7 @@ func (r *replacement) withdraw(ctx context.Context, request workload.Replacement
 	err := r.annotate(ctx, func(e *v1alpha1.ZooKeeperEnsemble) error {
 		if current, _ := workload.ReplacementRequestOf(e); slices.Equal(current.PVCs, request.PVCs) {
 			delete(e.Annotations, v1alpha1.AnnotationReplaceMember)
-			if strings.Contains(e.Annotations[v1alpha1.AnnotationAcceptDataOf], acceptedUntil) {
+			if strings.Contains(e.Annotations[v1alpha1.AnnotationAcceptDataOf], facts.UntilSeparator) {
 				delete(e.Annotations, v1alpha1.AnnotationAcceptDataOf)
 			}
 		}
