@@ -45,24 +45,36 @@ type Failure struct {
 func ExplainFailure(data, logs fs.FS, failure Failure) (Zxid, error) {
 	r := startReplay{Failure: failure, ignoreGaps: true}
 	var tooLarge error
+	corrupt := map[string]error{} // by snapshot
 	last, err := r.run(data, logs, func(content io.Reader, file string) error {
 		var s snapshot
 		if err := s.readFile(content, file); err != nil || int64(s.largest) <= failure.RecordLimit {
+			corrupt[file] = err
 			return err
 		}
 		tooLarge = &TooLargeError{File: file, Size: int64(s.largest)}
 		return tooLarge
 	})
 	switch {
+	case r.unreadable != nil, isReadError(err):
+		return last, cmp.Or(r.unreadable, err)
 	case err != nil && tooLarge != nil:
 		return last, tooLarge // with a higher limit, the server may not need the other files
-	case r.unreadable != nil:
-		return last, r.unreadable
-	case failure.InSnapshot && tooLarge == nil && len(r.skipped) > 0:
-		return last, &Error{File: r.skipped[0].name, Problem: WrongChecksum, Fix: fixMember, Detail: "the snapshot is corrupt"}
+	case tooLarge == nil && len(r.skipped) > 0 && (failure.InSnapshot || last == NoData && !errors.Is(err, ErrSpecialFile)):
+		return last, corruptSnapshot(r.skipped[0].name, corrupt[r.skipped[0].name])
 	default:
 		return last, err
 	}
+}
+
+// corruptSnapshot omits the detail of the cause, which can quote a znode.
+func corruptSnapshot(file string, cause error) error {
+	e := &Error{File: file, Problem: WrongChecksum, Fix: fixMember, Detail: "the snapshot is corrupt"}
+	if known, ok := errors.AsType[*Error](cause); ok {
+		e.Offset, e.Problem = known.Offset, known.Problem
+		e.Detail += fmt.Sprintf(" at offset %d (%s)", known.Offset, known.Problem)
+	}
+	return e
 }
 
 // run follows ZooKeeper's FileTxnSnapLog.restore. load returns nil if the server can load a snapshot.

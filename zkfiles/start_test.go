@@ -108,6 +108,7 @@ func TestExplainFailure(t *testing.T) {
 		"large znode, corrupt log":   {files{"snapshot.0": idle(0), "snapshot.5": large, "log.1": {1}}, Failure{}, "snapshot.5: a record"},
 		"large record after a gap":   {files{"snapshot.0": idle(0), "log.3": appendRecord(testLog(3), large)}, Failure{}, "log.3: a record"},
 		"failure in a snapshot":      {files{"snapshot.0": idle(0), "snapshot.5": {1}}, Failure{InSnapshot: true}, "snapshot.5: offset"},
+		"only snapshot truncated":    {files{"snapshot.0": idle(0)[:16]}, Failure{}, "snapshot.0: offset 16: the snapshot is corrupt at offset 16"},
 		"failure on an empty log":    {files{"snapshot.0": idle(0), "log.1": {}}, Failure{AtEOF: true}, "log.1: offset"},
 		"intact despite the failure": {files{"snapshot.0": idle(0), "log.1": testLog(1)}, Failure{InSnapshot: true, AtEOF: true}, "<nil>"},
 	} {
