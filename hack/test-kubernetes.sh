@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests that depend on the version of Kubernetes against older API servers. Their programs
-# come prebuilt from conda-forge. hack/unit.sh runs the same tests against the newest one.
+# come prebuilt from conda-forge. "FROM_SOURCE=1 make unit" runs the same tests against the newest one.
 #
 #   hack/test-kubernetes.sh [VERSION...]
 # shellcheck source=hack/lib/lib.sh

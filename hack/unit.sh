@@ -4,7 +4,7 @@
 #
 #   [PART=fast|slow|race] [ZK_TEST_SEED=N] [ZK_TEST_EXHAUSTIVE=1] hack/unit.sh [GO-TEST-FLAG...]
 #
-# Each package is in one part. "race" has those with concurrent code, unless they start an API server.
+# Each package is in one part. "race" has those with concurrent code, unless they start an API server or belong to e2e.
 # Of the rest, "fast" has those whose tests need only Go.
 # ZK_TEST_SEED chooses the order of the tests and the sampled faults. The default changes with each commit.
 # ZK_TEST_EXHAUSTIVE=1 runs searches and cross products in full instead of as samples.
@@ -45,7 +45,8 @@ packages() {
   go list -test -f '{{if and (eq .Name "main") (not .Match)}}{{.Dir}}:{{.Deps}}{{end}}' ./... | while IFS=: read -r folder imports; do
     part=fast
     [[ $imports != */internal/testing/prereq* ]] || part=slow
-    if [[ $imports != */pkg/envtest* ]] && grep -qE --exclude='*_test.go' '^\s*go \w|\.Go\(|sync\.(RW)?Mutex' "$folder"/*.go; then
+    if [[ $imports != */pkg/envtest* && $folder != "$ROOT"/e2e* ]] &&
+      grep -qE --exclude='*_test.go' '^\s*(go \w|select \{)|\.Go\(|sync\.(RW)?Mutex|"sync/atomic"' "$folder"/*.go; then
       part=race
     fi
     [[ $part != "$1" ]] || echo "$folder"

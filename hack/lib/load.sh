@@ -14,11 +14,12 @@ archive=${2:?usage: hack/lib/load.sh REFERENCE ARCHIVE}
 images() { on "$1" ctr --namespace k8s.io images "${@:2}" 2> >(grep -v DEPRECATION >&2); }
 
 load() {
-  local found
+  local found flags=(--no-unpack)
   found=$(images "$1" list --quiet "name==$reference")
   [[ -z $found ]] || return 0
   log "loading $reference on $1"
-  images "$1" import --no-unpack - <"$archive" >/dev/null
+  [[ $(images "$1" import --help) != *--local* ]] || flags+=(--local) # containerd 2 would use its transfer service
+  images "$1" import "${flags[@]}" - <"$archive" >/dev/null
 }
 
 use_engine || die "there is no cluster: make cluster"

@@ -32,10 +32,11 @@ esac
 [[ ${FROM_SOURCE:-0} == 0 ]] || exit 0
 
 folder=$CACHE/published/$1-$version
-[[ ! -e $folder.unavailable ]] || exit 0
+# The scripts of one run share STARTED. They must agree on the source, and the next run tries again.
+! grep -qsx "$STARTED" "$folder.failed" || exit 0
 if keep "$folder" "${install[@]}"; then
   echo "$folder/env/bin"
 else
-  touch "$folder.unavailable"
-  log "compiling $1 instead. To try the package again, delete $folder.unavailable"
+  echo "$STARTED" >"$folder.failed"
+  log "compiling $1 from source instead"
 fi

@@ -37,7 +37,7 @@ func TestManifestInstallsForOneNamespace(t *testing.T) {
 	}
 }
 
-func TestSchemaTakesTheExamplesAndFindsMistakes(t *testing.T) {
+func TestSchemaAcceptsExamplesAndRejectsMistakes(t *testing.T) {
 	t.Parallel()
 	schema := "-schema-location=" + dist + "{{.ResourceKind}}_{{.ResourceAPIVersion}}.json"
 	wantText(t, run(t, "kubeconform", schema, "-ignore-missing-schemas", "-verbose", examples), "ZooKeeperEnsemble zk is valid")

@@ -126,7 +126,7 @@ func TestDamageIsReportedAndHealed(t *testing.T) { //nolint:tparallel // newFixt
 	}
 }
 
-func TestARepairedObjectCountsAgain(t *testing.T) {
+func TestRepairedObjectIsNoLongerReportedAsCorrupt(t *testing.T) {
 	w := newFolderFixture(t)
 	r, h := w.chain()
 	base := w.files("bases")[0]

@@ -83,7 +83,7 @@ func (c *treeCheck) evaluate(snap *state.Snapshot, reported bool) {
 	case data.Failure != "":
 		f.Trees, f.LeaderSuspect = plan.TreesIncomparable, reported || data.Result != nil && len(data.Result.Groups) > 1
 	default:
-		right, undecided := rightMembers(snap)
+		right, undecided := authoritativeMembers(snap)
 		if absent := c.absentVoter(snap); absent != "" && (reported || len(data.Result.Groups) > 1) {
 			undecided = absent + " does not serve, and may have data that the others lack"
 		}

@@ -13,9 +13,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// rightMembers returns the equal members whose data the others may copy, or why there are none. They must be
+// authoritativeMembers returns the equal members whose data the others may copy, or why there are none. They must be
 // complete. If values conflict, they must also be a majority of independent voters.
-func rightMembers(snap *state.Snapshot) (right []string, undecided string) {
+func authoritativeMembers(snap *state.Snapshot) (right []string, undecided string) {
 	result := snap.Data.Result
 	undecided = "no voter has a complete tree"
 	for _, group := range result.Groups {
