@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/reconciler"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
@@ -27,20 +28,20 @@ import (
 
 // The alerts about ensembles.
 const (
-	unavailable    = "ZooKeeperQuorumLost"
-	notKnown       = "ZooKeeperAvailabilityUnknown"
-	memberAway     = "ZooKeeperMemberNotServing"
-	notAsSpecified = "ZooKeeperEnsembleNotReady"
-	needsHelp      = "ZooKeeperEnsembleStalled"
-	claimsGo       = "ZooKeeperVolumesTerminating"
-	personAway     = "ZooKeeperWaitsForAPerson"
-	oneNode        = "ZooKeeperNotFaultTolerant"
+	unavailable      = "ZooKeeperQuorumLost"
+	notKnown         = "ZooKeeperAvailabilityUnknown"
+	memberNotServing = "ZooKeeperMemberNotServing"
+	notAsSpecified   = "ZooKeeperEnsembleNotReady"
+	stalled          = "ZooKeeperEnsembleStalled"
+	pvcsTerminating  = "ZooKeeperVolumesTerminating"
+	waitsForUser     = "ZooKeeperWaitsForAPerson"
+	oneNode          = "ZooKeeperNotFaultTolerant"
 )
 
 const alertsFile = "../../charts/zookeeper-operator/files/alerts.yaml"
 
-// whole is what is seen of three members that serve as specified.
-func whole() *state.Snapshot {
+// healthySnapshot returns a snapshot of three members that serve as specified.
+func healthySnapshot() *state.Snapshot {
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "zk", Generation: 2}}
 	e.Spec.Replicas = 3
 	three := &plan.Membership{Version: 1, Voters: plan.UpTo(3)}
@@ -59,9 +60,10 @@ func whole() *state.Snapshot {
 	return snap
 }
 
-// What is to be seen of the members.
+// The next functions set the state of the members.
 
-func all(snap *state.Snapshot, health plan.Health) {
+// setAllHealth gives all members the same health, and clears what a leader would report.
+func setAllHealth(snap *state.Snapshot, health plan.Health) {
 	for i := range snap.Members {
 		snap.Members[i].Health = health
 	}
@@ -69,14 +71,14 @@ func all(snap *state.Snapshot, health plan.Health) {
 }
 
 func noPods(snap *state.Snapshot) {
-	all(snap, plan.Down)
+	setAllHealth(snap, plan.Down)
 	for i := range snap.Members {
 		snap.Members[i].Pod, snap.Members[i].LivePod = plan.NoPod, nil
 	}
 }
 
-// fresh is an ensemble of which nothing is there yet but its specification.
-func fresh(snap *state.Snapshot) {
+// onlySpec removes everything but the spec.
+func onlySpec(snap *state.Snapshot) {
 	noPods(snap)
 	snap.Members = nil
 	f := &snap.Facts
@@ -93,7 +95,7 @@ func wrongSpec(snap *state.Snapshot) {
 	snap.Facts.Invalid, snap.SpecErr = true, errors.New("a wrong specification")
 }
 
-// statusFor is the status that a pass writes.
+// statusFor returns the status that a reconcile writes.
 func statusFor(snap *state.Snapshot, refused error) *v1alpha1.ZooKeeperEnsembleStatus {
 	for i := range snap.Members {
 		snap.Facts.Members = append(snap.Facts.Members, snap.Members[i].Member)
@@ -102,9 +104,8 @@ func statusFor(snap *state.Snapshot, refused error) *v1alpha1.ZooKeeperEnsembleS
 	return &status
 }
 
-// TestAlerts has Prometheus evaluate the chart's rules for an ensemble that has been in a
-// state for a day, by what the operator tells of it: which alerts are raised, and each of
-// them once.
+// Prometheus evaluates the chart's rules on the metrics of an ensemble that has been in one state for a day. Each
+// expected alert must fire exactly once.
 func TestAlerts(t *testing.T) {
 	t.Parallel()
 	var tests []ruleTest
@@ -119,43 +120,43 @@ func TestAlerts(t *testing.T) {
 		"as specified": {func(*state.Snapshot) {}, nil, none, nil},
 		"one member is away": {
 			func(snap *state.Snapshot) { snap.Members[0].Health = plan.Unknown }, nil, none,
-			[]string{memberAway, notAsSpecified},
+			[]string{memberNotServing, notAsSpecified},
 		},
 		"the quorum is lost": {
-			func(snap *state.Snapshot) { all(snap, plan.Electing) }, nil, none,
-			[]string{unavailable, memberAway, notAsSpecified},
+			func(snap *state.Snapshot) { setAllHealth(snap, plan.Electing) }, nil, none,
+			[]string{unavailable, memberNotServing, notAsSpecified},
 		},
-		"nobody leads": {func(snap *state.Snapshot) { all(snap, plan.Following) }, nil, none, []string{unavailable, notAsSpecified}},
+		"nobody leads": {func(snap *state.Snapshot) { setAllHealth(snap, plan.Following) }, nil, none, []string{unavailable, notAsSpecified}},
 		"nothing is committed": {
 			func(snap *state.Snapshot) { snap.Facts.Commits, snap.Facts.Proved = false, 0 }, nil, none,
 			[]string{unavailable, notAsSpecified},
 		},
 		"nobody can be reached": {
-			func(snap *state.Snapshot) { all(snap, plan.Unknown) }, nil, none,
-			[]string{notKnown, memberAway, notAsSpecified},
+			func(snap *state.Snapshot) { setAllHealth(snap, plan.Unknown) }, nil, none,
+			[]string{notKnown, memberNotServing, notAsSpecified},
 		},
 		"the record cannot be read, and one leads": {func(snap *state.Snapshot) {
 			snap.Facts.Unreadable, snap.Facts.Record, snap.Facts.Committed, snap.MembersRecordErr = true, nil, nil, errors.New("garbage")
 			snap.Facts.Commits, snap.Facts.Proved = false, 0
-		}, nil, none, []string{notKnown, needsHelp}},
+		}, nil, none, []string{notKnown, stalled}},
 		"the leader and one more cannot be reached": {func(snap *state.Snapshot) {
-			all(snap, plan.Unknown)
+			setAllHealth(snap, plan.Unknown)
 			snap.Members[0].Health = plan.Following
-		}, nil, none, []string{notKnown, memberAway, notAsSpecified}},
+		}, nil, none, []string{notKnown, memberNotServing, notAsSpecified}},
 		"the record cannot be read, and nobody leads": {func(snap *state.Snapshot) {
-			all(snap, plan.Electing)
+			setAllHealth(snap, plan.Electing)
 			snap.Facts.Unreadable, snap.Facts.Record, snap.MembersRecordErr = true, nil, errors.New("garbage")
-		}, nil, none, []string{unavailable, memberAway, needsHelp}},
+		}, nil, none, []string{unavailable, memberNotServing, stalled}},
 
-		"paused": {func(snap *state.Snapshot) { snap.Facts.Paused = true }, nil, none, []string{personAway}},
+		"paused": {func(snap *state.Snapshot) { snap.Facts.Paused = true }, nil, none, []string{waitsForUser}},
 		"paused, and the quorum is lost": {func(snap *state.Snapshot) {
 			snap.Facts.Paused = true
-			all(snap, plan.Electing)
-		}, nil, none, []string{unavailable, memberAway, personAway}},
+			setAllHealth(snap, plan.Electing)
+		}, nil, none, []string{unavailable, memberNotServing, waitsForUser}},
 		"paused, and nobody can be reached": {func(snap *state.Snapshot) {
 			snap.Facts.Paused = true
-			all(snap, plan.Unknown)
-		}, nil, none, []string{notKnown, memberAway, personAway}},
+			setAllHealth(snap, plan.Unknown)
+		}, nil, none, []string{notKnown, memberNotServing, waitsForUser}},
 		"stopped": {stoppedPermanently, nil, none, nil},
 		"stopped, and a write is refused": {
 			stoppedPermanently, kube.Refused("Service", "zk", errors.New("a policy")), none,
@@ -164,34 +165,34 @@ func TestAlerts(t *testing.T) {
 		"stopped, with a wrong specification": {func(snap *state.Snapshot) {
 			stoppedPermanently(snap)
 			wrongSpec(snap)
-		}, nil, none, []string{needsHelp}},
+		}, nil, none, []string{stalled}},
 		"an update waits for approval": {func(snap *state.Snapshot) {
 			snap.Facts.Update.Canary = 1
 			snap.Members[0].Revision, snap.Members[2].Revision = plan.Outdated, plan.Outdated
 			snap.VoterSet = &appsv1.StatefulSet{}
-		}, nil, none, []string{personAway}},
+		}, nil, none, []string{waitsForUser}},
 
 		"forming": {func(snap *state.Snapshot) {
-			all(snap, plan.Electing)
+			setAllHealth(snap, plan.Electing)
 			snap.Facts.Formation, snap.Facts.Record = plan.Open, nil
-		}, nil, none, []string{memberAway, notAsSpecified}},
+		}, nil, none, []string{memberNotServing, notAsSpecified}},
 		"the first specification is wrong": {func(snap *state.Snapshot) {
-			fresh(snap)
+			onlySpec(snap)
 			wrongSpec(snap)
-		}, nil, none, []string{needsHelp}},
+		}, nil, none, []string{stalled}},
 		"a name is taken before anything is there": {func(snap *state.Snapshot) {
-			fresh(snap)
+			onlySpec(snap)
 			snap.Facts.NameConflict, snap.NameConflict = true, errors.New("Service zk belongs to something else")
-		}, nil, none, []string{needsHelp}},
+		}, nil, none, []string{stalled}},
 		"no volume is bound": {func(snap *state.Snapshot) {
 			noPods(snap)
 			snap.Facts.Formation, snap.Facts.Record, snap.Facts.Unbound = plan.Open, nil, true
-		}, nil, none, []string{memberAway, needsHelp}},
-		"a wrong specification under one that serves": {wrongSpec, nil, none, []string{needsHelp}},
+		}, nil, none, []string{memberNotServing, stalled}},
+		"a wrong specification under one that serves": {wrongSpec, nil, none, []string{stalled}},
 
 		"another operator keeps it, and does not answer": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
-			setUnmanaged(s, 2, "another operator")
-		}, []string{notKnown, needsHelp}},
+			reconciler.SetUnmanaged(s, 2, "another operator")
+		}, []string{notKnown, stalled}},
 		"the operator cannot look": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			for _, c := range status.UnknownConditions(s, 2, v1alpha1.ReasonObserveFailed, "forbidden") {
 				kube.SetCondition(&s.Conditions, 2, c)
@@ -230,12 +231,12 @@ func TestAlerts(t *testing.T) {
 			}
 		}, nil, none, []string{oneNode}},
 		"claims are being deleted": {func(snap *state.Snapshot) {
-			going := claimOf("data-zk-1", true, nil)
+			going := pvcOf("data-zk-1", true, nil)
 			snap.Facts.Groups[plan.Voters].Terminating = plan.SetOf(1)
 			snap.PVCs = state.PVCs{{PersistentVolumeClaim: &going, Ordinal: 1}}
-		}, nil, none, []string{claimsGo}},
+		}, nil, none, []string{pvcsTerminating}},
 	} {
-		snap := whole()
+		snap := healthySnapshot()
 		c.see(snap)
 		status := statusFor(snap, c.refused)
 		c.then(status)
@@ -252,7 +253,7 @@ func TestAlerts(t *testing.T) {
 	}
 }
 
-// alertsAboutEnsembles are the names of those alerts, sorted.
+// alertsAboutEnsembles returns the sorted names of the alerts about ensembles.
 func alertsAboutEnsembles(t *testing.T) []string {
 	t.Helper()
 	var file struct {
@@ -276,7 +277,7 @@ func alertsAboutEnsembles(t *testing.T) []string {
 	return names
 }
 
-// ruleTest is one for promtool.
+// ruleTest is a promtool test case.
 type ruleTest struct {
 	Name     string      `json:"name"`
 	Interval string      `json:"interval"`
@@ -300,7 +301,7 @@ type ruleSample struct {
 	Value  float64 `json:"value"`
 }
 
-// ruleTestOf has an ensemble keep its status for 25 hours, in which it changed nothing.
+// ruleTestOf returns a case in which an ensemble keeps its status for 25 hours.
 func ruleTestOf(t *testing.T, name string, snap *state.Snapshot, status *v1alpha1.ZooKeeperEnsembleStatus, want []string) ruleTest {
 	t.Helper()
 	e := snap.Ensemble.DeepCopy()
@@ -332,7 +333,7 @@ func ruleTestOf(t *testing.T, name string, snap *state.Snapshot, status *v1alpha
 	return test
 }
 
-// checkRules has promtool run tests of the chart's rules.
+// checkRules tests the chart's rules with promtool.
 func checkRules(t *testing.T, tests []ruleTest) {
 	t.Helper()
 	rules, err := filepath.Abs(alertsFile)

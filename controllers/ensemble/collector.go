@@ -42,5 +42,5 @@ func (c Collector) Collect(ch chan<- prometheus.Metric) {
 	//nolint:forbidigo // Prometheus gives collectors no context.
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()
-	c.Reconciler.counters.Collect(ctx, c.Reconciler, ch)
+	c.Reconciler.inner.Counters.Collect(ctx, c.Reconciler, ch)
 }

@@ -2,34 +2,15 @@ package ensemble
 
 import (
 	"context"
-	"errors"
-	"strings"
+	"sync"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
-	policyv1 "k8s.io/api/policy/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
-	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/act"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/metrics"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/owner"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/reconciler"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
@@ -49,10 +30,6 @@ import (
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 
-// workers is the number of concurrent reconciles. A reconcile spends most of its time waiting for members,
-// and one lost node can make dozens of ensembles wait at the same time.
-const workers = 32
-
 // Reconciler reconciles ZooKeeperEnsemble objects. Its fields must be set before it starts and not changed
 // later.
 type Reconciler struct {
@@ -71,15 +48,8 @@ type Reconciler struct {
 	// an ensemble becomes Ready, see [DefaultEndpointDelay].
 	EndpointDelay time.Duration
 
-	clock state.Clock
-
-	// In-memory state, one field for each package that keeps any.
-	observations observe.Caches
-	reports      status.Caches
-	owned        owner.Owned
-	counters     metrics.Counters
-	backoffs     backoffs
-	standby      standbyStates
+	once  sync.Once
+	inner reconciler.Reconciler
 }
 
 // Settings holds the configuration from the operator's flags and environment.
@@ -93,165 +63,31 @@ type Settings struct {
 	Kubernetes kube.Version // API server version at operator startup
 }
 
-// reconcileRequest reconciles the ensemble of a request, or releases its PVCs if it no longer exists. The watch
-// on PVCs also requests that for an ensemble that was deleted while the operator was not running.
-func (r *Reconciler) reconcileRequest(ctx context.Context, request reconcile.Request) (ctrl.Result, error) {
-	e := &v1alpha1.ZooKeeperEnsemble{}
-	switch err := r.Get(ctx, request.NamespacedName, e); {
-	case apierrors.IsNotFound(err):
-		return ctrl.Result{}, r.releasePVCs(ctx, request.NamespacedName)
-	case err != nil:
-		return ctrl.Result{}, err
-	default:
-		return r.Reconcile(ctx, e)
-	}
-}
+// Operator returns the name that this operator writes into the ensembles it owns. All Pods of one
+// installation have the same name.
+func (s Settings) Operator() string { return reconciler.Settings(s).Operator() }
 
-// releasePVCs removes the operator's finalizer from the PVCs of a deleted ensemble.
-func (r *Reconciler) releasePVCs(ctx context.Context, ensemble client.ObjectKey) error {
-	return state.Wrap("release the PVCs", r.executor().AbandonReplacement(ctx, ensemble))
+// configured returns the implementation, which takes its settings from r on first use.
+func (r *Reconciler) configured() *reconciler.Reconciler {
+	r.once.Do(func() {
+		r.inner.Client, r.inner.Members, r.inner.Recorder = &r.Client, r.Members, r.Recorder
+		r.inner.Settings, r.inner.QueryBudget, r.inner.EndpointDelay = reconciler.Settings(r.Settings), r.Questions, r.EndpointDelay
+	})
+	return &r.inner
 }
 
 // Reconcile reconciles one ensemble.
 func (r *Reconciler) Reconcile(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (ctrl.Result, error) {
-	snap, decision, wait, err := r.observeAndDecide(ctx, e)
-	if snap == nil {
-		return ctrl.Result{RequeueAfter: wait}, err
-	}
-	return r.executeAndReport(ctx, snap, decision)
+	return r.configured().Reconcile(ctx, e)
 }
 
-// observeAndDecide observes an ensemble and plans the next step. If there is nothing to execute, it returns a nil
-// snapshot and the requeue delay.
-func (r *Reconciler) observeAndDecide(
-	ctx context.Context, e *v1alpha1.ZooKeeperEnsemble,
-) (snap *state.Snapshot, d plan.Decision, wait time.Duration, err error) {
-	if r.reports.IsStale(e) {
-		return nil, d, state.RequeueAfterStep, nil // the cache does not have the last status update yet
-	}
-	r.reports.RestorePruned(e)
-	if e.DeletionTimestamp != nil {
-		wait, err = r.reportDeleted(ctx, e) // its objects are garbage collected
-		return nil, d, wait, err
-	}
-	wait, ownershipErr, err := r.ensureOwnership(ctx, e)
-	if wait > 0 {
-		return nil, d, wait, nil
-	}
-	if err == nil {
-		snap, err = r.observer().Observe(ctx, e)
-	}
-	if err == nil {
-		d, err = r.observer().DecideOnObjects(ctx, snap)
-	}
-	outdated := false
-	if err == nil {
-		outdated, err = r.observer().SuperuserOutdated(ctx, snap)
-	}
-	if err != nil {
-		r.observations.ForgetComparison(e.UID) // objects may drift for as long as observation fails
-		return nil, d, 0, r.reportObserveFailure(ctx, e, err)
-	}
-	if outdated {
-		return r.observeAndDecide(ctx, e) // this time without the cached comparison
-	}
-	snap.OwnershipErr = ownershipErr
-	return snap, d, 0, nil
-}
-
-// updateStatus is the operation that is named in errors of the status phase.
-const updateStatus = "update the status"
-
-// reportObserveFailure writes the cause of a failed observation to the status, and returns the error for the log.
-func (r *Reconciler) reportObserveFailure(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble, err error) error {
-	return errors.Join(err, state.Wrap(updateStatus, r.reporter().ReportObserveFailure(ctx, e, state.Cause(err))))
-}
-
-// executeAndReport executes a decision and reports the result. Both use the same snapshot, which is not modified.
-func (r *Reconciler) executeAndReport(ctx context.Context, snap *state.Snapshot, decision plan.Decision) (ctrl.Result, error) {
-	snap, decision, outcome := r.executeSkippingRejectedSteps(ctx, snap, decision)
-	if outcome.ExecutedStep(decision) {
-		r.counters.CountStep(snap.Ensemble.UID, decision.Action)
-	}
-	outcome.RecordOptional(snap.OwnershipErr)
-	r.observer().CacheComparison(snap, decision, outcome)
-	if decision.Action == plan.Done && outcome.Changed() {
-		decision = plan.Decision{Reason: plan.RevisionUnknown} // a write made the snapshot stale
-	}
-	if err := r.reporter().Report(ctx, snap, decision, outcome); err != nil {
-		return ctrl.Result{}, state.Wrap(updateStatus, err)
-	}
-	r.counters.CountFailures(snap.Ensemble.UID, snap.Members)
-	delay := r.backoffs.after(snap.Ensemble.UID, decision, r.clock.Now())
-	if snap.AnyMember(state.IsDelayed) {
-		delay = min(delay, 2*state.RequeueWhileChanging)
-	}
-	if status.AwaitsEndpoints(snap, decision) && snap.Endpoints.Wait > 0 {
-		delay = min(delay, snap.Endpoints.Wait)
-	}
-	switch rejection := kube.Permanent(outcome.Err(), state.IsRetryable); {
-	case rejection != nil && kube.IsWaiting(rejection):
-		delay = max(delay, state.RequeueSteadyState)
-	case rejection != nil && delay <= state.RequeueSteadyState:
-		return ctrl.Result{}, state.Wrap("apply changes", rejection)
-	}
-	return ctrl.Result{RequeueAfter: delay}, nil
-}
-
-// SetupWithManager registers the reconciler and its watches. The retry delay of a failed reconcile is capped
-// at the steady-state interval, because the same reconcile also checks the members' health, even if writes
-// are rejected.
+// SetupWithManager registers the reconciler and its watches.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	enqueueEnsemble := handler.EnqueueRequestsFromMapFunc(ensembleOf)
-	return ctrl.NewControllerManagedBy(mgr).
-		Named("zookeeperensemble").
-		For(&v1alpha1.ZooKeeperEnsemble{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: r.reports.NeedsReconcile, DeleteFunc: r.forget})).
-		Owns(&appsv1.StatefulSet{}).
-		Owns(&corev1.Service{}).
-		Owns(&corev1.ConfigMap{}).
-		Owns(&policyv1.PodDisruptionBudget{}).
-		Owns(&networkingv1.NetworkPolicy{}).
-		Watches(&corev1.Pod{}, enqueueEnsemble).
-		Watches(&corev1.PersistentVolumeClaim{}, enqueueEnsemble).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: workers,
-			ReconciliationTimeout:   state.ReconcileTimeout,
-			NewQueue:                kube.NewFairQueue,
-			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](state.RequeueAfterStep, state.RequeueSteadyState),
-		}).
-		Complete(reconcile.Func(r.reconcileRequest))
+	return r.configured().SetupWithManager(mgr)
 }
 
-// ensembleOf maps a Pod or PVC to its ensemble by label.
-func ensembleOf(_ context.Context, o client.Object) []reconcile.Request {
-	name, ok := o.GetLabels()[v1alpha1.LabelEnsemble]
-	if !ok {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
-}
-
-// executeSkippingRejectedSteps executes a decision, unless a dry run shows that the API server permanently
-// rejects its step, for example because of a quota or policy. In that case it plans again without that step, so
-// that one PVC or Pod does not block the others. The dry run precedes all writes, so a StatefulSet is never
-// unpinned for a Pod that cannot be replaced.
-func (r *Reconciler) executeSkippingRejectedSteps(ctx context.Context, snap *state.Snapshot, d plan.Decision) (*state.Snapshot, plan.Decision, *state.Outcome) {
-	var rejections []error
-	for err := r.executor().DryRunStep(ctx, snap, d); err != nil; err = r.executor().DryRunStep(ctx, snap, d) {
-		rejections = append(rejections, err)
-		if d.Action == plan.RestartMember || d.Action == plan.ReplaceVolumes {
-			d = snap.Facts.Without(d) // a rolling update must keep its order
-			break
-		}
-		snap = act.WithRejectedStep(snap, d, errors.Is(err, act.ErrAPITimeout) || strings.Contains(err.Error(), "failed calling webhook"))
-		d = r.observer().Decide(ctx, snap)
-	}
-	outcome := r.executor().Execute(ctx, snap, d)
-	for _, err := range rejections {
-		outcome.RecordOnce(err)
-	}
-	return snap, d, outcome
-}
+// CacheOptions restricts the manager's cache to the objects and fields that the reconciler reads.
+func CacheOptions() cache.Options { return reconciler.CacheOptions() }
 
 // DefaultEndpointDelay is the time for the first endpoint of a Service to reach the nodes. By default
 // kube-proxy updates its rules at most once a second.

@@ -1,0 +1,220 @@
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr/funcr"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
+)
+
+// began moves the beginning of a condition into the past.
+func (h *harness) began(e *v1alpha1.ZooKeeperEnsemble, condition string, ago time.Duration) {
+	h.Helper()
+	h.Read(e.Name, e)
+	before := e.DeepCopy()
+	meta.FindStatusCondition(e.Status.Conditions, condition).LastTransitionTime = metav1.NewTime(time.Now().Add(-ago))
+	if err := h.Status().Patch(h.Context(), e, client.MergeFrom(before)); err != nil {
+		h.Fatal(err)
+	}
+}
+
+// Otherwise a message that differs each time would cause a hot loop.
+func TestOwnStatusWriteTriggersNoReconcile(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.createEnsemble(1)
+	h.AwaitSettled(e)
+	r := h.Operators[0].Reconciler
+	change := func(f func(*v1alpha1.ZooKeeperEnsemble)) event.UpdateEvent {
+		is := e.DeepCopy()
+		f(is)
+		return event.UpdateEvent{ObjectOld: e.DeepCopy(), ObjectNew: is}
+	}
+	was := e.DeepCopy()
+	if err := r.Reporter().ReportObserveFailure(t.Context(), e, errors.New("the words of now")); err != nil {
+		t.Fatal(err)
+	}
+	now := &v1alpha1.ZooKeeperEnsemble{}
+	h.Read(e.Name, now)
+	if r.Reports.NeedsReconcile(event.UpdateEvent{ObjectOld: was, ObjectNew: now}) {
+		t.Error("the operator wakes itself")
+	}
+	for what, f := range map[string]func(*v1alpha1.ZooKeeperEnsemble){
+		"the status of another operator": func(e *v1alpha1.ZooKeeperEnsemble) { e.Status.Activity = "else" },
+		"a specification":                func(e *v1alpha1.ZooKeeperEnsemble) { e.Generation++ },
+		"an approval": func(e *v1alpha1.ZooKeeperEnsemble) {
+			e.Annotations = map[string]string{v1alpha1.AnnotationApprove: "revision"}
+		},
+		"a resync": func(*v1alpha1.ZooKeeperEnsemble) {},
+	} {
+		if !r.Reports.NeedsReconcile(change(f)) {
+			t.Errorf("%s wakes nobody", what)
+		}
+	}
+}
+
+// A planned leader change is expected.
+func TestRollingUpdateEmitsNoWarning(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.createEnsemble(3)
+	h.AwaitSettled(e)
+	leader := h.Servers.Leader()
+	h.changeTemplate(e)
+	h.Eventually("the leader is restarted, the last of all", func() bool { return h.Servers.Leader() != leader })
+	// The others take a while to elect another one, and the operator sees it.
+	others := slices.DeleteFunc([]int64{1, 2, 3}, func(id int64) bool { return id == leader })
+	for _, id := range others {
+		h.Servers.Become(id, zkclienttest.Electing)
+	}
+	h.Eventually("the election is in the conditions", func() bool {
+		return h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionFalse) == v1alpha1.ReasonQuorumLost
+	})
+	for _, id := range others {
+		h.Servers.Become(id, zkclienttest.Up)
+	}
+	h.AwaitSettled(e)
+	if len(h.Invariants.Warnings) > 0 {
+		t.Errorf("a roll that goes well warns of nothing: %v", h.Invariants.Warnings)
+	}
+}
+
+// The conditions show the loss at once. The event is emitted once per outage.
+func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.createEnsemble(3)
+	h.AwaitSettled(e)
+	lost := func() int {
+		return len(slices.DeleteFunc(slices.Clone(h.Invariants.Warnings), func(r string) bool { return r != v1alpha1.ReasonQuorumLost }))
+	}
+	lose := func() {
+		t.Helper()
+		for _, id := range []int64{1, 2, 3} {
+			h.Servers.Become(id, zkclienttest.Electing)
+		}
+		h.Eventually("the loss is in the conditions", func() bool {
+			return h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionFalse) == v1alpha1.ReasonQuorumLost
+		})
+		for range 3 {
+			h.Turn()
+		}
+	}
+	found := func() {
+		t.Helper()
+		for _, id := range []int64{1, 2, 3} {
+			h.Servers.Become(id, zkclienttest.Up)
+		}
+		h.AwaitSettled(e)
+	}
+	lose()
+	found()
+	if got := lost(); got != 0 {
+		t.Errorf("a loss that is shorter than an election was told %d times", got)
+	}
+	for told := 1; told <= 2; told++ {
+		lose()
+		h.began(e, v1alpha1.ConditionAvailable, time.Duration(told)*2*status.MaxElection)
+		h.Eventually("the loss is told", func() bool { return lost() == told })
+		for range 5 {
+			h.Turn()
+		}
+		if got := lost(); got != told {
+			t.Errorf("%d losses were told %d times", told, got)
+		}
+		found()
+	}
+}
+
+func TestEachStallEmitsOneEvent(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.createEnsemble(1)
+	h.AwaitSettled(e)
+	for told := 1; told <= 2; told++ {
+		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"tickTime": "soon"} })
+		h.awaitStalled(e, v1alpha1.ReasonInvalidSpec)
+		for range 3 {
+			h.Turn()
+		}
+		if len(h.Invariants.Warnings) != told || h.Invariants.Warnings[told-1] != v1alpha1.ReasonInvalidSpec {
+			t.Errorf("%d stalls were told as %v", told, h.Invariants.Warnings)
+		}
+		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = nil })
+		h.AwaitSettled(e)
+	}
+}
+
+// The log says which members were restarted and what the operator waited for.
+func TestRollingUpdateLogIsShort(t *testing.T) {
+	t.Parallel()
+	h := newLockstepHarness(t)
+	var lines []string
+	h.Logger = funcr.New(func(_, args string) { lines = append(lines, args) }, funcr.Options{})
+	e := h.createEnsemble(3)
+	h.AwaitSettled(e)
+	leader := fmt.Sprintf("zk-%d", h.Servers.Leader()-1)
+	lines = nil
+	h.changeTemplate(e)
+	h.AwaitSettled(e)
+	story := strings.Join(lines, "\n")
+	var restarted []string
+	for _, step := range regexp.MustCompile(`"step"="RestartMember" .*"pod"="([^"]*)"`).FindAllStringSubmatch(story, -1) {
+		restarted = append(restarted, step[1])
+	}
+	followers := slices.DeleteFunc([]string{"zk-2", "zk-1", "zk-0"}, func(pod string) bool { return pod == leader })
+	if !slices.Equal(restarted, append(followers, leader)) {
+		t.Errorf("the log tells of other restarts, or in another order: %v", restarted)
+	}
+	if last := lines[len(lines)-1]; !strings.Contains(last, `"ready"="True"`) {
+		t.Errorf("the last line does not tell that the ensemble is Ready: %s", last)
+	}
+	if len(slices.Compact(slices.Clone(lines))) != len(lines) {
+		t.Error("a line is told twice in a row")
+	}
+	if most := 15; len(lines) > most {
+		t.Errorf("%d lines, more than the %d that a person reads", len(lines), most)
+	}
+	if t.Failed() {
+		t.Log(story)
+	}
+}
+
+func TestSettledOrWaitingEnsembleLogsNothing(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	told := 0
+	h.Logger = funcr.New(func(_, _ string) { told++ }, funcr.Options{})
+	e := h.createEnsemble(3)
+	h.AwaitSettled(e)
+	settled := told
+	for range 20 {
+		h.Turn()
+	}
+	if told != settled {
+		t.Errorf("a settled ensemble wrote %d lines", told-settled)
+	}
+	h.Servers.Become(2, zkclienttest.Electing)
+	h.Eventually("the loss of a member is told", func() bool { return told > settled })
+	h.awaitNotReady(e, v1alpha1.ReasonMembersNotServing)
+	settled = told
+	for range 20 {
+		h.Turn()
+	}
+	if told != settled {
+		t.Errorf("a wait wrote %d lines", told-settled)
+	}
+}

@@ -1,0 +1,374 @@
+package integration
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
+)
+
+const migrateCommand = "kubectl zk migrate zk --from statefulset/old"
+
+// migrationHarness has a source named old, whose servers run beside those of the members.
+type migrationHarness struct {
+	*harness
+	source zkconfig.Membership
+}
+
+func newMigrationHarness(t *testing.T, clientPorts bool) *migrationHarness {
+	t.Helper()
+	h := &migrationHarness{harness: newSteppedHarness(t)}
+	h.Invariants.Lenient = true // Ready is true while the members do not vote
+	h.Servers.OnReconfig(nil)
+	for id := int64(1); id <= 3; id++ {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("old-%d", id-1), Namespace: h.Namespace}, Spec: sourcePodSpec()}
+		h.Kubelet.Lose(pod.Name, true)
+		h.Must(h.Create(t.Context(), pod))
+		h.setSourceReady(pod.Name, corev1.ConditionTrue)
+		h.source.Servers = append(h.source.Servers, foreignServer(id, zkconfig.Participant, pod.Name+".old."+h.Namespace+".svc.cluster.local"))
+		h.Servers.StartSource(pod)
+	}
+	if !clientPorts {
+		h.source = h.source.WithoutClientPorts()
+	}
+	h.Servers.SetMembership(h.source)
+	h.installSource(nil)
+	return h
+}
+
+func sourcePodSpec() corev1.PodSpec {
+	return corev1.PodSpec{Containers: []corev1.Container{{Name: "zookeeper", Image: "zookeeper:3.8.6"}}}
+}
+
+// installSource creates the source's StatefulSet. It has no replicas, because the test runs the Pods.
+func (h *migrationHarness) installSource(labels map[string]string) {
+	h.Helper()
+	selector := map[string]string{"app": "old"}
+	h.Must(h.Create(h.Context(), &appsv1.StatefulSet{
+		ObjectMeta: metav1.ObjectMeta{Name: "old", Namespace: h.Namespace, Labels: labels},
+		Spec: appsv1.StatefulSetSpec{
+			Replicas: new(int32(0)), Selector: &metav1.LabelSelector{MatchLabels: selector},
+			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: selector}, Spec: sourcePodSpec()},
+		},
+	}))
+}
+
+// reinstallSource creates the source's StatefulSet, and Pods whose servers do not join the members.
+func (h *migrationHarness) reinstallSource() {
+	h.Helper()
+	h.installSource(nil)
+	for _, name := range []string{"old-0", "old-1", "old-2"} {
+		h.Must(h.Create(h.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.Namespace}, Spec: sourcePodSpec()}))
+	}
+}
+
+func (h *migrationHarness) setSourceReady(name string, status corev1.ConditionStatus) {
+	h.Helper()
+	pod := &corev1.Pod{}
+	h.Read(name, pod)
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: status}}
+	h.Must(h.Status().Update(h.Context(), pod))
+}
+
+func (h *migrationHarness) deleteSourcePods() {
+	h.Helper()
+	for _, server := range h.source.Servers {
+		pod := h.Pods()[workload.PodName("old", int32(server.ID-1))]
+		h.Must(h.Delete(h.Context(), pod, client.GracePeriodSeconds(0)))
+		h.Servers.StopPod(pod)
+	}
+}
+
+func (h *migrationHarness) migrates(e *v1alpha1.ZooKeeperEnsemble) {
+	e.Spec.FirstServerID = 21
+	e.Spec.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapEnsemble, Ensemble: &v1alpha1.EnsembleSource{Servers: strings.Fields(h.source.Lines())}}
+}
+
+func (h *migrationHarness) stage(e *v1alpha1.ZooKeeperEnsemble, stage v1alpha1.MigrationStage) {
+	h.Helper()
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Bootstrap.Ensemble.Stage = stage })
+}
+
+// until waits for a reason of Migrated and for words in its message. The operator restarts before every reconcile.
+func (h *migrationHarness) until(e *v1alpha1.ZooKeeperEnsemble, reason string, words ...string) {
+	h.Helper()
+	status := metav1.ConditionFalse
+	if reason == v1alpha1.ReasonMigrationCompleted {
+		status = metav1.ConditionTrue
+	}
+	h.Eventually(fmt.Sprintf("Migrated has the reason %s and says %q", reason, words), func() bool {
+		h.Operators[0].Restart()
+		for _, server := range h.source.Servers { // a leader trusts the identity that a follower forwards
+			h.Must(h.Servers.TrustSuperuser(h.Context(), server.ID))
+		}
+		got := h.Reason(e, v1alpha1.ConditionMigrated, status)
+		message := kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionMigrated).Message
+		return got == reason && !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(message, word) })
+	})
+}
+
+// expectSource checks whether the formation record and the NetworkPolicy name the source.
+func (h *migrationHarness) expectSource(want bool) {
+	h.Helper()
+	record, policy := &corev1.ConfigMap{}, &networkingv1.NetworkPolicy{}
+	h.Read(workload.FormationName("zk"), record)
+	h.Read("zk", policy)
+	if strings.Contains(record.String(), "old-0") != want || strings.Contains(policy.String(), "old-0") != want || record.Data[agentapi.FormationStateKey] != "closed" {
+		h.Errorf("the source is expected: %t; the record is %v, and the policy %v", want, record.Data, policy.Spec.String())
+	}
+}
+
+func (h *migrationHarness) cutOver() *v1alpha1.ZooKeeperEnsemble {
+	h.Helper()
+	e := h.createEnsemble(3, h.migrates)
+	h.until(e, v1alpha1.ReasonFollowing)
+	h.deleteObject("old", &appsv1.StatefulSet{})
+	h.stage(e, v1alpha1.MigrationCutover)
+	h.until(e, v1alpha1.ReasonSourceRunning)
+	return e
+}
+
+func TestMigration_Completes(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.createEnsemble(3, h.migrates)
+	h.until(e, v1alpha1.ReasonFollowing, migrateCommand)
+	h.expectSource(true)
+	if e.Status.ReadyVoters != "3/3" || e.Status.ReadyReplicas != 0 {
+		t.Errorf("the column READY is %s with %d ready voters, want 3/3 with none", e.Status.ReadyVoters, e.Status.ReadyReplicas)
+	}
+	if !h.available(e, metav1.ConditionTrue, v1alpha1.ReasonQuorumServes) || !h.Read("zk", &corev1.Service{}) || !e.Migrating() ||
+		h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionTrue) == "" || e.Status.Members[0].Role != v1alpha1.MemberRoleNonVoter {
+		t.Errorf("followers must serve clients without a vote:\n%s", h.Dump())
+	}
+
+	before := h.Pods()
+	h.changeTemplate(e)
+	h.until(e, v1alpha1.ReasonFollowing)
+	h.Eventually("all members are updated", func() bool { return len(podChanges(before, h.Pods())) == 3 && h.CacheSynced() })
+	h.until(e, v1alpha1.ReasonFollowing)
+
+	h.stage(e, v1alpha1.MigrationCutover)
+	h.until(e, v1alpha1.ReasonSourceCanRestart, migrateCommand)
+	h.Servers.DNS.Block("zk-2")
+	h.setSourceReady("old-1", corev1.ConditionFalse)
+	h.deleteObject("old", &appsv1.StatefulSet{})
+	h.until(e, v1alpha1.ReasonCutoverBlocked, "zk-0 cannot connect to zk-2")
+	h.Servers.DNS.Block("")
+	h.until(e, v1alpha1.ReasonCutoverBlocked, "old-1", migrateCommand)
+	if n := h.Servers.Reconfigs(); n != 0 || h.recordedMembership() != "" {
+		t.Fatalf("%d reconfigs and the members record %q before the preconditions were met", n, h.recordedMembership())
+	}
+
+	h.setSourceReady("old-1", corev1.ConditionTrue)
+	h.until(e, v1alpha1.ReasonSourceRunning, "kubectl delete pod old-0 old-1 old-2")
+	if m := h.Servers.Membership(); h.Servers.Reconfigs() != 1 || len(m.Servers) != 3 || !m.Voter(21) || !m.ListsClientPorts() {
+		t.Errorf("after %d reconfigs the configuration is:\n%s", h.Servers.Reconfigs(), m)
+	}
+	h.deleteSourcePods()
+	before = h.Pods()
+	h.until(e, v1alpha1.ReasonMigrationCompleted)
+	h.AwaitSettled(e)
+	h.expectSource(false)
+	h.expectSamePods(before)
+	if e.Migrating() || warnsOf(e, "StatefulSet old") {
+		t.Errorf("the migration must be over:\n%s", h.Dump())
+	}
+
+	h.installSource(nil)
+	h.awaitWarning(e, "StatefulSet old", "exists again")
+	h.deleteObject(workload.FormationName("zk"), &corev1.ConfigMap{})
+	h.Eventually("the record is recreated", func() bool { return h.Read(workload.FormationName("zk"), &corev1.ConfigMap{}) })
+	h.expectSource(false)
+}
+
+func TestMigration_RollsBack(t *testing.T) {
+	t.Parallel()
+	for _, clientPorts := range []bool{true, false} {
+		t.Run(fmt.Sprintf("clientPorts=%t", clientPorts), func(t *testing.T) {
+			t.Parallel()
+			h := newMigrationHarness(t, clientPorts)
+			e := h.cutOver()
+			if m := h.Servers.Membership(); m.ListsClientPorts() != clientPorts {
+				t.Errorf("the cutover changed the format of the lines:\n%s", m)
+			}
+			h.installSource(nil)
+			h.awaitWarning(e, "exists again", "kubectl delete statefulset old --cascade=orphan")
+			h.stage(e, v1alpha1.MigrationRollback)
+			h.until(e, v1alpha1.ReasonRolledBack)
+			h.stage(e, v1alpha1.MigrationCutover)
+			h.awaitStalled(e, v1alpha1.ReasonRolledBack)
+			if warnsOf(e, "delete statefulset") {
+				t.Errorf("a warning advises to delete the only voters: %q", e.Status.Warnings)
+			}
+			if m := h.Servers.Membership(); m.Lines() != h.source.Lines() || h.Servers.Reconfigs() != 2 || strings.Contains(h.recordedMembership(), "old") {
+				t.Errorf("after %d reconfigs the configuration is:\n%s\nand the record:\n%s", h.Servers.Reconfigs(), m, h.recordedMembership())
+			}
+		})
+	}
+}
+
+func TestMigration_NoRollbackToTerminatingPods(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.cutOver()
+	h.stage(e, v1alpha1.MigrationRollback)
+	h.Read("zk", e)
+	o := h.Operators[0]
+	h.Invariants.BeginReconcile(o)
+	snap, decision, _, err := o.Reconciler.ObserveAndDecide(t.Context(), e)
+	if snap == nil || decision.Action != plan.RollBack {
+		t.Fatalf("the decision is %+v, want a rollback: %v", decision, err)
+	}
+	for _, name := range []string{"old-0", "old-1"} {
+		pod := &corev1.Pod{}
+		h.Read(name, pod)
+		pod.Finalizers = []string{"example.com/hold"}
+		h.Must(h.Update(t.Context(), pod))
+		h.Must(h.Delete(t.Context(), pod))
+	}
+	if _, err := o.Reconciler.ExecuteAndReport(t.Context(), snap, decision); h.Servers.Reconfigs() != 1 {
+		t.Fatalf("the votes went to Pods that were deleted after the decision: %v", err)
+	}
+	h.until(e, v1alpha1.ReasonRollingBack, "No rollback is possible: only 1 of 3")
+	if n := h.Servers.Reconfigs(); n != 1 {
+		t.Errorf("%d reconfigs, want only the cutover", n)
+	}
+}
+
+func TestMigration_NoRollbackToRecreatedPods(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.cutOver()
+	record := &corev1.ConfigMap{}
+	h.Read(workload.MembersName("zk"), record)
+	h.stage(e, v1alpha1.MigrationRollback)
+	h.deleteSourcePods()
+	<-time.After(time.Until(record.CreationTimestamp.Add(time.Second))) // timestamps have whole seconds
+	h.reinstallSource()
+	h.until(e, v1alpha1.ReasonRollingBack, "second ensemble", "kubectl delete pod old-0 old-1 old-2", `"Cutover"`)
+	h.awaitStalled(e, v1alpha1.ReasonRollingBack)
+	h.awaitWarning(e, "exists again")
+}
+
+func TestMigration_SourceLosesPodsBeforeTheCutover(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.createEnsemble(3, h.migrates)
+	h.until(e, v1alpha1.ReasonFollowing)
+	h.deleteObject("old", &appsv1.StatefulSet{})
+	h.stage(e, v1alpha1.MigrationCutover)
+	for id := int64(1); id <= 2; id++ {
+		pod := h.Pods()[workload.PodName("old", int32(id-1))]
+		h.Must(h.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
+		h.Servers.StopPod(pod)
+	}
+	save := func(id int64, voters ...int64) {
+		agent := *h.Servers.Agent(id)
+		agent.Disk = &agentapi.Disk{Voters: voters}
+		h.Servers.SetAgent(id, &agent)
+	}
+	for id := int64(21); id <= 23; id++ {
+		save(id, 1, 2, 3)
+	}
+	h.until(e, v1alpha1.ReasonJoining, "2 of its 3 Pods are missing", "Recreate StatefulSet old")
+
+	save(22, 21, 22, 23)
+	h.until(e, v1alpha1.ReasonCuttingOver)
+	if activityHas(e, "Recreate") {
+		t.Errorf("new source Pods would not know of the cutover: %s", e.Status.Activity)
+	}
+}
+
+func TestMigration_UnrelatedPVCsAreNoMigration(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.cutOver()
+	h.deleteSourcePods()
+	h.until(e, v1alpha1.ReasonMigrationCompleted)
+	h.deleteEnsemble(e) // leaves PVCs with which the members form a quorum
+	h.reinstallSource()
+	e = h.createEnsemble(3, h.migrates)
+	h.Eventually("the members have formed a quorum", func() bool {
+		return h.recordedMembership() != "" && h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionTrue) != ""
+	})
+	h.until(e, v1alpha1.ReasonRecordRestored, "keep the source")
+	if warnsOf(e, "delete statefulset") {
+		t.Errorf("a warning advises to delete the source: %q", e.Status.Warnings)
+	}
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Bootstrap = v1alpha1.Bootstrap{} })
+	h.Eventually("the condition Migrated is removed", func() bool {
+		return h.Read("zk", e) && kube.ConditionIn(e.Status.Conditions, v1alpha1.ConditionMigrated).Reason == ""
+	})
+}
+
+func TestMigration_LostRecordKeepsTheSource(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.createEnsemble(3, h.migrates)
+	h.until(e, v1alpha1.ReasonFollowing)
+	h.deleteObject(workload.FormationName("zk"), &corev1.ConfigMap{})
+	h.Eventually("the record is recreated", func() bool { return h.Read(workload.FormationName("zk"), &corev1.ConfigMap{}) })
+	h.until(e, v1alpha1.ReasonFollowing)
+	h.expectSource(true)
+
+	h.Servers.SetMembership(withServer(h.source, foreignServer(4, zkconfig.Participant, "elsewhere")))
+	h.until(e, v1alpha1.ReasonForeignMember, "server.4=elsewhere")
+	if activityHas(e, "reconfig -remove") {
+		t.Errorf("the status advises to remove the source's voters: %s", e.Status.Activity)
+	}
+}
+
+func TestMigration_RejectedBeforeAnythingIsCreated(t *testing.T) {
+	t.Parallel()
+	for want, prepare := range map[string]func(*migrationHarness, *v1alpha1.ZooKeeperEnsemble){
+		"must start at Follow": func(_ *migrationHarness, e *v1alpha1.ZooKeeperEnsemble) {
+			e.Spec.Bootstrap.Ensemble.Stage = v1alpha1.MigrationCutover
+		},
+		"not below spec.firstServerID": func(_ *migrationHarness, e *v1alpha1.ZooKeeperEnsemble) { e.Spec.FirstServerID = 3 },
+		"spec.observers":               func(_ *migrationHarness, e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 },
+		"belongs to a ZooKeeperEnsemble": func(h *migrationHarness, _ *v1alpha1.ZooKeeperEnsemble) {
+			h.deleteObject("old", &appsv1.StatefulSet{})
+			h.installSource(map[string]string{v1alpha1.LabelEnsemble: "old"})
+		},
+		"ensemble first already migrates": func(h *migrationHarness, _ *v1alpha1.ZooKeeperEnsemble) {
+			h.createEnsemble(3, h.migrates, func(e *v1alpha1.ZooKeeperEnsemble) { e.Name = "first" })
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			h := newMigrationHarness(t, true)
+			e := h.createEnsemble(3, h.migrates, func(e *v1alpha1.ZooKeeperEnsemble) { prepare(h, e) })
+			h.until(e, v1alpha1.ReasonInvalidSpec, want)
+			if h.Read(workload.FormationName("zk"), &corev1.ConfigMap{}) || h.Read("zk", &appsv1.StatefulSet{}) {
+				t.Errorf("objects were created:\n%s", h.Dump())
+			}
+		})
+	}
+}
+
+func TestMigration_EarlierPVCsDoNotJoinTheSource(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.cutOver()
+	h.deleteSourcePods()
+	h.until(e, v1alpha1.ReasonMigrationCompleted)
+	h.deleteEnsemble(e)
+	e = h.createEnsemble(3, h.migrates)
+	h.until(e, v1alpha1.ReasonMigrationCompleted)
+	h.expectSource(false)
+}

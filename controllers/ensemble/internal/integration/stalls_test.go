@@ -1,0 +1,90 @@
+package integration
+
+import (
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+)
+
+func TestProgress_OnlyTheStalledLeaderIsRestarted(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	h.Servers.Elect(1)
+	h.AwaitSettled(e)
+	before := h.Pods()
+	for id := int64(1); id <= 3; id++ {
+		h.Servers.ReportProgress(id, agentapi.Progress{Stall: agentapi.Stall{
+			Diagnosis: agentapi.Diagnosis{Reason: agentapi.NoProgress, Message: "no request completes"}, Leader: id == 1, Nonce: "nonce",
+		}})
+	}
+	restarts := func(id int64) bool { return h.Servers.Agent(id).Progress.Stall.Restarting }
+	h.Eventually("the leader is restarted", func() bool { return restarts(1) })
+	h.AfterTurns(func() {
+		if restarts(2) || restarts(3) {
+			t.Error("a follower was restarted")
+		}
+	})
+	if h.Read(e.Name, e); !meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionAvailable) || e.Status.Members[0].Reason != string(agentapi.NoProgress) {
+		t.Errorf("the status is %+v", e.Status)
+	}
+	for id := int64(1); id <= 3; id++ {
+		h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Slow: "Requests are slow"})
+	}
+	if h.awaitReady(e); e.Status.Members[0].Message != "Requests are slow" {
+		t.Errorf("a slow member is %+v", e.Status.Members[0])
+	}
+	h.expectSamePods(before)
+}
+
+func TestProgress_ARollingUpdateWaitsForDelayedVotersAndPeerPorts(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	h.Servers.Elect(3)
+	h.AwaitSettled(e)
+	before := h.Pods()
+	expect := func(reason, message string) {
+		t.Helper()
+		if h.awaitNotReady(e, reason); !strings.Contains(e.Status.Activity, message) {
+			t.Errorf("the activity is %q, want %q in it", e.Status.Activity, message)
+		}
+		h.AfterTurns(func() { h.expectSamePods(before) })
+	}
+	h.Servers.ReportProgress(1, agentapi.Progress{Delayed: true})
+	h.changeTemplate(e)
+	expect(v1alpha1.ReasonSettling, "progress on zk-0")
+	h.Servers.DNS.Block("zk-2")
+	h.Servers.ReportProgress(1, agentapi.Progress{})
+	expect(v1alpha1.ReasonPeerUnreachable, "zk-1 cannot connect to zk-2 at port 3888")
+	h.Servers.DNS.Block("")
+	h.AwaitSettled(e)
+}
+
+func TestProgress_APausedEnsembleIsReadyOnlyWhileAMajorityCommits(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	h.Servers.Elect(1)
+	h.AwaitSettled(e)
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModePause })
+	expect := func(status metav1.ConditionStatus) {
+		t.Helper()
+		h.Eventually("Ready and Available are "+string(status), func() bool {
+			return h.Reason(e, v1alpha1.ConditionReady, status) == v1alpha1.ReasonPaused && h.Reason(e, v1alpha1.ConditionAvailable, status) != ""
+		})
+	}
+	expect(metav1.ConditionTrue)
+	h.Servers.ReportProgress(1, agentapi.Progress{Logging: true}) // the others contradict it
+	for id := int64(2); id <= 3; id++ {
+		h.Servers.ReportProgress(id, agentapi.Progress{Stall: agentapi.Stall{Diagnosis: agentapi.Diagnosis{Reason: agentapi.NoProgress}}})
+	}
+	expect(metav1.ConditionFalse)
+	h.Servers.ReportProgress(2, agentapi.Progress{Logging: true})
+	expect(metav1.ConditionTrue)
+}

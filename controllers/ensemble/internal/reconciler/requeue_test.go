@@ -1,0 +1,44 @@
+package reconciler
+
+import (
+	"testing"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+)
+
+func TestSteadyStateRequeuesAreAlignedAndNeverLate(t *testing.T) {
+	t.Parallel()
+	beats := map[time.Duration]bool{}
+	for i := range 1000 {
+		now := time.Now().Add(time.Duration(i) * time.Millisecond)
+		after := requeueAfter(plan.Decision{Reason: plan.AsSpecified}, now)
+		if due := now.Add(after); !due.Equal(due.Truncate(requeueTick)) || after > state.RequeueSteadyState || after <= state.RequeueSteadyState*9/10 {
+			t.Fatalf("at %v the next pass is due after %v", now, after)
+		}
+		beats[(state.RequeueSteadyState-after)/requeueTick] = true
+	}
+	if len(beats) != 4 {
+		t.Errorf("the passes are spread over the beats %v, want four", beats)
+	}
+}
+
+func TestEveryReasonHasRequeueDelayAndMessage(t *testing.T) {
+	t.Parallel()
+	for _, reason := range plan.Reasons() {
+		after := requeueAfter(plan.Decision{Reason: reason}, time.Now())
+		if after <= 0 || after > 15*time.Second {
+			t.Errorf("%s is looked at again after %v; the status may lag by 15 s at most", reason, after)
+		}
+	}
+	for _, reason := range plan.Reasons() {
+		if status.Reasons[reason].Message == nil {
+			t.Errorf("there are no words for %s", reason)
+		}
+	}
+	if len(status.Reasons) != len(plan.Reasons()) {
+		t.Errorf("there are %d rows for %d reasons", len(status.Reasons), len(plan.Reasons()))
+	}
+}
