@@ -126,12 +126,12 @@ func TestAlerts(t *testing.T) {
 			func(snap *state.Snapshot) { setAllHealth(snap, plan.Electing) }, nil, none,
 			[]string{unavailable, memberNotServing, notAsSpecified},
 		},
-		"nobody leads": {func(snap *state.Snapshot) { setAllHealth(snap, plan.Following) }, nil, none, []string{unavailable, notAsSpecified}},
+		"no member leads": {func(snap *state.Snapshot) { setAllHealth(snap, plan.Following) }, nil, none, []string{unavailable, notAsSpecified}},
 		"nothing is committed": {
 			func(snap *state.Snapshot) { snap.Facts.Commits, snap.Facts.Proved = false, 0 }, nil, none,
 			[]string{unavailable, notAsSpecified},
 		},
-		"nobody can be reached": {
+		"no member can be reached": {
 			func(snap *state.Snapshot) { setAllHealth(snap, plan.Unknown) }, nil, none,
 			[]string{notKnown, memberNotServing, notAsSpecified},
 		},
@@ -143,7 +143,7 @@ func TestAlerts(t *testing.T) {
 			setAllHealth(snap, plan.Unknown)
 			snap.Members[0].Health = plan.Following
 		}, nil, none, []string{notKnown, memberNotServing, notAsSpecified}},
-		"the record cannot be read, and nobody leads": {func(snap *state.Snapshot) {
+		"the record cannot be read, and no member leads": {func(snap *state.Snapshot) {
 			setAllHealth(snap, plan.Electing)
 			snap.Facts.Unreadable, snap.Facts.Record, snap.MembersRecordErr = true, nil, errors.New("garbage")
 		}, nil, none, []string{unavailable, memberNotServing, stalled}},
@@ -153,16 +153,16 @@ func TestAlerts(t *testing.T) {
 			snap.Facts.Paused = true
 			setAllHealth(snap, plan.Electing)
 		}, nil, none, []string{unavailable, memberNotServing, waitsForUser}},
-		"paused, and nobody can be reached": {func(snap *state.Snapshot) {
+		"paused, and no member can be reached": {func(snap *state.Snapshot) {
 			snap.Facts.Paused = true
 			setAllHealth(snap, plan.Unknown)
 		}, nil, none, []string{notKnown, memberNotServing, waitsForUser}},
 		"stopped": {stoppedPermanently, nil, none, nil},
-		"stopped, and a write is refused": {
+		"stopped, and a write is rejected": {
 			stoppedPermanently, kube.Refused("Service", "zk", errors.New("a policy")), none,
 			[]string{notAsSpecified},
 		},
-		"stopped, with a wrong specification": {func(snap *state.Snapshot) {
+		"stopped, with a wrong spec": {func(snap *state.Snapshot) {
 			stoppedPermanently(snap)
 			wrongSpec(snap)
 		}, nil, none, []string{stalled}},
@@ -176,7 +176,7 @@ func TestAlerts(t *testing.T) {
 			setAllHealth(snap, plan.Electing)
 			snap.Facts.Formation, snap.Facts.Record = plan.Open, nil
 		}, nil, none, []string{memberNotServing, notAsSpecified}},
-		"the first specification is wrong": {func(snap *state.Snapshot) {
+		"the first spec is wrong": {func(snap *state.Snapshot) {
 			onlySpec(snap)
 			wrongSpec(snap)
 		}, nil, none, []string{stalled}},
@@ -188,7 +188,7 @@ func TestAlerts(t *testing.T) {
 			noPods(snap)
 			snap.Facts.Formation, snap.Facts.Record, snap.Facts.Unbound = plan.Open, nil, true
 		}, nil, none, []string{memberNotServing, stalled}},
-		"a wrong specification under one that serves": {wrongSpec, nil, none, []string{stalled}},
+		"a wrong spec under one that serves": {wrongSpec, nil, none, []string{stalled}},
 
 		"another operator keeps it, and does not answer": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			reconciler.SetUnmanaged(s, 2, "another operator")
@@ -230,10 +230,10 @@ func TestAlerts(t *testing.T) {
 				snap.Members[i].LivePod.Spec.NodeName = "node"
 			}
 		}, nil, none, []string{oneNode}},
-		"claims are being deleted": {func(snap *state.Snapshot) {
-			going := pvcOf("data-zk-1", true, nil)
+		"PVCs are being deleted": {func(snap *state.Snapshot) {
+			terminating := pvcOf("data-zk-1", true, nil)
 			snap.Facts.Groups[plan.Voters].Terminating = plan.SetOf(1)
-			snap.PVCs = state.PVCs{{PersistentVolumeClaim: &going, Ordinal: 1}}
+			snap.PVCs = state.PVCs{{PersistentVolumeClaim: &terminating, Ordinal: 1}}
 		}, nil, none, []string{pvcsTerminating}},
 	} {
 		snap := healthySnapshot()
@@ -246,7 +246,7 @@ func TestAlerts(t *testing.T) {
 		}
 	}
 	checkRules(t, tests)
-	// Without an operator nothing is told of an ensemble.
+	// These alerts do not use the operator's ensemble metrics.
 	raised["ZooKeeperOperatorAbsent"], raised["ZooKeeperNoMemberServes"] = true, true
 	if diff := cmp.Diff(alertsAboutEnsembles(t), slices.Sorted(maps.Keys(raised))); diff != "" {
 		t.Errorf("not every alert is raised in one of the states (-rules +raised):\n%s", diff)

@@ -34,7 +34,7 @@ func TestEveryMetricIsExported(t *testing.T) {
 		_, name, _ := strings.Cut(description.String(), `fqName: "`)
 		name, _, _ = strings.Cut(name, `"`)
 		if len(exported[name]) == 0 {
-			t.Errorf("%s is never told", name)
+			t.Errorf("%s is never exported", name)
 		}
 	}
 }
@@ -121,7 +121,7 @@ func registry(t *testing.T, cache cached) *prometheus.Registry {
 		r.inner.Counters.CountQuery(cache.ensemble.UID, took)
 	}
 	r.inner.Counters.CountWriteChecks(cache.ensemble.UID, 2, 1)
-	registry := prometheus.NewPedanticRegistry() // what is told must have been described
+	registry := prometheus.NewPedanticRegistry() // rejects undescribed metrics
 	if err := registry.Register(Collector{Reconciler: r, Elected: elected}); err != nil {
 		t.Fatal(err)
 	}
@@ -150,11 +150,11 @@ func scrape(t *testing.T, cache cached) map[string][]sample {
 }
 
 // pvcOf returns a PVC of the ensemble zk with additional labels.
-func pvcOf(name string, going bool, further map[string]string) corev1.PersistentVolumeClaim {
+func pvcOf(name string, terminating bool, further map[string]string) corev1.PersistentVolumeClaim {
 	c := corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "default", Name: name, Labels: map[string]string{v1alpha1.LabelEnsemble: "zk"},
 	}}
-	if going {
+	if terminating {
 		c.DeletionTimestamp = new(metav1.Now())
 	}
 	maps.Copy(c.Labels, further)
@@ -208,7 +208,7 @@ func TestMetricsCountTerminatingPVCs(t *testing.T) {
 		pvcOf("data-zk-5", true, map[string]string{v1alpha1.LabelEnsemble: "else"}),
 	}})["zookeeper_ensemble_terminating_claims"]
 	if len(samples) != 1 || samples[0].value != 2 {
-		t.Errorf("got %v, want two claims", samples)
+		t.Errorf("got %v, want two PVCs", samples)
 	}
 }
 

@@ -87,7 +87,7 @@ var mutations = map[string]struct {
 		containers: object.spec.template.spec.containers.map(c, Object.spec.template.spec.containers{
 			name: c.name, resources: Object.spec.template.spec.containers.resources{limits: {"memory": "2Gi"}}})}}}}`, []string{"StatefulSet zk", "memory"}},
 	"a Service": {"", "services", `Object{spec: Object.spec{publishNotReadyAddresses: false}}`, []string{"Service zk-servers", "publishNotReadyAddresses"}},
-	"a StatefulSet and what tells of it": {"apps", "statefulsets", `Object{
+	"a StatefulSet and what reports it": {"apps", "statefulsets", `Object{
 		metadata: Object.metadata{annotations: {"zkensemble.dev/applied-hash": "else"}},
 		spec: Object.spec{template: Object.spec.template{spec: Object.spec.template.spec{
 		containers: object.spec.template.spec.containers.map(c, Object.spec.template.spec.containers{
@@ -141,7 +141,7 @@ func TestAdmissionMutationsAreReportedAndAccepted(t *testing.T) {
 				t.Error("a roll replaces the member")
 			}
 			h.editSet("zk", func(set *appsv1.StatefulSet) { set.Spec.Template.Spec.Containers[0].Command = []string{"sleep"} })
-			h.Eventually("what a person changed is put right", func() bool {
+			h.Eventually("what a user changed is corrected", func() bool {
 				var set appsv1.StatefulSet
 				return h.Read("zk", &set) && set.Spec.Template.Spec.Containers[0].Command[0] != "sleep"
 			})
@@ -162,7 +162,7 @@ func TestManuallyScaledStatefulSetIsReverted(t *testing.T) {
 	if err := h.SubResource("scale").Update(h.Context(), &set, client.WithSubResourceBody(scale)); err != nil {
 		t.Fatal(err)
 	}
-	h.Eventually("the size is put back", func() bool {
+	h.Eventually("the size is reverted", func() bool {
 		var now appsv1.StatefulSet
 		return h.ReadCached("zk", &now) && now.Generation > set.Generation+1 && *now.Spec.Replicas == 1
 	})
@@ -210,7 +210,7 @@ const (
 // step is blocked.
 func TestWritesRevertedByAdmissionAreReportedAndNotRepeated(t *testing.T) {
 	t.Parallel()
-	named, namesNobody := removes("annotations", v1alpha1.AnnotationOperator)
+	named, removesOperator := removes("annotations", v1alpha1.AnnotationOperator)
 	left, neverLeft := removes("labels", v1alpha1.LabelDeparted)
 	for name, c := range map[string]struct {
 		resources []string
@@ -223,15 +223,15 @@ func TestWritesRevertedByAdmissionAreReportedAndNotRepeated(t *testing.T) {
 		says      []string
 	}{
 		"which operator keeps the StatefulSet": {
-			resources: []string{"statefulsets"}, condition: named, patch: namesNobody, from: 1,
+			resources: []string{"statefulsets"}, condition: named, patch: removesOperator, from: 1,
 			says: []string{"StatefulSet zk", ".metadata.annotations.zkensemble.dev/operator"},
 		},
 		"which operator keeps the record": {
-			resources: []string{"configmaps"}, condition: named, patch: namesNobody, from: 1,
+			resources: []string{"configmaps"}, condition: named, patch: removesOperator, from: 1,
 			says: []string{"ConfigMap zk-formation", ".metadata.annotations.zkensemble.dev/operator"},
 		},
 		"which operator keeps both": {
-			resources: []string{"configmaps", "statefulsets"}, condition: named, patch: namesNobody, from: 1,
+			resources: []string{"configmaps", "statefulsets"}, condition: named, patch: removesOperator, from: 1,
 			says: []string{"StatefulSet zk", "ConfigMap zk-formation", ".metadata.annotations.zkensemble.dev/operator"},
 		},
 		"that a record is closed": {
@@ -290,7 +290,7 @@ func TestWritesRevertedByAdmissionAreReportedAndNotRepeated(t *testing.T) {
 			if c.then != nil {
 				c.then(h, e)
 			}
-			told := func() string {
+			reported := func() string {
 				h.Read("zk", e)
 				if ready := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionReady); c.holds && ready != nil {
 					return string(ready.Status) + ready.Reason + ready.Message
@@ -298,12 +298,12 @@ func TestWritesRevertedByAdmissionAreReportedAndNotRepeated(t *testing.T) {
 				return strings.Join(e.Status.Warnings, " ")
 			}
 			h.Eventually("what is undone is named", func() bool {
-				says := told()
+				says := reported()
 				return !slices.ContainsFunc(append(c.says, "admission policy"), func(words string) bool { return !strings.Contains(says, words) })
 			})
 			h.AwaitCache()
 			if c.holds && h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) != v1alpha1.ReasonWriteRefused {
-				t.Errorf("a step is held back, and the status says: %s", told())
+				t.Errorf("a step is held back, and the status says: %s", reported())
 			}
 			turns, before := 0, -1
 			h.Eventually("nothing is written any more", func() bool {

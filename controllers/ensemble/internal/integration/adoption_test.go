@@ -42,9 +42,9 @@ func TestAdoptionRestartsNoPod(t *testing.T) {
 			t.Errorf("%T %s is not adopted", o, o.GetName())
 		}
 	}
-	told := slices.DeleteFunc(slices.Clone(h.Invariants.EventReasons), func(reason string) bool { return reason != v1alpha1.ReasonObjectsAdopted })
-	if len(told) != 1 {
-		t.Errorf("the adoption is told %d times: %v", len(told), h.Invariants.EventReasons)
+	reported := slices.DeleteFunc(slices.Clone(h.Invariants.EventReasons), func(reason string) bool { return reason != v1alpha1.ReasonObjectsAdopted })
+	if len(reported) != 1 {
+		t.Errorf("the adoption is reported %d times: %v", len(reported), h.Invariants.EventReasons)
 	}
 }
 
@@ -86,11 +86,11 @@ func TestAdoptedObjectsDropFieldsRemovedFromTheSpec(t *testing.T) {
 	h.Read("zk", set)
 	template := set.Spec.Template
 	if template.Annotations["team"] != "" || template.Spec.NodeSelector["disk"] != "" || simulator.HasFlag(h.Pods()["zk-0"], "-Xss512k") {
-		t.Errorf("the template keeps what was taken out of the specification: %v, %v", template.Annotations, template.Spec.NodeSelector)
+		t.Errorf("the template keeps what was taken out of the spec: %v, %v", template.Annotations, template.Spec.NodeSelector)
 	}
 	for _, o := range h.reread(slices.DeleteFunc(objects, func(o client.Object) bool { return strings.HasPrefix(o.GetName(), "zk-config-") })) {
 		if o.GetAnnotations()["theirs"] != "stays" {
-			t.Errorf("%T %s has lost an annotation of somebody else", o, o.GetName())
+			t.Errorf("%T %s has lost an annotation of another owner", o, o.GetName())
 		}
 	}
 }
@@ -223,7 +223,7 @@ func TestUnadoptableObjectsAreReportedAndUnchanged(t *testing.T) {
 				APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind, Name: "zk", UID: "x", Controller: new(true),
 			}}
 		}), []string{"Service zk-servers", "earlier ensemble", "ownerReferences"}},
-		"a super user whose halves do not fit": {func(h *harness, objects []client.Object) client.Object {
+		"a superuser whose halves do not fit": {func(h *harness, objects []client.Object) client.Object {
 			secret := saved[*corev1.Secret](h.TB, objects, "zk-superuser")
 			secret.Data[workload.SuperuserPasswordKey] = []byte("mine")
 			return secret
@@ -273,7 +273,7 @@ func TestSuperuserSecretUnknownToThePodsIsNotAdopted(t *testing.T) {
 	wrong := workload.SuperuserSecret(e, workload.NewSuperuser())
 	before := h.Pods()
 	h.Operators, h.Invariants.Restored = nil, true
-	seeing := h.StartOperator() // who is told of nothing that happens meanwhile
+	seeing := h.StartOperator() // does not reconcile until the Secret is replaced
 	h.Operators = nil
 	h.deleteObject("zk-superuser", &corev1.Secret{})
 	h.restore(stripped(wrong))

@@ -71,7 +71,7 @@ func (h *harness) expectStableWorkload() {
 		}
 		return versions
 	}
-	h.AfterTurns(func() {}) // what was decided before
+	h.AfterTurns(func() {}) // finish pending steps
 	before, pods := sets(), h.Pods()
 	h.AfterTurns(func() {
 		if now := sets(); now != before {

@@ -26,14 +26,14 @@ const (
 )
 
 // expectedAvailable returns the status and reason that Available must have for three voters.
-func expectedAvailable(fates string, frozen bool) (metav1.ConditionStatus, string) {
+func expectedAvailable(states string, frozen bool) (metav1.ConditionStatus, string) {
 	count := func(of string) int {
-		return len(fates) - len(strings.Map(func(r rune) rune {
+		return len(states) - len(strings.Map(func(r rune) rune {
 			if strings.ContainsRune(of, r) {
 				return -1
 			}
 			return r
-		}, fates))
+		}, states))
 	}
 	quorum, silent := count(servingStates) >= 2, count(unreachableStates)
 	switch {
@@ -43,7 +43,7 @@ func expectedAvailable(fates string, frozen bool) (metav1.ConditionStatus, strin
 		return metav1.ConditionFalse, v1alpha1.ReasonNotCommitting
 	case !quorum && silent < 2:
 		return metav1.ConditionFalse, v1alpha1.ReasonQuorumLost
-	case frozen && count(string(serves)) >= 2 && leaderOf(fates) == serves:
+	case frozen && count(string(serves)) >= 2 && leaderOf(states) == serves:
 		return metav1.ConditionUnknown, v1alpha1.ReasonNotCommitting
 	default:
 		return metav1.ConditionUnknown, v1alpha1.ReasonMembersUnreachable
@@ -51,12 +51,12 @@ func expectedAvailable(fates string, frozen bool) (metav1.ConditionStatus, strin
 }
 
 // leaderOf returns the state of the leader, which is the last serving voter.
-func leaderOf(fates string) byte {
-	at := strings.LastIndexAny(fates, servingStates)
+func leaderOf(states string) byte {
+	at := strings.LastIndexAny(states, servingStates)
 	if at < 0 {
 		return 0
 	}
-	return fates[at]
+	return states[at]
 }
 
 // Available is True only after a successful write check, False only on evidence that no quorum serves, and otherwise
@@ -72,11 +72,11 @@ func TestAvailableIsFalseOnlyOnEvidence(t *testing.T) {
 			before := h.Pods()
 			for _, first := range allStates {
 				for _, second := range allStates {
-					fates := string([]rune{first, second, last})
+					states := string([]rune{first, second, last})
 					for _, frozen := range []bool{false, true} {
-						h.setVoterStates(fates, frozen)
-						status, reason := expectedAvailable(fates, frozen)
-						h.awaitAvailable(e, fates, status, reason)
+						h.setVoterStates(states, frozen)
+						status, reason := expectedAvailable(states, frozen)
+						h.awaitAvailable(e, states, status, reason)
 						h.recoverVoters()
 					}
 				}
@@ -88,19 +88,19 @@ func TestAvailableIsFalseOnlyOnEvidence(t *testing.T) {
 }
 
 // setVoterStates puts each voter into a state and restarts the operator.
-func (h *harness) setVoterStates(fates string, frozen bool) {
+func (h *harness) setVoterStates(states string, frozen bool) {
 	h.Helper()
-	h.Phase = fates
+	h.Phase = states
 	if frozen {
 		h.Phase += ", and nothing is committed"
 	}
 	pods := h.Pods()
-	for i, fate := range fates {
+	for i, voterState := range states {
 		id := int64(i + 1)
-		if strings.ContainsRune(unreachableStates, fate) {
+		if strings.ContainsRune(unreachableStates, voterState) {
 			h.Servers.Estrange(id, true)
 		}
-		switch fate {
+		switch voterState {
 		case gone:
 			h.Servers.Become(id, zkclienttest.Electing)
 		case exited:
@@ -108,12 +108,12 @@ func (h *harness) setVoterStates(fates string, frozen bool) {
 		}
 	}
 	h.Eventually("those that are down have ended", func() bool {
-		return !slices.ContainsFunc([]int64{1, 2, 3}, func(id int64) bool { return fates[id-1] == exited && h.Servers.Runs(id) })
+		return !slices.ContainsFunc([]int64{1, 2, 3}, func(id int64) bool { return states[id-1] == exited && h.Servers.Runs(id) })
 	})
 	if frozen {
 		h.Servers.Freeze()
 	}
-	if last := int64(strings.LastIndexAny(fates, servingStates) + 1); h.Servers.Leader() != 0 {
+	if last := int64(strings.LastIndexAny(states, servingStates) + 1); h.Servers.Leader() != 0 {
 		h.Servers.Elect(last)
 	}
 	h.Operators[0].Restart()

@@ -25,7 +25,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	h := newHarness(t)
 	h.RunManager()
 	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Bootstrap.From = v1alpha1.BootstrapBackup })
-	h.Eventually("the status says that a person has to send the backup", func() bool {
+	h.Eventually("the status says that a user has to send the backup", func() bool {
 		return h.Reason(e, v1alpha1.ConditionStalled, metav1.ConditionTrue) == v1alpha1.ReasonBackupAwaited
 	})
 	if want := "zk-0 is waiting for a backup to restore: kubectl zk restore zk -f FILE"; e.Status.Activity != want {
@@ -112,7 +112,7 @@ func TestRecreatedEnsembleStillWaitsForItsBackup(t *testing.T) {
 			return h.Reason(e, v1alpha1.ConditionStalled, metav1.ConditionTrue) == v1alpha1.ReasonBackupAwaited
 		})
 		if h.deleteEnsemble(e); !h.Read("data-zk-0", &corev1.PersistentVolumeClaim{}) {
-			t.Fatal("no claim remains")
+			t.Fatal("no PVC remains")
 		}
 	}
 }
@@ -170,7 +170,7 @@ func TestBootstrapFromArchive(t *testing.T) {
 	})
 
 	h.failJob(job, `{"error": "the archive ends before that time", "final": true}`)
-	h.Eventually("the failure is told in the Job's words", func() bool {
+	h.Eventually("the failure is reported in the Job's words", func() bool {
 		return h.Reason(e, v1alpha1.ConditionStalled, metav1.ConditionTrue) == v1alpha1.ReasonArchiveNotRestored &&
 			strings.Contains(e.Status.Activity, "the archive ends before that time")
 	})

@@ -44,7 +44,7 @@ func TestNeverBoundPVCsDoNotBlockBootstrap(t *testing.T) {
 	e := h.createEnsemble(3, named)
 	h.awaitStalled(e, v1alpha1.ReasonVolumesNotBound)
 	if !activityHas(e, "there is no StorageClass "+class, "data-zk-0", "kubectl delete zke zk && kubectl delete pvc -l zkensemble.dev/ensemble=zk") {
-		t.Errorf("the status must name the claim, the reason and the commands: %s", e.Status.Activity)
+		t.Errorf("the status must name the PVC, the reason and the commands: %s", e.Status.Activity)
 	}
 	h.deleteEnsemble(e)
 	if err := h.Create(h.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: class}, Provisioner: "none"}); err != nil {
@@ -52,7 +52,7 @@ func TestNeverBoundPVCsDoNotBlockBootstrap(t *testing.T) {
 	}
 	h.deleteObject(quota.Name, quota)
 	e = h.createEnsemble(3, named)
-	h.Eventually("the claims are still there and a new ensemble is formed", func() bool {
+	h.Eventually("the PVCs are still there and a new ensemble is formed", func() bool {
 		return h.ReadCached("data-zk-0", &corev1.PersistentVolumeClaim{}) && h.ReadCached("zk-0", &corev1.Pod{})
 	})
 	h.Kubelet.Bind(true)
@@ -105,17 +105,17 @@ func TestControllerManagerIsRecognizedByItsFieldManager(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		keeps []string // kube-root-ca.crt
-		made  string   // the claim
+		made  string   // the PVC
 		open  bool
 	}{
 		"k3s":                               {[]string{"k3s"}, "k3s", true},
 		"the usual ones":                    {[]string{kube.ControllerManager}, kube.ControllerManager, true},
 		"the usual ones, seen nowhere":      {nil, kube.ControllerManager, true},
-		"a person beside k3s":               {[]string{"k3s"}, "kubectl-create", false},
+		"a user beside k3s":                 {[]string{"k3s"}, "kubectl-create", false},
 		"another cluster's":                 {[]string{"k3s"}, kube.ControllerManager, false},
 		"a tool that restored all":          {[]string{"k3s", "restore"}, "restore", false},
 		"k3s, where a tool restored it too": {[]string{"k3s", "restore"}, "k3s", false},
-		"a person, where they are not seen": {nil, "k3s", false},
+		"a user, where they are not seen":   {nil, "k3s", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -35,16 +35,16 @@ func TestTrimmedPodKeepsTheFieldsThatAreRead(t *testing.T) {
 	t.Parallel()
 	h := newHarnessWithCertificate(t)
 	e := h.settled(1, offersTLS, withQuorumTLS(v1alpha1.QuorumTLSRequired))
-	tells := func(pod *corev1.Pod) [5]any {
+	fieldsOf := func(pod *corev1.Pod) [5]any {
 		return [5]any{
 			workload.AccessOf(&pod.Spec), workload.QuorumTLSOf(&pod.Spec), workload.HasClientTLS(&pod.Spec),
 			workload.MountsCertificate(e, &pod.Spec), workload.ConfigMapOfPod(pod),
 		}
 	}
 	pod := h.Pods()["zk-0"]
-	want := tells(pod)
-	if simulator.AsCached(pod); tells(pod) != want {
-		t.Errorf("it tells %v, and the whole one %v", tells(pod), want)
+	want := fieldsOf(pod)
+	if simulator.AsCached(pod); fieldsOf(pod) != want {
+		t.Errorf("it tells %v, and the whole one %v", fieldsOf(pod), want)
 	}
 }
 
@@ -77,7 +77,7 @@ func TestUncachedPVCIsRelabeledAndProtected(t *testing.T) {
 	var claim corev1.PersistentVolumeClaim
 	h.Read("data-zk-0", &claim)
 	if !observe.HasCacheLabel(&claim) {
-		t.Errorf("the claim has the labels %v", claim.Labels)
+		t.Errorf("the PVC has the labels %v", claim.Labels)
 	}
 	h.Invariants.AllowDeletion(&claim)
 	h.deleteObject("data-zk-0", &claim)
@@ -102,7 +102,7 @@ func TestDeletedConfigMapInUseIsRecreated(t *testing.T) {
 	})
 	h.awaitNotReady(e, v1alpha1.ReasonApprovalNeeded)
 	h.deleteObject(name, &corev1.ConfigMap{})
-	h.Eventually("the configuration is there again", func() bool { return h.Read(name, &is) && is.UID != was.UID })
+	h.Eventually("the configuration is recreated", func() bool { return h.Read(name, &is) && is.UID != was.UID })
 	if is.Data["zoo.cfg"] != was.Data["zoo.cfg"] || is.Data["zoo.cfg"] == "" || is.Immutable == nil || !*is.Immutable {
 		t.Errorf("it holds %v, and held %v", is.Data, was.Data)
 	}
@@ -124,7 +124,7 @@ func (h *harness) decide(e *v1alpha1.ZooKeeperEnsemble) (*state.Snapshot, plan.D
 func (h *harness) awaitCachedComparison(e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	h.AwaitSettled(e)
-	h.Eventually("a pass builds no object", func() bool {
+	h.Eventually("a reconcile builds no object", func() bool {
 		h.Read(e.Name, e)
 		snap, _ := h.decide(e)
 		return snap.Desired == workload.Objects{}
@@ -174,7 +174,7 @@ func TestReconcileThatWritesCachesNoComparison(t *testing.T) {
 	h.awaitCachedComparison(h.createEnsemble(1))
 	for range 3 {
 		h.deleteObject("zk", &corev1.Service{})
-		h.Eventually("the Service is there again", func() bool { return h.Read("zk", &corev1.Service{}) })
+		h.Eventually("the Service is recreated", func() bool { return h.Read("zk", &corev1.Service{}) })
 	}
 }
 

@@ -62,13 +62,13 @@ func TestFullSecurityTakesThreeRollingUpdatesAndOneReconfig(t *testing.T) {
 	t.Parallel()
 	h := newHarnessWithCertificate(t)
 	e, service := h.settled(3, listsClientPorts), &corev1.Service{}
-	foretold, _ := h.plan(e, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+	predicted, _ := h.plan(e, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		next := e.DeepCopy()
 		requiresAll(next)
 		*s = next.Spec
 	})
-	if steps := strings.Join(foretold, " "); strings.Count(steps, "RestartMember") != 9 || foretold[3] != "UnlistClientPorts" {
-		t.Errorf("kubectl zk plan tells %q", foretold)
+	if steps := strings.Join(predicted, " "); strings.Count(steps, "RestartMember") != 9 || predicted[3] != "UnlistClientPorts" {
+		t.Errorf("kubectl zk plan tells %q", predicted)
 	}
 	elections := h.Invariants.Elections
 	h.change(e, requiresAll)
@@ -136,18 +136,18 @@ func TestForeignPodDoesNotRelaxClientAccess(t *testing.T) {
 	h.change(e, stopped)
 	h.Eventually("it is stopped", func() bool { return len(h.Pods()) == 0 })
 	for _, name := range []string{"zk-client", "zk-7"} {
-		stranger := &corev1.Pod{
+		foreign := &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: name, Labels: workload.EnsembleSelector("zk")},
 			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}},
 		}
-		if err := h.Create(t.Context(), stranger); err != nil {
+		if err := h.Create(t.Context(), foreign); err != nil {
 			t.Fatal(err)
 		}
 	}
 	set := &appsv1.StatefulSet{}
 	h.deleteObject("zk", set)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeRun })
-	h.Eventually("the StatefulSet is made anew", func() bool { return h.Read("zk", set) })
+	h.Eventually("the StatefulSet is recreated", func() bool { return h.Read("zk", set) })
 	if got := workload.AccessOf(&set.Spec.Template.Spec); got != closedAccess {
 		t.Errorf("it lets clients in as %+v", got)
 	}

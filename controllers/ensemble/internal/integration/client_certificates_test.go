@@ -242,7 +242,7 @@ func TestCertManagerCertificateLifecycle(t *testing.T) {
 
 	h.deleteObject(name, &corev1.Secret{})
 	h.AwaitSettled(e)
-	// It is restored without its owner, and somebody gave it a duration.
+	// It is restored without its owner, and a user gave it a duration.
 	must(h.Patch(t.Context(), certificate, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"ownerReferences":null},"spec":{"duration":"24h"}}`))))
 	before = h.Pods()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Client.DNSNames = []string{"zk.example.org"} })

@@ -27,9 +27,9 @@ func TestTwoOperatorsAndDrainsNeverEvictTwoVoters(t *testing.T) {
 	for seed := range seeds(ways) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
-			chance := rand.New(rand.NewPCG(seed, 1))
+			random := rand.New(rand.NewPCG(seed, 1))
 			h := newSteppedHarness(t)
-			budget := seed%2 == 0 // without one, an operator has to see for itself that nobody is away
+			budget := seed%2 == 0 // without one, the operator's own checks must prevent a second eviction
 			e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) {
 				if !budget {
 					e.Spec.Disruption.Budget = v1alpha1.BudgetNone
@@ -39,14 +39,14 @@ func TestTwoOperatorsAndDrainsNeverEvictTwoVoters(t *testing.T) {
 			h.StartOperator()
 			h.Invariants.Lenient = true
 			for _, o := range h.Operators {
-				o.Cache.Lag(rand.New(rand.NewPCG(seed, chance.Uint64())))
+				o.Cache.Lag(rand.New(rand.NewPCG(seed, random.Uint64())))
 			}
 			h.Phase = fmt.Sprintf("roll %d", seed)
 			h.changeTemplate(e)
 			drained := 0
 			h.Eventually("the roll and the drains are over", func() bool {
-				if budget && drained < 3 && chance.IntN(8) == 0 {
-					switch err := h.drain("zk-" + strconv.Itoa(chance.IntN(3))); {
+				if budget && drained < 3 && random.IntN(8) == 0 {
+					switch err := h.drain("zk-" + strconv.Itoa(random.IntN(3))); {
 					case err == nil:
 						drained++
 					case !apierrors.IsTooManyRequests(err) && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err):
@@ -203,34 +203,34 @@ func foreignObjects() map[string]func() client.Object {
 
 func TestConcurrentlyCreatedObjectIsNotTakenOver(t *testing.T) {
 	t.Parallel()
-	for kind, foreigner := range foreignObjects() {
+	for kind, newObject := range foreignObjects() {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			var born client.Object
+			var created client.Object
 			h.Operators[0].Faults.BeforeWrite = func(what string) {
 				words := strings.Fields(what)
 				name := words[len(words)-1]
 				if what == "apply zk with 1 replicas" {
 					words, name = []string{"apply", "StatefulSet"}, "zk"
 				}
-				if born != nil || words[1] != kind || h.Read(name, foreigner()) {
+				if created != nil || words[1] != kind || h.Read(name, newObject()) {
 					return
 				}
-				born = foreigner()
-				born.SetName(name)
-				born.SetNamespace(h.Namespace)
-				if err := h.Create(h.Context(), born); err != nil {
+				created = newObject()
+				created.SetName(name)
+				created.SetNamespace(h.Namespace)
+				if err := h.Create(h.Context(), created); err != nil {
 					t.Fatal(err)
 				}
 			}
 			e := h.createEnsemble(1)
 			h.awaitStalled(e, v1alpha1.ReasonNameConflict)
-			now := foreigner()
-			if !h.Read(born.GetName(), now) || now.GetUID() != born.GetUID() || len(now.GetOwnerReferences()) > 0 || len(now.GetLabels()) > 0 {
-				t.Errorf("%s %s of somebody else was changed: %v", kind, born.GetName(), now)
+			now := newObject()
+			if !h.Read(created.GetName(), now) || now.GetUID() != created.GetUID() || len(now.GetOwnerReferences()) > 0 || len(now.GetLabels()) > 0 {
+				t.Errorf("%s %s of another owner was changed: %v", kind, created.GetName(), now)
 			}
-			h.deleteObject(born.GetName(), now)
+			h.deleteObject(created.GetName(), now)
 			h.AwaitSettled(e)
 		})
 	}
@@ -238,7 +238,7 @@ func TestConcurrentlyCreatedObjectIsNotTakenOver(t *testing.T) {
 
 func TestRevertedSpecIsNotAppliedFromStaleCache(t *testing.T) {
 	t.Parallel()
-	for name, wish := range map[string]func(*harness, *v1alpha1.ZooKeeperEnsemble){
+	for name, request := range map[string]func(*harness, *v1alpha1.ZooKeeperEnsemble){
 		"fewer members": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.resize(e, 1) },
 		"more members":  func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.resize(e, 5) },
 		"a roll":        (*harness).changeTemplate,
@@ -251,8 +251,8 @@ func TestRevertedSpecIsNotAppliedFromStaleCache(t *testing.T) {
 			before, wanted, reconfigs := h.Pods(), e.Spec.DeepCopy(), h.Servers.Reconfigs()
 			operators := h.Operators
 			h.Operators = nil
-			wish(h, e)
-			h.Eventually("the wish is in the cache", func() bool {
+			request(h, e)
+			h.Eventually("the change is in the cache", func() bool {
 				var cached v1alpha1.ZooKeeperEnsemble
 				return h.ReadCached("zk", &cached) && cached.Generation == e.Generation
 			})

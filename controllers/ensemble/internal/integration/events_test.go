@@ -54,14 +54,14 @@ func TestOwnStatusWriteTriggersNoReconcile(t *testing.T) {
 	}
 	for what, f := range map[string]func(*v1alpha1.ZooKeeperEnsemble){
 		"the status of another operator": func(e *v1alpha1.ZooKeeperEnsemble) { e.Status.Activity = "else" },
-		"a specification":                func(e *v1alpha1.ZooKeeperEnsemble) { e.Generation++ },
+		"a spec":                         func(e *v1alpha1.ZooKeeperEnsemble) { e.Generation++ },
 		"an approval": func(e *v1alpha1.ZooKeeperEnsemble) {
 			e.Annotations = map[string]string{v1alpha1.AnnotationApprove: "revision"}
 		},
 		"a resync": func(*v1alpha1.ZooKeeperEnsemble) {},
 	} {
 		if !r.Reports.NeedsReconcile(change(f)) {
-			t.Errorf("%s wakes nobody", what)
+			t.Errorf("%s triggers no reconcile", what)
 		}
 	}
 }
@@ -123,17 +123,17 @@ func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
 	lose()
 	found()
 	if got := lost(); got != 0 {
-		t.Errorf("a loss that is shorter than an election was told %d times", got)
+		t.Errorf("a loss that is shorter than an election was reported %d times", got)
 	}
-	for told := 1; told <= 2; told++ {
+	for reported := 1; reported <= 2; reported++ {
 		lose()
-		h.began(e, v1alpha1.ConditionAvailable, time.Duration(told)*2*status.MaxElection)
-		h.Eventually("the loss is told", func() bool { return lost() == told })
+		h.began(e, v1alpha1.ConditionAvailable, time.Duration(reported)*2*status.MaxElection)
+		h.Eventually("the loss is reported", func() bool { return lost() == reported })
 		for range 5 {
 			h.Turn()
 		}
-		if got := lost(); got != told {
-			t.Errorf("%d losses were told %d times", told, got)
+		if got := lost(); got != reported {
+			t.Errorf("%d losses were reported %d times", reported, got)
 		}
 		found()
 	}
@@ -144,14 +144,14 @@ func TestEachStallEmitsOneEvent(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.createEnsemble(1)
 	h.AwaitSettled(e)
-	for told := 1; told <= 2; told++ {
+	for reported := 1; reported <= 2; reported++ {
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"tickTime": "soon"} })
 		h.awaitStalled(e, v1alpha1.ReasonInvalidSpec)
 		for range 3 {
 			h.Turn()
 		}
-		if len(h.Invariants.Warnings) != told || h.Invariants.Warnings[told-1] != v1alpha1.ReasonInvalidSpec {
-			t.Errorf("%d stalls were told as %v", told, h.Invariants.Warnings)
+		if len(h.Invariants.Warnings) != reported || h.Invariants.Warnings[reported-1] != v1alpha1.ReasonInvalidSpec {
+			t.Errorf("%d stalls were reported as %v", reported, h.Invariants.Warnings)
 		}
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = nil })
 		h.AwaitSettled(e)
@@ -170,51 +170,51 @@ func TestRollingUpdateLogIsShort(t *testing.T) {
 	lines = nil
 	h.changeTemplate(e)
 	h.AwaitSettled(e)
-	story := strings.Join(lines, "\n")
+	output := strings.Join(lines, "\n")
 	var restarted []string
-	for _, step := range regexp.MustCompile(`"step"="RestartMember" .*"pod"="([^"]*)"`).FindAllStringSubmatch(story, -1) {
+	for _, step := range regexp.MustCompile(`"step"="RestartMember" .*"pod"="([^"]*)"`).FindAllStringSubmatch(output, -1) {
 		restarted = append(restarted, step[1])
 	}
 	followers := slices.DeleteFunc([]string{"zk-2", "zk-1", "zk-0"}, func(pod string) bool { return pod == leader })
 	if !slices.Equal(restarted, append(followers, leader)) {
-		t.Errorf("the log tells of other restarts, or in another order: %v", restarted)
+		t.Errorf("the log reports other restarts, or in another order: %v", restarted)
 	}
 	if last := lines[len(lines)-1]; !strings.Contains(last, `"ready"="True"`) {
 		t.Errorf("the last line does not tell that the ensemble is Ready: %s", last)
 	}
 	if len(slices.Compact(slices.Clone(lines))) != len(lines) {
-		t.Error("a line is told twice in a row")
+		t.Error("a line is reported twice in a row")
 	}
 	if most := 15; len(lines) > most {
-		t.Errorf("%d lines, more than the %d that a person reads", len(lines), most)
+		t.Errorf("%d lines, more than the %d that a user reads", len(lines), most)
 	}
 	if t.Failed() {
-		t.Log(story)
+		t.Log(output)
 	}
 }
 
 func TestSettledOrWaitingEnsembleLogsNothing(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	told := 0
-	h.Logger = funcr.New(func(_, _ string) { told++ }, funcr.Options{})
+	reported := 0
+	h.Logger = funcr.New(func(_, _ string) { reported++ }, funcr.Options{})
 	e := h.createEnsemble(3)
 	h.AwaitSettled(e)
-	settled := told
+	settled := reported
 	for range 20 {
 		h.Turn()
 	}
-	if told != settled {
-		t.Errorf("a settled ensemble wrote %d lines", told-settled)
+	if reported != settled {
+		t.Errorf("a settled ensemble wrote %d lines", reported-settled)
 	}
 	h.Servers.Become(2, zkclienttest.Electing)
-	h.Eventually("the loss of a member is told", func() bool { return told > settled })
+	h.Eventually("the loss of a member is reported", func() bool { return reported > settled })
 	h.awaitNotReady(e, v1alpha1.ReasonMembersNotServing)
-	settled = told
+	settled = reported
 	for range 20 {
 		h.Turn()
 	}
-	if told != settled {
-		t.Errorf("a wait wrote %d lines", told-settled)
+	if reported != settled {
+		t.Errorf("a wait wrote %d lines", reported-settled)
 	}
 }

@@ -17,10 +17,9 @@ type scenario struct {
 	name     string
 	replicas int32
 	spec     func(h *harness, e *v1alpha1.ZooKeeperEnsemble)
-	// cycle does it, and leaves the ensemble to come to rest as it was.
+	// cycle makes the change. It can be repeated when the ensemble has settled.
 	cycle func(h *harness, e *v1alpha1.ZooKeeperEnsemble)
-	// elections is how often another member leads than before, when nothing fails;
-	// any number where it is negative.
+	// elections is the number of leader changes without faults, or negative for any number.
 	elections int
 }
 

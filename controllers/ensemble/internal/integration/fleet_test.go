@@ -196,7 +196,7 @@ func (f *fleet) await(some []*harness, holds condition) time.Duration {
 		if time.Since(start) > 5*simulator.WaitTimeout {
 			f.Fatalf("waited in vain for %d ensembles, among them:\n%s", len(waiting), waiting[0].Dump())
 		}
-		<-time.After(min(time.Duration(len(waiting))*5*time.Millisecond, state.RequeueAfterStep)) // a look at many takes a processor from the operator
+		<-time.After(min(time.Duration(len(waiting))*5*time.Millisecond, state.RequeueAfterStep)) // polling many ensembles takes CPU from the operator
 	}
 }
 

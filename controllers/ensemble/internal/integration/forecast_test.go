@@ -29,8 +29,8 @@ func newFlags(flag string) specEdit {
 // "kubectl zk plan" must predict each step from the API server's objects alone.
 func TestPluginPlanMatchesTheExecutedSteps(t *testing.T) {
 	t.Parallel()
-	for name, story := range map[string]struct {
-		before specEdit // what is so already, and its reason
+	for name, c := range map[string]struct {
+		before specEdit // the initial state, and its reason
 		reason string
 		change specEdit
 	}{
@@ -55,7 +55,7 @@ func TestPluginPlanMatchesTheExecutedSteps(t *testing.T) {
 			s.Update.LeaderHandover, s.JVM.Flags = v1alpha1.LeaderHandoverQuorumPort, []string{"-Xss512k"}
 		}},
 		"a canary": {change: func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Update.Canary, s.JVM.Flags = 1, []string{"-Xss512k"} }},
-		"a canary that is put back": {
+		"a canary that is reverted": {
 			before: func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Update.Canary, s.JVM.Flags = 1, []string{"-Xss512k"} },
 			reason: v1alpha1.ReasonApprovalNeeded,
 			change: newFlags("-Xss256k"),
@@ -65,7 +65,7 @@ func TestPluginPlanMatchesTheExecutedSteps(t *testing.T) {
 			reason: v1alpha1.ReasonUpdatePaused,
 			change: func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Update.Paused = false },
 		},
-		"a wrong property that is put right": {
+		"a wrong property that is corrected": {
 			before: func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Config = map[string]string{"tickTime": "x"} },
 			reason: v1alpha1.ReasonInvalidSpec,
 			change: func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Config = map[string]string{"tickTime": "2000"} },
@@ -90,15 +90,15 @@ func TestPluginPlanMatchesTheExecutedSteps(t *testing.T) {
 					return h.Read(e.Name, e) && e.Status.ObservedGeneration == e.Generation && readyReason(e) == reason
 				}
 			}
-			if story.before != nil {
-				h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { story.before(&e.Spec) })
-				h.Eventually("it is as before the change", is(story.reason))
+			if c.before != nil {
+				h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { c.before(&e.Spec) })
+				h.Eventually("it is as before the change", is(c.reason))
 			}
-			foretold, ends := h.plan(e, story.change)
+			predicted, ends := h.plan(e, c.change)
 			taken = nil
-			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { story.change(&e.Spec) })
+			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { c.change(&e.Spec) })
 			h.Eventually("it is as the forecast ends", is(ends))
-			if diff := cmp.Diff(foretold, taken); diff != "" {
+			if diff := cmp.Diff(predicted, taken); diff != "" {
 				t.Errorf("-foretold +taken:\n%s", diff)
 			}
 		})
@@ -152,7 +152,7 @@ func (h *harness) plan(e *v1alpha1.ZooKeeperEnsemble, change specEdit) (steps []
 	}
 	for _, step := range said.Steps {
 		if step.Step == "Grow" || step.Step == "Shrink" {
-			step.Members = nil // of which the log gives the number
+			step.Members = nil // the log has only their number
 		}
 		steps = append(steps, strings.TrimSpace(step.Step+" "+strings.Join(step.Members, ", ")))
 	}

@@ -88,8 +88,8 @@ func TestForeignMemberBlocksEveryStep(t *testing.T) {
 			h.resize(e, 5)
 			sessions := h.Servers.Sessions()
 			h.expectNoSteps(before, ours)
-			if n := h.Servers.Sessions() - sessions; n >= 2*quietTurns { // each reads, and hardly any proves anything
-				t.Errorf("%d sessions in %d passes", n, quietTurns)
+			if n := h.Servers.Sessions() - sessions; n >= 2*quietTurns { // one read per reconcile, and few write checks
+				t.Errorf("%d sessions in %d reconciles", n, quietTurns)
 			}
 			h.Servers.SetMembership(ours)
 			h.AwaitSettled(e)
@@ -104,7 +104,7 @@ func TestForeignMemberBlocksEveryStep(t *testing.T) {
 func TestForeignLeaderBlocksEveryStep(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		foreign []int64 // voters that are none of the ensemble's and run
+		foreign []int64 // running foreign voters
 		silent  bool    // a member cannot be reached
 		leads   string
 	}{
@@ -148,7 +148,7 @@ func TestForeignLeaderBlocksEveryStep(t *testing.T) {
 			sessions := h.Servers.Sessions()
 			h.expectNoSteps(before, ours)
 			if n := h.Servers.Sessions() - sessions; n > quietTurns {
-				t.Errorf("%d sessions in %d passes", n, quietTurns)
+				t.Errorf("%d sessions in %d reconciles", n, quietTurns)
 			}
 			h.Servers.Estrange(3, false)
 			h.Servers.Lie(3, zkclienttest.Lies{})
@@ -166,9 +166,9 @@ func TestWriteCheckThroughFollowersIsCached(t *testing.T) {
 		most   int
 		silent bool // only then is a session given up soon: a slow one would count twice
 	}{
-		"nothing new":       {func(*simulator.Servers) {}, 1, false},
-		"a disproved claim": {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Claim(2, 1<<62+1) }, 1, false},
-		"nobody answers":    {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Freeze() }, 2, true},
+		"nothing new":     {func(*simulator.Servers) {}, 1, false},
+		"a disproved PVC": {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Claim(2, 1<<62+1) }, 1, false},
+		"nobody answers":  {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Freeze() }, 2, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -205,7 +205,7 @@ func TestMembersRecordWithForeignServerIsRewritten(t *testing.T) {
 	edited := withServer(ours, foreignServer(42, zkconfig.Participant, "zk.example"))
 	edited.Version++
 	h.editRecord("zk-members", map[string]string{agentapi.MembershipKey: edited.String()})
-	h.Eventually("the record is written anew", func() bool { return h.recordedMembership() == ours.String() })
+	h.Eventually("the record is rewritten", func() bool { return h.recordedMembership() == ours.String() })
 	h.expectNoSteps(before, ours)
 	h.AwaitSettled(e)
 }
@@ -226,7 +226,7 @@ func (h *harness) expectNoSteps(before map[string]*corev1.Pod, recorded zkconfig
 	}
 	for _, pod := range h.Pods() {
 		if pod.DeletionTimestamp != nil {
-			h.Errorf("%s is taken away", pod.Name)
+			h.Errorf("%s is removed", pod.Name)
 		}
 	}
 	if got := h.recordedMembership(); got != recorded.String() {

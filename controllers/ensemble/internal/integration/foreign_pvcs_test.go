@@ -26,7 +26,7 @@ func TestForeignPVCBlocksBootstrap(t *testing.T) {
 		h.awaitStalled(e, v1alpha1.ReasonNameConflict)
 		h.AfterTurns(func() {
 			if h.Read("zk", &appsv1.StatefulSet{}) || h.Read(workload.FormationName("zk"), &corev1.ConfigMap{}) {
-				t.Error("the ensemble is formed on the volume of somebody else")
+				t.Error("the ensemble is formed on the volume of another owner")
 			}
 		})
 		h.expectSamePVC(foreign)
@@ -50,7 +50,7 @@ func TestForeignPVCBlocksOnlyItsMember(t *testing.T) {
 		}
 		h.AfterTurns(func() {
 			if set := (&appsv1.StatefulSet{}); !h.Read("zk", set) || *set.Spec.Replicas != 1 {
-				t.Errorf("a member is started on the volume of somebody else")
+				t.Errorf("a member is started on the volume of another owner")
 			}
 		})
 		h.expectSamePVC(foreign)
@@ -104,7 +104,7 @@ func (h *harness) expectSamePVC(was *corev1.PersistentVolumeClaim) {
 	h.Helper()
 	is := &corev1.PersistentVolumeClaim{}
 	if !h.Read(was.Name, is) || is.UID != was.UID || is.DeletionTimestamp != nil || len(is.OwnerReferences) > 0 || !maps.Equal(is.Labels, was.Labels) {
-		h.Errorf("volume claim %s of somebody else is not as it was: %+v", was.Name, is.ObjectMeta)
+		h.Errorf("PVC %s of another owner is not as it was: %+v", was.Name, is.ObjectMeta)
 	}
 }
 

@@ -165,16 +165,16 @@ func TestKubernetes137KeepsThePinnedRevision(t *testing.T) {
 		set.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
 	})
 	h.Eventually("the completed StatefulSet is held", func() bool { return h.Read("zk", set) && state.RolledOut(set) && !workload.IsOpen(set) })
-	proven := set.Status.UpdateRevision
+	pinned := set.Status.UpdateRevision
 	broken := h.rollOutBadRevision(e)
 	for name, pod := range h.Pods() {
-		if name == broken || pod.Labels[appsv1.ControllerRevisionHashLabelKey] != proven {
+		if name == broken || pod.Labels[appsv1.ControllerRevisionHashLabelKey] != pinned {
 			continue
 		}
 		h.deletePod(name)
 		h.Eventually(name+" serves again", func() bool { return h.Servers.IsUp(simulator.ServerID(pod)) && h.Servers.Leader() != 0 })
-		if got := h.Pods()[name].Labels[appsv1.ControllerRevisionHashLabelKey]; got != proven {
-			t.Errorf("%s came back with revision %s, want %s", name, got, proven)
+		if got := h.Pods()[name].Labels[appsv1.ControllerRevisionHashLabelKey]; got != pinned {
+			t.Errorf("%s came back with revision %s, want %s", name, got, pinned)
 		}
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = nil })

@@ -128,7 +128,7 @@ func TestDownTimeoutUsesTheLongerOfRunningAndDesiredInitLimit(t *testing.T) {
 		e.Spec.Config["initLimit"] = limit
 		snap.Config = workload.ConfigOf(e)
 		if got := snap.DownAfter(); got != want {
-			t.Errorf("with initLimit 300 now and %s wanted the patience is %v, not %v", limit, got, want)
+			t.Errorf("with initLimit 300 now and %s wanted the timeout is %v, not %v", limit, got, want)
 		}
 	}
 }

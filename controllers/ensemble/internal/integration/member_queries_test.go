@@ -19,8 +19,8 @@ import (
 func TestExhaustedQueryBudgetStopsFurtherQueries(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		wish   func(h *harness, e *v1alpha1.ZooKeeperEnsemble)
-		reason string
+		request func(h *harness, e *v1alpha1.ZooKeeperEnsemble)
+		reason  string
 	}{
 		"a roll":  {func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.changeTemplate(e) }, v1alpha1.ReasonNotCommitting},
 		"a scale": {func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.resize(e, 1) }, v1alpha1.ReasonMembershipUnread},
@@ -32,7 +32,7 @@ func TestExhaustedQueryBudgetStopsFurtherQueries(t *testing.T) {
 			h.AwaitSettled(e)
 			before, sessions := h.Pods(), h.Servers.Sessions()
 			h.Operators[0].Reconciler.QueryBudget = time.Nanosecond
-			c.wish(h, e)
+			c.request(h, e)
 			h.awaitNotReady(e, c.reason)
 			h.AfterTurns(func() { h.expectSamePods(before) })
 			if n := h.Servers.Sessions() - sessions; n > 0 {
@@ -93,9 +93,9 @@ func TestWriteCheckIsHedgedWhenAVoterIsSlow(t *testing.T) {
 		}
 	})
 	o := h.Operators[0]
-	o.Restart() // and remembers no proof
+	o.Restart() // discards the cached write check
 	o.Reconcile()
-	if _, proved := o.Reconciler.Observations.WriteChecks.Get(e.UID); !proved {
+	if _, checked := o.Reconciler.Observations.WriteChecks.Get(e.UID); !checked {
 		t.Errorf("of the voters %v one was given up", asked)
 	}
 	h.AwaitSettled(e)
@@ -190,7 +190,7 @@ func TestContainerStatusOnLostNodeIsIgnored(t *testing.T) {
 // Each verification of the leader's report costs a session.
 func TestFalseConfigVersionIsNotVerifiedInEveryReconcile(t *testing.T) {
 	t.Parallel()
-	for name, lie := range map[string]func(s *simulator.Servers, id int64, n uint64){
+	for name, misreport := range map[string]func(s *simulator.Servers, id int64, n uint64){
 		"the same version": func(s *simulator.Servers, id int64, _ uint64) { s.Claim(id, 1<<63-1) },
 		"ever newer ones":  func(s *simulator.Servers, id int64, n uint64) { s.Claim(id, 1<<62+n) },
 	} {
@@ -202,7 +202,7 @@ func TestFalseConfigVersionIsNotVerifiedInEveryReconcile(t *testing.T) {
 			leader := h.Servers.Leader()
 			before := h.Servers.Sessions()
 			for n := range uint64(20) {
-				lie(h.Servers, leader, n)
+				misreport(h.Servers, leader, n)
 				h.Turn()
 			}
 			if n := h.Servers.Sessions() - before; n == 0 || n > 3 {

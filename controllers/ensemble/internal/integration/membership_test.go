@@ -48,8 +48,8 @@ func TestReconfigIsConditionalOnTheObservedVersion(t *testing.T) {
 	h.AwaitSettled(e)
 	h.resize(e, 5)
 	h.Eventually("the last joiner is about to come", func() bool { return h.ReadCached("zk-4", &corev1.Pod{}) })
-	// From now on every request but the first comes after a change of somebody
-	// else, until the operator has changed the membership itself.
+	// From now on every request but the first comes after a concurrent
+	// reconfig, until the operator has changed the membership itself.
 	changes, reconfigs := 0, h.Servers.Reconfigs()
 	var interfere func()
 	interfere = func() {
@@ -118,7 +118,7 @@ func TestServerIDsStartAtFirstServerID(t *testing.T) {
 	}
 	e.Spec.FirstServerID = 0
 	if err := workload.CheckAdoption(e, &set); err == nil || !strings.Contains(err.Error(), "spec.firstServerID") {
-		t.Errorf("an ensemble with other ids must not adopt the StatefulSet, and is told: %v", err)
+		t.Errorf("an ensemble with other ids must not adopt the StatefulSet, and is reported: %v", err)
 	}
 }
 

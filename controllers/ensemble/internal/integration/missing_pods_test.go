@@ -46,12 +46,12 @@ func TestRejectedPodIsExplained(t *testing.T) {
 	h.AwaitSettled(e)
 	quota := h.quota()
 	h.deleteObject("zk-1", &corev1.Pod{})
-	h.Eventually("the status says who refuses the Pod", func() bool {
+	h.Eventually("the status says who rejects the Pod", func() bool {
 		return h.ReadCached(e.Name, e) && activityHas(e, "zk-1 (no Pod: ", "is forbidden: exceeded quota: none, requested: pods=1")
 	})
 	writes := h.Writes()
 	for range 10 {
-		h.Turn() // in each of which the Pod is refused again
+		h.Turn() // in each of which the Pod is rejected again
 	}
 	if now := h.Writes(); now != writes {
 		t.Errorf("an ensemble that waits was written to %d times", now-writes)
@@ -105,7 +105,7 @@ func TestRejectedPodIsCreatedAfterSpecCorrection(t *testing.T) {
 				h.requireCPULimits()
 				h.deleteObject("zk-1", &corev1.Pod{})
 			}
-			h.Eventually("the status says who refuses the Pod", func() bool {
+			h.Eventually("the status says who rejects the Pod", func() bool {
 				return h.ReadCached(e.Name, e) && activityHas(e, "(no Pod: ", "must specify limits.cpu")
 			})
 			h.change(e, limited)
@@ -127,7 +127,7 @@ func TestRejectedPodDoesNotBypassApproval(t *testing.T) {
 	h.AwaitSettled(e)
 	h.requireCPULimits()
 	h.deleteObject("zk-1", &corev1.Pod{})
-	h.Eventually("the status says who refuses the Pod", func() bool {
+	h.Eventually("the status says who rejects the Pod", func() bool {
 		return h.ReadCached(e.Name, e) && activityHas(e, "(no Pod: ", "must specify limits.cpu")
 	})
 	h.change(e, limited)
@@ -135,7 +135,7 @@ func TestRejectedPodDoesNotBypassApproval(t *testing.T) {
 		h.Turn()
 	}
 	if pod, is := h.Pods()["zk-1"]; is && !pod.Spec.Containers[0].Resources.Limits.Cpu().IsZero() {
-		t.Error("a person who wants to approve of a revision is passed over")
+		t.Error("a user who wants to approve of a revision is passed over")
 	}
 }
 

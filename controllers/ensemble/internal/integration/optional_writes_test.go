@@ -126,7 +126,7 @@ func TestSlowOptionalWriteSucceedsIfNoStepIsPending(t *testing.T) {
 	h.change(e, withClaimLabel)
 	h.Eventually("the webhook is called", func() bool { return webhook.calls > 0 })
 	if claim := new(corev1.PersistentVolumeClaim); !h.Read("data-zk-0", claim) || claim.Labels["team"] != "a" {
-		t.Errorf("the claim has the labels %v", claim.Labels)
+		t.Errorf("the PVC has the labels %v", claim.Labels)
 	}
 }
 

@@ -16,9 +16,9 @@ import (
 // beforeRead calls a function before one of its reads from the API server.
 type beforeRead struct {
 	client.Reader
-	reads int    // so far
-	at    int    // before which of them
-	what  func() // happens
+	reads int // so far
+	at    int // before which of them
+	what  func()
 }
 
 func (b *beforeRead) next() {
@@ -44,7 +44,7 @@ func TestOwnershipTransferHoldsWhileObjectsAreMissing(t *testing.T) {
 	for name, c := range map[string]struct {
 		lose  func(h *harness)
 		named string // the object by which the ensemble is handed over
-		least int    // moments that there must be
+		least int    // minimum number of reads
 	}{
 		"the StatefulSet":          {func(h *harness) { h.deleteObject("zk", &appsv1.StatefulSet{}) }, workload.FormationName("zk"), 5},
 		"the StatefulSet and more": {func(h *harness) { h.deleteObject("zk", &appsv1.StatefulSet{}); service(h) }, workload.FormationName("zk"), 7},
@@ -69,14 +69,14 @@ func TestOwnershipTransferHoldsWhileObjectsAreMissing(t *testing.T) {
 				a.Reconciler.Live = live
 				if at.reads < moment {
 					if moment <= c.least {
-						t.Errorf("the operator looked %d times in its pass", at.reads)
+						t.Errorf("the operator looked %d times in its reconcile", at.reads)
 					}
 					return
 				}
 				h.Operators = []*simulator.Operator{b, a}
 				h.AwaitSettled(e)
 				if h.Owner() != secondOperator {
-					t.Errorf("the hand-over at moment %d of the pass was undone: %s keeps the ensemble", moment, h.Owner())
+					t.Errorf("the transfer at moment %d of the reconcile was undone: %s owns the ensemble", moment, h.Owner())
 				}
 				h.transferTo(firstOperator)
 			}

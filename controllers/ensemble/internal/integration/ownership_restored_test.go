@@ -34,8 +34,8 @@ func TestRestoredObjectsCanBeTransferredToAnotherOperator(t *testing.T) {
 			return nil
 		},
 	} {
-		for _, told := range []bool{true, false} {
-			t.Run(name+map[bool]string{true: ", told to take over", false: ", by the command"}[told], func(t *testing.T) {
+		for _, reported := range []bool{true, false} {
+			t.Run(name+map[bool]string{true: ", told to take over", false: ", by the command"}[reported], func(t *testing.T) {
 				t.Parallel()
 				h := newSteppedHarness(t)
 				e := h.createEnsemble(3)
@@ -44,16 +44,16 @@ func TestRestoredObjectsCanBeTransferredToAnotherOperator(t *testing.T) {
 				left := without(objects)
 				objects = slices.DeleteFunc(objects, func(o client.Object) bool { return slices.Contains(left, o) })
 				h.Invariants.FormationClosed = false // it is the test that opens the record
-				b := h.restoreElsewhere(e, objects, func(s *reconciler.Settings) { s.TakeOver = told })
+				b := h.restoreElsewhere(e, objects, func(s *reconciler.Settings) { s.TakeOver = reported })
 				before := h.Pods()
 				*e = *h.createEnsemble(3)
-				if !told {
+				if !reported {
 					h.awaitOwnerMissing(e, b)
 					if name == "an open record" && h.Invariants.HasRestoredOpenRecord() {
 						t.Error("a record that was restored open is closed by whoever sees it")
 					}
 					if !onlyStatus(slices.DeleteFunc(slices.Clone(b.Faults.Writes), func(what string) bool { return what == closing && name == "an open record" })) {
-						t.Errorf("the operator that stands back wrote %v", b.Faults.Writes)
+						t.Errorf("the non-owning operator wrote %v", b.Faults.Writes)
 					}
 					h.runStatusCommand(e)
 				}
@@ -62,7 +62,7 @@ func TestRestoredObjectsCanBeTransferredToAnotherOperator(t *testing.T) {
 					h.expectSamePods(before)
 				}
 				if h.Owner() != secondOperator {
-					t.Errorf("%s keeps the ensemble", h.Owner())
+					t.Errorf("%s owns the ensemble", h.Owner())
 				}
 				for _, o := range h.reread(objects) {
 					if !metav1.IsControlledBy(o, e) {
@@ -104,7 +104,7 @@ func TestAnyOperatorClosesRestoredOpenFormationRecord(t *testing.T) {
 			}
 			h.AfterTurns(func() {
 				if rest := slices.DeleteFunc(slices.Clone(b.Faults.Writes), func(what string) bool { return what == closing }); !onlyStatus(rest) {
-					t.Errorf("the operator that stands back wrote %v", rest)
+					t.Errorf("the non-owning operator wrote %v", rest)
 				}
 			})
 		})
@@ -119,7 +119,7 @@ func TestAnyOperatorClosesRestoredOpenFormationRecord(t *testing.T) {
 		b := h.StartOperator(secondInstallation)
 		h.AfterTurns(func() {
 			if !onlyStatus(b.Faults.Writes) {
-				t.Errorf("the operator that stands back wrote %v", b.Faults.Writes)
+				t.Errorf("the non-owning operator wrote %v", b.Faults.Writes)
 			}
 		})
 		h.Operators = a
@@ -192,7 +192,7 @@ func TestRestoredObjectsAreClaimedBeforeAdoption(t *testing.T) {
 		back = h.Operators[0]
 	}
 	if writes := slices.DeleteFunc(slices.Clone(back.Faults.Writes), func(s string) bool { return slices.Contains(claims, s) }); !onlyStatus(writes) {
-		t.Errorf("the operator that stands back wrote %v", back.Faults.Writes)
+		t.Errorf("the non-owning operator wrote %v", back.Faults.Writes)
 	}
 }
 
@@ -202,7 +202,7 @@ func TestOwnerInFormationRecordOverridesOutdatedStatefulSet(t *testing.T) {
 	for name, knows := range map[string]string{"nobody": "", "who kept it before": firstOperator} {
 		for _, restored := range []bool{false, true} {
 			if !restored && knows != "" {
-				continue // what has an owner and names somebody is a hand-over
+				continue // on an adopted object, that is a transfer
 			}
 			t.Run(name+map[bool]string{true: ", restored", false: ""}[restored], func(t *testing.T) {
 				t.Parallel()
@@ -229,7 +229,7 @@ func TestOwnerInFormationRecordOverridesOutdatedStatefulSet(t *testing.T) {
 					t.Errorf("the StatefulSet names %q, its owners are %v", now.Annotations[v1alpha1.AnnotationOperator], now.OwnerReferences)
 				}
 				if !onlyStatus(a.Faults.Writes) {
-					t.Errorf("the operator that stands back wrote %v", a.Faults.Writes)
+					t.Errorf("the non-owning operator wrote %v", a.Faults.Writes)
 				}
 			})
 		}

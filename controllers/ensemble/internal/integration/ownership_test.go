@@ -70,14 +70,14 @@ func TestOnlyOneOfTwoInstallationsOwnsTheEnsemble(t *testing.T) {
 			h.setObservers(e, 1)
 			h.AwaitSettled(e)
 			if writes := slices.DeleteFunc(slices.Clone(back.Faults.Writes), func(s string) bool { return s == between }); !onlyStatus(writes) || len(writes) > 3 {
-				t.Errorf("the operator that stands back wrote %v", writes)
+				t.Errorf("the non-owning operator wrote %v", writes)
 			}
 			var policy networkingv1.NetworkPolicy
 			if !h.Read("zk", &policy) || !strings.Contains(policy.String(), keeps.Reconciler.Settings.Namespace) {
 				t.Errorf("the network policy must admit %s: %v", keeps.Reconciler.Settings.Operator(), policy.Spec)
 			}
 			if !slices.Contains(h.Invariants.Warnings, v1alpha1.ReasonOtherOperator) {
-				t.Errorf("an event must tell that an operator stands back: %v", h.Invariants.Warnings)
+				t.Errorf("an event must tell that an operator is not the owner: %v", h.Invariants.Warnings)
 			}
 		})
 	}
@@ -108,7 +108,7 @@ func TestRunningOwnerIsNeverReportedMissing(t *testing.T) {
 		}
 		h.AwaitSettled(e)
 		if writes := b.WritesSince(before); len(writes) != 1 {
-			t.Errorf("the status is written once by a new process that stands back, and was %v", writes)
+			t.Errorf("the status is written once by a new process that is not the owner, and was %v", writes)
 		}
 	}
 }
@@ -139,7 +139,7 @@ func TestMissingOwnerIsReportedWithTransferCommand(t *testing.T) {
 			})
 			h.awaitOwnerMissing(e, b)
 			if !onlyStatus(b.Faults.Writes) {
-				t.Errorf("the operator that stands back wrote %v", b.Faults.Writes)
+				t.Errorf("the non-owning operator wrote %v", b.Faults.Writes)
 			}
 			command := "kubectl annotate -n " + h.Namespace + " statefulset zk " + v1alpha1.AnnotationOperator + "=" + secondOperator + " --overwrite"
 			if !activityHas(e, firstOperator, command) {
@@ -148,7 +148,7 @@ func TestMissingOwnerIsReportedWithTransferCommand(t *testing.T) {
 			h.transferTo(secondOperator)
 			h.AwaitSettled(e)
 			if b.Reconciler.Standby.Entries.Range(func(any, any) bool { t.Error("nobody is waited for any more"); return false }); h.Owner() != secondOperator {
-				t.Errorf("%s keeps the ensemble", h.Owner())
+				t.Errorf("%s owns the ensemble", h.Owner())
 			}
 		})
 	}
@@ -187,7 +187,7 @@ func TestOwnerResumesAfterBeingReportedMissing(t *testing.T) {
 	h.Operators = append(h.Operators, a)
 	h.AwaitSettled(e)
 	if !onlyStatus(b.Faults.Writes) {
-		t.Errorf("the operator that stands back wrote %v", b.Faults.Writes)
+		t.Errorf("the non-owning operator wrote %v", b.Faults.Writes)
 	}
 }
 
@@ -245,7 +245,7 @@ func TestOwnershipTransferDuringUpdateAndScaling(t *testing.T) {
 			}
 			h.AwaitSettled(e)
 			if h.Owner() != firstOperator {
-				t.Errorf("%s keeps the ensemble", h.Owner())
+				t.Errorf("%s owns the ensemble", h.Owner())
 			}
 		})
 	}
@@ -264,10 +264,10 @@ func TestUnownedEnsembleIsClaimedByOneOperator(t *testing.T) {
 	h.Read("zk", &before)
 	pods := h.Pods()
 	h.Operators[0], h.Operators[1] = h.Operators[1], h.Operators[0]
-	h.Eventually("somebody keeps it", func() bool { return h.Owner() != "" })
+	h.Eventually("it has an owner", func() bool { return h.Owner() != "" })
 	h.AwaitSettled(e)
 	if h.Owner() != secondOperator {
-		t.Errorf("%s came first, and %s keeps the ensemble", secondOperator, h.Owner())
+		t.Errorf("%s came first, and %s owns the ensemble", secondOperator, h.Owner())
 	}
 	if h.Read("zk", &after); after.Generation != before.Generation || after.UID != before.UID {
 		t.Errorf("the StatefulSet changed from generation %d to %d", before.Generation, after.Generation)
@@ -307,14 +307,14 @@ func TestTakeOverClaimsEachEnsembleOnce(t *testing.T) {
 			b := h.StartOperator(secondInstallation, takeOver)
 			h.AwaitSettled(e)
 			if h.Owner() != secondOperator {
-				t.Fatalf("%s keeps the ensemble", h.Owner())
+				t.Fatalf("%s owns the ensemble", h.Owner())
 			}
 			h.changeTemplate(e)
 			h.AwaitSettled(e)
 			h.transferTo(firstOperator)
 			h.AwaitSettled(e)
 			if h.Owner() != firstOperator {
-				t.Errorf("what a person handed back was taken again: %s keeps the ensemble", h.Owner())
+				t.Errorf("what a user handed back was taken again: %s owns the ensemble", h.Owner())
 			}
 			c := h.StartOperator(takeOver, func(s *reconciler.Settings) { s.Release = "third" })
 			h.AwaitSettled(e)
@@ -324,7 +324,7 @@ func TestTakeOverClaimsEachEnsembleOnce(t *testing.T) {
 			c.Faults.Writes = nil
 			h.AwaitSettled(e)
 			if h.Owner() != secondOperator || len(b.Faults.Writes)+len(c.Faults.Writes) > 0 {
-				t.Errorf("%s keeps the ensemble; two that take over wrote %v and %v", h.Owner(), b.Faults.Writes, c.Faults.Writes)
+				t.Errorf("%s owns the ensemble; two that take over wrote %v and %v", h.Owner(), b.Faults.Writes, c.Faults.Writes)
 			}
 		})
 	}
@@ -342,10 +342,10 @@ func TestOwnershipSurvivesStatefulSetDeletion(t *testing.T) {
 	h.Read("zk", &set)
 	was := set.UID
 	h.deleteObject("zk", &set)
-	h.Eventually("the StatefulSet is there again", func() bool { return h.Read("zk", &set) && set.UID != was })
+	h.Eventually("the StatefulSet is recreated", func() bool { return h.Read("zk", &set) && set.UID != was })
 	h.AwaitSettled(e)
 	if h.Owner() != secondOperator {
-		t.Errorf("%s keeps the ensemble", h.Owner())
+		t.Errorf("%s owns the ensemble", h.Owner())
 	}
 }
 

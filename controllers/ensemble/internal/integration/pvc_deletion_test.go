@@ -26,11 +26,11 @@ func (h *harness) deletePVCs(e *v1alpha1.ZooKeeperEnsemble, names ...string) {
 			}
 		}
 	}
-	h.Eventually("the warnings name each claim", func() bool {
+	h.Eventually("the warnings name each PVC", func() bool {
 		h.Read(e.Name, e)
-		told := strings.Join(e.Status.Warnings, "\n")
+		reported := strings.Join(e.Status.Warnings, "\n")
 		for _, name := range names {
-			if !strings.Contains(told, name) {
+			if !strings.Contains(reported, name) {
 				return false
 			}
 		}
@@ -60,7 +60,7 @@ func (h *harness) expectMembersKept(e *v1alpha1.ZooKeeperEnsemble, replicas int)
 		h.Errorf("the StatefulSet asks for %d replicas", *set.Spec.Replicas)
 	}
 	if !activityHas(e, "data-zk-0", "persistentVolumeReclaimPolicy") {
-		h.Errorf("the status must name the claims and the way out: %s", e.Status.Activity)
+		h.Errorf("the status must name the PVCs and the way out: %s", e.Status.Activity)
 	}
 }
 
@@ -80,7 +80,7 @@ func (m interferingReader) Get(ctx context.Context, key client.ObjectKey, into c
 
 func TestPVCDeletedDuringReconcileBlocksPodDeletion(t *testing.T) {
 	t.Parallel()
-	for name, wish := range map[string]func(*harness, *v1alpha1.ZooKeeperEnsemble){
+	for name, request := range map[string]func(*harness, *v1alpha1.ZooKeeperEnsemble){
 		"a stop": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop })
 		},
@@ -100,8 +100,8 @@ func TestPVCDeletedDuringReconcileBlocksPodDeletion(t *testing.T) {
 				deleted = true
 			}}
 			before := h.Pods()
-			wish(h, e)
-			h.Eventually("the claims are deleted", func() bool { return deleted })
+			request(h, e)
+			h.Eventually("the PVCs are deleted", func() bool { return deleted })
 			h.awaitStalled(e, v1alpha1.ReasonVolumesTerminating)
 			h.expectSamePods(before)
 			h.expectMembersKept(e, 3)
@@ -111,7 +111,7 @@ func TestPVCDeletedDuringReconcileBlocksPodDeletion(t *testing.T) {
 
 func TestTerminatingMajorityOfPVCsBlocksPodDeletion(t *testing.T) {
 	t.Parallel()
-	for name, wish := range map[string]func(*harness, *v1alpha1.ZooKeeperEnsemble){
+	for name, request := range map[string]func(*harness, *v1alpha1.ZooKeeperEnsemble){
 		"a roll": (*harness).changeTemplate,
 		"a label": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Pod.Labels = map[string]string{"team": "a"} })
@@ -127,7 +127,7 @@ func TestTerminatingMajorityOfPVCsBlocksPodDeletion(t *testing.T) {
 			e := h.createEnsemble(3)
 			h.AwaitSettled(e)
 			h.deletePVCs(e, "data-zk-0", "data-zk-1", "data-zk-2")
-			wish(h, e)
+			request(h, e)
 			h.awaitStalled(e, v1alpha1.ReasonVolumesTerminating)
 			h.expectMembersKept(e, 3)
 		})
@@ -180,7 +180,7 @@ func TestScaleDownRemovesMemberWithTerminatingPVC(t *testing.T) {
 // Two voters need each other to commit, so neither may lose its volume until there are three.
 func TestTerminatingPVCBlocksPodDeletionWithTwoVoters(t *testing.T) {
 	t.Parallel()
-	for name, wish := range map[string]func(*v1alpha1.ZooKeeperEnsemble){
+	for name, request := range map[string]func(*v1alpha1.ZooKeeperEnsemble){
 		"a roll":         func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{"-Xss512k"} },
 		"a stop":         func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop },
 		"a member fewer": func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas = 1 },
@@ -191,7 +191,7 @@ func TestTerminatingPVCBlocksPodDeletionWithTwoVoters(t *testing.T) {
 			e := h.createEnsemble(2)
 			h.AwaitSettled(e)
 			h.deletePVCs(e, "data-zk-0")
-			h.change(e, wish)
+			h.change(e, request)
 			h.awaitStalled(e, v1alpha1.ReasonVolumesTerminating)
 			h.expectMembersKept(e, 2)
 			if !activityHas(e, "spec.replicas to 3") {

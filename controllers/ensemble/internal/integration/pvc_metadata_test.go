@@ -73,11 +73,11 @@ func TestRejectedLabelDoesNotBlockPVCRetention(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Storage.Retention, e.Spec.Storage.Data.Labels = v1alpha1.RetentionRetain, map[string]string{"team": "a"}
 	})
-	h.Eventually("the refusal is told", func() bool {
+	h.Eventually("the rejection is reported", func() bool {
 		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonWriteRefused && strings.Contains(e.Status.Activity, "data-zk-0")
 	})
 	if owners := h.PVCs()[0].OwnerReferences; len(owners) > 0 {
-		t.Errorf("the claim would go with %v", owners)
+		t.Errorf("the PVC would go with %v", owners)
 	}
 }
 
@@ -98,7 +98,7 @@ func TestVolumeAttributesClassChangesOnePVCAtATime(t *testing.T) {
 		}
 		warnings := strings.Join(e.Status.Warnings, "\n")
 		if !slices.Equal(got, want) || !strings.Contains(warnings, awaited) || awaited == "" && warnings != "" {
-			t.Fatalf("the claims ask for %q, want %q; the status warns of %q, want %q", got, want, warnings, awaited)
+			t.Fatalf("the PVCs ask for %q, want %q; the status warns of %q, want %q", got, want, warnings, awaited)
 		}
 	}
 	finish := func(name string) { // as the driver does
@@ -132,10 +132,10 @@ func TestRetentionIsAppliedWhileStalled(t *testing.T) {
 		reason string
 		wrong  func(*harness, *v1alpha1.ZooKeeperEnsemble)
 	}{
-		"an invalid specification": {v1alpha1.ReasonInvalidSpec, func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) {
+		"an invalid spec": {v1alpha1.ReasonInvalidSpec, func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			e.Spec.Config = map[string]string{"tickTime": "soon"}
 		}},
-		"an object of somebody else": {v1alpha1.ReasonNameConflict, func(h *harness, _ *v1alpha1.ZooKeeperEnsemble) {
+		"an object of another owner": {v1alpha1.ReasonNameConflict, func(h *harness, _ *v1alpha1.ZooKeeperEnsemble) {
 			h.deleteObject("zk", &corev1.Service{})
 			service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: "zk"}}
 			service.Spec.Ports = []corev1.ServicePort{{Port: 80}}

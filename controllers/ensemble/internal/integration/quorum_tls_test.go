@@ -37,11 +37,11 @@ func toggleTLS(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 }
 
 // allAtTLSStage reports whether every member runs at a stage of quorum TLS.
-func (h *harness) allAtTLSStage(way zkconfig.QuorumTLS) bool {
+func (h *harness) allAtTLSStage(stage zkconfig.QuorumTLS) bool {
 	h.Helper()
 	pods := h.Pods()
 	for _, pod := range pods {
-		if workload.QuorumTLSOf(&pod.Spec) != way || pod.DeletionTimestamp != nil {
+		if workload.QuorumTLSOf(&pod.Spec) != stage || pod.DeletionTimestamp != nil {
 			return false
 		}
 	}
@@ -180,7 +180,7 @@ func TestForeignQuorumKeyIsNeverUsed(t *testing.T) {
 			}
 			e := h.createEnsemble(1, withQuorumTLS(v1alpha1.QuorumTLSRequired))
 			if immutable {
-				h.Eventually("a person is asked to delete it", func() bool {
+				h.Eventually("a user is asked to delete it", func() bool {
 					h.Read(e.Name, e)
 					return strings.Contains(e.Status.Activity, planted.Name)
 				})
@@ -217,10 +217,10 @@ func TestOrphanedPodsEnableQuorumTLSInStages(t *testing.T) {
 }
 
 // podsAtTLSStage counts the Pods at a stage of quorum TLS.
-func (h *harness) podsAtTLSStage(way zkconfig.QuorumTLS) (count int) {
+func (h *harness) podsAtTLSStage(stage zkconfig.QuorumTLS) (count int) {
 	h.Helper()
 	for _, pod := range h.Pods() {
-		if workload.QuorumTLSOf(&pod.Spec) == way {
+		if workload.QuorumTLSOf(&pod.Spec) == stage {
 			count++
 		}
 	}
@@ -234,8 +234,8 @@ func TestQuorumTLSTransitionSurvivesLossOfAllPods(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(3)
 	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
-	for way := zkconfig.QuorumAccept; way <= zkconfig.QuorumOnly; way++ {
-		h.Eventually("the first member speaks "+way.String(), func() bool { return h.podsAtTLSStage(way) > 0 })
+	for stage := zkconfig.QuorumAccept; stage <= zkconfig.QuorumOnly; stage++ {
+		h.Eventually("the first member speaks "+stage.String(), func() bool { return h.podsAtTLSStage(stage) > 0 })
 		for name, pod := range h.Pods() {
 			if err := h.Delete(t.Context(), pod, client.GracePeriodSeconds(0)); err != nil {
 				t.Fatalf("delete %s: %v", name, err)
@@ -245,7 +245,7 @@ func TestQuorumTLSTransitionSurvivesLossOfAllPods(t *testing.T) {
 			h.AwaitCache()
 			h.Operators[0].Reconcile()
 		}
-		h.Eventually("three members speak "+way.String(), func() bool { return h.podsAtTLSStage(way) == 3 })
+		h.Eventually("three members speak "+stage.String(), func() bool { return h.podsAtTLSStage(stage) == 3 })
 	}
 	h.AwaitSettled(e)
 }
@@ -356,14 +356,14 @@ func TestEachQuorumTLSStageHasItsOwnCanary(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
 	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))
-	for way := zkconfig.QuorumAccept; way <= zkconfig.QuorumOnly; way++ {
-		h.Eventually("a canary that speaks "+way.String()+" waits", func() bool {
+	for stage := zkconfig.QuorumAccept; stage <= zkconfig.QuorumOnly; stage++ {
+		h.Eventually("a canary that speaks "+stage.String()+" waits", func() bool {
 			waits := h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonApprovalNeeded
-			return waits && h.podsAtTLSStage(way) > 0 && e.Status.UpdateRevision != e.Annotations[v1alpha1.AnnotationApprove]
+			return waits && h.podsAtTLSStage(stage) > 0 && e.Status.UpdateRevision != e.Annotations[v1alpha1.AnnotationApprove]
 		})
 		h.AfterTurns(func() {
-			if got := h.podsAtTLSStage(way); got != 1 {
-				t.Errorf("%d members speak %s without an approval", got, way)
+			if got := h.podsAtTLSStage(stage); got != 1 {
+				t.Errorf("%d members speak %s without an approval", got, stage)
 			}
 		})
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {

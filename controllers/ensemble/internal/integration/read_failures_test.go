@@ -69,7 +69,7 @@ func TestFailedReadIsReported(t *testing.T) {
 	delete(all.read, v1alpha1.Kind) // read by the queue, and before a step
 	for _, want := range []string{"StatefulSet", "ConfigMap", "Secret", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget", "Service", "NetworkPolicy"} {
 		if !all.read[want] {
-			t.Errorf("a pass does not read any %s: the test does not see what it should", want)
+			t.Errorf("a reconcile does not read any %s: the test does not see what it should", want)
 		}
 	}
 	for _, what := range slices.Sorted(maps.Keys(all.read)) {
@@ -95,7 +95,7 @@ func TestFailedReadIsReported(t *testing.T) {
 		}
 		writes := h.Writes()
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.SettleSeconds++ })
-		h.Eventually("the status is about the newest specification", func() bool {
+		h.Eventually("the status is about the newest spec", func() bool {
 			return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionUnknown) == v1alpha1.ReasonObserveFailed
 		})
 		for range 5 {

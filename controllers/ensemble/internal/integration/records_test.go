@@ -47,7 +47,7 @@ func (h *harness) expectRecordRepaired(e *v1alpha1.ZooKeeperEnsemble, before map
 	h.AwaitSettled(e)
 	h.expectSamePods(before)
 	if !slices.Contains(h.Invariants.EventReasons, v1alpha1.ReasonRecordUnreadable) {
-		h.Errorf("the repair must be told: %v", h.Invariants.EventReasons)
+		h.Errorf("the repair must be reported: %v", h.Invariants.EventReasons)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestMembersRecordAheadOfTheServersIsRewritten(t *testing.T) {
 			})
 			h.AwaitSettled(e)
 			if !slices.Contains(h.Invariants.EventReasons, v1alpha1.ReasonRecordAhead) {
-				t.Errorf("the repair must be told: %v", h.Invariants.EventReasons)
+				t.Errorf("the repair must be reported: %v", h.Invariants.EventReasons)
 			}
 		})
 	}

@@ -45,7 +45,7 @@ func (h *harness) awaitDataGeneration(after agentapi.Life) {
 
 func (h *harness) awaitDataGenerationPods(after agentapi.Life, pods int) {
 	h.Helper()
-	h.Eventually("the Pods of a new life run", func() bool {
+	h.Eventually("the Pods of a new data generation run", func() bool {
 		generation, running := h.Servers.DataGeneration()
 		return generation > after && running == pods
 	})
@@ -61,9 +61,9 @@ func (h *harness) supplyData() {
 func recovered(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
 	value := h.loseMajority(e)
-	life := agentapi.Life(e.Status.Life)
+	generation := agentapi.Life(e.Status.Life)
 	h.recoverFrom(e, value)
-	h.awaitDataGeneration(life)
+	h.awaitDataGeneration(generation)
 	h.supplyData()
 }
 
@@ -103,7 +103,7 @@ func TestInvalidRecoveryRequestIsRejectedWithReason(t *testing.T) {
 	h.loseMajority(e)
 	h.AfterTurns(func() {
 		if h.Read("zk", e); e.Status.Life != 0 || len(e.Status.Warnings) > 0 {
-			t.Errorf("life %d has begun, or the status warns: %q", e.Status.Life, e.Status.Warnings)
+			t.Errorf("data generation %d has begun, or the status warns: %q", e.Status.Life, e.Status.Warnings)
 		}
 	})
 	h.expectSamePods(pods)
@@ -124,10 +124,10 @@ func TestNewDataGenerationLifecycle(t *testing.T) {
 	formation, service := &corev1.ConfigMap{}, &corev1.Service{}
 	if h.Read("zk-formation", formation); !strings.HasPrefix(formation.Data[agentapi.FormationServersKey], "server.3=zk-2.") ||
 		strings.Count(formation.Data[agentapi.FormationServersKey], "server.") != 1 || formation.Data[agentapi.FormationSurvivorKey] != "0x500000007" {
-		t.Errorf("the life begins with %v", formation.Data)
+		t.Errorf("the data generation begins with %v", formation.Data)
 	}
 	if image := h.Pods()["zk-0"].Spec.InitContainers[0].Image; image != "agent:2" {
-		t.Errorf("the life begins with the agent of %s, which may know no lives", image)
+		t.Errorf("the data generation begins with the agent of %s, which may know no lives", image)
 	}
 	if h.Read("zk", service); len(service.Spec.Selector) < 2 {
 		t.Errorf("the Service leads to the one disk: %v", service.Spec.Selector)
@@ -140,14 +140,14 @@ func TestNewDataGenerationLifecycle(t *testing.T) {
 
 	h.ClusterDomain = "cluster.local"
 	h.Operators[0].Restart()
-	life, pods := e.Status.Life, h.Pods()
+	generation, pods := e.Status.Life, h.Pods()
 	goesOn := func(after string) {
 		t.Helper()
 		h.AwaitSettled(e)
 		members := &corev1.ConfigMap{}
-		if !h.Read("zk-formation", formation) || !h.Read("zk-members", members) || e.Status.Life != life || state.IncarnationOf(formation) != agentapi.Life(life) ||
-			state.IncarnationOf(members) != agentapi.Life(life) || formation.Data[agentapi.FormationDataKey] != "" {
-			t.Fatalf("after %s the life is %d and not %d: %v, %v", after, e.Status.Life, life, formation.Data, members.Data)
+		if !h.Read("zk-formation", formation) || !h.Read("zk-members", members) || e.Status.Life != generation || state.IncarnationOf(formation) != agentapi.Life(generation) ||
+			state.IncarnationOf(members) != agentapi.Life(generation) || formation.Data[agentapi.FormationDataKey] != "" {
+			t.Fatalf("after %s the data generation is %d and not %d: %v, %v", after, e.Status.Life, generation, formation.Data, members.Data)
 		}
 	}
 	h.deleteObject("zk-formation", &corev1.ConfigMap{})
@@ -216,6 +216,6 @@ func TestRecoveryWithdrawnDuringReconcileDoesNotStart(t *testing.T) {
 	}
 	h.recoverFrom(e, "")
 	if _, err := r.ExecuteAndReport(t.Context(), snap, d); err != nil || state.IncarnationOf(h.Servers.FormationRecord(t.Context())) != 0 {
-		t.Errorf("a life has begun, or: %v", err)
+		t.Errorf("a data generation has begun, or: %v", err)
 	}
 }

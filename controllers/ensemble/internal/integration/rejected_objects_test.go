@@ -86,9 +86,9 @@ var (
 		"budget":                    {Verb: "apply", Kind: "PodDisruptionBudget", Name: "zk"},
 		"network policy":            {Verb: "apply", Kind: "NetworkPolicy", Name: "zk"},
 		"client Service":            {Verb: "apply", Kind: "Service", Name: "zk"},
-		"the metadata of claims":    {Verb: "patch", Kind: "PersistentVolumeClaim"},
-		"one claim":                 {Verb: "patch", Kind: "PersistentVolumeClaim", Name: "data-zk-0"},
-		"the end of claims":         {Verb: "delete", Kind: "PersistentVolumeClaim"},
+		"the metadata of PVCs":      {Verb: "patch", Kind: "PersistentVolumeClaim"},
+		"one PVC":                   {Verb: "patch", Kind: "PersistentVolumeClaim", Name: "data-zk-0"},
+		"the end of PVCs":           {Verb: "delete", Kind: "PersistentVolumeClaim"},
 		"evictions":                 {Verb: "eviction", Kind: "Pod"},
 		"old configurations":        {Verb: "delete", Kind: "ConfigMap"},
 		"nothing, for comparison":   {Verb: "apply", Kind: "Nothing"},
@@ -96,7 +96,7 @@ var (
 		"a policy of no use":        {Verb: "delete", Kind: "NetworkPolicy"},
 	}
 	blockingWrites = map[string]simulator.Request{
-		"the super user":   {Verb: "create", Kind: "Secret"},
+		"the superuser":    {Verb: "create", Kind: "Secret"},
 		"the headless one": {Verb: "apply", Kind: "Service", Name: "zk-servers"},
 		"configurations":   {Verb: "apply", Kind: "ConfigMap"},
 		"the StatefulSet":  {Verb: "apply", Kind: "StatefulSet"},
@@ -106,15 +106,15 @@ var (
 		"repair":                  {Verb: "delete", Kind: "Pod"},                   // TestNoPodIsReplacedWhileTheStatefulSetIsRejected
 		"the Service of a member": {Verb: "delete", Kind: "Service"},               // TestRejectedOptionalWritesBlockNoStep
 		"a dry run":               {Verb: "create", Kind: "PodTemplate"},           // TestKubernetesBefore134RollsWithoutThePodTemplatePermission
-		"a new PVC":               {Verb: "create", Kind: "PersistentVolumeClaim"}, // TestRefusedPVCCreation
+		"a new PVC":               {Verb: "create", Kind: "PersistentVolumeClaim"}, // TestRejectedPVCCreation
 		"the Job of a restore":    {Verb: "create", Kind: "Job"},                   // TestRejectedJobWriteIsReported
 		"its end":                 {Verb: "delete", Kind: "Job"},                   // the same
-		"the archiver":            {Verb: "apply", Kind: "Deployment"},             // TestARefusedWriteIsToldAndMadeUpFor, in the package backup
+		"the archiver":            {Verb: "apply", Kind: "Deployment"},             // package backup
 		"the archiver's end":      {Verb: "delete", Kind: "Deployment"},            // the same
 		"a backup":                {Verb: "create", Kind: v1alpha1.BackupKind},     // the same
 		"a backup's status":       {Verb: "patch", Kind: v1alpha1.BackupKind},      // the same
 		"a backup's end":          {Verb: "delete", Kind: v1alpha1.BackupKind},     // the same
-		"a restore's status":      {Verb: "patch", Kind: v1alpha1.RestoreKind},     // TestARefusedWriteStartsNoRestore, in the package restore
+		"a restore's status":      {Verb: "patch", Kind: v1alpha1.RestoreKind},     // package restore
 	}
 )
 
@@ -135,7 +135,7 @@ func TestEveryPermittedWriteHasARejectionTest(t *testing.T) {
 		"deployments": "Deployment", "jobs": "Job", "podtemplates": "PodTemplate",
 		"zookeeperbackups": v1alpha1.BackupKind, "zookeeperbackups/status": v1alpha1.BackupKind, "zookeeperrestores/status": v1alpha1.RestoreKind,
 	}
-	told := func(kind string, verbs ...string) bool {
+	reported := func(kind string, verbs ...string) bool {
 		for _, table := range []map[string]simulator.Request{nonBlockingWrites, blockingWrites, separatelyTestedWrites} {
 			for _, refused := range table {
 				if refused.Kind == kind && slices.Contains(verbs, refused.Verb) {
@@ -149,7 +149,7 @@ func TestEveryPermittedWriteHasARejectionTest(t *testing.T) {
 	for _, rule := range role.Rules {
 		for _, resource := range rule.Resources {
 			if slices.Contains([]string{"events", "zookeeperensembles/status", "zookeeperensembles/finalizers", "zookeeperznodes/status"}, resource) {
-				continue // they tell, and change nothing
+				continue // these only report
 			}
 			for _, verb := range rule.Verbs {
 				verbs := map[string][]string{"create": {"create", "apply"}, "patch": {"patch", "apply"}, "update": {"update"}, "delete": {"delete"}}[verb]
@@ -163,8 +163,8 @@ func TestEveryPermittedWriteHasARejectionTest(t *testing.T) {
 					continue // it reads
 				}
 				allowed++
-				if !told(kinds[resource], verbs...) {
-					t.Errorf("no test refuses to %s %s", verb, resource)
+				if !reported(kinds[resource], verbs...) {
+					t.Errorf("no test rejects to %s %s", verb, resource)
 				}
 			}
 		}
@@ -205,10 +205,10 @@ func TestPermanentRejectionIsWrittenToTheStatusOnce(t *testing.T) {
 			return !strings.HasPrefix(write, "patch status ")
 		}))
 	}
-	told, quiet := reports(), 0
+	reported, quiet := reports(), 0
 	h.Eventually("the status stays as it is", func() bool {
-		if now := reports(); now != told {
-			told, quiet = now, 0
+		if now := reports(); now != reported {
+			reported, quiet = now, 0
 		}
 		quiet++
 		return quiet > 20

@@ -74,7 +74,7 @@ func TestNameConflictDoesNotKeepTheFormationRecordOpen(t *testing.T) {
 	})
 	h.awaitStalled(e, v1alpha1.ReasonNameConflict)
 	if h.Read("zk", foreign); foreign.ResourceVersion != version {
-		t.Errorf("the Service of somebody else was changed: %v", foreign)
+		t.Errorf("the Service of another owner was changed: %v", foreign)
 	}
 	h.deleteObject("zk", foreign)
 	h.AwaitSettled(e)
@@ -141,7 +141,7 @@ func TestRejectedObserverStatefulSetDoesNotBlockVoters(t *testing.T) {
 				e = h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 			}
 			h.awaitRecords()
-			h.AwaitCache() // the status of the formation names the refusal too
+			h.AwaitCache() // the status of the formation names the rejection too
 			h.awaitRejection(e, "StatefulSet")
 			if !h.Read("zk", &policyv1.PodDisruptionBudget{}) || !h.available(e, metav1.ConditionTrue, v1alpha1.ReasonQuorumServes) {
 				t.Errorf("the voters serve, under a budget: %s", e.Status.Activity)

@@ -35,7 +35,7 @@ func (h *harness) rejectPDB() {
 
 // stepCase prepares an ensemble so that a step is next while the PDB is rejected.
 type stepCase struct {
-	// waits says that the step rests on what is refused, so that it is not taken.
+	// waits is set if the step depends on the rejected write.
 	waits bool
 	next  func(h *harness) (e *v1alpha1.ZooKeeperEnsemble, taken func() bool)
 }
@@ -203,10 +203,10 @@ func TestEveryStepWhileThePDBIsRejected(t *testing.T) {
 		step, known := stepCases[kind]
 		switch kind {
 		case plan.Wait, plan.Done, plan.Prove:
-			continue // nothing that a person would miss is written
+			continue // these change no object
 		}
 		if !known {
-			t.Errorf("what becomes of %s while an object is refused is not said", kind)
+			t.Errorf("what becomes of %s while an object is rejected is not said", kind)
 			continue
 		}
 		t.Run(kind.String(), func(t *testing.T) {
@@ -217,7 +217,7 @@ func TestEveryStepWhileThePDBIsRejected(t *testing.T) {
 				h.awaitRejection(e, "PodDisruptionBudget")
 				h.AfterTurns(func() {
 					if taken() {
-						t.Errorf("%s rests on what is refused, and was taken", kind)
+						t.Errorf("%s rests on what is rejected, and was taken", kind)
 					}
 				})
 				h.permit()
@@ -251,7 +251,7 @@ func TestRestoreStopsNoMemberWhileARequiredWriteIsRejected(t *testing.T) {
 			h.awaitRejection(e, kind)
 			h.AfterTurns(func() {
 				if h.expectSamePods(pods); state.IncarnationOf(h.Servers.FormationRecord(t.Context())) > 0 || !h.hasReplicas(3) {
-					t.Fatal("a life has begun that no voter could join")
+					t.Fatal("a data generation has begun that no voter could join")
 				}
 			})
 			if h.Read("zk", e); strings.Count(e.Status.Activity, simulator.ErrPolicy.Error()) > 1 || !strings.Contains(strings.Join(e.Status.Warnings, "\n"), "waits: the API server rejects a required write") {
@@ -290,7 +290,7 @@ func TestRestoreReportsTransientDryRunFailure(t *testing.T) {
 		return h.Read("zk", e) && strings.Contains(strings.Join(e.Status.Warnings, "\n"), "the queue is full")
 	})
 	if state.IncarnationOf(h.Servers.FormationRecord(t.Context())) > 0 {
-		t.Fatal("a life has begun whose writes were not tried")
+		t.Fatal("a data generation has begun whose writes were not tried")
 	}
 	r.Client.Client = sound
 	h.awaitDataGeneration(0)

@@ -205,7 +205,7 @@ func TestStorageClassMove(t *testing.T) {
 
 // A replaced member falls back to the PVC of the StatefulSet's template. A new member waits instead, if that
 // template has another StorageClass than the spec.
-func TestRefusedPVCCreation(t *testing.T) {
+func TestRejectedPVCCreation(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)

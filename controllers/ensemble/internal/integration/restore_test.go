@@ -37,12 +37,12 @@ func (h *harness) createRestore(confirm string, source *v1alpha1.ArchiveSource) 
 // restoredInPlace does not delete its ZooKeeperRestores, because a finished one has no effect.
 func restoredInPlace(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 	h.Helper()
-	life := e.Status.Life
-	restore := h.createRestore(v1alpha1.Confirmation(e, life), nil)
-	h.awaitDataGeneration(agentapi.Life(life))
+	generation := e.Status.Life
+	restore := h.createRestore(v1alpha1.Confirmation(e, generation), nil)
+	h.awaitDataGeneration(agentapi.Life(generation))
 	h.supplyData()
 	if h.AwaitSettled(e); e.Status.RestoreUID != string(restore.UID) {
-		h.Errorf("the life began with %q, and not with %s", e.Status.RestoreUID, restore.UID)
+		h.Errorf("the data generation began with %q, and not with %s", e.Status.RestoreUID, restore.UID)
 	}
 }
 
@@ -77,16 +77,16 @@ func TestRestoreStopsNoMemberBeforeItsPreconditionsHold(t *testing.T) {
 		})
 	})
 	if h.expectSamePods(pods); e.Status.Life != 0 {
-		t.Fatal("a life has begun")
+		t.Fatal("a data generation has begun")
 	}
 
 	h.Servers.Estrange(2, false)
-	h.Eventually("a life begins", func() bool { return state.IncarnationOf(h.Servers.FormationRecord(t.Context())) > 0 })
+	h.Eventually("a data generation begins", func() bool { return state.IncarnationOf(h.Servers.FormationRecord(t.Context())) > 0 })
 	h.deleteObject(restore.Name, &v1alpha1.ZooKeeperRestore{})
 	job := &batchv1.Job{}
 	h.Eventually("a Job restores the archive, although the ZooKeeperRestore is gone", func() bool { return h.Read(workload.BootstrapName("zk"), job) })
-	life := state.IncarnationOf(h.Servers.FormationRecord(t.Context()))
-	if command := job.Spec.Template.Spec.Containers[0].Command; !slices.Contains(command, "--to=0x500000007") || !slices.Contains(command, "--life="+life.String()) {
+	generation := state.IncarnationOf(h.Servers.FormationRecord(t.Context()))
+	if command := job.Spec.Template.Spec.Containers[0].Command; !slices.Contains(command, "--to=0x500000007") || !slices.Contains(command, "--life="+generation.String()) {
 		t.Errorf("the Job runs %v", command)
 	}
 }
@@ -157,16 +157,16 @@ func TestRestoreCanBeUndoneBeforeTheBackupArrives(t *testing.T) {
 		state.Disk = &agentapi.Disk{Last: last, Earlier: true}
 		h.Servers.SetAgent(id, &state)
 	}
-	life := state.IncarnationOf(h.Servers.FormationRecord(t.Context()))
-	value := "1@0x500000007/life-" + life.String()
+	generation := state.IncarnationOf(h.Servers.FormationRecord(t.Context()))
+	value := "1@0x500000007/life-" + generation.String()
 	h.Eventually("the status has the way back", func() bool {
 		return h.Read("zk", e) && strings.HasSuffix(e.Status.Activity, "No disk was changed yet. The newest data is on zk-1, up to 0x500000007. "+
 			"To recover from it: kubectl annotate zke zk zkensemble.dev/recover-from="+value+" --overwrite")
 	})
 	h.recoverFrom(e, value)
-	h.awaitDataGeneration(life)
+	h.awaitDataGeneration(generation)
 	if record := (&corev1.ConfigMap{}); !h.Read("zk-formation", record) || record.Data[agentapi.FormationSurvivorKey] != "0x500000007" || record.Data[state.RestoreKey] != "" {
-		t.Errorf("the life begins with %v", record.Data)
+		t.Errorf("the data generation begins with %v", record.Data)
 	}
 	h.supplyData()
 	h.AwaitSettled(e)

@@ -21,7 +21,7 @@ func TestDeletedPodReturnsWithThePinnedRevision(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.createEnsemble(3)
 	h.AwaitSettled(e)
-	proven := h.Pods()["zk-0"].Labels[appsv1.ControllerRevisionHashLabelKey]
+	pinned := h.Pods()["zk-0"].Labels[appsv1.ControllerRevisionHashLabelKey]
 	broken := h.rollOutBadRevision(e)
 	for range 2 {
 		for name, pod := range h.Pods() {
@@ -30,8 +30,8 @@ func TestDeletedPodReturnsWithThePinnedRevision(t *testing.T) {
 			}
 			h.deletePod(name)
 			h.Eventually(name+" serves again", func() bool { return h.Servers.IsUp(simulator.ServerID(pod)) && h.Servers.Leader() != 0 })
-			if got := h.Pods()[name].Labels[appsv1.ControllerRevisionHashLabelKey]; got != proven {
-				t.Errorf("%s came back with %s and not with %s, which all members ran", name, got, proven)
+			if got := h.Pods()[name].Labels[appsv1.ControllerRevisionHashLabelKey]; got != pinned {
+				t.Errorf("%s came back with %s and not with %s, which all members ran", name, got, pinned)
 			}
 		}
 	}
@@ -63,7 +63,7 @@ func TestUnpinnedStatefulSetIsPinnedBeforeTheNextRevision(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.Kubelet.Templates["zk-longago"] = &corev1.PodTemplateSpec{}
-	proven := set.Status.UpdateRevision
+	pinned := set.Status.UpdateRevision
 	broken := h.rollOutBadRevision(e)
 	for name, pod := range h.Pods() {
 		if name == broken {
@@ -71,8 +71,8 @@ func TestUnpinnedStatefulSetIsPinnedBeforeTheNextRevision(t *testing.T) {
 		}
 		h.deletePod(name)
 		h.Eventually(name+" serves again", func() bool { return h.Servers.IsUp(simulator.ServerID(pod)) })
-		if got := h.Pods()[name].Labels[appsv1.ControllerRevisionHashLabelKey]; got != proven {
-			t.Errorf("%s came back with %s and not with %s", name, got, proven)
+		if got := h.Pods()[name].Labels[appsv1.ControllerRevisionHashLabelKey]; got != pinned {
+			t.Errorf("%s came back with %s and not with %s", name, got, pinned)
 		}
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = nil })
@@ -178,7 +178,7 @@ func TestUpgradeIsValidatedAgainstThePinnedRevision(t *testing.T) {
 	t.Parallel()
 	nothing := func(*harness, *v1alpha1.ZooKeeperEnsemble) {}
 	for name, c := range map[string]struct {
-		before, after func(h *harness, e *v1alpha1.ZooKeeperEnsemble) // the next version is wanted
+		before, after func(h *harness, e *v1alpha1.ZooKeeperEnsemble) // relative to the version change
 	}{
 		"while others run it":        {nothing, nothing},
 		"while nobody has a node":    {nothing, (*harness).unscheduleAll},
@@ -235,15 +235,15 @@ func TestStopWithBadRevisionRecoversAfterRevert(t *testing.T) {
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
 	}
 	for name, steps := range map[string][]func(h *harness, e *v1alpha1.ZooKeeperEnsemble){
-		"run, and put back with nobody's approval": {canary, run, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+		"run, and reverted with nobody's approval": {canary, run, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.Eventually("all members are made with what is newest", func() bool { return h.podsAtRevision(h.updateRevision()) == 3 })
 			h.awaitNotReady(e, v1alpha1.ReasonQuorumLost)
 		}, back, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.Eventually("a majority serves", func() bool { return h.Servers.Leader() != 0 })
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 0 })
 		}},
-		"put back before it is run": {back, run},
-		"run, and put back": {run, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+		"reverted before it is run": {back, run},
+		"run, and reverted": {run, func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.Eventually("all members are made with what is newest", func() bool { return h.podsAtRevision(h.updateRevision()) == 3 })
 			h.awaitNotReady(e, v1alpha1.ReasonQuorumLost)
 		}, back},
@@ -302,7 +302,7 @@ func TestUnschedulablePodGetsNoUnapprovedRevision(t *testing.T) {
 	h.Eventually(drained+" waits for a node", waits)
 	h.AfterTurns(func() {
 		if pod := h.Pods()[drained]; pod != nil && revisionOf(pod) != ran {
-			t.Errorf("%s got the revision %s, of which nobody approved", drained, revisionOf(pod))
+			t.Errorf("%s got the revision %s, which is not approved", drained, revisionOf(pod))
 		}
 	})
 	h.scheduleAll()

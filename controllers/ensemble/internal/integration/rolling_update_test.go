@@ -75,7 +75,7 @@ func TestPodRecreatedWhileUnpinnedIsRolledBack(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{simulator.BadFlag} })
 	taken, other := h.awaitEviction()
 	h.deleteObject(other, &corev1.Pod{})
-	// No operator makes a pass meanwhile.
+	// No operator reconciles meanwhile.
 	start := time.Now()
 	for bad, turns := h.updateRevision(), 0; h.podsAtRevision(bad) != 2; turns++ {
 		if simulator.TimedOut(time.Since(start), turns) {
@@ -86,7 +86,7 @@ func TestPodRecreatedWhileUnpinnedIsRolledBack(t *testing.T) {
 		}
 		h.AwaitCache()
 	}
-	h.Eventually("one of the two is put back, and a majority serves", func() bool {
+	h.Eventually("one of the two is reverted, and a majority serves", func() bool {
 		return h.podsAtRevision(h.updateRevision()) == 1 && h.Servers.Leader() != 0 && len(h.Servers.Absent()) == 1
 	})
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = nil })
@@ -97,16 +97,16 @@ func TestPodRecreatedWhileUnpinnedIsRolledBack(t *testing.T) {
 // the loss first. [TestPodRecreatedWhileUnpinnedIsRolledBack] has the other order.
 func TestNodeLossDuringRestartPinsTheStatefulSet(t *testing.T) {
 	t.Parallel()
-	h := newLockstepHarness(t) // the operator has one pass between the end of a Pod and the next one
+	h := newLockstepHarness(t) // the operator has one reconcile between the end of a Pod and the next one
 	h.Invariants.Lenient = true
 	e := h.createEnsemble(3)
 	h.AwaitSettled(e)
-	proved := h.updateRevision()
+	pinned := h.updateRevision()
 	h.changeTemplate(e)
 	taken, other := h.awaitEviction()
 	h.Kubelet.Lose(taken, true)
 	h.deletePod(other)
-	if got := revisionOf(h.Pods()[other]); got != proved {
+	if got := revisionOf(h.Pods()[other]); got != pinned {
 		t.Errorf("%s came back with %s, while %s was to try it first", other, got, taken)
 	}
 	h.Kubelet.Lose(taken, false)
@@ -118,7 +118,7 @@ func TestSecondRevisionDuringUpdateKeepsThePinnedRevision(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.createEnsemble(3)
 	h.AwaitSettled(e)
-	proved := h.updateRevision()
+	pinned := h.updateRevision()
 	h.changeTemplate(e)
 	h.Eventually("the roll has begun", func() bool {
 		return h.Read("zk", e) && e.Status.ObservedGeneration == e.Generation && e.Status.UpdatedReplicas == 1 && e.Status.ReadyReplicas == 3
@@ -130,8 +130,8 @@ func TestSecondRevisionDuringUpdateKeepsThePinnedRevision(t *testing.T) {
 	for name := range h.Pods() {
 		if name != broken {
 			h.deletePod(name)
-			if got := revisionOf(h.Pods()[name]); got != proved {
-				t.Errorf("%s came back with %s and not with %s, which all ran", name, got, proved)
+			if got := revisionOf(h.Pods()[name]); got != pinned {
+				t.Errorf("%s came back with %s and not with %s, which all ran", name, got, pinned)
 			}
 			break
 		}
@@ -152,17 +152,17 @@ func TestMembersAddedDuringCanaryGetThePinnedRevision(t *testing.T) {
 		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonApprovalNeeded && e.Status.ReadyReplicas == 5
 	})
 	if n := h.podsAtRevision(h.updateRevision()); n != 1 {
-		t.Errorf("%d members have the revision that nobody approved of", n)
+		t.Errorf("%d members have the revision that is not approved", n)
 	}
 }
 
 func TestManualTemplateEditReachesOnlyTheFailedMember(t *testing.T) {
 	t.Parallel()
-	for name, edit := range map[string]func(now, proved *corev1.PodTemplateSpec){
+	for name, edit := range map[string]func(now, pinned *corev1.PodTemplateSpec){
 		"kubectl rollout restart": func(now, _ *corev1.PodTemplateSpec) {
 			metav1.SetMetaDataAnnotation(&now.ObjectMeta, "kubectl.kubernetes.io/restartedAt", "now")
 		},
-		"kubectl rollout undo": func(now, proved *corev1.PodTemplateSpec) { proved.DeepCopyInto(now) },
+		"kubectl rollout undo": func(now, pinned *corev1.PodTemplateSpec) { pinned.DeepCopyInto(now) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -171,14 +171,14 @@ func TestManualTemplateEditReachesOnlyTheFailedMember(t *testing.T) {
 			h.AwaitSettled(e)
 			var before, edited, now appsv1.StatefulSet
 			h.Read("zk", &before)
-			proved := before.Status.UpdateRevision
+			pinned := before.Status.UpdateRevision
 			broken := h.rollOutBadRevision(e)
 			h.editSet("zk", func(set *appsv1.StatefulSet) { edit(&set.Spec.Template, &before.Spec.Template) })
 			h.Read("zk", &edited)
 			h.Eventually("the operator has seen to it, and one member tries what is newest now", func() bool {
 				h.Read("zk", &now)
 				pod := h.Pods()[broken]
-				return now.Generation > edited.Generation && !state.StatusIsStale(&now) && now.Status.UpdateRevision != proved &&
+				return now.Generation > edited.Generation && !state.StatusIsStale(&now) && now.Status.UpdateRevision != pinned &&
 					pod != nil && pod.DeletionTimestamp == nil && revisionOf(pod) == now.Status.UpdateRevision && h.Servers.Crashes(pod)
 			})
 			for name := range h.Pods() {
@@ -186,8 +186,8 @@ func TestManualTemplateEditReachesOnlyTheFailedMember(t *testing.T) {
 					continue
 				}
 				h.deletePod(name)
-				if got := revisionOf(h.Pods()[name]); got != proved {
-					t.Errorf("%s came back with %s and not with %s, which all ran", name, got, proved)
+				if got := revisionOf(h.Pods()[name]); got != pinned {
+					t.Errorf("%s came back with %s and not with %s, which all ran", name, got, pinned)
 				}
 			}
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = nil })

@@ -36,8 +36,8 @@ var scenarios = []scenario{
 	{name: "all TLS and credentials, and back", replicas: 3, elections: 3, cycle: toggled(requiresAll)},
 	{name: "required TLS and back", replicas: 1, elections: 0, cycle: toggled(requiresTLS)},
 	{name: "kubectl rollout restart", replicas: 3, elections: 1, cycle: restartedByHand},
-	{name: "a bad revision, put back", replicas: 3, elections: 0, cycle: badRevision},
-	{name: "a bad revision of a single member, put back", replicas: 1, elections: 0, cycle: badSingle},
+	{name: "a bad revision, reverted", replicas: 3, elections: 0, cycle: badRevision},
+	{name: "a bad revision of a single member, reverted", replicas: 1, elections: 0, cycle: badSingle},
 	{name: "a canary and its approval", replicas: 3, elections: 1, cycle: canary, spec: func(_ *harness, e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Update.Canary = 1
 	}},
@@ -271,7 +271,7 @@ func scaledByHand(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 		var edited, now appsv1.StatefulSet
 		h.editSet("zk", func(set *appsv1.StatefulSet) { set.Spec.Replicas = &replicas })
 		h.Read("zk", &edited)
-		h.Eventually("the size is put back", func() bool {
+		h.Eventually("the size is reverted", func() bool {
 			return h.ReadCached("zk", &now) && now.Generation > edited.Generation && *now.Spec.Replicas == 3
 		})
 		h.AwaitSettled(e)
@@ -315,7 +315,7 @@ func deletedObjects(h *harness, _ *v1alpha1.ZooKeeperEnsemble) {
 	}
 	h.deleteObject("zk", &policyv1.PodDisruptionBudget{})
 	h.deleteObject("zk", &networkingv1.NetworkPolicy{})
-	h.Eventually("all is there again", func() bool {
+	h.Eventually("all is recreated", func() bool {
 		return h.ReadCached("zk-formation", &corev1.ConfigMap{}) && h.ReadCached("zk-members", &corev1.ConfigMap{}) && h.ReadCached("zk", &corev1.Service{})
 	})
 	for name, object := range map[string]client.Object{"zk": &policyv1.PodDisruptionBudget{}, "zk-servers": &corev1.Service{}} {

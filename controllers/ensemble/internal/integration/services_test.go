@@ -82,7 +82,7 @@ func TestAdditionalServicesFollowTheSpec(t *testing.T) {
 		t.Errorf("it selects %v, and the client Service %v", further.Spec.Selector, all.Spec.Selector)
 	}
 	if !slices.ContainsFunc(e.Status.Services, func(s v1alpha1.ServiceStatus) bool { return s.Name == "zk-b-client" }) {
-		t.Errorf("the status tells of %v", e.Status.Services)
+		t.Errorf("the status reports %v", e.Status.Services)
 	}
 
 	h.change(e, withAdditional("c", "b"))
@@ -202,6 +202,6 @@ func TestStatusListsServiceAddresses(t *testing.T) {
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services = v1alpha1.Services{} })
 	if h.expectServices(e); len(e.Status.Services) > 0 {
-		t.Errorf("the status still tells of %v", e.Status.Services)
+		t.Errorf("the status still reports %v", e.Status.Services)
 	}
 }

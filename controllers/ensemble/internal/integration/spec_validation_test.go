@@ -116,16 +116,16 @@ func TestRiskySpecProducesWarningsAndOneEvent(t *testing.T) {
 		if err := h.List(t.Context(), &events, client.InNamespace(h.Namespace)); err != nil {
 			t.Fatal(err)
 		}
-		told := 0
+		reported := 0
 		for _, event := range events.Items {
 			if event.Reason == v1alpha1.ReasonSpecWarning {
-				told++
+				reported++
 				if want := strings.Join(e.Status.Warnings, "; "); event.Note != want {
 					t.Fatalf("the event says %q, want %q", event.Note, want)
 				}
 			}
 		}
-		return told == 1
+		return reported == 1
 	})
 }
 
@@ -177,13 +177,13 @@ func TestSpecRejectedByDryRunStalls(t *testing.T) {
 					h.Turn()
 				}
 				if now := h.Writes(); now != writes || o.Faults.DryRuns != asked {
-					t.Errorf("a specification that stays wrong was written %d times and asked about %d times", now-writes, o.Faults.DryRuns-asked)
+					t.Errorf("a spec that stays wrong was written %d times and asked about %d times", now-writes, o.Faults.DryRuns-asked)
 				}
 			}
 			stalls()
 			for _, done := range o.Faults.Writes {
 				if !strings.HasPrefix(done, "patch status") {
-					t.Errorf("a wrong first specification must change nothing, and yet: %s", done)
+					t.Errorf("a wrong first spec must change nothing, and yet: %s", done)
 				}
 			}
 			right := v1alpha1.ZooKeeperEnsembleSpec{Version: e.Spec.Version, Replicas: 1}
@@ -196,7 +196,7 @@ func TestSpecRejectedByDryRunStalls(t *testing.T) {
 			})
 			stalls()
 			if config != h.configMapName() {
-				t.Error("a wrong specification must not reach the StatefulSet")
+				t.Error("a wrong spec must not reach the StatefulSet")
 			}
 			h.expectSamePods(before)
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec = right })
@@ -224,7 +224,7 @@ func TestCRDRejectsOnlyOperatorManagedProperties(t *testing.T) {
 			t.Errorf("%s belongs to the %s, and the API server says: %v", key, d.Owner, err)
 		case err == nil:
 		case !strings.Contains(err.Error(), d.Name) || !strings.Contains(err.Error(), workload.FieldOf(d)) || strings.Contains(err.Error(), secret):
-			t.Errorf("the refusal of %s must name it and its field, and no value: %v", key, err)
+			t.Errorf("the rejection of %s must name it and its field, and no value: %v", key, err)
 		}
 	}
 }

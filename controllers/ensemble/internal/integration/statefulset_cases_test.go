@@ -10,12 +10,12 @@ import (
 // if the step created it, ~ if it is terminating and ? if it has no owner. "ran" is currentRevision and "newest" is
 // updateRevision. "a/b" is a before Kubernetes 1.37, and b from then on.
 var setCases = []setCase{
-	{"whatever is deleted while it is held comes back with what all ran", []setStep{
+	{"a deleted Pod returns with the pinned revision", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"kill 0 1", "a+|a+|a, ran a, newest b"},
 	}},
-	{"open it gives the newest, and keeps what all ran until it is held", []setStep{
+	{"OnDelete creates Pods with the newest revision", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"open", "a|a|a, ran a, newest b"},
@@ -25,7 +25,7 @@ var setCases = []setCase{
 		{"hold", "b|b|b, ran b, newest b"},
 		{"kill 1", "b|b+|b, ran b, newest b"},
 	}},
-	{"all ran it once all are ready", []setStep{
+	{"the current revision advances when all Pods are ready", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"open", "a|a|a, ran a, newest b"},
@@ -38,7 +38,7 @@ var setCases = []setCase{
 		{"kill 0", "b+|b|b, ran a/b, newest b"},
 		{"hold", "b|b|b, ran b, newest b"},
 	}},
-	{"a template that is put back is the one of before", []setStep{
+	{"a template that is reverted reuses its revision", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"open", "a|a|a, ran a, newest b"},
@@ -47,7 +47,7 @@ var setCases = []setCase{
 		{"kill 2", "a|a|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 	}},
-	{"whoever joins while it is held gets what all ran", []setStep{
+	{"an added Pod gets the pinned revision", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"size 5", "a|a|a|a+|a+, ran a, newest b"},
@@ -56,7 +56,7 @@ var setCases = []setCase{
 		{"size 4", "a|a|a|b+, ran a, newest b"},
 		{"hold", "a|a|a|b, ran a, newest b"},
 	}},
-	{"none of none ran the newest, unless it is open", []setStep{
+	{"zero replicas complete an update unless the strategy is OnDelete", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"size 0", ", ran b, newest b"},
@@ -66,7 +66,7 @@ var setCases = []setCase{
 		{"size 1", "c+, ran b/c, newest c"},
 		{"hold", "c, ran c, newest c"},
 	}},
-	{"a Pod that is going comes back as it is then", []setStep{
+	{"the strategy at recreation applies to a terminating Pod", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"open", "a|a|a, ran a, newest b"},
@@ -77,7 +77,7 @@ var setCases = []setCase{
 		{"open", "a|a~|a, ran a, newest b"},
 		{"gone 1", "a|b+|a, ran a, newest b"},
 	}},
-	{"what all ran is in no history too long to be remembered", []setStep{
+	{"the pinned revision survives the history limit", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"template c", "a|a|a, ran a, newest c"},
@@ -87,7 +87,7 @@ var setCases = []setCase{
 		{"kill 0 1 2", "a+|a+|a+, ran a, newest f"},
 		{"template b", "a|a|a, ran a, newest b"},
 	}},
-	{"a Pod that failed is made anew like one that was deleted", []setStep{
+	{"a Pod that failed is recreated like one that was deleted", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"fail 1", "a|a+|a, ran a, newest b"},
@@ -102,12 +102,12 @@ var setCases = []setCase{
 		{"partition 0", "b+|b+|b, ran b, newest b"},
 		{"hold", "b|b|b, ran b, newest b"},
 	}},
-	{"without the revision that all ran the newest is taken for it", []setStep{
+	{"the newest revision replaces a deleted current one", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"forget, kill 0", "b+|a|a, ran b, newest b"},
 	}},
-	{"it forgets what all ran when it is made anew over its Pods", []setStep{
+	{"it forgets the pinned revision when it is recreated over its Pods", []setStep{
 		{"size 3", "a+|a+|a+, ran a, newest a"},
 		{"template b", "a|a|a, ran a, newest b"},
 		{"orphan", "a|a|a, ran b, newest b"},

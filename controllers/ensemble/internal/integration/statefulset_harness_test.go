@@ -32,7 +32,7 @@ type setCase struct {
 }
 
 type setStep struct {
-	do   string // deeds of setDeeds
+	do   string // keys of setActions, with arguments
 	want string
 }
 
@@ -51,11 +51,11 @@ type setHarness struct {
 	*testing.T
 	client.Client
 	namespace string
-	// turn lets the controller work that does not do so by itself.
+	// turn lets the controller act.
 	turn func() error
 	// completesOnDelete says that the controller is that of Kubernetes 1.37 or later.
 	completesOnDelete bool
-	// turns is for how many turns what is there has to stay so.
+	// turns is how long a state must be stable.
 	turns int
 	// templateOf is the template of a revision, and forget deletes the revision.
 	templateOf func(revision string) string
@@ -94,7 +94,7 @@ var setActions = map[string]func(h *setHarness, of string){
 			h.must(h.Delete(h.Context(), h.pod(ordinal)))
 		}
 	},
-	// A Pod that is deleted and does not end before it is gone.
+	// The Pod stays terminating until "gone".
 	"linger": func(h *setHarness, of string) {
 		h.lingering[of] = true
 		h.must(h.Delete(h.Context(), h.pod(of)))
@@ -106,7 +106,7 @@ var setActions = map[string]func(h *setHarness, of string){
 		pod.Status.Phase = corev1.PodFailed
 		h.must(h.Status().Update(h.Context(), pod))
 	},
-	// The revision that all ran last is deleted.
+	// Deletes the current revision.
 	"forget": func(h *setHarness, _ string) { h.forget(h.live().Status.CurrentRevision) },
 	"orphan": func(h *setHarness, _ string) { h.orphan() },
 }
@@ -179,8 +179,8 @@ func (c setCase) run(h *setHarness) {
 	h.unready, h.lingering, h.revisions = map[string]bool{}, map[string]bool{}, map[string]string{}
 	before := map[types.UID]bool{}
 	for i, step := range c.steps {
-		for deed := range strings.SplitSeq(step.do, ", ") {
-			verb, of, _ := strings.Cut(deed, " ")
+		for action := range strings.SplitSeq(step.do, ", ") {
+			verb, of, _ := strings.Cut(action, " ")
 			setActions[verb](h, of)
 		}
 		h.apply()

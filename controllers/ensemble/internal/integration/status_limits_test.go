@@ -114,7 +114,7 @@ func TestAPIServerAcceptsEveryBoundedStatus(t *testing.T) {
 		}
 		want := e.Status.DeepCopy()
 		if err := h.Status().Update(t.Context(), e); err != nil {
-			t.Fatalf("seed %d: the status is refused: %v", seed, err)
+			t.Fatalf("seed %d: the status is rejected: %v", seed, err)
 		}
 		if diff := cmp.Diff(want.Members, e.Status.Members); diff != "" {
 			t.Errorf("seed %d: what was written is not what was meant (-want +got):\n%s", seed, diff)
@@ -138,7 +138,7 @@ func TestOversizedInputDoesNotBlockStatusUpdates(t *testing.T) {
 				}
 			})
 		},
-		"a refusal of 42 KB": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
+		"a rejection of 42 KB": func(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 			h.Invariants.ExpectsRejections = true
 			h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 				e.Spec.Placement.Tolerations = []corev1.Toleration{{Key: strings.Repeat("k", 42_000), Operator: corev1.TolerationOpExists}}
@@ -160,7 +160,7 @@ func TestOversizedInputDoesNotBlockStatusUpdates(t *testing.T) {
 			e := h.createEnsemble(1)
 			h.AwaitSettled(e)
 			freeze(h, e)
-			h.Eventually("the status is about the newest specification", func() bool {
+			h.Eventually("the status is about the newest spec", func() bool {
 				return h.ReadCached(e.Name, e) && e.Status.ObservedGeneration == e.Generation && e.Generation > 1
 			})
 			if got := kube.Printable(e.Status.Activity); got != e.Status.Activity {

@@ -20,7 +20,7 @@ import (
 // awaitSuperuserAge waits until that many consecutive reconciles have used the cached superuser Secret.
 func (h *harness) awaitSuperuserAge(e *v1alpha1.ZooKeeperEnsemble, passes int) {
 	h.Helper()
-	h.Eventually("the super user's Secret is recalled", func() bool {
+	h.Eventually("the superuser's Secret is recalled", func() bool {
 		last, known := h.Operators[0].Reconciler.Observations.Comparisons.Get(e.UID)
 		return known && last.Superuser.Age == passes
 	})
@@ -51,7 +51,7 @@ func TestSteadyStateReadsTheSuperuserOnceAMinute(t *testing.T) {
 		o.Reconcile()
 	}
 	if !h.Read(workload.SuperuserName("zk"), &corev1.Secret{}) {
-		t.Error("a deleted Secret is not made anew within a minute")
+		t.Error("a deleted Secret is not recreated within a minute")
 	}
 }
 
@@ -134,7 +134,7 @@ func TestLeaderWithOutdatedSuperuserIsRestarted(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Update.Paused = 1, true })
 	h.awaitStalled(e, v1alpha1.ReasonSuperuserUnknown)
 	if !activityHas(e, "zk-superuser", "kubectl delete pod "+leader.Name) {
-		t.Errorf("nobody is told: %s", e.Status.Activity)
+		t.Errorf("the status is incomplete: %s", e.Status.Activity)
 	}
 	if voters := h.Servers.Membership().Voters(); len(voters) != 3 {
 		t.Errorf("there must be three voters, not %v", voters)
@@ -162,13 +162,13 @@ func TestSuperuserSecretIsNeverOverwritten(t *testing.T) {
 	if err := h.Delete(t.Context(), &after); err != nil {
 		t.Fatal(err)
 	}
-	h.Eventually("the new super user makes the members outdated", func() bool {
+	h.Eventually("the new superuser makes the members outdated", func() bool {
 		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonRestartingMember
 	})
 	h.AwaitSettled(e)
 	if before := h.Servers.Reconfigs(); before != 0 {
 		t.Fatalf("nobody asked for another membership, and it was changed %d times", before)
 	}
-	h.resize(e, 1) // which the servers let nobody do but the new super user
+	h.resize(e, 1) // needs the new superuser
 	h.AwaitSettled(e)
 }

@@ -47,7 +47,7 @@ func TestTerminatingObjectIsReportedAndNotWritten(t *testing.T) {
 		"observers":           {"zk-observers", func() client.Object { return &appsv1.StatefulSet{} }},
 		"client Service":      {"zk", func() client.Object { return &corev1.Service{} }},
 		"headless Service":    {"zk-servers", func() client.Object { return &corev1.Service{} }},
-		"super user":          {"zk-superuser", func() client.Object { return &corev1.Secret{} }},
+		"superuser":           {"zk-superuser", func() client.Object { return &corev1.Secret{} }},
 		"budget":              {"zk", func() client.Object { return &policyv1.PodDisruptionBudget{} }},
 		"policy":              {"zk", func() client.Object { return &networkingv1.NetworkPolicy{} }},
 		"record of members":   {"zk-members", func() client.Object { return &corev1.ConfigMap{} }},
@@ -177,7 +177,7 @@ func TestNothingIsCreatedInTerminatingNamespace(t *testing.T) {
 					t.Errorf("what takes as long as it takes is looked at again after ten seconds: %v, %v", result, err)
 				}
 				if now := h.Writes(); now != writes+1 {
-					t.Errorf("%d writes in one pass: %v", now-writes, o.Faults.Writes[writes:])
+					t.Errorf("%d writes in one reconcile: %v", now-writes, o.Faults.Writes[writes:])
 				}
 			}
 		})

@@ -32,7 +32,7 @@ func (h *harness) crashOnce(e *v1alpha1.ZooKeeperEnsemble, name string) {
 		return turns > 10
 	})
 	if now := h.Pods()[name]; now == nil || now.UID != pod.UID || now.DeletionTimestamp != nil {
-		h.Errorf("%s crashed once and was taken away, and the kubelet was about to start it again", name)
+		h.Errorf("%s crashed once and was removed, and the kubelet was about to start it again", name)
 	}
 	h.Kubelet.Crash(pod, false)
 }
@@ -249,7 +249,7 @@ func TestRejectedEvictionKeepsTheStatefulSetPinned(t *testing.T) {
 	h.Eventually("all members serve again", func() bool { return len(h.Pods()) == 3 && len(h.Servers.Absent()) == 0 })
 	h.expectStableWorkload()
 	if h.podsAtRevision(ran) != 3 {
-		t.Errorf("%d of 3 members run what all ran before", h.podsAtRevision(ran))
+		t.Errorf("%d of 3 members run the pinned revision before", h.podsAtRevision(ran))
 	}
 	h.permit()
 	h.AwaitSettled(e)

@@ -19,8 +19,7 @@ func TestNoServerOfAnotherVersionJoins(t *testing.T) {
 		e.Spec.Image, e.Spec.Replicas, e.Spec.Observers.Replicas = "mirror/zookeeper:3.9.4", 3, 1
 	})
 	h.awaitStalled(e, v1alpha1.ReasonVersionDiffers)
-	// Voters join with the revision that the first one has proved. One member gets the
-	// newest then, and no observer joins, whose revision nobody has proved.
+	// Voters join with the pinned revision. One member then gets the newest, and no observer joins with it.
 	wrong := 0
 	for _, pod := range h.Pods() {
 		if _, member := h.Servers.Membership().Server(simulator.ServerID(pod)); member && pod.Spec.Containers[0].Image == e.Spec.Image {
@@ -28,7 +27,7 @@ func TestNoServerOfAnotherVersionJoins(t *testing.T) {
 		}
 	}
 	if wrong > 1 || len(h.Servers.Membership().Observers()) > 0 || !activityHas(e, "3.9.7") {
-		t.Errorf("%d members run another version, or nobody is told: %s: %s", wrong, h.Servers.Membership().String(), e.Status.Activity)
+		t.Errorf("%d members run another version, or the status is incomplete: %s: %s", wrong, h.Servers.Membership().String(), e.Status.Activity)
 	}
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Image = "" })
 	h.AwaitSettled(e)

@@ -31,7 +31,7 @@ func TestVolumesExpandOneAtATimeIfTheStorageClassAllows(t *testing.T) {
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Data.Size = resource.MustParse("2Gi") })
 	h.awaitStalled(e, v1alpha1.ReasonVolumeNotExpandable)
 	if asked := h.expandedPVCs(); asked != 0 {
-		t.Errorf("%d claims were changed whose class does not expand volumes", asked)
+		t.Errorf("%d PVCs were changed whose class does not expand volumes", asked)
 	}
 	allow := &storagev1.StorageClass{}
 	if err := h.Get(h.Context(), client.ObjectKey{Name: class}, allow); err != nil {
@@ -46,12 +46,12 @@ func TestVolumesExpandOneAtATimeIfTheStorageClassAllows(t *testing.T) {
 		h.Turn()
 	}
 	if asked := h.expandedPVCs(); asked != 1 {
-		t.Errorf("%d claims grow at a time", asked)
+		t.Errorf("%d PVCs grow at a time", asked)
 	}
 	h.Kubelet.Expand(true)
 	h.AwaitSettled(e)
 	if asked := h.expandedPVCs(); asked != 3 {
-		t.Errorf("%d of 3 claims have grown", asked)
+		t.Errorf("%d of 3 PVCs have grown", asked)
 	}
 	h.expectSamePods(before)
 }
@@ -72,7 +72,7 @@ func (h *harness) expandedPVCs() int {
 
 func TestRejectedPVCWriteDoesNotBlockRollingUpdate(t *testing.T) {
 	t.Parallel()
-	for verb, wish := range map[string]func(e *v1alpha1.ZooKeeperEnsemble){
+	for verb, request := range map[string]func(e *v1alpha1.ZooKeeperEnsemble){
 		"patch": larger, "delete": func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas = 1 },
 	} {
 		t.Run(verb, func(t *testing.T) {
@@ -84,7 +84,7 @@ func TestRejectedPVCWriteDoesNotBlockRollingUpdate(t *testing.T) {
 				e.Spec.Storage.Retention = v1alpha1.RetentionDelete
 			})
 			h.forbid(verb, "PersistentVolumeClaim", "")
-			h.change(e, wish)
+			h.change(e, request)
 			h.awaitRejection(e, "PersistentVolumeClaim")
 			h.roll(e)
 			h.awaitRejection(e, "PersistentVolumeClaim")

@@ -46,13 +46,13 @@ func TestOnlyMemberPodsValidateTheSuperuserSecret(t *testing.T) {
 	}
 	createPod("client", wrong)
 	if refused(nil, right) {
-		t.Error("a Pod of somebody else speaks against a super user")
+		t.Error("a Pod of another owner speaks against a superuser")
 	}
 	createPod("zk-0", right, *metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet")))
 	if !refused(set, wrong) {
-		t.Error("a Pod of somebody else speaks for a super user")
+		t.Error("a Pod of another owner speaks for a superuser")
 	}
 	if refused(set, right) {
-		t.Error("the super user of a member is refused")
+		t.Error("the superuser of a member is rejected")
 	}
 }

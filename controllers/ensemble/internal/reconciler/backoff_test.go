@@ -23,12 +23,12 @@ func TestBackoffDoublesPerEnsembleAndResets(t *testing.T) {
 		now = now.Add(got)
 	}
 	if got := r.after("unread", plan.Decision{Reason: plan.MembershipUnread}, now); got != state.RequeueWhileChanging {
-		t.Errorf("the first rest takes %v", got)
+		t.Errorf("the first delay takes %v", got)
 	}
 	now = now.Add(backoffResetAfter + time.Second)
 	r.after("lying", plan.Decision{Reason: plan.AsSpecified}, now)
 	if got := r.after("lying", in, now); got != state.RequeueWhileChanging {
-		t.Errorf("after it went well the first rest takes %v", got)
+		t.Errorf("after it went well the first delay takes %v", got)
 	}
 }
 
@@ -44,6 +44,6 @@ func TestSingleSuccessDoesNotResetBackoff(t *testing.T) {
 		now = now.Add(r.after("lying", plan.Decision{Reason: plan.AsSpecified}, now))
 	}
 	if longest != maxBackoff {
-		t.Errorf("the rests come to %v", longest)
+		t.Errorf("the delays come to %v", longest)
 	}
 }

@@ -11,17 +11,17 @@ import (
 
 func TestSteadyStateRequeuesAreAlignedAndNeverLate(t *testing.T) {
 	t.Parallel()
-	beats := map[time.Duration]bool{}
+	ticks := map[time.Duration]bool{}
 	for i := range 1000 {
 		now := time.Now().Add(time.Duration(i) * time.Millisecond)
 		after := requeueAfter(plan.Decision{Reason: plan.AsSpecified}, now)
 		if due := now.Add(after); !due.Equal(due.Truncate(requeueTick)) || after > state.RequeueSteadyState || after <= state.RequeueSteadyState*9/10 {
-			t.Fatalf("at %v the next pass is due after %v", now, after)
+			t.Fatalf("at %v the next reconcile is due after %v", now, after)
 		}
-		beats[(state.RequeueSteadyState-after)/requeueTick] = true
+		ticks[(state.RequeueSteadyState-after)/requeueTick] = true
 	}
-	if len(beats) != 4 {
-		t.Errorf("the passes are spread over the beats %v, want four", beats)
+	if len(ticks) != 4 {
+		t.Errorf("the reconciles are spread over the ticks %v, want four", ticks)
 	}
 }
 

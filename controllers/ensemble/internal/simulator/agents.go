@@ -36,17 +36,17 @@ func (s *Servers) Diagnose(id int64, reason agentapi.Reason, message string) {
 // enterGeneration resets the servers for the first Pod of a new data generation. It fails if the Pod, or another
 // running one, has an earlier generation.
 func (s *Servers) enterGeneration(pod *corev1.Pod) error {
-	life := workload.LifeOf(&pod.Spec)
-	if life < s.life {
-		return fmt.Errorf("%s of life %s is started in life %s", pod.Name, life, s.life)
+	generation := workload.LifeOf(&pod.Spec)
+	if generation < s.life {
+		return fmt.Errorf("%s of data generation %s is started in data generation %s", pod.Name, generation, s.life)
 	}
 	for _, other := range s.pods {
-		if workload.LifeOf(&other.Spec) != life {
-			return fmt.Errorf("%s of life %s is started beside %s of an earlier one", pod.Name, life, other.Name)
+		if workload.LifeOf(&other.Spec) != generation {
+			return fmt.Errorf("%s of data generation %s is started beside %s of an earlier one", pod.Name, generation, other.Name)
 		}
 	}
-	if life > s.life {
-		s.life = life
+	if generation > s.life {
+		s.life = generation
 		s.unform()
 	}
 	return nil

@@ -43,7 +43,7 @@ type Cluster struct {
 	Logger        logr.Logger  // of the operators of a stepped harness
 
 	clock      steppedClock
-	Phase      string // what is being told, for a failed test
+	Phase      string // named in failure messages
 	turns      int    // for how long the test has waited, in turns
 	Invariants *Invariants
 	Operators  []*Operator // of a stepped harness

@@ -28,15 +28,15 @@ func isDryRun(opts []client.ApplyOption) bool {
 // crash: then the operator exits before it sees the response.
 type Faults struct {
 	Writes  []string // the writes so far
-	Every   int      // how many writes apart those are that fail, 0 for none
-	At      int      // which of so many it is
+	Every   int      // interval between failing writes, or 0 for none
+	At      int      // offset of the failing write in that interval
 	Crash   bool
 	crashed bool
-	// BeforeWrite happens before a write arrives that was decided already.
+	// BeforeWrite runs just before a write reaches the API server.
 	BeforeWrite func(what string)
-	// Rejects says which writes the API server refuses, for as long as it is set.
+	// Rejects selects the writes that are permanently rejected.
 	Rejects func(Request) bool
-	DryRuns int // how often a write was only rehearsed
+	DryRuns int
 }
 
 // Request identifies a write request.
@@ -55,7 +55,7 @@ var (
 )
 
 // ErrPolicy is the cause of every permanent rejection.
-var ErrPolicy = errors.New("the policy of the house forbids it")
+var ErrPolicy = errors.New("a policy forbids it")
 
 // write executes a write or injects a fault.
 func (f *Faults) write(a Request, what string, do func() error) error {
@@ -80,16 +80,16 @@ func (f *Faults) write(a Request, what string, do func() error) error {
 }
 
 // intercept wraps an operator's client to inject faults and to check each write.
-func (j *Invariants) intercept(by *Operator, c client.WithWatch) client.Client {
+func (inv *Invariants) intercept(by *Operator, c client.WithWatch) client.Client {
 	f := by.Faults
 	write := func(verb string, o client.Object, do func() error) error {
 		a := Request{verb, kube.KindOf(o), o.GetName()}
 		if claims := verb == "patch" && len(o.GetOwnerReferences()) == 0; !claims {
-			j.checkRecordClosedFirst(a)
+			inv.checkRecordClosedFirst(a)
 		}
-		return f.write(a, a.String(), func() error { return j.checkOwnership(by, a, do) })
+		return f.write(a, a.String(), func() error { return inv.checkOwnership(by, a, do) })
 	}
-	rehearse := func(a Request, do func() error) error {
+	dryRun := func(a Request, do func() error) error {
 		f.DryRuns++
 		if f.Rejects != nil && f.Rejects(a) {
 			return a.Forbidden()
@@ -99,56 +99,56 @@ func (j *Invariants) intercept(by *Operator, c client.WithWatch) client.Client {
 	return interceptor.NewClient(c, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			if _, validates := o.(*corev1.PodTemplate); validates && len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0 {
-				return rehearse(Request{"create", kube.KindOf(o), o.GetName()}, func() error { return c.Create(ctx, o, opts...) })
+				return dryRun(Request{"create", kube.KindOf(o), o.GetName()}, func() error { return c.Create(ctx, o, opts...) })
 			}
-			return write("create", o, func() error { return j.checkCreate(o, c.Create(ctx, o, opts...)) })
+			return write("create", o, func() error { return inv.checkCreate(o, c.Create(ctx, o, opts...)) })
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
-			j.checkDeletePreconditions(o, opts)
+			inv.checkDeletePreconditions(o, opts)
 			if options := (&client.DeleteOptions{}).ApplyOptions(opts); len(options.DryRun) > 0 {
-				return rehearse(Request{"delete", kube.KindOf(o), o.GetName()}, func() error { return c.Delete(ctx, o, opts...) })
+				return dryRun(Request{"delete", kube.KindOf(o), o.GetName()}, func() error { return c.Delete(ctx, o, opts...) })
 			}
 			return write("delete", o, func() error {
-				return j.checkRemoval(o, false, func() error { return c.Delete(ctx, o, opts...) })
+				return inv.checkRemoval(o, false, func() error { return c.Delete(ctx, o, opts...) })
 			})
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
-			j.checkPatchPrecondition(o, p)
+			inv.checkPatchPrecondition(o, p)
 			if options := (&client.PatchOptions{}).ApplyOptions(opts); len(options.DryRun) > 0 {
-				return rehearse(Request{"patch", kube.KindOf(o), o.GetName()}, func() error { return c.Patch(ctx, o, p, opts...) })
+				return dryRun(Request{"patch", kube.KindOf(o), o.GetName()}, func() error { return c.Patch(ctx, o, p, opts...) })
 			}
 			return write("patch", o, func() error { return c.Patch(ctx, o, p, opts...) })
 		},
 		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-			j.checkApplyPrecondition(o)
+			inv.checkApplyPrecondition(o)
 			kind, name := kube.NameOf(o)
 			a := Request{"apply", kind, name}
 			if isDryRun(opts) {
-				return rehearse(a, func() error { return c.Apply(ctx, o, opts...) })
+				return dryRun(a, func() error { return c.Apply(ctx, o, opts...) })
 			}
-			j.checkRecordClosedFirst(a)
+			inv.checkRecordClosedFirst(a)
 			set, ok := o.(*appsv1ac.StatefulSetApplyConfiguration)
 			if !ok {
 				return f.write(a, a.String(), func() error {
-					return j.checkOwnership(by, a, func() error { return c.Apply(ctx, o, opts...) })
+					return inv.checkOwnership(by, a, func() error { return c.Apply(ctx, o, opts...) })
 				})
 			}
 			return f.write(a, fmt.Sprintf("apply %s with %d replicas", *set.Name, *set.Spec.Replicas), func() error {
-				return j.checkOwnership(by, a, func() error {
-					return j.checkReplicas(set, func() error { return c.Apply(ctx, o, opts...) })
+				return inv.checkOwnership(by, a, func() error {
+					return inv.checkReplicas(set, func() error { return c.Apply(ctx, o, opts...) })
 				})
 			})
 		},
 		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
-			return write("patch "+sub, o, func() error { return j.checkStatus(o, c.SubResource(sub).Patch(ctx, o, p, opts...)) })
+			return write("patch "+sub, o, func() error { return inv.checkStatus(o, c.SubResource(sub).Patch(ctx, o, p, opts...)) })
 		},
 		SubResourceCreate: func(ctx context.Context, c client.Client, sub string, o, content client.Object, opts ...client.SubResourceCreateOption) error {
-			j.checkEvictionPrecondition(o, content)
+			inv.checkEvictionPrecondition(o, content)
 			if options := (&client.SubResourceCreateOptions{}).ApplyOptions(opts); len(options.DryRun) > 0 {
-				return rehearse(Request{sub, kube.KindOf(o), o.GetName()}, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })
+				return dryRun(Request{sub, kube.KindOf(o), o.GetName()}, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })
 			}
 			return write(sub, o, func() error {
-				return j.checkRemoval(o, true, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })
+				return inv.checkRemoval(o, true, func() error { return c.SubResource(sub).Create(ctx, o, content, opts...) })
 			})
 		},
 	})

@@ -62,15 +62,15 @@ func (h *Cluster) PVCs() []corev1.PersistentVolumeClaim {
 }
 
 // checkForeignPVCs checks that the foreign PVCs are unchanged.
-func (j *Invariants) checkForeignPVCs(claims []corev1.PersistentVolumeClaim) {
-	j.cluster.Helper()
+func (inv *Invariants) checkForeignPVCs(claims []corev1.PersistentVolumeClaim) {
+	inv.cluster.Helper()
 	for _, was := range foreignPVCs() {
 		i := slices.IndexFunc(claims, func(c corev1.PersistentVolumeClaim) bool { return c.Name == was.Name })
 		if i < 0 {
-			continue // not seen yet; or gone, which is judged of every claim
+			continue // not cached yet, or deleted, which checkState detects
 		}
 		if claims[i].DeletionTimestamp != nil || len(claims[i].OwnerReferences) > 0 || !maps.Equal(claims[i].Labels, was.Labels) {
-			j.violated("volume claim %s of somebody else is not as it was", was.Name)
+			inv.violated("PVC %s of another owner is not as it was", was.Name)
 		}
 	}
 }

@@ -20,39 +20,39 @@ import (
 )
 
 // checkRemoval checks a deletion or eviction. One that the API server rejects is no violation.
-func (j *Invariants) checkRemoval(o client.Object, evicts bool, do func() error) error {
-	j.cluster.Helper()
-	verdict := ""
+func (inv *Invariants) checkRemoval(o client.Object, evicts bool, do func() error) error {
+	inv.cluster.Helper()
+	violation := ""
 	switch o := o.(type) {
 	case *corev1.Pod:
-		verdict = j.podViolation(o, evicts)
+		violation = inv.podViolation(o, evicts)
 	case *corev1.PersistentVolumeClaim:
-		verdict = j.pvcViolation(o)
+		violation = inv.pvcViolation(o)
 	case *corev1.ConfigMap:
-		verdict = j.configMapViolation(o)
+		violation = inv.configMapViolation(o)
 	}
 	err := do()
-	if err == nil && verdict != "" {
-		j.violated("%s", verdict)
+	if err == nil && violation != "" {
+		inv.violated("%s", violation)
 	}
 	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok && err == nil {
-		j.AllowDeletion(claim)
+		inv.AllowDeletion(claim)
 	}
 	return err
 }
 
 // AllowDeletion records that a PVC may disappear.
-func (j *Invariants) AllowDeletion(claim *corev1.PersistentVolumeClaim) {
-	if j.DeletablePVCs == nil {
-		j.DeletablePVCs = map[types.UID]bool{}
+func (inv *Invariants) AllowDeletion(claim *corev1.PersistentVolumeClaim) {
+	if inv.DeletablePVCs == nil {
+		inv.DeletablePVCs = map[types.UID]bool{}
 	}
-	j.DeletablePVCs[claim.UID] = true
+	inv.DeletablePVCs[claim.UID] = true
 }
 
 // podViolation returns why the current Pod of that name must not be removed, or "".
-func (j *Invariants) podViolation(meant *corev1.Pod, evicts bool) string {
-	pods := j.cluster.Pods()
-	pod := pods[meant.Name]
+func (inv *Invariants) podViolation(target *corev1.Pod, evicts bool) string {
+	pods := inv.cluster.Pods()
+	pod := pods[target.Name]
 	if pod == nil {
 		return ""
 	}
@@ -60,40 +60,40 @@ func (j *Invariants) podViolation(meant *corev1.Pod, evicts bool) string {
 	if pod.Labels[v1alpha1.LabelComponent] == v1alpha1.ComponentObserver {
 		group = plan.Observers
 	}
-	serves, access := j.cluster.Servers.Serves(id, pod.UID), agentapi.Access{}
+	serves, access := inv.cluster.Servers.Serves(id, pod.UID), agentapi.Access{}
 	if serves {
-		access = j.cluster.Servers.access(id)
+		access = inv.cluster.Servers.access(id)
 	}
 	switch {
 	case serves && !evicts && !access.AllClients:
 		return fmt.Sprintf("the serving member %d was deleted, past the disruption budget", id)
-	case serves && !access.RestartNeeded && pod.UID != j.Recreates && !j.replaces(pod.Name) && !j.outdated(pod) && j.cluster.Servers.RepairPhase(id) != agentapi.RepairScheduled:
-		return fmt.Sprintf("member %d serves with the newest revision and was taken away", id)
-	case !serves || group == plan.Observers || !j.cluster.Servers.Membership().Voter(id):
+	case serves && !access.RestartNeeded && pod.UID != inv.Recreates && !inv.replaces(pod.Name) && !inv.outdated(pod) && inv.cluster.Servers.RepairPhase(id) != agentapi.RepairScheduled:
+		return fmt.Sprintf("member %d serves with the newest revision and was removed", id)
+	case !serves || group == plan.Observers || !inv.cluster.Servers.Membership().Voter(id):
 		return ""
 	}
-	if absent := j.cluster.Servers.Absent(); len(absent) > 0 {
-		return fmt.Sprintf("voter %d was taken away while %v were away", id, absent)
+	if absent := inv.cluster.Servers.Absent(); len(absent) > 0 {
+		return fmt.Sprintf("voter %d was removed while %v were away", id, absent)
 	}
-	stay := slices.DeleteFunc(j.cluster.Servers.Membership().Voters(), func(s zkconfig.Server) bool { return s.ID == id })
-	if unproved := j.withoutWriteCheck(stay); len(unproved) > 0 {
-		return fmt.Sprintf("voter %d was taken away, and no session through %v proved in this pass that they commit", id, unproved)
+	stay := slices.DeleteFunc(inv.cluster.Servers.Membership().Voters(), func(s zkconfig.Server) bool { return s.ID == id })
+	if unproved := inv.withoutWriteCheck(stay); len(unproved) > 0 {
+		return fmt.Sprintf("voter %d was removed, and no session through %v proved in this reconcile that they commit", id, unproved)
 	}
 	for _, other := range pods {
-		if other.DeletionTimestamp != nil && j.cluster.Servers.Membership().Voter(ServerID(other)) {
-			return fmt.Sprintf("voter %d was taken away while %s was going", id, other.Name)
+		if other.DeletionTimestamp != nil && inv.cluster.Servers.Membership().Voter(ServerID(other)) {
+			return fmt.Sprintf("voter %d was removed while %s was going", id, other.Name)
 		}
-		if id == j.cluster.Servers.Leader() && !access.AllClients && !j.cluster.Servers.incomplete(id) && ServerID(other) != id && j.outdated(other) && j.cluster.Servers.Membership().Voter(ServerID(other)) {
-			return fmt.Sprintf("the leader %d was taken away before %s", id, other.Name)
+		if id == inv.cluster.Servers.Leader() && !access.AllClients && !inv.cluster.Servers.incomplete(id) && ServerID(other) != id && inv.outdated(other) && inv.cluster.Servers.Membership().Voter(ServerID(other)) {
+			return fmt.Sprintf("the leader %d was removed before %s", id, other.Name)
 		}
 	}
 	return ""
 }
 
 // outdated reports whether a Pod is not what its StatefulSet would create now.
-func (j *Invariants) outdated(pod *corev1.Pod) bool {
+func (inv *Invariants) outdated(pod *corev1.Pod) bool {
 	var set appsv1.StatefulSet
-	return !j.cluster.Read(pod.OwnerReferences[0].Name, &set) || IsOutdated(pod, &set)
+	return !inv.cluster.Read(pod.OwnerReferences[0].Name, &set) || IsOutdated(pod, &set)
 }
 
 // IsOutdated reports whether a Pod may differ from its StatefulSet's template.
@@ -102,43 +102,43 @@ func IsOutdated(pod *corev1.Pod, set *appsv1.StatefulSet) bool {
 }
 
 // pvcViolation returns why a PVC must not be deleted, or "".
-func (j *Invariants) pvcViolation(meant *corev1.PersistentVolumeClaim) string {
+func (inv *Invariants) pvcViolation(target *corev1.PersistentVolumeClaim) string {
 	var claim corev1.PersistentVolumeClaim
-	if !j.cluster.Read(meant.Name, &claim) {
+	if !inv.cluster.Read(target.Name, &claim) {
 		return ""
 	}
-	e := j.spec()
+	e := inv.spec()
 	c, _ := observe.ParsePVC(e, &claim)
 	id := state.ServerID(e, c.Group, c.Ordinal)
-	_, member := j.cluster.Servers.Membership().Server(id)
+	_, member := inv.cluster.Servers.Membership().Server(id)
 	switch {
-	case j.isReplaced(meant):
-		return j.replacedPVCViolation(state.PodName(e, c.Group, c.Ordinal), id)
+	case inv.isReplaced(target):
+		return inv.replacedPVCViolation(state.PodName(e, c.Group, c.Ordinal), id)
 	case e.Spec.Storage.Retention != v1alpha1.RetentionDelete:
-		return fmt.Sprintf("volume claim %s was deleted, which the spec retains", claim.Name)
+		return fmt.Sprintf("PVC %s was deleted, which the spec retains", claim.Name)
 	case member:
-		return fmt.Sprintf("volume claim %s was deleted, of a member", claim.Name)
+		return fmt.Sprintf("PVC %s was deleted, of a member", claim.Name)
 	case claim.Labels[v1alpha1.LabelDeparted] == "":
-		return fmt.Sprintf("volume claim %s was deleted, which does not say that its member left", claim.Name)
-	case j.cluster.Pods()[state.PodName(e, c.Group, c.Ordinal)] != nil:
-		return fmt.Sprintf("volume claim %s was deleted, which a Pod uses", claim.Name)
+		return fmt.Sprintf("PVC %s was deleted, which does not say that its member left", claim.Name)
+	case inv.cluster.Pods()[state.PodName(e, c.Group, c.Ordinal)] != nil:
+		return fmt.Sprintf("PVC %s was deleted, which a Pod uses", claim.Name)
 	default:
 		return ""
 	}
 }
 
 // configMapViolation returns why a ConfigMap must not be deleted, or "".
-func (j *Invariants) configMapViolation(config *corev1.ConfigMap) string {
+func (inv *Invariants) configMapViolation(config *corev1.ConfigMap) string {
 	if !strings.HasPrefix(config.Name, workload.ConfigName("zk", "")) {
 		return fmt.Sprintf("the record %s was deleted", config.Name)
 	}
-	for _, pod := range j.cluster.Pods() {
+	for _, pod := range inv.cluster.Pods() {
 		if workload.ConfigMapOfPod(pod) == config.Name {
 			return fmt.Sprintf("the configuration %s was deleted, with which %s runs", config.Name, pod.Name)
 		}
 	}
 	var sets appsv1.StatefulSetList
-	j.cluster.ReadList(&sets)
+	inv.cluster.ReadList(&sets)
 	for i := range sets.Items {
 		if workload.ConfigMapOf(&sets.Items[i]) == config.Name {
 			return fmt.Sprintf("the configuration %s was deleted, which %s names", config.Name, sets.Items[i].Name)
@@ -148,31 +148,31 @@ func (j *Invariants) configMapViolation(config *corev1.ConfigMap) string {
 }
 
 // replaces reports whether a user has asked for new volumes for a Pod that still has old ones.
-func (j *Invariants) replaces(pod string) bool {
-	request, _ := workload.ReplacementRequestOf(j.spec())
-	return slices.ContainsFunc(j.cluster.PVCsOf(pod), func(c corev1.PersistentVolumeClaim) bool {
+func (inv *Invariants) replaces(pod string) bool {
+	request, _ := workload.ReplacementRequestOf(inv.spec())
+	return slices.ContainsFunc(inv.cluster.PVCsOf(pod), func(c corev1.PersistentVolumeClaim) bool {
 		return request.Names(&c) || workload.BegunReplacement(&c) != nil
 	})
 }
 
 // isReplaced reports whether an object is a PVC that a user has named by its UID, whatever its state.
-func (j *Invariants) isReplaced(o client.Object) bool {
+func (inv *Invariants) isReplaced(o client.Object) bool {
 	pvc, ok := o.(*corev1.PersistentVolumeClaim)
 	if !ok {
 		return false
 	}
-	request, _ := workload.ReplacementRequestOf(j.spec())
+	request, _ := workload.ReplacementRequestOf(inv.spec())
 	return request.Names(pvc)
 }
 
 // replacedPVCViolation checks the deletion of a requested PVC. The first one needs a write check through a majority of the others.
-func (j *Invariants) replacedPVCViolation(pod string, id int64) string {
-	if slices.ContainsFunc(j.cluster.PVCsOf(pod), func(c corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp != nil }) {
+func (inv *Invariants) replacedPVCViolation(pod string, id int64) string {
+	if slices.ContainsFunc(inv.cluster.PVCsOf(pod), func(c corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp != nil }) {
 		return ""
 	}
-	voters := j.cluster.Servers.Membership().Voters()
+	voters := inv.cluster.Servers.Membership().Voters()
 	others := slices.DeleteFunc(slices.Clone(voters), func(s zkconfig.Server) bool { return s.ID == id })
-	if checked := len(others) - len(j.withoutWriteCheck(others)); checked < zkconfig.Majority(len(voters)) {
+	if checked := len(others) - len(inv.withoutWriteCheck(others)); checked < zkconfig.Majority(len(voters)) {
 		return fmt.Sprintf("a PVC of %s was deleted after a write check through only %d other voters", pod, checked)
 	}
 	return ""

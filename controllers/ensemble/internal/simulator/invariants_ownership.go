@@ -34,40 +34,40 @@ func (h *Cluster) Owner() string {
 // checkOwnership checks that an operator writes only the status of another operator's ensemble. The exceptions are a
 // requested takeover, closing a restored formation record, and writes from a stale cache that remove and resize
 // nothing.
-func (j *Invariants) checkOwnership(by *Operator, a Request, do func() error) error {
-	j.cluster.Helper()
-	keeper, settings := j.cluster.Owner(), by.Reconciler.Settings
+func (inv *Invariants) checkOwnership(by *Operator, a Request, do func() error) error {
+	inv.cluster.Helper()
+	owning, settings := inv.cluster.Owner(), by.Reconciler.Settings
 	lags := by.Cache.random != nil && !slices.Contains([]string{"Pod", "PersistentVolumeClaim", "StatefulSet"}, a.Kind)
-	if keeper == "" || keeper == settings.Operator() || a.Verb == "patch status" || lags {
+	if owning == "" || owning == settings.Operator() || a.Verb == "patch status" || lags {
 		return do()
 	}
-	wasOpen := j.HasRestoredOpenRecord()
+	wasOpen := inv.HasRestoredOpenRecord()
 	err := do()
-	if a.Kind == "ConfigMap" && wasOpen && !j.HasRestoredOpenRecord() {
+	if a.Kind == "ConfigMap" && wasOpen && !inv.HasRestoredOpenRecord() {
 		return err
 	}
-	if now := j.cluster.Owner(); err == nil && (!settings.TakeOver || now != settings.Operator()) {
-		j.violated("%s wrote %q of an ensemble that %s keeps", settings.Operator(), a, keeper)
+	if now := inv.cluster.Owner(); err == nil && (!settings.TakeOver || now != settings.Operator()) {
+		inv.violated("%s wrote %q of an ensemble that %s owns", settings.Operator(), a, owning)
 	}
 	return err
 }
 
 // HasRestoredOpenRecord reports whether there is a formation record that was restored open and
 // not adopted.
-func (j *Invariants) HasRestoredOpenRecord() bool {
+func (inv *Invariants) HasRestoredOpenRecord() bool {
 	record := &corev1.ConfigMap{}
-	return j.cluster.Read(workload.FormationName("zk"), record) && len(record.OwnerReferences) == 0 && owner.IsOpenRecord(record)
+	return inv.cluster.Read(workload.FormationName("zk"), record) && len(record.OwnerReferences) == 0 && owner.IsOpenRecord(record)
 }
 
 // checkRecordClosedFirst checks that a restored open formation record is closed before any other write.
-func (j *Invariants) checkRecordClosedFirst(a Request) {
-	j.cluster.Helper()
+func (inv *Invariants) checkRecordClosedFirst(a Request) {
+	inv.cluster.Helper()
 	record := &corev1.ConfigMap{}
-	if !j.Restored || strings.HasPrefix(a.Verb, "patch status") || a == (Request{"patch", "ConfigMap", workload.FormationName("zk")}) ||
-		!j.cluster.Read(workload.FormationName("zk"), record) {
+	if !inv.Restored || strings.HasPrefix(a.Verb, "patch status") || a == (Request{"patch", "ConfigMap", workload.FormationName("zk")}) ||
+		!inv.cluster.Read(workload.FormationName("zk"), record) {
 		return
 	}
 	if len(record.OwnerReferences) == 0 && record.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
-		j.violated("%s is decided beside a formation record that was restored and is %q", a, record.Data[agentapi.FormationStateKey])
+		inv.violated("%s is decided beside a formation record that was restored and is %q", a, record.Data[agentapi.FormationStateKey])
 	}
 }

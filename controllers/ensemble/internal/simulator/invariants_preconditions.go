@@ -12,59 +12,59 @@ import (
 )
 
 // Every write of every operator in every scenario says what it was decided on, so
-// that the API server refuses it where that has changed since. What is created is
+// that the API server rejects it where that has changed since. What is created is
 // only created.
 
 // checkDeletePreconditions checks that a deletion names the UID and, if it depends on the object's state, the resource
 // version.
-func (j *Invariants) checkDeletePreconditions(o client.Object, opts []client.DeleteOption) {
-	j.cluster.Helper()
+func (inv *Invariants) checkDeletePreconditions(o client.Object, opts []client.DeleteOption) {
+	inv.cluster.Helper()
 	options := client.DeleteOptions{}
 	options.ApplyOptions(opts)
 	kind := kube.KindOf(o)
 	p := options.Preconditions
 	switch {
 	case kind == "StatefulSet" || kind == "Secret" || kind == "Certificate":
-		j.violated("%s %s is deleted, and that permission is only for adoption", kind, o.GetName())
+		inv.violated("%s %s is deleted, and that permission is only for adoption", kind, o.GetName())
 	case p == nil || p.UID == nil || *p.UID != o.GetUID():
-		j.violated("%s %s is deleted, whichever object of that name it is now", kind, o.GetName())
-	case (kind == "Pod" || kind == "PersistentVolumeClaim" && !j.isReplaced(o)) && (p.ResourceVersion == nil || *p.ResourceVersion != o.GetResourceVersion()):
-		j.violated("%s %s is deleted, whatever has become of it since it was judged", kind, o.GetName())
+		inv.violated("%s %s is deleted, whichever object of that name it is now", kind, o.GetName())
+	case (kind == "Pod" || kind == "PersistentVolumeClaim" && !inv.isReplaced(o)) && (p.ResourceVersion == nil || *p.ResourceVersion != o.GetResourceVersion()):
+		inv.violated("%s %s is deleted, whatever has become of it since it was read", kind, o.GetName())
 	}
 }
 
 // checkEvictionPrecondition checks that an eviction names the Pod's UID.
-func (j *Invariants) checkEvictionPrecondition(o, content client.Object) {
-	j.cluster.Helper()
+func (inv *Invariants) checkEvictionPrecondition(o, content client.Object) {
+	inv.cluster.Helper()
 	eviction, ok := content.(*policyv1.Eviction)
 	if !ok || eviction.DeleteOptions == nil || eviction.DeleteOptions.Preconditions == nil ||
 		eviction.DeleteOptions.Preconditions.UID == nil || *eviction.DeleteOptions.Preconditions.UID != o.GetUID() {
-		j.violated("Pod %s is evicted, whichever Pod of that name it is now", o.GetName())
+		inv.violated("Pod %s is evicted, whichever Pod of that name it is now", o.GetName())
 	}
 }
 
 // checkPatchPrecondition checks that a patch fails after a concurrent write.
-func (j *Invariants) checkPatchPrecondition(o client.Object, p client.Patch) {
-	j.cluster.Helper()
+func (inv *Invariants) checkPatchPrecondition(o client.Object, p client.Patch) {
+	inv.cluster.Helper()
 	data, err := p.Data(o)
 	if err != nil {
-		j.cluster.Fatal(err)
+		inv.cluster.Fatal(err)
 	}
 	if versionIn(data) == "" {
-		j.violated("%s %s is patched, whoever wrote it since it was read: %s", kube.KindOf(o), o.GetName(), data)
+		inv.violated("%s %s is patched, whoever wrote it since it was read: %s", kube.KindOf(o), o.GetName(), data)
 	}
 }
 
 // checkApplyPrecondition checks that an apply requires the observed version, or that the object does not exist.
-func (j *Invariants) checkApplyPrecondition(o runtime.ApplyConfiguration) {
-	j.cluster.Helper()
+func (inv *Invariants) checkApplyPrecondition(o runtime.ApplyConfiguration) {
+	inv.cluster.Helper()
 	data, err := json.Marshal(o)
 	if err != nil {
-		j.cluster.Fatal(err)
+		inv.cluster.Fatal(err)
 	}
 	if versionIn(data) == "" {
 		kind, name := kube.NameOf(o)
-		j.violated("%s %s is applied, whoever made or wrote it since it was looked for", kind, name)
+		inv.violated("%s %s is applied, whoever made or wrote it since it was looked for", kind, name)
 	}
 }
 

@@ -25,18 +25,18 @@ import (
 
 // checkKstatus checks how kstatus interprets a status. Deployment tools use it to decide whether to continue, wait or
 // fail.
-func (j *Invariants) checkKstatus(e *v1alpha1.ZooKeeperEnsemble) {
-	j.cluster.Helper()
+func (inv *Invariants) checkKstatus(e *v1alpha1.ZooKeeperEnsemble) {
+	inv.cluster.Helper()
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(e)
 	if err != nil {
-		j.cluster.Fatal(err)
+		inv.cluster.Fatal(err)
 	}
 	got, err := status.Compute(&unstructured.Unstructured{Object: object})
 	if err != nil {
-		j.cluster.Fatal(err)
+		inv.cluster.Fatal(err)
 	}
 	if want := kstatusOf(e); got.Status != want {
-		j.violated("kstatus makes %s of the status, which means %s: %+v", got.Status, want, e.Status.Conditions)
+		inv.violated("kstatus makes %s of the status, which means %s: %+v", got.Status, want, e.Status.Conditions)
 	}
 }
 
@@ -58,62 +58,62 @@ func kstatusOf(e *v1alpha1.ZooKeeperEnsemble) status.Status {
 }
 
 // checkStatus checks a status that was written.
-func (j *Invariants) checkStatus(o client.Object, err error) error {
-	j.cluster.Helper()
+func (inv *Invariants) checkStatus(o client.Object, err error) error {
+	inv.cluster.Helper()
 	e, ok := o.(*v1alpha1.ZooKeeperEnsemble)
 	if err != nil || !ok {
 		return err
 	}
-	j.checkKstatus(e)
-	if keeper := j.cluster.Owner(); keeper != "" && keeper != j.acting.Reconciler.Settings.Operator() {
-		return nil // who stands back says nothing of the members
+	inv.checkKstatus(e)
+	if owning := inv.cluster.Owner(); owning != "" && owning != inv.acting.Reconciler.Settings.Operator() {
+		return nil // only the owner reports on the members
 	}
 	ready := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionReady)
 	if ready == nil {
-		j.violated("a status without the condition Ready")
+		inv.violated("a status without the condition Ready")
 		return nil
 	}
-	if ready.Reason == v1alpha1.ReasonReconfigRefused && !j.ExpectsRejections {
-		j.violated("the status says that the servers refused, who did not: %s", ready.Message)
+	if ready.Reason == v1alpha1.ReasonReconfigRefused && !inv.ExpectsRejections {
+		inv.violated("the status says that the servers rejected, who did not: %s", ready.Message)
 	}
-	if ready.Reason == v1alpha1.ReasonWriteRefused && !j.ExpectsRejections && !strings.Contains(ready.Message, errWrite.Error()) {
-		j.violated("a write was refused: %s", ready.Message)
+	if ready.Reason == v1alpha1.ReasonWriteRefused && !inv.ExpectsRejections && !strings.Contains(ready.Message, errWrite.Error()) {
+		inv.violated("a write was rejected: %s", ready.Message)
 	}
 	if meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable) {
-		if majority := zkconfig.Majority(len(j.cluster.Servers.Membership().Voters())); j.cluster.Servers.Leader() == 0 ||
-			len(j.cluster.Servers.Membership().Voters())-len(j.cluster.Servers.Absent()) < majority {
-			j.violated("the status says Available, and no majority serves")
+		if majority := zkconfig.Majority(len(inv.cluster.Servers.Membership().Voters())); inv.cluster.Servers.Leader() == 0 ||
+			len(inv.cluster.Servers.Membership().Voters())-len(inv.cluster.Servers.Absent()) < majority {
+			inv.violated("the status says Available, and no majority serves")
 		}
-		if j.cluster.Servers.LeadsInVain() {
-			j.violated("the status says Available, and the leader has committed nothing since it was elected")
+		if inv.cluster.Servers.LeadsInVain() {
+			inv.violated("the status says Available, and the leader has committed nothing since it was elected")
 		}
 	}
-	if pods := j.cluster.Pods(); ready.Reason == v1alpha1.ReasonStopped && len(pods) > 0 {
-		j.violated("the status says Stopped, and there are %d Pods", len(pods))
+	if pods := inv.cluster.Pods(); ready.Reason == v1alpha1.ReasonStopped && len(pods) > 0 {
+		inv.violated("the status says Stopped, and there are %d Pods", len(pods))
 	}
 	specified := ready.Status == "True" && ready.Reason != v1alpha1.ReasonStopped && ready.Reason != v1alpha1.ReasonPaused
-	if !j.Lenient && specified && e.Status.ObservedGeneration == j.spec().Generation {
-		if lie := j.specMismatch(e); lie != "" {
-			j.violated("the status says Ready, and %s", lie)
+	if !inv.Lenient && specified && e.Status.ObservedGeneration == inv.spec().Generation {
+		if misreport := inv.specMismatch(e); misreport != "" {
+			inv.violated("the status says Ready, and %s", misreport)
 		}
 	}
 	return nil
 }
 
 // specMismatch returns how the ensemble differs from its spec, or "".
-func (j *Invariants) specMismatch(e *v1alpha1.ZooKeeperEnsemble) string {
-	truth, pods, s := j.cluster.Servers.Membership(), j.cluster.Pods(), e.Spec
+func (inv *Invariants) specMismatch(e *v1alpha1.ZooKeeperEnsemble) string {
+	committed, pods, s := inv.cluster.Servers.Membership(), inv.cluster.Pods(), e.Spec
 	for _, g := range []struct {
 		group   plan.Group
 		set     string
 		servers []zkconfig.Server
 		size    int32
 	}{
-		{plan.Voters, "zk", truth.Voters(), s.Replicas},
-		{plan.Observers, workload.ObserversName("zk"), truth.Observers(), s.Observers.Replicas},
+		{plan.Voters, "zk", committed.Voters(), s.Replicas},
+		{plan.Observers, workload.ObserversName("zk"), committed.Observers(), s.Observers.Replicas},
 	} {
 		var set appsv1.StatefulSet
-		if !j.cluster.Read(g.set, &set) {
+		if !inv.cluster.Read(g.set, &set) {
 			if g.size > 0 {
 				return "StatefulSet " + g.set + " is missing"
 			}
@@ -126,16 +126,16 @@ func (j *Invariants) specMismatch(e *v1alpha1.ZooKeeperEnsemble) string {
 		for ordinal := range g.size {
 			pod := pods[state.PodName(e, g.group, ordinal)]
 			id := state.ServerID(e, g.group, ordinal)
-			server, member := truth.Server(id)
+			server, member := committed.Server(id)
 			switch {
 			case pod == nil || pod.DeletionTimestamp != nil:
 				return fmt.Sprintf("the Pod of member %d does not stay", id)
 			case IsOutdated(pod, &set):
 				return fmt.Sprintf("%s is outdated", pod.Name)
-			case !j.cluster.Servers.Serves(id, pod.UID):
+			case !inv.cluster.Servers.Serves(id, pod.UID):
 				return fmt.Sprintf("member %d does not serve", id)
 			case !member || (server.Role == zkconfig.Participant) != (g.group == plan.Voters):
-				return fmt.Sprintf("member %d is none, or has another role: %s", id, truth.String())
+				return fmt.Sprintf("member %d is none, or has another role: %s", id, committed.String())
 			}
 			delete(pods, pod.Name)
 		}
@@ -147,22 +147,22 @@ func (j *Invariants) specMismatch(e *v1alpha1.ZooKeeperEnsemble) string {
 }
 
 // checkSettled checks a settled ensemble.
-func (j *Invariants) checkSettled(e *v1alpha1.ZooKeeperEnsemble) {
-	j.cluster.Helper()
-	if wrong := j.specMismatch(e); wrong != "" {
-		j.violated("in the end, %s", wrong)
+func (inv *Invariants) checkSettled(e *v1alpha1.ZooKeeperEnsemble) {
+	inv.cluster.Helper()
+	if wrong := inv.specMismatch(e); wrong != "" {
+		inv.violated("in the end, %s", wrong)
 	}
 	var formation, members corev1.ConfigMap
-	if !j.cluster.Read(workload.FormationName("zk"), &formation) || formation.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
-		j.violated("in the end, the formation record is not closed: %v", formation.Data)
+	if !inv.cluster.Read(workload.FormationName("zk"), &formation) || formation.Data[agentapi.FormationStateKey] != string(agentapi.FormationClosed) {
+		inv.violated("in the end, the formation record is not closed: %v", formation.Data)
 	}
-	if truth := j.cluster.Servers.Membership().String(); !j.cluster.Read(workload.MembersName("zk"), &members) || members.Data[agentapi.MembershipKey] != truth {
-		j.violated("in the end, the members record says %q and the servers %q", members.Data[agentapi.MembershipKey], truth)
+	if committed := inv.cluster.Servers.Membership().String(); !inv.cluster.Read(workload.MembersName("zk"), &members) || members.Data[agentapi.MembershipKey] != committed {
+		inv.violated("in the end, the members record says %q and the servers %q", members.Data[agentapi.MembershipKey], committed)
 	}
 	if got, want := len(e.Status.Members), int(e.Spec.Replicas+e.Spec.Observers.Replicas); got != want {
-		j.violated("in the end, the status tells of %d members, not of %d", got, want)
+		inv.violated("in the end, the status reports %d members, not of %d", got, want)
 	}
-	claims := j.cluster.PVCs()
+	claims := inv.cluster.PVCs()
 	for i := range claims {
 		c, ok := observe.ParsePVC(e, &claims[i])
 		if !ok || !c.HasLabelsOf(e) {
@@ -175,11 +175,11 @@ func (j *Invariants) checkSettled(e *v1alpha1.ZooKeeperEnsemble) {
 		owned := slices.ContainsFunc(c.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == e.UID })
 		deletes := e.Spec.Storage.Retention == v1alpha1.RetentionDelete
 		if c.HasDeparted() == member || owned != deletes || deletes && !member {
-			j.violated("in the end, volume claim %s says departed: %t, owned: %t", c.Name, c.HasDeparted(), owned)
+			inv.violated("in the end, PVC %s says departed: %t, owned: %t", c.Name, c.HasDeparted(), owned)
 		}
 	}
 	var configs corev1.ConfigMapList
-	j.cluster.ReadList(&configs)
+	inv.cluster.ReadList(&configs)
 	used := 0
 	for i := range configs.Items {
 		if strings.HasPrefix(configs.Items[i].Name, workload.ConfigName("zk", "")) {
@@ -187,14 +187,14 @@ func (j *Invariants) checkSettled(e *v1alpha1.ZooKeeperEnsemble) {
 		}
 	}
 	if used != 1 {
-		j.violated("in the end, there are %d configurations of members that all have the same", used)
+		inv.violated("in the end, there are %d configurations of members that all have the same", used)
 	}
 	for condition, want := range map[string]bool{
 		v1alpha1.ConditionAvailable: true, v1alpha1.ConditionReady: true,
 		v1alpha1.ConditionReconciling: false, v1alpha1.ConditionStalled: false,
 	} {
 		if got := meta.IsStatusConditionTrue(e.Status.Conditions, condition); got != want {
-			j.violated("in the end, the condition %s is %t", condition, got)
+			inv.violated("in the end, the condition %s is %t", condition, got)
 		}
 	}
 }

@@ -24,8 +24,8 @@ type Operator struct {
 	Reconciler *reconciler.Reconciler
 	Cache      *StaleCache
 	Faults     *Faults
-	LastErr    error // what the last pass returned
-	// overrides is what is special about its settings.
+	LastErr    error // of the last reconcile
+	// overrides change its settings.
 	overrides []func(*reconciler.Settings)
 }
 
@@ -73,7 +73,7 @@ func (h *Cluster) Turn() {
 	}
 	h.Servers.advanceRepairs()
 	if err := h.Kubelet.Pass(h.Context()); err != nil {
-		h.Fatalf("kubelet stand-in: %v", err)
+		h.Fatalf("simulated kubelet: %v", err)
 	}
 	if h.lockstep {
 		h.AwaitCache()
@@ -104,10 +104,10 @@ func (o *Operator) Reconcile() {
 	result, err := o.runPhases(log.IntoContext(o.cluster.Context(), o.cluster.Logger), e)
 	o.LastErr = err
 	if names := o.Cache.modified(); len(names) > 0 {
-		o.cluster.Invariants.violated("a pass changed what it shares with the cache: %v", names)
+		o.cluster.Invariants.violated("a reconcile changed what it shares with the cache: %v", names)
 	}
 	if err == nil && result.RequeueAfter <= 0 && e.DeletionTimestamp == nil {
-		o.cluster.Error("a pass must end with an error or an alarm clock")
+		o.cluster.Error("a reconcile must end with an error or a requeue delay")
 	}
 	if o.Faults.crashed {
 		o.Restart()

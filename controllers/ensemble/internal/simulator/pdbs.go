@@ -59,7 +59,7 @@ func (k *Kubelet) pdbStatus(ctx context.Context, from client.Reader, budget *pol
 	if err != nil {
 		return policyv1.PodDisruptionBudgetStatus{}, err
 	}
-	// Expected are as many as their owners ask for, whether they exist or not.
+	// The expected count is the owners' replica count, including missing Pods.
 	var sets appsv1.StatefulSetList
 	err = from.List(ctx, &sets, client.InNamespace(budget.Namespace))
 	expected, healthy := int32(0), int32(0)

@@ -72,7 +72,7 @@ type frozenKind struct {
 const maxLag = 8
 
 // Lag makes the view randomly stale, or current if the argument is nil.
-func (v *StaleCache) Lag(chance *rand.Rand) { v.random, v.kinds = chance, map[string]*frozenKind{} }
+func (v *StaleCache) Lag(random *rand.Rand) { v.random, v.kinds = random, map[string]*frozenKind{} }
 
 // Freeze permanently freezes some kinds.
 func (v *StaleCache) Freeze(h *Cluster, kinds ...client.ObjectList) {
@@ -177,7 +177,7 @@ func AsCached(o runtime.Object) runtime.Object {
 func (v *StaleCache) List(ctx context.Context, into client.ObjectList, opts ...client.ListOption) error {
 	options := (&client.ListOptions{}).ApplyOptions(opts)
 	shares := ptr.Deref(options.UnsafeDisableDeepCopy, false)
-	options.UnsafeDisableDeepCopy = nil // the cache of all tests is trimmed for nobody
+	options.UnsafeDisableDeepCopy = nil // trimming must not modify the shared cache
 	if err := v.list(ctx, into, options); err != nil || !shares {
 		return err
 	}

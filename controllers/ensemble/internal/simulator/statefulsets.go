@@ -58,9 +58,9 @@ func (k *Kubelet) statefulSet(ctx context.Context, set *appsv1.StatefulSet, pods
 		if slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Name == podOf(set, ordinal) }) {
 			continue
 		}
-		if going, err := k.createPVCs(ctx, set, ordinal); err != nil {
+		if terminating, err := k.createPVCs(ctx, set, ordinal); err != nil {
 			return err
-		} else if going {
+		} else if terminating {
 			continue
 		}
 		if err := k.recordCreateEvent(ctx, set, ordinal, k.createPod(ctx, set, ordinal, k.revisionFor(set, ordinal))); err != nil {
@@ -165,7 +165,7 @@ func (k *Kubelet) updateRevisions(ctx context.Context, set *appsv1.StatefulSet, 
 }
 
 // createPVCs creates the PVCs of a Pod, and reports whether one is terminating, which delays the Pod.
-func (k *Kubelet) createPVCs(ctx context.Context, set *appsv1.StatefulSet, ordinal int32) (going bool, err error) {
+func (k *Kubelet) createPVCs(ctx context.Context, set *appsv1.StatefulSet, ordinal int32) (terminating bool, err error) {
 	for _, template := range set.Spec.VolumeClaimTemplates {
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
 			Name: template.Name + "-" + podOf(set, ordinal), Namespace: k.namespace,
@@ -173,14 +173,14 @@ func (k *Kubelet) createPVCs(ctx context.Context, set *appsv1.StatefulSet, ordin
 		}, Spec: template.Spec}
 		var known corev1.PersistentVolumeClaim
 		if k.Get(ctx, client.ObjectKeyFromObject(claim), &known) == nil {
-			going = going || known.DeletionTimestamp != nil
+			terminating = terminating || known.DeletionTimestamp != nil
 			continue
 		}
 		if err := k.live.Create(ctx, claim, client.FieldOwner(kube.ControllerManager)); client.IgnoreAlreadyExists(err) != nil {
-			return going, err
+			return terminating, err
 		}
 	}
-	return going, nil
+	return terminating, nil
 }
 
 func (k *Kubelet) createPod(ctx context.Context, set *appsv1.StatefulSet, ordinal int32, revision string) error {

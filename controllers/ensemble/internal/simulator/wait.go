@@ -36,7 +36,7 @@ func (h *Cluster) Eventually(what string, holds func() bool) {
 	start := time.Now()
 	for h.turns = 0; !holds(); h.turns++ {
 		if waited := time.Since(start); TimedOut(waited, h.turns) {
-			h.Fatalf("waited %v in vain until %s\n%s", waited.Round(time.Second), what, h.Dump())
+			h.Fatalf("waited %v until %s\n%s", waited.Round(time.Second), what, h.Dump())
 		}
 		h.Turn()
 		<-time.After(pollInterval * time.Duration(min(1+h.turns/quickTurns, 10)))
@@ -48,7 +48,7 @@ func (h *Cluster) Reason(e *v1alpha1.ZooKeeperEnsemble, condition string, status
 	h.Helper()
 	generation := e.Generation
 	if !h.ReadCached(e.Name, e) || e.Generation < generation || e.Status.ObservedGeneration != e.Generation {
-		e.Generation = max(e.Generation, generation) // a cache that lags behind is no news
+		e.Generation = max(e.Generation, generation) // ignore a stale cache
 		return ""
 	}
 	c := meta.FindStatusCondition(e.Status.Conditions, condition)
@@ -96,7 +96,7 @@ func (h *Cluster) AwaitSettled(e *v1alpha1.ZooKeeperEnsemble) {
 		return h.CacheSynced() && h.ReadCached(e.Name, e) && e.ResourceVersion == version
 	}
 	turns, writes := 0, -1
-	h.Eventually("the ensemble is Ready and comes to rest", func() bool {
+	h.Eventually("the ensemble is Ready and settles", func() bool {
 		if now := h.Writes(); now != writes || !settled() {
 			turns, writes = 0, now
 		}
