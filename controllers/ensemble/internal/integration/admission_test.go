@@ -46,9 +46,7 @@ func (h *harness) installMutatingPolicy(group, resource, expression string, prob
 		},
 	}
 	for _, o := range []client.Object{policy, binding} {
-		if err := h.Create(h.Context(), o); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(h.Create(h.Context(), o))
 	}
 	operators := h.Operators
 	h.Operators = nil
@@ -126,8 +124,7 @@ func TestAdmissionMutationsAreReportedAndAccepted(t *testing.T) {
 			h := newSteppedHarness(t)
 			probe, changed := probes(m.resource)
 			h.installMutatingPolicy(m.group, m.resource, m.expression, probe, changed)
-			e := h.createEnsemble(1)
-			h.AwaitSettled(e)
+			e := h.settled(1)
 			warned := slices.ContainsFunc(e.Status.Warnings, func(warning string) bool {
 				return strings.Contains(warning, "admission") && strings.Contains(warning, m.says[0]) && strings.Contains(warning, m.says[1])
 			})
@@ -154,14 +151,11 @@ func TestAdmissionMutationsAreReportedAndAccepted(t *testing.T) {
 func TestManuallyScaledStatefulSetIsReverted(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	var set appsv1.StatefulSet
 	h.Read("zk", &set)
 	scale := &autoscalingv1.Scale{Spec: autoscalingv1.ScaleSpec{Replicas: 2}}
-	if err := h.SubResource("scale").Update(h.Context(), &set, client.WithSubResourceBody(scale)); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.SubResource("scale").Update(h.Context(), &set, client.WithSubResourceBody(scale)))
 	h.Eventually("the size is reverted", func() bool {
 		var now appsv1.StatefulSet
 		return h.ReadCached("zk", &now) && now.Generation > set.Generation+1 && *now.Spec.Replicas == 1

@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -21,8 +21,7 @@ import (
 func TestAdoptionRestartsNoPod(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 	objects := h.save(ownedKinds()...)
 	h.deleteEnsemble(e)
 	h.restore(objects...)
@@ -66,15 +65,14 @@ func (h *harness) reread(objects []client.Object) []client.Object {
 func TestAdoptedObjectsDropFieldsRemovedFromTheSpec(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) {
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Pod.Annotations = map[string]string{"team": "a"}
 		e.Spec.JVM.Flags = []string{"-Xss512k"}
 		e.Spec.Placement.NodeSelector = map[string]string{"disk": "fast"}
 	})
-	h.AwaitSettled(e)
 	objects := h.save(ownedKinds()...)
 	for _, o := range objects {
-		o.SetAnnotations(merged(o.GetAnnotations(), map[string]string{"theirs": "stays"}))
+		o.SetAnnotations(labels.Merge(o.GetAnnotations(), map[string]string{"theirs": "stays"}))
 	}
 	h.restoredWith(e, objects)
 	h.AwaitSettled(e)
@@ -93,14 +91,6 @@ func TestAdoptedObjectsDropFieldsRemovedFromTheSpec(t *testing.T) {
 			t.Errorf("%T %s has lost an annotation of another owner", o, o.GetName())
 		}
 	}
-}
-
-func merged(a, b map[string]string) map[string]string {
-	all := map[string]string{}
-	for _, m := range []map[string]string{a, b} {
-		maps.Copy(all, m)
-	}
-	return all
 }
 
 // A backup taken during bootstrap has an open record. Three empty volumes would form a quorum without data.
@@ -232,8 +222,7 @@ func TestUnadoptableObjectsAreReportedAndUnchanged(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(1)
-			h.AwaitSettled(e)
+			e := h.settled(1)
 			object := c.object(h, h.save(ownedKinds()...))
 			h.deleteEnsemble(e)
 			h.restore(object)
@@ -266,8 +255,7 @@ func (h *harness) expectNotAdopted(was client.Object) {
 func TestSuperuserSecretUnknownToThePodsIsNotAdopted(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	objects := h.save(ownedKinds()...)
 	right := saved[*corev1.Secret](t, objects, "zk-superuser")
 	wrong := workload.SuperuserSecret(e, workload.NewSuperuser())
@@ -295,8 +283,7 @@ func TestSuperuserSecretUnknownToThePodsIsNotAdopted(t *testing.T) {
 func TestDeletedEnsembleAdoptsNothing(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
 	late := h.Operators[0]
 	late.Cache.Freeze(h.Cluster, &v1alpha1.ZooKeeperEnsembleList{})
 	h.Operators = nil
@@ -305,15 +292,11 @@ func TestDeletedEnsembleAdoptsNothing(t *testing.T) {
 	h.forEachObject(kept, func(o client.Object) {
 		before := o.DeepCopyObject().(client.Object)
 		o.SetOwnerReferences(nil) // as the garbage collector does
-		if err := h.Patch(t.Context(), o, client.MergeFrom(before)); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Patch(t.Context(), o, client.MergeFrom(before)))
 	})
 	h.AwaitCache()
 	h.Operators = []*simulator.Operator{late}
-	for range quietTurns {
-		h.Turn()
-	}
+	h.Turns(quietTurns)
 	h.forEachObject(kept, func(o client.Object) {
 		if len(o.GetOwnerReferences()) > 0 {
 			t.Errorf("%T %s is given to an ensemble that is gone", o, o.GetName())
@@ -325,12 +308,8 @@ func TestDeletedEnsembleAdoptsNothing(t *testing.T) {
 func (h *harness) forEachObject(kinds []client.ObjectList, do func(client.Object)) {
 	h.Helper()
 	for _, list := range kinds {
-		if err := h.List(h.Context(), list, client.InNamespace(h.Namespace), client.MatchingLabels(workload.EnsembleSelector("zk"))); err != nil {
-			h.Fatal(err)
-		}
-		if err := simulator.EachItem(list, do); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(h.List(h.Context(), list, client.InNamespace(h.Namespace), client.MatchingLabels(workload.EnsembleSelector("zk"))))
+		h.Must(simulator.EachItem(list, do))
 	}
 }
 
@@ -340,8 +319,7 @@ func TestRejectedAdoptionBlocksOnlyDependentSteps(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			objects := h.save(ownedKinds()...)
 			h.deleteEnsemble(e)
 			h.restore(objects...)

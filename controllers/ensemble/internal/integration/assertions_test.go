@@ -128,9 +128,7 @@ func (h *harness) expectNoWrites() {
 	}
 	faults := h.Operators[0].Faults
 	writes, dryRuns := len(faults.Writes), faults.DryRuns
-	for range 5 {
-		h.Turn()
-	}
+	h.Turns(5)
 	if len(faults.Writes) != writes || faults.DryRuns != dryRuns {
 		h.Errorf("the operator wrote %q and sent %d dry runs", faults.Writes[writes:], faults.DryRuns-dryRuns)
 	}

@@ -67,8 +67,7 @@ func TestAvailableIsFalseOnlyOnEvidence(t *testing.T) {
 		t.Run("the last is "+string(last), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			before := h.Pods()
 			for _, first := range allStates {
 				for _, second := range allStates {
@@ -153,8 +152,7 @@ func (h *harness) awaitAvailable(e *v1alpha1.ZooKeeperEnsemble, of string, statu
 func TestLeaderCountCoversUnreachableVoters(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(5)
-	h.AwaitSettled(e)
+	e := h.settled(5)
 	h.Servers.Elect(5)
 	for _, id := range []int64{1, 2} {
 		h.Servers.Become(id, zkclienttest.Electing)
@@ -177,8 +175,7 @@ func TestLeaderCountCoversUnreachableVoters(t *testing.T) {
 func TestWriteCheckThroughObserverShowsAvailability(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 	for _, id := range []int64{1, 2, 3} {
 		h.Servers.Estrange(id, true)
 	}
@@ -198,8 +195,7 @@ func TestWriteCheckThroughObserverShowsAvailability(t *testing.T) {
 func TestWriteCheckThroughFollowersPermitsNoStep(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Servers.Elect(3)
 	h.Servers.Estrange(3, true)
 	h.awaitAvailable(e, "a leader that is not reached", metav1.ConditionTrue, v1alpha1.ReasonQuorumServes)

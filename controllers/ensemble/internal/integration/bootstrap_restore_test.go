@@ -37,9 +37,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	}
 
 	h.Servers.Detain(true)
-	if err := h.Servers.Fill(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Servers.Fill(t.Context()))
 	h.Eventually("the other members are started", func() bool { return len(h.Pods()) == 3 })
 	h.Eventually("the status says that the data is on one disk", func() bool {
 		return h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionFalse) == v1alpha1.ReasonForming
@@ -86,9 +84,7 @@ func TestBootstrapFromBackupSurvivesDeletedFormationRecord(t *testing.T) {
 	h.Eventually("the ensemble waits again", awaits)
 
 	h.Servers.Detain(true)
-	if err := h.Servers.Fill(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Servers.Fill(t.Context()))
 	h.Eventually("the data is on one disk", func() bool { return len(h.Pods()) == 3 && h.recordedMembership() != "" })
 	h.deleteObject("zk-formation", &corev1.ConfigMap{})
 	h.Eventually("the record says that the ensemble begins with a backup", begins)
@@ -136,9 +132,7 @@ func (h *harness) failJob(job *batchv1.Job, message string) {
 	for _, step := range []batchv1.JobConditionType{batchv1.JobFailureTarget, batchv1.JobFailed} {
 		job.Status.Conditions = append(job.Status.Conditions, batchv1.JobCondition{Type: step, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()})
 	}
-	if err := kube.Join(err, h.Status().Update(h.Context(), job), h.Status().Update(h.Context(), pod)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(kube.Join(err, h.Status().Update(h.Context(), job), h.Status().Update(h.Context(), pod)))
 }
 
 func TestBootstrapFromArchive(t *testing.T) {
@@ -175,14 +169,10 @@ func TestBootstrapFromArchive(t *testing.T) {
 			strings.Contains(e.Status.Activity, "the archive ends before that time")
 	})
 	failed := job.UID
-	if err := h.Patch(t.Context(), e, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"bootstrap":{"archive":{"target":null}}}}`))); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Patch(t.Context(), e, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"bootstrap":{"archive":{"target":null}}}}`))))
 	h.Eventually("the correction is tried", func() bool { return restores() && job.UID != failed })
 
-	if err := h.Servers.Fill(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Servers.Fill(t.Context()))
 	h.awaitReady(e)
 	if len(e.Status.Members) != 3 {
 		t.Errorf("the members are %v", e.Status.Members)
@@ -213,9 +203,7 @@ func TestAForeignJobIsNeverTouched(t *testing.T) {
 	h := newHarness(t)
 	foreign := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: "zk-bootstrap"}}
 	foreign.Spec.Template.Spec = corev1.PodSpec{RestartPolicy: corev1.RestartPolicyNever, Containers: []corev1.Container{{Name: "a", Image: "a"}}}
-	if err := h.Create(t.Context(), foreign); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), foreign))
 	h.RunManager()
 	e := h.createEnsemble(1, fromArchive)
 	h.Eventually("the status names it", func() bool {

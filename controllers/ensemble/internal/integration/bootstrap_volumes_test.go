@@ -47,9 +47,7 @@ func TestNeverBoundPVCsDoNotBlockBootstrap(t *testing.T) {
 		t.Errorf("the status must name the PVC, the reason and the commands: %s", e.Status.Activity)
 	}
 	h.deleteEnsemble(e)
-	if err := h.Create(h.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: class}, Provisioner: "none"}); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: class}, Provisioner: "none"}))
 	h.deleteObject(quota.Name, quota)
 	e = h.createEnsemble(3, named)
 	h.Eventually("the PVCs are still there and a new ensemble is formed", func() bool {
@@ -83,9 +81,7 @@ func TestUnboundUserCreatedPVCBlocksBootstrap(t *testing.T) {
 			kept := simulator.NewPVC("data-zk-1", "zk", nil)
 			kept.Namespace = h.Namespace
 			c.change(&kept.Spec)
-			if err := h.Create(h.Context(), &kept, c.by...); err != nil {
-				t.Fatal(err)
-			}
+			h.Must(h.Create(h.Context(), &kept, c.by...))
 			e := h.createEnsemble(3)
 			h.Eventually("the ensemble starts, and no blank volume may vote", func() bool {
 				var record corev1.ConfigMap
@@ -122,16 +118,12 @@ func TestControllerManagerIsRecognizedByItsFieldManager(t *testing.T) {
 			h := newSteppedHarness(t)
 			for _, by := range c.keeps {
 				certificates := corev1ac.ConfigMap(kube.RootCertificates, h.Namespace).WithData(map[string]string{"ca.crt": "certificates"})
-				if err := h.Apply(t.Context(), certificates, client.FieldOwner(by)); err != nil {
-					t.Fatal(err)
-				}
+				h.Must(h.Apply(t.Context(), certificates, client.FieldOwner(by)))
 			}
 			h.Kubelet.Bind(false)
 			made := simulator.NewPVC("data-zk-1", "zk", nil)
 			made.Namespace = h.Namespace
-			if err := h.Create(t.Context(), &made, client.FieldOwner(c.made)); err != nil {
-				t.Fatal(err)
-			}
+			h.Must(h.Create(t.Context(), &made, client.FieldOwner(c.made)))
 			h.createEnsemble(3)
 			var record corev1.ConfigMap
 			h.Eventually("there is a record", func() bool { return h.Read(workload.FormationName("zk"), &record) })

@@ -26,9 +26,7 @@ func (h *harness) unlabel(name string, o client.Object) {
 	labels := o.GetLabels()
 	delete(labels, "app.kubernetes.io/managed-by")
 	o.SetLabels(labels)
-	if err := h.Patch(h.Context(), o, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Patch(h.Context(), o, client.MergeFrom(before)))
 }
 
 func TestTrimmedPodKeepsTheFieldsThatAreRead(t *testing.T) {
@@ -52,8 +50,7 @@ func TestTrimmedPodKeepsTheFieldsThatAreRead(t *testing.T) {
 func TestUncachedPodIsStillAMember(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.unlabel("zk-1", &corev1.Pod{})
 	h.Eventually("the status warns of it", func() bool {
 		return h.ReadCached("zk", e) && strings.Contains(strings.Join(e.Status.Warnings, "; "), "kubectl label pod zk-1 app.kubernetes.io/managed-by=")
@@ -70,8 +67,7 @@ func TestUncachedPodIsStillAMember(t *testing.T) {
 func TestUncachedPVCIsRelabeledAndProtected(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	h.unlabel("data-zk-0", &corev1.PersistentVolumeClaim{})
 	h.AwaitSettled(e)
 	var claim corev1.PersistentVolumeClaim
@@ -91,8 +87,7 @@ func TestUncachedPVCIsRelabeledAndProtected(t *testing.T) {
 func TestDeletedConfigMapInUseIsRecreated(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	var was, is corev1.ConfigMap
 	name := h.configMapName()
 	h.Read(name, &was)
@@ -143,9 +138,7 @@ func TestEveryEditInvalidatesTheCachedComparison(t *testing.T) {
 		h.awaitCachedComparison(e)
 		h.Read(o.GetName(), o)
 		o.GetLabels()["app.kubernetes.io/name"] = "edited"
-		if err := h.Update(t.Context(), o); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Update(t.Context(), o))
 		h.Eventually(kube.KindOf(o)+" "+o.GetName()+" is put right", func() bool {
 			return h.Read(o.GetName(), o) && o.GetLabels()["app.kubernetes.io/name"] != "edited"
 		})
@@ -161,9 +154,7 @@ func TestUnwantedObjectInvalidatesTheCachedComparison(t *testing.T) {
 	h := newSteppedHarness(t)
 	h.awaitCachedComparison(h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Network.Policy = v1alpha1.NetworkPolicyDisabled }))
 	policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "zk", Namespace: h.Namespace, Labels: workload.Labels("zk")}}
-	if err := h.Create(t.Context(), policy); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), policy))
 	h.Eventually("it is deleted", func() bool { return !h.Read("zk", policy) })
 }
 

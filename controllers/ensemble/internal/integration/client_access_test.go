@@ -140,9 +140,7 @@ func TestForeignPodDoesNotRelaxClientAccess(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: name, Labels: workload.EnsembleSelector("zk")},
 			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}},
 		}
-		if err := h.Create(t.Context(), foreign); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Create(t.Context(), foreign))
 	}
 	set := &appsv1.StatefulSet{}
 	h.deleteObject("zk", set)
@@ -344,9 +342,7 @@ func TestOnlyValidSASLCredentialsRestartMembers(t *testing.T) {
 	h.writeSecret("keys", map[string][]byte{"keytab": []byte(certs.Keytab)})
 	refused("kerberos.krb5ConfigMapName")
 	realm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: "realm"}, Data: map[string]string{"krb5.conf": "[realms]"}}
-	if err := h.Create(t.Context(), realm); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), realm))
 	rolled()
 }
 

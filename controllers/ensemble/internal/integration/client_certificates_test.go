@@ -146,13 +146,9 @@ func TestOutOfRangeExpiryDoesNotBlockStatusUpdates(t *testing.T) {
 func (h *harness) certificateData(expires string) map[string][]byte {
 	h.Helper()
 	ca, err := certs.New("company")
-	if err != nil {
-		h.Fatal(err)
-	}
+	h.Must(err)
 	pair, err := ca.Issue("zookeeper", 24*time.Hour)
-	if err != nil {
-		h.Fatal(err)
-	}
+	h.Must(err)
 	return map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key, agentapi.ClientCAs: ca.PEM, simulator.ExpiryKey: []byte(expires)}
 }
 
@@ -206,12 +202,6 @@ func TestAnUnusableRevisionReachesOneMemberAndCanBeReverted(t *testing.T) {
 func TestCertManagerCertificateLifecycle(t *testing.T) {
 	t.Parallel()
 	const name = "zk-tls-issued"
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	h := newHarnessWithCertificate(t)
 	e := h.settled(1)
 	before := h.Pods()
@@ -229,13 +219,13 @@ func TestCertManagerCertificateLifecycle(t *testing.T) {
 
 	kind := envtest.CRDInstallOptions{Paths: []string{"internal/integration/testdata/certificates.yaml"}, ErrorIfPathMissing: true}
 	_, err := envtest.InstallCRDs(simulator.APIServer, kind)
-	must(err)
+	h.Must(err)
 	certificate := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "cert-manager.io/v1", "kind": "Certificate", "metadata": map[string]any{"namespace": h.Namespace, "name": name},
 	}}
-	must(h.Create(t.Context(), certificate))
+	h.Must(h.Create(t.Context(), certificate))
 	refused("Certificate " + name + " exists and does not belong to this ensemble")
-	must(h.Delete(t.Context(), certificate))
+	h.Must(h.Delete(t.Context(), certificate))
 	h.writeSecret(name, nil)
 	refused("would overwrite Secret " + name)
 	h.expectSamePods(before)
@@ -243,7 +233,7 @@ func TestCertManagerCertificateLifecycle(t *testing.T) {
 	h.deleteObject(name, &corev1.Secret{})
 	h.AwaitSettled(e)
 	// It is restored without its owner, and a user gave it a duration.
-	must(h.Patch(t.Context(), certificate, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"ownerReferences":null},"spec":{"duration":"24h"}}`))))
+	h.Must(h.Patch(t.Context(), certificate, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"ownerReferences":null},"spec":{"duration":"24h"}}`))))
 	before = h.Pods()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.TLS.Client.DNSNames = []string{"zk.example.org"} })
 	h.AwaitSettled(e)
@@ -262,7 +252,7 @@ func TestCertManagerCertificateLifecycle(t *testing.T) {
 		t.Errorf("the in-cluster common name stays in %v", certificate.Object)
 	}
 
-	must(envtest.UninstallCRDs(simulator.APIServer, kind))
+	h.Must(envtest.UninstallCRDs(simulator.APIServer, kind))
 	refused("needs cert-manager")
 	h.resize(e, 3)
 	h.Eventually("members join while cert-manager is gone", func() bool { return len(h.Servers.Membership().Voters()) == 3 })

@@ -30,12 +30,11 @@ func TestTwoOperatorsAndDrainsNeverEvictTwoVoters(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			h := newSteppedHarness(t)
 			budget := seed%2 == 0 // without one, the operator's own checks must prevent a second eviction
-			e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) {
+			e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) {
 				if !budget {
 					e.Spec.Disruption.Budget = v1alpha1.BudgetNone
 				}
 			})
-			h.AwaitSettled(e)
 			h.StartOperator()
 			h.Invariants.Lenient = true
 			for _, o := range h.Operators {
@@ -74,8 +73,7 @@ func TestTwoOperatorsAndDrainsNeverEvictTwoVoters(t *testing.T) {
 func TestDelayedScaleDownIsRejected(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	first, late := h.Operators[0], false
 	first.Faults.BeforeWrite = func(what string) {
 		if late || what != "apply zk with 1 replicas" {
@@ -100,17 +98,14 @@ func TestCacheMissIsNotTreatedAsMissingObject(t *testing.T) {
 	blind.Cache.Freeze(h.Cluster, simulator.DependentKinds()...)
 	h.Operators = nil
 	h.StartOperator()
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	h.resize(e, 3)
 	h.AwaitSettled(e)
 	var before, after appsv1.StatefulSet
 	h.Read("zk", &before)
 	seeing := h.Operators
 	h.Operators = []*simulator.Operator{blind}
-	for range 20 {
-		h.Turn()
-	}
+	h.Turns(20)
 	if h.Read("zk", &after); after.Generation != before.Generation || after.UID != before.UID {
 		t.Errorf("the StatefulSet was changed by who could not see it: %v", blind.Faults.Writes)
 	}
@@ -135,9 +130,7 @@ func TestUncachedForeignObjectIsDetected(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "zk-servers", Namespace: h.Namespace},
 		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 	}
-	if err := h.Create(t.Context(), foreign); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), foreign))
 	version := foreign.ResourceVersion
 	e := h.createEnsemble(1)
 	h.awaitStalled(e, v1alpha1.ReasonNameConflict)
@@ -220,9 +213,7 @@ func TestConcurrentlyCreatedObjectIsNotTakenOver(t *testing.T) {
 				created = newObject()
 				created.SetName(name)
 				created.SetNamespace(h.Namespace)
-				if err := h.Create(h.Context(), created); err != nil {
-					t.Fatal(err)
-				}
+				h.Must(h.Create(h.Context(), created))
 			}
 			e := h.createEnsemble(1)
 			h.awaitStalled(e, v1alpha1.ReasonNameConflict)
@@ -246,8 +237,7 @@ func TestRevertedSpecIsNotAppliedFromStaleCache(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			before, wanted, reconfigs := h.Pods(), e.Spec.DeepCopy(), h.Servers.Reconfigs()
 			operators := h.Operators
 			h.Operators = nil

@@ -138,8 +138,7 @@ func TestUnusedConfigMapsAreLimitedWhileUpdateIsPaused(t *testing.T) {
 func TestConfigChangeIsRolledOutOrRejected(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	config := h.configMapName()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"maxClientCnxns": "17"} })
 	h.AwaitSettled(e)

@@ -24,16 +24,12 @@ func (h *harness) withoutDefaults(replicas int32) *v1alpha1.ZooKeeperEnsemble {
 	in := snap.Input
 	in.Defaults, in.Live = 0, nil
 	released, err := workload.Build(in)
-	if err != nil {
-		h.Fatal(err)
-	}
+	h.Must(err)
 	h.editSet("zk", func(set *appsv1.StatefulSet) { set.Annotations = released.StatefulSet.Annotations })
 	record := &corev1.ConfigMap{}
 	h.Read(workload.FormationName("zk"), record)
 	delete(record.Annotations, workload.DefaultsAnnotation)
-	if err := h.Update(h.Context(), record); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Update(h.Context(), record))
 	h.Eventually("the operator has rolled the members to that template", func() bool { return h.allHave(0) })
 	h.AwaitSettled(e)
 	return e
@@ -56,9 +52,7 @@ func (h *harness) property(pod *corev1.Pod, key string) string {
 	config := &corev1.ConfigMap{}
 	h.Read(workload.ConfigMapOfPod(pod), config)
 	properties, err := workload.PropertiesOf(config)
-	if err != nil {
-		h.Fatal(err)
-	}
+	h.Must(err)
 	value, _ := properties.Get(key)
 	return value
 }

@@ -36,8 +36,7 @@ func (h *harness) staysWaitingForDNS(e *v1alpha1.ZooKeeperEnsemble, message stri
 func TestARollWaitsForStaleDNS(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Servers.Elect(3)
 	h.AwaitSettled(e)
 	if n := h.Servers.DNS.LookupsOf("zk-0", "zk-1", "zk-2"); n != 0 {
@@ -58,8 +57,7 @@ func TestARollWaitsForStaleDNS(t *testing.T) {
 func TestScalingWaitsForStaleDNS(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	for _, step := range []struct {
 		replicas int32
 		stale    string
@@ -79,8 +77,7 @@ func TestScalingWaitsForStaleDNS(t *testing.T) {
 func TestOlderAgentsDelayARollByTheCacheLifetime(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	for id := range int64(3) {
 		h.Servers.SetResolver(id+1, nil)
 	}
@@ -139,8 +136,7 @@ func TestWrongClusterDomainCanBeCorrected(t *testing.T) {
 func TestChangedClusterDomainRestartsNoPodWithoutMembersRecord(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.deleteObject(workload.MembersName("zk"), &corev1.ConfigMap{})
 	h.setClusterDomain("other.example")
@@ -155,8 +151,7 @@ func TestChangedClusterDomainRestartsNoPodWithoutMembersRecord(t *testing.T) {
 func TestChangedClusterDomainRestartsNoPod(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	var set, now appsv1.StatefulSet
 	h.Read("zk", &set)

@@ -26,17 +26,14 @@ func (h *harness) began(e *v1alpha1.ZooKeeperEnsemble, condition string, ago tim
 	h.Read(e.Name, e)
 	before := e.DeepCopy()
 	meta.FindStatusCondition(e.Status.Conditions, condition).LastTransitionTime = metav1.NewTime(time.Now().Add(-ago))
-	if err := h.Status().Patch(h.Context(), e, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Status().Patch(h.Context(), e, client.MergeFrom(before)))
 }
 
 // Otherwise a message that differs each time would cause a hot loop.
 func TestOwnStatusWriteTriggersNoReconcile(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	r := h.Operators[0].Reconciler
 	change := func(f func(*v1alpha1.ZooKeeperEnsemble)) event.UpdateEvent {
 		is := e.DeepCopy()
@@ -70,8 +67,7 @@ func TestOwnStatusWriteTriggersNoReconcile(t *testing.T) {
 func TestRollingUpdateEmitsNoWarning(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	leader := h.Servers.Leader()
 	h.changeTemplate(e)
 	h.Eventually("the leader is restarted, the last of all", func() bool { return h.Servers.Leader() != leader })
@@ -96,8 +92,7 @@ func TestRollingUpdateEmitsNoWarning(t *testing.T) {
 func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	lost := func() int {
 		return len(slices.DeleteFunc(slices.Clone(h.Invariants.Warnings), func(r string) bool { return r != v1alpha1.ReasonQuorumLost }))
 	}
@@ -109,9 +104,7 @@ func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
 		h.Eventually("the loss is in the conditions", func() bool {
 			return h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionFalse) == v1alpha1.ReasonQuorumLost
 		})
-		for range 3 {
-			h.Turn()
-		}
+		h.Turns(3)
 	}
 	found := func() {
 		t.Helper()
@@ -129,9 +122,7 @@ func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
 		lose()
 		h.began(e, v1alpha1.ConditionAvailable, time.Duration(reported)*2*status.MaxElection)
 		h.Eventually("the loss is reported", func() bool { return lost() == reported })
-		for range 5 {
-			h.Turn()
-		}
+		h.Turns(5)
 		if got := lost(); got != reported {
 			t.Errorf("%d losses were reported %d times", reported, got)
 		}
@@ -142,14 +133,11 @@ func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
 func TestEachStallEmitsOneEvent(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	for reported := 1; reported <= 2; reported++ {
 		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"tickTime": "soon"} })
 		h.awaitStalled(e, v1alpha1.ReasonInvalidSpec)
-		for range 3 {
-			h.Turn()
-		}
+		h.Turns(3)
 		if len(h.Invariants.Warnings) != reported || h.Invariants.Warnings[reported-1] != v1alpha1.ReasonInvalidSpec {
 			t.Errorf("%d stalls were reported as %v", reported, h.Invariants.Warnings)
 		}
@@ -164,8 +152,7 @@ func TestRollingUpdateLogIsShort(t *testing.T) {
 	h := newLockstepHarness(t)
 	var lines []string
 	h.Logger = funcr.New(func(_, args string) { lines = append(lines, args) }, funcr.Options{})
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	leader := fmt.Sprintf("zk-%d", h.Servers.Leader()-1)
 	lines = nil
 	h.changeTemplate(e)
@@ -198,12 +185,9 @@ func TestSettledOrWaitingEnsembleLogsNothing(t *testing.T) {
 	h := newSteppedHarness(t)
 	reported := 0
 	h.Logger = funcr.New(func(_, _ string) { reported++ }, funcr.Options{})
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	settled := reported
-	for range 20 {
-		h.Turn()
-	}
+	h.Turns(20)
 	if reported != settled {
 		t.Errorf("a settled ensemble wrote %d lines", reported-settled)
 	}
@@ -211,9 +195,7 @@ func TestSettledOrWaitingEnsembleLogsNothing(t *testing.T) {
 	h.Eventually("the loss of a member is reported", func() bool { return reported > settled })
 	h.awaitNotReady(e, v1alpha1.ReasonMembersNotServing)
 	settled = reported
-	for range 20 {
-		h.Turn()
-	}
+	h.Turns(20)
 	if reported != settled {
 		t.Errorf("a wait wrote %d lines", reported-settled)
 	}

@@ -68,12 +68,11 @@ func faultModes() []faultMode {
 func (s scenario) run(t *testing.T, modes []faultMode) {
 	t.Helper()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(s.replicas, func(e *v1alpha1.ZooKeeperEnsemble) {
+	e := h.settled(s.replicas, func(e *v1alpha1.ZooKeeperEnsemble) {
 		if s.spec != nil {
 			s.spec(h, e)
 		}
 	})
-	h.AwaitSettled(e)
 	h.subtest(t, "no faults", func() {
 		elections := h.Invariants.Elections
 		s.once(h, e, faultMode{})

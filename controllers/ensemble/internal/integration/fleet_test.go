@@ -174,9 +174,7 @@ func namesTheLeader(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
 // withKubelet runs the kubelet before each check of a condition.
 func withKubelet(holds condition) condition {
 	return func(h *harness, e *v1alpha1.ZooKeeperEnsemble) bool {
-		if err := h.Kubelet.Pass(h.Context()); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(h.Kubelet.Pass(h.Context()))
 		return holds(h, e)
 	}
 }

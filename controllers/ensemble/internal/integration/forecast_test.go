@@ -83,8 +83,7 @@ func TestPluginPlanMatchesTheExecutedSteps(t *testing.T) {
 					taken = append(taken, strings.TrimSpace(step[1]+" "+step[2]))
 				}
 			}, funcr.Options{})
-			e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { newFlags("-Xss256k")(&e.Spec) })
-			h.AwaitSettled(e)
+			e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { newFlags("-Xss256k")(&e.Spec) })
 			is := func(reason string) func() bool {
 				return func() bool {
 					return h.Read(e.Name, e) && e.Status.ObservedGeneration == e.Generation && readyReason(e) == reason
@@ -125,9 +124,7 @@ func (h *harness) plan(e *v1alpha1.ZooKeeperEnsemble, change specEdit) (steps []
 			TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind},
 			ObjectMeta: metav1.ObjectMeta{Name: e.Name}, Spec: e.Spec,
 		})
-		if err != nil {
-			h.Fatal(err)
-		}
+		h.Must(err)
 		return text
 	}
 	// As after "kubectl apply" of what is specified now.

@@ -64,8 +64,7 @@ func TestForeignMemberBlocksEveryStep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.Servers.Elect(3)
 			h.AwaitSettled(e)
 			ours, before := h.Servers.Membership(), h.Pods()
@@ -116,8 +115,7 @@ func TestForeignLeaderBlocksEveryStep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			ours, before := h.Servers.Membership(), h.Pods()
 			committed := ours
 			for _, id := range c.foreign {
@@ -182,9 +180,7 @@ func TestWriteCheckThroughFollowersIsCached(t *testing.T) {
 			before := h.Servers.Sessions()
 			c.change(h.Servers)
 			h.awaitNotReady(e, v1alpha1.ReasonMembersUnreachable)
-			for range quietTurns {
-				h.Turn()
-			}
+			h.Turns(quietTurns)
 			if n := h.Servers.Sessions() - before; n > c.most {
 				t.Errorf("%d sessions", n)
 			}
@@ -199,8 +195,7 @@ func TestWriteCheckThroughFollowersIsCached(t *testing.T) {
 func TestMembersRecordWithForeignServerIsRewritten(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	ours, before := h.Servers.Membership(), h.Pods()
 	edited := withServer(ours, foreignServer(42, zkconfig.Participant, "zk.example"))
 	edited.Version++
@@ -216,9 +211,7 @@ const quietTurns = 10
 // expectNoSteps checks that the Pods, the replica count and the members record do not change.
 func (h *harness) expectNoSteps(before map[string]*corev1.Pod, recorded zkconfig.Membership) {
 	h.Helper()
-	for range quietTurns {
-		h.Turn()
-	}
+	h.Turns(quietTurns)
 	h.expectSamePods(before)
 	var set appsv1.StatefulSet
 	if h.Read("zk", &set); *set.Spec.Replicas != int32(len(before)) {

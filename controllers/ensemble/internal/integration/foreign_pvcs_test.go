@@ -40,8 +40,7 @@ func TestForeignPVCBlocksOnlyItsMember(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"data-zk-1", "data-zk-2"} {
 		h := newSteppedHarness(t)
-		e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
-		h.AwaitSettled(e)
+		e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
 		foreign := h.createPVC(name, workload.ManagedLabels())
 		h.resize(e, 3)
 		h.awaitStalled(e, v1alpha1.ReasonNameConflict)
@@ -67,24 +66,19 @@ func TestForeignPVCBlocksOnlyItsMember(t *testing.T) {
 func TestPVCWithAnotherOwnerIsReportedWithWorkingFix(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	claim := simulator.NewPVC("data-zk-1", "zk", nil)
 	claim.Namespace = h.Namespace
 	claim.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse(workload.DefaultVolumeSize)
 	claim.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "x", UID: "x"}}
-	if err := h.Create(t.Context(), &claim); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), &claim))
 	h.resize(e, 3)
 	h.awaitStalled(e, v1alpha1.ReasonNameConflict)
 	if !activityHas(e, "data-zk-1", "owned by ConfigMap x", "kubectl patch pvc data-zk-1 ") {
 		t.Errorf("the status does not say whose it is and what to do: %s", e.Status.Activity)
 	}
 	patch := client.RawPatch(types.JSONPatchType, []byte(`[{"op":"remove","path":"/metadata/ownerReferences"}]`))
-	if err := h.Patch(t.Context(), &claim, patch); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Patch(t.Context(), &claim, patch))
 	h.AwaitSettled(e)
 }
 
@@ -93,9 +87,7 @@ func (h *harness) createPVC(name string, labels map[string]string) *corev1.Persi
 	h.Helper()
 	claim := simulator.NewPVC(name, "zk", nil)
 	claim.Namespace, claim.Labels = h.Namespace, labels
-	if err := h.Create(h.Context(), &claim); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), &claim))
 	return &claim
 }
 
@@ -132,9 +124,7 @@ func TestNoMemberStartsOnUncachedForeignPVC(t *testing.T) {
 	foreign.Labels = nil
 	for _, claim := range []*corev1.PersistentVolumeClaim{&foreign, &back} {
 		claim.Namespace = h.Namespace
-		if err := h.Create(h.Context(), claim); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Create(h.Context(), claim))
 	}
 	h.awaitStalled(e, v1alpha1.ReasonNameConflict)
 	if !strings.Contains(e.Status.Activity, "data-zk-3") {
@@ -151,9 +141,7 @@ func TestFormationRecordIsRecreatedDespiteUnusedForeignPVC(t *testing.T) {
 	e := h.settled(3)
 	foreign := simulator.NewPVC("data-zk-7", "somebody", nil)
 	foreign.Namespace, foreign.Labels = h.Namespace, nil
-	if err := h.Create(t.Context(), &foreign); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), &foreign))
 	h.deleteObject("zk-formation", &corev1.ConfigMap{})
 	h.awaitRecords()
 	h.changeTemplate(e)

@@ -31,10 +31,9 @@ func olderHarness(t *testing.T) *harness {
 func TestKubernetesStoresEveryDefault(t *testing.T) {
 	t.Parallel()
 	h := olderHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) {
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Observers.Replicas, e.Spec.Storage.Log = 1, &v1alpha1.Volume{}
 	})
-	h.AwaitSettled(e)
 	h.changeTemplate(e)
 	h.AwaitSettled(e)
 	if warnsOf(e, "admission") {
@@ -51,8 +50,7 @@ func TestKubernetesStoresEveryDefault(t *testing.T) {
 func TestKubernetesRejectsAnInvalidPodBeforeTheRollingUpdate(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Pod.Resources.Limits = corev1.ResourceList{"example.org/device": resource.MustParse("500m")}
@@ -69,8 +67,7 @@ func TestKubernetesBefore134RollsWithoutThePodTemplatePermission(t *testing.T) {
 	t.Parallel()
 	h := olderHarness(t)
 	h.Operators[0].Faults.Rejects = func(a simulator.Request) bool { return a.Kind == "PodTemplate" }
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	before := h.Pods()["zk-0"].UID
 	h.changeTemplate(e)
 	h.Eventually("the status warns of the skipped validation", func() bool {
@@ -92,8 +89,7 @@ func TestKubernetesGetsASupportedTrafficDistribution(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := start(t)
-			e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Client.TrafficDistribution = "PreferSameZone" })
-			h.AwaitSettled(e)
+			e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Client.TrafficDistribution = "PreferSameZone" })
 			h.expectNoWrites()
 			want := "PreferSameZone"
 			switch {
@@ -128,8 +124,7 @@ func TestKubernetesFieldsOfNewerVersionsAreReported(t *testing.T) {
 		t.Run(field, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(1)
-			h.AwaitSettled(e)
+			e := h.settled(1)
 			before := h.Pods()
 			h.change(e, c.set)
 			if simulator.Kubernetes < c.known {
@@ -155,8 +150,7 @@ func TestKubernetes137KeepsThePinnedRevision(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
 	h.Kubelet.CompletesOnDelete = true
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 	h.changeTemplate(e)
 	set := &appsv1.StatefulSet{}
 	h.AwaitSettled(e)
@@ -189,8 +183,7 @@ func TestAdoptionWithoutThePermissionNamesTheChartValue(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.Operators[0].Restart()
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	objects := h.save(ownedKinds()...)
 	h.deleteEnsemble(e)
 	h.restore(objects...)

@@ -32,9 +32,7 @@ func TestMaintenance_ContinuesWhileTheSpecCannotBeApplied(t *testing.T) {
 			h.deleteObject("zk", &corev1.Service{})
 			service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: "zk"}}
 			service.Spec.Ports = []corev1.ServicePort{{Port: 80}}
-			if err := h.Create(h.Context(), service); err != nil {
-				h.Fatal(err)
-			}
+			h.Must(h.Create(h.Context(), service))
 		}},
 	} {
 		t.Run(word, func(t *testing.T) {

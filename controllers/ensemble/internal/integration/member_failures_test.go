@@ -115,13 +115,10 @@ func TestTheStatusNamesALoadingMember(t *testing.T) {
 func TestDownTimeoutUsesTheLongerOfRunningAndDesiredInitLimit(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"initLimit": "300"} })
-	h.AwaitSettled(e)
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Config = map[string]string{"initLimit": "300"} })
 	snap := &state.Snapshot{Ensemble: e, VoterSet: &appsv1.StatefulSet{}}
 	h.Read("zk", snap.VoterSet)
-	if err := h.Operators[0].Reconciler.Observer().ObserveConfigs(t.Context(), snap); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Operators[0].Reconciler.Observer().ObserveConfigs(t.Context(), snap))
 	for limit, want := range map[string]time.Duration{
 		"30": 2 * 300 * 2 * time.Second, "300": 2 * 300 * 2 * time.Second, "400": 2 * 400 * 2 * time.Second,
 	} {
@@ -148,15 +145,11 @@ func TestResizedPodProducesMemoryWarning(t *testing.T) {
 	} {
 		// The autoscaler evicts the Pod, and its webhook changes the next one.
 		pod := h.Pods()["zk-0"]
-		if err := h.Delete(t.Context(), pod, client.GracePeriodSeconds(0)); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
 		resources, memory := &pod.Spec.Containers[0].Resources, resource.MustParse(c.memory)
 		resources.Limits[corev1.ResourceMemory], resources.Requests[corev1.ResourceMemory] = memory, memory
 		pod.ResourceVersion, pod.UID, pod.ManagedFields = "", "", nil
-		if err := h.Create(t.Context(), pod); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Create(t.Context(), pod))
 		h.AwaitSettled(e)
 		whole := workload.MemoryWarning(&set.Spec.Template.Spec, pod)
 		if simulator.AsCached(pod); workload.MemoryWarning(&set.Spec.Template.Spec, pod) != whole {

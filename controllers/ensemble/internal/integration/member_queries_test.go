@@ -28,8 +28,7 @@ func TestExhaustedQueryBudgetStopsFurtherQueries(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			before, sessions := h.Pods(), h.Servers.Sessions()
 			h.Operators[0].Reconciler.QueryBudget = time.Nanosecond
 			c.request(h, e)
@@ -51,8 +50,7 @@ func TestExhaustedQueryBudgetStopsFurtherQueries(t *testing.T) {
 func TestSlowEnsembleIsUpdatedAndScaled(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Operators[0].Reconciler.QueryBudget = 500 * time.Millisecond
 	for _, change := range []func(){
 		func() { h.changeTemplate(e) }, func() { h.resize(e, 1) }, func() { h.resize(e, 3) },
@@ -75,8 +73,7 @@ func (h *harness) beforeEachReply(what func(id int64)) {
 func TestWriteCheckIsHedgedWhenAVoterIsSlow(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	var mu sync.Mutex
 	asked, several := map[int64]bool{}, make(chan struct{})
 	h.beforeEachReply(func(id int64) {
@@ -108,8 +105,7 @@ func TestResponseFromAnotherPodIsIgnored(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.Servers.Elect(3)
 			before := h.Pods()
 			h.Servers.Estrange(id, true)
@@ -119,9 +115,7 @@ func TestResponseFromAnotherPodIsIgnored(t *testing.T) {
 				reason = v1alpha1.ReasonMembersUnreachable
 			}
 			h.awaitNotReady(e, reason)
-			for range 5 {
-				h.Turn()
-			}
+			h.Turns(5)
 			h.expectSamePods(before)
 			h.Servers.Estrange(id, false)
 			h.AwaitSettled(e)
@@ -137,9 +131,7 @@ func TestVoteGrantFromAnotherPodDoesNotEndBootstrap(t *testing.T) {
 	}
 	e := h.createEnsemble(3)
 	h.Eventually("all servers run", func() bool { return h.Servers.Leader() != 0 && len(h.Servers.Absent()) == 0 })
-	for range 10 {
-		h.Turn()
-	}
+	h.Turns(10)
 	var record corev1.ConfigMap
 	if !h.Read(workload.FormationName("zk"), &record) || record.Data[agentapi.FormationStateKey] != string(agentapi.FormationOpen) {
 		t.Errorf("the record is %v", record.Data)
@@ -154,8 +146,7 @@ func TestVoteGrantFromAnotherPodDoesNotEndBootstrap(t *testing.T) {
 func TestContainerStatusOnLostNodeIsIgnored(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.setNode("zk-1", corev1.ConditionUnknown)
 	h.Kubelet.Lose("zk-1", true)
@@ -165,15 +156,11 @@ func TestContainerStatusOnLostNodeIsIgnored(t *testing.T) {
 	pod := before["zk-1"]
 	pod.Status.ContainerStatuses[0].RestartCount = 9
 	pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
-	if err := h.Status().Update(h.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), pod))
 	h.changeTemplate(e)
 	h.awaitNotReady(e, v1alpha1.ReasonMembersNotServing)
 	h.setNode("zk-1", corev1.ConditionFalse)
-	for range 5 {
-		h.Turn()
-	}
+	h.Turns(5)
 	h.expectSamePods(before)
 	if h.Pods()["zk-1"].DeletionTimestamp != nil {
 		t.Error("a Pod of a lost node was deleted")
@@ -197,8 +184,7 @@ func TestFalseConfigVersionIsNotVerifiedInEveryReconcile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			leader := h.Servers.Leader()
 			before := h.Servers.Sessions()
 			for n := range uint64(20) {

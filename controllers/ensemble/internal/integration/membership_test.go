@@ -17,17 +17,14 @@ import (
 func TestRejectedReconfigIsReported(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	var secret corev1.Secret
 	h.Read("zk-superuser", &secret)
 	right := secret.Data[workload.SuperuserPasswordKey]
 	password := func(password []byte) {
 		t.Helper()
 		secret.Data[workload.SuperuserPasswordKey] = password
-		if err := h.Update(h.Context(), &secret); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Update(h.Context(), &secret))
 	}
 	h.Invariants.ExpectsRejections = true
 	password([]byte("wrong"))
@@ -44,8 +41,7 @@ func TestRejectedReconfigIsReported(t *testing.T) {
 func TestReconfigIsConditionalOnTheObservedVersion(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.resize(e, 5)
 	h.Eventually("the last joiner is about to come", func() bool { return h.ReadCached("zk-4", &corev1.Pod{}) })
 	// From now on every request but the first comes after a concurrent
@@ -70,8 +66,7 @@ func TestReconfigIsConditionalOnTheObservedVersion(t *testing.T) {
 func TestVotersThatAreDownCanBeRemoved(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Servers.Refuse(true)
 	h.deleteObject("zk-2", &corev1.Pod{})
 	h.awaitNotReady(e, v1alpha1.ReasonMembersNotServing)

@@ -24,17 +24,13 @@ func (h *harness) quota() *corev1.ResourceQuota {
 func (h *harness) quotaOf(name string, hard corev1.ResourceList) *corev1.ResourceQuota {
 	h.Helper()
 	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.Namespace}, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
-	if err := h.Create(h.Context(), quota); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), quota))
 	used := corev1.ResourceList{}
 	for of := range hard {
 		used[of] = resource.MustParse("0")
 	}
 	quota.Status = corev1.ResourceQuotaStatus{Hard: hard, Used: used}
-	if err := h.Status().Update(h.Context(), quota); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), quota))
 	return quota
 }
 
@@ -42,8 +38,7 @@ func (h *harness) quotaOf(name string, hard corev1.ResourceList) *corev1.Resourc
 func TestRejectedPodIsExplained(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	quota := h.quota()
 	h.deleteObject("zk-1", &corev1.Pod{})
 	h.Eventually("the status says who rejects the Pod", func() bool {
@@ -123,17 +118,14 @@ func TestRejectedPodIsCreatedAfterSpecCorrection(t *testing.T) {
 func TestRejectedPodDoesNotBypassApproval(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
 	h.requireCPULimits()
 	h.deleteObject("zk-1", &corev1.Pod{})
 	h.Eventually("the status says who rejects the Pod", func() bool {
 		return h.ReadCached(e.Name, e) && activityHas(e, "(no Pod: ", "must specify limits.cpu")
 	})
 	h.change(e, limited)
-	for range 10 {
-		h.Turn()
-	}
+	h.Turns(10)
 	if pod, is := h.Pods()["zk-1"]; is && !pod.Spec.Containers[0].Resources.Limits.Cpu().IsZero() {
 		t.Error("a user who wants to approve of a revision is passed over")
 	}
@@ -145,9 +137,7 @@ func TestPodStartFailureIsExplainedFromEvents(t *testing.T) {
 	h := newSteppedHarness(t)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: "zk-1"}}
 	pod.Spec.Containers = []corev1.Container{{Name: workload.ServerContainer, Image: "zookeeper"}}
-	if err := h.Create(t.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), pod))
 	at := time.Now().Add(-time.Minute)
 	happens := func(reason, message string) {
 		t.Helper()
@@ -157,9 +147,7 @@ func TestPodStartFailureIsExplainedFromEvents(t *testing.T) {
 			InvolvedObject: corev1.ObjectReference{Kind: "Pod", Namespace: h.Namespace, Name: pod.Name, UID: pod.UID},
 			LastTimestamp:  metav1.NewTime(at),
 		}
-		if err := h.Create(t.Context(), event); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Create(t.Context(), event))
 	}
 	for _, step := range []struct{ reason, message, want string }{
 		{"Scheduled", "assigned to worker-1", ""},

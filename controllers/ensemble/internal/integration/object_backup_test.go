@@ -29,19 +29,11 @@ func ownedKinds() []client.ObjectList {
 func (h *harness) save(kinds ...client.ObjectList) []client.Object {
 	h.Helper()
 	var saved []client.Object
-	for _, list := range kinds {
-		if err := h.List(h.Context(), list, client.InNamespace(h.Namespace), client.MatchingLabels(workload.EnsembleSelector("zk"))); err != nil {
-			h.Fatal(err)
+	h.forEachObject(kinds, func(o client.Object) {
+		if !simulator.IsForeignPVC(o.GetName()) {
+			saved = append(saved, stripped(o.DeepCopyObject().(client.Object)))
 		}
-		err := simulator.EachItem(list, func(o client.Object) {
-			if !simulator.IsForeignPVC(o.GetName()) {
-				saved = append(saved, stripped(o.DeepCopyObject().(client.Object)))
-			}
-		})
-		if err != nil {
-			h.Fatal(err)
-		}
-	}
+	})
 	return saved
 }
 

@@ -40,9 +40,7 @@ func TestRejectedOptionalWriteDoesNotBlockUpdateOrHideItsReason(t *testing.T) {
 			s := &corev1.Service{}
 			h.Read(service, s)
 			s.OwnerReferences = nil
-			if err := h.Update(h.Context(), s); err != nil {
-				h.Fatal(err)
-			}
+			h.Must(h.Update(h.Context(), s))
 		}},
 		"label": {"PersistentVolumeClaim", func(h *harness, e *v1alpha1.ZooKeeperEnsemble) { h.change(e, withClaimLabel) }},
 	} {

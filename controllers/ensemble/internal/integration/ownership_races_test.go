@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -95,8 +96,6 @@ func (h *harness) annotateOwner(object, operator string) {
 		h.Fatalf("there is no %T %s", named, object)
 	}
 	before := named.DeepCopyObject().(client.Object)
-	named.SetAnnotations(merged(named.GetAnnotations(), map[string]string{v1alpha1.AnnotationOperator: operator}))
-	if err := h.Patch(h.Context(), named, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	named.SetAnnotations(labels.Merge(named.GetAnnotations(), map[string]string{v1alpha1.AnnotationOperator: operator}))
+	h.Must(h.Patch(h.Context(), named, client.MergeFrom(before)))
 }

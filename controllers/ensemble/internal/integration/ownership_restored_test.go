@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -38,8 +39,7 @@ func TestRestoredObjectsCanBeTransferredToAnotherOperator(t *testing.T) {
 			t.Run(name+map[bool]string{true: ", told to take over", false: ", by the command"}[reported], func(t *testing.T) {
 				t.Parallel()
 				h := newSteppedHarness(t)
-				e := h.createEnsemble(3)
-				h.AwaitSettled(e)
+				e := h.settled(3)
 				objects := h.save(ownedKinds()...)
 				left := without(objects)
 				objects = slices.DeleteFunc(objects, func(o client.Object) bool { return slices.Contains(left, o) })
@@ -90,8 +90,7 @@ func TestAnyOperatorClosesRestoredOpenFormationRecord(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			record := saved[*corev1.ConfigMap](t, h.save(&corev1.ConfigMapList{}), workload.FormationName("zk"))
 			record.Data[agentapi.FormationStateKey] = string(agentapi.FormationOpen)
 			h.Invariants.FormationClosed = false // it is the test that opens the record
@@ -154,18 +153,15 @@ func (h *harness) runStatusCommand(e *v1alpha1.ZooKeeperEnsemble) {
 	if named == nil || !h.Read(words[1], named) {
 		h.Fatalf("there is no %s %s", words[0], words[1])
 	}
-	named.SetAnnotations(merged(named.GetAnnotations(), map[string]string{key: name}))
-	if err := h.Update(h.Context(), named); err != nil {
-		h.Fatal(err)
-	}
+	named.SetAnnotations(labels.Merge(named.GetAnnotations(), map[string]string{key: name}))
+	h.Must(h.Update(h.Context(), named))
 }
 
 // The claim precedes all other writes, so that only one of two operators gets them.
 func TestRestoredObjectsAreClaimedBeforeAdoption(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	objects := h.save(ownedKinds()...)
 	for _, o := range objects {
 		o.SetAnnotations(nil)
@@ -207,8 +203,7 @@ func TestOwnerInFormationRecordOverridesOutdatedStatefulSet(t *testing.T) {
 			t.Run(name+map[bool]string{true: ", restored", false: ""}[restored], func(t *testing.T) {
 				t.Parallel()
 				h := newSteppedHarness(t)
-				e := h.createEnsemble(3)
-				h.AwaitSettled(e)
+				e := h.settled(3)
 				a, b := h.Operators[0], h.StartOperator(secondInstallation)
 				h.transferTo(secondOperator)
 				h.AwaitSettled(e)
@@ -239,8 +234,7 @@ func TestOwnerInFormationRecordOverridesOutdatedStatefulSet(t *testing.T) {
 func TestOwnerAnnotationOnUnadoptableStatefulSetIsIgnored(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	set := saved[*appsv1.StatefulSet](t, h.save(ownedKinds()...), "zk")
 	set.Spec.Replicas = new(int32(0))
 	set.Spec.ServiceName = "other"

@@ -52,8 +52,7 @@ func TestOnlyOneOfTwoInstallationsOwnsTheEnsemble(t *testing.T) {
 					h.Invariants.BeginReconcile(a)
 				}
 			}
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			keeps, back := a, b
 			if h.Owner() == secondOperator {
 				keeps, back = b, a
@@ -87,8 +86,7 @@ func TestOnlyOneOfTwoInstallationsOwnsTheEnsemble(t *testing.T) {
 func TestRunningOwnerIsNeverReportedMissing(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	stalled := func() {
 		t.Helper()
 		if h.Read("zk", e); meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionStalled) {
@@ -126,8 +124,7 @@ func TestMissingOwnerIsReportedWithTransferCommand(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.Operators = nil
 			before(h, e)
 			b := h.StartOperator(secondInstallation)
@@ -178,8 +175,7 @@ func (h *harness) awaitOwnerMissing(e *v1alpha1.ZooKeeperEnsemble, o *simulator.
 func TestOwnerResumesAfterBeingReportedMissing(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	a := h.Operators[0]
 	h.Operators = nil
 	b := h.StartOperator(secondInstallation)
@@ -199,8 +195,7 @@ func TestOwnershipTransferDuringUpdateAndScaling(t *testing.T) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.StartOperator(secondInstallation)
 			h.AwaitSettled(e)
 			if seed > 0 {
@@ -255,8 +250,7 @@ func TestOwnershipTransferDuringUpdateAndScaling(t *testing.T) {
 func TestUnownedEnsembleIsClaimedByOneOperator(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.StartOperator(secondInstallation)
 	h.AwaitSettled(e)
 	var before, after appsv1.StatefulSet
@@ -286,9 +280,7 @@ func (h *harness) removeOwnerAnnotations() {
 	var record corev1.ConfigMap
 	h.Read(workload.FormationName("zk"), &record)
 	delete(record.Annotations, v1alpha1.AnnotationOperator)
-	if err := h.Update(h.Context(), &record); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Update(h.Context(), &record))
 }
 
 // It also works during bootstrap. A later transfer by a user or by another takeover is not undone.
@@ -333,8 +325,7 @@ func TestTakeOverClaimsEachEnsembleOnce(t *testing.T) {
 func TestOwnershipSurvivesStatefulSetDeletion(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.StartOperator(secondInstallation)
 	h.transferTo(secondOperator)
 	h.AwaitSettled(e)

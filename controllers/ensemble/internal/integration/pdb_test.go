@@ -15,8 +15,7 @@ import (
 func TestSecondPDBIsReported(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	before := h.Pods()
 	foreign := h.createForeignPDB()
 	h.changeTemplate(e)
@@ -32,8 +31,7 @@ func TestSecondPDBIsReported(t *testing.T) {
 func TestRollingUpdateWaitsForExhaustedPDB(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.Kubelet.Allow(false)
 	h.changeTemplate(e)
@@ -47,17 +45,14 @@ func TestRollingUpdateWaitsForExhaustedPDB(t *testing.T) {
 func TestInterruptedEvictionIsReported(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	book := func(until time.Time) {
 		t.Helper()
 		var budget policyv1.PodDisruptionBudget
 		h.Read("zk", &budget)
 		budget.Status.DisruptionsAllowed = 0
 		budget.Status.DisruptedPods = map[string]metav1.Time{"zk-1": metav1.NewTime(until.Add(-simulator.EvictionTimeout))}
-		if err := h.Status().Update(h.Context(), &budget); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Status().Update(h.Context(), &budget))
 	}
 	book(time.Now().Add(longTime))
 	h.changeTemplate(e)

@@ -26,9 +26,7 @@ func (h *harness) crashLoop(name, message string) *corev1.Pod {
 	if status.LastTerminationState.Terminated = exit; status.State.Terminated != nil {
 		status.State.Terminated = exit
 	}
-	if err := h.Status().Update(h.Context(), pod); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), pod))
 	return pod
 }
 
@@ -81,9 +79,7 @@ func TestRecreation_OfAServingMemberHappensOnce(t *testing.T) {
 			pvc.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
 				Type: corev1.PersistentVolumeClaimFileSystemResizePending, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-time.Hour)),
 			}}
-			if err := h.Status().Update(h.Context(), pvc); err != nil {
-				h.Fatal(err)
-			}
+			h.Must(h.Status().Update(h.Context(), pvc))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -89,8 +89,7 @@ func TestPVCDeletedDuringReconcileBlocksPodDeletion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			deleted, claims := false, h.PVCs()
 			h.Operators[0].Reconciler.Live = interferingReader{h.Operators[0].Reconciler.Live, func() {
 				for i := range claims {
@@ -124,8 +123,7 @@ func TestTerminatingMajorityOfPVCsBlocksPodDeletion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.deletePVCs(e, "data-zk-0", "data-zk-1", "data-zk-2")
 			request(h, e)
 			h.awaitStalled(e, v1alpha1.ReasonVolumesTerminating)
@@ -138,8 +136,7 @@ func TestTerminatingMajorityOfPVCsBlocksPodDeletion(t *testing.T) {
 func TestScalingUpSavesTheDataOfTheOnlyPVC(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	h.deletePVCs(e, "data-zk-0")
 	h.changeTemplate(e)
 	h.awaitStalled(e, v1alpha1.ReasonVolumesTerminating)
@@ -157,8 +154,7 @@ func TestScalingUpSavesTheDataOfTheOnlyPVC(t *testing.T) {
 func TestRollingUpdateReplacesTerminatingMinorityPVC(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.deletePVCs(e, "data-zk-1")
 	h.changeTemplate(e)
 	h.AwaitSettled(e)
@@ -170,8 +166,7 @@ func TestRollingUpdateReplacesTerminatingMinorityPVC(t *testing.T) {
 func TestScaleDownRemovesMemberWithTerminatingPVC(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.deletePVCs(e, "data-zk-2")
 	h.resize(e, 1)
 	h.AwaitSettled(e)
@@ -188,8 +183,7 @@ func TestTerminatingPVCBlocksPodDeletionWithTwoVoters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(2)
-			h.AwaitSettled(e)
+			e := h.settled(2)
 			h.deletePVCs(e, "data-zk-0")
 			h.change(e, request)
 			h.awaitStalled(e, v1alpha1.ReasonVolumesTerminating)
@@ -210,9 +204,7 @@ func (h *harness) editPVCs(change func(*corev1.PersistentVolumeClaim)) {
 	for i := range claims {
 		before := claims[i].DeepCopy()
 		change(&claims[i])
-		if err := h.Patch(h.Context(), &claims[i], client.MergeFrom(before)); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(h.Patch(h.Context(), &claims[i], client.MergeFrom(before)))
 	}
 }
 
@@ -243,8 +235,7 @@ func TestMountedPVCsAreProtectedRegardlessOfOwner(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.editPVCs(change)
 			h.expectStopBlocked(e)
 		})
@@ -255,8 +246,7 @@ func TestMountedPVCsAreProtectedRegardlessOfOwner(t *testing.T) {
 func TestRecordsAreRecreatedDespiteTerminatingPVCs(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.deletePVCs(e, "data-zk-1")
 	for _, record := range []string{"zk-formation", "zk-members"} {
 		h.deleteObject(record, &corev1.ConfigMap{})
@@ -270,8 +260,7 @@ func TestRecordsAreRecreatedDespiteTerminatingPVCs(t *testing.T) {
 func TestRestoredMembersKeepPVCsOfAnEarlierEnsemble(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	objects := slices.DeleteFunc(h.save(ownedKinds()...), func(o client.Object) bool { return o.GetName() == "zk-formation" })
 	h.deleteEnsemble(e)
 	h.editPVCs(ownedByDeletedEnsemble)
@@ -285,8 +274,7 @@ func TestRestoredMembersKeepPVCsOfAnEarlierEnsemble(t *testing.T) {
 func TestPVCsAreDeletedOnlyIfAllAreLabeledDeparted(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Log = &v1alpha1.Volume{} })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Log = &v1alpha1.Volume{} })
 	h.resize(e, 1)
 	h.AwaitSettled(e)
 	h.editPVCs(func(claim *corev1.PersistentVolumeClaim) {

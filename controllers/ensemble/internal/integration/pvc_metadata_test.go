@@ -38,9 +38,7 @@ func TestPVCMetadataFollowsTheSpec(t *testing.T) {
 	pods := h.Pods()
 	data.Labels["foreign"] = "stays"
 	data.Annotations["zkensemble.dev/added-labels"] += "," + v1alpha1.LabelEnsemble
-	if err := h.Update(t.Context(), &data); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Update(t.Context(), &data))
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Storage.Data.Labels, e.Spec.Storage.Log.Annotations = map[string]string{"team": "b"}, nil
 	})
@@ -68,8 +66,7 @@ func TestRejectedLabelDoesNotBlockPVCRetention(t *testing.T) {
 	h.Invariants.ExpectsRejections = true
 	r := h.Operators[0].Reconciler
 	r.Client.Client = labelPolicy{r.Client.Client}
-	e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
-	h.AwaitSettled(e)
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Retention = v1alpha1.RetentionDelete })
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Storage.Retention, e.Spec.Storage.Data.Labels = v1alpha1.RetentionRetain, map[string]string{"team": "a"}
 	})
@@ -105,9 +102,7 @@ func TestVolumeAttributesClassChangesOnePVCAtATime(t *testing.T) {
 		pvc := &corev1.PersistentVolumeClaim{}
 		h.Read(name, pvc)
 		pvc.Status.CurrentVolumeAttributesClassName = pvc.Spec.VolumeAttributesClassName
-		if err := h.Status().Update(t.Context(), pvc); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Status().Update(t.Context(), pvc))
 		h.AwaitCache()
 	}
 	expect("data-zk-0", "misspelled", "", "")
@@ -139,9 +134,7 @@ func TestRetentionIsAppliedWhileStalled(t *testing.T) {
 			h.deleteObject("zk", &corev1.Service{})
 			service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: "zk"}}
 			service.Spec.Ports = []corev1.ServicePort{{Port: 80}}
-			if err := h.Create(h.Context(), service); err != nil {
-				h.Fatal(err)
-			}
+			h.Must(h.Create(h.Context(), service))
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

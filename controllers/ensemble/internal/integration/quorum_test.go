@@ -14,17 +14,12 @@ import (
 func TestUnreachableMemberBlocksUpdatesAndScaling(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: h.Kubelet.Node("zk-1")}}
-	if err := h.Create(h.Context(), node); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), node))
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
-	if err := h.Status().Update(h.Context(), node); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), node))
 	h.Kubelet.Lose("zk-1", true)
 	h.Servers.Become(2, zkclienttest.Hung)
 	h.changeTemplate(e)
@@ -34,9 +29,7 @@ func TestUnreachableMemberBlocksUpdatesAndScaling(t *testing.T) {
 	}
 	h.resize(e, 1)
 	h.Eventually("the new size is seen", func() bool { return h.ReadCached("zk", e) && e.Status.ObservedGeneration == e.Generation })
-	for range 5 {
-		h.Turn()
-	}
+	h.Turns(5)
 	h.expectSamePods(before)
 	if voters := h.Servers.Membership().Voters(); len(voters) != 3 {
 		t.Errorf("the membership must not change: %v", voters)
@@ -49,8 +42,7 @@ func TestUnreachableMemberBlocksUpdatesAndScaling(t *testing.T) {
 func TestQuorumLossIsReportedAndChangesNoPod(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.Servers.Become(2, zkclienttest.Closed)
 	h.Servers.Become(3, zkclienttest.Electing)
@@ -60,9 +52,7 @@ func TestQuorumLossIsReportedAndChangesNoPod(t *testing.T) {
 	h.changeTemplate(e)
 	h.resize(e, 1)
 	h.Eventually("the new size is seen", func() bool { return h.ReadCached("zk", e) && e.Status.ObservedGeneration == e.Generation })
-	for range 5 {
-		h.Turn()
-	}
+	h.Turns(5)
 	h.expectSamePods(before)
 	for _, id := range []int64{1, 2, 3} {
 		h.Servers.Become(id, zkclienttest.Hung)
@@ -85,9 +75,7 @@ func TestLeaderThatCannotCommitBlocksEveryStep(t *testing.T) {
 	h.deletePod("zk-0")
 	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
 	before := h.Pods()
-	for range 3 {
-		h.Turn()
-	}
+	h.Turns(3)
 	h.expectSamePods(before)
 	h.Servers.Thaw()
 	h.AwaitSettled(e)
@@ -98,8 +86,7 @@ func TestLeaderThatCannotCommitBlocksEveryStep(t *testing.T) {
 func TestStopRecoversFromLeaderThatReportsNotServing(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{simulator.MuteFlag} })
 	h.awaitNotReady(e, v1alpha1.ReasonNoSingleLeader)
 	h.awaitAvailable(e, "a mute leader", metav1.ConditionTrue, v1alpha1.ReasonQuorumServes)
@@ -119,8 +106,7 @@ func TestStopRecoversFromLeaderThatReportsNotServing(t *testing.T) {
 func settledHarness(t *testing.T) (*harness, *v1alpha1.ZooKeeperEnsemble) {
 	t.Helper()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Operators[0].Reconciler.Members.SessionTimeout = shortSession
 	return h, e
 }
@@ -139,9 +125,7 @@ func (h *harness) expectUpdateBlocked(e *v1alpha1.ZooKeeperEnsemble) {
 	before := h.Pods()
 	h.changeTemplate(e)
 	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
-	for range 3 {
-		h.Turn()
-	}
+	h.Turns(3)
 	h.expectSamePods(before)
 }
 
@@ -182,9 +166,7 @@ func TestPartitionedFollowerBlocksRollingUpdate(t *testing.T) {
 		t.Errorf("two of three voters serve and commit; got %q", got)
 	}
 	h.resize(e, 1)
-	for range 3 {
-		h.Turn()
-	}
+	h.Turns(3)
 	if voters := h.Servers.Membership().Voters(); len(voters) != 3 {
 		t.Errorf("the membership must not change: %v", voters)
 	}

@@ -175,9 +175,7 @@ func TestForeignQuorumKeyIsNeverUsed(t *testing.T) {
 				Data:       keyring.Ring{Shown: key, Accepted: [][]byte{key.Certificate}}.Data(nil),
 				Immutable:  &immutable,
 			}
-			if err := h.Create(t.Context(), planted); err != nil {
-				t.Fatal(err)
-			}
+			h.Must(h.Create(t.Context(), planted))
 			e := h.createEnsemble(1, withQuorumTLS(v1alpha1.QuorumTLSRequired))
 			if immutable {
 				h.Eventually("a user is asked to delete it", func() bool {
@@ -204,9 +202,7 @@ func TestOrphanedPodsEnableQuorumTLSInStages(t *testing.T) {
 	e := h.settled(3)
 	h.deleteObject("zk", &appsv1.StatefulSet{})
 	for _, pod := range h.Pods() {
-		if err := h.Patch(t.Context(), pod, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"ownerReferences":null}}`))); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Patch(t.Context(), pod, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"ownerReferences":null}}`))))
 	}
 	h.AwaitCache()
 	h.change(e, withQuorumTLS(v1alpha1.QuorumTLSRequired))

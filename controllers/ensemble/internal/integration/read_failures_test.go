@@ -59,8 +59,7 @@ func (b deniedReader) List(ctx context.Context, list client.ObjectList, opts ...
 func TestFailedReadIsReported(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	all := &readRecorder{read: map[string]bool{}}
 	o := h.Operators[0]
 	o.Reconciler.Client.Client, o.Reconciler.Live = deniedReader{o.Reconciler.Client.Client, all}, deniedReader{h.Client, all}
@@ -98,9 +97,7 @@ func TestFailedReadIsReported(t *testing.T) {
 		h.Eventually("the status is about the newest spec", func() bool {
 			return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionUnknown) == v1alpha1.ReasonObserveFailed
 		})
-		for range 5 {
-			h.Turn()
-		}
+		h.Turns(5)
 		if now := h.Writes(); now != writes+1 {
 			t.Errorf("a failure that lasts is written %d times", now-writes)
 		}

@@ -94,9 +94,7 @@ func TestReadyWaitsForANewServiceToReachTheNodes(t *testing.T) {
 		set := &appsv1.StatefulSet{}
 		h.Read(e.Name, set)
 		set.Status.Replicas, set.Status.ReadyReplicas = 1, n
-		if err := h.Status().Update(t.Context(), set); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Status().Update(t.Context(), set))
 	}
 	countReady(1)
 	h.AwaitSettled(e)
@@ -129,8 +127,7 @@ func TestReadyWaitsForANewServiceToReachTheNodes(t *testing.T) {
 func TestReadyConditionWhenStoppedOrPaused(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1)
-	h.AwaitSettled(e)
+	e := h.settled(1)
 	mode := func(mode v1alpha1.Mode) { h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = mode }) }
 	mode(v1alpha1.ModePause)
 	h.Eventually("it is paused and ready", func() bool {

@@ -23,9 +23,7 @@ func (h *harness) editRecord(name string, data map[string]string) {
 	h.Read(name, &record)
 	before := record.DeepCopy()
 	record.Data = data
-	if err := h.Patch(h.Context(), &record, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Patch(h.Context(), &record, client.MergeFrom(before)))
 	h.AwaitCache()
 }
 
@@ -33,8 +31,7 @@ func (h *harness) editRecord(name string, data map[string]string) {
 func withEditedRecord(t *testing.T, record string, data map[string]string) (*harness, *v1alpha1.ZooKeeperEnsemble, map[string]*corev1.Pod) {
 	t.Helper()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.editRecord(record, data)
 	return h, e, before
@@ -97,9 +94,7 @@ func TestUnreadableMembersRecordStallsWithoutQuorum(t *testing.T) {
 			}
 			h.changeTemplate(e)
 			h.resize(e, 5)
-			for range 10 {
-				h.Turn()
-			}
+			h.Turns(10)
 			h.expectSamePods(before)
 			if got := len(h.Pods()); got != 3 {
 				t.Errorf("nobody is started while nobody knows who the members are: %d Pods", got)
@@ -139,8 +134,7 @@ func TestUnreadableFormationRecordIsClosed(t *testing.T) {
 func TestReopenedFormationRecordIsClosedWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.changeTemplate(e) // so that no Pod is left that was granted its disk
 	h.AwaitSettled(e)
 	for _, id := range []int64{1, 2, 3} {
@@ -182,8 +176,7 @@ func TestMembersRecordAheadOfTheServersIsRewritten(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			ahead := h.Servers.Membership()
 			ahead.Version += 1 << 32
 			in := workload.Input{Ensemble: e, ClusterDomain: "cluster.local"}

@@ -53,9 +53,7 @@ func (h *harness) awaitDataGenerationPods(after agentapi.Life, pods int) {
 
 func (h *harness) supplyData() {
 	h.Helper()
-	if err := h.Servers.Fill(h.Context()); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Servers.Fill(h.Context()))
 }
 
 func recovered(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
@@ -70,8 +68,7 @@ func recovered(h *harness, e *v1alpha1.ZooKeeperEnsemble) {
 func TestInvalidRecoveryRequestIsRejectedWithReason(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	pods := h.Pods()
 	refused := func(value, why string) {
 		t.Helper()
@@ -114,8 +111,7 @@ func TestInvalidRecoveryRequestIsRejectedWithReason(t *testing.T) {
 func TestNewDataGenerationLifecycle(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 	h.AgentImage, h.ClusterDomain = "agent:2", "another.example" // in which no member would start
 	h.Operators[0].Restart()
 	h.Servers.ReportDisk(101, "0x500000007")
@@ -154,9 +150,7 @@ func TestNewDataGenerationLifecycle(t *testing.T) {
 	h.deleteObject("zk-members", &corev1.ConfigMap{})
 	goesOn("both records were deleted")
 	formation.Data = map[string]string{agentapi.FormationStateKey: string(agentapi.FormationClosed)}
-	if err := h.Update(t.Context(), formation); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Update(t.Context(), formation))
 	goesOn("a record of the first life was put back")
 	h.expectSamePods(pods)
 	h.deleteObject("zk", &appsv1.StatefulSet{})
@@ -172,8 +166,7 @@ func TestNewDataGenerationLifecycle(t *testing.T) {
 func TestEmptyDiskIsReportedWithItsMovedAsideData(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	state := *h.Servers.Agent(2)
 	state.MovedAside = []string{"/data/version-2.unpaired-1"}
 	h.Servers.SetAgent(2, &state)
@@ -185,8 +178,7 @@ func TestEmptyDiskIsReportedWithItsMovedAsideData(t *testing.T) {
 func TestNewDataGenerationWaitsForAllOldPods(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	value := h.loseMajority(e)
 	h.Kubelet.Lose("zk-0", true)
 	h.recoverFrom(e, value)
@@ -205,8 +197,7 @@ func TestNewDataGenerationWaitsForAllOldPods(t *testing.T) {
 func TestRecoveryWithdrawnDuringReconcileDoesNotStart(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.recoverFrom(e, h.loseMajority(e))
 	r := h.Operators[0].Reconciler
 	h.AwaitCache()

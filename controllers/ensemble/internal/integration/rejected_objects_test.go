@@ -225,9 +225,7 @@ func TestStatefulSetWaitsForObjectsThatPodsNeed(t *testing.T) {
 			h.forbid(refused.Verb, refused.Kind, refused.Name)
 			e := h.createEnsemble(3)
 			h.awaitRejection(e, refused.Kind)
-			for range 5 {
-				h.Turn()
-			}
+			h.Turns(5)
 			if pods, set := len(h.Pods()), h.Read("zk", &appsv1.StatefulSet{}); pods > 0 || set {
 				t.Errorf("there are %d Pods, and a StatefulSet: %t", pods, set)
 			}
@@ -244,8 +242,7 @@ func TestStatefulSetWaitsForObjectsThatPodsNeed(t *testing.T) {
 func TestNoPodIsReplacedWhileTheStatefulSetIsRejected(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	broken := h.breakMember(e)
 	h.forbid("delete", "Pod", "")
 	h.changeTemplate(e)
@@ -253,9 +250,7 @@ func TestNoPodIsReplacedWhileTheStatefulSetIsRejected(t *testing.T) {
 	h.forbid("apply", "StatefulSet", "")
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{"-Xss256k"} })
 	h.awaitRejection(e, "StatefulSet")
-	for range 10 {
-		h.Turn()
-	}
+	h.Turns(10)
 	if h.replaced(broken) {
 		t.Error("zk-2 was replaced by a Pod of a template that is not wanted any more")
 	}
@@ -275,8 +270,7 @@ func TestRejectedObjectDoesNotBlockOtherObjects(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(1)
-			h.AwaitSettled(e)
+			e := h.settled(1)
 			h.forbid("apply", kind, "")
 			for _, object := range objects {
 				h.deleteObject("zk", object())

@@ -62,9 +62,7 @@ func TestNameConflictDoesNotKeepTheFormationRecordOpen(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "zk", Namespace: h.Namespace},
 		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 	}
-	if err := h.Create(t.Context(), foreign); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(t.Context(), foreign))
 	h.awaitStalled(e, v1alpha1.ReasonNameConflict)
 	version := foreign.ResourceVersion
 	h.Servers.Hold(false)
@@ -93,8 +91,7 @@ func TestRejectedMembersRecordBlocksMemberChanges(t *testing.T) {
 			return h.createEnsemble(3)
 		}, 3},
 		"a newer one": {"patch", func(h *harness) *v1alpha1.ZooKeeperEnsemble {
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.forbid("patch", "ConfigMap", workload.MembersName("zk"))
 			h.resize(e, 5)
 			return e
@@ -131,8 +128,7 @@ func TestRejectedObserverStatefulSetDoesNotBlockVoters(t *testing.T) {
 			h := newSteppedHarness(t)
 			var e *v1alpha1.ZooKeeperEnsemble
 			if late {
-				e = h.createEnsemble(3)
-				h.AwaitSettled(e)
+				e = h.settled(3)
 			}
 			h.forbid("apply", "StatefulSet", workload.ObserversName("zk"))
 			if late {

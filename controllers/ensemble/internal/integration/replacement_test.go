@@ -101,9 +101,7 @@ func TestReplacementOfALostLocalVolume(t *testing.T) {
 	h.AfterTurns(func() {})
 	pod := h.Pods()["zk-1"]
 	pod.Status.Conditions[0].Message = "0/2 nodes are available: 2 node(s) didn't match PersistentVolume's node affinity."
-	if err := h.Status().Update(h.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), pod))
 	h.Eventually("the status names the PVC and the command", func() bool {
 		return h.Read("zk", e) && activityHas(e, "PVC data-zk-1", "kubectl zk replace-member zk zk-1")
 	})
@@ -176,9 +174,7 @@ func TestStorageClassMove(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	old, fast := h.createStorageClass(true), h.Namespace+"-fast"
-	if err := h.Create(h.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: fast}, Provisioner: "none"}); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: fast}, Provisioner: "none"}))
 	e := h.settled(3, withLogVolume, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Data.StorageClassName = &old })
 	before := h.Pods()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {

@@ -27,9 +27,7 @@ func (h *harness) createRestore(confirm string, source *v1alpha1.ArchiveSource) 
 	if source != nil {
 		restore.Spec.From = v1alpha1.BootstrapArchive
 	}
-	if err := h.Create(h.Context(), restore); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), restore))
 	h.Eventually("the cache has the restore", func() bool { return h.ReadCached(restore.Name, &v1alpha1.ZooKeeperRestore{}) })
 	return restore
 }
@@ -50,8 +48,7 @@ func TestRestoreStopsNoMemberBeforeItsPreconditionsHold(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
 	store := v1alpha1.Store{S3: &v1alpha1.S3Store{Bucket: "backups"}}
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Backup = &v1alpha1.Backup{Store: store} })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Backup = &v1alpha1.Backup{Store: store} })
 	pods, source := h.Pods(), &v1alpha1.ArchiveSource{Store: &store, Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk"}}
 	h.createRestore("another-ensemble/0", nil)
 	h.createRestore(v1alpha1.ConfirmManual, nil)
@@ -60,17 +57,13 @@ func TestRestoreStopsNoMemberBeforeItsPreconditionsHold(t *testing.T) {
 	lost := h.createRestore(v1alpha1.Confirmation(e, 0), source)
 	lost.Status.Source = source.DeepCopy()
 	kube.SetCondition(&lost.Status.Conditions, 1, kube.Condition(v1alpha1.ConditionComplete, false, v1alpha1.ReasonChecking, "the download is repeated"))
-	if err := h.Status().Update(t.Context(), lost); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Status().Update(t.Context(), lost))
 	h.AfterTurns(func() { h.expectSamePods(pods) })
 
 	h.Servers.Estrange(2, true)
 	restore.Status.Source = source.DeepCopy()
 	restore.Status.Source.Target.Zxid = "0x500000007"
-	if err := h.Status().Update(t.Context(), restore); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Status().Update(t.Context(), restore))
 	h.Eventually("the status says what the restore waits for", func() bool {
 		return h.Read("zk", e) && slices.ContainsFunc(e.Status.Warnings, func(w string) bool {
 			return strings.HasPrefix(w, "ZooKeeperRestore "+restore.Name+" waits: these Pods might not terminate when deleted: zk-1 (")
@@ -97,9 +90,7 @@ func (h *harness) createCheckedRestore(e *v1alpha1.ZooKeeperEnsemble, bytes int6
 	source := &v1alpha1.ArchiveSource{Store: &e.Spec.Backup.Store, Ensemble: v1alpha1.ArchivedEnsemble{Name: "zk"}}
 	restore := h.createRestore(v1alpha1.Confirmation(e, e.Status.Life), source)
 	restore.Status.Source, restore.Status.Size = source, v1alpha1.RestoreSize{SnapshotBytes: bytes, TreeBytes: bytes}
-	if err := h.Status().Update(h.Context(), restore); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), restore))
 	return restore
 }
 
@@ -148,8 +139,7 @@ func TestRestoreStopsNoMemberIfTheDataCannotFit(t *testing.T) {
 func TestRestoreCanBeUndoneBeforeTheBackupArrives(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.createRestore(v1alpha1.Confirmation(e, 0), nil)
 	h.awaitDataGeneration(0)
 	for id, last := range map[int64]string{1: "0x500000006", 2: "0x500000007", 3: "0x500000006"} {

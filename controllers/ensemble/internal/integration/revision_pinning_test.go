@@ -19,8 +19,7 @@ import (
 func TestDeletedPodReturnsWithThePinnedRevision(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	pinned := h.Pods()["zk-0"].Labels[appsv1.ControllerRevisionHashLabelKey]
 	broken := h.rollOutBadRevision(e)
 	for range 2 {
@@ -42,8 +41,7 @@ func TestDeletedPodReturnsWithThePinnedRevision(t *testing.T) {
 func TestUnpinnedStatefulSetIsPinnedBeforeTheNextRevision(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.changeTemplate(e)
 	h.AwaitSettled(e)
 	var set appsv1.StatefulSet
@@ -59,9 +57,7 @@ func TestUnpinnedStatefulSetIsPinnedBeforeTheNextRevision(t *testing.T) {
 	})
 	h.Read("zk", &set)
 	set.Status.CurrentRevision = "zk-longago"
-	if err := h.Status().Update(h.Context(), &set); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), &set))
 	h.Kubelet.Templates["zk-longago"] = &corev1.PodTemplateSpec{}
 	pinned := set.Status.UpdateRevision
 	broken := h.rollOutBadRevision(e)
@@ -86,8 +82,7 @@ func TestStaleCacheRestartsNoMemberTwice(t *testing.T) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.Invariants.Lenient = true
 			h.Operators[0].Cache.Lag(rand.New(rand.NewPCG(seed, 1)))
 			had := map[string]map[types.UID]bool{}
@@ -189,8 +184,7 @@ func TestUpgradeIsValidatedAgainstThePinnedRevision(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
 			h.Invariants.Lenient = true
-			e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.7.2" })
-			h.AwaitSettled(e)
+			e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.7.2" })
 			if c.before(h, e); e.Spec.Mode == v1alpha1.ModeStop {
 				h.setVersion(e, "3.8.6", true)
 				h.Eventually("the template is the next version's", func() bool { return h.templateVersion() == "3.8.6" })
@@ -251,8 +245,7 @@ func TestStopWithBadRevisionRecoversAfterRevert(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.rollOutBadRevision(e)
 			h.stopEnsemble(e)
 			for _, step := range steps {
@@ -268,8 +261,7 @@ func TestCorrectedSpecRecoversFromDeletedPinnedImage(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	h.Invariants.Lenient = true
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.setVersion(e, "3.9.8", true)
 	broken := h.awaitCrashingPod()
 	h.Servers.Withdraw(":3.9.7")

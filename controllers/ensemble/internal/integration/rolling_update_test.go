@@ -70,8 +70,7 @@ func TestPodRecreatedWhileUnpinnedIsRolledBack(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	h.Invariants.Lenient = true
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{simulator.BadFlag} })
 	taken, other := h.awaitEviction()
 	h.deleteObject(other, &corev1.Pod{})
@@ -81,9 +80,7 @@ func TestPodRecreatedWhileUnpinnedIsRolledBack(t *testing.T) {
 		if simulator.TimedOut(time.Since(start), turns) {
 			t.Fatalf("%s and %s did not both come back with the newest revision\n%s", taken, other, h.Dump())
 		}
-		if err := h.Kubelet.Pass(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Kubelet.Pass(t.Context()))
 		h.AwaitCache()
 	}
 	h.Eventually("one of the two is reverted, and a majority serves", func() bool {
@@ -99,8 +96,7 @@ func TestNodeLossDuringRestartPinsTheStatefulSet(t *testing.T) {
 	t.Parallel()
 	h := newLockstepHarness(t) // the operator has one reconcile between the end of a Pod and the next one
 	h.Invariants.Lenient = true
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	pinned := h.updateRevision()
 	h.changeTemplate(e)
 	taken, other := h.awaitEviction()
@@ -116,8 +112,7 @@ func TestNodeLossDuringRestartPinsTheStatefulSet(t *testing.T) {
 func TestSecondRevisionDuringUpdateKeepsThePinnedRevision(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	pinned := h.updateRevision()
 	h.changeTemplate(e)
 	h.Eventually("the roll has begun", func() bool {
@@ -143,8 +138,7 @@ func TestSecondRevisionDuringUpdateKeepsThePinnedRevision(t *testing.T) {
 func TestMembersAddedDuringCanaryGetThePinnedRevision(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Canary = 1 })
 	h.changeTemplate(e)
 	h.awaitNotReady(e, v1alpha1.ReasonApprovalNeeded)
 	h.resize(e, 5)
@@ -167,8 +161,7 @@ func TestManualTemplateEditReachesOnlyTheFailedMember(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			var before, edited, now appsv1.StatefulSet
 			h.Read("zk", &before)
 			pinned := before.Status.UpdateRevision
@@ -200,8 +193,7 @@ func TestManualTemplateEditReachesOnlyTheFailedMember(t *testing.T) {
 func TestRevertedSpecRestartsOnlyTheFailedMember(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.AgentImage = "agent:2"
 	h.Operators[0].Restart()
@@ -225,8 +217,7 @@ func TestRollingUpdateWaitsForSettleSeconds(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	h.Kubelet.Ages(longTime)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.SettleSeconds = 3600 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.SettleSeconds = 3600 })
 	h.Kubelet.Ages(0)
 	h.changeTemplate(e)
 	h.awaitNotReady(e, v1alpha1.ReasonSettling)

@@ -106,9 +106,7 @@ func TestForeignServiceWithAMemberNameIsUnchanged(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.Namespace, Labels: labels},
 			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 		}
-		if err := h.Create(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Create(t.Context(), s))
 		versions[name] = s.ResourceVersion
 	}
 	e := h.createEnsemble(3, withMemberServices)
@@ -177,9 +175,7 @@ func TestStatusListsServiceAddresses(t *testing.T) {
 	announce := func(ingress ...corev1.LoadBalancerIngress) {
 		h.Read("zk", all)
 		all.Status.LoadBalancer.Ingress = ingress
-		if err := h.Status().Update(t.Context(), all); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Status().Update(t.Context(), all))
 		h.AwaitSettled(e)
 	}
 	named, numbered := corev1.LoadBalancerIngress{Hostname: "zk.example"}, corev1.LoadBalancerIngress{IP: "2001:db8::7"}

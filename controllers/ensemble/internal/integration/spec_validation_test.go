@@ -46,9 +46,7 @@ func TestForeignObjectIsNeverModified(t *testing.T) {
 			h := newHarness(t)
 			foreign.SetName(name)
 			foreign.SetNamespace(h.Namespace)
-			if err := h.Create(t.Context(), foreign); err != nil {
-				t.Fatal(err)
-			}
+			h.Must(h.Create(t.Context(), foreign))
 			version := foreign.GetResourceVersion()
 			h.RunManager()
 			e := h.createEnsemble(3)
@@ -62,9 +60,7 @@ func TestForeignObjectIsNeverModified(t *testing.T) {
 			if foreign.GetResourceVersion() != version {
 				t.Errorf("the foreign object was changed: %v", foreign)
 			}
-			if err := h.Delete(t.Context(), foreign); err != nil {
-				t.Fatal(err)
-			}
+			h.Must(h.Delete(t.Context(), foreign))
 			h.awaitReady(e)
 		})
 	}
@@ -113,9 +109,7 @@ func TestRiskySpecProducesWarningsAndOneEvent(t *testing.T) {
 	}
 	var events eventsv1.EventList
 	h.Eventually("one event tells them both", func() bool {
-		if err := h.List(t.Context(), &events, client.InNamespace(h.Namespace)); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.List(t.Context(), &events, client.InNamespace(h.Namespace)))
 		reported := 0
 		for _, event := range events.Items {
 			if event.Reason == v1alpha1.ReasonSpecWarning {
@@ -173,9 +167,7 @@ func TestSpecRejectedByDryRunStalls(t *testing.T) {
 					t.Errorf("the status must say %q: %s", wrong.says, e.Status.Activity)
 				}
 				writes, asked := h.Writes(), o.Faults.DryRuns
-				for range 5 {
-					h.Turn()
-				}
+				h.Turns(5)
 				if now := h.Writes(); now != writes || o.Faults.DryRuns != asked {
 					t.Errorf("a spec that stays wrong was written %d times and asked about %d times", now-writes, o.Faults.DryRuns-asked)
 				}

@@ -157,8 +157,7 @@ func TestOversizedInputDoesNotBlockStatusUpdates(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(1)
-			h.AwaitSettled(e)
+			e := h.settled(1)
 			freeze(h, e)
 			h.Eventually("the status is about the newest spec", func() bool {
 				return h.ReadCached(e.Name, e) && e.Status.ObservedGeneration == e.Generation && e.Generation > 1

@@ -78,9 +78,7 @@ func TestSettledEnsembleCausesNoWritesOrSessions(t *testing.T) {
 	for i := range 5 {
 		h.Read("zk", &set)
 		set.Annotations["touched"] = string(rune('a' + i))
-		if err := h.Update(h.Context(), &set); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Update(h.Context(), &set))
 		h.awaitQuiet(&counted)
 	}
 	if after := counted.count.Load(); after != before {
@@ -107,12 +105,9 @@ func (h *harness) awaitQuiet(counted *requestCounter) {
 func TestSettledObserversCauseNoWritesOrSessions(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 2 })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 2 })
 	writes, sessions := h.Writes(), h.Servers.Sessions()
-	for range 20 {
-		h.Turn()
-	}
+	h.Turns(20)
 	if now := h.Writes(); now != writes {
 		t.Errorf("a settled ensemble was written to %d times", now-writes)
 	}
@@ -136,8 +131,7 @@ func TestSettledObserversCauseNoWritesOrSessions(t *testing.T) {
 func TestChangingPortInAgentMessageCausesNoStatusWrite(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Servers.Become(2, zkclienttest.Electing)
 	try := 40_000
 	waiting := func() {

@@ -99,8 +99,7 @@ func TestAnEmptySuperuserSecretRestartsNoMember(t *testing.T) {
 func TestRecreatedSuperuserDelaysScalingUntilRestart(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.LeaderHandover = v1alpha1.LeaderHandoverQuorumPort })
-	h.AwaitSettled(e)
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.LeaderHandover = v1alpha1.LeaderHandoverQuorumPort })
 	for _, replicas := range []int32{3, 1} {
 		leader := h.leaderPod()
 		h.deleteObject("zk-superuser", &corev1.Secret{})
@@ -124,13 +123,10 @@ func TestRecreatedSuperuserDelaysScalingUntilRestart(t *testing.T) {
 func TestLeaderWithOutdatedSuperuserIsRestarted(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	leader := h.leaderPod()
 	metav1.SetMetaDataAnnotation(&leader.ObjectMeta, workload.SuperuserHashAnnotation, "another")
-	if err := h.Update(h.Context(), leader); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Update(h.Context(), leader))
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Replicas, e.Spec.Update.Paused = 1, true })
 	h.awaitStalled(e, v1alpha1.ReasonSuperuserUnknown)
 	if !activityHas(e, "zk-superuser", "kubectl delete pod "+leader.Name) {
@@ -159,9 +155,7 @@ func TestSuperuserSecretIsNeverOverwritten(t *testing.T) {
 	if before.UID != after.UID || before.ResourceVersion != after.ResourceVersion {
 		t.Error("a second operator must leave the Secret as it is")
 	}
-	if err := h.Delete(t.Context(), &after); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Delete(t.Context(), &after))
 	h.Eventually("the new superuser makes the members outdated", func() bool {
 		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonRestartingMember
 	})

@@ -31,9 +31,7 @@ func (h *harness) setFinalizers(name string, o client.Object, held ...string) {
 	annotations := o.GetAnnotations()
 	delete(annotations, kube.AppliedAnnotation) // so that there is something to write
 	o.SetAnnotations(annotations)
-	if err := h.Patch(h.Context(), o, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Patch(h.Context(), o, client.MergeFrom(before)))
 }
 
 // It is recreated when it is gone.
@@ -57,8 +55,7 @@ func TestTerminatingObjectIsReportedAndNotWritten(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
-			h.AwaitSettled(e)
+			e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Observers.Replicas = 1 })
 			if object.name == "" {
 				object.name = h.configMapName()
 			}
@@ -98,8 +95,7 @@ func TestTerminatingObjectIsReportedWhilePausedOrInvalid(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(1)
-			h.AwaitSettled(e)
+			e := h.settled(1)
 			h.setFinalizers("zk", &appsv1.StatefulSet{}, finalizer)
 			h.change(e, change)
 			h.deleteObject("zk", &appsv1.StatefulSet{})
@@ -118,9 +114,7 @@ func TestTerminatingEnsembleIsReportedOnce(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(1)
 	h.setFinalizers("zk", e, finalizer)
-	if err := h.Delete(t.Context(), e); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Delete(t.Context(), e))
 	h.Eventually("the status says so", func() bool {
 		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionUnknown) == v1alpha1.ReasonObjectsTerminating && activityHas(e, finalizer)
 	})
@@ -138,9 +132,7 @@ func TestTerminatingEnsembleReportsMissingOwner(t *testing.T) {
 	e := h.settled(1)
 	h.Operators = nil
 	h.setFinalizers("zk", e, finalizer)
-	if err := h.Delete(t.Context(), e); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Delete(t.Context(), e))
 	h.awaitOwnerMissing(e, h.StartOperator(secondInstallation))
 	h.setFinalizers("zk", e)
 }
@@ -151,8 +143,7 @@ func TestNothingIsCreatedInTerminatingNamespace(t *testing.T) {
 	for name, prepare := range map[string]func(*harness) *v1alpha1.ZooKeeperEnsemble{
 		"an ensemble that was about to be formed": func(h *harness) *v1alpha1.ZooKeeperEnsemble { return h.createEnsemble(3) },
 		"an ensemble of which something is missing": func(h *harness) *v1alpha1.ZooKeeperEnsemble {
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.deleteObject("zk", &corev1.Service{})
 			h.deleteObject("zk-superuser", &corev1.Secret{})
 			h.deleteObject("zk", &policyv1.PodDisruptionBudget{})
@@ -163,9 +154,7 @@ func TestNothingIsCreatedInTerminatingNamespace(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
 			e := prepare(h)
-			if err := h.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: h.Namespace}}); err != nil {
-				t.Fatal(err)
-			}
+			h.Must(h.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: h.Namespace}}))
 			h.Eventually("the status says that the namespace goes", func() bool {
 				return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonObjectsTerminating && activityHas(e, "namespace is being deleted")
 			})

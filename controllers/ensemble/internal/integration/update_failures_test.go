@@ -63,8 +63,7 @@ func TestSingleCrashDoesNotBypassCanaryOrPause(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
 			h.Kubelet.Ages(longTime)
-			e := h.createEnsemble(3, c.spec)
-			h.AwaitSettled(e)
+			e := h.settled(3, c.spec)
 			h.Kubelet.Ages(0)
 			h.changeTemplate(e)
 			h.awaitNotReady(e, c.waits)
@@ -102,8 +101,7 @@ func (h *harness) outdatedFollower() string {
 func TestSingleCrashDuringAnotherRestartKeepsThePod(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	before := h.Pods()
 	h.Servers.Detain(true)
 	h.changeTemplate(e)
@@ -150,13 +148,9 @@ func TestStuckPodDoesNotBlockQuorumRepair(t *testing.T) {
 		"a lost node": func(h *harness, pod string) {
 			p := h.Pods()[pod]
 			node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: p.Spec.NodeName}}
-			if err := h.Create(h.Context(), node); err != nil {
-				h.Fatal(err)
-			}
+			h.Must(h.Create(h.Context(), node))
 			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
-			if err := h.Status().Update(h.Context(), node); err != nil {
-				h.Fatal(err)
-			}
+			h.Must(h.Status().Update(h.Context(), node))
 			h.Kubelet.Lose(pod, true)
 			h.Servers.Become(simulator.ServerID(p), zkclienttest.Hung)
 			h.deleteObject(pod, p)
@@ -175,8 +169,7 @@ func TestStuckPodDoesNotBlockQuorumRepair(t *testing.T) {
 func repairWithStuckPod(t *testing.T, away func(h *harness, pod string), flags []string) {
 	t.Helper()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	broken, _ := workload.Ordinal(h.rollOutBadRevision(e), "zk")
 	lost := "zk-" + strconv.Itoa(int(h.Servers.Leader()-1))
 	away(h, lost)

@@ -36,9 +36,7 @@ func (h *harness) editSet(name string, f func(*appsv1.StatefulSet)) {
 	h.Read(name, &set)
 	before := set.DeepCopy()
 	f(&set)
-	if err := h.Patch(h.Context(), &set, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Patch(h.Context(), &set, client.MergeFrom(before)))
 	// Until its cache has the edit, the operator correctly reports the state before it.
 	var cached appsv1.StatefulSet
 	for deadline := time.After(simulator.WaitTimeout); h.ReadCached(name, &cached) && cached.UID == set.UID && cached.Generation < set.Generation; {
@@ -101,9 +99,7 @@ func (h *harness) createStorageClass(expands bool) string {
 	class := &storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{Name: h.Namespace}, Provisioner: "none", AllowVolumeExpansion: &expands,
 	}
-	if err := h.Create(h.Context(), class); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), class))
 	return class.Name
 }
 
@@ -135,9 +131,7 @@ func (h *harness) collectGarbage(owner types.UID) bool {
 				h.deleteObject(o.GetName(), o)
 			}
 		})
-		if err != nil {
-			h.Fatal(err)
-		}
+		h.Must(err)
 	}
 	return clean
 }
@@ -164,9 +158,7 @@ func (h *harness) createForeignPDB() *policyv1.PodDisruptionBudget {
 			Selector: &metav1.LabelSelector{MatchLabels: workload.EnsembleSelector("zk")},
 		},
 	}
-	if err := h.Create(h.Context(), budget); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), budget))
 	return budget
 }
 
@@ -206,18 +198,12 @@ func (h *harness) setNode(pod string, ready corev1.ConditionStatus, taints ...co
 	h.Helper()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: h.Kubelet.Node(pod)}}
 	if !h.Read(node.Name, node) {
-		if err := h.Create(h.Context(), node); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(h.Create(h.Context(), node))
 	}
 	node.Spec.Taints = taints
-	if err := h.Update(h.Context(), node); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Update(h.Context(), node))
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
-	if err := h.Status().Update(h.Context(), node); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Status().Update(h.Context(), node))
 }
 
 // settled creates an ensemble and waits until it has settled.
@@ -238,9 +224,7 @@ func (h *harness) createEnsemble(replicas int32, change ...func(*v1alpha1.ZooKee
 	for _, f := range change {
 		f(e)
 	}
-	if err := h.Create(h.Context(), e); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Create(h.Context(), e))
 	return e
 }
 
@@ -249,9 +233,7 @@ func (h *harness) change(e *v1alpha1.ZooKeeperEnsemble, f func(*v1alpha1.ZooKeep
 	h.Helper()
 	before := e.DeepCopy()
 	f(e)
-	if err := h.Patch(h.Context(), e, client.MergeFrom(before)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.Patch(h.Context(), e, client.MergeFrom(before)))
 }
 
 // changeTemplate toggles a JVM flag, which starts a rolling update.

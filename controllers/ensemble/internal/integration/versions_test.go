@@ -13,8 +13,7 @@ import (
 func TestNoServerOfAnotherVersionJoins(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7" })
-	h.AwaitSettled(e)
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7" })
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Image, e.Spec.Replicas, e.Spec.Observers.Replicas = "mirror/zookeeper:3.9.4", 3, 1
 	})
@@ -39,8 +38,7 @@ func TestNoServerOfAnotherVersionJoins(t *testing.T) {
 func TestVersionChangesFollowTheUpgradeRules(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.8.6" })
-	h.AwaitSettled(e)
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.8.6" })
 	before := h.Pods()
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Version = "3.9.7"; e.Spec.Image = "mirror/zookeeper:3.9.4" })
 	h.awaitStalled(e, v1alpha1.ReasonVersionDiffers)
@@ -128,8 +126,7 @@ func TestNewMemberWithWrongImageIsCorrectedBeforeJoining(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
-			e := h.createEnsemble(3)
-			h.AwaitSettled(e)
+			e := h.settled(3)
 			h.Invariants.ForbiddenImage = wrong
 			start(h, e)
 			h.awaitStalled(e, v1alpha1.ReasonVersionDiffers)
@@ -143,8 +140,7 @@ func TestVersionChangeDoesNotAdmitMemberWithWrongImage(t *testing.T) {
 	t.Parallel()
 	const wrong = "mirror/zookeeper:3.9.4"
 	h := newSteppedHarness(t)
-	e := h.createEnsemble(3)
-	h.AwaitSettled(e)
+	e := h.settled(3)
 	h.Invariants.ForbiddenImage = wrong
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Image, e.Spec.Observers.Replicas = wrong, 1 })
 	h.awaitStalled(e, v1alpha1.ReasonVersionDiffers)

@@ -22,10 +22,9 @@ func TestVolumesExpandOneAtATimeIfTheStorageClassAllows(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	class := h.createStorageClass(false)
-	e := h.createEnsemble(3, func(e *v1alpha1.ZooKeeperEnsemble) {
+	e := h.settled(3, func(e *v1alpha1.ZooKeeperEnsemble) {
 		e.Spec.Storage.Data = v1alpha1.Volume{Size: resource.MustParse("1Gi"), StorageClassName: &class}
 	})
-	h.AwaitSettled(e)
 	before := h.Pods()
 	h.Kubelet.Expand(false)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Storage.Data.Size = resource.MustParse("2Gi") })
@@ -34,17 +33,11 @@ func TestVolumesExpandOneAtATimeIfTheStorageClassAllows(t *testing.T) {
 		t.Errorf("%d PVCs were changed whose class does not expand volumes", asked)
 	}
 	allow := &storagev1.StorageClass{}
-	if err := h.Get(h.Context(), client.ObjectKey{Name: class}, allow); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Get(h.Context(), client.ObjectKey{Name: class}, allow))
 	allow.AllowVolumeExpansion = new(true)
-	if err := h.Update(h.Context(), allow); err != nil {
-		t.Fatal(err)
-	}
+	h.Must(h.Update(h.Context(), allow))
 	h.awaitNotReady(e, v1alpha1.ReasonVolumeExpanding)
-	for range 10 {
-		h.Turn()
-	}
+	h.Turns(10)
 	if asked := h.expandedPVCs(); asked != 1 {
 		t.Errorf("%d PVCs grow at a time", asked)
 	}
@@ -164,9 +157,7 @@ func TestAutoExpansion(t *testing.T) {
 	}
 	backdate := func() {
 		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"zkensemble.dev/expanded-at":%q}}}`, time.Now().Add(-time.Hour).Format(time.RFC3339))
-		if err := h.Patch(h.Context(), &h.PVCsOf("zk-1")[0], client.RawPatch(types.MergePatchType, patch)); err != nil {
-			t.Fatal(err)
-		}
+		h.Must(h.Patch(h.Context(), &h.PVCsOf("zk-1")[0], client.RawPatch(types.MergePatchType, patch)))
 	}
 	h.Kubelet.Expand(false)
 	fill(1 << 30)

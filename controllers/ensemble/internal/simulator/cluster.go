@@ -104,9 +104,7 @@ func (h *Cluster) RunManager(wrap ...func(client.Client) client.Client) (stop fu
 			Cache:      &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}},
 		},
 	})
-	if err != nil {
-		h.Fatal(err)
-	}
+	h.Must(err)
 	c := mgr.GetClient()
 	for _, f := range wrap {
 		c = f(c)
@@ -149,9 +147,7 @@ func (h *Cluster) Read(name string, into client.Object) bool {
 // ReadList reads all objects of a kind from the API server.
 func (h *Cluster) ReadList(into client.ObjectList) {
 	h.Helper()
-	if err := h.List(h.Context(), into, client.InNamespace(h.Namespace)); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(h.List(h.Context(), into, client.InNamespace(h.Namespace)))
 }
 
 // ReadCached reads an object from the informer cache and reports whether it exists.

@@ -42,9 +42,7 @@ func (h *Cluster) createForeignPVCs() {
 	h.Helper()
 	for _, claim := range foreignPVCs() {
 		claim.Namespace = h.Namespace
-		if err := h.Create(h.Context(), &claim); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(h.Create(h.Context(), &claim))
 	}
 }
 

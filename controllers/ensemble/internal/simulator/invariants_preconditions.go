@@ -47,9 +47,7 @@ func (inv *Invariants) checkEvictionPrecondition(o, content client.Object) {
 func (inv *Invariants) checkPatchPrecondition(o client.Object, p client.Patch) {
 	inv.cluster.Helper()
 	data, err := p.Data(o)
-	if err != nil {
-		inv.cluster.Fatal(err)
-	}
+	inv.cluster.Must(err)
 	if versionIn(data) == "" {
 		inv.violated("%s %s is patched, whoever wrote it since it was read: %s", kube.KindOf(o), o.GetName(), data)
 	}
@@ -59,9 +57,7 @@ func (inv *Invariants) checkPatchPrecondition(o client.Object, p client.Patch) {
 func (inv *Invariants) checkApplyPrecondition(o runtime.ApplyConfiguration) {
 	inv.cluster.Helper()
 	data, err := json.Marshal(o)
-	if err != nil {
-		inv.cluster.Fatal(err)
-	}
+	inv.cluster.Must(err)
 	if versionIn(data) == "" {
 		kind, name := kube.NameOf(o)
 		inv.violated("%s %s is applied, whoever made or wrote it since it was looked for", kind, name)

@@ -28,13 +28,9 @@ import (
 func (inv *Invariants) checkKstatus(e *v1alpha1.ZooKeeperEnsemble) {
 	inv.cluster.Helper()
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(e)
-	if err != nil {
-		inv.cluster.Fatal(err)
-	}
+	inv.cluster.Must(err)
 	got, err := status.Compute(&unstructured.Unstructured{Object: object})
-	if err != nil {
-		inv.cluster.Fatal(err)
-	}
+	inv.cluster.Must(err)
 	if want := kstatusOf(e); got.Status != want {
 		inv.violated("kstatus makes %s of the status, which means %s: %+v", got.Status, want, e.Status.Conditions)
 	}

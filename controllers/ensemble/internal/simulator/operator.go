@@ -46,13 +46,9 @@ func (o *Operator) Restart() {
 		Scheme: Scheme, FieldOwner: v1alpha1.FieldOwner,
 		Cache: &client.CacheOptions{Reader: o.Cache, DisableFor: []client.Object{&corev1.Secret{}}},
 	})
-	if err != nil {
-		o.cluster.Fatal(err)
-	}
+	o.cluster.Must(err)
 	live, err := client.New(o.cluster.Account, client.Options{Scheme: Scheme, Mapper: c.RESTMapper()})
-	if err != nil {
-		o.cluster.Fatal(err)
-	}
+	o.cluster.Must(err)
 	settings := o.cluster.settings()
 	for _, f := range o.overrides {
 		f(&settings)
@@ -97,9 +93,7 @@ func (o *Operator) Reconcile() {
 	if apierrors.IsNotFound(err) {
 		return
 	}
-	if err != nil {
-		o.cluster.Fatal(err)
-	}
+	o.cluster.Must(err)
 	o.cluster.Invariants.BeginReconcile(o)
 	result, err := o.runPhases(log.IntoContext(o.cluster.Context(), o.cluster.Logger), e)
 	o.LastErr = err
@@ -142,4 +136,12 @@ func (h *Cluster) Writes() int {
 		writes += len(o.Faults.Writes)
 	}
 	return writes
+}
+
+// Turns takes n turns.
+func (h *Cluster) Turns(n int) {
+	h.Helper()
+	for range n {
+		h.Turn()
+	}
 }

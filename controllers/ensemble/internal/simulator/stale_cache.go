@@ -104,12 +104,8 @@ func (v *StaleCache) freezeKind(h *Cluster, list client.ObjectList, turns int) {
 	h.Helper()
 	s := &frozenKind{turns: turns}
 	v.kinds[kindOf(list)] = s
-	if err := watched.List(h.Context(), list, client.InNamespace(v.namespace)); err != nil {
-		h.Fatal(err)
-	}
-	if err := EachItem(list, func(o client.Object) { s.objects = append(s.objects, o.DeepCopyObject().(client.Object)) }); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(watched.List(h.Context(), list, client.InNamespace(v.namespace)))
+	h.Must(EachItem(list, func(o client.Object) { s.objects = append(s.objects, o.DeepCopyObject().(client.Object)) }))
 }
 
 // WatchedKinds returns an empty list of each kind that an operator watches.

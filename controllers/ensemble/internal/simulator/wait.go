@@ -120,9 +120,7 @@ func (h *Cluster) staleKinds() []string {
 	for _, list := range WatchedKinds() {
 		h.ReadList(list)
 		cached := list.DeepCopyObject().(client.ObjectList)
-		if err := watched.List(h.Context(), cached, client.InNamespace(h.Namespace)); err != nil {
-			h.Fatal(err)
-		}
+		h.Must(watched.List(h.Context(), cached, client.InNamespace(h.Namespace)))
 		if !slices.Equal(h.versions(list), h.versions(cached)) {
 			behind = append(behind, kindOf(list))
 		}
@@ -134,9 +132,7 @@ func (h *Cluster) staleKinds() []string {
 func (h *Cluster) versions(list client.ObjectList) []string {
 	h.Helper()
 	var versions []string
-	if err := EachItem(list, func(o client.Object) { versions = append(versions, o.GetName()+" "+o.GetResourceVersion()) }); err != nil {
-		h.Fatal(err)
-	}
+	h.Must(EachItem(list, func(o client.Object) { versions = append(versions, o.GetName()+" "+o.GetResourceVersion()) }))
 	slices.Sort(versions)
 	return versions
 }
