@@ -81,6 +81,12 @@ func TestSampleRepeatsAndIsCompleteWhenExhaustive(t *testing.T) {
 	if first, second := selected(), selected(); len(first) == 0 || len(first) > cases/5 || !slices.Equal(first, second) {
 		t.Errorf("two samples are %v and %v", first, second)
 	}
+	t.Setenv("ZK_TEST_SEED", "")
+	byDefault := selected()
+	t.Setenv("ZK_TEST_SEED", "19")
+	if offset := prereq.Rotation(t, 17); offset != 2 || slices.Equal(byDefault, selected()) {
+		t.Errorf("seed 19 gives the offset %d of 17, or the default sample", offset)
+	}
 	t.Setenv("ZK_TEST_EXHAUSTIVE", "1")
 	if got := len(selected()); got != cases {
 		t.Errorf("an exhaustive run has %d of %d cases", got, cases)

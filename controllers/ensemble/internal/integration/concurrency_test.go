@@ -24,7 +24,7 @@ import (
 func TestTwoOperatorsAndDrainsNeverEvictTwoVoters(t *testing.T) {
 	t.Parallel()
 	const ways = 6
-	for seed := range seeds(ways) {
+	for _, seed := range seeds(t, 2, ways) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 1))

@@ -34,12 +34,19 @@ const failureInterval = 10
 // write.
 const crashInterval = 4
 
-// seeds is how many seeds a randomized test tries: two by default, and all with ZK_TEST_EXHAUSTIVE=1.
-func seeds(all uint64) uint64 {
+// seeds returns the seeds of a randomized test: a rotating sample of those below total, or all with ZK_TEST_EXHAUSTIVE=1.
+func seeds(t *testing.T, sample, total int) (selected []uint64) {
+	t.Helper()
+	first := 0
 	if prereq.Exhaustive() {
-		return all
+		sample = total
+	} else {
+		first = prereq.Rotation(t, total)
 	}
-	return min(all, 2)
+	for i := range sample {
+		selected = append(selected, uint64((first+i)%total))
+	}
+	return selected
 }
 
 // faultMode is one way to disturb a scenario.

@@ -191,7 +191,7 @@ func TestOwnerResumesAfterBeingReportedMissing(t *testing.T) {
 func TestOwnershipTransferDuringUpdateAndScaling(t *testing.T) {
 	t.Parallel()
 	const ways = 4
-	for seed := range seeds(ways) {
+	for _, seed := range seeds(t, 2, ways) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)

@@ -69,8 +69,9 @@ func TestReplacementSurvivesEveryFault(t *testing.T) { //nolint:tparallel // The
 	for k := range failureInterval { // a replacement needs more consecutive writes than an operator of faultModes lives
 		modes = append(modes, faultMode{name: fmt.Sprintf("crash after write %d", k), faults: simulator.Faults{At: k, Every: failureInterval, Crash: true}})
 	}
+	third := prereq.Rotation(t, 3)
 	for i, mode := range modes {
-		if i%3 != 0 && !prereq.Exhaustive() {
+		if i%3 != third && !prereq.Exhaustive() {
 			continue
 		}
 		h.subtest(t, mode.name, func() {

@@ -78,7 +78,7 @@ func TestUnpinnedStatefulSetIsPinnedBeforeTheNextRevision(t *testing.T) {
 // If the StatefulSet were pinned before the cache shows the deletion, the Pod would return outdated.
 func TestStaleCacheRestartsNoMemberTwice(t *testing.T) {
 	t.Parallel()
-	for seed := range seeds(6) {
+	for _, seed := range seeds(t, 2, 6) {
 		t.Run(strconv.Itoa(int(seed)), func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)

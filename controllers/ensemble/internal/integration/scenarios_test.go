@@ -81,7 +81,7 @@ func TestScenarios(t *testing.T) {
 			t.Parallel()
 			modes := faultModes()
 			if !prereq.Exhaustive() {
-				modes = []faultMode{modes[i%len(modes)]}
+				modes = []faultMode{modes[(i+prereq.Rotation(t, len(modes)))%len(modes)]}
 			}
 			s.run(t, modes)
 		})

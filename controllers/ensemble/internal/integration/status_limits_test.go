@@ -101,9 +101,9 @@ func TestAPIServerAcceptsEveryBoundedStatus(t *testing.T) {
 	t.Parallel()
 	h := newIdleHarness(t)
 	e := h.createEnsemble(1)
-	for seed := range max(seeds(100), 8) {
+	for i, seed := range seeds(t, 8, 100) {
 		f := filler{rand.New(rand.NewPCG(seed, 0))}
-		if seed == 0 {
+		if i == 0 {
 			f.random = nil
 		}
 		whatever := v1alpha1.ZooKeeperEnsembleStatus{}
