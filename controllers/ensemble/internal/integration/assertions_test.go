@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -183,4 +185,11 @@ func activityHas(e *v1alpha1.ZooKeeperEnsemble, words ...string) bool {
 		}
 	}
 	return true
+}
+
+// awaitNextTimestamp waits until new objects are younger than o. The API server's clock cannot be stepped, and
+// its timestamps have whole seconds.
+func (h *harness) awaitNextTimestamp(o client.Object) {
+	h.Helper()
+	h.Await("the next second has begun", func() bool { return time.Since(o.GetCreationTimestamp().Time) > time.Second })
 }

@@ -116,7 +116,6 @@ func (h *harness) setVoterStates(states string, frozen bool) {
 		h.Servers.Elect(last)
 	}
 	h.Operators[0].Restart()
-	h.Operators[0].Reconciler.Members.SessionTimeout = shortSession
 }
 
 // recoverVoters brings every voter back.
@@ -179,11 +178,9 @@ func TestWriteCheckThroughObserverShowsAvailability(t *testing.T) {
 	for _, id := range []int64{1, 2, 3} {
 		h.Servers.Estrange(id, true)
 	}
-	h.Operators[0].Reconciler.Members.SessionTimeout = shortSession
 	h.awaitAvailable(e, "an observer", metav1.ConditionTrue, v1alpha1.ReasonQuorumServes)
 	h.Servers.Freeze()
 	h.Operators[0].Restart()
-	h.Operators[0].Reconciler.Members.SessionTimeout = shortSession
 	h.awaitAvailable(e, "an observer in vain", metav1.ConditionUnknown, v1alpha1.ReasonMembersUnreachable)
 	h.Servers.Thaw()
 	for _, id := range []int64{1, 2, 3} {

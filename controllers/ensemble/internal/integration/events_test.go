@@ -7,27 +7,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-logr/logr/funcr"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
-
-// began moves the beginning of a condition into the past.
-func (h *harness) began(e *v1alpha1.ZooKeeperEnsemble, condition string, ago time.Duration) {
-	h.Helper()
-	h.Read(e.Name, e)
-	before := e.DeepCopy()
-	meta.FindStatusCondition(e.Status.Conditions, condition).LastTransitionTime = metav1.NewTime(time.Now().Add(-ago))
-	h.Must(h.Status().Patch(h.Context(), e, client.MergeFrom(before)))
-}
 
 // Otherwise a message that differs each time would cause a hot loop.
 func TestOwnStatusWriteTriggersNoReconcile(t *testing.T) {
@@ -120,7 +108,7 @@ func TestQuorumLossEventWaitsLongerThanAnElection(t *testing.T) {
 	}
 	for reported := 1; reported <= 2; reported++ {
 		lose()
-		h.began(e, v1alpha1.ConditionAvailable, time.Duration(reported)*2*status.MaxElection)
+		h.Advance(2 * status.MaxElection)
 		h.Eventually("the loss is reported", func() bool { return lost() == reported })
 		h.Turns(5)
 		if got := lost(); got != reported {

@@ -161,7 +161,7 @@ func (h *harness) kubeconfig() string {
 	h.Helper()
 	config := clientcmdapi.NewConfig()
 	config.Clusters["test"] = &clientcmdapi.Cluster{Server: simulator.APIServer.Host, CertificateAuthorityData: simulator.APIServer.CAData}
-	config.AuthInfos["test"] = &clientcmdapi.AuthInfo{ClientCertificateData: simulator.APIServer.CertData, ClientKeyData: simulator.APIServer.KeyData}
+	config.AuthInfos["test"] = &clientcmdapi.AuthInfo{Token: simulator.APIServer.BearerToken}
 	config.Contexts["test"] = &clientcmdapi.Context{Cluster: "test", AuthInfo: "test", Namespace: h.Namespace}
 	config.CurrentContext = "test"
 	file := filepath.Join(h.TempDir(), "kubeconfig")

@@ -162,19 +162,16 @@ func TestWriteCheckThroughFollowersIsCached(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(s *simulator.Servers)
 		most   int
-		silent bool // only then is a session given up soon: a slow one would count twice
 	}{
-		"nothing new":     {func(*simulator.Servers) {}, 1, false},
-		"a disproved PVC": {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Claim(2, 1<<62+1) }, 1, false},
-		"nobody answers":  {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Freeze() }, 2, true},
+		"nothing new":     {func(*simulator.Servers) {}, 1},
+		"a disproved PVC": {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Claim(2, 1<<62+1) }, 1},
+		"nobody answers":  {func(s *simulator.Servers) { s.Claim(1, 1<<62); s.Freeze() }, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newSteppedHarness(t)
 			e := h.settled(3)
-			if c.silent {
-				h.Operators[0].Reconciler.Members.SessionTimeout = shortSession
-			}
+
 			h.Servers.Elect(3)
 			h.Servers.Estrange(3, true)
 			before := h.Servers.Sessions()

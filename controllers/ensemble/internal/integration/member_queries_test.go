@@ -51,11 +51,12 @@ func TestSlowEnsembleIsUpdatedAndScaled(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
-	h.Operators[0].Reconciler.QueryBudget = 500 * time.Millisecond
+	h.Operators[0].Reconciler.QueryBudget = 15 * time.Second
 	for _, change := range []func(){
 		func() { h.changeTemplate(e) }, func() { h.resize(e, 1) }, func() { h.resize(e, 3) },
 	} {
-		h.beforeEachReply(func(int64) { <-time.After(100 * time.Millisecond) })
+		// Three parallel responses take a fifth of the budget.
+		h.beforeEachReply(func(int64) { h.Advance(time.Second) })
 		change()
 		h.AwaitSettled(e)
 	}

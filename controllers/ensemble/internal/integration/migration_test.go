@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -258,7 +257,7 @@ func TestMigration_NoRollbackToRecreatedPods(t *testing.T) {
 	h.Read(workload.MembersName("zk"), record)
 	h.stage(e, v1alpha1.MigrationRollback)
 	h.deleteSourcePods()
-	<-time.After(time.Until(record.CreationTimestamp.Add(time.Second))) // timestamps have whole seconds
+	h.awaitNextTimestamp(record)
 	h.reinstallSource()
 	h.until(e, v1alpha1.ReasonRollingBack, "second ensemble", "kubectl delete pod old-0 old-1 old-2", `"Cutover"`)
 	h.awaitStalled(e, v1alpha1.ReasonRollingBack)

@@ -77,15 +77,17 @@ type slowWebhook struct {
 	takes   time.Duration
 	refuses bool
 	calls   int
+	spent   map[time.Time]time.Duration
 }
 
 func (w *slowWebhook) Patch(ctx context.Context, o client.Object, patch client.Patch, options ...client.PatchOption) error {
 	if _, is := o.(*corev1.PersistentVolumeClaim); is {
 		w.calls++
-		select {
-		case <-ctx.Done():
+		// The delay is charged to the request's deadline instead of being waited for.
+		deadline, limited := ctx.Deadline()
+		if w.spent[deadline] += w.takes; limited && w.spent[deadline] > time.Until(deadline) {
+			<-ctx.Done()
 			return ctx.Err()
-		case <-time.After(w.takes):
 		}
 		if w.refuses {
 			return simulator.ErrPolicy
@@ -96,6 +98,7 @@ func (w *slowWebhook) Patch(ctx context.Context, o client.Object, patch client.P
 
 func (h *harness) installWebhook(w *slowWebhook) *slowWebhook {
 	r := h.Operators[0].Reconciler
+	w.spent = map[time.Time]time.Duration{}
 	w.Client, r.Client.Client = r.Client.Client, w
 	return w
 }

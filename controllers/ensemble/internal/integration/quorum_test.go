@@ -107,7 +107,6 @@ func settledHarness(t *testing.T) (*harness, *v1alpha1.ZooKeeperEnsemble) {
 	t.Helper()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
-	h.Operators[0].Reconciler.Members.SessionTimeout = shortSession
 	return h, e
 }
 
@@ -189,7 +188,6 @@ func TestVoterThatRejectsSessionsIsRolledBack(t *testing.T) {
 	h, e := settledHarness(t)
 	h.Servers.Elect(1)
 	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.JVM.Flags = []string{simulator.DeafFlag} })
-	// On a busy machine a sound member misses the short timeout too, for one reconcile.
 	h.Eventually("a member is updated and does not commit", func() bool {
 		return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonNotCommitting && e.Status.UpdatedReplicas == 1
 	})

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -295,12 +294,24 @@ func TestHangingWriteIsReportedInTheStatus(t *testing.T) {
 	o := h.Operators[0]
 	h.Invariants.ExpectsRejections = true
 	h.changeTemplate(e)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o.Faults.BeforeWrite = func(string) { <-ctx.Done() }
-	_, _ = o.Reconciler.Reconcile(ctx, e)
+	o.Faults.BeforeWrite = func(string) { cancel() }
+	_, _ = o.Reconciler.Reconcile(expiringContext{ctx}, e)
 	o.Faults.BeforeWrite = nil
 	if h.Read("zk", e); e.Status.ObservedGeneration != e.Generation || !strings.Contains(e.Status.Activity, "StatefulSet zk") {
 		t.Errorf("the status is about generation %d of %d and says: %s", e.Status.ObservedGeneration, e.Generation, e.Status.Activity)
 	}
+}
+
+// expiringContext reports its cancellation as a timeout.
+type expiringContext struct {
+	context.Context //nolint:containedctx // It is a context itself.
+}
+
+func (c expiringContext) Err() error {
+	if c.Context.Err() != nil {
+		return context.DeadlineExceeded
+	}
+	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -128,7 +127,7 @@ func TestRestoreStopsNoMemberIfTheDataCannotFit(t *testing.T) {
 
 	huge := h.createCheckedRestore(e, 700<<20)
 	waits(huge, "at least 700 MiB of heap, and the voters have 614 MiB")
-	h.Eventually("the next restore is younger", func() bool { return time.Since(huge.CreationTimestamp.Time) > time.Second })
+	h.awaitNextTimestamp(huge)
 	large = h.createCheckedRestore(e, 200<<20)
 	h.AfterTurns(func() { h.expectSamePods(pods) })
 	h.Servers.ReportFreeBytes(2, 200<<20)

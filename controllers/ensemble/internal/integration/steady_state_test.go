@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -23,7 +22,7 @@ import (
 
 // requestCounter counts the writes and reconciles of an operator.
 type requestCounter struct {
-	count atomic.Int64
+	count, reconciles atomic.Int64
 }
 
 // unwatched is a client that cannot watch, which the operator's own never does.
@@ -36,6 +35,12 @@ func (unwatched) Watch(context.Context, client.ObjectList, ...client.ListOption)
 // counting wraps a client so that all its writes are counted.
 func (w *requestCounter) counting(c client.Client) client.Client {
 	return interceptor.NewClient(unwatched{c}, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+			if _, starts := o.(*v1alpha1.ZooKeeperEnsemble); starts {
+				w.reconciles.Add(1)
+			}
+			return c.Get(ctx, key, o, opts...)
+		},
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			w.count.Add(1)
 			return c.Create(ctx, o, opts...)
@@ -72,15 +77,7 @@ func TestSettledEnsembleCausesNoWritesOrSessions(t *testing.T) {
 	h.awaitReady(e)
 	h.awaitQuiet(&counted)
 	before, sessions := counted.count.Load(), h.Servers.Sessions()
-	// Whatever touches an object of the ensemble makes a pass; so many of them
-	// have been made when the last touch is seen.
-	var set appsv1.StatefulSet
-	for i := range 5 {
-		h.Read("zk", &set)
-		set.Annotations["touched"] = string(rune('a' + i))
-		h.Must(h.Update(h.Context(), &set))
-		h.awaitQuiet(&counted)
-	}
+	h.awaitQuiet(&counted)
 	if after := counted.count.Load(); after != before {
 		t.Errorf("a settled ensemble was written to %d times", after-before)
 	}
@@ -92,12 +89,13 @@ func TestSettledEnsembleCausesNoWritesOrSessions(t *testing.T) {
 // awaitQuiet triggers reconciles until several in a row have written nothing.
 func (h *harness) awaitQuiet(counted *requestCounter) {
 	h.Helper()
-	last, since := counted.count.Load(), time.Now()
+	last, since := counted.count.Load(), counted.reconciles.Load()
 	h.Eventually("the operator is quiet", func() bool {
+		h.editSet("zk", func(set *appsv1.StatefulSet) { set.Annotations["touched"] = set.ResourceVersion })
 		if now := counted.count.Load(); now != last {
-			last, since = now, time.Now()
+			last, since = now, counted.reconciles.Load()
 		}
-		return time.Since(since) > 2*time.Second
+		return counted.reconciles.Load()-since > quietTurns
 	})
 }
 

@@ -20,9 +20,6 @@ import (
 // longTime exceeds every timeout of the operator.
 const longTime = 100 * time.Hour
 
-// shortSession is for how long a session is waited for that is not given.
-const shortSession = 200 * time.Millisecond
-
 // setObservers changes the number of observers.
 func (h *harness) setObservers(e *v1alpha1.ZooKeeperEnsemble, replicas int32) {
 	h.Helper()
@@ -37,15 +34,7 @@ func (h *harness) editSet(name string, f func(*appsv1.StatefulSet)) {
 	before := set.DeepCopy()
 	f(&set)
 	h.Must(h.Patch(h.Context(), &set, client.MergeFrom(before)))
-	// Until its cache has the edit, the operator correctly reports the state before it.
-	var cached appsv1.StatefulSet
-	for deadline := time.After(simulator.WaitTimeout); h.ReadCached(name, &cached) && cached.UID == set.UID && cached.Generation < set.Generation; {
-		select {
-		case <-deadline:
-			h.Fatalf("the cache did not receive the edit of the StatefulSet %s", name)
-		case <-time.After(time.Millisecond):
-		}
-	}
+	h.AwaitCache() // until then, the operator correctly reports the earlier state
 }
 
 // deleteObject deletes an object and waits for the cache, so that the invariants do not blame an operator for a
@@ -62,13 +51,9 @@ func (h *harness) deleteObject(name string, o client.Object) {
 		h.Fatal(err)
 	}
 	now := was.DeepCopyObject().(client.Object)
-	for deadline := time.After(simulator.WaitTimeout); h.ReadCached(name, now) && now.GetUID() == was.GetUID() && now.GetDeletionTimestamp() == nil; {
-		select {
-		case <-deadline:
-			h.Fatalf("the cache never learns that %s is deleted", name)
-		case <-time.After(time.Millisecond):
-		}
-	}
+	h.Await("the cache has the deletion of "+name, func() bool {
+		return !h.ReadCached(name, now) || now.GetUID() != was.GetUID() || now.GetDeletionTimestamp() != nil
+	})
 }
 
 // deletePod deletes a Pod by hand and waits for the next one.

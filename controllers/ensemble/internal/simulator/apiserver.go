@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -22,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -159,7 +161,23 @@ func startControlPlane(env *envtest.Environment) (*rest.Config, error) {
 		}
 		defer os.Unsetenv(name)
 	}
-	return env.Start()
+	// A token is cheaper than a client certificate, whose signature is verified on every request.
+	token := string(uuid.NewUUID())
+	tokens, err := os.CreateTemp("", "tokens")
+	if err != nil {
+		return nil, err
+	}
+	defer os.Remove(tokens.Name())
+	if _, err = tokens.WriteString(token + ",admin,admin,system:masters\n"); err != nil {
+		return nil, errors.Join(err, tokens.Close())
+	}
+	env.ControlPlane.GetAPIServer().Configure().Set("token-auth-file", tokens.Name())
+	config, err := env.Start()
+	if err == nil {
+		config = rest.AnonymousClientConfig(config)
+		config.BearerToken = token
+	}
+	return config, errors.Join(err, tokens.Close())
 }
 
 // newMapper returns a REST mapper that clients can share, so that they discover the API once.
@@ -178,7 +196,7 @@ func fillCache(ctx context.Context) error {
 		return err
 	}
 	for _, kind := range kinds() {
-		if _, err := watched.GetInformer(ctx, kind, cache.BlockUntilSynced(false)); err != nil {
+		if err := trackInformer(ctx, kind); err != nil {
 			return err
 		}
 	}

@@ -33,7 +33,7 @@ import (
 // they and the operators act only in [Cluster.Turn].
 type Cluster struct {
 	testing.TB
-	client.Client // uncached, as an administrator
+	client.Client // never stale, as an administrator
 	Namespace     string
 	Servers       *Servers
 	Kubelet       *Kubelet
@@ -134,7 +134,7 @@ func (h *Cluster) settings() reconciler.Settings {
 	return reconciler.Settings{AgentImage: h.AgentImage, ClusterDomain: h.ClusterDomain, Namespace: "operators", Release: "first", Kubernetes: Kubernetes}
 }
 
-// Read reads an object from the API server and reports whether it exists.
+// Read reads an object and reports whether it exists.
 func (h *Cluster) Read(name string, into client.Object) bool {
 	h.Helper()
 	err := h.Get(h.Context(), client.ObjectKey{Namespace: h.Namespace, Name: name}, into)
@@ -144,7 +144,7 @@ func (h *Cluster) Read(name string, into client.Object) bool {
 	return err == nil
 }
 
-// ReadList reads all objects of a kind from the API server.
+// ReadList reads all objects of a kind.
 func (h *Cluster) ReadList(into client.ObjectList) {
 	h.Helper()
 	h.Must(h.List(h.Context(), into, client.InNamespace(h.Namespace)))

@@ -1,7 +1,6 @@
 package simulator
 
 import (
-	"encoding/binary"
 	"hash/maphash"
 	"reflect"
 	"slices"
@@ -19,10 +18,9 @@ func fingerprints(snap *state.Snapshot) map[string]uint64 {
 	of := map[string]uint64{}
 	for _, part := range []reflect.Value{reflect.ValueOf(snap).Elem(), reflect.ValueOf(snap.Facts)} {
 		for i := range part.NumField() {
-			sum := fingerprint{&maphash.Hash{}, map[uintptr]bool{}}
-			sum.hash.SetSeed(fingerprintSeed)
+			sum := fingerprint{seen: map[uintptr]bool{}}
 			sum.add(part.Field(i))
-			of[part.Type().Name()+"."+part.Type().Field(i).Name] = sum.hash.Sum64()
+			of[part.Type().Name()+"."+part.Type().Field(i).Name] = sum.hash
 		}
 	}
 	return of
@@ -32,7 +30,7 @@ var fingerprintSeed = maphash.MakeSeed()
 
 // fingerprint hashes values, and what they point to once.
 type fingerprint struct {
-	hash *maphash.Hash
+	hash uint64
 	seen map[uintptr]bool
 }
 
@@ -69,7 +67,7 @@ func (f *fingerprint) add(v reflect.Value) {
 
 func (f *fingerprint) follow(v reflect.Value) {
 	if v.IsNil() {
-		f.text("nil")
+		f.number(0)
 		return
 	}
 	if v.Kind() == reflect.Pointer {
@@ -84,8 +82,9 @@ func (f *fingerprint) follow(v reflect.Value) {
 
 // addFields adds a struct, except the cached string of a quantity.
 func (f *fingerprint) addFields(v reflect.Value) {
+	quantity := v.Type() == reflect.TypeFor[resource.Quantity]()
 	for i := range v.NumField() {
-		if v.Type() != reflect.TypeFor[resource.Quantity]() || v.Type().Field(i).Name != "s" {
+		if !quantity || v.Type().Field(i).Name != "s" {
 			f.add(v.Field(i))
 		}
 	}
@@ -102,13 +101,6 @@ func (f *fingerprint) addMap(v reflect.Value) {
 	}
 }
 
-func (f *fingerprint) text(s string) {
-	f.number(uint64(len(s)))
-	_, _ = f.hash.WriteString(s)
-}
+func (f *fingerprint) text(s string) { f.number(maphash.String(fingerprintSeed, s)) }
 
-func (f *fingerprint) number(n uint64) {
-	var encoded [8]byte
-	binary.BigEndian.PutUint64(encoded[:], n)
-	_, _ = f.hash.Write(encoded[:])
-}
+func (f *fingerprint) number(n uint64) { f.hash = maphash.Comparable(fingerprintSeed, f.hash) + n }

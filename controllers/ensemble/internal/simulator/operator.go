@@ -43,7 +43,7 @@ func (o *Operator) Restart() {
 	o.cluster.Helper()
 	o.Faults.crashed = false
 	c, err := client.NewWithWatch(o.cluster.Account, client.Options{
-		Scheme: Scheme, FieldOwner: v1alpha1.FieldOwner,
+		Scheme: Scheme, Mapper: adminMapper, FieldOwner: v1alpha1.FieldOwner,
 		Cache: &client.CacheOptions{Reader: o.Cache, DisableFor: []client.Object{&corev1.Secret{}}},
 	})
 	o.cluster.Must(err)
@@ -54,7 +54,7 @@ func (o *Operator) Restart() {
 		f(&settings)
 	}
 	o.Reconciler = &reconciler.Reconciler{
-		Client: &kube.Client{Client: o.cluster.Invariants.intercept(o, c), Live: live}, Members: &zkclient.Client{}, Recorder: o.cluster.Invariants, Settings: settings,
+		Client: &kube.Client{Client: o.cluster.Invariants.intercept(o, c), Live: live}, Members: &zkclient.Client{Dial: o.cluster.Servers.dial}, Recorder: o.cluster.Invariants, Settings: settings,
 		Clock: state.Clock{Source: &o.cluster.clock},
 	}
 	o.Reconciler.Observations.Trees.Compare = o.cluster.Servers.compareTrees

@@ -2,21 +2,26 @@ package simulator
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net/http"
 	"regexp"
+	"strings"
 	"sync"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
 // responseCache repeats the API server's response to a read until the next write to the same
-// resource in the same namespace. The invariants and the fake servers read several times in each
-// turn, and most requests would be such repeats.
+// resource in the same namespace. Operators repeat their uncached reads in each turn.
 //
 // A repeated response is never stale: envtest runs no controllers, so every write to the namespace
-// of a harness passes through this cache.
+// of a cluster passes through this cache.
 type responseCache struct {
 	mu         sync.Mutex
 	namespaces map[string]map[string]*cachedResource
@@ -24,9 +29,47 @@ type responseCache struct {
 
 // cachedResource holds the responses for one resource in one namespace.
 type cachedResource struct {
+	writeLog
+	responses map[string]cachedResponse
+}
+
+// writeLog summarizes the writes to one resource in one namespace.
+type writeLog struct {
 	writing   int // writes whose outcome is not known
 	written   int
-	responses map[string]cachedResponse
+	version   uint64 // the highest resource version that a write returned
+	untracked bool   // a write, such as a deletion, may have a higher one
+}
+
+// writesTo returns the writes to a resource in a namespace.
+func (c *responseCache) writesTo(namespace, resource string) writeLog {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if r := c.namespaces[namespace][resource]; r != nil {
+		return r.writeLog
+	}
+	return writeLog{untracked: c.namespaces[namespace] == nil}
+}
+
+// confirm records that the informer had all of these writes. It has no effect if there were more since.
+func (c *responseCache) confirm(namespace, resource string, writes writeLog) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if r := c.namespaces[namespace][resource]; r != nil && r.writeLog == writes {
+		r.untracked = false
+	}
+}
+
+var decoder = serializer.NewCodecFactory(Scheme).UniversalDeserializer()
+
+// writtenVersion returns the resource version in the response to a write, or 0 if there is none or the write
+// may have deleted the object.
+func writtenVersion(method string, body []byte) uint64 {
+	decoded, _ := runtime.Decode(decoder, body)
+	if o, ok := decoded.(client.Object); ok && method != http.MethodDelete && o.GetDeletionTimestamp() == nil {
+		return versionOf(o)
+	}
+	return 0
 }
 
 type cachedResponse struct {
@@ -43,13 +86,16 @@ var responses = &responseCache{}
 var namespacedPath = regexp.MustCompile(`^/(?:api|apis/(?:apps|policy|networking\.k8s\.io|` + regexp.QuoteMeta(v1alpha1.GroupVersion.Group) +
 	`))/[^/]+/namespaces/([^/]+)/([^/]+)(?:/[^/]+/(.+))?`)
 
+// clusterScope is the key under which nodes are cached in place of a namespace.
+const clusterScope = "/"
+
 // enable caches the responses for a namespace until the test ends.
 func (c *responseCache) enable(tb testing.TB, namespace string) {
 	tb.Helper()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.namespaces == nil {
-		c.namespaces = map[string]map[string]*cachedResource{}
+		c.namespaces = map[string]map[string]*cachedResource{clusterScope: {}}
 	}
 	c.namespaces[namespace] = map[string]*cachedResource{}
 	tb.Cleanup(func() {
@@ -62,6 +108,9 @@ func (c *responseCache) enable(tb testing.TB, namespace string) {
 // resources returns what a request may read or change, or nothing if it is not cached.
 func (c *responseCache) resources(req *http.Request) []*cachedResource {
 	match, query := namespacedPath.FindStringSubmatch(req.URL.Path), req.URL.Query()
+	if strings.HasPrefix(req.URL.Path, "/api/v1/nodes") {
+		match = []string{req.URL.Path, clusterScope, "nodes", ""}
+	}
 	if match == nil || req.Method == http.MethodGet && (query.Has("watch") || query.Has("resourceVersion")) {
 		return nil
 	}
@@ -120,11 +169,18 @@ func (t cachingTransport) write(req *http.Request, resources []*cachedResource) 
 	if err != nil || response.StatusCode == http.StatusGatewayTimeout {
 		return response, err // the write may still take effect, so these resources are never cached again
 	}
+	body, err := io.ReadAll(response.Body)
+	if err = errors.Join(err, response.Body.Close()); err != nil {
+		return nil, err
+	}
+	response.Body = io.NopCloser(bytes.NewReader(body))
+	version := writtenVersion(req.Method, body)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, r := range resources {
 		r.writing--
 		r.written++
+		r.version, r.untracked = max(r.version, version), r.untracked || version == 0
 	}
 	return response, nil
 }

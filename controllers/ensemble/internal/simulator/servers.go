@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,6 +45,7 @@ type Servers struct {
 	deaf      int64             // whose server takes no other key, 0 for none
 	DNS       DNS
 	trees     Trees
+	frozen    atomic.Bool
 }
 
 // nobody is a member that never runs, so that nobody leads before the first

@@ -54,7 +54,7 @@ func (v *StaleCache) modified() (names []string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, o := range v.shared {
-		if !equality.Semantic.DeepEqual(o[0], o[1]) {
+		if !reflect.DeepEqual(o[0], o[1]) && !equality.Semantic.DeepEqual(o[0], o[1]) {
 			names = append(names, kindOf(o[1])+" "+o[1].(client.Object).GetName())
 		}
 	}

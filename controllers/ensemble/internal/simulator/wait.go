@@ -1,11 +1,13 @@
 package simulator
 
 import (
+	"context"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -27,19 +29,25 @@ func TimedOut(waited time.Duration, turns int) bool {
 // pollInterval is the shortest interval at which a condition is checked if no event announces it.
 const pollInterval = 5 * time.Millisecond
 
-// quickTurns is after how many turns a wait pauses for longer, so that a wait for a timer costs little CPU.
+// quickTurns is how many turns a wait takes without pausing. A longer wait probably depends on background work.
 const quickTurns = 25
 
 // Eventually takes turns until the condition holds.
 func (h *Cluster) Eventually(what string, holds func() bool) {
 	h.Helper()
-	start := time.Now()
+	start, poll := time.Now(), time.NewTimer(0)
 	for h.turns = 0; !holds(); h.turns++ {
 		if waited := time.Since(start); TimedOut(waited, h.turns) {
 			h.Fatalf("waited %v until %s\n%s", waited.Round(time.Second), what, h.Dump())
 		}
 		h.Turn()
-		<-time.After(pollInterval * time.Duration(min(1+h.turns/quickTurns, 10)))
+		if len(h.Operators) > 0 {
+			h.AwaitCache()
+		}
+		if len(h.Operators) == 0 || h.turns > quickTurns {
+			poll.Reset(pollInterval * time.Duration(min(1+h.turns/quickTurns, 10)))
+			<-poll.C
+		}
 	}
 }
 
@@ -69,12 +77,15 @@ func (h *Cluster) AfterTurns(check func()) {
 // AwaitCache waits, without taking a turn, until the informer cache is up to date.
 func (h *Cluster) AwaitCache() {
 	h.Helper()
-	for !h.CacheSynced() {
-		select {
-		case <-h.Context().Done():
-			h.Fatal("the cache never caught up")
-		case <-time.After(pollInterval):
-		}
+	h.Await("the cache is up to date", h.CacheSynced)
+}
+
+// Await waits, without taking a turn, until a condition holds.
+func (h *Cluster) Await(what string, holds func() bool) {
+	h.Helper()
+	err := wait.PollUntilContextTimeout(h.Context(), pollInterval, 10*WaitTimeout, true, func(context.Context) (bool, error) { return holds(), nil })
+	if err != nil {
+		h.Fatalf("waiting until %s: %v", what, err)
 	}
 }
 
@@ -118,10 +129,17 @@ func (h *Cluster) staleKinds() []string {
 	h.Helper()
 	var behind []string
 	for _, list := range WatchedKinds() {
+		if awaitWrites(h.Context(), h.Namespace, list) {
+			continue
+		}
+		resource := informers[kindOf(list)].resource
+		writes := responses.writesTo(h.Namespace, resource)
 		h.ReadList(list)
 		cached := list.DeepCopyObject().(client.ObjectList)
 		h.Must(watched.List(h.Context(), cached, client.InNamespace(h.Namespace)))
-		if !slices.Equal(h.versions(list), h.versions(cached)) {
+		if slices.Equal(h.versions(list), h.versions(cached)) {
+			responses.confirm(h.Namespace, resource, writes)
+		} else {
 			behind = append(behind, kindOf(list))
 		}
 	}
