@@ -21,7 +21,7 @@ type lateProbes struct {
 	probed map[types.UID]bool
 }
 
-func (l lateProbes) ready(pod *corev1.Pod) bool { return l.probed[pod.UID] && l.Machine.Ready(pod) }
+func (l lateProbes) Ready(pod *corev1.Pod) bool { return l.probed[pod.UID] && l.Machine.Ready(pod) }
 
 // delayProbes keeps the Pods that are created from now on unready, until the result is called.
 func (h *harness) delayProbes() (probe func()) {

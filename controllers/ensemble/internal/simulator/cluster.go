@@ -175,7 +175,7 @@ func (h *Cluster) Pods() map[string]*corev1.Pod {
 // Dump describes the state of the API server and the fake servers, for a failure message.
 func (h *Cluster) Dump() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "in the chapter %q, after %d turns; the cache is behind with %v\n", h.Phase, h.turns, h.staleKinds())
+	fmt.Fprintf(&b, "in the phase %q, after %d turns; the cache is behind with %v\n", h.Phase, h.turns, h.staleKinds())
 	var list v1alpha1.ZooKeeperEnsembleList
 	_ = h.List(h.Context(), &list, client.InNamespace(h.Namespace))
 	for _, e := range list.Items {
@@ -190,7 +190,7 @@ func (h *Cluster) Dump() string {
 	var pods corev1.PodList
 	_ = h.List(h.Context(), &pods, client.InNamespace(h.Namespace))
 	for _, p := range pods.Items {
-		fmt.Fprintf(&b, "pod %s %s %s %s going %v %v\n", p.Name, p.UID, p.Status.Phase, p.Status.PodIP, p.DeletionTimestamp,
+		fmt.Fprintf(&b, "pod %s %s %s %s terminating %v %v\n", p.Name, p.UID, p.Status.Phase, p.Status.PodIP, p.DeletionTimestamp,
 			p.Labels[appsv1.ControllerRevisionHashLabelKey])
 	}
 	var sets appsv1.StatefulSetList
@@ -202,7 +202,7 @@ func (h *Cluster) Dump() string {
 	var claims corev1.PersistentVolumeClaimList
 	_ = h.List(h.Context(), &claims, client.InNamespace(h.Namespace))
 	for _, c := range claims.Items {
-		fmt.Fprintf(&b, "claim %s %s departed %q going %v\n", c.Name, c.Status.Phase, c.Labels[v1alpha1.LabelDeparted], c.DeletionTimestamp)
+		fmt.Fprintf(&b, "PVC %s %s departed %q terminating %v\n", c.Name, c.Status.Phase, c.Labels[v1alpha1.LabelDeparted], c.DeletionTimestamp)
 	}
 	fmt.Fprintf(&b, "servers, led by %d:\n%s\n", h.Servers.Leader(), h.Servers.Membership().String())
 	for _, o := range h.Operators {
