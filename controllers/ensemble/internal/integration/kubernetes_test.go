@@ -6,7 +6,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/reconciler"
@@ -193,4 +195,23 @@ func TestAdoptionWithoutThePermissionNamesTheChartValue(t *testing.T) {
 	h.Account = simulator.AsOperator
 	h.Operators[0].Restart()
 	h.AwaitSettled(e)
+}
+
+// The simulator's reads depend on the resource versions that the API server returns for writes.
+func TestKubernetesWritesAreVisibleToTheNextSimulatorRead(t *testing.T) {
+	t.Parallel()
+	h := newIdleHarness(t)
+	for range 20 {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: h.Namespace}, Spec: sourcePodSpec()}
+		pod.Spec.NodeName = "node"
+		if h.Must(h.Create(t.Context(), pod)); !h.Read("a", pod) {
+			t.Fatal("the created Pod is missing")
+		}
+		if h.Must(h.Delete(t.Context(), pod)); h.Pods()["a"].DeletionTimestamp == nil {
+			t.Fatal("the deleted Pod is not terminating")
+		}
+		if h.Must(h.Delete(t.Context(), pod, client.GracePeriodSeconds(0))); h.Read("a", pod) {
+			t.Fatal("the force-deleted Pod exists")
+		}
+	}
 }

@@ -26,6 +26,9 @@ var awkwardStrings = []string{
 	strings.Repeat("x", 40_000), "two\nlines\r\n and \x00 \x1b[31m red", "broken \xff\xfe UTF-8", "\u202Eright to left", " ", "-", "1st",
 }
 
+// longestString is computed once, because the largest status has hundreds of thousands of strings.
+var longestString = pick(filler{}, awkwardStrings)
+
 // filler sets every field of a value to its largest or to a random candidate. It uses reflection, so that new fields
 // are covered.
 type filler struct{ random *rand.Rand }
@@ -51,7 +54,9 @@ func (f filler) fill(v reflect.Value) {
 	}
 	switch v.Kind() {
 	case reflect.String:
-		v.SetString(pick(f, awkwardStrings))
+		if v.SetString(longestString); f.random != nil {
+			v.SetString(pick(f, awkwardStrings))
+		}
 	case reflect.Int32, reflect.Int64:
 		v.SetInt(pick(f, []int64{0, 1, 5, 100, 101, 254, 255, 256, 300, math.MaxInt32}))
 	case reflect.Slice:

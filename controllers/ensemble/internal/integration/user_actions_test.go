@@ -210,6 +210,10 @@ func (h *harness) createEnsemble(replicas int32, change ...func(*v1alpha1.ZooKee
 		f(e)
 	}
 	h.Must(h.Create(h.Context(), e))
+	if len(h.Operators) > 0 {
+		// The operator's cache drops these. Without them, the API server skips field tracking in each status write.
+		h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.ManagedFields = []metav1.ManagedFieldsEntry{{}} })
+	}
 	return e
 }
 

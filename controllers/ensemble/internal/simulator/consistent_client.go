@@ -1,9 +1,11 @@
 package simulator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"sync"
@@ -90,27 +92,44 @@ func awaitWrites(ctx context.Context, namespace string, kind runtime.Object) boo
 }
 
 // consistentClient reads what the API server would return, but from the informer cache whenever that has every
-// write. Operators do not use it, so that their permissions are checked.
-type consistentClient struct{ client.Client }
+// write. Each verb and kind is sent to the API server until it succeeds once, so that permissions are checked.
+type consistentClient struct {
+	client.Client
+	permitted sync.Map
+}
+
+// read reads from the informer cache if possible, and otherwise from the API server.
+func (c *consistentClient) read(ctx context.Context, namespace string, into runtime.Object, from func(client.Reader) error) error {
+	if _, ok := c.permitted.Load(reflect.TypeOf(into)); ok && awaitWrites(ctx, namespace, into) {
+		defer clearKind(into)
+		return cmp.Or(ctx.Err(), from(watched))
+	}
+	err := from(c.Client)
+	if client.IgnoreNotFound(err) == nil {
+		c.permitted.Store(reflect.TypeOf(into), true)
+	}
+	return err
+}
+
+// clearKind removes the kind that the informer cache sets, and a typed client does not.
+func clearKind(o runtime.Object) { o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) }
 
 // Get implements [client.Reader].
-func (c consistentClient) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
-	if awaitWrites(ctx, key.Namespace, into) {
-		return watched.Get(ctx, key, into, opts...)
-	}
-	return c.Client.Get(ctx, key, into, opts...)
+func (c *consistentClient) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
+	return c.read(ctx, key.Namespace, into, func(r client.Reader) error { return r.Get(ctx, key, into, opts...) })
 }
 
 // List implements [client.Reader].
-func (c consistentClient) List(ctx context.Context, into client.ObjectList, opts ...client.ListOption) error {
-	if !awaitWrites(ctx, new(client.ListOptions).ApplyOptions(opts).Namespace, into) {
+func (c *consistentClient) List(ctx context.Context, into client.ObjectList, opts ...client.ListOption) error {
+	namespace := new(client.ListOptions).ApplyOptions(opts).Namespace
+	if namespace == "" || informers[kindOf(into)] == nil {
 		return c.Client.List(ctx, into, opts...)
 	}
-	if err := watched.List(ctx, into, opts...); err != nil {
+	if err := c.read(ctx, namespace, into, func(r client.Reader) error { return r.List(ctx, into, opts...) }); err != nil {
 		return err
 	}
 	byName := map[string]runtime.Object{}
-	err := EachItem(into, func(o client.Object) { byName[o.GetName()] = o })
+	err := EachItem(into, func(o client.Object) { clearKind(o); byName[o.GetName()] = o })
 	sorted := make([]runtime.Object, 0, len(byName))
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		sorted = append(sorted, byName[name])

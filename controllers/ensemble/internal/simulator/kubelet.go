@@ -84,7 +84,7 @@ func newClients(tb testing.TB) (cached, live client.Client) {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return cached, consistentClient{live}
+	return cached, &consistentClient{Client: live}
 }
 
 // tick is how often the stand-in looks when it runs by itself.

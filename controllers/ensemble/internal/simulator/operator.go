@@ -54,7 +54,7 @@ func (o *Operator) Restart() {
 		f(&settings)
 	}
 	o.Reconciler = &reconciler.Reconciler{
-		Client: &kube.Client{Client: o.cluster.Invariants.intercept(o, c), Live: live}, Members: &zkclient.Client{Dial: o.cluster.Servers.dial}, Recorder: o.cluster.Invariants, Settings: settings,
+		Client: &kube.Client{Client: o.cluster.Invariants.intercept(o, c), Live: &consistentClient{Client: live}}, Members: &zkclient.Client{Dial: o.cluster.Servers.dial}, Recorder: o.cluster.Invariants, Settings: settings,
 		Clock: state.Clock{Source: &o.cluster.clock},
 	}
 	o.Reconciler.Observations.Trees.Compare = o.cluster.Servers.compareTrees

@@ -18,7 +18,8 @@ import (
 )
 
 // responseCache repeats the API server's response to a read until the next write to the same
-// resource in the same namespace. Operators repeat their uncached reads in each turn.
+// resource in the same namespace. It serves the kinds that have no informer, and records
+// the writes for [consistentClient].
 //
 // A repeated response is never stale: envtest runs no controllers, so every write to the namespace
 // of a cluster passes through this cache.
@@ -38,7 +39,7 @@ type writeLog struct {
 	writing   int // writes whose outcome is not known
 	written   int
 	version   uint64 // the highest resource version that a write returned
-	untracked bool   // a write, such as a deletion, may have a higher one
+	untracked bool   // a write, such as an eviction, may have a higher one
 }
 
 // writesTo returns the writes to a resource in a namespace.
@@ -62,11 +63,11 @@ func (c *responseCache) confirm(namespace, resource string, writes writeLog) {
 
 var decoder = serializer.NewCodecFactory(Scheme).UniversalDeserializer()
 
-// writtenVersion returns the resource version in the response to a write, or 0 if there is none or the write
-// may have deleted the object.
+// writtenVersion returns the resource version in the response to a write, or 0 if it is unknown. An update that
+// removes the last finalizer does not return the version of the resulting deletion.
 func writtenVersion(method string, body []byte) uint64 {
 	decoded, _ := runtime.Decode(decoder, body)
-	if o, ok := decoded.(client.Object); ok && method != http.MethodDelete && o.GetDeletionTimestamp() == nil {
+	if o, ok := decoded.(client.Object); ok && (method == http.MethodDelete || o.GetDeletionTimestamp() == nil) {
 		return versionOf(o)
 	}
 	return 0

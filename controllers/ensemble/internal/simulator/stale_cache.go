@@ -41,7 +41,7 @@ type StaleCache struct {
 
 // share records an object that was read without a copy. A real cache leaves its kind empty.
 func (v *StaleCache) share(o runtime.Object) {
-	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	clearKind(o)
 	shared := reflect.New(reflect.TypeOf(o).Elem())
 	shared.Elem().Set(reflect.ValueOf(o).Elem())
 	v.mu.Lock()
