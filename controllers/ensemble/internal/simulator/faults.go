@@ -47,6 +47,7 @@ func (a Request) Forbidden() error {
 	return apierrors.NewForbidden(schema.GroupResource{Resource: a.Kind}, a.Name, ErrPolicy)
 }
 
+// String returns the verb, kind and name.
 func (a Request) String() string { return a.Verb + " " + a.Kind + " " + a.Name }
 
 var (

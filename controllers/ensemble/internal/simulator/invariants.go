@@ -30,7 +30,7 @@ type Invariants struct {
 	leader          int64                // the last leader
 	Elections       int                  // number of leader changes
 	pvcs            map[string]types.UID // that exist
-	DeletablePVCs   map[types.UID]bool   // claims that an operator may delete, and did
+	DeletablePVCs   map[types.UID]bool   // PVCs whose deletion is legitimate
 	EventReasons    []string             // reasons of the events
 	Warnings        []string             // those of them that are warnings
 	opened          map[int64]int        // sessions through each voter before the current reconcile

@@ -11,9 +11,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 )
 
-// Every write of every operator in every scenario says what it was decided on, so
-// that the API server rejects it where that has changed since. What is created is
-// only created.
+// Every write must name the object version that it was decided on, so that the API server rejects it after a
+// concurrent change. A creation must not overwrite an object.
 
 // checkDeletePreconditions checks that a deletion names the UID and, if it depends on the object's state, the resource
 // version.

@@ -374,6 +374,7 @@ func (s *Servers) StopPod(pod *corev1.Pod) {
 
 func (s *Servers) address(pod *corev1.Pod) string { return s.Host(ServerID(pod)) }
 
+// Ready implements [Machine].
 func (s *Servers) Ready(pod *corev1.Pod) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
