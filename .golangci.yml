@@ -138,6 +138,7 @@ linters:
           allow:
             - $gostd
             - github.com/zkensemble/zookeeper-operator/zkconfig
+            - github.com/zkensemble/zookeeper-operator/internal/planner/action
           deny:
             - {pkg: time, desc: planning has no clock}
             - {pkg: net$, desc: planning reaches nothing}
@@ -178,6 +179,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
+            - github.com/zkensemble/zookeeper-operator/internal/planner/rollout
         drift:
           list-mode: lax
           files: ["**/internal/drift/**", "!$test"]
@@ -214,6 +216,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
+            - github.com/zkensemble/zookeeper-operator/internal/planner
         ensemble-state:
           list-mode: lax
           files: ["**/controllers/ensemble/internal/state/*.go"]
@@ -336,6 +339,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
+            - github.com/zkensemble/zookeeper-operator/internal/datadir
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
@@ -360,7 +364,7 @@ linters:
             - {pkg: github.com/aws, desc: the libraries of stores stay behind internal/archive/store}
         credentials:
           list-mode: lax
-          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**"]
+          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**", "!**/internal/datadir/*_test.go"]
           deny:
             - {pkg: github.com/zkensemble/zookeeper-operator/internal/archive, desc: only the archiver reaches a store}
           allow:
@@ -385,8 +389,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/backupcrypto
-            - github.com/zkensemble/zookeeper-operator/internal/agent/epochs
-            - github.com/zkensemble/zookeeper-operator/internal/agent/snappystream
+            - github.com/zkensemble/zookeeper-operator/internal/datadir
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/internal/plugin
@@ -394,22 +397,23 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
+            - github.com/zkensemble/zookeeper-operator/internal/planner
         plugin-groups:
           list-mode: lax
-          files: ["**/internal/plugin/*/*.go"]
+          files: ["**/internal/plugin/*/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a command group imports the shared packages, and no other group
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/plugin/cli
-            - github.com/zkensemble/zookeeper-operator/internal/plugin/datadir
+            - github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs
             - github.com/zkensemble/zookeeper-operator/internal/plugin/input
             - github.com/zkensemble/zookeeper-operator/internal/plugin/kube
             - github.com/zkensemble/zookeeper-operator/internal/plugin/manifest
             - github.com/zkensemble/zookeeper-operator/internal/plugin/reasons
         plugin-shared:
           list-mode: lax
-          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/datadir/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go"]
+          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a shared package of the plugin imports only cli

@@ -13,16 +13,16 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/prepare"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/repair"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
-	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 func (a *Agent) consistencyVolumes() consistency.Volumes {
 	return consistency.Volumes{DataDir: a.DataDir, LogDir: a.LogDir, Logf: logf}
 }
 
-// protectRestart repairs the snapshot that the server will load, if it needs that.
-func (a *Agent) protectRestart() {
+// protectRestart adapts and repairs the snapshot that the server will load, if it needs that.
+func (a *Agent) protectRestart(configFile string) {
 	volumes := a.consistencyVolumes()
+	a.adaptSnapshot(&volumes, configFile)
 	err := volumes.Protect()
 	if errors.Is(err, consistency.ErrNotRepaired) {
 		// The operator schedules a repair only for a server that serves, and this one may never do so.
@@ -35,23 +35,22 @@ func (a *Agent) protectRestart() {
 
 // digestsEnabled is [consistency.DigestsEnabled] for this member's server.
 func (a *Agent) digestsEnabled(configFile string) (enabled, certain bool, err error) {
-	text, err := os.ReadFile(configFile)
+	properties, err := readProperties(configFile)
 	if err != nil {
 		return false, false, err
 	}
-	properties, err := zkconfig.Parse(string(text))
 	enabled, certain = consistency.DigestsEnabled(properties, consistency.AllJVMFlags(a.JVMFlags, os.Getenv))
 	if _, set := properties.Get("digest.enabled"); !set && certain {
 		certain = !consistency.ImageSetsDigests(cmp.Or(os.Getenv("ZOOCFGDIR"), filepath.Join(a.serverCommand, "../../conf")))
 	}
-	return enabled, certain, err
+	return enabled, certain, nil
 }
 
 // adaptSnapshot lets the server load its snapshot after a change of digest.enabled.
-func (a *Agent) adaptSnapshot(configFile string) {
+func (a *Agent) adaptSnapshot(volumes *consistency.Volumes, configFile string) {
 	enabled, certain, err := a.digestsEnabled(configFile)
 	if err == nil && certain {
-		err = a.consistencyVolumes().AdaptTrailer(enabled)
+		err = volumes.AdaptTrailer(enabled)
 	}
 	if err != nil {
 		logf("could not adapt the snapshot to digest.enabled=%t; if the server fails, restore the previous value: %v", enabled, err)

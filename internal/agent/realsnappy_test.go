@@ -1,26 +1,22 @@
 package agent
 
 import (
-	"bytes"
-	"net/http"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 )
 
 func TestRealServersRecoverFromSnappySnapshots(t *testing.T) {
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	const release, snappy = "3.9.7", "snapshot.compression.method=snappy\n"
 	from := newKeeper(t, "", nil)
 	server := from.launch(release, snappy)
 	from.must(second(from.connect().Create("/kept", nil, 0, zk.WorldACL(zk.PermAll))))
-	stopServer(server)
+	server.Stop()
 	if names, _ := filepath.Glob(from.DataDir + "/version-2/snapshot.*.snappy"); len(names) == 0 {
 		t.Fatal("the server wrote no Snappy snapshot")
 	}
@@ -28,17 +24,8 @@ func TestRealServersRecoverFromSnappySnapshots(t *testing.T) {
 	if disk.Problem != "" || disk.Last == "" {
 		t.Errorf("the survey reports %+v", disk)
 	}
-	code, saved := from.asks(http.MethodGet, agentapi.BackupUncommitted+"=true", password, http.NoBody)
-	if code != http.StatusOK {
-		t.Fatalf("%d: %s", code, saved)
-	}
-	to := newKeeper(t, "", awaited)
-	if result, _ := to.volumes.prepare(t.Context(), to.Options); !result.AwaitsBackup {
-		t.Fatal("the member does not wait for a backup")
-	}
-	if code, answer := to.asks(http.MethodPut, "", password, bytes.NewReader(saved)); code != http.StatusOK {
-		t.Fatalf("%d: %s", code, answer)
-	}
+	saved := from.download(agentapi.BackupUncommitted + "=true")
+	to := newKeeper(t, "", awaited).upload(saved)
 	to.launch(release, snappy)
 	_, _, err := to.connect().Get("/kept")
 	to.must(err)

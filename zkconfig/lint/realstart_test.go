@@ -2,18 +2,17 @@ package lint
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/internal/zkconfig"
 )
 
-// realStart is one configuration of an ensemble of one, what a real server
-// makes of it, and the rule that warns of it.
+// realStart is a configuration of an ensemble of one, a real server's behavior with it, and the rule that reports it.
 type realStart struct {
 	name string
 	// lines are added to those of realStartBase, which they override.
@@ -23,7 +22,7 @@ type realStart struct {
 	exit int
 	// serves is true when a client gets a session.
 	serves bool
-	// log must appear before the outcome is judged, to tell a server that will
+	// log must appear before the outcome is checked, to distinguish a server that will
 	// never serve from a slow one.
 	log string
 	// also checks more of a server that serves.
@@ -45,7 +44,7 @@ var realStarts = []realStart{
 	{name: "a malformed number", lines: "snapCount=10k\n", serves: true, rule: MalformedValue},
 	{name: "no log size", lines: "snapSizeLimitInKb=0\n", log: "by zero", rule: LogSize},
 	{name: "no size of commits", lines: "commitProcessor.maxCommitBatchSize=0\n", log: "maxCommitBatchSize", rule: OutOfBounds},
-	{name: "words in the wrong language", lines: "leaderServes=false\nskipACL=true\nforceSync=false\n", serves: true, rule: OutOfBounds},
+	{name: "true and false instead of yes and no", lines: "leaderServes=false\nskipACL=true\nforceSync=false\n", serves: true, rule: OutOfBounds},
 	{name: "the admin server switched off with a capital", lines: "admin.enableServer=False\n", serves: true, also: adminAnswers, rule: MalformedValue},
 	{name: "a leader that does not serve, alone", lines: "leaderServes=no\n", log: "LEADING - LEADER ELECTION TOOK", rule: NoServing},
 	{name: "authentication enforced without schemes", lines: "enforce.auth.enabled=true\n", log: "enforce.auth.schemes", rule: EnforcedAuth},
@@ -94,13 +93,10 @@ admin.serverAddress=127.0.0.1
 // realStartDeadline is for one server on a busy machine.
 const realStartDeadline = 3 * time.Minute
 
-// TestRealStarts runs a real server for each row, where ZK_REAL_STARTS=1 is set, as
-// hack/e2e.sh does.
+// TestRealStarts runs a real server for each row.
 func TestRealStarts(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	jars := zkserver.Jars(t, "3.9.7")
 	slots := make(chan struct{}, 2) // a JVM for each core of a small machine
 	for _, start := range realStarts {
@@ -117,38 +113,30 @@ func (s realStart) check(t *testing.T, jars string) {
 	t.Helper()
 	folder, p := t.TempDir(), zkserver.FreePorts(t)
 	text := s.text(folder, p)
-	s.checkRule(t, text)
+	expectRule(t, text, s.ownID(), s.rule)
 	server := zkserver.Launch(t, jars, folder, text, s.ownID())
-	deadline := time.After(realStartDeadline)
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	var quietUntil time.Time
-	for {
-		select {
-		case <-server.Done:
+	t.Log(text)
+	var logged time.Time
+	zkserver.Await(t, realStartDeadline, "there is an outcome", func() bool {
+		switch {
+		case server.Exited():
 			if code := server.Command.ProcessState.ExitCode(); s.exit == 0 || code != s.exit {
-				t.Errorf("exit code %d, want %d (0: keeps running)\n%s\n%s", code, s.exit, text, server.Tail())
+				t.Errorf("exit code %d, want %d (0: keeps running)\n%s", code, s.exit, server.Tail())
 			}
-			return
-		case <-deadline:
-			t.Fatalf("no outcome in %s\n%s\n%s", realStartDeadline, text, server.Tail())
-		case now := <-tick.C:
-			session := zkserver.HasSession(t.Context(), p.Client)
-			switch {
-			case session && s.serves:
-				if s.also != nil {
-					s.also(t, p)
-				}
-				return
-			case session:
-				t.Fatalf("a client got a session\n%s\n%s", text, server.Tail())
-			case s.log != "" && quietUntil.IsZero() && server.Logged(s.log):
-				quietUntil = now.Add(5 * time.Second)
-			case !quietUntil.IsZero() && now.After(quietUntil):
-				return
+			return true
+		case zkserver.HasSession(t.Context(), p.Client):
+			if !s.serves {
+				t.Fatalf("a client got a session\n%s", server.Tail())
 			}
+			if s.also != nil {
+				s.also(t, p)
+			}
+			return true
+		case s.log != "" && logged.IsZero() && server.Logged(s.log):
+			logged = time.Now()
 		}
-	}
+		return !logged.IsZero() && time.Since(logged) > 5*time.Second
+	}, server)
 }
 
 func (s realStart) text(folder string, p zkserver.Ports) string {
@@ -176,16 +164,14 @@ func (s realStart) ownID() int {
 	return s.id
 }
 
-// checkRule makes sure that the validator says about the row what the row says
-// about the server.
-func (s realStart) checkRule(t *testing.T, text string) {
+// expectRule validates the zoo.cfg of a server, and returns the findings. They must include the rule, unless it is empty.
+func expectRule(t *testing.T, text string, id int, rule Rule) []Finding {
 	t.Helper()
 	properties, err := zkconfig.Parse(text)
-	if err != nil {
-		t.Fatal(err)
+	require.NoError(t, err)
+	findings := Validate(Config{Static: properties, MyID: new(zkconfig.FormatMyID(int64(id)))}, zkconfig.Version{Major: 3, Minor: 9, Patch: 5})
+	if rule != "" && !hasFinding(findings, func(f Finding) bool { return f.Rule == rule }) {
+		t.Errorf("no finding of the rule %s among %v", rule, findings)
 	}
-	findings := Validate(Config{Static: properties, MyID: new(zkconfig.FormatMyID(int64(s.ownID())))}, zkconfig.Version{Major: 3, Minor: 9, Patch: 5})
-	if s.rule != "" && !hasFinding(findings, func(f Finding) bool { return f.Rule == s.rule }) {
-		t.Errorf("no finding of the rule %s among %v", s.rule, findings)
-	}
+	return findings
 }

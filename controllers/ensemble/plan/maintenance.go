@@ -1,6 +1,10 @@
 package plan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
+)
 
 // Maintenance says how far the live objects can be relied on while the spec cannot be applied. The zero
 // value permits nothing.
@@ -78,14 +82,14 @@ func (o *Observation) maintenanceRules() []judgement {
 func (o *Observation) decideWithLiveRevision(rule judgement) (Decision, bool) {
 	for {
 		d, decides := rule(o)
-		if !decides || d.Action != ReplacePod && d.Action != RestartMember {
+		if !decides || !action.Has(d.Action, action.RecreatesPod) {
 			return d, decides
 		}
 		h := &o.Groups[d.Group].Hold
 		m := o.highest(func(m *Member) bool { return m.Group == d.Group && m.Ordinal == d.Ordinal })
 		keepsWorkingRevision := h.Open && m.Revision == Current && serves(m)
 		switch {
-		case h.RolledOut, keepsWorkingRevision, !h.Lags && h.Open == o.opens(d.Group, d):
+		case h.RolledOut, keepsWorkingRevision, !h.Lags && h.Open == o.unpins(d.Group, d):
 			return d, true
 		case m.Kept:
 			return Decision{}, false

@@ -2,6 +2,8 @@ package plan
 
 import "testing"
 
+func init() { examples = append(examples, recreating()...) }
+
 // recreating returns an observation for each rule that recreates a Pod.
 func recreating() []*Observation {
 	failing, serving, joining := settled(3, 0), settled(3, 0), settled(3, 0)
@@ -47,7 +49,7 @@ func TestRecreation_Steps(t *testing.T) {
 		o := withFacts(t, c.facts)
 		o.Members[2].Problem = c.problem
 		if d := Next(o); (d.Problem == c.problem && d.Ordinal == 2) != c.recreated {
-			t.Errorf("%+v: got %s", c, inWords(d))
+			t.Errorf("%+v: got %s", c, formatDecision(d))
 		}
 	}
 }

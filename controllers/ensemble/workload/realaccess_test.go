@@ -18,19 +18,20 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/certs"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
-// TestRealServersCloseTheirDoors runs the real agent and a real server with the operator's Pod
-// template. No certificate is ever mounted: the operator has to get in without one.
-func TestRealServersCloseTheirDoors(t *testing.T) {
+// TestRealServersCloseThePlaintextPortWhenTLSIsRequired runs the real agent and a real server with the operator's Pod
+// template. No certificate is ever mounted: the operator must connect without one.
+func TestRealServersCloseThePlaintextPortWhenTLSIsRequired(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			m.start(secure)
 			m.unlistPorts()
-			if !m.takesPlaintext() {
+			if !m.acceptsPlaintext() {
 				t.Error("port 2181 was closed without a restart")
 			}
 
@@ -39,7 +40,7 @@ func TestRealServersCloseTheirDoors(t *testing.T) {
 				s.TLS.Client.Mode, s.Authentication.RequireAnyOf = v1alpha1.ClientTLSRequired, []v1alpha1.Scheme{v1alpha1.SchemeX509}
 			})
 			m.unlistPorts()
-			if m.takesPlaintext() {
+			if m.acceptsPlaintext() {
 				t.Error("port 2181 is open")
 			}
 			if err := new(zkclient.Client).ProveCommit(t.Context(), "127.0.0.1:2181"); err == nil {
@@ -47,19 +48,19 @@ func TestRealServersCloseTheirDoors(t *testing.T) {
 			}
 
 			m.start(func(*v1alpha1.ZooKeeperEnsembleSpec) {})
-			if !m.takesPlaintext() {
+			if !m.acceptsPlaintext() {
 				t.Error("port 2181 stays closed without TLS")
 			}
 		})
 	}
 }
 
-// TestRealServersTakePasswords also shows why the operator gives none to older releases.
-func TestRealServersTakePasswords(t *testing.T) {
+// TestRealServersAuthenticateWithPasswords also shows why the operator rejects passwords on older releases.
+func TestRealServersAuthenticateWithPasswords(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			const user, odd = "1st.user-a", `a "b" \c; $d`
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			m.write(agentapi.SASLDir+"/"+user, odd)
 			m.write(agentapi.SASLDir+"/super", "guess")
 			m.start(func(s *v1alpha1.ZooKeeperEnsembleSpec) { locked(s); s.Version = "3.9.7" })
@@ -70,37 +71,25 @@ func TestRealServersTakePasswords(t *testing.T) {
 			login(false, "super", "guess")
 			login(false, user, "guess")
 			login(true, user, odd)
-			honest := input(locked, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = release })
-			login(workload.ConfigOf(honest.Ensemble).Check() != nil, "super", odd)
+			actual := input(locked, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = release })
+			login(workload.ConfigOf(actual.Ensemble).Check() != nil, "super", odd)
 		})
 	}
 }
 
-// TestRealServersTakeTickets needs the Debian packages krb5-kdc and krb5-admin-server, which hack/e2e.sh installs.
-func TestRealServersTakeTickets(t *testing.T) {
+// TestRealServersAuthenticateWithKerberos needs the Debian packages krb5-kdc and krb5-admin-server, which hack/e2e.sh installs.
+func TestRealServersAuthenticateWithKerberos(t *testing.T) {
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
-			m := newRealMember(t, release)
+			m := newRenderedPod(t, release)
 			m.start(kerberized) // without keytab and realm: the member's vote is needed
 
-			// The KDC listens on TCP only, because the reservation holds the UDP port.
-			port, config := zkserver.FreePorts(t).Admin, agentapi.SASLDir+"/"+agentapi.Krb5Conf
-			m.write(config, fmt.Sprintf("[libdefaults]\ndefault_realm = EXAMPLE.ORG\nudp_preference_limit = 1\n[realms]\nEXAMPLE.ORG = {\n"+
-				"kdc = 127.0.0.1:%[1]d\nkdc_listen = \"\"\nkdc_tcp_listen = 127.0.0.1:%[1]d\ndatabase_name = %[2]s/principals\nkey_stash_file = %[2]s/stash\n}\n", port, m.root))
-			t.Setenv("KRB5_CONFIG", m.root+config)
-			t.Setenv("KRB5_KDC_PROFILE", m.root+config)
-			m.run("/usr/sbin/kdb5_util", "create", "-s", "-P", "master")
-			const server = "zookeeper/zk-0.localhost"
-			for principal, keytab := range map[string]string{server: agentapi.SASLDir + "/" + agentapi.Keytab, "alice": "/alice", "zookeeper/other": "/other"} {
-				m.run("/usr/sbin/kadmin.local", "addprinc", "-randkey", principal)
-				m.run("/usr/sbin/kadmin.local", "ktadd", "-k", m.root+keytab, principal)
-			}
-			m.start(kerberized) // while the KDC is away
-
-			kdc := exec.CommandContext(t.Context(), "/usr/sbin/krb5kdc", "-n")
-			m.must(kdc.Start())
-			t.Cleanup(func() { _ = kdc.Wait() })
-			zkserver.Await(t, time.Minute, "the KDC listens", func() bool { return connects(fmt.Sprint("127.0.0.1:", port)) == nil })
+			const server, config = "zookeeper/zk-0.localhost", agentapi.SASLDir + "/" + agentapi.Krb5Conf
+			startKDC := zkserver.NewRealm(t, m.root+config, map[string]string{
+				server: m.root + agentapi.SASLDir + "/" + agentapi.Keytab, "alice": m.root + "/alice", "zookeeper/other": m.root + "/other",
+			})
+			m.start(kerberized) // while the KDC is down
+			startKDC()
 			login := fmt.Sprintf(`com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="%s/alice" principal="alice"`, m.root)
 			for service, want := range map[string]bool{server: true, "zookeeper/other": false} {
 				m.expectLogin(want, login, "-Djava.security.krb5.conf="+m.root+config, "-Dzookeeper.server.principal="+service)
@@ -109,27 +98,27 @@ func TestRealServersTakeTickets(t *testing.T) {
 	}
 }
 
-// TestARealServerThatCannotWatchItsFiles runs where no inotify instance is left. The server would end
-// at its start for the key of the members, and would show a certificate of before without a word.
-func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
-	m := newRealMember(t, input().Ensemble.Spec.Version)
-	// The limit holds for a user namespace of its own, so nothing else on the machine suffers.
-	m.within = []string{"unshare", "--map-root-user", "sh", "-c", `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`, "sh"}
-	if out, err := exec.CommandContext(t.Context(), m.within[0], m.within[1:]...).CombinedOutput(); err != nil {
+// TestRealServerWithoutInotifyReportsAStaleCertificate has no inotify instance left. Without the agent's handling,
+// the server would exit when it watches the quorum key, and would silently present an outdated client certificate.
+func TestRealServerWithoutInotifyReportsAStaleCertificate(t *testing.T) {
+	m := newRenderedPod(t, input().Ensemble.Spec.Version)
+	// The limit holds for a user namespace of its own, so nothing else on the machine is affected.
+	m.wrapper = []string{"unshare", "--map-root-user", "sh", "-c", `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`, "sh"}
+	if out, err := exec.CommandContext(t.Context(), m.wrapper[0], m.wrapper[1:]...).CombinedOutput(); err != nil {
 		t.Skipf("this machine allows no user namespace: %v: %s", err, out)
 	}
-	company, err := certs.New("company")
-	m.must(err)
-	m.write(agentapi.ClientTLSDir+"/"+agentapi.ClientCAs, string(company.PEM))
-	certify := func(life time.Duration) {
-		pair, err := company.Issue("zookeeper", life)
-		m.must(err)
+	ca, err := certs.New("company")
+	require.NoError(m, err)
+	m.write(agentapi.ClientTLSDir+"/"+agentapi.ClientCAs, string(ca.PEM))
+	certify := func(validity time.Duration) {
+		pair, err := ca.Issue("zookeeper", validity)
+		require.NoError(m, err)
 		m.write(agentapi.ClientTLSDir+"/"+agentapi.Certificate, string(pair.Certificate))
 		m.write(agentapi.ClientTLSDir+"/"+agentapi.PrivateKey, string(pair.Key))
 	}
-	tells := func(what string, is func(*agentapi.ClientCertificate) bool) {
+	awaitReport := func(what string, is func(*agentapi.ClientCertificate) bool) {
 		t.Helper()
-		zkserver.Await(t, 30*time.Second, "the agent tells "+what, func() bool {
+		zkserver.Await(t, 30*time.Second, "the agent reports "+what, func() bool {
 			state := m.ask().Agent
 			return state != nil && state.Client != nil && is(state.Client)
 		})
@@ -141,26 +130,26 @@ func TestARealServerThatCannotWatchItsFiles(t *testing.T) {
 	stageKey(t, m.root+agentapi.StagedTLSDir)
 	certify(time.Hour)
 	m.start(encrypted)
-	tells("of the first certificate", func(c *agentapi.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
+	awaitReport("the first certificate", func(c *agentapi.ClientCertificate) bool { return !c.Until.IsZero() && c.Problem == "" })
 	certify(3 * time.Hour)
-	tells("that a restart is needed", func(c *agentapi.ClientCertificate) bool { return strings.Contains(c.Problem, "until it restarts") })
+	awaitReport("that a restart is needed", func(c *agentapi.ClientCertificate) bool { return strings.Contains(c.Problem, "until it restarts") })
 	m.start(encrypted)
-	tells("of the renewed one", func(c *agentapi.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
+	awaitReport("the renewed one", func(c *agentapi.ClientCertificate) bool { return time.Until(c.Until) > 2*time.Hour && c.Problem == "" })
 }
 
-// realMember is the only member of an ensemble, with the folders of its Pod below a root. It has
-// the ports of a Pod, so no other test may run beside it.
-type realMember struct {
+// renderedPod runs an ensemble of one from the operator's Pod template, with the Pod's directories below root.
+// It uses a Pod's fixed ports, so its tests cannot run in parallel.
+type renderedPod struct {
 	*testing.T
 
-	release, root string
-	operator      *zkclient.Client
-	addr          string // at which the operator asks
-	agent         *exec.Cmd
-	within        []string // a command that runs the agent
+	release, root, program string
+	operator               *zkclient.Client
+	addr                   string // that the operator connects to
+	agent                  *zkserver.Server
+	wrapper                []string // a command that runs the agent
 }
 
-const superPassword = "of the super user"
+const superPassword = "the super user"
 
 // folders are those of a Pod, by the agent's flags.
 var folders = map[string]string{
@@ -169,65 +158,41 @@ var folders = map[string]string{
 	"staged-tls-dir": agentapi.StagedTLSDir,
 }
 
-func newRealMember(t *testing.T, release string) *realMember {
+func newRenderedPod(t *testing.T, release string) *renderedPod {
 	t.Helper()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
-	m := &realMember{T: t, release: release, root: t.TempDir(), operator: new(zkclient.Client).ThroughTunnels(superPassword)}
+	zkserver.SkipUnlessEnabled(t)
+	m := &renderedPod{T: t, release: release, root: t.TempDir(), operator: new(zkclient.Client).ThroughTunnels(superPassword)}
 	for _, folder := range folders {
-		m.must(os.MkdirAll(m.root+folder, 0o700))
+		require.NoError(m, os.MkdirAll(m.root+folder, 0o700))
 	}
-	m.run("go", "build", "-o", m.root+"/agent", "../../../cmd/zookeeper-agent")
+	m.program = zkserver.Build(t, "zookeeper-agent")
 	m.write("/server", fmt.Sprintf("#!/bin/sh\nexec %s$CLASSPATH $SERVER_JVMFLAGS $JVMFLAGS org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n", strings.Join(m.java(), " ")))
 	m.write(agentapi.SuperuserDir+"/"+agentapi.Digest, agentapi.SuperuserDigest(superPassword))
 	m.write(agentapi.FormationDir+"/"+agentapi.FormationStateKey, string(agentapi.FormationOpen))
 	m.write(agentapi.FormationDir+"/"+agentapi.FormationServersKey, "server.1=127.0.0.1:2888:3888:participant;0.0.0.0:2181\n")
-	t.Cleanup(m.stop)
 	return m
 }
 
-func (m *realMember) java() []string {
+func (m *renderedPod) java() []string {
 	logging, err := filepath.Abs("../../../hack/lib/zookeeper/conf/logback.xml")
-	m.must(err)
+	require.NoError(m, err)
 	return []string{"java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=" + logging, "-cp", zkserver.Jars(m.T, m.release) + "/*:"}
 }
 
-func (m *realMember) must(err error) {
+func (m *renderedPod) write(path, content string) {
 	m.Helper()
-	if err != nil {
-		m.Fatal(err)
-	}
+	require.NoError(m, os.WriteFile(m.root+path, []byte(content), 0o700))
 }
 
-func (m *realMember) run(program string, arguments ...string) {
+// start replaces the Pod by one for a changed spec, and returns when the operator commits through it.
+func (m *renderedPod) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	m.Helper()
-	if out, err := exec.CommandContext(m.Context(), program, arguments...).CombinedOutput(); err != nil {
-		m.Fatalf("%s: %v\n%s", program, err, out)
-	}
-}
-
-func (m *realMember) write(path, content string) {
-	m.Helper()
-	m.must(os.WriteFile(m.root+path, []byte(content), 0o700))
-}
-
-func (m *realMember) stop() {
-	if m.agent != nil {
-		_ = m.agent.Process.Signal(syscall.SIGTERM)
-		_ = m.agent.Wait() // its error is the signal
-	}
-}
-
-// start replaces the Pod by one of a specification, and returns when the operator commits through it.
-func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
-	m.Helper()
-	m.stop()
-	m.must(errors.Join(os.RemoveAll(m.root+agentapi.TLSDir), os.Mkdir(m.root+agentapi.TLSDir, 0o700)))
+	m.agent.Stop()
+	require.NoError(m, errors.Join(os.RemoveAll(m.root+agentapi.TLSDir), os.Mkdir(m.root+agentapi.TLSDir, 0o700)))
 	in := admitting(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Version = m.release; change(s) })
 	in.QuorumTLS = workload.WantedQuorumTLS(in.Ensemble)
 	objects, err := workload.Build(in)
-	m.must(err)
+	require.NoError(m, err)
 	below := strings.NewReplacer("=/", "="+m.root+"/").Replace
 	for name, content := range objects.ConfigMap.Data {
 		m.write(agentapi.ConfigDir+"/"+name, below(content))
@@ -237,32 +202,29 @@ func (m *realMember) start(change func(*v1alpha1.ZooKeeperEnsembleSpec)) {
 	for flag, folder := range folders {
 		line += " --" + flag + "=" + folder
 	}
-	log := &zkserver.Server{}
-	command := slices.Concat(m.within, []string{m.root + "/agent"}, strings.Fields(below(line)))
-	m.agent = exec.Command(command[0], command[1:]...)
-	m.agent.Stdout, m.agent.Stderr, m.agent.Env = log, log, append(os.Environ(), "POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1")
+	env := []string{"POD_NAME=zk-0", "POD_UID=pod", "POD_IP=127.0.0.1"}
 	for _, v := range container.Env {
 		if v.Value != nil {
-			m.agent.Env = append(m.agent.Env, below(*v.Name+"="+*v.Value))
+			env = append(env, below(*v.Name+"="+*v.Value))
 		}
 	}
-	m.must(m.agent.Start())
+	m.agent = zkserver.LaunchAgent(m, slices.Concat(m.wrapper, []string{m.program}, strings.Fields(below(line))), env...)
 	if m.addr = "127.0.0.2:2181"; in.Access.TLS {
 		m.addr = "127.0.0.2:8077"
 	}
 	zkserver.Await(m.T, time.Minute, "the operator sees it lead, and commits", func() bool {
 		return m.ask().Role == zkclient.Leader && m.operator.ProveCommit(m.Context(), m.addr) == nil
-	}, log)
+	}, m.agent)
 }
 
-func (m *realMember) ask() zkclient.Report {
+func (m *renderedPod) ask() zkclient.Report {
 	return m.operator.Ask(m.Context(), []zkclient.Target{{ClientAddr: m.addr, AgentAddr: "127.0.0.2:8079"}})[0]
 }
 
-func (m *realMember) unlistPorts() {
+func (m *renderedPod) unlistPorts() {
 	m.Helper()
 	before, err := m.operator.Membership(m.Context(), m.addr)
-	m.must(err)
+	require.NoError(m, err)
 	change := zkclient.Change{Version: before.Version, Joining: before.WithoutClientPorts().Servers}
 	if _, err := m.operator.Reconfig(m.Context(), m.addr, "guess", change); !errors.Is(err, zkclient.ErrNoAuth) {
 		m.Errorf("the tunnel alone makes a super user: %v", err)
@@ -273,21 +235,17 @@ func (m *realMember) unlistPorts() {
 	}
 }
 
-// takesPlaintext asks at another address of this machine than 127.0.0.1.
-func (*realMember) takesPlaintext() bool {
-	return !errors.Is(connects("127.0.0.2:2181"), syscall.ECONNREFUSED)
-}
-
-func connects(addr string) error {
-	conn, err := net.Dial("tcp", addr)
-	if err != nil {
-		return err
+// acceptsPlaintext connects to a loopback address other than 127.0.0.1.
+func (*renderedPod) acceptsPlaintext() bool {
+	conn, err := net.Dial("tcp", plaintextAddr)
+	if err == nil {
+		defer conn.Close()
 	}
-	return conn.Close()
+	return !errors.Is(err, syscall.ECONNREFUSED)
 }
 
 // expectLogin has ZooKeeper's own client log in with a module of JAAS, and read.
-func (m *realMember) expectLogin(want bool, module string, flags ...string) {
+func (m *renderedPod) expectLogin(want bool, module string, flags ...string) {
 	m.Helper()
 	m.write("/client.conf", "Client { "+module+"; };")
 	ctx, cancel := context.WithTimeout(m.Context(), time.Minute)

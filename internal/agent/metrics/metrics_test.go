@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/probe"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
@@ -69,8 +70,7 @@ func scrape(t *testing.T, handler http.Handler) map[string]float64 {
 	return samples
 }
 
-// TestStates holds what Prometheus is told about every state of a member, which has to be
-// one of them at any time.
+// A member reports exactly one state at any time.
 func TestStates(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -109,14 +109,13 @@ func TestStates(t *testing.T) {
 			}
 			_, versioned := samples[`zookeeper_member_info{version="3.9.5"}`]
 			if inQuorum := slices.Contains([]string{"leading", "following", "observing", "syncing"}, c.want); versioned != inQuorum {
-				t.Errorf("the version is told: %t", versioned)
+				t.Errorf("the version is exported: %t", versioned)
 			}
 		})
 	}
 }
 
-// What is on the volumes is told, whatever the server does; and nothing of what is not
-// known.
+// Volume metrics do not depend on the server's state. Unknown values are omitted.
 func TestVolumes(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
@@ -124,22 +123,16 @@ func TestVolumes(t *testing.T) {
 	source := running(t, e)
 	source.Member.Update(func(s *agentapi.State) { s.Blank = true })
 	for _, name := range []string{"zookeeper_member_voting", "zookeeper_member_last_snapshot_timestamp_seconds"} {
-		if value, told := scrape(t, source.Handler())[name]; told {
+		if value, mntrLines := scrape(t, source.Handler())[name]; mntrLines {
 			t.Errorf("on a blank volume %s is %v", name, value)
 		}
 	}
 	saved := time.Unix(1_700_000_000, 0)
 	write := func(name, content string, at time.Time) {
 		path := filepath.Join(source.DataDir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Chtimes(path, at, at); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+		require.NoError(t, os.Chtimes(path, at, at))
 	}
 	write("version-2/snapshot.100000000", "x", saved)
 	write("version-2/snapshot.0", "x", saved.Add(-time.Hour))
@@ -153,8 +146,8 @@ func TestVolumes(t *testing.T) {
 			"zookeeper_member_last_snapshot_timestamp_seconds": 1_700_000_000,
 		}
 		for name, value := range want {
-			if got, told := samples[name]; !told || got != value {
-				t.Errorf("%s: %s is %v, %t; want %v", role, name, got, told, value)
+			if got, mntrLines := samples[name]; !mntrLines || got != value {
+				t.Errorf("%s: %s is %v, %t; want %v", role, name, got, mntrLines, value)
 			}
 		}
 		for _, volume := range []string{"data", "log"} {
@@ -170,8 +163,8 @@ func TestVolumes(t *testing.T) {
 	}
 }
 
-// told are lines of a real server of 3.9.5.
-const told = `zk_znode_count	7
+// mntrLines are lines of a real server of 3.9.5.
+const mntrLines = `zk_znode_count	7
 zk_connection_rejected	3
 zk_leader_uptime	1500
 zk_avg_fsynctime	0.5
@@ -182,13 +175,13 @@ zk_sum_fsynctime	2500
 zk_cnt_snapshottime	1
 `
 
-// The server's numbers have the units of Prometheus. What a server does not tell is not
-// there, and no metric is about a single znode, however many there are.
-func TestServersNumbers(t *testing.T) {
+// The server's values are converted to Prometheus units. Values that it does not report are omitted,
+// and there are no metrics per znode.
+func TestServerMetrics(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string]string{"a few znodes": "", "20,000 znodes": zkclienttest.TopLevel(20_000)} {
 		e := zkclienttest.New(t, 3)
-		e.Lie(1, zkclienttest.Lies{Monitor: before + told})
+		e.Lie(1, zkclienttest.Lies{Monitor: before + mntrLines})
 		source := running(t, e)
 		samples := scrape(t, source.Handler())
 		for key, want := range map[string]float64{
@@ -210,8 +203,7 @@ func TestServersNumbers(t *testing.T) {
 	}
 }
 
-// However many ask, the server is asked once.
-func TestAFloodCostsTheServerNothing(t *testing.T) {
+func TestManyScrapesQueryTheServerOnce(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	var asked atomic.Int32
@@ -228,7 +220,7 @@ func TestAFloodCostsTheServerNothing(t *testing.T) {
 }
 
 // A scrape has ten seconds, whatever the server does.
-func TestAHungServerHoldsNoScrapeUp(t *testing.T) {
+func TestHungServerDoesNotBlockScrapes(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
 	e.Set(1, zkclienttest.Hung)
@@ -239,38 +231,21 @@ func TestAHungServerHoldsNoScrapeUp(t *testing.T) {
 	}
 }
 
-// TestEveryMetricIsThere starts a real server of each release: all that is described is
-// told by one that leads. It runs where ZK_REAL_STARTS=1 is set, as hack/e2e.sh does.
-func TestEveryMetricIsThere(t *testing.T) {
+func TestRealLeaderExportsEveryMetric(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("ZK_REAL_STARTS") == "" {
-		t.Skip("starts real servers: set ZK_REAL_STARTS=1")
-	}
+	zkserver.SkipUnlessEnabled(t)
 	for _, release := range zkserver.AllReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			folder, p := t.TempDir(), zkserver.FreePorts(t)
-			data := filepath.Join(folder, "data")
-			server := zkserver.Launch(t, zkserver.Jars(t, release), folder, fmt.Sprintf("dataDir=%s\ninitLimit=30\nsyncLimit=5\nstandaloneEnabled=false\n"+
-				"reconfigEnabled=true\nadmin.enableServer=false\n4lw.commands.whitelist=mntr\nserver.1=127.0.0.1:%d:%d;127.0.0.1:%d\n",
-				data, p.Quorum, p.Election, p.Client), 1)
-			if err := os.Symlink(filepath.Join(folder, "conf"), filepath.Join(data, "conf")); err != nil { // where a member has it
-				t.Fatal(err)
-			}
-			m := probe.NewMember(fmt.Sprintf("127.0.0.1:%d", p.Client), "pod-a", func(s *agentapi.State) {
+			server := zkserver.NewMember(t, release, "reconfigEnabled=true\n4lw.commands.whitelist=mntr\n")
+			server.Launch()
+			data := filepath.Join(server.Dir, "data")
+			require.NoError(t, os.Symlink(server.Dir+"/conf", data+"/conf")) // as on a member's volume
+			m := probe.NewMember(server.Addr, "pod-a", func(s *agentapi.State) {
 				s.Usage = agentapi.Usage{DataCapacity: 1 << 30, HeapMax: 1, Memory: 1, MemoryLimit: 1}
 			})
 			m.Update(func(s *agentapi.State) { s.ID, s.Phase = 1, agentapi.Running })
-			deadline := time.Now().Add(time.Minute)
-			for monitor, _ := m.Monitor(); !monitor.Serving(); monitor, _ = m.Monitor() {
-				if time.Now().After(deadline) {
-					t.Fatal("the server does not serve")
-				}
-				select {
-				case <-t.Context().Done():
-				case <-time.After(100 * time.Millisecond):
-				}
-			}
+			zkserver.Await(t, time.Minute, "the server serves", func() bool { monitor, _ := m.Monitor(); return monitor.Serving() }, server.Server)
 			purged := func() (files, bytes int64) { return 1, 1 }
 			handler := metrics.Source{Member: m, DataDir: data, LogDir: data, Purged: purged, PID: func() int { return server.Command.Process.Pid }}.Handler()
 			wantJVM(t, scrape(t, handler))
@@ -317,7 +292,7 @@ func names() []string {
 func TestConventions(t *testing.T) {
 	t.Parallel()
 	e := zkclienttest.New(t, 3)
-	e.Lie(1, zkclienttest.Lies{Monitor: told})
+	e.Lie(1, zkclienttest.Lies{Monitor: mntrLines})
 	problems, err := promlint.New(strings.NewReader(ask(t, running(t, e).Handler()))).Lint()
 	if err != nil || len(problems) > 0 {
 		t.Errorf("%v, %v", problems, err)
