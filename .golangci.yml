@@ -200,7 +200,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         ensemble:
           list-mode: lax
-          files: ["**/controllers/ensemble/*.go", "**/controllers/ensemble/internal/**", "!**/controllers/ensemble/forecast_test.go"]
+          files: ["**/controllers/ensemble/*.go", "**/controllers/ensemble/internal/**", "!**/controllers/ensemble/internal/integration/forecast_test.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator
               desc: a controller knows no other kind and no program

@@ -22,7 +22,7 @@ export ZK_TEST_SEED=${ZK_TEST_SEED:-$((16#$(key <(git rev-parse 'HEAD^{tree}' 2>
 export ZK_TEST_STRICT=1 KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m
 
 # The whole-reconcile tests that also run with the race detector.
-RACE_ENSEMBLE='^(TestAnEnsembleIsFormed|TestWhatWasDeletedIsRepaired|TestASettledEnsembleIsSilent|TestANewOperatorRestartsNobody|TestAnEnsembleBeginsWithABackup|TestTrees_AFailedComparisonIsReported)$'
+RACE_ENSEMBLE='^(TestAnEnsembleIsFormed|TestWhatWasDeletedIsRepaired|TestSettledEnsembleCausesNoWritesOrSessions|TestOperatorUpgradeRestartsNoPod|TestBootstrapFromBackup|TestTrees_AFailedComparisonIsReported)$'
 
 # A sample of hack/lib/real-servers.sh: restore and point-in-time recovery.
 newest=${ZOOKEEPER_VERSIONS[-1]}
@@ -65,7 +65,7 @@ for part in $parts; do
   log "testing ${#folders[@]} packages: PART=$part ZK_TEST_SEED=$ZK_TEST_SEED${ZK_TEST_EXHAUSTIVE:+ ZK_TEST_EXHAUSTIVE=$ZK_TEST_EXHAUSTIVE}"
   if [[ $part == race ]] && command -v gcc >/dev/null; then
     CGO_ENABLED=1 run -race "${flags[@]}" "${folders[@]}"
-    CGO_ENABLED=1 run_selected "$RACE_ENSEMBLE" -race ./controllers/ensemble
+    CGO_ENABLED=1 run_selected "$RACE_ENSEMBLE" -race ./controllers/ensemble/internal/integration
   else
     [[ $part != race ]] || log "the race detector is off, because it needs gcc"
     run "${flags[@]}" "${folders[@]}"
