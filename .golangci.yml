@@ -222,7 +222,7 @@ linters:
           files: ["**/controllers/ensemble/internal/state/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
-              desc: the phases are connected only by package ensemble
+              desc: the phases are connected only by package reconciler
           allow:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
@@ -232,7 +232,7 @@ linters:
           files: ["**/controllers/ensemble/internal/metrics/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
-              desc: the phases are connected only by package ensemble
+              desc: the phases are connected only by package reconciler
           allow:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
@@ -243,7 +243,7 @@ linters:
           files: ["**/controllers/ensemble/internal/owner/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
-              desc: the phases are connected only by package ensemble
+              desc: the phases are connected only by package reconciler
           allow:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
@@ -254,8 +254,9 @@ linters:
           files: ["**/controllers/ensemble/internal/status/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
-              desc: the phases are connected only by package ensemble
+              desc: the phases are connected only by package reconciler
           allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
@@ -265,8 +266,9 @@ linters:
           files: ["**/controllers/ensemble/internal/observe/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
-              desc: the phases are connected only by package ensemble
+              desc: the phases are connected only by package reconciler
           allow:
+            - github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
@@ -277,7 +279,7 @@ linters:
           files: ["**/controllers/ensemble/internal/act/*.go"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble
-              desc: the phases are connected only by package ensemble
+              desc: the phases are connected only by package reconciler
           allow:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/keyring
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan
@@ -434,9 +436,10 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/testing
         helpers:
           list-mode: lax
-          files: ["**/*.go", "!$test", "!**/e2e/**", "!**/internal/releases/**", "!**/internal/testing/**", "!**/*test/*.go"]
+          files: ["**/*.go", "!$test", "!**/e2e/**", "!**/internal/releases/**", "!**/internal/testing/**", "!**/internal/simulator/**", "!**/*test/*.go"]
           deny:
             - {pkg: github.com/zkensemble/zookeeper-operator/internal/testing, desc: only tests import test helpers}
+            - {pkg: github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator, desc: only tests import test helpers}
         unit:
           list-mode: lax
           files: ["$test", "!**/e2e/**"]
@@ -450,7 +453,7 @@ linters:
       - std-error-handling
     rules:
       # A story is as long as it is; a test may do what it tests for.
-      - path: (_test\.go|/e2e/|/zkclienttest/|/zkserver/|^e2e/)
+      - path: (_test\.go|/e2e/|/zkclienttest/|/zkserver/|/simulator/|/plugintest/|^e2e/)
         linters: [funlen, cyclop, nestif, gosec, unparam, forcetypeassert, noctx, bodyclose, contextcheck, exhaustive, prealloc]
       # Deprecated packages and their tests use one another.
       - path: ^(controllers/(controllers|plan/|workload/|ensemble/deprecated)|zkconfig/deprecated)

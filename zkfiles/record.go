@@ -75,7 +75,7 @@ func (p *recordParser) parseBody(r *record) (err error) {
 			return err
 		}
 		if left > int64(r.length) {
-			r.header, _ = parseTxnHeader(p.buffer) // the length is checked below
+			r.header = parseTxnHeader(p.buffer) // the length is checked below
 		}
 		_, _ = p.sum.Write(p.buffer[:min(int64(read), left-1)]) // never fails
 	}

@@ -41,7 +41,7 @@ func (t tornRecord) containsRecordAfter(last Zxid) bool {
 			continue
 		}
 		content := rest[recordHead:end]
-		if header, _ := parseTxnHeader(content); header.Zxid > last && uint64(adler32.Checksum(content)) == sum {
+		if header := parseTxnHeader(content); header.Zxid > last && uint64(adler32.Checksum(content)) == sum {
 			return true
 		}
 	}

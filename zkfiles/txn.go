@@ -44,9 +44,9 @@ type Txn struct {
 
 const txnHeaderSize = 32
 
-func parseTxnHeader(bytes []byte) (TxnHeader, bool) {
+func parseTxnHeader(bytes []byte) TxnHeader {
 	if len(bytes) < txnHeaderSize {
-		return TxnHeader{}, false
+		return TxnHeader{}
 	}
 	long := func(at int) int64 { return int64(binary.BigEndian.Uint64(bytes[at:])) }
 	return TxnHeader{
@@ -55,7 +55,7 @@ func parseTxnHeader(bytes []byte) (TxnHeader, bool) {
 		Zxid:    Zxid(long(12)),
 		Time:    time.UnixMilli(long(20)).UTC(),
 		Type:    OpCode(binary.BigEndian.Uint32(bytes[28:])),
-	}, true
+	}
 }
 
 // ACL is an entry of an access control list.

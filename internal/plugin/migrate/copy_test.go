@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/data" //nolint:depguard // As in copy.go.
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/data"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 

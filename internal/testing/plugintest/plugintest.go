@@ -13,7 +13,11 @@ import (
 )
 
 // The documented exit codes.
-const OK, Findings, Failed = 0, 1, 2
+const (
+	OK       = 0
+	Findings = 1
+	Failed   = 2
+)
 
 // Result is the exit code and the output of a command.
 type Result struct {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
+	admissionv1beta1 "k8s.io/api/admissionregistration/v1beta1"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -22,25 +22,25 @@ import (
 func (h *harness) installMutatingPolicy(group, resource, expression string, probe client.Object, changed func(client.Object) bool) {
 	h.Helper()
 	name := h.Namespace + "-" + resource
-	policy := &admissionv1.MutatingAdmissionPolicy{
+	policy := &admissionv1beta1.MutatingAdmissionPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec: admissionv1.MutatingAdmissionPolicySpec{
-			FailurePolicy:      new(admissionv1.Fail),
-			ReinvocationPolicy: admissionv1.NeverReinvocationPolicy,
-			MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{{
-				RuleWithOperations: admissionv1.RuleWithOperations{
-					Operations: []admissionv1.OperationType{admissionv1.Create, admissionv1.Update},
-					Rule:       admissionv1.Rule{APIGroups: []string{group}, APIVersions: []string{"v1"}, Resources: []string{resource}},
+		Spec: admissionv1beta1.MutatingAdmissionPolicySpec{
+			FailurePolicy:      new(admissionv1beta1.Fail),
+			ReinvocationPolicy: admissionv1beta1.NeverReinvocationPolicy,
+			MatchConstraints: &admissionv1beta1.MatchResources{ResourceRules: []admissionv1beta1.NamedRuleWithOperations{{
+				RuleWithOperations: admissionv1beta1.RuleWithOperations{
+					Operations: []admissionv1beta1.OperationType{admissionv1beta1.Create, admissionv1beta1.Update},
+					Rule:       admissionv1beta1.Rule{APIGroups: []string{group}, APIVersions: []string{"v1"}, Resources: []string{resource}},
 				},
 			}}},
-			Mutations: []admissionv1.Mutation{mutationOf(expression)},
+			Mutations: []admissionv1beta1.Mutation{mutationOf(expression)},
 		},
 	}
-	binding := &admissionv1.MutatingAdmissionPolicyBinding{
+	binding := &admissionv1beta1.MutatingAdmissionPolicyBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec: admissionv1.MutatingAdmissionPolicyBindingSpec{
+		Spec: admissionv1beta1.MutatingAdmissionPolicyBindingSpec{
 			PolicyName: name,
-			MatchResources: &admissionv1.MatchResources{NamespaceSelector: &metav1.LabelSelector{
+			MatchResources: &admissionv1beta1.MatchResources{NamespaceSelector: &metav1.LabelSelector{
 				MatchLabels: map[string]string{corev1.LabelMetadataName: h.Namespace},
 			}},
 		},
@@ -63,12 +63,12 @@ func (h *harness) installMutatingPolicy(group, resource, expression string, prob
 	h.Operators = operators
 }
 
-func mutationOf(expression string) admissionv1.Mutation {
+func mutationOf(expression string) admissionv1beta1.Mutation {
 	if strings.Contains(expression, "JSONPatch{") {
-		return admissionv1.Mutation{PatchType: admissionv1.PatchTypeJSONPatch, JSONPatch: &admissionv1.JSONPatch{Expression: expression}}
+		return admissionv1beta1.Mutation{PatchType: admissionv1beta1.PatchTypeJSONPatch, JSONPatch: &admissionv1beta1.JSONPatch{Expression: expression}}
 	}
-	return admissionv1.Mutation{
-		PatchType: admissionv1.PatchTypeApplyConfiguration, ApplyConfiguration: &admissionv1.ApplyConfiguration{Expression: expression},
+	return admissionv1beta1.Mutation{
+		PatchType: admissionv1beta1.PatchTypeApplyConfiguration, ApplyConfiguration: &admissionv1beta1.ApplyConfiguration{Expression: expression},
 	}
 }
 

@@ -32,6 +32,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/status"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -212,7 +213,7 @@ func (r *Reconciler) executeSkippingRejectedSteps(ctx context.Context, snap *sta
 	var rejections []error
 	for err := r.Executor().DryRunStep(ctx, snap, d); err != nil; err = r.Executor().DryRunStep(ctx, snap, d) {
 		rejections = append(rejections, err)
-		if d.Action == plan.RestartMember || d.Action == plan.ReplaceVolumes {
+		if action.Has(d.Action, action.Evicts) {
 			d = snap.Facts.Without(d) // a rolling update must keep its order
 			break
 		}

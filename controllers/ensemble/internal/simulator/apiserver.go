@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	goruntime "runtime"
 	"runtime/debug"
@@ -118,7 +119,10 @@ func startAPIServer() error {
 	// A Service of every test at once is more than the usual 254 addresses.
 	env.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
 	kubetest.EnforceOwnerReferences(env)
-	var err error
+	err := enableMutatingPolicies(env)
+	if err != nil {
+		return err
+	}
 	if APIServer, err = startControlPlane(env); err != nil {
 		return fmt.Errorf("start the API server: %w", err)
 	}
@@ -210,4 +214,21 @@ func fillCache(ctx context.Context) error {
 // verbose says whether the operators' log is shown: with -v only.
 func verbose() bool {
 	return slices.ContainsFunc(os.Args, func(arg string) bool { return strings.HasPrefix(arg, "-test.v=") || arg == "-test.v" })
+}
+
+// enableMutatingPolicies serves MutatingAdmissionPolicy as v1beta1, which Kubernetes has since 1.34.
+func enableMutatingPolicies(env *envtest.Environment) error {
+	version, err := exec.Command(filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kube-apiserver"), "--version").Output()
+	var minor int
+	if err == nil {
+		_, err = fmt.Sscanf(string(version), "Kubernetes v1.%d", &minor)
+	}
+	if err != nil {
+		return fmt.Errorf("read the version of kube-apiserver: %w", err)
+	}
+	if minor >= 34 {
+		env.ControlPlane.GetAPIServer().Configure().
+			Set("feature-gates", "MutatingAdmissionPolicy=true").Set("runtime-config", "admissionregistration.k8s.io/v1beta1=true")
+	}
+	return nil
 }
