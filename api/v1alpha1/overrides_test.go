@@ -42,7 +42,7 @@ func TestManagedProperties_CannotBeOverridden(t *testing.T) {
 		{"which scripts are found", env("PATH"), "use spec.config"},
 		{"what every script reads first", env("BASH_ENV"), "use spec.config"},
 
-		{"a file of arguments", flags("github.com/zkensemble/zookeeper-operator/conf/flags"), "flags cannot be read from a file"},
+		{"a file of arguments", flags("@/conf/flags"), "flags cannot be read from a file"},
 		{"a file of HotSpot flags", flags("-XX:Flags=/conf/flags"), "flags cannot be read from a file"},
 		{"a file of options", flags("-XX:VMOptionsFile=/conf/flags"), "flags cannot be read from a file"},
 		{"a file of OpenJ9 options", flags("-Xoptionsfile=/conf/flags"), "flags cannot be read from a file"},
