@@ -18,6 +18,10 @@ sed -i -E '/^ {14}config:$/,/type: string$/ s/^( +)type: string$/\1x-kubernetes-
 crd=charts/zookeeper-operator/files/crds/zkensemble.dev_zookeeperensembles.yaml
 shorter=$(awk -f "$LIB/crd-descriptions.awk" "$crd")
 echo "$shorter" >"$crd"
+for crd in "${crd%/*}"/*.yaml; do
+  bounded=$(awk -f "$LIB/crd-int32.awk" "$crd")
+  echo "$bounded" >"$crd"
+done
 log "generating the role from the markers in the code"
 "$controller_gen" rbac:roleName=zookeeper-operator paths=./controllers/... output:rbac:dir=charts/zookeeper-operator/files
 log "generating the chart's README and the schema of its values"

@@ -3,6 +3,7 @@ package releases
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -152,6 +153,12 @@ func keywords(s *schema) map[string]json.RawMessage {
 	own := *s
 	own.Description, own.Title, own.Example, own.ExternalDocs = "", "", nil, nil
 	own.Properties, own.Items, own.AdditionalProperties, own.Required, own.Enum, own.XValidations = nil, nil, nil, nil, nil, nil
+	if own.Format == "int32" && own.Maximum == nil { // no release could decode a number outside the format
+		own.Maximum = new(float64(math.MaxInt32))
+	}
+	if own.Format == "int32" && own.Minimum == nil {
+		own.Minimum = new(float64(math.MinInt32))
+	}
 	all := map[string]json.RawMessage{}
 	if err := json.Unmarshal([]byte(text(own)), &all); err != nil {
 		panic(err)
@@ -194,6 +201,7 @@ func TestSchemaComparison(t *testing.T) {
 		{`{enum: [1, 2]}`, `{enum: [1]}`, "x: enum value 2 removed"},
 		{`{}`, `{enum: [1]}`, "x: enum added"},
 		{`{maximum: 5}`, `{maximum: 4}`, "x: maximum changed from 5 to 4"},
+		{`{format: int32}`, `{format: int32, minimum: -2147483648, maximum: 4}`, "x: maximum changed from 2147483647 to 4"},
 		{`{minimum: 1}`, `{minimum: 2}`, "x: minimum changed from 1 to 2"},
 		{`{}`, `{x-kubernetes-validations: [{rule: self > 0}]}`, "x: new rule self > 0"},
 		{`{}`, `{properties: {a: {}}, x-kubernetes-validations: [{rule: "!has(self.a) || b"}]}`, ""},

@@ -2084,6 +2084,7 @@ spec:
                           otherwise.
                         format: int32
                         minimum: 1
+                        maximum: 2147483647
                         type: integer
                       nodeAffinity:
                         description: |-
@@ -2135,6 +2136,8 @@ spec:
                                   x-kubernetes-map-type: atomic
                                 weight:
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - preference
@@ -2282,6 +2285,8 @@ spec:
                                   type: object
                                 weight:
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -2453,6 +2458,8 @@ spec:
                                   type: object
                                 weight:
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -2632,9 +2639,13 @@ spec:
                               x-kubernetes-list-type: atomic
                             maxSkew:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             minDomains:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             nodeAffinityPolicy:
                               type: string
@@ -2769,6 +2780,7 @@ spec:
                       otherwise.
                     format: int32
                     minimum: 1
+                    maximum: 2147483647
                     type: integer
                   nodeAffinity:
                     description: |-
@@ -2820,6 +2832,8 @@ spec:
                               x-kubernetes-map-type: atomic
                             weight:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                           required:
                           - preference
@@ -2967,6 +2981,8 @@ spec:
                               type: object
                             weight:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                           required:
                           - podAffinityTerm
@@ -3138,6 +3154,8 @@ spec:
                               type: object
                             weight:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                           required:
                           - podAffinityTerm
@@ -3316,9 +3334,13 @@ spec:
                           x-kubernetes-list-type: atomic
                         maxSkew:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         minDomains:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         nodeAffinityPolicy:
                           type: string
@@ -3823,6 +3845,8 @@ spec:
                                 This might be in conflict with other options that affect the file
                                 mode, like fsGroup, and the result can be other mode bits set.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               description: |-
@@ -3856,6 +3880,8 @@ spec:
                                       This might be in conflict with other options that affect the file
                                       mode, like fsGroup, and the result can be other mode bits set.
                                     format: int32
+                                    maximum: 2147483647
+                                    minimum: -2147483648
                                     type: integer
                                   path:
                                     description: |-
@@ -3964,6 +3990,8 @@ spec:
                                 This field has no effect on Windows.
                                 This field is alpha and requires EmptyDirVolumeMode featuregate to be enabled.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             sizeLimit:
                               anyOf:
@@ -3999,6 +4027,8 @@ spec:
                           properties:
                             defaultMode:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               format: int64
@@ -4057,6 +4087,8 @@ spec:
                                               type: string
                                             mode:
                                               format: int32
+                                              maximum: 2147483647
+                                              minimum: -2147483648
                                               type: integer
                                             path:
                                               type: string
@@ -4093,6 +4125,8 @@ spec:
                                               x-kubernetes-map-type: atomic
                                             mode:
                                               format: int32
+                                              maximum: 2147483647
+                                              minimum: -2147483648
                                               type: integer
                                             path:
                                               type: string
@@ -4133,6 +4167,8 @@ spec:
                                         type: string
                                       maxExpirationSeconds:
                                         format: int32
+                                        maximum: 2147483647
+                                        minimum: -2147483648
                                         type: integer
                                       signerName:
                                         type: string
@@ -4156,6 +4192,8 @@ spec:
                                               type: string
                                             mode:
                                               format: int32
+                                              maximum: 2147483647
+                                              minimum: -2147483648
                                               type: integer
                                             path:
                                               type: string
@@ -4207,6 +4245,8 @@ spec:
                                 This might be in conflict with other options that affect the file
                                 mode, like fsGroup, and the result can be other mode bits set.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               description: |-
@@ -4240,6 +4280,8 @@ spec:
                                       This might be in conflict with other options that affect the file
                                       mode, like fsGroup, and the result can be other mode bits set.
                                     format: int32
+                                    maximum: 2147483647
+                                    minimum: -2147483648
                                     type: integer
                                   path:
                                     description: |-
@@ -5332,6 +5374,7 @@ spec:
                   recovery. A server never starts on data from an earlier generation.
                 format: int32
                 minimum: 0
+                maximum: 2147483647
                 type: integer
               members:
                 description: members lists the voters and observers by server ID.
@@ -5456,6 +5499,7 @@ spec:
                   and in sync.
                 format: int32
                 minimum: 0
+                maximum: 2147483647
                 type: integer
               readyVoters:
                 description: |-
@@ -5467,6 +5511,7 @@ spec:
                 description: replicas is the number of voter Pods that exist.
                 format: int32
                 minimum: 0
+                maximum: 2147483647
                 type: integer
               restoreUID:
                 description: |-
@@ -5571,6 +5616,7 @@ spec:
                 description: updatedReplicas is the number of voters that run updateRevision.
                 format: int32
                 minimum: 0
+                maximum: 2147483647
                 type: integer
               version:
                 description: |-

@@ -492,6 +492,7 @@ spec:
                   until that generation starts.
                 format: int32
                 minimum: 1
+                maximum: 2147483647
                 type: integer
               size:
                 description: |-

@@ -185,6 +185,7 @@ spec:
                       this one. If unset, there is no limit.
                     format: int32
                     minimum: 1
+                    maximum: 2147483647
                     type: integer
                 type: object
                 x-kubernetes-validations:
