@@ -66,7 +66,7 @@ func TestProgress_ARollingUpdateWaitsForDelayedVotersAndPeerPorts(t *testing.T) 
 	h.AwaitSettled(e)
 }
 
-func TestProgress_APausedEnsembleIsReadyOnlyWhileAMajorityCommits(t *testing.T) {
+func TestProgress_APausedEnsembleIsReadyOnlyWhileAllMembersServe(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
 	e := h.settled(3)
@@ -86,5 +86,9 @@ func TestProgress_APausedEnsembleIsReadyOnlyWhileAMajorityCommits(t *testing.T) 
 	}
 	expect(metav1.ConditionFalse)
 	h.Servers.ReportProgress(2, agentapi.Progress{Logging: true})
+	h.Eventually("it is Available, but not Ready", func() bool {
+		return h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionTrue) != "" && h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonPaused
+	})
+	h.Servers.ReportProgress(3, agentapi.Progress{Logging: true})
 	expect(metav1.ConditionTrue)
 }

@@ -160,7 +160,8 @@ func conditionsOf(snap *state.Snapshot, d plan.Decision, rejection error) []meta
 	available := withUsableMembers(snap, availableCondition(snap))
 	ready := kube.Condition(v1alpha1.ConditionReady, state.IsAsSpecified(d), string(d.Reason), message)
 	if previous := meta.FindStatusCondition(snap.Ensemble.Status.Conditions, v1alpha1.ConditionReady); d.Reason == plan.Paused && previous != nil && !snap.Disputed() {
-		ready = readyWhilePaused(ready, *previous, available)
+		down := snap.DescribeMembers(func(m *state.Member) bool { return snap.Facts.Listed(m.Group).Has(m.Ordinal) && !m.Health.Serves() })
+		ready = readyWhilePaused(ready, *previous, available, down)
 	}
 	working := d.Action != plan.Done && !d.Stalled && !slices.Contains(restingReasons, d.Reason)
 	reconciling := kube.Condition(v1alpha1.ConditionReconciling, working, string(d.Reason), message)
