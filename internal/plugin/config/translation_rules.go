@@ -63,7 +63,7 @@ func ruleErrors(s *spec) (found field.ErrorList) {
 	for name, volume := range map[string]*v1alpha1.Volume{"data": &s.Storage.Data, "log": s.Storage.Log} {
 		if at := path.Child("storage", name); volume != nil {
 			metadata(at, volume.Labels, volume.Annotations)
-			forbid(!volume.Size.IsZero() && volume.Size.Cmp(smallestVolume) < 0, at.Child("size"), "the minimum is "+smallestVolume.String())
+			forbid(!volume.Size.IsZero() && volume.Size.Cmp(smallestVolume) < 0, at.Child("size"), "the minimum is "+new(smallestVolume).String())
 		}
 	}
 	for _, variable := range s.Pod.Env {
