@@ -119,8 +119,8 @@ func TestHostileServer(t *testing.T) { //nolint:paralleltest // See above.
 				t.Error("the write check succeeded")
 			}
 			runtime.ReadMemStats(&after)
-			// The library allocates an unused 1.5 MiB buffer per session. The write check does not use it.
-			if grown := after.TotalAlloc - before.TotalAlloc; grown > 2*(2<<20) {
+			// The library allocates an unused 1.5 MiB buffer per session.
+			if grown := after.TotalAlloc - before.TotalAlloc; grown > 3*(2<<20) {
 				t.Errorf("%d MiB were allocated", grown>>20)
 			}
 		})

@@ -2,7 +2,6 @@ package zkclient
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -33,19 +32,5 @@ func (c *Client) Membership(ctx context.Context, addr string) (zkconfig.Membersh
 // is a transaction, and then syncs. It proves nothing where localSessionsEnabled
 // is set.
 func (c *Client) ProveCommit(ctx context.Context, addr string) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, c.sessionTimeout(), fmt.Errorf("%s took too long", addr))
-	defer cancel()
-	// The client library allocates 1.5 MiB per session, and a restarted operator checks every ensemble at once.
-	p, err := c.openAnonymous(ctx, addr)
-	defer p.close()
-	if err == nil {
-		if err = p.call(opSync, appendText(nil, "/"), func() { p.in.text() }); err == nil {
-			return nil
-		}
-		err = fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
-	}
-	if cause := context.Cause(ctx); cause != nil {
-		err = fmt.Errorf("%w: %w", cause, err)
-	}
-	return fmt.Errorf("session with %s: %w", addr, err)
+	return c.withSession(ctx, addr, func(s *session) error { return s.sync("/") })
 }

@@ -83,9 +83,7 @@ func (p *pipeline) connect() error {
 	p.in.begin()
 	p.in.int32()
 	p.timeout = time.Duration(p.in.int32()) * time.Millisecond
-	p.in.int64() // the session ID
-	p.in.require(p.timeout >= minTimeoutMs*time.Millisecond && p.in.int32() == passwordLength)
-	p.in.require(p.in.left == passwordLength || p.in.left == passwordLength+1) // with the read-only flag
+	p.in.require(p.timeout >= minTimeoutMs*time.Millisecond && p.in.left <= connectLength+passwordLength)
 	if err := p.in.end(); err != nil {
 		return fmt.Errorf("%w: %w", ErrNoSession, err)
 	}
