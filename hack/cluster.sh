@@ -255,12 +255,6 @@ share_volumes() {
   kubectl rollout restart deployment local-path-provisioner --namespace local-path-storage >/dev/null
 }
 
-pull() {
-  log "pulling $1"
-  "$ENGINE" pull --quiet "$1" >/dev/null
-  "$ENGINE" save "$1" >"$2/image.tar"
-}
-
 # warm IMAGE NODE unpacks an image on a node, so that the first Pod need not wait for
 # it: mounting is what makes containerd do that. It is a matter of speed only.
 warm() {

@@ -61,6 +61,13 @@ runtime = "runc"
 CONF
 }
 
+# pull IMAGE FOLDER saves a published image as FOLDER/image.tar.
+pull() {
+  log "pulling $1"
+  "$ENGINE" pull --quiet "$1" >/dev/null
+  "$ENGINE" save "$1" >"$2/image.tar"
+}
+
 # on NODE COMMAND... runs a command in a node.
 on() { "$ENGINE" exec --interactive "$@"; }
 

@@ -6,12 +6,6 @@ source "$(dirname "$0")/lib.sh"
 # shellcheck source=hack/lib/engine.sh
 source "$LIB/engine.sh"
 
-pull() {
-  log "pulling $reference"
-  "$ENGINE" pull --quiet "$reference" >/dev/null
-  "$ENGINE" save "$reference" >"$1/image.tar"
-}
-
 # The host is Debian 12 here, as is the base of the image, so its packages fit.
 build() {
   local folder=$1 base package
@@ -33,7 +27,7 @@ use_engine || die "there is no cluster: make cluster"
 tag=$WAY-$(key "$LIB/python-image.sh" "$OFFLINE/debian.sh")
 if [[ $WAY == published ]]; then
   reference=docker.io/library/python:3.11-slim
-  keep "$CACHE/python/$tag" pull
+  keep "$CACHE/python/$tag" pull "$reference"
 else
   reference=localhost/zookeeper-operator/python:$tag
   keep "$CACHE/python/$tag" build
