@@ -27,7 +27,7 @@ import (
 const eventProtectionFailed = "QuotaProtectionFailed"
 
 // protectionRate limits the sessions per second. A restarted operator checks every ensemble, and each session
-// allocates 2 MB, which would outrun the garbage collector.
+// allocates 2 MB.
 var protectionRate = flowcontrol.NewTokenBucketRateLimiter(10, 2)
 
 // setupProtection starts the controller for spec.quotaProtection, which does not need the ZooKeeperZnode CRD.
