@@ -18,6 +18,7 @@ type client struct {
 	root     string
 	random   *rand.Rand
 	busy     chan struct{} // full during a step or a pause
+	exited   chan struct{} // closed when run returns
 
 	steps     int
 	filled    int
@@ -28,6 +29,7 @@ type client struct {
 }
 
 func (c *client) run(ctx context.Context) {
+	defer close(c.exited)
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():

@@ -57,12 +57,20 @@ func (w *Workload) addClient(ctx context.Context, id int) error {
 	if err != nil {
 		return err
 	}
-	w.running.Go(func() { <-ctx.Done(); done() })
 	c := &client{
 		workload: w, conn: conn, id: id, root: fmt.Sprintf("%s/%d", w.options.Root, id),
 		random: rand.New(rand.NewPCG(w.options.Seed, uint64(id))), //nolint:gosec // The sequence must be repeatable.
-		busy:   make(chan struct{}, 1), sessionEnded: map[int64]time.Time{},
+		busy:   make(chan struct{}, 1), exited: make(chan struct{}), sessionEnded: map[int64]time.Time{},
 	}
+	w.running.Go(func() {
+		<-ctx.Done()
+		// The library's CreateTTL and CreateContainer have a data race if their response arrives after Close.
+		select {
+		case <-c.exited:
+		case <-time.After(5 * time.Second): // only Close ends a request that gets no response
+		}
+		done()
+	})
 	w.clients = append(w.clients, c)
 	for _, r := range c.fill() {
 		if err := c.commit(ctx, r); err != nil {
