@@ -24,7 +24,7 @@ packer=$("$LIB/tool.sh" release)
 # compile OUTPUT builds the programs.
 compile() {
   log "building the programs"
-  (cd "$tree" && CGO_ENABLED=0 GOOS=linux go build -buildvcs=false -trimpath -ldflags '-s -w' -o "$1" ./cmd/...)
+  (cd "$tree" && GOOS=linux go build -buildvcs=false -trimpath -ldflags '-s -w' -o "$1" ./cmd/...)
 }
 
 pack() {

@@ -7,5 +7,5 @@ source "$(dirname "$0")/lib.sh"
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-(cd "$ROOT" && CGO_ENABLED=0 GOOS=linux go build -buildvcs=false -trimpath -ldflags '-s -w' -o "$folder/zkServer.sh" ./e2e/hostile)
+(cd "$ROOT" && GOOS=linux go build -buildvcs=false -trimpath -ldflags '-s -w' -o "$folder/zkServer.sh" ./e2e/hostile)
 "$LIB/program-image.sh" hostile "$folder/zkServer.sh"

@@ -30,7 +30,7 @@ licence() {
 modules() {
   local system
   for system in linux darwin windows; do
-    GOOS=$system CGO_ENABLED=0 go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./cmd/... || return
+    GOOS=$system go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./cmd/... || return
   done | LC_ALL=C sort -u
 }
 

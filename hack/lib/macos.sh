@@ -11,4 +11,4 @@ cd "$ROOT"
 packages=(./...)
 [[ ${1:-} != quick ]] || packages=(./cmd/zookeeper-agent ./internal/agent/...)
 log "checking that ${packages[*]} and the tests compile for macOS"
-CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 go vet -tags e2e,release "${packages[@]}"
+GOOS=darwin GOARCH=arm64 go vet -tags e2e,release "${packages[@]}"

@@ -42,7 +42,7 @@ finish() {
 use_engine
 mkdir -p "$artifacts"
 program=$artifacts/rollbench
-CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags '-s -w' -o "$program" ./e2e/bench/rollbench
+GOOS=linux go build -trimpath -ldflags '-s -w' -o "$program" ./e2e/bench/rollbench
 
 log "creating both ensembles in the namespace $namespace"
 kubectl delete namespace "$namespace" --ignore-not-found >/dev/null

@@ -19,7 +19,7 @@ build() {
   local directory=$1 modfile=$2 package=$3 name=$4 folder=$5
   log "building $name"
   cd "$directory" || return
-  CGO_ENABLED=0 GOWORK=off go build -buildvcs=false -trimpath -ldflags '-s -w' -modfile "$modfile" \
+  GOWORK=off go build -buildvcs=false -trimpath -ldflags '-s -w' -modfile "$modfile" \
     -o "$folder/$name" "$package"
 }
 

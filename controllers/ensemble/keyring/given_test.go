@@ -81,8 +81,8 @@ func (i issuer) key(private crypto.Signer, changes ...func(*x509.Certificate)) *
 	return key
 }
 
-// nameless imitates a cert-manager Certificate that sets only dnsNames.
-func nameless(c *x509.Certificate) { c.Subject, c.DNSNames = pkix.Name{}, []string{"zk"} }
+// withoutSubject imitates a cert-manager Certificate that sets only dnsNames.
+func withoutSubject(c *x509.Certificate) { c.Subject, c.DNSNames = pkix.Name{}, []string{"zk"} }
 
 func TestReadGivenRejectsUnsupportedKeys(t *testing.T) {
 	t.Parallel()
@@ -102,7 +102,7 @@ func TestReadGivenRejectsUnsupportedKeys(t *testing.T) {
 		{issuerWith(t, edwards).secret(good), "signed with Ed25519"},
 		{company.secret(good, func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }), "client auth"},
 		{company.secret(good, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), "digital signature"},
-		{issuer{T: t}.secret(good, nameless), "empty subject or issuer"},
+		{issuer{T: t}.secret(good, withoutSubject), "empty subject or issuer"},
 		{company.secret(good, func(c *x509.Certificate) { c.Subject = pkix.Name{} }), "empty subject or issuer"},
 		{company.secret(good, func(c *x509.Certificate) { c.IsCA, c.BasicConstraintsValid = true, true }), "is a CA certificate"},
 		{company.secret(good, func(c *x509.Certificate) { c.DNSNames = slices.Repeat([]string{"zk.example.org"}, 300) }), "longer than"},

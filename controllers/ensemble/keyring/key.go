@@ -24,8 +24,8 @@ type Key struct {
 	leaf        *x509.Certificate
 }
 
-// life is the validity period of a generated certificate. Servers accept a trusted certificate even after it expires.
-const life = 365 * 24 * time.Hour
+// validity is the validity period of a generated certificate. Servers accept a trusted certificate even after it expires.
+const validity = 365 * 24 * time.Hour
 
 // clockSkew is how far certificates are backdated.
 const clockSkew = 24 * time.Hour
@@ -40,7 +40,7 @@ func NewKey(now time.Time) (*Key, error) {
 		// ZooKeeper indexes the certificates in a file by subject, so subjects must be unique.
 		Subject:   pkix.Name{CommonName: generatedName, SerialNumber: rand.Text()},
 		NotBefore: now.Add(-clockSkew),
-		NotAfter:  now.Add(life),
+		NotAfter:  now.Add(validity),
 		KeyUsage:  x509.KeyUsageDigitalSignature,
 		// Members are both TLS clients and TLS servers.
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},

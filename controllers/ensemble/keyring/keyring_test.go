@@ -133,7 +133,7 @@ func (w *model) turn(old bool) (staged, bool) {
 	}
 	now := time.Now()
 	if old {
-		now = now.Add(life)
+		now = now.Add(validity)
 	}
 	next, turned, err := w.staged.ring().Turn(members, w.desired(), now, func(time.Time) (*Key, error) {
 		w.made++
@@ -339,7 +339,7 @@ func TestRingRoundTrip(t *testing.T) {
 		if diff := cmp.Diff(ring.Data(nil), Read(ring.Data(nil)).Data(nil)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step, diff)
 		}
-		if key.needsRenewal(now.Add(life/2)) || !key.needsRenewal(now.Add(life/4*3)) {
+		if key.needsRenewal(now.Add(validity/2)) || !key.needsRenewal(now.Add(validity/4*3)) {
 			t.Errorf("the key is from %v until %v", key.leaf.NotBefore, key.leaf.NotAfter)
 		}
 	}

@@ -25,7 +25,7 @@ func TestRealServersRotateTheQuorumKey(t *testing.T) {
 			require.NoError(t, err)
 			s := start(t, release, ring)
 			first := ring.Shown.Certificate
-			now := time.Now().Add(life) // so the key is old
+			now := time.Now().Add(validity) // so the key is old
 			s.servers.Await(2*time.Minute, "all have the next key, and accept no other", func() bool {
 				next, turned, err := ring.Turn(s.installAndInspect(), Wish{}, now, NewKey)
 				require.NoError(t, err)
@@ -52,7 +52,7 @@ func TestRealServersUseUserProvidedKeys(t *testing.T) {
 	given := []*Key{
 		byECDSA.key(rsaKey(t, 2048)),
 		byECDSA.key(ecdsaKey(t, elliptic.P256()), signed(x509.ECDSAWithSHA256)), // a renewal: the names are the same
-		byRSA.key(ecdsaKey(t, elliptic.P384()), nameless, signed(x509.SHA384WithRSA)),
+		byRSA.key(ecdsaKey(t, elliptic.P384()), withoutSubject, signed(x509.SHA384WithRSA)),
 		issuer{T: t}.key(rsaKey(t, 4096), signed(x509.SHA512WithRSA)),
 	}
 	for _, release := range zkserver.AllReleases {
