@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/util/flowcontrol"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,10 +24,6 @@ import (
 )
 
 const eventProtectionFailed = "QuotaProtectionFailed"
-
-// protectionRate limits the sessions per second. A restarted operator checks every ensemble, and each session
-// allocates 2 MB.
-var protectionRate = flowcontrol.NewTokenBucketRateLimiter(10, 2)
 
 // setupProtection starts the controller for spec.quotaProtection, which does not need the ZooKeeperZnode CRD.
 func (r *Reconciler) setupProtection(mgr ctrl.Manager) error {
@@ -60,9 +55,6 @@ func (r *Reconciler) reconcileProtection(ctx context.Context, request reconcile.
 		return ctrl.Result{RequeueAfter: whileBlocked}, nil
 	case !wantsProtection(e.Spec.QuotaProtection, workload.DefaultsOf(voters)):
 		return ctrl.Result{}, nil
-	}
-	if err := protectionRate.Wait(ctx); err != nil {
-		return ctrl.Result{}, err
 	}
 	failure := r.protect(ctx, e, voters)
 	if failure == "" {

@@ -18,11 +18,11 @@ var (
 )
 
 // collectDeprecated emits the deprecated metrics of one ensemble.
-func collectDeprecated(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble) {
+func (s *scrape) collectDeprecated(e *v1alpha1.ZooKeeperEnsemble) {
 	available := meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable)
-	ch <- prometheus.MustNewConstMetric(availableDesc, prometheus.GaugeValue, oneIf(available), e.Namespace, e.Name, e.Name)
+	s.send(availableDesc, prometheus.GaugeValue, oneIf(available), e.Namespace, e.Name, e.Name)
 	if ready := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
-		ch <- prometheus.MustNewConstMetric(reasonSecondsDesc, prometheus.GaugeValue, time.Since(ready.LastTransitionTime.Time).Seconds(),
+		s.send(reasonSecondsDesc, prometheus.GaugeValue, time.Since(ready.LastTransitionTime.Time).Seconds(),
 			e.Namespace, e.Name, e.Name, ready.Reason)
 	}
 }

@@ -37,13 +37,13 @@ func (c *Counters) CountFailures(ensemble types.UID, members []state.Member) {
 }
 
 // collectMembers emits the failures, repairs and resource pressure of an ensemble's members.
-func collectMembers(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, totals *counts) {
+func (s *scrape) collectMembers(e *v1alpha1.ZooKeeperEnsemble, totals *counts) {
 	for _, reason := range state.FailureReasons { // include zeros, or Prometheus would miss the first increment
-		ch <- prometheus.MustNewConstMetric(failuresDesc, prometheus.CounterValue, float64(totals.failures[reason]), e.Namespace, e.Name, string(reason))
+		s.send(failuresDesc, prometheus.CounterValue, float64(totals.failures[reason]), e.Namespace, e.Name, string(reason))
 	}
 	for _, m := range e.Status.Members {
 		gauge := func(desc *prometheus.Desc, value float64, label string) {
-			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, e.Namespace, e.Name, m.Pod, label)
+			s.send(desc, prometheus.GaugeValue, value, e.Namespace, e.Name, m.Pod, label)
 		}
 		if f := m.LastFailure; f.Reason != "" {
 			gauge(lastFailureDesc, float64(f.Time.Unix()), string(state.KnownFailureReason(f.Reason)))

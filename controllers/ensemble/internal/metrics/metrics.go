@@ -66,9 +66,9 @@ func countTerminating(pvcs []corev1.PersistentVolumeClaim) map[types.NamespacedN
 }
 
 // collect emits the metrics of one ensemble.
-func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, terminating int, totals *counts) {
+func (s *scrape) collect(e *v1alpha1.ZooKeeperEnsemble, terminating int, totals *counts) {
 	emit := func(kind prometheus.ValueType, desc *prometheus.Desc, value float64, labels ...string) {
-		ch <- prometheus.MustNewConstMetric(desc, kind, value, append([]string{e.Namespace, e.Name}, labels...)...)
+		s.send(desc, kind, value, append([]string{e.Namespace, e.Name}, labels...)...)
 	}
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		emit(prometheus.GaugeValue, desc, value, labels...)
@@ -105,7 +105,7 @@ func collect(ch chan<- prometheus.Metric, e *v1alpha1.ZooKeeperEnsemble, termina
 	for _, step := range plan.Steps() { // include zeros, or Prometheus would miss the first increment
 		emit(prometheus.CounterValue, stepsDesc, float64(totals.steps[step]), step.String())
 	}
-	ch <- prometheus.MustNewConstSummary(queryDurationDesc, totals.queries, totals.queryTime.Seconds(), nil, e.Namespace, e.Name)
+	s.out <- prometheus.MustNewConstSummary(queryDurationDesc, totals.queries, totals.queryTime.Seconds(), nil, e.Namespace, e.Name)
 	emit(prometheus.CounterValue, writeChecksDesc, float64(totals.committed), "committed")
 	emit(prometheus.CounterValue, writeChecksDesc, float64(totals.failed), "failed")
 }
@@ -121,20 +121,20 @@ func oneIf(condition bool) float64 {
 // Collect sends the metrics of every ensemble in the cache.
 func (c *Counters) Collect(ctx context.Context, reader client.Reader, ch chan<- prometheus.Metric) {
 	ensembles, pvcs := &v1alpha1.ZooKeeperEnsembleList{}, &corev1.PersistentVolumeClaimList{}
-	if err := reader.List(ctx, ensembles); err != nil {
+	if err := reader.List(ctx, ensembles, client.UnsafeDisableDeepCopy); err != nil {
 		ch <- prometheus.NewInvalidMetric(conditionDesc, fmt.Errorf("list the ensembles: %w", err))
 		return
 	}
-	if err := reader.List(ctx, pvcs, client.HasLabels{v1alpha1.LabelEnsemble}); err != nil {
+	if err := reader.List(ctx, pvcs, client.HasLabels{v1alpha1.LabelEnsemble}, client.UnsafeDisableDeepCopy); err != nil {
 		ch <- prometheus.NewInvalidMetric(terminatingDesc, fmt.Errorf("list the PVCs: %w", err))
 		return
 	}
-	terminating := countTerminating(pvcs.Items)
+	s, terminating := newScrape(ch), countTerminating(pvcs.Items)
 	for i := range ensembles.Items {
 		e := &ensembles.Items[i]
 		totals, _ := c.Get(e.UID)
-		collect(ch, e, terminating[client.ObjectKeyFromObject(e)], &totals)
-		collectMembers(ch, e, &totals)
-		collectDeprecated(ch, e)
+		s.collect(e, terminating[client.ObjectKeyFromObject(e)], &totals)
+		s.collectMembers(e, &totals)
+		s.collectDeprecated(e)
 	}
 }
