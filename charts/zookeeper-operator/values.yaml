@@ -175,7 +175,7 @@ livenessProbe: # @schema additionalProperties: false
 # -- Seconds that the operator has to finish reconciling and release its Lease.
 terminationGracePeriodSeconds: 30 # @schema minimum: 1
 
-# -- GOMEMLIMIT of the operator, such as 160MiB. A lower value saves memory with many ensembles but uses more CPU. Defaults to two thirds of the memory limit.
+# -- GOMEMLIMIT of the operator, such as 160MiB. A lower value saves memory with many ensembles but uses more CPU. Defaults to five eighths of the memory limit.
 goMemoryLimit: "" # @schema pattern: ^([1-9][0-9]*[MG]iB)?$
 
 # -- Labels for all objects except the CRDs.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// limitMemory sets Go's soft memory limit to two thirds of MEMORY_LIMIT, the container limit that the chart passes in. The
+// limitMemory sets Go's soft memory limit to five eighths of MEMORY_LIMIT, the container limit that the chart passes in. The
 // margin covers the binary, kernel memory and bursts. GOMEMLIMIT takes precedence.
 func limitMemory() error {
 	text := os.Getenv("MEMORY_LIMIT")
@@ -18,6 +18,6 @@ func limitMemory() error {
 	if err != nil || limit <= 0 {
 		return fmt.Errorf("MEMORY_LIMIT is %q: it must be the container's limit in bytes", text)
 	}
-	debug.SetMemoryLimit(limit / 3 * 2)
+	debug.SetMemoryLimit(limit / 8 * 5)
 	return nil
 }

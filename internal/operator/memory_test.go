@@ -13,7 +13,7 @@ func TestLimitMemory(t *testing.T) {
 		want           int64
 		refused        bool
 	}{
-		{container: "3221225472", want: 2 << 30},
+		{container: "3221225472", want: 1920 << 20},
 		{container: "3221225472", own: "160MiB", want: untouched},
 		{want: untouched},
 		{container: "256Mi", want: untouched, refused: true},

@@ -1,13 +1,13 @@
 package reconciler
 
 import (
+	"encoding/json"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -41,6 +41,9 @@ func trimObject(o any) (any, error) {
 		trimPod(o)
 	case *corev1.PersistentVolumeClaim:
 		o.ManagedFields = nil // only needed before bootstrap, when PVCs are read uncached
+		share(&o.Spec.Resources.Requests, &o.Status.Capacity)
+	case *appsv1.StatefulSet:
+		shareResources(&o.Spec)
 	case *v1alpha1.ZooKeeperEnsemble:
 		o.ManagedFields = nil
 	}
@@ -81,24 +84,40 @@ func onlyMemory(c *corev1.Container) (kept corev1.ResourceRequirements) {
 		return kept
 	}
 	if limit, ok := c.Resources.Limits[corev1.ResourceMemory]; ok {
-		kept.Limits = memoryList(limit)
+		kept.Limits = corev1.ResourceList{corev1.ResourceMemory: limit}
 	} else if request, ok := c.Resources.Requests[corev1.ResourceMemory]; ok {
-		kept.Requests = memoryList(request)
+		kept.Requests = corev1.ResourceList{corev1.ResourceMemory: request}
 	}
+	share(&kept.Requests, &kept.Limits)
 	return kept
 }
 
-// memoryLists lets cached Pods of one size share a map. Cached objects are never changed, and one map
-// per Pod would cost megabytes with a thousand ensembles.
-var memoryLists = lru.New(64)
+// resourceLists lets cached objects share equal resource lists. Cached objects are never changed, and each list
+// takes 700 bytes.
+var resourceLists = lru.New(256)
 
-// memoryList returns a shared, read-only resource list that contains only the given memory quantity.
-func memoryList(memory resource.Quantity) corev1.ResourceList {
-	cached, _ := memoryLists.Get(memory.Value())
-	list, ok := cached.(corev1.ResourceList)
-	if !ok {
-		list = corev1.ResourceList{corev1.ResourceMemory: memory}
-		memoryLists.Add(memory.Value(), list)
+// share replaces each list with an equal one that is shared and read-only.
+func share(lists ...*corev1.ResourceList) {
+	for _, list := range lists {
+		key, err := json.Marshal(list)
+		if err != nil {
+			continue
+		}
+		if cached, found := resourceLists.Get(string(key)); found {
+			*list, _ = cached.(corev1.ResourceList)
+		} else {
+			resourceLists.Add(string(key), *list)
+		}
 	}
-	return list
+}
+
+func shareResources(set *appsv1.StatefulSetSpec) {
+	for _, containers := range [][]corev1.Container{set.Template.Spec.InitContainers, set.Template.Spec.Containers} {
+		for i := range containers {
+			share(&containers[i].Resources.Requests, &containers[i].Resources.Limits)
+		}
+	}
+	for i := range set.VolumeClaimTemplates {
+		share(&set.VolumeClaimTemplates[i].Spec.Resources.Requests)
+	}
 }

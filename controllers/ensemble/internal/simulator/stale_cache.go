@@ -166,7 +166,7 @@ func isCached(o client.Object) bool {
 // AsCached trims an object as the operator's cache does, so that reading a trimmed field fails in tests too.
 func AsCached(o runtime.Object) runtime.Object {
 	trimmed, _ := cacheOptions.DefaultTransform(o)
-	return trimmed.(runtime.Object)
+	return trimmed.(runtime.Object).DeepCopyObject() // trimmed objects share maps
 }
 
 // List implements [client.Reader].
