@@ -1,7 +1,6 @@
 package reconciler
 
 import (
-	"encoding/json"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -9,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -41,11 +39,11 @@ func trimObject(o any) (any, error) {
 		trimPod(o)
 	case *corev1.PersistentVolumeClaim:
 		o.ManagedFields = nil // only needed before bootstrap, when PVCs are read uncached
-		share(&o.Spec.Resources.Requests, &o.Status.Capacity)
-	case *appsv1.StatefulSet:
-		shareResources(&o.Spec)
 	case *v1alpha1.ZooKeeperEnsemble:
 		o.ManagedFields = nil
+	}
+	if object, ok := o.(client.Object); ok {
+		shareParts(object)
 	}
 	return o, nil
 }
@@ -55,7 +53,7 @@ func trimObject(o any) (any, error) {
 func trimPod(pod *corev1.Pod) {
 	pod.ManagedFields = nil
 	pod.Spec = corev1.PodSpec{
-		NodeName: pod.Spec.NodeName, InitContainers: pod.Spec.InitContainers, Containers: pod.Spec.Containers,
+		NodeName: pod.Spec.NodeName, InitContainers: slices.Clone(pod.Spec.InitContainers), Containers: pod.Spec.Containers,
 		Volumes: filtered(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil || v.Projected != nil }),
 	}
 	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
@@ -88,36 +86,5 @@ func onlyMemory(c *corev1.Container) (kept corev1.ResourceRequirements) {
 	} else if request, ok := c.Resources.Requests[corev1.ResourceMemory]; ok {
 		kept.Requests = corev1.ResourceList{corev1.ResourceMemory: request}
 	}
-	share(&kept.Requests, &kept.Limits)
 	return kept
-}
-
-// resourceLists lets cached objects share equal resource lists. Cached objects are never changed, and each list
-// takes 700 bytes.
-var resourceLists = lru.New(256)
-
-// share replaces each list with an equal one that is shared and read-only.
-func share(lists ...*corev1.ResourceList) {
-	for _, list := range lists {
-		key, err := json.Marshal(list)
-		if err != nil {
-			continue
-		}
-		if cached, found := resourceLists.Get(string(key)); found {
-			*list, _ = cached.(corev1.ResourceList)
-		} else {
-			resourceLists.Add(string(key), *list)
-		}
-	}
-}
-
-func shareResources(set *appsv1.StatefulSetSpec) {
-	for _, containers := range [][]corev1.Container{set.Template.Spec.InitContainers, set.Template.Spec.Containers} {
-		for i := range containers {
-			share(&containers[i].Resources.Requests, &containers[i].Resources.Limits)
-		}
-	}
-	for i := range set.VolumeClaimTemplates {
-		share(&set.VolumeClaimTemplates[i].Spec.Resources.Requests)
-	}
 }
