@@ -1,6 +1,7 @@
 package zkfiles
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -52,6 +53,8 @@ type Wanted struct {
 	UpTo Zxid
 	// Bytes ends the copy with the transaction that reaches this size.
 	Bytes int64
+	// Elected is the leader's last zxid before the epoch of UpTo. If it is 0, the snapshot from the election gives it.
+	Elected Zxid
 }
 
 // Tail incrementally copies a leader's committed transactions from its logs. It caches offsets, so a copy reads little
@@ -76,8 +79,8 @@ const keptPlaces = 8
 // [ErrOtherHistory] nothing was written.
 //
 // A log can hold uncommitted transactions, because a member keeps its old logs when it receives a snapshot. Only two
-// ranges are therefore copied: the leader's epoch up to UpTo, without gaps, and the previous epoch up to the snapshot
-// from the leader's election, which is the history that its quorum accepted.
+// ranges are therefore copied: the leader's epoch up to UpTo, without gaps, and the previous epoch up to
+// the leader's election, which is the history that its quorum accepted.
 func (t *Tail) Copy(dst io.Writer, data, logs fs.FS, wanted Wanted) error {
 	if epoch := wanted.UpTo.Epoch(); t.epoch != epoch {
 		*t = Tail{epoch: epoch}
@@ -129,6 +132,7 @@ func (c *tailCopy) findElection(data fs.FS) error {
 			c.elected = snapshot.Zxid
 		}
 	}
+	c.elected = cmp.Or(c.Elected, c.elected)
 	if c.elected < c.After || c.elected.Epoch() != c.After.Epoch() {
 		return fmt.Errorf("%w: no snapshot from its election shows how the epoch of %s ended", ErrGap, c.After)
 	}

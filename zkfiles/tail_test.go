@@ -93,6 +93,18 @@ func TestTailCopiesOnlyCommittedTransactions(t *testing.T) {
 	}
 }
 
+func TestTailCrossesAnElectionWithoutASnapshot(t *testing.T) {
+	t.Parallel()
+	const e1, e2 Zxid = 1 << 32, 2 << 32
+	files := leaderFiles([]Zxid{e1 + 1}, zxids(e1+1, 4), zxids(e2+1, 2))
+	for elected, want := range map[Zxid][]Zxid{e1 + 4: {e2 + 1}, e1 + 5: nil, e1 + 3: nil, 0: nil} {
+		got, err := tailed(t, &Tail{}, files, Wanted{After: e1 + 4, UpTo: e2 + 1, Bytes: 1 << 20, Elected: elected})
+		if !slices.Equal(got, want) || errors.Is(err, ErrGap) != (want == nil) {
+			t.Errorf("elected at %s: got %v, %v, want %v", elected, got, err, want)
+		}
+	}
+}
+
 func TestTailDetectsAConflictingHistoryByTimestamp(t *testing.T) {
 	t.Parallel()
 	files := leaderFiles(nil, zxids(1, 3))

@@ -97,6 +97,7 @@ func (a *Agent) sendTransactions(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("the leader is at %s, before %s", wanted.UpTo, wanted.After), http.StatusRequestedRangeNotSatisfiable)
 		return
 	}
+	wanted.Elected = a.launcher.ElectedAt(wanted.UpTo.Epoch())
 	a.archiveTailMu.Lock()
 	defer a.archiveTailMu.Unlock()
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(tailTimeout)) // fails only with the connection

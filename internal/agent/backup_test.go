@@ -36,7 +36,7 @@ func newKeeper(tb testing.TB, files string, formation map[string]string) *keeper
 		PodName: "zk-0", PodUID: "pod", IDOffset: 1, HostSuffix: "zk-servers.ns.svc", DataDir: root + "/data", LogDir: root + "/log",
 		ConfigDir: root + "/config", FormationDir: root + "/formation", MembersDir: root + "/members", SuperuserDir: root + "/superuser", StateDir: root + "/state",
 	}}
-	k := &keeper{tb, &Agent{Config: config, checkWrite: commits}}
+	k := &keeper{tb, &Agent{Config: config, launcher: config.newLauncher(), checkWrite: commits}}
 	for _, folder := range []string{"data", "log", "members", "state"} {
 		k.must(os.MkdirAll(filepath.Join(root, folder), 0o700))
 	}

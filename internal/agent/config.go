@@ -24,6 +24,7 @@ type Config struct {
 
 	terminationLog   string
 	replayProtection bool
+	electionSnapshot bool
 
 	clientAddr     string // where the agent connects to the server
 	probeAddr      string
@@ -105,5 +106,6 @@ func (c *Config) addFlags(flags *flag.FlagSet) {
 	flags.StringVar(&c.resolvConf, "resolv-conf", "/etc/resolv.conf", "file that lists the name servers; if empty, do not wait for DNS")
 	flags.StringVar(&c.terminationLog, "termination-log", terminationLog, "file from which the kubelet reads why the container exited")
 	flags.BoolVar(&c.replayProtection, agentapi.FlagReplayProtection, true, "start the server through the launcher that corrects its replay of transactions")
+	flags.BoolVar(&c.electionSnapshot, agentapi.FlagElectionSnapshot, true, "write a snapshot after every election that this server wins")
 	flags.StringVar(&c.serverCommand, "server", "zkServer.sh", "program that starts the server")
 }

@@ -16,7 +16,7 @@ func (c *Config) newLauncher() *launcher.Launcher {
 	if !c.replayProtection {
 		return launcher.Disabled("spec.replayProtection is Disabled")
 	}
-	return launcher.Install(filepath.Join(c.StateDir, "launcher"))
+	return launcher.Install(filepath.Join(c.StateDir, "launcher")).OmitElectionSnapshot(!c.electionSnapshot)
 }
 
 // runJVM runs the start script once, and returns its exit code.

@@ -21,6 +21,7 @@ import (
 	"filippo.io/age"
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agent/launcher"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
@@ -28,6 +29,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
+
+const snapshotOmitted = "Omitting the election snapshot"
 
 // archiveFixture is three real servers with their agents, a real store, and the real archiver.
 type archiveFixture struct {
@@ -49,6 +52,7 @@ func newArchiveFixture(tb testing.TB, release, more string) *archiveFixture {
 	var agents []string
 	for i := range a.members {
 		k := newKeeper(tb, "", nil)
+		k.launcher = launcher.Install(tb.TempDir()).OmitElectionSnapshot(true)
 		k.attach(a.servers[i])
 		a.members[i], agents = k, append(agents, k.openArchive(func() agentapi.State { return agentapi.State{} }))
 	}
@@ -64,9 +68,13 @@ func newArchiveFixture(tb testing.TB, release, more string) *archiveFixture {
 func (a *archiveFixture) start(ordinals ...int) {
 	var started zkserver.Ensemble
 	for _, i := range ordinals {
+		flags := []string{"-Dzookeeper.forceSnapshotSync=true", "-Xmx" + a.heap, "-Dzkensemble.launcher.optionsApplied=true"}
+		for _, variable := range a.members[i].launcher.Environ([]string{"CLASSPATH=" + zkserver.Jars(a, a.config.Version) + "/*"}) {
+			flags = append(flags, strings.Fields(strings.NewReplacer("CLASSPATH=", "-cp ", "JVMFLAGS=", "").Replace(variable))...)
+		}
+		a.servers[i].Launch(flags...)
 		started = append(started, a.servers[i])
 	}
-	started.Launch("-Dzookeeper.forceSnapshotSync=true", "-Xmx"+a.heap)
 	started.AwaitServing()
 }
 
@@ -270,6 +278,9 @@ func archiveRealServers(t *testing.T) {
 	old, _ := a.leader()
 	a.kill(old)
 	a.write(30)
+	if leader, _ := a.leader(); !a.servers[leader].Logged(snapshotOmitted) {
+		t.Error("the new leader wrote a snapshot")
+	}
 	a.start(old)
 	r = a.archive("100ms")
 	a.caughtUp(r)

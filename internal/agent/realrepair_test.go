@@ -133,7 +133,10 @@ func (s realSpec) configure(tb testing.TB, count int) (all []*realPod) {
 // start returns when all members serve.
 func (s realSpec) start(tb testing.TB, count int) []*realPod {
 	tb.Helper()
-	all := s.configure(tb, count)
+	return form(s.configure(tb, count))
+}
+
+func form(all []*realPod) []*realPod {
 	for _, m := range all {
 		m.launch()
 	}

@@ -32,6 +32,7 @@ const (
 	refusedReport   = "REFUSED"   // why the launcher exited without starting the server
 	optionsReport   = "OPTIONS"   // JVM options that the start script put after the main class
 	lostACLReport   = "LOST_ACL"  // the path of a znode that has no ACL after a replay
+	electedReport   = "ELECTED"   // the epoch that the server leads, and its last zxid before that epoch
 )
 
 // Launcher decides how the server is started. It is safe for concurrent use.
@@ -42,6 +43,8 @@ type Launcher struct {
 	disabled    string // why the server starts without the launcher
 	options     string
 	outputStart []byte
+
+	omitSnapshot bool
 }
 
 // Install replaces dir with a directory that holds the jar. If that fails, the launcher is disabled.
@@ -68,6 +71,9 @@ func (l *Launcher) Environ(base []string) []string {
 		return base
 	}
 	flags := "-Dzkensemble.launcher.reports=" + l.dir + " " + mainClass
+	if l.omitSnapshot {
+		flags = "-Dzkensemble.launcher.omitElectionSnapshot=true " + flags
+	}
 	if l.options != "" {
 		flags = l.options + " -Dzkensemble.launcher.optionsApplied=true " + flags
 	}

@@ -5,7 +5,7 @@ import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /** A database that creates a {@link ProtectedTree} at the start, and for each SNAP and TRUNC. */
-final class ProtectedDatabase extends ZKDatabase {
+class ProtectedDatabase extends ZKDatabase {
     ProtectedDatabase(FileTxnSnapLog files) {
         super(files);
     }

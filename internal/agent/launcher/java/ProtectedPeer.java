@@ -1,18 +1,26 @@
 package dev.zkensemble.launcher;
 
+import java.io.IOException;
 import javax.security.sasl.SaslException;
+import org.apache.zookeeper.common.X509Exception;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** A peer that uses {@link ProtectedDatabase} and {@link ElectionConnections}, and reports its state to the agent. */
 final class ProtectedPeer extends QuorumPeer {
     private volatile ProtectedDatabase database;
+    /** The same database, or null if every new leader writes a snapshot. */
+    private volatile TrackedDatabase tracked;
+    private volatile boolean hasServed;
 
     ProtectedPeer() throws SaslException {}
 
     @Override
     public void setZKDatabase(ZKDatabase unused) {
-        database = new ProtectedDatabase(getTxnFactory());
+        tracked = Boolean.getBoolean("zkensemble.launcher.omitElectionSnapshot") ? new TrackedDatabase(getTxnFactory()) : null;
+        database = tracked != null ? tracked : new ProtectedDatabase(getTxnFactory());
         super.setZKDatabase(database);
         Report.PROTECTED.write("");
     }
@@ -27,7 +35,26 @@ final class ProtectedPeer extends QuorumPeer {
     public void setZabState(ZabState state) {
         if (state == ZabState.BROADCAST && database != null) {
             database.tree().lostAcl().ifPresent(Report.LOST_ACL::write);
+            hasServed = true;
+        } else if (state == ZabState.DISCOVERY && tracked != null) {
+            tracked.epochEnded();
         }
         super.setZabState(state);
+    }
+
+    @Override
+    protected Leader makeLeader(FileTxnSnapLog files) throws IOException, X509Exception {
+        return tracked != null ? new Leader(this, new FastLeaderServer(files, this, tracked, hasServed)) : super.makeLeader(files);
+    }
+
+    /** A leader calls this before it serves, and a learner after it has received the leader's history. */
+    @Override
+    public void setCurrentEpoch(long epoch) throws IOException {
+        if (tracked != null && getPeerState() == ServerState.LEADING) {
+            Report.ELECTED.write(epoch + " " + tracked.getDataTreeLastProcessedZxid());
+        } else if (tracked != null && (getSyncMode() == SyncMode.SNAP || getSyncMode() == SyncMode.TRUNC)) {
+            tracked.snapshotWritten();
+        }
+        super.setCurrentEpoch(epoch);
     }
 }

@@ -1,0 +1,44 @@
+package launcher
+
+import (
+	"fmt"
+	"maps"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+)
+
+func TestElectionSnapshotIsWrittenIfTheFilesDifferFromTheTree(t *testing.T) {
+	needsSnapshot := map[string]bool{
+		"write write":                   false,
+		"write epoch epoch write":       false,
+		"write unapplied":               false,
+		"write unlogged snapshot write": false,
+		"write unlogged":                true,
+		"write unlogged write":          true,
+		"write unlogged epoch write":    true,
+		"write epoch unlogged write":    true,
+		"write ephemeral":               true, // its session does not exist
+	}
+	classPath := compileTests(t)
+	for _, release := range zkserver.AllReleases {
+		args := []string{"-XX:TieredStopAtLevel=1", "-cp", classPath + ":" + zkserver.Jars(t, release) + "/*", "dev.zkensemble.launcher.Elections", t.TempDir()}
+		output, err := exec.CommandContext(t.Context(), "java", slices.AppendSeq(args, maps.Keys(needsSnapshot))...).CombinedOutput()
+		for history, needed := range needsSnapshot {
+			if want := fmt.Sprintf("[%s] snapshot=%t same=true", history, needed); !strings.Contains(string(output), want) {
+				t.Fatalf("%s: want %s: %v\n%s", release, want, err, output)
+			}
+		}
+	}
+}
+
+func TestElectedAtIgnoresTheReportOfAnotherEpoch(t *testing.T) {
+	l := Install(t.TempDir())
+	zkserver.WriteFiles(t, l.dir, map[string]string{electedReport: fmt.Sprint(2, 0x100000007)})
+	if own, later := l.ElectedAt(2), l.ElectedAt(3); own != 0x100000007 || later != 0 {
+		t.Errorf("got %s for the reported epoch, and %s for a later one", own, later)
+	}
+}

@@ -1,0 +1,56 @@
+package dev.zkensemble.launcher;
+
+import java.io.IOException;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+
+/** A leader that omits the snapshot after its election if its files already contain its tree. */
+final class FastLeaderServer extends LeaderZooKeeperServer {
+    private final TrackedDatabase database;
+    /** A server that leads right after its start keeps the snapshot, which replaces restored or migrated files. */
+    private final boolean hasServed;
+
+    FastLeaderServer(FileTxnSnapLog files, QuorumPeer peer, TrackedDatabase database, boolean hasServed) throws IOException {
+        super(files, peer, database);
+        this.database = database;
+        this.hasServed = hasServed;
+    }
+
+    @Override
+    public void loadData() throws IOException {
+        setZxid(database.isInitialized() ? database.getDataTreeLastProcessedZxid() : database.loadDataBase());
+        database.commit();
+        if (deleteEphemeralsWithoutSession() || !hasServed || !database.isStored()) {
+            LOG.info("Writing the election snapshot");
+            writeSnapshot();
+        } else {
+            LOG.info("Omitting the election snapshot, because the files reach 0x{}", Long.toHexString(getZxid()));
+        }
+    }
+
+    /** Every new leader does this, without a transaction. It reports whether the tree has changed. */
+    private boolean deleteEphemeralsWithoutSession() {
+        int before = database.getNodeCount();
+        for (long session : database.getSessions()) {
+            if (!database.getSessionWithTimeOuts().containsKey(session)) {
+                killSession(session, getZxid());
+            }
+        }
+        return database.getNodeCount() != before;
+    }
+
+    /**
+     * Writes atomically and with fsync. ZooKeeper would overwrite a snapshot of the same zxid in place, so a power
+     * loss could destroy the only one. The method's return type differs between versions.
+     */
+    private void writeSnapshot() throws IOException {
+        try {
+            ZooKeeperServer.class.getMethod("takeSnapshot", boolean.class).invoke(this, true);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("Cannot write the election snapshot", e);
+        }
+        database.snapshotWritten();
+    }
+}

@@ -1,0 +1,90 @@
+package dev.zkensemble.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.persistence.Util;
+import org.apache.zookeeper.server.util.ZxidUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A database that knows whether its files contain exactly its tree. See docs/design/elections.md. */
+final class TrackedDatabase extends ProtectedDatabase {
+    private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
+    private static final long UNKNOWN = Long.MIN_VALUE;
+
+    /** The zxid to which a synced snapshot and the logs lead without a gap. */
+    private final AtomicLong stored = new AtomicLong(UNKNOWN);
+
+    TrackedDatabase(FileTxnSnapLog files) {
+        super(files);
+    }
+
+    @Override
+    public void clear() {
+        stored.set(UNKNOWN);
+        super.clear();
+    }
+
+    /** A killed process can leave data that is only in the page cache. */
+    @Override
+    public long loadDataBase() throws IOException {
+        long zxid = super.loadDataBase();
+        File snapshot = snapLog.findMostRecentSnapshot();
+        stored.set(snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0)) ? zxid : UNKNOWN);
+        return zxid;
+    }
+
+    /** Is called when SNAP, TRUNC or an election has ended with a snapshot. ZooKeeper does not sync the one after TRUNC. */
+    void snapshotWritten() {
+        long zxid = getDataTreeLastProcessedZxid();
+        stored.set(sync(new File(snapLog.getSnapDir(), Util.makeSnapshotName(zxid))) ? zxid : UNKNOWN);
+    }
+
+    @Override
+    public boolean append(Request request) throws IOException {
+        boolean appended = super.append(request);
+        if (appended) {
+            long zxid = request.getHdr().getZxid();
+            boolean beginsEpoch = ZxidUtils.getCounterFromZxid(zxid) == 1;
+            stored.updateAndGet(last -> last != UNKNOWN && (zxid == last + 1 || beginsEpoch && zxid > last) ? zxid : UNKNOWN);
+        }
+        return appended;
+    }
+
+    /**
+     * Is called before the server joins an epoch, whose first transaction would hide a gap at the end of the last one.
+     * A leader without transactions has a zxid with the counter 0, which is in no log.
+     */
+    void epochEnded() {
+        long zxid = getDataTreeLastProcessedZxid();
+        stored.updateAndGet(last -> zxid == last || zxid > last && ZxidUtils.getCounterFromZxid(zxid) == 0 ? last : UNKNOWN);
+    }
+
+    /** Reports whether a restart would load the current tree, provided that {@link #commit} is called first. */
+    boolean isStored() {
+        return isInitialized() && stored.get() == getDataTreeLastProcessedZxid();
+    }
+
+    /** Before each election, ZooKeeper reads its whole newest log to find transactions that the tree lacks. */
+    @Override
+    public long fastForwardDataBase() throws IOException {
+        return isStored() ? getDataTreeLastProcessedZxid() : super.fastForwardDataBase();
+    }
+
+    private static boolean sync(File... files) {
+        for (File file : files) {
+            try (FileChannel content = FileChannel.open(file.toPath()); FileChannel folder = FileChannel.open(file.getParentFile().toPath())) {
+                content.force(true);
+                folder.force(true);
+            } catch (IOException e) {
+                LOG.warn("Cannot sync {}, so this server writes a snapshot when it is elected: {}", file, e.toString());
+                return false;
+            }
+        }
+        return true;
+    }
+}

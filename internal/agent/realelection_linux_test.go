@@ -1,0 +1,203 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+)
+
+const afterWrites = "the first writes"
+
+// electionPoints are lines that a new leader logs, in order, and then afterWrites.
+var electionPoints = []string{"LOOKING", "leading - discovery", "the election snapshot", "leading - synchronization", "leading - broadcast", afterWrites}
+
+// electionCrash kills servers at one point of an election.
+type electionCrash struct {
+	point     string
+	killed    [3]bool // the old leader, the first server to reach the point, and the third
+	powerLoss bool    // the killed servers lose their unsynced writes
+}
+
+func allElectionCrashes() (all []electionCrash) {
+	for _, point := range electionPoints {
+		for bits := 2; bits < 16; bits++ {
+			all = append(all, electionCrash{point, [3]bool{bits&2 != 0, bits&4 != 0, bits&8 != 0}, bits&1 != 0})
+		}
+	}
+	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all
+}
+
+// TestRealServersCrashDuringElections runs each crash twice on each release with ZK_TEST_EXHAUSTIVE=1, which makes 504.
+func TestRealServersCrashDuringElections(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	if os.Geteuid() != 0 && !prereq.Exhaustive() {
+		t.Skip("only root can mount loop devices")
+	}
+	releases, count := zkserver.Releases, 3
+	if prereq.Exhaustive() {
+		releases, count = slices.Repeat(releases, 2), len(allElectionCrashes())
+	}
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			e := startCrashingEnsemble(t, release, "")
+			for _, crash := range allElectionCrashes()[:count] {
+				t.Logf("%s %+v", time.Now().Format(time.TimeOnly), crash)
+				e.inject(crash)
+				require.NoError(t, e.restartAndCompare())
+			}
+			t.Logf("%d crashes, %d after an omitted snapshot, %d acknowledged writes", count, e.omitted, e.load.Acknowledged())
+			if e.omitted < count/4 {
+				t.Error("too few leaders omitted the snapshot")
+			}
+		})
+	}
+	t.Run("a power loss discards unsynced writes", func(t *testing.T) {
+		e := startCrashingEnsemble(t, zkserver.Newest, "forceSync=no\n")
+		e.inject(electionCrash{afterWrites, [3]bool{true, true, true}, true})
+		err := e.restartAndCompare()
+		if _, differs := errors.AsType[treemodel.Differences](err); !differs && !errors.Is(err, errRepairRequested) {
+			t.Fatalf("servers without fsync lost nothing: %v", err)
+		}
+		if t.Log(err); strings.Contains(err.Error(), string(agentapi.CorruptSnapshot)) {
+			t.Error("the first leader did not sync its snapshot")
+		}
+	})
+}
+
+// crashingEnsemble is three members under load, each on its own ext4 volume.
+type crashingEnsemble struct {
+	t       *testing.T
+	all     []*realPod
+	load    *treemodel.Workload
+	omitted int
+}
+
+func startCrashingEnsemble(t *testing.T, release, properties string) *crashingEnsemble {
+	t.Helper()
+	spec := realSpec{release: release, properties: "syncLimit=4\nsnapCount=2000\nextendedTypesEnabled=true\n" + properties}
+	e := &crashingEnsemble{t: t, all: spec.configure(t, 3)}
+	for _, m := range e.all {
+		m.flags = []string{"--" + agentapi.FlagElectionSnapshot + "=false"}
+		zkserver.Run(t, "mkfs.ext4", "-q", m.path("volume"), "512M")
+		m.mountVolume()
+		t.Cleanup(func() { _ = unix.Unmount(m.path("data"), unix.MNT_DETACH) })
+	}
+	form(e.all)
+	t.Cleanup(func() { signalAll(syscall.SIGKILL, e.all...) }) // a frozen agent would ignore SIGTERM
+	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 100, Fill: 300, FillBytes: 100, Reuse: true, TTL: true})
+	return e
+}
+
+// inject ends the leadership with a crash, or with a freeze if the leader is to survive.
+func (e *crashingEnsemble) inject(crash electionCrash) {
+	e.all[0].awaitWrites(e.load, 20)
+	var index int
+	e.all[0].eventually("a server leads", func() bool {
+		index = slices.IndexFunc(e.all, func(m *realPod) bool { return m.Status().Mode == "leader" })
+		return index >= 0
+	})
+	leader, others := e.all[index], slices.Delete(slices.Clone(e.all), index, index+1)
+	offsets := map[*realPod]int{others[0]: len(others[0].OutputFrom(0)), others[1]: len(others[1].OutputFrom(0))}
+	loggedBy := func(text string) int {
+		return slices.IndexFunc(others, func(m *realPod) bool { return strings.Contains(m.OutputFrom(offsets[m]), text) })
+	}
+	signalAll(syscall.SIGSTOP, leader)
+	if crash.killed[0] {
+		leader.crash(crash.powerLoss)
+	}
+	line := strings.Replace(crash.point, afterWrites, "leading - broadcast", 1)
+	require.NoError(e.t, poll.Until(e.t.Context(), time.Millisecond, time.Minute, func(context.Context) error {
+		if index = loggedBy(line); index < 0 {
+			return fmt.Errorf("no server has logged %q", line)
+		}
+		return nil
+	}))
+	if crash.point == afterWrites {
+		others[index].awaitWrites(e.load, 10)
+	}
+	signalAll(syscall.SIGSTOP, others...)
+	if loggedBy(snapshotOmitted) >= 0 {
+		e.omitted++
+	}
+	for i, killed := range crash.killed[1:] {
+		if killed {
+			others[(index+i)%2].crash(crash.powerLoss)
+		}
+	}
+	signalAll(syscall.SIGCONT, e.all...)
+}
+
+var errRepairRequested = errors.New("a member needs a repair")
+
+func (e *crashingEnsemble) restartAndCompare() (err error) {
+	for _, i := range rand.Perm(len(e.all)) {
+		if e.all[i].Exited() {
+			e.all[i].launch()
+		}
+	}
+	for _, m := range e.all {
+		m.eventually("it serves", func() bool {
+			for _, other := range e.all {
+				if state, _ := other.state(); state.Repair != nil && state.Repair.Phase == agentapi.RepairRequested {
+					err = fmt.Errorf("%w: %+v", errRepairRequested, state.Diagnosis)
+				}
+			}
+			return err != nil || m.serves()
+		})
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(e.all[0].compare(e.load), e.all[1].compare(e.load), e.all[2].compare(e.load))
+}
+
+// signalAll signals the running servers and their agents.
+func signalAll(signal syscall.Signal, members ...*realPod) {
+	for _, m := range members {
+		if !m.Exited() {
+			_ = syscall.Kill(m.serverPID(), signal) // it fails only if the process has exited
+			_ = m.Command.Process.Signal(signal)
+		}
+	}
+}
+
+// mountVolume turns off the journal's periodic commit, and the flush that ext4 adds to a rename.
+func (m *realPod) mountVolume() {
+	zkserver.Run(m.t, "mount", "-o", "loop,commit=600,noauto_da_alloc", m.path("volume"), m.path("data"))
+}
+
+// crash kills a frozen member. For a power loss, ext4 first stops all writes without flushing its cache or journal.
+func (m *realPod) crash(powerLoss bool) {
+	const ext4Shutdown, withoutFlush = 0x8004587d, 2
+	if powerLoss {
+		volume, err := os.Open(m.path("data"))
+		require.NoError(m.t, err)
+		require.NoError(m.t, unix.IoctlSetPointerInt(int(volume.Fd()), ext4Shutdown, withoutFlush), volume.Close())
+	}
+	signalAll(syscall.SIGKILL, m)
+	<-m.Done
+	if powerLoss {
+		require.NoError(m.t, poll.Until(m.t.Context(), 5*time.Millisecond, time.Minute, func(context.Context) error {
+			return unix.Unmount(m.path("data"), 0) // the volume is busy until the server has exited
+		}))
+		m.mountVolume()
+	}
+}
