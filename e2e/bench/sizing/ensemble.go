@@ -32,7 +32,7 @@ exec java -Xmx%dm %s -XX:+ExitOnOutOfMemoryError -Djava.net.preferIPv4Stack=true
 `
 
 // newEnsemble writes the mounted files, and starts no member.
-func newEnsemble(o *options, folder string, heapMiB int) (*ensemble, error) {
+func newEnsemble(o *options, folder string, heapMiB int, agentFlag string) (*ensemble, error) {
 	prefix, errPrefix := loopback.FreeAddresses()
 	agent, errAgent := filepath.Abs(o.agent)
 	logging, errLogging := filepath.Abs(o.logging)
@@ -43,6 +43,7 @@ func newEnsemble(o *options, folder string, heapMiB int) (*ensemble, error) {
 	e, servers := &ensemble{mounts: filepath.Join(folder, "mounts")}, ""
 	for i := range 3 {
 		m := &member{ordinal: i, host: fmt.Sprintf("%s.%d", prefix, i+1), folder: filepath.Join(folder, fmt.Sprint("zk-", i)), mounts: e.mounts, program: agent}
+		m.flag = agentFlag
 		e.members = append(e.members, m)
 		servers += fmt.Sprintf("server.%d=%s:%d:participant;%s\n", i+1, m.addr(agentapi.QuorumPort), agentapi.ElectionPort, m.clientAddr())
 		config := fmt.Sprintf("%sdataDir=%s\ndataLogDir=%[2]s\n", workload.Defaults().Render(), m.path("data"))
@@ -67,8 +68,8 @@ func (e *ensemble) mount(name, content string) error {
 func pathOf(i int) string { return fmt.Sprintf("/app/group-%05d/znode-%08d", i/1000, i) }
 
 // form starts all members from the same tree, and returns the size of its snapshot.
-func (e *ensemble) form(ctx context.Context, znodes, dataBytes int) (size int64, err error) {
-	const seedZxid, seedName, seedEpoch = 0x100000001, "snapshot.100000001", "1"
+func (e *ensemble) form(ctx context.Context, znodes, dataBytes, leader int) (size int64, err error) {
+	const seedZxid, seedName = 0x100000001, "snapshot.100000001"
 	data := testtree.Random(dataBytes)
 	tree := testtree.Tree{Count: znodes, Znode: func(i int) (string, []byte) { return pathOf(i), data }}
 	for _, m := range e.members {
@@ -81,20 +82,34 @@ func (e *ensemble) form(ctx context.Context, znodes, dataBytes int) (size int64,
 		} else {
 			err = os.Link(e.members[0].path("data", "version-2", seedName), file(seedName))
 		}
+		seedEpoch := "1"
+		if m.ordinal == leader {
+			seedEpoch = "2" // the latest epoch wins the election
+		}
 		err = errors.Join(err, os.WriteFile(file("currentEpoch"), []byte(seedEpoch), 0o600), os.WriteFile(file("acceptedEpoch"), []byte(seedEpoch), 0o600))
 		if err != nil {
 			return 0, err
 		}
 	}
-	for _, m := range e.members {
-		if err := m.start(ctx); err != nil {
-			return 0, err
-		}
-	}
-	if _, err := e.awaitSync(ctx); err != nil {
+	if err := e.startWithLeader(ctx, leader); err != nil {
 		return 0, err
 	}
 	return size, e.recordMembers(ctx)
+}
+
+// startWithLeader delays one member, so that no quorum forms without the chosen one.
+func (e *ensemble) startWithLeader(ctx context.Context, leader int) error {
+	if err := errors.Join(e.members[leader].start(ctx), e.members[(leader+1)%3].start(ctx)); err != nil {
+		return err
+	}
+	if err := errors.Join(e.members[leader].awaitLoaded(ctx), e.members[(leader+2)%3].start(ctx)); err != nil {
+		return err
+	}
+	order, err := e.awaitSync(ctx)
+	if err == nil && order[2].ordinal != leader {
+		err = fmt.Errorf("zk-%d leads instead of zk-%d", order[2].ordinal, leader)
+	}
+	return err
 }
 
 // recordMembers writes the members record, as the operator does.

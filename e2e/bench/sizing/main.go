@@ -24,6 +24,7 @@ type options struct {
 	agent, jars, logging string
 	sizes                string
 	dataBytes, writes    int
+	rolls                int
 }
 
 func main() {
@@ -34,6 +35,7 @@ func main() {
 	flag.StringVar(&o.sizes, "znodes", "200000,2000000", "`numbers` of znodes, separated by commas")
 	flag.IntVar(&o.dataBytes, "data", 100, "`bytes` of data in each znode")
 	flag.IntVar(&o.writes, "writes", 20_000, "`number` of transactions in the log that a restarted server replays")
+	flag.IntVar(&o.rolls, "rolls", 0, "measure only leader changes, in this `number` of updates with and without the launcher")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM) //nolint:forbidigo // The root of all contexts.
 	err := run(ctx, os.Stdout, &o)
@@ -51,6 +53,9 @@ func run(ctx context.Context, out io.Writer, o *options) error {
 			return fmt.Errorf("-znodes: %q is not a positive number", text)
 		}
 		sizes = append(sizes, znodes)
+	}
+	if o.rolls > 0 {
+		return compareElections(ctx, out, o, sizes)
 	}
 	fmt.Fprint(out, tableHead)
 	var exceeded []error

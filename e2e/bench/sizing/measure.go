@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -21,14 +22,18 @@ const (
 	shortestGap = 100 * time.Millisecond
 )
 
+func (o *options) heapMiB(znodes int) int {
+	return max(defaultHeapMiB, znodes*(heapPerZnode+2*o.dataBytes)/mib)
+}
+
 // measure takes all measurements on a new ensemble. After an error it keeps the members' files.
 func measure(ctx context.Context, o *options, znodes int) (*result, error) {
 	folder, err := os.MkdirTemp("", "sizing-")
 	if err != nil {
 		return nil, err
 	}
-	r := &result{znodes: znodes, heapMiB: max(defaultHeapMiB, znodes*(heapPerZnode+2*o.dataBytes)/mib)}
-	e, err := newEnsemble(o, folder, r.heapMiB)
+	r := &result{znodes: znodes, heapMiB: o.heapMiB(znodes)}
+	e, err := newEnsemble(o, folder, r.heapMiB, defaultServer)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +41,7 @@ func measure(ctx context.Context, o *options, znodes int) (*result, error) {
 		name string
 		run  func() error
 	}{
-		{"start the members", func() (err error) { r.snapshotBytes, err = e.form(ctx, znodes, o.dataBytes); return err }},
+		{"start the members", func() (err error) { r.snapshotBytes, err = e.form(ctx, znodes, o.dataBytes, 2); return err }},
 		{"fill the log", func() error { return fillLog(ctx, e.members[0], znodes, o) }},
 		{"restart each member", func() error { return r.measureRoll(ctx, e) }},
 		{"resync a member", func() error { return r.measureResync(ctx, e) }},
@@ -66,11 +71,30 @@ func fillLog(ctx context.Context, m *member, znodes int, o *options) error {
 	})
 }
 
-// measureRoll restarts the members in the operator's order, while a client of each one writes.
-func (r *result) measureRoll(ctx context.Context, e *ensemble) error {
+// measureRoll restarts the members in the operator's order.
+func (r *result) measureRoll(ctx context.Context, e *ensemble) (err error) {
+	r.noWrites, err = e.timeWithoutWrites(ctx, "/writer-", func(order []*member) error {
+		for _, m := range order {
+			log.Printf("restarting zk-%d", m.ordinal)
+			checks, loading, err := m.restart(ctx)
+			if err != nil {
+				return err
+			}
+			r.checks, r.load = r.checks+checks/time.Duration(len(order)), r.load+loading/time.Duration(len(order))
+			if _, err := e.awaitSync(ctx); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return err
+}
+
+// timeWithoutWrites disrupts the members, which are passed with the leader last, while a client of each one writes.
+func (e *ensemble) timeWithoutWrites(ctx context.Context, prefix string, disrupt func(order []*member) error) (time.Duration, error) {
 	order, err := e.awaitSync(ctx)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	writing, stopWriting := context.WithCancel(ctx)
 	defer stopWriting()
@@ -79,29 +103,39 @@ func (r *result) measureRoll(ctx context.Context, e *ensemble) error {
 	for _, m := range order {
 		conn, _, err := session.Connect(writing, m.clientAddr())
 		if err != nil {
-			return err
+			return 0, err
 		}
-		writer, err := load.NewWriter(conn, fmt.Sprint("/writer-", m.ordinal), meter)
+		writer, err := load.NewWriter(conn, fmt.Sprint(prefix, m.ordinal), meter)
 		if err != nil {
-			return err
+			return 0, err
 		}
 		writers = append(writers, writer)
 		go writer.Write(writing)
 	}
-	meter.Reset()
-	for _, m := range order {
-		checks, loading, err := m.restart(ctx)
-		if err != nil {
-			return err
-		}
-		r.checks, r.load = r.checks+checks/time.Duration(len(order)), r.load+loading/time.Duration(len(order))
-		if _, err := e.awaitSync(ctx); err != nil {
-			return err
-		}
+	if err := awaitWrite(ctx, meter); err != nil {
+		return 0, err
 	}
-	r.noWrites = meter.Reset().Total
+	meter.Reset()
+	if err := errors.Join(disrupt(order), awaitWrite(ctx, meter)); err != nil {
+		return 0, err
+	}
+	reading := meter.Reset()
 	stopWriting()
-	return checkWrites(ctx, order[0], writers)
+	for _, gap := range reading.Gaps {
+		log.Printf("no writes for %v from %s", gap.Length.Round(time.Millisecond), gap.Began.Format("15:04:05.000"))
+	}
+	return reading.Total, checkWrites(ctx, order[0], writers)
+}
+
+// awaitWrite waits for a write that is acknowledged too late to be in flight now.
+func awaitWrite(ctx context.Context, meter *load.Meter) error {
+	after := time.Now().Add(time.Second / 2)
+	return await(ctx, 20*time.Millisecond, nil, func(context.Context) error {
+		if _, written := meter.Seen(after); !written {
+			return errors.New("no write is acknowledged")
+		}
+		return nil
+	})
 }
 
 // checkWrites fails if a member lacks an acknowledged write.

@@ -28,6 +28,7 @@ type member struct {
 	host           string
 	folder, mounts string
 	program        string // the agent
+	flag           string // of the agent
 
 	agent     *exec.Cmd
 	exited    chan struct{}
@@ -62,7 +63,7 @@ func (m *member) start(ctx context.Context) error {
 	}
 	defer output.Close()
 	mount := func(name string) string { return filepath.Join(m.mounts, name) }
-	agent := exec.CommandContext(ctx, m.program, agentapi.Run, "--host-suffix=zk-servers", "--resolv-conf=",
+	agent := exec.CommandContext(ctx, m.program, agentapi.Run, m.flag, "--host-suffix=zk-servers", "--resolv-conf=",
 		"--data-dir="+m.path("data"), "--state-dir="+state, "--tls-dir="+state, "--server="+mount("server"),
 		"--config-dir="+mount(m.configMount()), "--members-dir="+mount("members"), "--formation-dir="+mount("formation"), "--superuser-dir="+mount("superuser"),
 		"--client-addr="+m.clientAddr(), "--listen="+m.addr(agentapi.AgentPort), "--metrics-listen="+m.addr(agentapi.MetricsPort),
@@ -101,14 +102,7 @@ func (m *member) restart(ctx context.Context) (checks, loading time.Duration, er
 	if err := m.start(ctx); err != nil {
 		return 0, 0, err
 	}
-	// The server accepts the connection early, and responds once it has loaded.
-	err = await(ctx, 20*time.Millisecond, []*member{m}, func(ctx context.Context) error {
-		if answer, _ := fourletter.Ask(ctx, loopback.Patience, m.clientAddr(), "ruok"); answer != "imok" {
-			return errors.New("the server has not loaded its data")
-		}
-		return nil
-	})
-	if err != nil {
+	if err := m.awaitLoaded(ctx); err != nil {
 		return 0, 0, err
 	}
 	started, err := os.Stat(m.path(pidFile))
@@ -116,6 +110,30 @@ func (m *member) restart(ctx context.Context) (checks, loading time.Duration, er
 		return 0, 0, err
 	}
 	return started.ModTime().Sub(began), time.Since(started.ModTime()), nil
+}
+
+// awaitLoaded waits for a response. The server accepts the connection early, and responds once it has loaded.
+func (m *member) awaitLoaded(ctx context.Context) error {
+	return await(ctx, 20*time.Millisecond, []*member{m}, func(ctx context.Context) error {
+		if answer, _ := fourletter.Ask(ctx, loopback.Patience, m.clientAddr(), "ruok"); answer != "imok" {
+			return errors.New("the server has not loaded its data")
+		}
+		return nil
+	})
+}
+
+// killServer ends the JVM as an out-of-memory kill would, and waits for the agent's exit.
+func (m *member) killServer() error {
+	text, err := os.ReadFile(m.path(pidFile))
+	if err != nil {
+		return err
+	}
+	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	if err == nil {
+		err = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	m.stop()
+	return err
 }
 
 // await polls until check passes, and fails early if the agent of a member exits.
