@@ -143,6 +143,13 @@ type ZooKeeperEnsembleSpec struct {
 	// +optional
 	ReplayProtection ReplayProtection `json:"replayProtection,omitempty"`
 
+	// electionSnapshot is Always or WhenNeeded. With Always, a new leader writes a snapshot before it
+	// serves, so the pause grows with the data. With WhenNeeded, it does so only if its files may lack a
+	// transaction. WhenNeeded has no effect without replayProtection. Changing it triggers a rolling update.
+	// Defaults to WhenNeeded, or to Always for an ensemble that was created before this field existed.
+	// +optional
+	ElectionSnapshot ElectionSnapshot `json:"electionSnapshot,omitempty"`
+
 	// placement controls how members are scheduled onto nodes and zones.
 	// +optional
 	Placement Placement `json:"placement,omitzero"`

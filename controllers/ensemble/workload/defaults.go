@@ -38,6 +38,8 @@ const (
 	DefaultQuotaProtection
 	// DefaultProgressChecks replaces the agent with one that detects a server that makes no progress.
 	DefaultProgressChecks
+	// DefaultFastElections lets a new leader serve without writing a snapshot first.
+	DefaultFastElections
 )
 
 // laterDefaults lists every default of a [DefaultSet]. Append to it; never rename or reorder.
@@ -64,6 +66,7 @@ var laterDefaults = []struct {
 	{DefaultLogRedaction, "log-redaction", "debug logs without the superuser's credentials"},
 	{DefaultQuotaProtection, "quota-protection", ""},
 	{DefaultProgressChecks, "progress-checks", "an agent that detects stuck servers"},
+	{DefaultFastElections, "fast-elections", ""},
 }
 
 // DefaultsAnnotation names the defaults of an ensemble on its StatefulSets, Pods, PVCs and

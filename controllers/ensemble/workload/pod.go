@@ -82,6 +82,9 @@ func podSpec(in Input, g group, config string) (*corev1ac.PodSpecApplyConfigurat
 	if e.Spec.ReplayProtection == v1alpha1.ReplayProtectionDisabled {
 		addFlag(&spec.Containers[0], agentapi.FlagReplayProtection, "false")
 	}
+	if in.Defaults.OmitsElectionSnapshot(&e.Spec) {
+		addFlag(&spec.Containers[0], agentapi.FlagElectionSnapshot, "false")
+	}
 	addTLS(spec, in)
 	addAccess(spec, in)
 	addLogging(spec, e)

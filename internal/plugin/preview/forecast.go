@@ -89,7 +89,7 @@ func buildForecast(ctx context.Context, c *kube.Cluster, manifest *unstructured.
 	}
 	steps, last := plan.Forecast(o, next.Spec.Storage.Retention == v1alpha1.RetentionDelete, view.rolloutCount()-1)
 	for _, s := range steps {
-		f.Steps = append(f.Steps, stepOf(next, s, o))
+		f.Steps = append(f.Steps, stepOf(next, s, o, view.omitsElectionSnapshot()))
 	}
 	f.FinalReason, f.Warnings = string(last.Reason), append(f.Warnings, view.templateNotes(o)...)
 	if current != nil {
@@ -145,8 +145,11 @@ func estimateRestartTime(steps []step, pods map[string]*corev1.Pod) string {
 }
 
 // stepOf converts a planner step to its output form.
-func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) step {
+func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation, omitsSnapshot bool) step {
 	s := step{Step: d.Action.String(), Reason: string(d.Reason), Clients: clientImpact(d), Voters: d.Voters, group: d.Group, action: d.Action}
+	if s.Clients == electionPause && (!omitsSnapshot || d.Action == plan.RollBack) {
+		s.Clients += " + a snapshot"
+	}
 	var members plan.Set
 	switch action.Table[d.Action].Target {
 	case action.Pod, action.PVCs:
@@ -171,6 +174,8 @@ func stepOf(e *v1alpha1.ZooKeeperEnsemble, d plan.Step, o *plan.Observation) ste
 	return s
 }
 
+const electionPause = "writes pause ~1 s"
+
 // clientImpact describes how a step affects clients, or returns "" if it does not.
 func clientImpact(s plan.Step) string {
 	restarts := action.Has(s.Action, action.RecreatesPod)
@@ -182,7 +187,7 @@ func clientImpact(s plan.Step) string {
 	case restarts && s.Group == plan.Voters && s.Voters > 0 && s.Voters < 3: // followers of a source have no vote
 		return "outage until it is ready"
 	case s.Leader, s.Action == plan.HandOver, s.Action == plan.CutOver, s.Action == plan.RollBack:
-		return "writes pause ~1 s"
+		return electionPause
 	case restarts:
 		return "its sessions move"
 	default:

@@ -69,3 +69,10 @@ func (s *clusterView) templateNotes(o *plan.Observation) (notes []string) {
 	}
 	return notes
 }
+
+func (s *clusterView) omitsElectionSnapshot() bool {
+	if set := s.sets[plan.Voters]; set != nil {
+		return workload.DefaultsOf(set).OmitsElectionSnapshot(&s.next.Spec)
+	}
+	return workload.AllDefaults().OmitsElectionSnapshot(&s.next.Spec)
+}
