@@ -81,6 +81,8 @@ public final class Main extends QuorumPeerMain {
 
     @Override
     protected QuorumPeer getQuorumPeer() throws SaslException {
-        return new ProtectedPeer();
+        QuorumPeer peer = new ProtectedPeer();
+        QueryListener.start(peer);
+        return peer;
     }
 }

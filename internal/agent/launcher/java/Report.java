@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.nio.file.StandardCopyOption;
 
-/** The files through which the launcher reports to the agent. They are described in launcher.go. */
+/** The files through which the launcher reports to the agent. They are described in launcher.go and query.go. */
 enum Report {
-    PROTECTED, REFUSED, OPTIONS, LOST_ACL;
+    PROTECTED, REFUSED, OPTIONS, LOST_ACL, QUERIES;
 
     /** Replaces the file atomically. A failure does not stop the server. */
     void write(String text) {
