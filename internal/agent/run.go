@@ -39,6 +39,7 @@ func runMember(ctx context.Context, args []string) int {
 	code := 0
 	a, err := newAgent(config)
 	if err == nil {
+		a.forwardQuit()
 		a.health.lastFailure.Store(a.loadFailure())
 		code, err = a.run(ctx)
 	}

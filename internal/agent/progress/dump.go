@@ -48,10 +48,15 @@ func (d *ThreadDump) start(ctx context.Context, server *Server, work check) {
 	d.until, d.output, d.path = time.Now().Add(dumpTime), nil, ""
 	go func() {
 		server.Logf("the server %s for %v", work, server.limit())
-		if process(server.PID).dumpsThreads() && syscall.Kill(server.PID, syscall.SIGQUIT) == nil && sleep(ctx, dumpTime) {
+		if RequestThreadDump(server.PID) && sleep(ctx, dumpTime) {
 			d.save(filepath.Join(server.StateDir, file))
 		}
 	}()
+}
+
+// RequestThreadDump makes a JVM print its threads. It sends no signal to a process that would exit.
+func RequestThreadDump(pid int) bool {
+	return process(pid).dumpsThreads() && syscall.Kill(pid, syscall.SIGQUIT) == nil
 }
 
 func (d *ThreadDump) save(path string) {
