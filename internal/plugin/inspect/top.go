@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"text/tabwriter"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
@@ -19,39 +21,78 @@ func NewTopCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	watch, interval := false, 2*time.Second
 	command := &cobra.Command{
 		Use:   "top NAME",
-		Short: "Show the load and latency of each member",
+		Short: "Show the load by member, client or path",
 		Long: "Show for each member the reads and writes per second, their mean latency, the fsync time of the transaction log, " +
 			"outstanding requests, connections and the usage of the fullest volume. The command samples the metrics twice, --interval " +
-			"apart.",
-		Example: "  kubectl zk top zk\n  kubectl zk top zk --watch --interval=10s",
+			"apart.\n\nWith --by=client or --by=path, show the writes, their data bytes and the new znodes per second during --interval.",
+		Example: "  kubectl zk top zk\n  kubectl zk top zk --watch --interval=10s\n  kubectl zk top zk --by client\n  kubectl zk top zk --by path --sort-by bytes",
 		Args:    cobra.ExactArgs(1),
 	}
 	command.Flags().BoolVarP(&watch, "watch", "w", false, "refresh until you press Ctrl-C")
 	command.Flags().DurationVar(&interval, "interval", interval, "time between samples")
+	by := command.Flags().String("by", "member", "what each row shows: member, client or path")
+	depth := command.Flags().Int("depth", 3, "number of path components to group by")
+	writes := newRanking(command, agentapi.QueryWrites, []rankingColumn{
+		{name: "writes", value: func(l agentapi.Load) int64 { return l.Writes }},
+		{name: "bytes", value: func(l agentapi.Load) int64 { return l.Bytes }},
+		{name: "znodes", value: func(l agentapi.Load) int64 { return l.Znodes }},
+	})
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		if interval <= 0 {
 			return fmt.Errorf("--interval=%s: use a positive duration, such as 2s", interval)
 		}
-		before, err := sampleLoad(ctx, s, c, arguments[0])
-		if err != nil {
+		if err := checkGrouping(command, *by, *depth); err != nil {
 			return err
 		}
-		if err := cli.Sleep(ctx, interval); err != nil {
-			return err
+		if *by == "member" {
+			return topMembers(ctx, s, c, arguments[0], interval, watch)
 		}
-		show := func(s cli.Streams) error {
-			now, err := sampleLoad(ctx, s, c, arguments[0])
-			if err != nil {
-				return err
-			}
-			defer func() { before = now }()
-			return writeLoad(s, before, now)
+		writes.query.Interval = interval
+		if *by == "path" {
+			writes.query.Depth = *depth
 		}
+		show := func(s cli.Streams) error { return writes.show(ctx, s, c, arguments[0]) }
 		if watch {
-			return s.Watch(ctx, interval, show)
+			return s.Watch(ctx, 0, show) // each query lasts one interval
 		}
 		return show(s)
 	})
+}
+
+func checkGrouping(command *cobra.Command, by string, depth int) error {
+	switch changed := command.Flags().Changed; {
+	case by != "member" && by != "client" && by != "path":
+		return fmt.Errorf("--by=%s: use member, client or path", by)
+	case by == "member" && (changed("sort-by") || changed("limit")):
+		return errors.New("--sort-by and --limit need --by=client or --by=path")
+	case by != "path" && changed("depth"):
+		return errors.New("--depth needs --by=path")
+	case depth < 1:
+		return fmt.Errorf("--depth=%d: use a positive number", depth)
+	}
+	return nil
+}
+
+func topMembers(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, interval time.Duration, watch bool) error {
+	before, err := sampleLoad(ctx, s, c, name)
+	if err != nil {
+		return err
+	}
+	if err := cli.Sleep(ctx, interval); err != nil {
+		return err
+	}
+	show := func(s cli.Streams) error {
+		now, err := sampleLoad(ctx, s, c, name)
+		if err != nil {
+			return err
+		}
+		defer func() { before = now }()
+		return writeLoad(s, before, now)
+	}
+	if watch {
+		return s.Watch(ctx, interval, show)
+	}
+	return show(s)
 }
 
 // loadSample holds the metrics of all members at one time.
