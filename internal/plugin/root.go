@@ -80,6 +80,7 @@ func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 	}
 	add("cluster", inspect.NewStatusCommand(s, connect), inspect.NewWhyCommand(s, connect), inspect.NewTopCommand(s, connect), inspect.NewLogsCommand(s, connect), inspect.NewBundleCommand(s, connect))
+	add("cluster", inspect.NewClientsCommand(s, connect), inspect.NewDumpCommand(s, connect))
 	add("cluster", inspect.NewFourLetterCommands(s, connect)...)
 	add("cluster", preview.NewCommand(s, connect), inspect.NewConnectionCommand(s, connect), shell.NewCommand(s, connect), inspect.NewVersionCommand(s, connect), inspect.NewCheckCommand(s, connect))
 	add("cluster", lifecycle.NewCommands(s, connect)...)
