@@ -38,6 +38,7 @@ const usage = `usage:
   probe tree HOST:PORT PATH               print every znode below PATH, with its ACL and stat
   probe outage HOST:PORT                  wait for a restore, and print how long no server served
   probe saturate DURATION HOST:PORT...    overload each with reads and writes, and print how many completed
+  probe act HOST:PORT ROLE                run a locker, reader, watch-leak, write-flood or znode-leak client
   probe flood SECONDS EACH HOST:PORT...   keep as many connections to each, with junk
 `
 
@@ -109,6 +110,8 @@ func dispatch(ctx context.Context, args []string) error {
 		return outage(ctx, os.Stdout, args[0])
 	case command == "saturate" && len(args) > 1:
 		return saturate(ctx, os.Stdout, args[0], args[1:])
+	case command == "act" && len(args) == 2:
+		return act(ctx, os.Stdout, args[0], args[1])
 	case command == "flood" && len(args) > 2:
 		return flood(ctx, os.Stdout, args[0], args[1], args[2:])
 	}
