@@ -342,6 +342,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
             - github.com/zkensemble/zookeeper-operator/internal/datadir
+            - github.com/zkensemble/zookeeper-operator/internal/treesize
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
@@ -396,6 +397,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/subtree
+            - github.com/zkensemble/zookeeper-operator/internal/treesize
             - github.com/zkensemble/zookeeper-operator/internal/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing

@@ -40,6 +40,8 @@ type Visitor struct {
 	Session func(id Session, timeout time.Duration) error
 	ACL     func(key int64, list []ACL) error
 	Node    func(*Node) error
+	// NodeSize receives a node without its data, which then need not fit into memory. The root's path is empty.
+	NodeSize func(path []byte, dataBytes int, stat Stat) error
 }
 
 // ZxidDigest is the digest of the tree at a zxid.
@@ -234,7 +236,7 @@ func (s *snapshot) hasParent() bool {
 }
 
 func (s *snapshot) node() error {
-	data, err := s.nodeData()
+	data, size, err := s.nodeData()
 	if err != nil {
 		return err
 	}
@@ -250,24 +252,27 @@ func (s *snapshot) node() error {
 	if stat.isEphemeral() {
 		s.info.Ephemerals++
 	}
-	if s.visit.Node == nil {
-		return nil
+	if s.visit.NodeSize != nil {
+		err = s.visit.NodeSize(s.next, size, stat)
+	}
+	if err != nil || s.visit.Node == nil {
+		return err
 	}
 	return s.visit.Node(&Node{Path: string(s.next), Data: data, ACL: int64(binary.BigEndian.Uint64(s.fixed)), Stat: stat})
 }
 
 // nodeData reads the data of a node. If no visitor takes it, only its last part is kept in memory.
-func (s *snapshot) nodeData() ([]byte, error) {
+func (s *snapshot) nodeData() (data []byte, size int, err error) {
 	const what = "the data of a node"
 	n, err := s.in.length(what, math.MaxInt32)
-	s.largest = max(s.largest, len(s.next), n)
+	s.largest, size = max(s.largest, len(s.next), n), max(n, 0)
 	for ; err == nil && n > step && s.visit.Node == nil; n -= step {
 		s.data, err = s.in.must(s.data, step, what)
 	}
-	if err != nil {
-		return nil, err
+	if err == nil {
+		data, err = s.in.bytes(s.data, n, what)
 	}
-	return s.in.bytes(s.data, n, what)
+	return data, size, err
 }
 
 func parseStat(fixed []byte) Stat {
@@ -279,6 +284,14 @@ func parseStat(fixed []byte) Stat {
 		Version: number(32), Cversion: number(36), Aversion: number(40),
 		EphemeralOwner: Session(long(44)), Pzxid: Zxid(long(52)),
 	}
+}
+
+// Owner returns the session of an ephemeral znode, and 0 for any other.
+func (s *Stat) Owner() Session {
+	if s.isEphemeral() {
+		return s.EphemeralOwner
+	}
+	return 0
 }
 
 // isEphemeral excludes containers and, with extended types, TTL znodes.
