@@ -53,12 +53,15 @@ func (v *volumes) awaitsBackup() bool {
 	return v.awaits
 }
 
-// serveBackups serves the superuser one request at a time, because each reads or writes all data.
+// serveBackups serves the superuser. Transfers run one at a time, because each reads or writes all data.
 func (a *Agent) serveBackups(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+agentapi.BackupPath, a.saveBackup)
 	mux.HandleFunc("PUT "+agentapi.BackupPath, a.receiveBackup)
-	return listen(ctx, a.backupAddr, &http.Server{ReadHeaderTimeout: headerTimeout, Handler: a.requireSuperuser(exclusive(&a.transferMu, mux.ServeHTTP))})
+	all := http.NewServeMux()
+	all.Handle("/", exclusive(&a.transferMu, mux.ServeHTTP))
+	all.Handle("GET "+agentapi.SizesPath, exclusive(new(sync.Mutex), a.sendSizes))
+	return listen(ctx, a.backupAddr, &http.Server{ReadHeaderTimeout: headerTimeout, Handler: a.requireSuperuser(all)})
 }
 
 // exclusive allows one request at a time, for as long as it makes progress.
