@@ -20,6 +20,9 @@ import (
 // errAgentUnreachable means that no agent responded on the backup port.
 var errAgentUnreachable = errors.New("no response from its agent")
 
+// errAgentTooOld means that an agent does not know a request.
+var errAgentTooOld = errors.New("its agent is older than this command")
+
 func superuserPassword(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (string, error) {
 	secret := &corev1.Secret{}
 	if err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: workload.SuperuserName(e.Name)}, secret); err != nil {
@@ -28,10 +31,15 @@ func superuserPassword(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeep
 	return string(secret.Data[workload.SuperuserPasswordKey]), nil
 }
 
-// backupRequest sends a request to a member's backup port as the superuser. Any status but 200 is an error.
+// backupRequest is an [agentRequest] for a backup.
 func backupRequest(
 	ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, pod, method string, query url.Values, body io.Reader,
 ) (*http.Response, error) {
+	return agentRequest(ctx, c, e, pod, method, agentapi.BackupPath+"?"+query.Encode(), body)
+}
+
+// agentRequest sends a request to a member's backup port as the superuser. Any status but 200 is an error.
+func agentRequest(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, pod, method, target string, body io.Reader) (*http.Response, error) {
 	password, err := superuserPassword(ctx, c, e)
 	if err != nil {
 		return nil, err
@@ -40,7 +48,7 @@ func backupRequest(
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w: %w", pod, errAgentUnreachable, err)
 	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+agentapi.BackupPath+"?"+query.Encode(), body)
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+target, body)
 	if err != nil {
 		return nil, err
 	}
@@ -56,6 +64,9 @@ func backupRequest(
 		return response, nil
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusNotFound {
+		return nil, fmt.Errorf("%s: %w", pod, errAgentTooOld)
+	}
 	message, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
 	return nil, errors.Join(fmt.Errorf("%s: %s", pod, agentapi.Plain(string(message))), err)
 }
