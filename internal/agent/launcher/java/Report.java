@@ -9,7 +9,7 @@ import java.nio.file.StandardCopyOption;
 
 /** The files through which the launcher reports to the agent. They are described in launcher.go. */
 enum Report {
-    PROTECTED, REFUSED, OPTIONS, LOST_ACL;
+    PROTECTED, REFUSED, OPTIONS, LOST_ACL, USAGE;
 
     /** Replaces the file atomically. A failure does not stop the server. */
     void write(String text) {
