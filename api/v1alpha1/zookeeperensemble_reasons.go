@@ -196,6 +196,12 @@ const (
 	ReasonHeapPressure = "HeapPressure"
 	// ReasonMemoryPressure: ResourcePressure is true: a member uses 92% of its memory limit, not counting the page cache.
 	ReasonMemoryPressure = "MemoryPressure"
+	// ReasonWatchPressure: ResourcePressure is true: watches use an estimated 30% of the heap that can hold them.
+	ReasonWatchPressure = "WatchPressure"
+	// ReasonSequencePressure: ResourcePressure is true: a znode's sequence counter has used 80% of its range.
+	ReasonSequencePressure = "SequencePressure"
+	// ReasonChildListPressure: ResourcePressure is true: the names of a znode's children fill 80% of jute.maxbuffer.
+	ReasonChildListPressure = "ChildListPressure"
 	// ReasonHeapNearLimit: ResourcePressure is true: the heap leaves less than 100 MiB or 15% of the memory limit, so the server can be OOMKilled.
 	ReasonHeapNearLimit = "HeapNearLimit"
 	// ReasonDigestsMatch: Consistent is true: no serving member reports a digest mismatch.

@@ -225,6 +225,12 @@ func TestAlerts(t *testing.T) {
 		"heap and memory are running out": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
 			s.Members[0].Pressure = "HeapPressure,MemoryPressure"
 		}, []string{"ZooKeeperHeapPressure", "ZooKeeperMemoryPressure"}},
+		"watches are filling a heap": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+			s.Members[0].Pressure = "WatchPressure"
+		}, []string{"ZooKeeperWatchPressure"}},
+		"znodes are near their limits": {func(*state.Snapshot) {}, nil, func(s *v1alpha1.ZooKeeperEnsembleStatus) {
+			s.Members[0].Pressure, s.Members[1].Pressure = "SequencePressure,ChildListPressure", "SequencePressure,ChildListPressure"
+		}, []string{"ZooKeeperSequencePressure", "ZooKeeperChildListPressure"}},
 		"all members are on one node": {func(snap *state.Snapshot) {
 			for i := range snap.Members {
 				snap.Members[i].LivePod.Spec.NodeName = "node"

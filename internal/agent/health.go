@@ -36,7 +36,7 @@ func (a *Agent) reportHealth(probed *probe.Member, state *agentapi.State) {
 	memory := readMemory()
 	state.Usage.Memory, state.Usage.MemoryLimit = memory.Used, memory.Limit
 	state.Usage.HeapLive, state.Usage.HeapMax = a.health.heap.Estimate()
-	state.LastFailure = a.health.lastFailure.Load()
+	state.LastFailure, state.Tree = a.health.lastFailure.Load(), a.launcher.TreeUsage()
 
 	if _, serving := probed.LastServed(); serving {
 		state.Epoch = a.diagnosed().CurrentEpoch()

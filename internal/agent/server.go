@@ -38,7 +38,7 @@ func (a *Agent) runServer(ctx context.Context, probed *probe.Member, configFile 
 		fault = new(server.Exited(ctx, diagnose.Exit{Code: code, Answered: probed.Answered(), OOMKills: readMemory().OOMKills - oomKills}))
 	}
 	if fault != nil && ctx.Err() == nil {
-		a.serverFailed(*fault)
+		a.serverFailed(diagnose.WithTreeUsage(*fault, a.launcher.TreeUsage()))
 	}
 	a.awaitUncommittedBackup(ctx)
 	if ctx.Err() != nil && !a.exitsAtOnce.Load() { // after a crash, the container restarts at the same address

@@ -99,6 +99,8 @@ type State struct {
 	Epoch int64 `json:"epoch,omitempty"`
 	// Usage is the member's use of disk and memory.
 	Usage Usage `json:"usage,omitzero"`
+	// Tree is nil without the launcher, and until the server has served for some seconds.
+	Tree *TreeUsage `json:"tree,omitempty"`
 	// LastFailure is the last unrequested exit in this Pod, nil if there was none.
 	LastFailure *Failure `json:"lastFailure,omitempty"`
 	// Repair is nil if the agent cannot repair its member.
@@ -187,6 +189,7 @@ func Parse(answer []byte) (*State, error) {
 	}
 	s.Consistency.sanitize()
 	s.Replay.sanitize()
+	s.Tree.sanitize()
 	s.Progress.sanitize()
 	if s.Client != nil {
 		s.Client.Problem = Plain(s.Client.Problem)

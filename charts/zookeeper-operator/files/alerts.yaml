@@ -110,6 +110,33 @@ groups:
           summary: A member is close to its memory limit.
           description: "{{ $labels.namespace }}/{{ $labels.member }} can be OOMKilled. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepermemorypressure
+      - alert: ZooKeeperWatchPressure
+        expr: max by (namespace, ensemble, member) (zookeeper_ensemble_member_pressure{reason="WatchPressure"}) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Watches are filling a member's heap.
+          description: "Watches use much of the heap of {{ $labels.namespace }}/{{ $labels.member }}. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperwatchpressure
+      - alert: ZooKeeperSequencePressure
+        expr: max by (namespace, ensemble) (zookeeper_ensemble_member_pressure{reason="SequencePressure"}) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A sequence counter is close to its limit.
+          description: "Sequential creates under a znode of {{ $labels.namespace }}/{{ $labels.ensemble }} will fail. Run kubectl zk du {{ $labels.ensemble }} -n {{ $labels.namespace }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeepersequencepressure
+      - alert: ZooKeeperChildListPressure
+        expr: max by (namespace, ensemble) (zookeeper_ensemble_member_pressure{reason="ChildListPressure"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A child list is close to jute.maxbuffer.
+          description: "Clients may become unable to list a znode of {{ $labels.namespace }}/{{ $labels.ensemble }}. Run kubectl zk du {{ $labels.ensemble }} -n {{ $labels.namespace }}."
+          runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperchildlistpressure
       - alert: ZooKeeperVolumesTerminating
         expr: max by (namespace, ensemble) (zookeeper_ensemble_terminating_claims) > 0
         for: 5m

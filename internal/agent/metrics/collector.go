@@ -52,8 +52,7 @@ func Descriptions() []*prometheus.Desc {
 	for _, t := range times {
 		all = append(all, t.desc)
 	}
-	all = append(all, spaceDescs...)
-	return append(all, jvmDescs...)
+	return slices.Concat(all, treeDescs, spaceDescs, jvmDescs)
 }
 
 // The states of a member, beside the phases in which its server does not run yet.
@@ -94,6 +93,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	if err == nil {
 		tell(infoDesc, 1, monitor.Version)
 		c.collectServer(ch)
+		collectTree(state.Tree, tell)
 	}
 	c.collectJVM(ch)
 	c.collectSpace(ch, state.Usage)

@@ -243,6 +243,7 @@ func TestRealLeaderExportsEveryMetric(t *testing.T) {
 			require.NoError(t, os.Symlink(server.Dir+"/conf", data+"/conf")) // as on a member's volume
 			m := probe.NewMember(server.Addr, "pod-a", func(s *agentapi.State) {
 				s.Usage = agentapi.Usage{DataCapacity: 1 << 30, HeapMax: 1, Memory: 1, MemoryLimit: 1}
+				s.Tree = &agentapi.TreeUsage{Znodes: 1}
 			})
 			m.Update(func(s *agentapi.State) { s.ID, s.Phase = 1, agentapi.Running })
 			zkserver.Await(t, time.Minute, "the server serves", func() bool { monitor, _ := m.Monitor(); return monitor.Serving() }, server.Server)

@@ -18,7 +18,8 @@ var (
 		"member", "reason")
 	repairDesc = desc("member_repair", "1 for the phase of a member's repair: Scheduled, Requested, Syncing or Stopped. Absent without a repair.",
 		"member", "phase")
-	pressureDesc = desc("member_pressure", "1 for each resource that a member is running out of: DiskPressure, HeapPressure or MemoryPressure. "+
+	pressureDesc = desc("member_pressure", "1 for each resource that a member is running out of: "+
+		"DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure. "+
 		"Absent otherwise.", "member", "reason")
 )
 

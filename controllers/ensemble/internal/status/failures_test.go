@@ -68,6 +68,13 @@ func TestPressure_HasHysteresis(t *testing.T) {
 		"memory": {v1alpha1.ReasonMemoryPressure, 93, 86, func(p int64) *agentapi.State {
 			return &agentapi.State{Usage: agentapi.Usage{Memory: p, MemoryLimit: 100}}
 		}},
+		"watches": {v1alpha1.ReasonWatchPressure, 31, 19, func(p int64) *agentapi.State {
+			return &agentapi.State{Usage: agentapi.Usage{HeapMax: 100}, Tree: &agentapi.TreeUsage{WatchBytes: p}}
+		}},
+		"sequence counter": {v1alpha1.ReasonSequencePressure, 81, 69, func(p int64) *agentapi.State {
+			return &agentapi.State{Tree: &agentapi.TreeUsage{Counter: agentapi.Largest{Value: p << 31 / 100, Path: "/locks"}}}
+		}},
+		"child list": {v1alpha1.ReasonChildListPressure, 81, 69, withChildList},
 		"needed space": {v1alpha1.ReasonDiskPressure, 81, 69, func(p int64) *agentapi.State {
 			return &agentapi.State{Usage: agentapi.Usage{DataCapacity: 100, DataNeeded: p}}
 		}},

@@ -59,6 +59,8 @@ func measure(reason string, agent *agentapi.State, active bool) (pressure, known
 		return heapThreshold.exceeded(u.HeapLive, u.HeapMax, active), u.HeapLive > 0
 	case v1alpha1.ReasonMemoryPressure:
 		return memoryThreshold.exceeded(u.Memory, u.MemoryLimit, active), u.Memory > 0
+	case v1alpha1.ReasonWatchPressure:
+		return agent.Tree != nil && watchThreshold.exceeded(agent.Tree.WatchBytes, u.HeapMax, active), agent.Tree != nil
 	default:
 		free := cmp.Or(agent.Free, &agentapi.Free{Data: u.DataCapacity, Log: u.LogCapacity})
 		return volumeUnderPressure(u.DataCapacity, u.DataNeeded, free.Data, active) || volumeUnderPressure(u.LogCapacity, u.LogNeeded, free.Log, active),
@@ -66,27 +68,38 @@ func measure(reason string, agent *agentapi.State, active bool) (pressure, known
 	}
 }
 
-// pressureOf returns the resources that a member is running out of. While a member is not serving, its warnings
-// about memory remain: a server that has just restarted has not loaded its data yet.
+// pressureOf returns the resources that a member is running out of.
 func pressureOf(snap *state.Snapshot, m *state.Member) (reasons []string) {
 	if snap.Facts.Stop {
 		return nil
 	}
 	previous := state.ParsePressure(snap.PreviousStatus(m).Pressure)
 	for _, reason := range state.PressureReasons {
-		active := slices.Contains(previous, reason)
-		pressure, known := measure(reason, m.Report.Agent, active)
-		if pressure || active && !m.Health.Serves() && (!known || reason != v1alpha1.ReasonDiskPressure) {
+		if underPressure(snap, m, reason, slices.Contains(previous, reason)) {
 			reasons = append(reasons, reason)
 		}
 	}
 	return reasons
 }
 
+// underPressure reports whether a warning applies. While a member is not serving, its warnings
+// about memory remain: a server that has just restarted has not loaded its data yet.
+func underPressure(snap *state.Snapshot, m *state.Member, reason string, active bool) bool {
+	if concernsZnode(reason) {
+		return znodePressure(snap, m, reason, active)
+	}
+	pressure, known := measure(reason, m.Report.Agent, active)
+	return pressure || active && !m.Health.Serves() && (!known || reason != v1alpha1.ReasonDiskPressure)
+}
+
 // pressureMessage describes a kind of pressure and its fix. It has no measured values, which would change the
 // status at every reconcile.
-func pressureMessage(e *v1alpha1.ZooKeeperEnsemble, reason string, g plan.Group, pods string) string {
-	switch reason {
+func pressureMessage(snap *state.Snapshot, reason string, g plan.Group, pods string) string {
+	switch e := snap.Ensemble; reason {
+	case v1alpha1.ReasonChildListPressure, v1alpha1.ReasonSequencePressure:
+		return znodeMessage(snap, reason)
+	case v1alpha1.ReasonWatchPressure:
+		return fmt.Sprintf("Watches use much of the heap of %s. Find their client: kubectl zk clients %s -n %s --sort-by watches", pods, e.Name, e.Namespace)
 	case v1alpha1.ReasonHeapPressure:
 		return fmt.Sprintf("The data almost fills the heap of %s. %s", pods, state.RaiseHeapAdvice(e, g))
 	case v1alpha1.ReasonMemoryPressure:
@@ -102,17 +115,21 @@ func pressureMessage(e *v1alpha1.ZooKeeperEnsemble, reason string, g plan.Group,
 func pressureCondition(snap *state.Snapshot) metav1.Condition {
 	var first string
 	var messages []string
+	pressures := make([][]string, len(snap.Members))
+	for i := range snap.Members {
+		pressures[i] = pressureOf(snap, &snap.Members[i])
+	}
 	for _, reason := range state.PressureReasons {
 		var pods [2][]string
 		for i := range snap.Members {
-			if m := &snap.Members[i]; slices.Contains(pressureOf(snap, m), reason) {
+			if m := &snap.Members[i]; slices.Contains(pressures[i], reason) {
 				pods[m.Group] = append(pods[m.Group], state.PodName(snap.Ensemble, m.Group, m.Ordinal))
 			}
 		}
 		for g, names := range pods {
 			if len(names) > 0 {
 				first = cmp.Or(first, reason)
-				messages = append(messages, pressureMessage(snap.Ensemble, reason, plan.Group(g), strings.Join(names, ", ")))
+				messages = append(messages, pressureMessage(snap, reason, plan.Group(g), strings.Join(names, ", ")))
 			}
 		}
 	}
@@ -122,7 +139,7 @@ func pressureCondition(snap *state.Snapshot) metav1.Condition {
 	if first == "" {
 		return kube.Condition(v1alpha1.ConditionResourcePressure, false, v1alpha1.ReasonNoPressure, "No member reports a shortage of disk space, heap or memory")
 	}
-	return kube.Condition(v1alpha1.ConditionResourcePressure, true, first, strings.Join(messages, "; "))
+	return kube.Condition(v1alpha1.ConditionResourcePressure, true, first, strings.Join(slices.Compact(messages), "; "))
 }
 
 // recordPressureEvents emits one warning when a member comes under a kind of pressure, and one when the spec
@@ -134,7 +151,7 @@ func (r *Reporter) recordPressureEvents(snap *state.Snapshot, before, after v1al
 		for _, reason := range pressureOf(snap, m) {
 			if !slices.Contains(state.ParsePressure(snap.PreviousStatus(m).Pressure), reason) {
 				r.Recorder.Eventf(e, relatedPod(m), corev1.EventTypeWarning, reason, "CheckResources", "%s",
-					pressureMessage(e, reason, m.Group, state.PodName(e, m.Group, m.Ordinal)))
+					pressureMessage(snap, reason, m.Group, state.PodName(e, m.Group, m.Ordinal)))
 			}
 		}
 	}
