@@ -38,8 +38,8 @@ func runArgumentsFor(t *testing.T, spec string, l identity) ([]string, error) {
 
 func TestShell_InheritsMaxBuffer(t *testing.T) {
 	t.Parallel()
-	run, err := runArgumentsFor(t, "jvm: {flags: [-Djute.maxbuffer=10485760]}", identity{})
-	if err != nil || !strings.Contains(strings.Join(run, " "), "-Djute.maxbuffer=10485760") {
+	run, err := runArgumentsFor(t, "jvm: {flags: [-Djute.maxbuffer=104857600]}", identity{})
+	if err != nil || !strings.Contains(strings.Join(run, " "), "-Djute.maxbuffer=104857600") {
 		t.Errorf("got %v, %v", run, err)
 	}
 }

@@ -122,16 +122,19 @@ func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet,
 	return slices.Concat(run, []string{"--command", "--"}, shell, command), nil
 }
 
-// allowLargeZnodes gives the shell the members' jute.maxbuffer. A client disconnects on a response larger
-// than its own limit.
+// allowLargeZnodes raises the shell's jute.maxbuffer. A client disconnects on a response larger than its
+// own limit, and a child list can exceed that of the members.
 func (p *shellPod) allowLargeZnodes(members *corev1.PodSpec) {
+	limit := int64(64 << 20)
+	noProperty := func(string) (string, bool) { return "", false }
 	for i := range members.Containers {
 		for _, v := range members.Containers[i].Env {
-			if flag := agentapi.MaxBufferFlagIn(v.Value); v.Name == agentapi.EnvJVMFlags && flag != "" {
-				p.jvm = append(p.jvm, flag)
+			if v.Name == agentapi.EnvJVMFlags {
+				limit = max(limit, agentapi.LimitsOf(v.Value, noProperty).MaxBuffer)
 			}
 		}
 	}
+	p.jvm = append(p.jvm, fmt.Sprint(agentapi.MaxBufferFlag, limit))
 }
 
 // logWarningsOnly suppresses about thirty lines of JVM information before each result. That needs a file,
