@@ -1,5 +1,7 @@
 package dev.zkensemble.launcher;
 
+import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +22,7 @@ final class LargestParents {
     /** Returns the values of a tree that may change meanwhile, or null if proceed becomes false. */
     LargestParents rescan(DataTree tree, BooleanSupplier proceed) throws ReflectiveOperationException {
         LargestParents next = new LargestParents();
-        for (Map.Entry<String, DataNode> entry : ((NodeHashMap) UsageMonitor.field(DataTree.class, tree, "nodes")).entrySet()) {
+        for (Map.Entry<String, DataNode> entry : ((NodeHashMap) Internals.field(DataTree.class, "nodes").get(tree)).entrySet()) {
             if (!proceed.getAsBoolean()) {
                 return null;
             }
@@ -63,11 +65,11 @@ final class LargestParents {
             }
         }
 
-        /** ZooKeeper rejects paths with control characters or surrogates. */
-        String json() {
+        String json() throws IOException {
             String shown = path.length() > MAX_PATH ? path.substring(0, MAX_PATH) + "..." : path;
-            String escaped = shown.isEmpty() ? "/" : shown.replace("\\", "\\\\").replace("\"", "\\\"");
-            return "{\"value\":" + value + ",\"path\":\"" + escaped + "\"}";
+            StringWriter field = new StringWriter();
+            Json.field(field, "path", shown.isEmpty() ? "/" : shown);
+            return "{\"value\":" + value + "," + field + "}";
         }
     }
 }

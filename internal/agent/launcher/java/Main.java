@@ -76,7 +76,6 @@ public final class Main extends QuorumPeerMain {
         } catch (Exception | LinkageError e) {
             Report.REFUSED.writeAndExit("the launcher's self-test failed: " + e);
         }
-        UsageMonitor.start(() -> quorumPeer);
         super.runFromConfig(config);
     }
 
@@ -84,6 +83,7 @@ public final class Main extends QuorumPeerMain {
     protected QuorumPeer getQuorumPeer() throws SaslException {
         QuorumPeer peer = new ProtectedPeer();
         QueryListener.start(peer);
+        UsageMonitor.start(peer);
         return peer;
     }
 }

@@ -1,12 +1,10 @@
 package dev.zkensemble.launcher;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.zookeeper.server.DataTree;
-import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** Reports agentapi.TreeUsage. It only reads, in its own thread, so it adds no code to the processing of requests. */
@@ -16,18 +14,17 @@ final class UsageMonitor implements Runnable {
     private static final long PAUSE_FACTOR = 200;
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private final Supplier<QuorumPeer> peer;
+    private final QuorumPeer peer;
     private LargestParents parents = new LargestParents();
     private String reported = "";
     private long scannedZxid = -1;
     private long nextScan = System.nanoTime();
 
-    private UsageMonitor(Supplier<QuorumPeer> peer) {
+    private UsageMonitor(QuorumPeer peer) {
         this.peer = peer;
     }
 
-    /** The supplier returns null until there is a peer. */
-    static void start(Supplier<QuorumPeer> peer) {
+    static void start(QuorumPeer peer) {
         Thread thread = new Thread(new UsageMonitor(peer), "UsageMonitor");
         thread.setDaemon(true);
         thread.start();
@@ -36,9 +33,10 @@ final class UsageMonitor implements Runnable {
     @Override
     public void run() {
         try {
+            Internals server = new Internals(peer);
             while (true) {
                 TimeUnit.SECONDS.sleep(INTERVAL_SECONDS);
-                measure();
+                measure(server);
             }
         } catch (Exception | LinkageError e) {
             System.err.println("The launcher cannot measure child lists, sequence counters and watches: " + e);
@@ -46,18 +44,16 @@ final class UsageMonitor implements Runnable {
         }
     }
 
-    private void measure() throws ReflectiveOperationException {
-        QuorumPeer current = peer.get();
-        ZooKeeperServer server = current != null && serves(current) ? current.getActiveServer() : null;
-        if (server == null) {
+    private void measure(Internals server) throws ReflectiveOperationException, IOException {
+        if (!server.serves()) {
             return;
         }
-        DataTree tree = server.getZKDatabase().getDataTree();
+        DataTree tree = server.tree();
         long zxid = tree.lastProcessedZxid;
         if (zxid != scannedZxid && System.nanoTime() - nextScan >= 0) {
             long start = cpuNanos();
             // A server that stops serving may load another tree, and needs the memory of this one.
-            LargestParents scanned = parents.rescan(tree, () -> serves(current));
+            LargestParents scanned = parents.rescan(tree, server::serves);
             if (scanned == null) {
                 return;
             }
@@ -67,7 +63,7 @@ final class UsageMonitor implements Runnable {
         }
         WatchEstimate watches = new WatchEstimate(tree);
         report("{\"znodes\":" + tree.getNodeCount() + ",\"dataBytes\":" + tree.cachedApproximateDataSize()
-                + ",\"connections\":" + server.getNumAliveConnections() + ",\"maxBuffer\":" + BinaryInputArchive.maxBuffer
+                + ",\"connections\":" + server.connections().size() + ",\"maxBuffer\":" + BinaryInputArchive.maxBuffer
                 + ",\"watches\":" + watches.count + ",\"watchBytes\":" + watches.bytes
                 + ",\"childList\":" + parents.childList.json() + ",\"counter\":" + parents.counter.json() + "}");
     }
@@ -81,16 +77,5 @@ final class UsageMonitor implements Runnable {
             Report.USAGE.write(json);
             reported = json;
         }
-    }
-
-    private static boolean serves(QuorumPeer peer) {
-        return peer.getZabState() == QuorumPeer.ZabState.BROADCAST;
-    }
-
-    /** Reads a private field. ZooKeeper's public methods would copy whole tables. */
-    static Object field(Class<?> type, Object instance, String name) throws ReflectiveOperationException {
-        Field field = type.getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(instance);
     }
 }

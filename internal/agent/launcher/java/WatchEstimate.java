@@ -21,13 +21,13 @@ final class WatchEstimate {
 
     WatchEstimate(DataTree tree) throws ReflectiveOperationException {
         for (String name : new String[] {"dataWatches", "childWatches"}) {
-            Object manager = UsageMonitor.field(DataTree.class, tree, name);
+            Object manager = Internals.field(DataTree.class, name).get(tree);
             if (manager instanceof WatchManager) {
                 synchronized (manager) {
-                    add((Map<?, ?>) UsageMonitor.field(WatchManager.class, manager, "watchTable"));
+                    add((Map<?, ?>) Internals.field(WatchManager.class, "watchTable").get(manager));
                 }
             } else if (manager instanceof WatchManagerOptimized) { // its table is concurrent
-                add((Map<?, ?>) UsageMonitor.field(WatchManagerOptimized.class, manager, "pathWatches"));
+                add((Map<?, ?>) Internals.field(WatchManagerOptimized.class, "pathWatches").get(manager));
             }
         }
     }
