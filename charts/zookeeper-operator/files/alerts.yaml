@@ -117,7 +117,7 @@ groups:
           severity: warning
         annotations:
           summary: Watches are filling a member's heap.
-          description: "Watches use much of the heap of {{ $labels.namespace }}/{{ $labels.member }}. Run kubectl zk why {{ $labels.ensemble }} -n {{ $labels.namespace }}."
+          description: "Watches use much of the heap of {{ $labels.namespace }}/{{ $labels.member }}. Run kubectl zk clients --sort-by watches {{ $labels.ensemble }} -n {{ $labels.namespace }}."
           runbook_url: https://github.com/zkensemble/zookeeper-operator/blob/main/docs/operations/alerts.md#zookeeperwatchpressure
       - alert: ZooKeeperSequencePressure
         expr: max by (namespace, ensemble) (zookeeper_ensemble_member_pressure{reason="SequencePressure"}) == 1
