@@ -1,7 +1,10 @@
 package agent
 
 import (
+	"bytes"
+	"compress/gzip"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"regexp"
@@ -12,6 +15,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/ports"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
@@ -19,9 +23,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/treesize"
 )
 
-func requestSizes(tb testing.TB, addr, password string) *http.Response {
+func getAsSuperuser(tb testing.TB, target, password string) *http.Response {
 	tb.Helper()
-	request, err := http.NewRequestWithContext(tb.Context(), http.MethodGet, "http://"+addr+agentapi.SizesPath, http.NoBody)
+	request, err := http.NewRequestWithContext(tb.Context(), http.MethodGet, "http://"+target, http.NoBody)
 	require.NoError(tb, err)
 	request.SetBasicAuth(agentapi.Superuser, password)
 	response, err := http.DefaultClient.Do(request)
@@ -39,13 +43,13 @@ func countZnodes(tb testing.TB, source treesize.Source) int64 {
 
 func TestSizesNeedTheSuperuserButNoServer(t *testing.T) {
 	k := newKeeper(t, realFiles, nil)
-	if got := requestSizes(t, k.backupAddr, "wrong").StatusCode; got != http.StatusUnauthorized {
+	if got := getAsSuperuser(t, k.backupAddr+agentapi.SizesPath, "wrong").StatusCode; got != http.StatusUnauthorized {
 		t.Errorf("with a wrong password: %d", got)
 	}
 	k.transferMu.Lock() // as during a backup
 	defer k.transferMu.Unlock()
 	want := countZnodes(t, treesize.Files(os.DirFS(realFiles), os.DirFS(realFiles)))
-	if got := countZnodes(t, treesize.Decode(requestSizes(t, k.backupAddr, password).Body)); got != want || got == 0 {
+	if got := countZnodes(t, treesize.Decode(getAsSuperuser(t, k.backupAddr+agentapi.SizesPath, password).Body)); got != want || got == 0 {
 		t.Errorf("got %d znodes, want %d", got, want)
 	}
 }
@@ -72,28 +76,46 @@ func BenchmarkDu(b *testing.B) {
 	load, err := strconv.ParseFloat(regexp.MustCompile(`Snapshot loaded in (\d+) ms`).FindStringSubmatch(m.OutputFrom(0))[1], 64)
 	require.NoError(b, err)
 
-	var ofFile, ofMember time.Duration
-	for b.Loop() {
+	var backup bytes.Buffer
+	compressed, err := gzip.NewWriterLevel(&backup, gzip.BestSpeed)
+	require.NoError(b, err)
+	require.NoError(b, second(io.Copy(compressed, getAsSuperuser(b, addr+agentapi.BackupPath+"?"+agentapi.BackupUncommitted+"=true", password).Body)), compressed.Close())
+
+	measure := func(name string, want int64, open func() treesize.Source) {
+		const parents = 5 + 2*stored/1000
 		start := time.Now()
+		got := countZnodes(b, open())
+		ratio := float64(time.Since(start).Milliseconds()) / load
+		if b.ReportMetric(ratio, name+"/load"); ratio > 1 || got != want+parents {
+			b.Errorf("%s: %d of %d znodes in %.2f times the load time", name, got, want+parents, ratio)
+		}
+	}
+	for b.Loop() {
 		file, err := os.Open(snapshot)
 		require.NoError(b, err)
-		inFile := countZnodes(b, treesize.Snapshot(file))
+		measure("snapshot", stored, func() treesize.Source { return treesize.Snapshot(file) })
+		measure("member", stored+logged, func() treesize.Source {
+			return treesize.Decode(getAsSuperuser(b, addr+agentapi.SizesPath, password).Body)
+		})
+		measure("backup", stored+logged, func() treesize.Source { return sizesOfBackup(b, backup.Bytes()) })
 		require.NoError(b, file.Close())
-		ofFile, start = time.Since(start), time.Now()
-		inMember := countZnodes(b, treesize.Decode(requestSizes(b, addr, password).Body))
-		if ofMember = time.Since(start); inFile < stored || inMember != inFile+logged {
-			b.Fatalf("the snapshot has %d znodes, and the member %d", inFile, inMember)
-		}
 	}
 	agent, err := procfs.NewProc(m.Command.Process.Pid)
 	require.NoError(b, err)
 	status, err := agent.NewStatus()
 	require.NoError(b, err)
 	b.ReportMetric(load, "server-load-ms")
-	b.ReportMetric(float64(ofFile.Milliseconds())/load, "file/load")
-	b.ReportMetric(float64(ofMember.Milliseconds())/load, "member/load")
-	b.ReportMetric(float64(status.VmHWM)/(1<<20), "agent-peak-MiB")
-	if float64(max(ofFile, ofMember).Milliseconds()) > load || status.VmHWM > 64<<20 {
-		b.Errorf("du took %v and %v with %d MiB; the limits are %v ms and 64 MiB", ofFile, ofMember, status.VmHWM>>20, load)
+	if b.ReportMetric(float64(status.VmHWM)/(1<<20), "agent-peak-MiB"); status.VmHWM > 64<<20 {
+		b.Errorf("the agent used %d MiB", status.VmHWM>>20)
 	}
+}
+
+// sizesOfBackup unpacks a backup as the plugin does.
+func sizesOfBackup(tb testing.TB, backup []byte) treesize.Source {
+	tb.Helper()
+	dir := tb.TempDir()
+	archive, err := gzip.NewReader(bytes.NewReader(backup))
+	require.NoError(tb, err)
+	require.NoError(tb, second(backupfile.Read(archive, func(name string) (io.WriteCloser, error) { return os.Create(dir + "/" + name) })))
+	return treesize.Files(os.DirFS(dir), os.DirFS(dir))
 }
