@@ -60,6 +60,7 @@ func (a *Agent) serveBackups(ctx context.Context) error {
 	mux.HandleFunc("PUT "+agentapi.BackupPath, a.receiveBackup)
 	all := http.NewServeMux()
 	all.Handle("/", exclusive(&a.transferMu, mux.ServeHTTP))
+	all.Handle("GET "+agentapi.SizesPath, exclusive(new(sync.Mutex), a.sendSizes))
 	all.Handle("POST "+agentapi.QueryPath, a.launcher.QueryHandler())
 	return listen(ctx, a.backupAddr, &http.Server{ReadHeaderTimeout: headerTimeout, Handler: a.requireSuperuser(all)})
 }

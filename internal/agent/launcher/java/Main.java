@@ -83,6 +83,7 @@ public final class Main extends QuorumPeerMain {
     protected QuorumPeer getQuorumPeer() throws SaslException {
         QuorumPeer peer = new ProtectedPeer();
         QueryListener.start(peer);
+        UsageMonitor.start(peer);
         return peer;
     }
 }

@@ -1,0 +1,81 @@
+package dev.zkensemble.launcher;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.TimeUnit;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+
+/** Reports agentapi.TreeUsage. It only reads, in its own thread, so it adds no code to the processing of requests. */
+final class UsageMonitor implements Runnable {
+    private static final long INTERVAL_SECONDS = 2;
+    /** The pause after a scan of the tree is this multiple of its CPU time. */
+    private static final long PAUSE_FACTOR = 200;
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final QuorumPeer peer;
+    private LargestParents parents = new LargestParents();
+    private String reported = "";
+    private long scannedZxid = -1;
+    private long nextScan = System.nanoTime();
+
+    private UsageMonitor(QuorumPeer peer) {
+        this.peer = peer;
+    }
+
+    static void start(QuorumPeer peer) {
+        Thread thread = new Thread(new UsageMonitor(peer), "UsageMonitor");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void run() {
+        try {
+            Internals server = new Internals(peer);
+            while (true) {
+                TimeUnit.SECONDS.sleep(INTERVAL_SECONDS);
+                measure(server);
+            }
+        } catch (Exception | LinkageError e) {
+            System.err.println("The launcher cannot measure child lists, sequence counters and watches: " + e);
+            report("{}");
+        }
+    }
+
+    private void measure(Internals server) throws ReflectiveOperationException, IOException {
+        if (!server.serves()) {
+            return;
+        }
+        DataTree tree = server.tree();
+        long zxid = tree.lastProcessedZxid;
+        if (zxid != scannedZxid && System.nanoTime() - nextScan >= 0) {
+            long start = cpuNanos();
+            // A server that stops serving may load another tree, and needs the memory of this one.
+            LargestParents scanned = parents.rescan(tree, server::serves);
+            if (scanned == null) {
+                return;
+            }
+            parents = scanned;
+            scannedZxid = zxid;
+            nextScan = System.nanoTime() + Math.min((cpuNanos() - start) * PAUSE_FACTOR, MAX_PAUSE_NANOS);
+        }
+        WatchEstimate watches = new WatchEstimate(tree);
+        report("{\"znodes\":" + tree.getNodeCount() + ",\"dataBytes\":" + tree.cachedApproximateDataSize()
+                + ",\"connections\":" + server.connections().size() + ",\"maxBuffer\":" + BinaryInputArchive.maxBuffer
+                + ",\"watches\":" + watches.count + ",\"watchBytes\":" + watches.bytes
+                + ",\"childList\":" + parents.childList.json() + ",\"counter\":" + parents.counter.json() + "}");
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+
+    private void report(String json) {
+        if (!json.equals(reported)) {
+            Report.USAGE.write(json);
+            reported = json;
+        }
+    }
+}
