@@ -217,7 +217,7 @@ type MemberStatus struct {
 	Repair string `json:"repair,omitempty"`
 
 	// pressure lists the resources that the member is running out of, separated by commas:
-	// DiskPressure, HeapPressure or MemoryPressure.
+	// DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure.
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	Pressure string `json:"pressure,omitempty"`
