@@ -20,6 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
 const afterWrites = "the first writes"
@@ -64,7 +65,7 @@ func TestRealServersCrashDuringElections(t *testing.T) {
 				require.NoError(t, e.restartAndCompare())
 			}
 			t.Logf("%d crashes, %d after an omitted snapshot, %d acknowledged writes", count, e.omitted, e.load.Acknowledged())
-			if e.omitted < count/4 {
+			if prereq.Exhaustive() && e.omitted < count/2 {
 				t.Error("too few leaders omitted the snapshot")
 			}
 		})
@@ -142,7 +143,22 @@ func (e *crashingEnsemble) inject(crash electionCrash) {
 			others[(index+i)%2].crash(crash.powerLoss)
 		}
 	}
+	others[index].checkOmission(offsets[others[index]])
 	signalAll(syscall.SIGCONT, e.all...)
+}
+
+// checkOmission reads the files of a leader that omitted its snapshot, before a copy from another member can replace them.
+func (m *realPod) checkOmission(offset int) {
+	_, text, omitted := strings.Cut(m.OutputFrom(offset), snapshotOmitted+", because the files reach ")
+	if !omitted || strings.Contains(m.Config, "forceSync=no") {
+		return
+	}
+	elected, err := zkfiles.ParseZxid(strings.Fields(text)[0])
+	require.NoError(m.t, err)
+	files := os.DirFS(m.Files())
+	if last, err := zkfiles.FindLast(files, files, elected); err != nil || last.Zxid != elected {
+		m.t.Errorf("zk-%d was elected at %s, but its files end at %s: %v", m.ordinal, elected, last.Zxid, err)
+	}
 }
 
 var errRepairRequested = errors.New("a member needs a repair")

@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -135,6 +136,10 @@ func TestJVMDump_PausesOnlyASpareFollowerByDefault(t *testing.T) {
 	d := newFixture(t)
 	pods := d.startQueriedMembers()
 	d.expectWords("jvm-dump zk", exitOK, "# Thread dump of zk-1 threads # Heap histogram of zk-1 histogram")
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	d.must(d.Get(d.Context(), client.ObjectKey{Namespace: "default", Name: "zk"}, e))
+	d.setNotReady(e, "RestartingMember", "Restarting zk-2")
+	d.expectWords("jvm-dump zk", exitFailed, "another member may restart")
 	pods.Stop(2)
 	d.expectWords("jvm-dump zk", exitFailed, "2 of 3 voters serve")
 	if got := d.run("", "jvm-dump zk --threads-only"); got.out != "# Thread dump of zk-2\nthreads \n" {

@@ -8,7 +8,9 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
@@ -56,6 +58,10 @@ func defaultDumpMember(ctx context.Context, q *serverQuerier, threadsOnly bool) 
 	if !threadsOnly && len(serving)-1 <= voters/2 {
 		return "", fmt.Errorf("%d of %d voters serve, so pausing one for a heap histogram would delay all writes; "+
 			"use --threads-only, or accept the pause with --member=%s", len(serving), voters, serving[0])
+	}
+	if ready := kube.ConditionOf(q.ensemble, v1alpha1.ConditionReady); !threadsOnly && ready.Status != metav1.ConditionTrue {
+		return "", fmt.Errorf("the ensemble is not ready (%s), so another member may restart during the pause; "+
+			"wait, use --threads-only, or accept that with --member=%s", ready.Reason, serving[0])
 	}
 	return serving[0], nil
 }

@@ -1531,6 +1531,16 @@ spec:
                     - None
                     type: string
                 type: object
+              electionSnapshot:
+                description: |-
+                  electionSnapshot is Always or WhenNeeded. With Always, a new leader writes a snapshot before it
+                  serves, so the pause grows with the data. With WhenNeeded, it does so only if its files may lack a
+                  transaction. WhenNeeded has no effect without replayProtection. Changing it triggers a rolling update.
+                  Defaults to WhenNeeded, or to Always for an ensemble that was created before this field existed.
+                enum:
+                - Always
+                - WhenNeeded
+                type: string
               firstServerID:
                 description: |-
                   firstServerID is the server ID (myid) of the first voter. Other voters are numbered
@@ -5445,7 +5455,7 @@ spec:
                     pressure:
                       description: |-
                         pressure lists the resources that the member is running out of, separated by commas:
-                        DiskPressure, HeapPressure or MemoryPressure.
+                        DiskPressure, HeapPressure, MemoryPressure, WatchPressure, SequencePressure or ChildListPressure.
                       maxLength: 256
                       type: string
                     reason:

@@ -9,7 +9,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** Reports agentapi.TreeUsage. It only reads, in its own thread, so it adds no code to the processing of requests. */
 final class UsageMonitor implements Runnable {
-    private static final long INTERVAL_SECONDS = 2;
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** The pause after a scan of the tree is this multiple of its CPU time. */
     private static final long PAUSE_FACTOR = 200;
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -17,6 +17,7 @@ final class UsageMonitor implements Runnable {
     private final QuorumPeer peer;
     private LargestParents parents = new LargestParents();
     private String reported = "";
+    private long pauseNanos = INTERVAL_NANOS;
     private long scannedZxid = -1;
     private long nextScan = System.nanoTime();
 
@@ -35,12 +36,12 @@ final class UsageMonitor implements Runnable {
         try {
             Internals server = new Internals(peer);
             while (true) {
-                TimeUnit.SECONDS.sleep(INTERVAL_SECONDS);
+                TimeUnit.NANOSECONDS.sleep(pauseNanos);
                 measure(server);
             }
         } catch (Exception | LinkageError e) {
             System.err.println("The launcher cannot measure child lists, sequence counters and watches: " + e);
-            report("{}");
+            report("failed");
         }
     }
 
@@ -61,7 +62,10 @@ final class UsageMonitor implements Runnable {
             scannedZxid = zxid;
             nextScan = System.nanoTime() + Math.min((cpuNanos() - start) * PAUSE_FACTOR, MAX_PAUSE_NANOS);
         }
+        long locked = cpuNanos();
         WatchEstimate watches = new WatchEstimate(tree);
+        // It holds a lock that writes need, and a table that once was large stays slow to read.
+        pauseNanos = Math.max(INTERVAL_NANOS, (cpuNanos() - locked) * PAUSE_FACTOR);
         report("{\"znodes\":" + tree.getNodeCount() + ",\"dataBytes\":" + tree.cachedApproximateDataSize()
                 + ",\"connections\":" + server.connections().size() + ",\"maxBuffer\":" + BinaryInputArchive.maxBuffer
                 + ",\"watches\":" + watches.count + ",\"watchBytes\":" + watches.bytes
