@@ -20,7 +20,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/mesh"
 )
 
-// Name returns the name of the archiver's Deployment and NetworkPolicy.
+// Name returns the name of the archiver's Deployment, ConfigMap and NetworkPolicy.
 func Name(ensemble string) string { return ensemble + "-archiver" }
 
 // Selector selects the Pods of an ensemble's archiver.
@@ -47,6 +47,7 @@ func Deployment(in Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	c.LivenessProbe = &corev1.Probe{ProbeHandler: handler, PeriodSeconds: 10, TimeoutSeconds: 5, FailureThreshold: 6}
 	mountStore(pod, &c, &e.Spec.Backup.Store)
 	in.mountDigest(pod, &c)
+	mountSpec(pod, &c, e.Name)
 	pod.Containers = []corev1.Container{c}
 	avoidMembers(pod, e.Name)
 

@@ -15,6 +15,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/backupspec"
 )
 
 // RestoreJob downloads a backup and sends it to the first member, which must be waiting for one in the given data
@@ -25,8 +26,9 @@ func RestoreJob(in Input, name string, source *v1alpha1.ArchiveSource, generatio
 
 // BootstrapJob restores spec.bootstrap.archive. Reapplying an old manifest must not restore stale data, so the Job fails if
 // the ensemble's store has backups of an earlier ensemble with the same name. That check is skipped if the source has a UID,
-// or is that earlier ensemble.
+// or is that earlier ensemble. The Job also fails if the ensemble lacks a protection of the stored spec.
 func BootstrapJob(in Input, name string) *batchv1.Job {
+	in.bootstraps = true
 	e, source := in.Ensemble, in.Ensemble.Spec.Bootstrap.Archive
 	pod, of := in.restorer(source, 0), source.Ensemble
 	if own := e.Spec.Backup; own != nil && of.UID == "" {
@@ -83,7 +85,11 @@ func (in Input) reader(pod *corev1.PodSpec, source *v1alpha1.ArchiveSource, comm
 	case target.Time != nil:
 		arguments = append(arguments, flag(contract.FlagTo, target.Time.UTC().Format(time.RFC3339)))
 	}
-	c := in.container(in.config(store), command, arguments...)
+	config := in.config(store)
+	if in.bootstraps {
+		config.Unprotected = backupspec.Unprotected(in.Ensemble)
+	}
+	c := in.container(config, command, arguments...)
 	mountStore(pod, &c, store)
 	mountIdentity(pod, &c, IdentityOf(in.Ensemble, source))
 	if store.Claim != nil {

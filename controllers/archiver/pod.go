@@ -27,6 +27,8 @@ type Input struct {
 	Members *appsv1.StatefulSet
 	// Image is the operator image.
 	Image string
+
+	bootstraps bool // the Job restores into a new ensemble
 }
 
 // Labels returns the Pod labels for a component such as [v1alpha1.ComponentArchiver].

@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -28,6 +29,18 @@ func (r *Reconciler) syncArchiver(ctx context.Context, seen *observed) error {
 	if err := r.syncNetworkPolicy(ctx, seen); err != nil {
 		return err
 	}
+	return kube.Join(r.syncConfigMap(ctx, seen), r.syncDeployment(ctx, seen))
+}
+
+func (r *Reconciler) syncConfigMap(ctx context.Context, seen *observed) error {
+	draft, err := kube.DraftOf(archiver.ConfigMap(seen.ensemble))
+	if err != nil {
+		return err
+	}
+	return r.findAndEnsure(ctx, seen, draft, &corev1.ConfigMap{})
+}
+
+func (r *Reconciler) syncDeployment(ctx context.Context, seen *observed) error {
 	deployment, err := archiver.Deployment(r.input(seen))
 	if err != nil {
 		return err
@@ -51,6 +64,11 @@ func (r *Reconciler) syncNetworkPolicy(ctx context.Context, seen *observed) erro
 	if err != nil {
 		return err
 	}
+	return r.findAndEnsure(ctx, seen, draft, live)
+}
+
+// findAndEnsure reads the object that is named after the archiver into live, and applies a draft of it.
+func (r *Reconciler) findAndEnsure(ctx context.Context, seen *observed, draft *kube.Draft, live client.Object) error {
 	switch exists, err := r.Find(ctx, seen.keyOf(archiver.Name), live); {
 	case err != nil:
 		return err
@@ -88,6 +106,7 @@ func (r *Reconciler) removeArchiver(ctx context.Context, seen *observed) error {
 		r.remove(ctx, seen, archiver.Name, &appsv1.Deployment{}),
 		r.remove(ctx, seen, archiver.VerifyName, &batchv1.Job{}),
 		r.remove(ctx, seen, archiver.Name, &networkingv1.NetworkPolicy{}),
+		r.remove(ctx, seen, archiver.Name, &corev1.ConfigMap{}),
 	)
 }
 

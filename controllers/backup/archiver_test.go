@@ -21,6 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/backupspec"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/prereq"
 )
 
@@ -91,12 +92,31 @@ func TestArchiverDeploymentMatchesSpec(t *testing.T) {
 	}
 }
 
+func TestSpecReachesTheArchiverWithoutARestart(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	pod := h.start("zk-1")
+	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) {
+		s.TLS.Quorum = &v1alpha1.QuorumTLS{Mode: v1alpha1.QuorumTLSRequired}
+	})
+	if writes := h.settle(); slices.Contains(writes, "PATCH deployments/zk-archiver") {
+		t.Errorf("the archiver restarts: %v", writes)
+	}
+	mounted := &corev1.ConfigMap{}
+	h.get(pod.Spec.Volumes[slices.IndexFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil })].ConfigMap.Name, mounted)
+	record, err := backupspec.Parse([]byte(mounted.Data[contract.SpecFile]))
+	h.must(err)
+	if diff := cmp.Diff(h.ensemble().Spec, record.Spec); diff != "" {
+		t.Errorf("the mounted spec (-want +got):\n%s", diff)
+	}
+}
+
 func TestRemovingSpecBackupDeletesArchiver(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)
 	h.start("zk-1")
 	h.change(func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Backup = nil })
-	want := []string{"DELETE deployments/zk-archiver", "DELETE jobs/zk-verify", "DELETE networkpolicies/zk-archiver", "PATCH zookeeperensembles/zk/status"}
+	want := []string{"DELETE deployments/zk-archiver", "DELETE jobs/zk-verify", "DELETE networkpolicies/zk-archiver", "DELETE configmaps/zk-archiver", "PATCH zookeeperensembles/zk/status"}
 	if diff := cmp.Diff(want, h.settle()); diff != "" {
 		t.Errorf("the writes (-want +got):\n%s", diff)
 	}

@@ -108,6 +108,7 @@ func (r *Reconciler) watch(mgr ctrl.Manager) error {
 		Watches(&v1alpha1.ZooKeeperBackup{}, enqueue).
 		Watches(&appsv1.Deployment{}, enqueue).
 		Watches(&networkingv1.NetworkPolicy{}, enqueue).
+		Watches(&corev1.ConfigMap{}, enqueue).
 		Watches(&batchv1.Job{}, enqueue).
 		Watches(&corev1.Pod{}, enqueue).
 		WithOptions(controller.Options{

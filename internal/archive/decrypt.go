@@ -19,6 +19,12 @@ type locked struct {
 // Unwrap returns the [*Refusal].
 func (l locked) Unwrap() error { return l.error }
 
+// NeedsKey returns the fingerprint of the recipients if an error means that their private key is missing.
+func NeedsKey(err error) (recipients string, needs bool) {
+	lock, needs := errors.AsType[locked](err)
+	return lock.recipients, needs
+}
+
 // decrypt returns an object's compressed content. Its error has the fix before the path, because messages are truncated.
 func (a Archive) decrypt(key, recipients string, object io.Reader, identities []age.Identity) (io.Reader, error) {
 	if recipients == "" {

@@ -37,6 +37,26 @@ func Candidates(ctx context.Context, s *store.Store, own contract.Ensemble, from
 	return found, nil
 }
 
+// All returns the folders of a store that are named like archives.
+func All(ctx context.Context, s *store.Store) ([]Archive, error) {
+	found := []Archive{{Store: s}}
+	for range 3 { // NAMESPACE/NAME/UID
+		var below []Archive
+		for _, a := range found {
+			for entry, err := range s.List(ctx, a.Folder, "") {
+				if err != nil {
+					return nil, err
+				}
+				if IsName(entry.Name) && !strings.Contains(entry.Name, ".") {
+					below = append(below, Archive{s, a.key(entry.Name)})
+				}
+			}
+		}
+		found = below
+	}
+	return found, nil
+}
+
 // Ambiguity is a [*Refusal] to choose among the archives of several ensembles that had one name.
 type Ambiguity struct {
 	error

@@ -26,6 +26,7 @@ import (
 const (
 	basesFolder    = "bases"
 	segmentsFolder = "log"
+	specsFolder    = "specs"
 	holdsFolder    = "holds"
 	corruptFolder  = "corrupt"
 	clearedFolder  = "cleared"

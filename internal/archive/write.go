@@ -41,18 +41,24 @@ func NewBatch(after zkfiles.Zxid, log []byte, to backupcrypto.Recipients) (*Batc
 	if err != nil {
 		return nil, err
 	}
+	b.Content, b.Sum, err = pack(log, to)
+	b.Bytes = int64(len(b.Content))
+	return b, err
+}
+
+// pack compresses and encrypts a small object, and returns it with its hash.
+func pack(plain []byte, to backupcrypto.Recipients) ([]byte, string, error) {
 	var content bytes.Buffer
 	h := sha256.New()
 	encrypted, err := to.Encrypt(io.MultiWriter(&content, h))
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	zip, _ := gzip.NewWriterLevel(encrypted, gzip.BestSpeed) // the level is valid
 	zip.ModTime = time.Now()                                 // so a retry uses another key if the first attempt left a corrupt object
-	_, err = zip.Write(log)
+	_, err = zip.Write(plain)
 	err = errors.Join(err, zip.Close(), encrypted.Close())
-	b.Content, b.Bytes, b.Sum = content.Bytes(), int64(content.Len()), sum(h)
-	return b, err
+	return content.Bytes(), sum(h), err
 }
 
 // readSegment reads a log that must be complete and continue from a zxid without a gap.

@@ -30,6 +30,8 @@ type Options struct {
 	Client  link.Client
 	Scratch string // a directory
 	PodUID  string
+	// SpecFile has the ensemble's spec. It may be missing.
+	SpecFile string
 	// Interval is how often the leader is polled for transactions. All other intervals are multiples of it.
 	Interval time.Duration
 	Log      *slog.Logger
@@ -102,6 +104,8 @@ type Archiver struct {
 	sizes      sizes
 	earlier    []contract.EarlierArchive
 	warning    string
+
+	specWarning string
 }
 
 // New returns an archiver that is not running yet.
@@ -138,6 +142,7 @@ func (a *Archiver) Run(ctx context.Context) {
 	jobs.Go(func() { a.runBases(ctx) })
 	jobs.Go(func() { a.runMaintenance(ctx) })
 	jobs.Go(func() { a.keepAuditing(ctx) })
+	jobs.Go(func() { a.keepSpec(ctx) })
 	if a.Config.Continuous {
 		jobs.Go(func() { a.keepShipping(ctx) })
 	}

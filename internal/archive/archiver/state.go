@@ -83,7 +83,7 @@ func (a *Archiver) State() contract.State {
 
 // describeStore adds what the store holds, and its integrity. The caller holds mu.
 func (a *Archiver) describeStore(s *contract.State) {
-	s.Checking, s.Warning = time.Since(a.audited) > overdueRounds*a.Interval, agentapi.Plain(a.warning)
+	s.Checking, s.Warning = time.Since(a.audited) > overdueRounds*a.Interval, agentapi.Plain(cmp.Or(a.specWarning, a.warning))
 	if a.damaged() || time.Since(a.damagedAt) < damageRounds*a.Interval {
 		s.Damage = a.lastDamage
 		s.Problem = cmp.Or(s.Problem, &contract.Problem{Kind: contract.Damaged, Message: s.Damage})

@@ -36,6 +36,7 @@ const usage = `usage, with the configuration in the variable ` + contract.EnvCon
   zookeeper-archiver restore --member STATE     send it to a member that is waiting for a backup
   zookeeper-archiver download STATE             keep it in the scratch directory
   zookeeper-archiver deliver --restore          send the download once that restore has stopped the members
+  zookeeper-archiver copy STATE                 print its objects as a tar archive
   zookeeper-archiver unpack DIR STATE           write it to DIR/version-2
   zookeeper-archiver verify --server DIR        compare a server started from DIR with its files
 STATE is [--from] [--base] [--to], by default the latest recovery point.
@@ -56,7 +57,7 @@ type invocation struct {
 
 	mounts                                      store.Mounts
 	superuser, scratch, listen, resultFile      string
-	identity, restoreUID                        string
+	identity, restoreUID, specFile              string
 	from, member, generation, server, dir, name string
 	target                                      archive.Target
 	interval, wait                              time.Duration
@@ -87,7 +88,7 @@ func Run(ctx context.Context, args []string, p Process) int {
 		result.Error, result.Final = agentapi.Plain(err.Error()), code != contract.ExitFailed
 		addErrorDetails(&result, err)
 	}
-	if result != (contract.Result{}) {
+	if result != (contract.Result{}) && v.name != contract.Copy { // whose output is binary
 		v.report(result)
 	}
 	return code
@@ -108,6 +109,7 @@ func (v *invocation) parse(args []string) (err error) {
 	flags.StringVar(&v.mounts.CA, "ca-dir", contract.CADir, "directory with the CA bundle for the bucket's certificate")
 	flags.StringVar(&v.superuser, "superuser-dir", contract.SuperuserDir, "directory with the superuser's digest")
 	flags.StringVar(&v.identity, "identity", filepath.Join(contract.IdentityDir, contract.Identity), "file with the age private keys for an encrypted archive")
+	flags.StringVar(&v.specFile, "spec-file", filepath.Join(contract.SpecDir, contract.SpecFile), "file with the ensemble's spec, to store with the backups")
 	flags.StringVar(&v.scratch, "scratch-dir", contract.ScratchDir, "directory with free space for three times the data size")
 	flags.StringVar(&v.resultFile, "result-file", "/dev/termination-log", "also write the result to this file, if it exists")
 	flags.StringVar(&v.listen, "listen", fmt.Sprintf(":%d", contract.Port), "address for probes and for the operator")
@@ -128,7 +130,7 @@ func (v *invocation) parse(args []string) (err error) {
 func (v *invocation) complete(args []string, to string) (err error) {
 	dirs := map[string]int{
 		contract.Run: 0, contract.List: 0, contract.Vacant: 0, contract.Check: 0, contract.Restore: 0, contract.Unpack: 1, contract.Verify: 1,
-		contract.Download: 0, contract.Deliver: 0,
+		contract.Download: 0, contract.Deliver: 0, contract.Copy: 0,
 	}
 	if len(args) == 0 {
 		return errors.New("specify a command")
@@ -168,6 +170,8 @@ func (v *invocation) do(ctx context.Context) (contract.Result, error) {
 		return contract.Result{}, v.run(ctx)
 	case contract.List:
 		return contract.Result{}, v.list(ctx)
+	case contract.Copy:
+		return contract.Result{}, v.copyObjects(ctx)
 	case contract.Vacant:
 		return contract.Result{}, v.vacant(ctx)
 	case contract.Restore:
@@ -202,7 +206,7 @@ func (v *invocation) client() link.Client {
 func (v *invocation) run(ctx context.Context) error {
 	a, err := archiver.New(archiver.Options{
 		Config: v.config, Store: v.store, Client: v.client().Persistent(), Scratch: v.scratch, PodUID: v.Getenv(contract.EnvPodUID),
-		Interval: v.interval, Log: v.log,
+		SpecFile: v.specFile, Interval: v.interval, Log: v.log,
 	})
 	if err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)

@@ -42,6 +42,9 @@ func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error
 	if err != nil {
 		return assembled{}, err
 	}
+	if err := v.checkProtections(ctx, from, identities); err != nil {
+		return assembled{}, err
+	}
 	limit, _ := strconv.ParseInt(v.Getenv(contract.EnvStoredLimit), 10, 64) // unset means no limit
 	state, err := from.Assemble(ctx, archive.Assembly{Target: v.target, Dir: dir, Version: v.config.Version, Identities: identities, StoredLimit: limit, Log: v.log})
 	if err == nil { // for every command, so that a second Job sends no more than the capacity check has allowed for
@@ -65,6 +68,30 @@ func (v *invocation) assemble(ctx context.Context, dir string) (assembled, error
 	}
 	v.log.Info("Checked", "zxid", state.Zxid, "time", state.Time, "bytes", result.Bytes, "nodes", result.Nodes)
 	return assembled{state, result, count}, nil
+}
+
+// checkProtections refuses to give a new ensemble the data of one with more protections.
+func (v *invocation) checkProtections(ctx context.Context, from archive.Archive, identities []age.Identity) error {
+	if len(v.config.Unprotected) == 0 {
+		return nil
+	}
+	record, err := from.ReadSpec(ctx, identities)
+	if err != nil {
+		return fmt.Errorf("%w. The stored spec cannot be checked. %s", err, contract.UnprotectedHelp(v.config.Ensemble.Name))
+	}
+	if err := contract.CheckProtections(record, v.config.Unprotected, v.config.Ensemble.Name); err != nil {
+		return &archive.Refusal{Reason: err.Error()}
+	}
+	return nil
+}
+
+// copyObjects lets the plugin read a store that only the cluster can reach.
+func (v *invocation) copyObjects(ctx context.Context) error {
+	from, err := archive.Find(ctx, v.store, v.config.Ensemble, v.from)
+	if err != nil {
+		return err
+	}
+	return from.Copy(ctx, v.target, v.Out)
 }
 
 // identities returns none if the file is missing, because an unencrypted archive needs none.

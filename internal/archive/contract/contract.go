@@ -15,6 +15,7 @@ const (
 	Unpack  = "unpack"  // followed by a directory, in which it writes a version-2 with that state
 	Verify  = "verify"  // followed by such a directory, which it compares with [FlagServer]
 	List    = "list"    // prints what a store holds
+	Copy    = "copy"    // prints the objects of a state as a tar archive, without decrypting them
 	Vacant  = "vacant"  // fails if the store has backups of an earlier ensemble with the same name
 )
 
@@ -109,6 +110,8 @@ type Config struct {
 	Retention *Retention `json:"retention,omitempty"`
 	// Recipients are the age public keys to which [Run] encrypts. Without any, it does not encrypt.
 	Recipients []string `json:"recipients,omitempty"`
+	// Unprotected are the protections that a new ensemble lacks; see [CheckProtections].
+	Unprotected []string `json:"unprotected,omitempty"`
 }
 
 // Store is where the archive is. Exactly one field is set.

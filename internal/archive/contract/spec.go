@@ -1,0 +1,45 @@
+package contract
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// The record of the ensemble's spec, which [Run] copies to the store. It may be absent.
+const (
+	SpecDir  = "/etc/archiver/spec"
+	SpecFile = "ensemble.json"
+)
+
+// AnnotationAllowUnprotected lets a new ensemble restore the data of one with more protections, if it is "true".
+const AnnotationAllowUnprotected = "zkensemble.dev/allow-unprotected-restore"
+
+// Protected is the only part of the record that the archiver interprets.
+type Protected struct {
+	// Protections name the enabled TLS, authentication and network settings.
+	Protections []string `json:"protections,omitempty"`
+}
+
+// CheckProtections fails if the ensemble in a record had a protection that a new ensemble lacks. The record may be empty.
+func CheckProtections(record []byte, lacks []string, ensemble string) error {
+	if len(record) == 0 || len(lacks) == 0 {
+		return nil
+	}
+	var source Protected
+	if err := json.Unmarshal(record, &source); err != nil {
+		return fmt.Errorf("the stored spec cannot be read: %w. %s", err, UnprotectedHelp(ensemble))
+	}
+	dropped := slices.DeleteFunc(source.Protections, func(p string) bool { return !slices.Contains(lacks, p) })
+	if len(dropped) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the data was protected by %s, which %s lacks. Restore into a new ensemble with these settings; kubectl zk restore creates one from the stored spec. %s",
+		strings.Join(dropped, ", "), ensemble, UnprotectedHelp(ensemble))
+}
+
+// UnprotectedHelp explains how to skip [CheckProtections].
+func UnprotectedHelp(ensemble string) string {
+	return fmt.Sprintf("To restore anyway: kubectl annotate zke %s %s=true", ensemble, AnnotationAllowUnprotected)
+}
