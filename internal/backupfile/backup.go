@@ -36,6 +36,8 @@ type Manifest struct {
 	Damage string `json:"damage,omitempty"`
 	// Files lists the files in version-2.
 	Files []string `json:"files"`
+	// Ensemble is the record of the ensemble's spec, if the backup has one.
+	Ensemble json.RawMessage `json:"ensemble,omitempty"`
 }
 
 const (
