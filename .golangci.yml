@@ -366,9 +366,9 @@ linters:
             - {pkg: github.com/aws, desc: the libraries of stores stay behind internal/archive/store}
         credentials:
           list-mode: lax
-          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**", "!**/internal/datadir/*_test.go"]
+          files: ["**/*.go", "!**/internal/archive/**", "!**/cmd/zookeeper-archiver/**", "!**/internal/stored/**", "!**/internal/datadir/*_test.go", "!**/internal/plugin/data/*.go", "!**/internal/plugin/*_test.go"]
           deny:
-            - {pkg: github.com/zkensemble/zookeeper-operator/internal/archive, desc: only the archiver reaches a store}
+            - {pkg: github.com/zkensemble/zookeeper-operator/internal/archive, desc: only the archiver and the data commands of the plugin reach a store}
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
@@ -386,7 +386,8 @@ linters:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload
             - github.com/zkensemble/zookeeper-operator/charts
             - github.com/zkensemble/zookeeper-operator/docs/operations
-            - github.com/zkensemble/zookeeper-operator/internal/archive/contract
+            - github.com/zkensemble/zookeeper-operator/internal/archive
+            - github.com/zkensemble/zookeeper-operator/internal/backupspec
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
             - github.com/zkensemble/zookeeper-operator/internal/durable
             - github.com/zkensemble/zookeeper-operator/internal/mount
