@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -22,8 +23,10 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/backupspec"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
@@ -42,7 +45,7 @@ func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Use:   "backup NAME",
 		Short: "Back up a running ensemble to a file",
 		Long: "Back up a running ensemble to a file. The backup contains every write that was acknowledged before the command started, " +
-			"with all ACLs. It is a compressed tar archive of a snapshot and transaction logs.\n\n" +
+			"with all ACLs and the ensemble's spec. It is a compressed tar archive of a snapshot and transaction logs.\n\n" +
 			"Anyone who can read an unencrypted backup can read every znode. You need permission to read the ensemble's superuser " +
 			"Secret.",
 		Example: "  kubectl zk backup zk\n" +
@@ -81,11 +84,18 @@ func (o backupOptions) save(ctx context.Context, s cli.Streams, c *kube.Cluster,
 		return err
 	}
 	defer body.Close()
+	record, err := json.Marshal(backupspec.Of(e))
+	if err != nil {
+		return err
+	}
 	var m backupfile.Manifest
 	counted := &countingWriter{}
 	err = saveAs(s, path, func(file io.Writer) (err error) {
 		counted.Writer = file
-		m, err = compress(s, body, counted, recipients)
+		backup, err := backupfile.WithEnsemble(body, record)
+		if err == nil {
+			m, err = compress(s, backup, counted, recipients)
+		}
 		return err
 	})
 	if err != nil {
@@ -97,6 +107,9 @@ func (o backupOptions) save(ctx context.Context, s cli.Streams, c *kube.Cluster,
 	}
 	fmt.Fprintf(summary.Out, "%s: %s, the data of %s at %s\n", path, cli.ByteSize(counted.bytes), m.Zxid, m.Time.Format(time.RFC3339))
 	warnIncomplete(summary, m)
+	if len(m.Ensemble) == 0 {
+		dataargs.Warn(s, "the spec is too large to store in the backup; keep a copy of the manifest")
+	}
 	if o.keep == 0 {
 		return nil
 	}

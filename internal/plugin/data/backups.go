@@ -3,6 +3,7 @@ package data
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"text/tabwriter"
@@ -20,16 +21,24 @@ import (
 
 // NewBackupsCommand returns the backups command.
 func NewBackupsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	var o storeOptions
+	var identity string
 	command := &cobra.Command{
-		Use:   "backups NAME",
+		Use:   "backups (NAME | --store URL)",
 		Short: "List backups and recovery windows",
 		Long: "List the base backups in the store that spec.backup configures, each with the range of time that it can restore. The " +
 			"command queries the archiver, so it works when the operator is down.\n\n" +
+			"With --store, it reads a store directly and needs no cluster. It lists the ensembles there, or with --source the " +
+			"backups of one and the Secrets that its spec needs.\n\n" +
 			"The exit status is 1 if the archiver reports a problem.",
-		Example: "  kubectl zk backups zk",
-		Args:    cobra.ExactArgs(1),
+		Example: "  kubectl zk backups zk\n" +
+			"  kubectl zk backups --store s3://zk-backups\n" +
+			"  kubectl zk backups --store s3://zk-backups --source shop/zk -i key.txt",
+		Args: cobra.MaximumNArgs(1),
 	}
-	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+	o.addFlags(command.Flags())
+	command.Flags().StringVarP(&identity, "identity", "i", "", "with --source, the file with the age private key for an encrypted spec")
+	fromCluster := kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
@@ -40,11 +49,23 @@ func NewBackupsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 		writeEarlier(s, e, state)
 		return writeBackups(s, state)
-	})
+	}).RunE
+	command.RunE = func(command *cobra.Command, arguments []string) error {
+		switch err := o.checkStore(); {
+		case err != nil:
+			return err
+		case (len(arguments) == 1) == (o.store != ""):
+			return errors.New("specify either an ensemble, or a store with --store and optionally --source")
+		case o.store == "":
+			return fromCluster(command, arguments)
+		default:
+			return withFlagAdvice(o.list(command.Context(), s, identity))
+		}
+	}
+	return command
 }
 
-// queryArchiver returns the state of the backup store, as the ensemble's archiver reports it.
-func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
+func archiverPod(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (*corev1.Pod, error) {
 	if e.Spec.Backup == nil {
 		return nil, fmt.Errorf("%s/%s has no spec.backup: see docs/operations/archive.md", e.Namespace, e.Name)
 	}
@@ -57,15 +78,24 @@ func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEn
 	if i < 0 {
 		return nil, fmt.Errorf("the archiver of %s/%s is not running; see kubectl zk status %[2]s", e.Namespace, e.Name)
 	}
+	return &pods.Items[i], nil
+}
+
+// queryArchiver returns the state of the backup store, as the ensemble's archiver reports it.
+func queryArchiver(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) (*contract.State, error) {
+	pod, err := archiverPod(ctx, c, e)
+	if err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeoutCause(ctx, kube.QueryTimeout, fmt.Errorf("no response within %s", kube.QueryTimeout))
 	defer cancel()
-	addr, err := c.Pods.PortForward(ctx, client.ObjectKeyFromObject(&pods.Items[i]), contract.Port)
+	addr, err := c.Pods.PortForward(ctx, client.ObjectKeyFromObject(pod), contract.Port)
 	if err != nil {
-		return nil, fmt.Errorf("connect to %s: %w", pods.Items[i].Name, err)
+		return nil, fmt.Errorf("connect to %s: %w", pod.Name, err)
 	}
 	body, err := kube.HTTPGet(ctx, "http://"+addr+contract.StatePath)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", pods.Items[i].Name, err)
+		return nil, fmt.Errorf("%s: %w", pod.Name, err)
 	}
 	return contract.Parse([]byte(body))
 }

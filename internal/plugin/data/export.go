@@ -24,20 +24,22 @@ import (
 type exportOptions struct {
 	backupSource
 	path, to, output string
+	fromArchive      bool
 }
 
 // NewExportCommand returns the export command.
 func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o exportOptions
 	command := &cobra.Command{
-		Use:   "export (NAME | -f FILE) --path PATH",
+		Use:   "export (NAME | -f FILE | --store URL) --path PATH",
 		Short: "Export a subtree as JSON",
-		Long: "Export a znode and its descendants as JSON, with their data and ACLs as of one transaction. The source is an ensemble " +
+		Long: "Export a znode and its descendants as JSON, with their data and ACLs as of one transaction. The source is an ensemble, its continuous backups " +
 			"or, offline, a backup, a server's data directory or one snapshot. Ephemeral znodes are omitted. Use kubectl zk import to load the file " +
 			"into an ensemble.\n\n" +
 			"An export is not a backup: it has no znode versions, zxids or sequence counters.",
 		Example: "  kubectl zk export zk --path /kafka/topics -o topics.json\n" +
 			"  kubectl zk export zk --path /kafka/topics --to 2026-11-26T14:02:11Z\n" +
+			"  kubectl zk export zk --from-archive --path /app --to 2026-11-20T09:00:00Z\n" +
 			"  kubectl zk export -f zk.tar.gz --path /solr",
 		Args: cobra.MaximumNArgs(1),
 	}
@@ -46,18 +48,11 @@ func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.StringVar(&o.path, "path", "", "root znode of the subtree; / exports everything")
 	flags.StringVar(&o.to, "to", "", "last transaction to include: a zxid such as 0x500000007, or a time such as 2026-11-26T14:02:11Z (default: the latest)")
 	flags.StringVarP(&o.output, "output", "o", "-", "file to write, which must not exist, or - for standard output")
+	flags.BoolVar(&o.fromArchive, "from-archive", false, "read the ensemble's continuous backups through its archiver, instead of the leader's files")
 	cli.RequireFlag(command, "path")
 	var point backupfile.Point
 	fromCluster := kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
-		e, err := c.GetEnsemble(ctx, arguments[0])
-		if err != nil {
-			return err
-		}
-		export, err := exportFromEnsemble(ctx, s, c, e, o.path, point)
-		if err != nil {
-			return err
-		}
-		return o.write(s, export)
+		return o.fromEnsemble(ctx, s, c, arguments[0], point)
 	}).RunE
 	command.RunE = func(command *cobra.Command, arguments []string) (err error) {
 		if point, err = parsePointFlag(command, o.to); err != nil {
@@ -69,14 +64,20 @@ func NewExportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if len(arguments) == 1 {
 			return fromCluster(command, arguments)
 		}
+		if o.store != "" {
+			return o.fromStore(command.Context(), s, point)
+		}
 		return o.fromFiles(command.Context(), s, point)
 	}
 	return command
 }
 
 func (o *exportOptions) check(arguments []string) error {
-	if (len(arguments) == 1) == (len(o.files) > 0) {
-		return errors.New("specify either an ensemble, or a backup with -f")
+	if !o.hasOneSource(len(arguments) == 1) {
+		return errors.New("specify either an ensemble, or a backup with -f or --store")
+	}
+	if o.fromArchive && len(arguments) == 0 {
+		return errors.New("--from-archive needs the name of an ensemble")
 	}
 	if _, err := os.Stat(o.output); err == nil && o.output != "-" {
 		return fmt.Errorf("--output: %s exists", o.output)
@@ -84,7 +85,25 @@ func (o *exportOptions) check(arguments []string) error {
 	if err := subtree.CheckRoot(o.path); err != nil {
 		return fmt.Errorf("--path: %w", err)
 	}
-	return nil
+	return o.checkStore()
+}
+
+func (o *exportOptions) fromEnsemble(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, point backupfile.Point) error {
+	e, err := c.GetEnsemble(ctx, name)
+	if err != nil {
+		return err
+	}
+	if o.fromArchive {
+		return o.fromArchiver(ctx, s, c, e, point)
+	}
+	switch export, err := exportFromEnsemble(ctx, s, c, e, o.path, point); {
+	case err == nil:
+		return o.write(s, export)
+	case e.Spec.Backup != nil:
+		return fmt.Errorf("%w\nTo read the continuous backups instead, add --from-archive", err)
+	default:
+		return err
+	}
 }
 
 func (o *exportOptions) fromFiles(ctx context.Context, s cli.Streams, point backupfile.Point) error {
@@ -148,23 +167,26 @@ func exportFromBackup(ctx context.Context, s cli.Streams, archive io.Reader, roo
 	})
 }
 
-// exportInTempDir reads a subtree from the files that unpack writes into a temporary directory. That holds
-// every znode unencrypted, so it is removed on an interrupt too.
-func exportInTempDir(ctx context.Context, root string, unpack func(*tempDir) (*zkfiles.Cut, error)) (_ subtree.Export, err error) {
-	ctx, stop := withInterrupt(ctx)
-	defer stop()
-	folder := &tempDir{}
-	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
-		return subtree.Export{}, err
-	}
-	defer func() { err = errors.Join(err, folder.remove()) }()
-	export := subtree.Export{Root: root}
-	err = interruptible(ctx, func() error {
-		cut, err := unpack(folder)
+// exportInTempDir reads a subtree from the files that unpack writes into a temporary directory.
+func exportInTempDir(ctx context.Context, root string, unpack func(*tempDir) (*zkfiles.Cut, error)) (export subtree.Export, err error) {
+	err = inTempDir(ctx, func(ctx context.Context, folder *tempDir) (err error) {
+		var cut *zkfiles.Cut
+		err = interruptible(ctx, func() (err error) {
+			cut, err = unpack(folder)
+			return err
+		})
 		if err == nil {
-			export.Zxid = cut.At
-			export.Znodes, err = cut.Tree(root)
+			export, err = exportCut(ctx, cut, root)
 		}
+		return err
+	})
+	return export, err
+}
+
+func exportCut(ctx context.Context, cut *zkfiles.Cut, root string) (subtree.Export, error) {
+	export := subtree.Export{Root: root, Zxid: cut.At}
+	err := interruptible(ctx, func() (err error) {
+		export.Znodes, err = cut.Tree(root)
 		return err
 	})
 	if err != nil {

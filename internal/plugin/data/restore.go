@@ -10,15 +10,19 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"path"
 	"time"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/backupspec"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -32,21 +36,24 @@ type restoreOptions struct {
 	sourceUID      string
 	timeout        time.Duration
 
-	inPlace, fromArchive, yes bool
-	timeoutSet                bool   // otherwise the timeout excludes the time in which a Job or the members work
-	incarnation               string // the status.life that must accept the backup, or "" for any
+	inPlace, fromArchive, yes, dryRun bool
+	timeoutSet                        bool   // otherwise the timeout excludes the time in which a Job or the members work
+	incarnation                       string // the status.life that must accept the backup, or "" for any
 
 	// beforeUpload runs once the ensemble is ready for the backup, and can prevent the upload. It may be nil.
 	beforeUpload func(context.Context) error
+	// recheck runs after the prompt, and can prevent the restore. It may be nil.
+	recheck func(context.Context) error
 }
 
 // NewRestoreCommand returns the restore command.
 func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	o := restoreOptions{timeout: 10 * time.Minute}
 	command := &cobra.Command{
-		Use:   "restore NAME (-f FILE | --from-archive)",
+		Use:   "restore NAME (-f FILE | --store URL | --from-archive)",
 		Short: "Restore an ensemble from a backup",
-		Long: "Restore an ensemble from a backup, or with --to recover to an earlier point in time. A new ensemble with " +
+		Long: "Restore an ensemble from a backup, or with --to recover to an earlier point in time. If the ensemble does not exist, it is " +
+			"created from the spec in the backup, including TLS and authentication. A new ensemble with " +
 			"spec.bootstrap.from: Backup waits for this command. Any other ensemble needs --in-place, which verifies the backup, " +
 			"shows its source, time and znode count, asks for confirmation, stops all members and moves their data aside. All sessions expire and their ephemeral znodes are deleted, so clients " +
 			"must open new sessions.\n\n" +
@@ -55,6 +62,7 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Example: "  kubectl zk restore zk -f zk.tar.gz\n" +
 			"  kubectl zk restore zk -f zk.tar.gz --to 2026-11-26T14:02:11Z\n" +
 			"  kubectl zk restore zk -f zk.tar.gz --in-place\n" +
+			"  kubectl zk restore zk --store s3://zk-backups --source shop/zk\n" +
 			"  kubectl zk restore zk --from-archive --in-place --to 0x500000118\n" +
 			"  kubectl zk restore zk -f zk.tar.gz.age --identity key.txt\n" +
 			"  aws s3 cp s3://backups/zk-20261222-081500.tar.gz - | kubectl zk restore zk -f -\n" +
@@ -69,27 +77,26 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.BoolVar(&o.inPlace, "in-place", false, "replace the data of an existing ensemble")
 	flags.BoolVar(&o.fromArchive, "from-archive", false, "with --in-place, restore from the store in spec.backup instead of a file")
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "with --from-archive, the Secret with the age private key (default: the one in spec.backup.encryption)")
-	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt before replacing the data")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt before creating the ensemble or replacing its data")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only verify the backup, and print the manifest of a new ensemble for it")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		o.timeoutSet = command.Flags().Changed("timeout")
 		point, err := parsePointFlag(command, o.to)
 		if err = cmp.Or(o.check(), err); err != nil {
 			return err
 		}
-		e, err := c.GetEnsemble(ctx, arguments[0])
-		if err != nil {
-			return err
-		}
-		return o.run(ctx, s, c, e, point)
+		return o.run(ctx, s, c, arguments[0], point)
 	})
 }
 
 func (o restoreOptions) check() error {
 	switch {
-	case o.fromArchive == (len(o.files) > 0):
-		return errors.New("specify either a backup with -f, or the ensemble's archive with --from-archive")
+	case !o.hasOneSource(o.fromArchive):
+		return errors.New("specify either a backup with -f, a store with --store, or the ensemble's archive with --from-archive")
+	case o.dryRun && o.inPlace:
+		return errors.New("--dry-run prints a new ensemble; --in-place shows the backup and asks before it changes anything")
 	case o.fromArchive && !o.inPlace:
-		return errors.New("--from-archive needs --in-place; to restore into a new ensemble, set spec.bootstrap.archive")
+		return errors.New("--from-archive needs --in-place; to restore into a new ensemble, use --store or set spec.bootstrap.archive")
 	case o.fromArchive && o.identity != "":
 		return errors.New("an archive is decrypted in the cluster: store the --identity file in a Secret under the key identity, and pass the Secret's name with --identity-secret")
 	case !o.fromArchive && o.sourceUID != "":
@@ -97,31 +104,64 @@ func (o restoreOptions) check() error {
 	case !o.fromArchive && o.identitySecret != "":
 		return errors.New("--identity-secret is for --from-archive; a file is decrypted with --identity")
 	default:
-		return nil
+		return o.checkStore()
 	}
 }
 
-func (o restoreOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
-	if o.inPlace {
-		var stop context.CancelFunc
-		ctx, stop = withInterrupt(ctx)
+func (o restoreOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, point backupfile.Point) error {
+	e, err := c.GetEnsemble(ctx, name)
+	create := o.dryRun || apierrors.IsNotFound(err) && !o.inPlace
+	switch {
+	case err != nil && !create:
+		return err
+	case o.fromArchive:
+		ctx, stop := withInterrupt(ctx)
 		defer stop()
-	}
-	if o.fromArchive {
 		return o.restoreArchiveInPlace(ctx, s, c, e, point)
+	case !create && !o.inPlace && o.store == "":
+		return o.uploadFile(ctx, s, c, e)
 	}
-	plain, err := o.open(s)
+	return inTempDir(ctx, func(ctx context.Context, folder *tempDir) error {
+		switch b, err := o.load(ctx, s, folder, point); {
+		case err != nil:
+			return fmt.Errorf("nothing was changed: %w", err)
+		case create:
+			return o.createAndRestore(ctx, s, c, path.Base(name), b)
+		case o.inPlace:
+			return o.restoreInPlace(ctx, s, c, e, b)
+		default:
+			return o.restoreWaiting(ctx, s, c, e, b)
+		}
+	})
+}
+
+// uploadFile sends -f without unpacking it. The member verifies it.
+func (o restoreOptions) uploadFile(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) error {
+	plain, err := o.openBackup(s)
 	if err != nil {
 		return err
 	}
 	defer plain.Close()
-	if snapshot, isSnapshot := plain.(snapshotStream); isSnapshot {
-		return snapshot.notRestorable()
-	}
-	if o.inPlace {
-		return o.restoreFileInPlace(ctx, s, c, e, archiveFile{plain, o.files[0]}, point)
-	}
 	return o.upload(ctx, s, c, e, archiveFile{plain, o.files[0]})
+}
+
+// restoreWaiting restores into an ensemble that waits for a backup.
+func (o restoreOptions) restoreWaiting(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, b *localBackup) error {
+	if b.specErr != nil && len(unprotected(e)) > 0 {
+		return fmt.Errorf("%w. %s", b.specErr, contract.UnprotectedHelp(e.Name))
+	}
+	if err := contract.CheckProtections(b.manifest.Ensemble, unprotected(e), e.Name); err != nil {
+		return err
+	}
+	return o.send(ctx, s, c, e, b)
+}
+
+// unprotected returns the protections that a new ensemble lacks. A restore in place keeps the ensemble's settings.
+func unprotected(e *v1alpha1.ZooKeeperEnsemble) []string {
+	if e.Spec.Bootstrap.From != v1alpha1.BootstrapBackup || e.Status.Life > 0 {
+		return nil
+	}
+	return backupspec.Unprotected(e)
 }
 
 // parsePointFlag parses --to. It rejects an empty value, which is usually an unset variable in a script.
@@ -158,7 +198,7 @@ func (o restoreOptions) upload(ctx context.Context, s cli.Streams, c *kube.Clust
 	archive := bufio.NewReaderSize(plain, 1<<20)
 	m, err := backupfile.Peek(archive)
 	if err == nil {
-		err = checkBackupVersion(m, e)
+		err = cmp.Or(checkBackupVersion(m, e), contract.CheckProtections(m.Ensemble, unprotected(e), e.Name))
 	}
 	if err == nil {
 		err = waitForBackupAwaited(ctx, s, c, e, o.timeout)

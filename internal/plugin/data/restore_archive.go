@@ -33,7 +33,7 @@ func (o restoreOptions) restoreArchiveInPlace(ctx context.Context, s cli.Streams
 		source: fmt.Sprintf("%s/%s with UID %s (%s), base backup %s", e.Namespace, e.Name, exact.Ensemble.UID, relation(e, exact.Ensemble.UID), exact.Base),
 		zxid:   exact.Target.Zxid, time: restore.Status.Time, size: restore.Status.Size,
 	}
-	if err = o.confirm(ctx, s, e, summary); err == nil && !o.yes {
+	if err = o.confirm(ctx, s, e, summary); err == nil && restore.Spec.Confirm == v1alpha1.ConfirmManual {
 		unconfirmed := client.MergeFrom(restore.DeepCopy())
 		metav1.SetMetaDataAnnotation(&restore.ObjectMeta, v1alpha1.AnnotationConfirm, v1alpha1.Confirmation(e, e.Status.Life))
 		err = c.Patch(ctx, restore, unconfirmed)
@@ -65,12 +65,12 @@ func (o restoreOptions) archiveSource(e *v1alpha1.ZooKeeperEnsemble, point backu
 	return source, nil
 }
 
-// verifyArchive returns a restore whose backup is downloaded and verified. It is confirmed only with --yes.
+// verifyArchive returns a restore whose backup is downloaded and verified. It is confirmed only with --yes and no recheck.
 func (o restoreOptions) verifyArchive(
 	ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, source *v1alpha1.ArchiveSource,
 ) (*v1alpha1.ZooKeeperRestore, error) {
 	confirm := v1alpha1.ConfirmManual
-	if o.yes {
+	if o.yes && o.recheck == nil {
 		confirm = v1alpha1.Confirmation(e, e.Status.Life)
 	}
 	for {

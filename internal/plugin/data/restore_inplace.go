@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/signal"
@@ -19,42 +18,17 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
-	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
-// restoreFileInPlace restores a backup file in place. It verifies the whole backup before any member is
-// stopped. The temporary directory holds every znode unencrypted, so it is removed on an interrupt too.
-func (o restoreOptions) restoreFileInPlace(
-	ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, archive io.Reader, point backupfile.Point,
-) (err error) {
-	folder := &tempDir{}
-	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, folder.remove()) }()
-	var m backupfile.Manifest
-	var cut *zkfiles.Cut
-	summary := backupSummary{source: o.files[0]}
-	err = interruptible(ctx, func() (err error) {
-		m, cut, err = unpackUntil(s, archive, folder, point)
-		if err = errors.Join(err, checkBackupVersion(m, e)); err != nil {
-			return err
-		}
-		if summary.size, err = sizeOf(cut); err != nil {
-			return err
-		}
-		summary.zxid, summary.time = cut.At.String(), new(metav1.NewTime(timeOf(datadir.OpenBackup(folder.path), m, cut)))
-		return checkCapacity(ctx, c, e, summary.size)
-	})
+// restoreInPlace replaces an ensemble's data with a backup, which was verified before any member is stopped.
+func (o restoreOptions) restoreInPlace(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, b *localBackup) error {
+	summary, err := b.checkFits(ctx, c, e)
 	if err != nil {
-		return fmt.Errorf("nothing was changed: %w", err)
-	}
-	if m.Member != "" {
-		summary.source += ", a backup of " + m.Member
+		return err
 	}
 	if err := o.confirm(ctx, s, e, summary); err != nil {
 		return err
@@ -66,11 +40,8 @@ func (o restoreOptions) restoreFileInPlace(
 	if err := o.waitOrCancel(ctx, s, c, restore, func(r *v1alpha1.ZooKeeperRestore) bool { return r.Status.Life > 0 }); err != nil {
 		return err
 	}
-	m.Uncommitted, m.Damage, o.to = false, "", "" // already reported, and the files are already truncated
 	o.incarnation = strconv.Itoa(int(restore.Status.Life))
-	checked := streamBackup(m, cut)
-	defer checked.Close()
-	if err := o.upload(ctx, s, c, e, checked); err != nil {
+	if err := o.send(ctx, s, c, e, b); err != nil {
 		return fmt.Errorf("%w\nThe members are stopped. Send the backup again without --in-place, or return to the previous data as described by kubectl zk status %s", err, e.Name)
 	}
 	return nil
@@ -139,18 +110,29 @@ type backupSummary struct {
 	size         v1alpha1.RestoreSize
 }
 
-// confirm shows a verified backup, and prompts unless --yes is set.
-func (o restoreOptions) confirm(ctx context.Context, s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, b backupSummary) error {
+func (b backupSummary) write(s cli.Streams) {
 	fmt.Fprintf(s.Err, "Source:  %s\nTime:    %s\nZxid:    %s\nZnodes:  %d (%s)\n",
 		cli.Printable(b.source), timeAndAge(s, b.time), b.zxid, b.size.Nodes, cli.ByteSize(b.size.TreeBytes))
 	if b.size.Nodes == 1 {
 		fmt.Fprintln(s.Err, "Warning: this backup is empty: it has only the root znode.")
 	}
-	if o.yes {
-		return nil
+}
+
+// confirm shows a verified backup, and prompts for a restore in place.
+func (o restoreOptions) confirm(ctx context.Context, s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, b backupSummary) error {
+	b.write(s)
+	return o.ask(ctx, s, fmt.Sprintf("This stops all members of %s/%s, expires all sessions, and replaces its data with the backup at %s.", e.Namespace, e.Name, b.zxid))
+}
+
+// ask prompts unless --yes is set, and then runs recheck.
+func (o restoreOptions) ask(ctx context.Context, s cli.Streams, warning string) (err error) {
+	if !o.yes {
+		err = interruptible(ctx, func() error { return s.Confirm(warning) })
 	}
-	warning := fmt.Sprintf("This stops all members of %s/%s, expires all sessions, and replaces its data with the backup at %s.", e.Namespace, e.Name, b.zxid)
-	return interruptible(ctx, func() error { return s.Confirm(warning) })
+	if err == nil && o.recheck != nil {
+		err = o.recheck(ctx)
+	}
+	return err
 }
 
 func timeAndAge(s cli.Streams, t *metav1.Time) string {

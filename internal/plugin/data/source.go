@@ -19,8 +19,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 )
 
-// backupSource is where a command reads a backup: a file, standard input, or a server's data directories.
+// backupSource is where a command reads a backup: a file, standard input, a server's data directories, or a store.
 type backupSource struct {
+	storeOptions
 	files       []string
 	identity    string
 	writtenBy34 bool
@@ -30,6 +31,24 @@ func (b *backupSource) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&b.files, "filename", "f", nil, "backup file, a server's data directory, or - for standard input")
 	flags.StringVarP(&b.identity, "identity", "i", "", "file with the age private key for an encrypted backup")
 	dataargs.AddReleaseFlag(flags, &b.writtenBy34)
+	b.storeOptions.addFlags(flags)
+}
+
+// hasOneSource reports whether exactly one of -f, --store and a command's other source is set.
+func (b *backupSource) hasOneSource(other bool) bool {
+	if other {
+		return len(b.files) == 0 && b.store == ""
+	}
+	return (len(b.files) > 0) != (b.store != "")
+}
+
+// openBackup is open for a command that cannot use a snapshot.
+func (b *backupSource) openBackup(s cli.Streams) (io.ReadCloser, error) {
+	plain, err := b.open(s)
+	if snapshot, isSnapshot := plain.(snapshotStream); isSnapshot {
+		return nil, errors.Join(snapshot.notRestorable(), plain.Close())
+	}
+	return plain, err
 }
 
 // open returns the decrypted and decompressed backup, or a snapshotStream if the file is a snapshot.
@@ -128,21 +147,33 @@ func (b *backupSource) decrypt(file *bufio.Reader) (io.Reader, error) {
 	if b.identity == "" {
 		return nil, fmt.Errorf("%s is encrypted: pass the private key file with --identity", b.files[0])
 	}
-	if strings.Contains(b.identity, "AGE-SECRET-KEY-") {
-		return nil, errors.New("--identity takes a file name, not the key itself")
-	}
-	keys, err := os.Open(b.identity)
+	identities, err := readIdentities(b.identity)
 	if err != nil {
-		return nil, fmt.Errorf("--identity: %w", err)
-	}
-	defer keys.Close()
-	identities, err := backupcrypto.ParseIdentities(keys)
-	if err != nil {
-		return nil, fmt.Errorf("--identity: %s is %w", b.identity, err)
+		return nil, err
 	}
 	plain, err := age.Decrypt(file, identities...)
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be decrypted with %s: %w", b.files[0], b.identity, err)
 	}
 	return plain, nil
+}
+
+// readIdentities reads the file in --identity, if that is set.
+func readIdentities(file string) ([]age.Identity, error) {
+	if file == "" {
+		return nil, nil
+	}
+	if strings.Contains(file, "AGE-SECRET-KEY-") {
+		return nil, errors.New("--identity takes a file name, not the key itself")
+	}
+	keys, err := os.Open(file)
+	if err != nil {
+		return nil, fmt.Errorf("--identity: %w", err)
+	}
+	defer keys.Close()
+	identities, err := backupcrypto.ParseIdentities(keys)
+	if err != nil {
+		return nil, fmt.Errorf("--identity: %s is %w", file, err)
+	}
+	return identities, nil
 }

@@ -1,0 +1,86 @@
+package data
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+
+	"filippo.io/age"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/archive"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/backupcrypto"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+func (o *exportOptions) fromStore(ctx context.Context, s cli.Streams, point backupfile.Point) error {
+	return inTempDir(ctx, func(ctx context.Context, folder *tempDir) error {
+		b, err := o.fetch(ctx, s, folder, point)
+		if err != nil {
+			return err
+		}
+		return o.writeCut(ctx, s, b.cut)
+	})
+}
+
+// fromArchiver reads the store through the archiver, which can also reach a PVC or a private endpoint. The objects are
+// decrypted here, so the archiver never gets a private key.
+func (o *exportOptions) fromArchiver(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, point backupfile.Point) error {
+	pod, err := archiverPod(ctx, c, e)
+	if err != nil {
+		return fmt.Errorf("%w. To read a store directly, use --store", err)
+	}
+	identities, err := o.identitiesOf(ctx, c, e)
+	if err != nil {
+		return err
+	}
+	return inTempDir(ctx, func(ctx context.Context, folder *tempDir) error {
+		r, w := io.Pipe()
+		defer r.Close()
+		command := []string{"/" + contract.Program, contract.Copy, "--" + contract.FlagTo + "=" + o.to, "--result-file=/dev/null"}
+		go func() {
+			w.CloseWithError(c.Commands.Exec(ctx, client.ObjectKeyFromObject(pod), contract.Run, command, w))
+		}()
+		copied, err := archive.ReadCopy(ctx, &progressReader{Reader: r, Streams: s, verb: "received", lastReport: s.Now()}, folder.path)
+		if err != nil {
+			return fmt.Errorf("read the archive through %s: %w", pod.Name, err)
+		}
+		state, err := assemble(ctx, copied, folder, point, identities)
+		if err != nil {
+			return err
+		}
+		return o.writeCut(ctx, s, state.Cut)
+	})
+}
+
+// identitiesOf returns the keys in --identity, or else those in the ensemble's Secret.
+func (o *exportOptions) identitiesOf(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) ([]age.Identity, error) {
+	encryption := e.Spec.Backup.Encryption
+	if o.identity != "" || encryption == nil || encryption.IdentitySecret == "" {
+		return readIdentities(o.identity)
+	}
+	secret := &corev1.Secret{}
+	if err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: string(encryption.IdentitySecret)}, secret); err != nil {
+		return nil, fmt.Errorf("read the private key, or pass it with --identity: %w", err)
+	}
+	identities, err := backupcrypto.ParseIdentities(bytes.NewReader(secret.Data[contract.Identity]))
+	if err != nil {
+		return nil, fmt.Errorf("the key %s of the Secret %s is %w; pass a key with --identity", contract.Identity, secret.Name, err)
+	}
+	return identities, nil
+}
+
+func (o *exportOptions) writeCut(ctx context.Context, s cli.Streams, cut *zkfiles.Cut) error {
+	export, err := exportCut(ctx, cut, o.path)
+	if err != nil {
+		return err
+	}
+	return o.write(s, export)
+}

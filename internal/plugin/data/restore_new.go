@@ -1,0 +1,129 @@
+package data
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/backupspec"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// createAndRestore creates an ensemble from the spec in a backup, and sends it the data.
+func (o restoreOptions) createAndRestore(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, b *localBackup) error {
+	record, err := b.record()
+	if err != nil {
+		return fmt.Errorf("%s/%s cannot be created: %w. Create it with spec.bootstrap.from: Backup and the original's tls, authentication and network, "+
+			"and run this command again", c.Namespace, name, err)
+	}
+	e := o.newEnsemble(s, record, c.Namespace, name)
+	errMissing := checkReferences(ctx, s, c, e)
+	if o.dryRun {
+		return cli.Encode(s.Out, e, "yaml")
+	}
+	summary, err := b.checkFits(ctx, c, e)
+	if err != nil {
+		return fmt.Errorf("%w\n%s", err, editHelp)
+	}
+	if err := errors.Join(errMissing, checkNoVolumes(ctx, c, e), checkNotSelected(ctx, c, e, record)); err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	summary.write(s)
+	fmt.Fprintf(s.Err, "Image:   %s\nAccess:  %s\n", cli.Printable(cmp.Or(e.Spec.Image, "the default for "+e.Spec.Version)),
+		cmp.Or(strings.Join(backupspec.Of(e).Protections, ", "), "no TLS or authentication"))
+	if err := o.ask(ctx, s, fmt.Sprintf("This creates %s/%s with the stored spec of %s.", e.Namespace, e.Name, cli.Printable(record.Namespace+"/"+record.Name))); err != nil {
+		return err
+	}
+	if err := c.Create(ctx, e, client.FieldOwner(kube.FieldOwner), client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
+		return fmt.Errorf("create the ensemble: %w\n%s", err, editHelp)
+	}
+	fmt.Fprintf(s.Err, "zookeeperensemble/%s created\n", e.Name)
+	if err := o.send(ctx, s, c, e, b); err != nil {
+		return fmt.Errorf("%w\nThe ensemble was created. If it still waits for its data, run this command again", err)
+	}
+	return nil
+}
+
+const editHelp = "To change the spec, print it with --dry-run, edit and apply it, and run this command again"
+
+func (b *localBackup) record() (*backupspec.Record, error) {
+	if len(b.manifest.Ensemble) == 0 {
+		return nil, cmp.Or(b.specErr, errors.New("the backup has no stored spec"))
+	}
+	return backupspec.Parse(b.manifest.Ensemble)
+}
+
+// newEnsemble returns the ensemble for a record, and warns of each difference from the original.
+func (o restoreOptions) newEnsemble(s cli.Streams, record *backupspec.Record, namespace, name string) *v1alpha1.ZooKeeperEnsemble {
+	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: record.Spec}
+	e.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
+	e.Spec.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapBackup}
+	warnOmitted(s, record)
+	if !isCopy(e, record) {
+		if o.store != "" { // the status would advise restoring these backups again
+			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationIgnoreEarlierBackups, "true")
+		}
+		return e
+	}
+	if !reflect.ValueOf(e.Spec.Services).IsZero() {
+		e.Spec.Services = v1alpha1.Services{}
+		dataargs.Warn(s, "spec.services is left out, because a copy could take over the original's addresses and DNS names")
+	}
+	if tls := e.Spec.TLS.Client; tls != nil && tls.SecretName != "" {
+		dataargs.Warn(s, "the certificate in the Secret %s must cover the host names of %s/%s", cli.Printable(tls.SecretName), namespace, name)
+	}
+	return e
+}
+
+// isCopy reports whether an ensemble can run beside the original.
+func isCopy(e *v1alpha1.ZooKeeperEnsemble, record *backupspec.Record) bool {
+	return e.Namespace != record.Namespace || e.Name != record.Name
+}
+
+// checkNoVolumes fails if the new members would start from existing PVCs instead of the backup.
+func checkNoVolumes(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) error {
+	var claims corev1.PersistentVolumeClaimList
+	if err := c.List(ctx, &claims, client.InNamespace(e.Namespace)); err != nil {
+		return fmt.Errorf("list the PVCs: %w", err)
+	}
+	ofMember := regexp.MustCompile(`^(data|log)-` + regexp.QuoteMeta(e.Name) + `(-observers)?-\d+$`)
+	for i := range claims.Items {
+		if name := claims.Items[i].Name; ofMember.MatchString(name) {
+			return fmt.Errorf("the PVC %s exists, and may have newer data than the backup. To use it, apply the output of --dry-run without spec.bootstrap; "+
+				"otherwise restore under another name", name)
+		}
+	}
+	return nil
+}
+
+// checkNotSelected fails if a Service would send the original's clients to a copy, where their writes would be lost.
+func checkNotSelected(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, record *backupspec.Record) error {
+	if !isCopy(e, record) || len(e.Spec.Pod.Labels) == 0 {
+		return nil
+	}
+	var services corev1.ServiceList
+	if err := c.List(ctx, &services, client.InNamespace(e.Namespace)); err != nil {
+		return fmt.Errorf("list the Services: %w", err)
+	}
+	shared := labels.Merge(e.Spec.Pod.Labels, labels.Set{
+		"app.kubernetes.io/name": "zookeeper", "app.kubernetes.io/managed-by": v1alpha1.FieldOwner, v1alpha1.LabelComponent: v1alpha1.ComponentServer,
+	})
+	for i := range services.Items {
+		if service := &services.Items[i]; len(service.Spec.Selector) > 0 && labels.SelectorFromSet(service.Spec.Selector).Matches(shared) {
+			return fmt.Errorf("the Service %s selects spec.pod.labels, and would send its clients to the copy. %s", service.Name, editHelp)
+		}
+	}
+	return nil
+}
