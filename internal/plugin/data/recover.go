@@ -1,0 +1,166 @@
+package data
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// recoverOptions are the flags of recover.
+type recoverOptions struct {
+	restoreOptions
+	from string
+}
+
+// NewRecoverCommand returns the recover command.
+func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	var o recoverOptions
+	command := &cobra.Command{
+		Use:   "recover NAME",
+		Short: "Recover after a majority of the volumes is lost",
+		Long: "Recover an ensemble that reports MajorityLost. The command compares the remaining disks and the continuous backups, " +
+			"shows what would be lost, and asks for confirmation. It then restarts all members from the newest data. All sessions " +
+			"expire. The data on the disks is moved aside, not deleted.",
+		Example: "  kubectl zk recover zk --dry-run\n  kubectl zk recover zk",
+		Args:    cobra.ExactArgs(1),
+	}
+	flags := command.Flags()
+	flags.StringVar(&o.from, "from", "", "disk or archive; required if a copy cannot be compared (default: the newest)")
+	flags.StringVar(&o.identitySecret, "identity-secret", "", "Secret with the age private key of the archive (default: the one in spec.backup.encryption)")
+	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery to start")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		if !slices.Contains([]string{"", "disk", archiveName}, o.from) {
+			return fmt.Errorf("unknown --from %q: use disk or archive", o.from)
+		}
+		ctx, stop := withInterrupt(ctx)
+		defer stop()
+		return o.run(ctx, s, c, arguments[0])
+	})
+}
+
+func (o recoverOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster, name string) error {
+	found, err := compareCopies(ctx, c, name)
+	if err != nil {
+		return err
+	}
+	chosen, err := found.choose(o.from)
+	if err := errors.Join(found.write(s, chosen), err); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.Out, "\n%s\n", s.Wrap(found.loss(chosen), ""))
+	o.recheck = func(ctx context.Context) error { return found.checkUnchanged(ctx, c) }
+	switch e := found.ensemble; {
+	case o.dryRun:
+		return nil
+	case chosen.name == archiveName:
+		o.sourceUID = string(e.UID)
+		return o.restoreArchiveInPlace(ctx, s, c, e, backupfile.Point{Zxid: chosen.zxid})
+	case chosen.observer:
+		return o.fromObserver(ctx, s, c, e, chosen)
+	default:
+		return o.fromVoter(ctx, s, c, e, chosen)
+	}
+}
+
+// checkUnchanged fails if a volume or the quorum returned during a download or a prompt.
+func (c *comparison) checkUnchanged(ctx context.Context, cluster *kube.Cluster) error {
+	now, err := compareCopies(ctx, cluster, c.ensemble.Name)
+	if err != nil {
+		return err
+	}
+	same := func(a, b dataCopy) bool {
+		return a.name == b.name && a.zxid == b.zxid && (a.problem == "") == (b.problem == "")
+	}
+	if now.ensemble.UID != c.ensemble.UID || !slices.EqualFunc(c.copies, now.copies, same) {
+		return errors.New("nothing was changed, because a disk or the archive differs from the comparison; run the command again")
+	}
+	return nil
+}
+
+// fromObserver restores an observer's disk as a backup, because an observer cannot be the first server.
+func (o recoverOptions) fromObserver(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, disk dataCopy) error {
+	body, err := backupOptions{member: disk.name}.download(ctx, s, c, e)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	return inTempDir(ctx, func(ctx context.Context, folder *tempDir) error {
+		b, err := unpackFile(ctx, s, archiveFile{body, disk.name}, folder, backupfile.Point{Zxid: disk.zxid})
+		if err != nil {
+			return err
+		}
+		return o.restoreInPlace(ctx, s, c, e, b)
+	})
+}
+
+// offeredRecovery matches the annotation in the status. Only the operator knows which disks count as lost.
+var offeredRecovery = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationRecoverFrom) + `=(\d+@(0x[0-9a-f]+)/\S+) --overwrite`)
+
+func (o recoverOptions) fromVoter(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, disk dataCopy) error {
+	offer := offeredRecovery.FindStringSubmatch(e.Status.Activity)
+	if offer == nil || offer[2] != disk.zxid.String() {
+		return fmt.Errorf("nothing was changed, because the operator does not offer a recovery to %s; check that it runs, and try again: %s", disk.zxid, e.Status.Activity)
+	}
+	warning := fmt.Sprintf("This stops all members of %s/%s, expires all sessions, and continues from the disk of %s.", e.Namespace, e.Name, disk.name)
+	if err := o.ask(ctx, s, warning); err != nil {
+		return err
+	}
+	requested := e.DeepCopy()
+	metav1.SetMetaDataAnnotation(&requested.ObjectMeta, v1alpha1.AnnotationRecoverFrom, offer[1])
+	if err := c.Patch(ctx, requested, client.MergeFrom(e)); err != nil {
+		return fmt.Errorf("request the recovery: %w", err)
+	}
+	if err := o.waitForGeneration(ctx, s, c, e); err != nil {
+		return cancelRecovery(ctx, c, requested, err)
+	}
+	fmt.Fprintf(s.Out, "%s/%s is recovering to %s\nTo watch: kubectl zk status %[2]s --watch\n", e.Namespace, e.Name, disk.zxid)
+	return nil
+}
+
+// waitForGeneration waits until the next data generation has begun, and prints what prevents it.
+func (o recoverOptions) waitForGeneration(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) error {
+	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+	defer cancel()
+	for shown := map[string]bool{}; ; {
+		current, err := c.GetEnsemble(ctx, e.Name)
+		if err != nil || current.Status.Life > e.Status.Life {
+			return err
+		}
+		for _, warning := range current.Status.Warnings {
+			if strings.Contains(warning, v1alpha1.AnnotationRecoverFrom) && !shown[warning] {
+				shown[warning] = true
+				fmt.Fprintln(s.Err, s.Stderr().Wrap(warning, ""))
+			}
+		}
+		if err := cli.Sleep(ctx, time.Second); err != nil {
+			return err
+		}
+	}
+}
+
+// cancelRecovery removes the annotation, which could otherwise start the recovery unexpectedly.
+func cancelRecovery(ctx context.Context, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, cause error) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	requested := client.MergeFrom(e.DeepCopy())
+	delete(e.Annotations, v1alpha1.AnnotationRecoverFrom)
+	if err := c.Patch(ctx, e, requested); err != nil {
+		return fmt.Errorf("stopped waiting for the recovery: %w\nIt may still begin; remove the annotation %s: %w", cause, v1alpha1.AnnotationRecoverFrom, err)
+	}
+	return fmt.Errorf("stopped waiting for the recovery: %w\nThe request was withdrawn; check with kubectl zk status %s that it had not begun", cause, e.Name)
+}

@@ -1,0 +1,174 @@
+package data
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/zkfiles"
+)
+
+// archiveName is the name of the archive among the copies. No Pod has it.
+const archiveName = "archive"
+
+// dataCopy is a member's disk or the archive.
+type dataCopy struct {
+	name string
+	zxid zkfiles.Zxid // 0 if it is empty or unknown
+	time time.Time
+	// problem is why the copy cannot be trusted, or "".
+	problem  string
+	observer bool
+}
+
+// comparison is what remains after a lost majority.
+type comparison struct {
+	ensemble *v1alpha1.ZooKeeperEnsemble
+	copies   []dataCopy // voters, observers, and then the archive
+}
+
+// compareCopies fails unless the operator has found that no quorum can return.
+func compareCopies(ctx context.Context, c *kube.Cluster, name string) (*comparison, error) {
+	e, err := c.GetEnsemble(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if kube.ConditionOf(e, v1alpha1.ConditionStalled).Reason != v1alpha1.ReasonMajorityLost {
+		return nil, fmt.Errorf("%s/%s reports %s, not %s, so nothing was changed. A member counts as lost only when it reports an empty or corrupt disk; see kubectl zk why %[2]s",
+			e.Namespace, e.Name, kube.ConditionOf(e, v1alpha1.ConditionReady).Reason, v1alpha1.ReasonMajorityLost)
+	}
+	found := &comparison{ensemble: e}
+	for _, reply := range kube.QueryMembers(ctx, c, e, agentapi.AgentPort, zkclient.AskAgent) {
+		disk := dataCopy{problem: "its agent does not respond"}
+		if reply.Err == nil {
+			disk = diskCopy(reply.Value)
+		}
+		disk.name, disk.observer = reply.Pod, strings.HasPrefix(reply.Pod, workload.ObserversName(e.Name)+"-")
+		found.copies = append(found.copies, disk)
+	}
+	if strings.Contains(e.Status.Activity, "were not compared") {
+		found.copies = append(found.copies, dataCopy{name: "observers", problem: "their PVCs have no Pods"})
+	}
+	if e.Spec.Backup != nil {
+		found.copies = append(found.copies, archiveCopy(queryArchiver(ctx, c, e)))
+	}
+	return found, nil
+}
+
+func diskCopy(agent *agentapi.State) dataCopy {
+	disk := cmp.Or(agent.Disk, &agentapi.Disk{})
+	zxid, _ := zkfiles.ParseZxid(disk.Last) // an empty disk has none
+	found := dataCopy{zxid: zxid, time: disk.Time, problem: agentapi.Plain(disk.Problem)}
+	switch repair := cmp.Or(agent.Repair, &agentapi.Repair{}); {
+	case repair.Reason != agentapi.Diverged && (repair.Phase == agentapi.RepairRequested || repair.Phase == agentapi.RepairStopped):
+		found.problem = "its files are corrupt"
+	case zxid == 0 && len(agent.MovedAside) > 0:
+		found.problem = "its data was moved aside"
+	case agent.Disk == nil && !agent.Blank:
+		found.problem = "it does not report its disk"
+	}
+	return found
+}
+
+func archiveCopy(state *contract.State, err error) dataCopy {
+	if err != nil {
+		return dataCopy{name: archiveName, problem: err.Error()}
+	}
+	zxid, _ := zkfiles.ParseZxid(state.Zxid) // an empty archive has none
+	found := dataCopy{name: archiveName, zxid: zxid, time: state.Time, problem: state.Damage}
+	switch {
+	case state.Problem != nil && state.Problem.Kind != contract.NoLeader:
+		found.problem = state.Problem.Message
+	case !state.Listed:
+		found.problem = "the archiver has not read its store yet"
+	case zxid == 0 && len(state.Earlier) > 0:
+		found.problem = "it has only backups of an earlier ensemble; see kubectl zk backups"
+	}
+	return found
+}
+
+// newest returns the copy with the highest zxid that --from allows, or the zero value. Of equal copies, a voter's disk
+// needs no transfer.
+func (c *comparison) newest(from string) (best dataCopy) {
+	for _, candidate := range c.copies {
+		usable := candidate.problem == "" && (from == "" || candidate.name != archiveName)
+		if from == archiveName { // a Job verifies it first
+			usable = candidate.name == archiveName
+		}
+		if usable && (candidate.zxid > best.zxid || candidate.zxid == best.zxid && best.observer) {
+			best = candidate
+		}
+	}
+	return best
+}
+
+// choose makes no choice for the user while a copy may have newer data than it shows.
+func (c *comparison) choose(from string) (dataCopy, error) {
+	best := c.newest(from)
+	switch at := slices.IndexFunc(c.copies, func(d dataCopy) bool { return d.problem != "" }); {
+	case at >= 0 && from == "":
+		return best, fmt.Errorf("nothing was changed: %s could not be compared, and may have newer data. Fix that, or choose with --from=disk or --from=archive", c.copies[at].name)
+	case best.zxid == 0:
+		return best, fmt.Errorf("no %s has intact data; restore a backup with kubectl zk restore %s --in-place", cmp.Or(from, "disk or archive"), c.ensemble.Name)
+	default:
+		return best, nil
+	}
+}
+
+func (c *comparison) write(s cli.Streams, chosen dataCopy) error {
+	table := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(table, "COPY\tLAST ZXID\tTIME\tSTATE")
+	for _, d := range c.copies {
+		if d.zxid == 0 {
+			fmt.Fprintf(table, "%s\t-\t-\t%s\n", d.name, cmp.Or(d.problem, "empty"))
+			continue
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", d.name, d.zxid, timeAndAge(s, &metav1.Time{Time: d.time}), cmp.Or(d.problem, d.relativeTo(chosen)))
+	}
+	return table.Flush()
+}
+
+func (d dataCopy) relativeTo(chosen dataCopy) string {
+	distance := "at least one election"
+	if d.zxid.Epoch() == chosen.zxid.Epoch() {
+		distance = cli.Plural(int(max(d.zxid, chosen.zxid)-min(d.zxid, chosen.zxid)), "transaction")
+	}
+	switch {
+	case chosen.zxid == 0:
+		return "intact"
+	case d.name == chosen.name:
+		return "selected"
+	case d.zxid == chosen.zxid:
+		return "the same"
+	case d.zxid < chosen.zxid:
+		return distance + " behind"
+	default:
+		return distance + " ahead, which would be LOST"
+	}
+}
+
+// loss describes what a recovery from a copy gives up. Only the lost disks could tell which writes those are.
+func (c *comparison) loss(chosen dataCopy) string {
+	text := fmt.Sprintf("Any write after %s is lost, even if it was acknowledged.", chosen.zxid)
+	available := kube.ConditionOf(c.ensemble, v1alpha1.ConditionAvailable)
+	if gap := available.LastTransitionTime.Sub(chosen.time); available.Status == metav1.ConditionFalse && !chosen.time.IsZero() && gap > 0 {
+		text += fmt.Sprintf(" The outage was detected %s after that transaction.", gap.Round(time.Second))
+	}
+	if chosen.name != archiveName {
+		text += " The disk may contain writes that were never acknowledged."
+	}
+	return text + " Make sure that the servers of the lost disks are not running, or two ensembles may serve."
+}
