@@ -5,7 +5,7 @@
 // that migrate uses config and data.
 //
 // The plugin reaches members by port-forwarding through the API server, and runs no command in a member.
-// Only migrate runs commands, in the Pods of its source and in temporary Pods.
+// Only migrate runs commands, in the Pods of its source and in temporary Pods, and export --from-archive in the archiver.
 package plugin
 
 import (
@@ -85,7 +85,7 @@ func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	add("cluster", lifecycle.NewCommands(s, connect)...)
 	add("cluster", lifecycle.NewReplaceCommand(s, connect))
 	add("cluster", data.NewBackupCommand(s, connect), data.NewBackupsCommand(s, connect), data.NewRestoreCommand(s, connect), data.NewExportCommand(s, connect), data.NewDiffCommand(s, connect), data.NewImportCommand(s, connect))
-	add("cluster", data.NewVerifyCommand(s, connect), migrate.NewCommand(s, connect))
+	add("cluster", data.NewRecoverCommand(s, connect), data.NewVerifyCommand(s, connect), migrate.NewCommand(s, connect))
 	add("files", config.NewLintCommand(s), config.NewConvertCommand(s), config.NewExplainCommand(s), txlog.NewCommand(s))
 	wrapDescriptions(s, root)
 	return root
