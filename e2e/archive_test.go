@@ -227,6 +227,31 @@ var _ = Describe("An archive in a bucket", Ordered, Label("archive", "s3"), func
 		must(secret.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
 	}, NodeTimeout(12*time.Minute))
 
+	It("exports an earlier state, and restores an ensemble with its stored spec", Label("stored-spec"), func(ctx SpecContext) {
+		lost := Unwatched(NewNamespace(ctx, "lost"), "lost", Replicas(1), QuorumTLS(v1alpha1.QuorumTLSRequired), ArchivedTo(s3.bucket))
+		s3.createSecrets(ctx, lost)
+		must(errors.Join(lost.Create(ctx), lost.startIdleProbe(ctx)))
+		lost.AwaitReady(ctx)
+		lost.awaitVerified(ctx)
+		kept := got(lost.CreateZnode(ctx, 0, "/kept", "in a segment"))
+		lost.awaitStored(ctx, got(lost.CreateZnode(ctx, 0, "/mistake", "after it")).Czxid)
+		exported := lost.plugin(ctx, folder, "", "export", lost.Name, "--from-archive", "--path=/", fmt.Sprintf("--to=%#x", kept.Czxid))
+		Expect(exported).To(And(ContainSubstring(`"/kept"`), Not(ContainSubstring(`"/mistake"`))))
+
+		plain := Unwatched(lost.Namespace, "plain", Replicas(1), FromArchive(s3.bucket, lost, 0))
+		must(plain.Create(ctx))
+		plain.awaitNotRestored(ctx, "protected by tls.quorum")
+		plain.kubectl(ctx, "kubectl annotate zke plain zkensemble.dev/allow-unprotected-restore=true")
+		plain.kubectl(ctx, "kubectl wait --for=condition=Ready zke/plain --timeout=4m")
+
+		file := filepath.Join(folder, "lost.tar.gz")
+		lost.plugin(ctx, folder, "", "backup", lost.Name, "--output", file)
+		lost.plugin(ctx, folder, "", "restore", "copy", "-f", file, "--yes")
+		lost.kubectl(ctx, "kubectl wait --for=condition=Ready zke/copy --timeout=4m")
+		Expect(lost.kubectlWith(ctx, "", "", "get", "zke", "copy", "-o", "jsonpath={.status.tls.quorum}")).To(Equal("Only"))
+		Expect(lost.plugin(ctx, folder, "", "export", "copy", "--path=/kept")).To(ContainSubstring(`"/kept"`))
+	}, NodeTimeout(12*time.Minute))
+
 	It("does not leak credentials to members, logs or support bundles", Label("archive-credentials"), func(ctx SpecContext) {
 		file := filepath.Join(folder, "bundle.zip")
 		zk.plugin(ctx, folder, "", "bundle", zk.Name, "--output", file)

@@ -96,10 +96,9 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 			end := regexp.MustCompile(`up to (0x\w+) of (\S+Z)`).FindStringSubmatch(got(zk.Get(ctx)).Status.Activity)
 			Expect(offered).To(ContainSubstring("=0@" + end[1] + "/life-0,lost=1.2"))
 
-			r.runCommand(ctx, ".status.activity", "0x500000007", end[1], "2026-12-22T08:15:00Z", end[2])
 			Expect(r.runCommand(ctx, "kubectl zk backup")).To(ContainSubstring("the data of " + end[1]))
 			r.runCommand(ctx, "kubectl cp")
-			r.runCommand(ctx, "kubectl annotate", "0x500000007", end[1])
+			r.runCommand(ctx, "kubectl zk recover", "recover zk", "recover zk --yes", "0x500000007", end[1], "2026-12-22T08:15:00Z", end[2])
 			zk.awaitNewGeneration(ctx, 0)
 			over()
 			got(zk.CreateZnode(ctx, 0, "/later", "than the copy of the folder"))
