@@ -22,12 +22,16 @@ import (
 // Figures for the ephemeral-storage request of a Job. GKE Autopilot turns the request into a limit.
 const (
 	minScratch = 1 << 30
-	// maxEstimatedScratch is the most that Autopilot admits. It caps only the estimate from the heap.
+	// maxEstimatedScratch is the most that Autopilot admits for a Pod.
 	maxEstimatedScratch = 10 << 30
 	// scratchPerHeap covers three copies of a tree that fills the heap, and transaction logs.
 	scratchPerHeap = 4
 	// scratchPerBase allows for compression, and for the snapshot that a server writes.
 	scratchPerBase = 10
+	// scratchCopies covers the files and one rewritten copy.
+	scratchCopies = 2
+	// sidecarStorage holds the output of the server in a verification Job.
+	sidecarStorage = 128 << 20
 )
 
 // Figures for the other resources of a Job.
@@ -46,6 +50,8 @@ const (
 func (in Input) size(job *batchv1.Job, storedBytes int64) {
 	pod, timeout := &job.Spec.Template.Spec, restoreTimeout
 	scratch := max(minScratch, min(scratchPerHeap*in.heapBytes(), maxEstimatedScratch), scratchPerBase*storedBytes)
+	// A large request keeps the Pod Pending. However well a snapshot compresses, it fits in the heap.
+	request := min(scratch, max(maxEstimatedScratch, scratchCopies*max(storedBytes, in.heapBytes())))
 	limit := scratch / scratchPerBase
 	memory := minJobMemory + min(limit, cmp.Or(in.heapBytes()/heapPerJobMemory, limit))>>20<<20
 	isVerify := job.Labels[v1alpha1.LabelComponent] == contract.Verify
@@ -59,7 +65,7 @@ func (in Input) size(job *batchv1.Job, storedBytes int64) {
 			if c.Name == serverContainer {
 				continue
 			}
-			c.Resources = in.jobResources(memory, scratch)
+			c.Resources = in.jobResources(memory, request, scratch)
 			available := cmp.Or(c.Resources.Requests.Memory().Value(), c.Resources.Limits.Memory().Value(), memory)
 			setEnv(c, "GOMEMLIMIT", available/4*3)
 			if !isVerify { // whose size is known exactly
@@ -67,11 +73,37 @@ func (in Input) size(job *batchv1.Job, storedBytes int64) {
 			}
 		}
 	}
+	if isVerify {
+		budgetSidecar(pod)
+	}
+}
+
+// budgetSidecar replaces the ephemeral storage that the server has inherited from the members. The kubelet applies the sum of
+// the containers' limits to the whole Pod, including the emptyDir, even if only one container has a limit.
+func budgetSidecar(pod *corev1.PodSpec) {
+	const storage = corev1.ResourceEphemeralStorage
+	main := &pod.Containers[0].Resources
+	server := &pod.InitContainers[slices.IndexFunc(pod.InitContainers, func(c corev1.Container) bool { return c.Name == serverContainer })].Resources
+	withStorage := func(list corev1.ResourceList, bytes int64) corev1.ResourceList {
+		result := corev1.ResourceList{}
+		maps.Copy(result, list)
+		result[storage] = *resource.NewQuantity(bytes, resource.BinarySI)
+		return result
+	}
+	server.Requests = withStorage(server.Requests, sidecarStorage)
+	delete(server.Limits, storage)
+	if _, limited := main.Limits[storage]; limited {
+		server.Limits = withStorage(server.Limits, sidecarStorage)
+	}
+	request := cmp.Or(main.Requests.StorageEphemeral().Value(), main.Limits.StorageEphemeral().Value())
+	if request <= maxEstimatedScratch && request+sidecarStorage > maxEstimatedScratch {
+		main.Requests = withStorage(main.Requests, maxEstimatedScratch-sidecarStorage)
+	}
 }
 
 // jobResources returns spec.backup.jobResources, with a request for each resource that it omits. Without that
 // field it starts from the archiver's resources, whose limits a quota may require, and raises memory and storage.
-func (in Input) jobResources(memory, scratch int64) corev1.ResourceRequirements {
+func (in Input) jobResources(memory, scratch, scratchLimit int64) corev1.ResourceRequirements {
 	b := in.backup()
 	resources := *cmp.Or(b.JobResources, b.Resources, &corev1.ResourceRequirements{}).DeepCopy()
 	derived := corev1.ResourceList{
@@ -86,6 +118,10 @@ func (in Input) jobResources(memory, scratch int64) corev1.ResourceRequirements 
 				list[name] = derived[name]
 			}
 		}
+	}
+	if inherited, set := resources.Limits[corev1.ResourceEphemeralStorage]; set && b.JobResources == nil {
+		resources.Limits[corev1.ResourceEphemeralStorage] = *resource.NewQuantity(max(inherited.Value(), scratchLimit), resource.BinarySI)
+		requests[corev1.ResourceEphemeralStorage] = derived[corev1.ResourceEphemeralStorage] // it would default to the limit
 	}
 	maps.Copy(requests, resources.Requests)
 	resources.Requests = requests

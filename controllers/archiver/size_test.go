@@ -46,3 +46,32 @@ func TestEvictionsCountAsAttempts(t *testing.T) {
 		}
 	}
 }
+
+func TestVerifyJobBudgetsStorageForThePod(t *testing.T) {
+	t.Parallel()
+	storage := func(size string) corev1.ResourceList {
+		return corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse(size)}
+	}
+	for name, c := range map[string]struct {
+		archiver, job *corev1.ResourceRequirements
+		want          string // the Pod's request and limit
+	}{
+		"only the members have a limit": {nil, nil, "10Gi 0"},
+		"the archiver's limit is low":   {&corev1.ResourceRequirements{Limits: storage("1Gi")}, nil, "10Gi 20608Mi"},
+		"Autopilot's maximum":           {nil, &corev1.ResourceRequirements{Requests: storage("10Gi")}, "10Gi 0"},
+		"explicit resources":            {nil, &corev1.ResourceRequirements{Requests: storage("11Gi"), Limits: storage("12Gi")}, "11392Mi 12416Mi"},
+	} {
+		in := input(nil)
+		in.Ensemble.Spec.Backup.Resources, in.Ensemble.Spec.Backup.JobResources = c.archiver, c.job
+		in.Members.Spec.Template.Spec.Containers[0].Resources.Limits = storage("1Gi")
+		pod := archiver.VerifyJob(in, &contract.Base{Bytes: 2 << 30}).Spec.Template.Spec
+		var request, limit resource.Quantity
+		for _, container := range []corev1.Container{pod.InitContainers[1], pod.Containers[0]} {
+			request.Add(*container.Resources.Requests.StorageEphemeral())
+			limit.Add(*container.Resources.Limits.StorageEphemeral())
+		}
+		if got := request.String() + " " + limit.String(); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}

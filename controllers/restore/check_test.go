@@ -62,7 +62,7 @@ func TestJobIsEnlargedForTheListedSize(t *testing.T) {
 	h.expectStatus(restore, v1alpha1.ConditionReconciling, v1alpha1.ReasonChecking, "")
 	large := h.jobs()[0]
 	before, after := small.Spec.Template.Spec.InitContainers[0].Resources.Requests, large.Spec.Template.Spec.InitContainers[0].Resources.Requests
-	if after.StorageEphemeral().String() != "50Gi" || after.Memory().Cmp(*before.Memory()) <= 0 || *large.Spec.ActiveDeadlineSeconds <= *small.Spec.ActiveDeadlineSeconds {
+	if after.StorageEphemeral().String() != "10Gi" || after.Memory().Cmp(*before.Memory()) <= 0 || *large.Spec.ActiveDeadlineSeconds <= *small.Spec.ActiveDeadlineSeconds {
 		t.Errorf("the new Job requests %v and has %d s", after, *large.Spec.ActiveDeadlineSeconds)
 	}
 }
