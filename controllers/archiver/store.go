@@ -2,6 +2,7 @@ package archiver
 
 import (
 	"cmp"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -34,6 +35,9 @@ func mountStore(pod *corev1.PodSpec, c *corev1.Container, store *v1alpha1.Store)
 		credentials, ca = store.S3.CredentialsSecret, store.S3.CASecret
 	case store.GCS != nil:
 		credentials, ca = store.GCS.CredentialsSecret, store.GCS.CASecret
+		if credentials == "" {
+			assumeGKE(c)
+		}
 	case store.Azure != nil:
 		credentials, ca = store.Azure.CredentialsSecret, store.Azure.CASecret
 	case store.Claim != nil:
@@ -45,5 +49,14 @@ func mountStore(pod *corev1.PodSpec, c *corev1.Container, store *v1alpha1.Store)
 	}
 	if ca != "" {
 		mount(pod, c, corev1.VolumeMount{Name: "ca", MountPath: contract.CADir, ReadOnly: true}, secret(ca, contract.CA))
+	}
+}
+
+// assumeGKE sets the default address of the metadata server explicitly. Otherwise Google's SDK probes it once, and after a
+// failure never uses workload identity until the process restarts.
+func assumeGKE(c *corev1.Container) {
+	const name = "GCE_METADATA_HOST"
+	if !slices.ContainsFunc(c.Env, func(v corev1.EnvVar) bool { return v.Name == name }) {
+		c.Env = append(c.Env, corev1.EnvVar{Name: name, Value: "169.254.169.254"})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -140,4 +141,22 @@ func TestWorkloadIdentity(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestGKETokenServiceMayStartLate(t *testing.T) {
+	var ready atomic.Bool
+	t.Setenv("HOME", t.TempDir()) // hides the user's gcloud credentials
+	t.Setenv("GCE_METADATA_HOST", strings.TrimPrefix(serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		if !ready.Load() {
+			w.WriteHeader(http.StatusNotFound)
+			return
+		}
+		writeToken(w, gkeToken)
+	}), "http://"))
+	s := location{onGCS, serve(t, lister{}.handler(nil)), "backups", store.Mounts{}}.open(t)
+	_, err := names(t, s, "a", "")
+	wantFailure(t, err, "allow egress to the metadata server")
+	ready.Store(true)
+	_, err = names(t, s, "a", "")
+	must(t, err)
 }

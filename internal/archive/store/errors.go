@@ -56,6 +56,7 @@ func (r response) String() string {
 var (
 	retained       = regexp.MustCompile(`(?i)retentionPolicyNotMet|retention policy|under ?active ?.*hold|BlobImmutable|object ?lock(ed|\b[^-/])|WORM protected`)
 	badCredentials = regexp.MustCompile(`^(InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|AuthenticationFailed)$`)
+	archived       = regexp.MustCompile(`^(InvalidObjectState|BlobArchived|BlobBeingRehydrated)$`)
 	kmsAction      = regexp.MustCompile(`kms:(GenerateDataKey|Decrypt)`)
 )
 
@@ -108,8 +109,8 @@ func (s *Store) advice(op operation, err error) string {
 		return "check credentialsSecret or the workload identity"
 	case r.code == "AuthorizationFailure":
 		return "check the credentials and the network rules of the storage account"
-	case r.code == "InvalidObjectState":
-		return "restore the object from its archival storage class"
+	case archived.MatchString(r.code):
+		return "restore the object from its archival storage class, and exclude the backups from that lifecycle rule"
 	case kmsAction.MatchString(r.message):
 		return "grant kms:GenerateDataKey and kms:Decrypt on the KMS key"
 	case r.status == http.StatusForbidden:

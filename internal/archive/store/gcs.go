@@ -57,13 +57,25 @@ func gcsTokens(ctx context.Context, mounted secrets) (oauth2.TokenSource, error)
 		if err != nil {
 			return nil, fmt.Errorf("no Google credentials (set credentialsSecret, or enable workload identity): %w", err)
 		}
-		return tokens, nil
+		return workloadTokens{tokens}, nil
 	}
 	key, err := google.JWTConfigFromJSON([]byte(mounted.serviceAccountKey), storage.ScopeReadWrite)
 	if err != nil { // it may quote the key
 		return nil, fmt.Errorf("the credentials Secret needs the key %s, with a service account key in JSON format", contract.ServiceAccountKey)
 	}
 	return key.TokenSource(ctx), nil
+}
+
+// workloadTokens adds advice to the errors of workload identity.
+type workloadTokens struct{ oauth2.TokenSource }
+
+// Token implements [oauth2.TokenSource].
+func (w workloadTokens) Token() (*oauth2.Token, error) {
+	token, err := w.TokenSource.Token()
+	if err != nil {
+		return nil, fmt.Errorf("no Google token (set credentialsSecret, or enable workload identity and allow egress to the metadata server): %w", err)
+	}
+	return token, nil
 }
 
 func gcsResponse(err error) response {
