@@ -71,10 +71,14 @@ func server(in Input, g group, ordinal int32) zkconfig.Server {
 // The initial list is empty when the record is made again without knowledge of
 // it.
 func FormationRecord(e *v1alpha1.ZooKeeperEnsemble, state agentapi.FormationState, initial zkconfig.Membership) *corev1.ConfigMap {
-	return record(e, FormationName(e.Name), map[string]string{
+	formation := record(e, FormationName(e.Name), map[string]string{
 		agentapi.FormationStateKey:   string(state),
 		agentapi.FormationServersKey: initial.Lines(),
 	})
+	// A restored open record would let empty disks vote, and a missing one counts as closed. Pods must not get
+	// this label: Velero's file system backup would then neither copy nor snapshot their volumes.
+	formation.Labels["velero.io/exclude-from-backup"] = "true"
+	return formation
 }
 
 // BackupRecord is the formation record of an ensemble that begins with a backup. No blank
