@@ -1,7 +1,6 @@
 # Five voters over three zones: the ensemble survives the loss of any two voters, or of one zone. The transaction log has a
 # fast volume of its own, so that snapshots do not slow down writes.
 # It needs five nodes in three zones. Set your own StorageClasses before you apply it.
-# Then check that the condition FaultTolerant is true, because the zone spread is only a preference.
 apiVersion: zkensemble.dev/v1alpha1
 kind: ZooKeeperEnsemble
 metadata:
@@ -14,7 +13,11 @@ spec:
     log: {size: 20Gi, storageClassName: fast}    # prefer classes that allow volume expansion
   placement:
     antiAffinity: Required       # never two servers on one node
-    zoneSpread: Preferred        # with Required, a restarted voter can stay Pending during a zone outage
+    topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: DoNotSchedule
+        maxSkew: 2               # the most voters in one zone; set 3 before you scale to seven
+        minDomains: 5            # the number of voters, which makes maxSkew a fixed limit
   update:
     settleSeconds: 30            # healthy time before the next member restarts
   pod:

@@ -56,7 +56,7 @@ func (c *Config) Warnings() []string {
 		}
 	}
 	warnings = append(warnings, unprotected(&c.ensemble.Spec, WantedQuorumTLS(c.ensemble) != zkconfig.QuorumPlain)...)
-	warnings = append(warnings, ambientWarnings(c.ensemble)...)
+	warnings = slices.Concat(warnings, ambientWarnings(c.ensemble), zoneWarnings(c.ensemble), profileWarnings(c.ensemble))
 	return slices.Concat(warnings, HeapWarnings(c.ensemble), ignoredMaxBuffer(c.ensemble), missingFixes(c.ensemble))
 }
 

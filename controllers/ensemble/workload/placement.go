@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -133,4 +134,18 @@ func zoneSpread(in Input, g group) *corev1ac.TopologySpreadConstraintApplyConfig
 		constraint.WithMinDomains(zones)
 	}
 	return constraint.WithWhenUnsatisfiable(corev1.DoNotSchedule)
+}
+
+// zoneWarnings warns if Required may put two voters in one zone. While another zone has none, the scheduler rejects the
+// second one, although its volume cannot move. The operator does not derive a limit per zone, because scaling would then
+// change the Pod template.
+func zoneWarnings(e *v1alpha1.ZooKeeperEnsemble) []string {
+	p, voters := &e.Spec.Placement, e.Spec.Replicas
+	if p.ZoneSpread != v1alpha1.ZoneSpreadRequired || voters <= max(p.MinZones, defaultMinZones) {
+		return nil
+	}
+	return []string{fmt.Sprintf("spec.placement.zoneSpread: With Required and fewer than %d zones, a voter that restarts during a zone outage can stay Pending, "+
+		"which can lose the quorum. Fix: Replace zoneSpread and minZones with topologySpreadConstraints: "+
+		"[{topologyKey: %s, whenUnsatisfiable: DoNotSchedule, maxSkew: %d, minDomains: %[1]d}].",
+		voters, corev1.LabelTopologyZone, (voters+defaultMinZones-1)/defaultMinZones)}
 }

@@ -92,3 +92,12 @@ func whitelist(needed string, e *v1alpha1.ZooKeeperEnsemble, defaults DefaultSet
 	}
 	return strings.Join(words, ",")
 }
+
+// profileWarnings warns about settings that the profile's application advises against.
+func profileWarnings(e *v1alpha1.ZooKeeperEnsemble) []string {
+	if e.Spec.Profile != v1alpha1.ProfileClickHouse || e.Spec.Observers.Replicas == 0 {
+		return nil
+	}
+	return []string{"spec.observers: ClickHouse should not connect to observers, but the client Service includes them. " +
+		"Fix: Remove the observers, or give ClickHouse only the voters in ZOOKEEPER_MEMBERS."}
+}
