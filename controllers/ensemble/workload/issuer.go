@@ -23,11 +23,7 @@ func Certificate(in Input) *unstructured.Unstructured {
 		return nil
 	}
 	var names []any
-	for _, host := range []string{e.Name, "*." + ServersServiceName(e.Name)} {
-		svc := host + "." + e.Namespace + ".svc"
-		names = append(names, svc, svc+"."+in.domain())
-	}
-	for _, name := range append([]string{e.Name}, clients.DNSNames...) {
+	for _, name := range append(clusterNames(in), clients.DNSNames...) {
 		if !slices.Contains(names, any(name)) {
 			names = append(names, name)
 		}

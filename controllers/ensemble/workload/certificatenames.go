@@ -1,0 +1,38 @@
+package workload
+
+import (
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// CertificateNameWarnings warns if a server certificate with these DNS names is invalid for the Service or a voter.
+// A certificate with only external names, as from a public CA, is taken as intended. spec.tls.client must be set.
+func CertificateNameWarnings(in Input, dnsNames []string) []string {
+	e, certificate := in.Ensemble, x509.Certificate{DNSNames: dnsNames}
+	inCluster := func(name string) bool { return !strings.Contains(name, ".") || strings.Contains(name+".", ".svc.") }
+	if len(dnsNames) > 0 && !slices.ContainsFunc(dnsNames, inCluster) {
+		return nil
+	}
+	missing := slices.DeleteFunc(clusterNames(in), func(name string) bool {
+		for ordinal := range e.Spec.Replicas {
+			if certificate.VerifyHostname(strings.Replace(name, "*", PodName(e.Name, ordinal), 1)) != nil {
+				return false
+			}
+		}
+		return true
+	})
+	if len(missing) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("TLS clients cannot verify some addresses of this ensemble. Fix: Reissue the certificate in Secret %s with the additional DNS names %s.",
+		CertificateSecretName(e), strings.Join(missing, ", "))}
+}
+
+// clusterNames returns the DNS names by which clients in the cluster connect.
+func clusterNames(in Input) []string {
+	e := in.Ensemble
+	service, members := e.Name+"."+e.Namespace+".svc", "*."+ServersServiceName(e.Name)+"."+e.Namespace+".svc"
+	return []string{service, service + "." + in.domain(), members, members + "." + in.domain(), e.Name}
+}
