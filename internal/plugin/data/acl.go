@@ -1,0 +1,114 @@
+package data
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/subtree"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/tunnel"
+)
+
+// aclOptions are the flags of the acl commands.
+type aclOptions struct {
+	subtree.ACLEdit
+	root        string
+	dryRun, yes bool
+}
+
+// NewACLCommand returns the acl command.
+func NewACLCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
+	command := &cobra.Command{
+		Use: "acl", Short: "Copy or move a user's permissions in a subtree", Args: cobra.NoArgs,
+		RunE: func(command *cobra.Command, _ []string) error { return command.Help() }, // so that a misspelled subcommand fails
+	}
+	command.AddCommand(
+		newACLEditCommand(s, connect, "copy", "Give an identity the permissions of another"),
+		newACLEditCommand(s, connect, "move", "Replace an identity with another"))
+	return command
+}
+
+func newACLEditCommand(s cli.Streams, connect kube.Connector, verb, summary string) *cobra.Command {
+	o := aclOptions{ACLEdit: subtree.ACLEdit{Move: verb == "move"}}
+	command := &cobra.Command{
+		Use:   verb + " NAME --path PATH --from SCHEME:ID --to SCHEME:ID",
+		Short: summary,
+		Long: summary + " in the ACL of a znode and of all its descendants. Other entries and the data are kept.\n\n" +
+			"The command writes as the superuser. It can miss znodes that are created meanwhile, and is safe to run again. " +
+			"The exit status is 1 if no ACL names the identity of --from.",
+		Example: "  kubectl zk acl " + verb + " zk --path /kafka --from sasl:kafka --to sasl:kafka2",
+		Args:    cobra.ExactArgs(1),
+	}
+	flags := command.Flags()
+	flags.StringVar(&o.root, "path", "", "root of the subtree")
+	flags.Var(&o.From, "from", "identity that has the permissions")
+	flags.Var(&o.To, "to", "identity that gets them")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only list the znodes that would change")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")
+	for _, name := range []string{"path", "from", "to"} {
+		cli.RequireFlag(command, name)
+	}
+	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		if o.From == o.To {
+			return errors.New("--from and --to must be different identities")
+		}
+		if err := subtree.CheckRoot(o.root); err != nil {
+			return err
+		}
+		e, err := c.GetEnsemble(ctx, arguments[0])
+		if err != nil {
+			return err
+		}
+		password, err := superuserPassword(ctx, c, e)
+		if err != nil {
+			return err
+		}
+		leader := client.ObjectKey{Namespace: e.Namespace, Name: cmp.Or(e.Status.Leader, workload.PodName(e.Name, 0))}
+		servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
+			return dialSession(ctx, c, leader, password)
+		}}
+		reader := servers.NewReader(ctx, leader.Name, password)
+		defer reader.Close()
+		return o.run(s, reader, e.Namespace+"/"+e.Name)
+	})
+}
+
+func (o *aclOptions) run(s cli.Streams, reader *zkclient.Reader, ensemble string) error {
+	paths, matched, err := o.Plan(reader, o.root)
+	switch {
+	case err != nil:
+		return fmt.Errorf("nothing was changed: %w", err)
+	case matched == 0:
+		fmt.Fprintf(s.Out, "%s: no ACL in %s names %s, so nothing was changed\n", ensemble, o.root, &o.From)
+		return cli.ErrFindings
+	case o.dryRun:
+		for _, path := range paths {
+			fmt.Fprintln(s.Out, cli.Printable(path))
+		}
+		fmt.Fprintf(s.Out, "%s: %s would change (dry run)\n", ensemble, cli.Plural(len(paths), "ACL"))
+		return nil
+	case len(paths) > 0 && !o.yes:
+		warning := fmt.Sprintf("%s gets the permissions of %s on %s of %s.", &o.To, &o.From, cli.Plural(len(paths), "znode"), ensemble)
+		if o.Move {
+			warning += fmt.Sprintf(" Clients that still use %s lose them.", &o.From)
+		}
+		if err := s.Confirm(warning); err != nil {
+			return err
+		}
+	}
+	changed, err := o.Apply(zkclient.ACLWriter{Reader: reader}, paths)
+	if err != nil {
+		return fmt.Errorf("stopped after %d of %d ACLs, and it is safe to run the command again: %w", changed, len(paths), err)
+	}
+	fmt.Fprintf(s.Out, "%s: %s changed\n", ensemble, cli.Plural(changed, "ACL"))
+	return nil
+}
