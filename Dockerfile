@@ -1,6 +1,7 @@
 # Builds the operator's image on any system that has Docker or Podman:
 #
-#   docker buildx build --platform linux/amd64,linux/arm64 --tag REGISTRY/zookeeper-operator:0.1.0 --push .
+#   docker buildx build --platform linux/amd64,linux/arm64 --build-arg COMMIT="$(git rev-parse HEAD)" \
+#     --tag REGISTRY/zookeeper-operator:0.2.0 --push .
 #
 # It has the same contents as the image of "make image"; "make image-check" compares the two.
 ARG GO_IMAGE=docker.io/library/golang:1.26
@@ -12,8 +13,11 @@ ARG GOPROXY
 ENV CGO_ENABLED=0 GOOS=linux GOARCH=$TARGETARCH
 WORKDIR /src
 COPY . .
+# The build context has no Git metadata.
+ARG COMMIT
+ENV GOFLAGS="'-ldflags=-s -w -X github.com/zkensemble/zookeeper-operator/internal/version.commit=$COMMIT'"
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    ["go", "build", "-buildvcs=false", "-trimpath", "-ldflags", "-s -w", "-o", "/out/", "./cmd/..."]
+    ["go", "build", "-buildvcs=false", "-trimpath", "-o", "/out/", "./cmd/..."]
 
 # The programs are static, and the public CA roots are compiled into them.
 FROM scratch

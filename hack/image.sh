@@ -21,10 +21,17 @@ tree=$ROOT
 # The tool that packs the image of a release packs this one too.
 packer=$("$LIB/tool.sh" release)
 
+# Only an image with a VERSION names its commit. Otherwise every commit would change the tag.
+commit=${COMMIT:-}
+if [[ -z $commit && -n ${VERSION:-} && $tree == "$ROOT" ]]; then
+  commit=$(git -C "$ROOT" describe --always --dirty --abbrev=12 --exclude '*' 2>/dev/null || true)
+fi
+
 # compile OUTPUT builds the programs.
 compile() {
   log "building the programs"
-  (cd "$tree" && CGO_ENABLED=0 GOOS=linux go build -buildvcs=false -trimpath -ldflags '-s -w' -o "$1" ./cmd/...)
+  (cd "$tree" && CGO_ENABLED=0 GOOS=linux go build -buildvcs=false -trimpath \
+    -ldflags "-s -w -X github.com/zkensemble/zookeeper-operator/internal/version.commit=$commit" -o "$1" ./cmd/...)
 }
 
 pack() {

@@ -8,8 +8,12 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // The image has no CA bundle.
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin"
+	"github.com/zkensemble/zookeeper-operator/internal/version"
 )
 
 func main() {
+	if version.PrintIfRequested(os.Stdout, "kubectl-zk", plugin.Arguments(os.Args)) {
+		return
+	}
 	os.Exit(plugin.Run(plugin.Arguments(os.Args), os.Stdin, os.Stdout, os.Stderr))
 }

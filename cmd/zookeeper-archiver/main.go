@@ -10,9 +10,13 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // The image has no CA bundle.
 
 	"github.com/zkensemble/zookeeper-operator/internal/archive/command"
+	"github.com/zkensemble/zookeeper-operator/internal/version"
 )
 
 func main() {
+	if version.PrintIfRequested(os.Stdout, "zookeeper-archiver", os.Args[1:]) {
+		return
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	code := command.Run(ctx, os.Args[1:], command.Process{Getenv: os.Getenv, Out: os.Stdout, Err: os.Stderr})
 	stop()

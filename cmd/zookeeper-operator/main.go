@@ -9,9 +9,13 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/zkensemble/zookeeper-operator/internal/operator"
+	"github.com/zkensemble/zookeeper-operator/internal/version"
 )
 
 func main() {
+	if version.PrintIfRequested(os.Stdout, "zookeeper-operator", os.Args[1:]) {
+		return
+	}
 	if err := operator.Run(ctrl.SetupSignalHandler()); err != nil {
 		fmt.Fprintln(os.Stderr, "zookeeper-operator:", err)
 		os.Exit(1)

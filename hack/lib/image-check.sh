@@ -16,7 +16,9 @@ cd "$ROOT"
 image=localhost/zookeeper-operator/dockerfile:check
 host_go=localhost/zookeeper-operator/host-go:check
 work=$(mktemp -d)
-options=(--platform "linux/$(go env GOARCH)" --tag "$image")
+COMMIT=$(git rev-parse HEAD)
+export COMMIT
+options=(--build-arg "COMMIT=$COMMIT" --platform "linux/$(go env GOARCH)" --tag "$image")
 
 use_host_go() {
   go list -deps ./cmd/... >/dev/null # downloads the modules

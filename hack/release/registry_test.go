@@ -17,6 +17,7 @@ func TestImageRunsOnBothArchitectures(t *testing.T) {
 	version, digest := released(t, "image")
 	image := pushToNewRegistry(t) + "/zookeeper-operator:" + version
 	wantText(t, run(t, "crane", "digest", image), digest)
+	build := version + " (commit " + run(t, "git", "rev-parse", "HEAD")[:12] + ")"
 	run(t, "crane", "validate", "--remote", image)
 	for architecture, qemu := range map[string]string{"amd64": "qemu-x86_64", "arm64": "qemu-aarch64"} {
 		t.Run(architecture, func(t *testing.T) {
@@ -30,9 +31,10 @@ func TestImageRunsOnBothArchitectures(t *testing.T) {
 			}
 			for name := range strings.FieldsSeq(files) {
 				wantProgram(t, root+"/"+name, "linux", architecture)
+				wantText(t, run(t, qemu, root+"/"+name, "--version"), build)
 			}
 			wantText(t, run(t, qemu, root+"/zookeeper-operator", "--help"), "agent-image")
-			wantText(t, run(t, qemu, root+"/kubectl-zk", "version", "--client"), "v"+version)
+			wantText(t, run(t, qemu, root+"/kubectl-zk", "version", "--client"), build)
 			run(t, qemu, root+"/kubectl-zk", "lint", "-f", examples+"production.yaml")
 			wantText(t, run(t, qemu, root+"/zookeeper-archiver", "--help"), "ARCHIVER_CONFIG")
 			volume := t.TempDir()

@@ -7,7 +7,6 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
-	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -24,6 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/version"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/zkclienttest"
 )
 
@@ -345,9 +345,5 @@ func testVersion(t *testing.T, d *fixture) {
 	screens := d.run("", "version --client").out + "\n" + d.run("", "version").out + "\n"
 	d.createOperator()
 	screens += d.run("", "version").out
-	build, ok := debug.ReadBuildInfo()
-	if !ok {
-		t.Fatal("the test binary has no build information")
-	}
-	golden.Compare(t, "testdata/version.txt", strings.ReplaceAll(screens, "zk  "+build.Main.Version, "zk  VERSION"))
+	golden.Compare(t, "testdata/version.txt", strings.ReplaceAll(screens, version.Current().String(), "VERSION"))
 }

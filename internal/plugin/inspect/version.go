@@ -1,24 +1,34 @@
 package inspect
 
 import (
+	"bufio"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"runtime/debug"
+	"net/http"
+	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/version"
 )
 
 // NewVersionCommand returns the version command.
 func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	clientOnly := false
 	command := &cobra.Command{
-		Use:     "version",
-		Short:   "Print the plugin and operator versions",
-		Long:    "Print the version of this plugin and of each operator in the cluster.",
+		Use:   "version",
+		Short: "Print the plugin and operator versions",
+		Long: "Print the version and commit of this plugin and of each running operator. If an operator's metrics are disabled, use TLS " +
+			"or cannot be read, only its chart version is printed. The operator also logs its version at startup.",
 		Example: "  kubectl zk version\n  kubectl zk version --client",
 		Args:    cobra.NoArgs,
 	}
@@ -31,7 +41,14 @@ func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 		for i := range operators {
 			o := &operators[i]
-			fmt.Fprintf(table, "operator\t%s\t%s/%s\n", cli.OrDash(o.Labels["app.kubernetes.io/version"]), o.Namespace, o.Name)
+			builds, err := runningBuilds(ctx, c, o)
+			if err != nil {
+				builds = append(builds, cli.OrDash(o.Labels["app.kubernetes.io/version"])+" (chart)")
+				fmt.Fprintf(s.Err, "warning: the running version of %s/%s is unknown: %s\n", o.Namespace, o.Name, cli.Printable(err.Error()))
+			}
+			for _, build := range builds {
+				fmt.Fprintf(table, "operator\t%s\t%s/%s\n", build, o.Namespace, o.Name)
+			}
 		}
 		if len(operators) == 0 {
 			fmt.Fprintln(table, "operator\t-\tnot found")
@@ -41,7 +58,7 @@ func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	kube.WithCluster(command, connect, listVersions)
 	runOnCluster := command.RunE
 	command.RunE = func(command *cobra.Command, arguments []string) error {
-		fmt.Fprintf(table, "kubectl zk\t%s\n", clientVersion())
+		fmt.Fprintf(table, "kubectl zk\t%s\n", version.Current())
 		if clientOnly {
 			return table.Flush()
 		}
@@ -54,16 +71,75 @@ func NewVersionCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	return command
 }
 
-// clientVersion returns the module version, or the commit of a development build.
-func clientVersion() string {
-	info, known := debug.ReadBuildInfo()
-	if !known {
-		return "unknown"
+// runningBuilds returns the distinct builds of an operator's Pods, and an error if any is unknown.
+func runningBuilds(ctx context.Context, c *kube.Cluster, operator *appsv1.Deployment) (builds []string, failure error) {
+	var pods corev1.PodList
+	if err := c.List(ctx, &pods, client.InNamespace(operator.Namespace), client.MatchingLabels(operator.Spec.Selector.MatchLabels)); err != nil {
+		return nil, err
 	}
-	for _, setting := range info.Settings {
-		if setting.Key == "vcs.revision" && info.Main.Version == "(devel)" {
-			return setting.Value
+	running := slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return pod.Status.Phase != corev1.PodRunning })
+	if len(running) == 0 {
+		return nil, errors.New("no Pod is running")
+	}
+	for i := range running {
+		if build, err := buildOf(ctx, c, &running[i]); err != nil {
+			failure = fmt.Errorf("%s: %w", running[i].Name, err)
+		} else if !slices.Contains(builds, build) {
+			builds = append(builds, build)
 		}
 	}
-	return info.Main.Version
+	return builds, failure
+}
+
+// buildOf reads the build from the metrics of an operator's Pod.
+func buildOf(ctx context.Context, c *kube.Cluster, pod *corev1.Pod) (string, error) {
+	port := plaintextMetricsPort(pod)
+	if port == 0 {
+		return "", fmt.Errorf("its metrics are disabled or use TLS; run kubectl exec -n %s %s -- /zookeeper-operator --version", pod.Namespace, pod.Name)
+	}
+	ctx, cancel := context.WithTimeout(ctx, kube.QueryTimeout)
+	defer cancel()
+	addr, err := c.Pods.PortForward(ctx, client.ObjectKeyFromObject(pod), port)
+	if err != nil {
+		return "", err
+	}
+	return scrapeBuild(ctx, addr)
+}
+
+// scrapeBuild reads line by line, because the metrics of many ensembles exceed the limit of [scrape].
+func scrapeBuild(ctx context.Context, addr string) (string, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/metrics", http.NoBody)
+	if err != nil {
+		return "", err
+	}
+	response, err := kube.HTTPClient.Do(request)
+	if err != nil {
+		return "", kube.ErrNoResponse
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return "", fmt.Errorf("it responded with %s", response.Status)
+	}
+	lines := bufio.NewScanner(response.Body)
+	for lines.Scan() {
+		var build version.Build
+		if _, err := fmt.Sscanf(lines.Text(), version.Metric+"{commit=%q,version=%q}", &build.Commit, &build.Version); err == nil {
+			return cli.Printable(build.String()), nil
+		}
+	}
+	return "", cmp.Or(lines.Err(), errors.New("it is older than 0.2.0"))
+}
+
+// plaintextMetricsPort returns 0 if an operator's Pod has no such port.
+func plaintextMetricsPort(pod *corev1.Pod) int32 {
+	for i := range pod.Spec.Containers {
+		c := &pod.Spec.Containers[i]
+		usesTLS := slices.ContainsFunc(c.Args, func(arg string) bool { return strings.HasPrefix(arg, "--metrics-cert-dir") })
+		for _, port := range c.Ports {
+			if c.Name == operatorContainer && port.Name == "metrics" && !usesTLS {
+				return port.ContainerPort
+			}
+		}
+	}
+	return 0
 }
