@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 
-	"github.com/prometheus/client_golang/prometheus/collectors"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -91,7 +90,7 @@ func setup(mgr ctrl.Manager, o options) error {
 	if err := metrics.Registry.Register(ensemble.Collector{Reconciler: reconciler, Elected: mgr.Elected()}); err != nil {
 		return err
 	}
-	if err := metrics.Registry.Register(collectors.NewBuildInfoCollector()); err != nil {
+	if err := reportBuild(metrics.Registry); err != nil {
 		return err
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
