@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Prints the folder with kube-apiserver, etcd and kubectl that envtest starts,
+# Prints the folder with kube-apiserver, kube-scheduler, etcd and kubectl that tests start,
 # made when it is missing: the value of KUBEBUILDER_ASSETS.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-programs=$("$LIB/binaries.sh" kube-apiserver etcd kubectl)
+programs=$("$LIB/binaries.sh" kube-apiserver kube-scheduler etcd kubectl)
 folder=$CACHE/kubebuilder-assets/$(key - <<<"$programs")
 mkdir -p "$folder"
 while read -r program; do
