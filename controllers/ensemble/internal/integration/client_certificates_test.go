@@ -147,7 +147,7 @@ func (h *harness) certificateData(expires string) map[string][]byte {
 	h.Helper()
 	ca, err := certs.New("company")
 	h.Must(err)
-	pair, err := ca.Issue("zookeeper", 24*time.Hour)
+	pair, err := ca.Issue("zookeeper", 24*time.Hour, "zk.example.org")
 	h.Must(err)
 	return map[string][]byte{agentapi.Certificate: pair.Certificate, agentapi.PrivateKey: pair.Key, agentapi.ClientCAs: ca.PEM, simulator.ExpiryKey: []byte(expires)}
 }

@@ -52,6 +52,7 @@ func (ob *Observer) Observe(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) 
 		{"check the zones", ob.ObserveZones},
 		{"read the rolling update state", ob.observeUpdate},
 		{"explain missing Pods", ob.explainMissingPods},
+		{"check the certificate's names", ob.checkCertificateNames},
 		{"check the client Service", ob.observeEndpoints},
 	} {
 		if err := step.run(ctx, snap); err != nil {
