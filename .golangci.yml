@@ -338,6 +338,7 @@ linters:
             - {pkg: github.com/zkensemble/zookeeper-operator, desc: the agent is small}
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/agent
+            - github.com/zkensemble/zookeeper-operator/internal/version
             - github.com/zkensemble/zookeeper-operator/internal/archive/contract
             - github.com/zkensemble/zookeeper-operator/internal/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/backupfile
@@ -399,6 +400,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/subtree
             - github.com/zkensemble/zookeeper-operator/internal/treesize
+            - github.com/zkensemble/zookeeper-operator/internal/version
             - github.com/zkensemble/zookeeper-operator/internal/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing

@@ -27,7 +27,7 @@ var _ = Describe("A tour of the kubectl plugin", Ordered, Label("plugin", "tour"
 
 	It("inspects an ensemble", func(ctx SpecContext) {
 		t.section("Look at an ensemble")
-		t.run(ctx, "version", "operator")
+		t.run(ctx, "version", `operator +\S+ \(commit `)
 		t.run(ctx, "check install", "operator +ok")
 		t.run(ctx, "status", "zk +3/3 +AsSpecified")
 		t.run(ctx, "status zk -v", `zk-\d +leading`)

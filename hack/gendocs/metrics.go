@@ -26,7 +26,7 @@ shows how to scrape them, and [Alerts](../operations/alerts.md) what to watch.
 func metricsPage() string {
 	var b strings.Builder
 	b.WriteString(metricsIntroduction)
-	section(&b, "Operator", "On port 8080, with the controller-runtime metrics. All have the labels `namespace` and `ensemble`.",
+	section(&b, "Operator", "On port 8080, with the controller-runtime metrics and `zookeeper_operator_build_info{version,commit}`. The following have the labels `namespace` and `ensemble`.",
 		ensemble.Descriptions(), "namespace", "ensemble")
 	section(&b, "Backups", "On the same port, for each ensemble that has `spec.backup`, with the same two labels. They are at most 10 s old.",
 		backup.Descriptions(), "namespace", "ensemble")

@@ -58,9 +58,9 @@ need_packages() {
 export JAVA_PACKAGES=(javac=default-jdk-headless mvn=maven)
 
 [[ $OSTYPE == linux* ]] || die "this script needs Linux. To install on a cluster from this machine (see docs/install.md):
-  docker buildx build --platform linux/amd64,linux/arm64 --tag REGISTRY/zookeeper-operator:0.1.0 --push .
+  docker buildx build --platform linux/amd64,linux/arm64 --tag REGISTRY/zookeeper-operator:0.2.0 --push .
   helm install zookeeper-operator charts/zookeeper-operator --namespace zookeeper-operator-system --create-namespace \\
-    --set image.repository=REGISTRY/zookeeper-operator --set image.tag=0.1.0
+    --set image.repository=REGISTRY/zookeeper-operator --set image.tag=0.2.0
   go install ./cmd/kubectl-zk
 To run the tests, use a Linux virtual machine."
 ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || die "this is bash $BASH_VERSION: install 4.4 or later"
