@@ -154,6 +154,7 @@ func uncomparedDisks(snap *state.Snapshot) string {
 	if len(names) == 0 || snap.Facts.Life.Empty == 0 {
 		return ""
 	}
+	// Released versions of kubectl zk recover look for "were not compared".
 	return "Observers' disks were not compared, and may have newer data: " + workload.Some(names) + ". "
 }
 
