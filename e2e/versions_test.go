@@ -11,7 +11,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -78,10 +77,6 @@ var _ = Describe("Volumes of a class that cannot grow", Ordered, func() {
 
 	It("stay as they are, and the status says why", Label("volume-expansion", "storage"), func(ctx SpecContext) {
 		before := zk.pods(ctx)
-		err := zk.Change(ctx, DataSize("256Mi"))
-		Expect(apierrors.IsInvalid(err)).To(BeTrue(), "a size that shrinks is refused: %v", err)
-		Expect(err.Error()).To(ContainSubstring("storage.data.size"))
-
 		must(zk.Change(ctx, DataSize("512Mi")))
 		Await(ctx, 30*time.Second, "the status says why", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonVolumeNotExpandable)
@@ -89,8 +84,11 @@ var _ = Describe("Volumes of a class that cannot grow", Ordered, func() {
 		Hold(ctx, 20*time.Second, "nothing changes", func(ctx context.Context) error {
 			return errors.Join(zk.allUntouched(before)(ctx), zk.says(ctx, v1alpha1.ConditionAvailable, "True"), zk.sizesAre(ctx, "300Mi"))
 		})
-		zk.watch.stalls = v1alpha1.ReasonVolumeNotExpandable
-	}, NodeTimeout(3*time.Minute))
+
+		must(zk.Change(ctx, DataSize("300Mi")))
+		zk.AwaitHealthy(ctx, healTimeout)
+		must(zk.allUntouched(before)(ctx))
+	}, NodeTimeout(5*time.Minute))
 })
 
 // DataSize sets the size of the data volumes.

@@ -12,7 +12,6 @@ import (
 	"github.com/onsi/ginkgo/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/e2e/history"
 )
 
@@ -40,9 +39,6 @@ type watch struct {
 	failed   bool
 	// operatorGoes is set in a spec that takes the operator away.
 	operatorGoes bool
-	// stalls is the reason for which the ensemble is stalled at the end of a
-	// spec that nothing can heal, instead of being Ready.
-	stalls string
 }
 
 // Watched declares an ensemble under test for an ordered container. A probe
@@ -115,7 +111,7 @@ func (e *Ensemble) startWatch(ctx context.Context) (err error) {
 func (e *Ensemble) beginSpec(ctx ginkgo.SpecContext) {
 	e.Log.Add(history.Entry{Kind: history.Begin, Text: ginkgo.CurrentSpecReport().LeafNodeText})
 	e.watch.restarts = e.cluster.operatorRestarts(ctx)
-	e.watch.operatorGoes, e.watch.stalls = false, ""
+	e.watch.operatorGoes = false
 }
 
 // Disturb records that the test takes members away, and returns what records
@@ -156,13 +152,7 @@ func (e *Ensemble) settle(ctx ginkgo.SpecContext) {
 		}
 		return
 	}
-	if e.watch.stalls != "" {
-		Await(ctx, healTimeout, e.Name+" is stalled", func(ctx context.Context) error {
-			return e.saysWhy(ctx, v1alpha1.ConditionStalled, "True", e.watch.stalls)
-		})
-	} else {
-		e.AwaitHealthy(ctx, healTimeout)
-	}
+	e.AwaitHealthy(ctx, healTimeout)
 	must(e.audit(ctx))
 }
 

@@ -40,8 +40,9 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.size) || quantity(string(self.size)).compareTo(quantity('256Mi')) >= 0",message="size is smaller than 256Mi: each transaction log file takes 64Mi; use 256Mi or more"
 // +kubebuilder:validation:XValidation:rule="!has(self.autoExpandLimit) || quantity(string(self.autoExpandLimit)).compareTo(quantity(string(has(self.size) ? self.size : '10Gi'))) >= 0",message="autoExpandLimit is smaller than size, which defaults to 10Gi; raise autoExpandLimit or remove it"
 type Volume struct {
-	// size is the capacity of the volume, at least 256Mi. It can be increased if the
-	// StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
+	// size is the capacity of the volume, at least 256Mi. Raising it expands the PVCs if the
+	// StorageClass allows that. Lowering it affects only new PVCs and unfinished expansions.
+	// Defaults to 10Gi.
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
 

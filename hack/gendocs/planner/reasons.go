@@ -48,7 +48,7 @@ var plannerSections = []section{
 			advice+"[check the Pods](../troubleshooting.md). If the agent logs `no record lists the servers to join`, the ensemble was deleted before it ever served. "+
 				"Only if you are certain that its volumes never held data, delete the ensemble and its PVCs, and create it again."),
 		row("VolumesNotBound", "No PVC was ever bound: the StorageClass is missing or its provisioner fails.",
-			advice+"fix the StorageClass. To use another, run the commands in the status and recreate the ensemble, which has no data yet."),
+			advice+"fix the StorageClass. To change the class or size, run the commands in the status and recreate the ensemble, which has no data yet."),
 		row("BackupAwaited", "The first member is waiting for a [backup](backup.md#restore).",
 			advice+"run `kubectl zk restore NAME -f FILE`. To start a new ensemble empty, delete it and its PVC, and recreate it without `spec.bootstrap`. To cancel an in-place restore, follow the status."),
 	}},
@@ -169,9 +169,9 @@ var plannerSections = []section{
 	{"Volumes", "", []reason{
 		row("VolumeTooSmall", "The operator resizes PVCs one serving member at a time, to match `spec.storage` or because they are [nearly full](storage.md#expand-volumes-automatically)."),
 		row("VolumeExpanding", "A PVC resize is in progress. Some storage can only be resized offline.",
-			advice+"run `kubectl describe pvc`. For `FileSystemResizePending`, the operator [recreates the Pod](repair.md#recreated-pods) after five minutes. With fewer than three voters, delete it yourself."),
+			advice+"run `kubectl describe pvc`. For `FileSystemResizePending`, the operator [recreates the Pod](repair.md#recreated-pods) after five minutes. If it does not, as with fewer than three voters, delete the Pod, but a serving one only when all others serve."),
 		row("VolumeNotExpandable", "A volume is smaller than specified, and its StorageClass does not allow expansion.",
-			advice+"set `allowVolumeExpansion: true` if the storage supports it. Otherwise [replace each member's volumes](storage.md#replace-a-members-volumes)."),
+			advice+"set `allowVolumeExpansion: true` if the storage supports it. Otherwise lower the size again, or [replace each member's volumes](storage.md#replace-a-members-volumes)."),
 		row("ReplacingMember", "The operator replaces a member's Pod and PVCs, as [requested](storage.md#replace-a-members-volumes).",
 			advice+"if you uninstall the operator meanwhile, remove the finalizer `zkensemble.dev/replacement` from the old PVCs."),
 	}},

@@ -31,7 +31,7 @@ func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use: "replace-member NAME POD|ORDINAL", Short: "Give one member new, empty volumes", Args: cobra.ExactArgs(2),
-		Long: "Delete the PVCs of one member and give it new ones, with the StorageClass in the spec. The member copies the data from the " +
+		Long: "Delete the PVCs of one member and give it new ones, with the StorageClass and size in the spec. The member copies the data from the " +
 			"leader and votes again when it is in sync. Use this for a lost or corrupt volume, and to move to another StorageClass.\n\n" +
 			"The operator begins only after a majority without that member has committed a write. If it has not begun when the command " +
 			"times out or is interrupted, the request is withdrawn. If it has, run the command again to keep waiting.",

@@ -4818,8 +4818,9 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          size is the capacity of the volume, at least 256Mi. It can be increased if the
-                          StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
+                          size is the capacity of the volume, at least 256Mi. Raising it expands the PVCs if the
+                          StorageClass allows that. Lowering it affects only new PVCs and unfinished expansions.
+                          Defaults to 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
@@ -4904,8 +4905,9 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          size is the capacity of the volume, at least 256Mi. It can be increased if the
-                          StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
+                          size is the capacity of the volume, at least 256Mi. Raising it expands the PVCs if the
+                          StorageClass allows that. Lowering it affects only new PVCs and unfinished expansions.
+                          Defaults to 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
@@ -5158,22 +5160,10 @@ spec:
             - version
             type: object
             x-kubernetes-validations:
-            - message: 'storage.data.size cannot shrink: volumes can only be expanded;
-                set the previous size or a larger one'
-              rule: 'quantity(string(has(self.storage) && has(self.storage.data) &&
-                has(self.storage.data.size) ? self.storage.data.size : ''10Gi'')).compareTo(quantity(string(has(oldSelf.storage)
-                && has(oldSelf.storage.data) && has(oldSelf.storage.data.size) ? oldSelf.storage.data.size
-                : ''10Gi''))) >= 0'
             - message: 'storage.log can neither be added nor removed: the transaction
                 log cannot move to another volume; restore the previous value'
               rule: (has(self.storage) && has(self.storage.log)) == (has(oldSelf.storage)
                 && has(oldSelf.storage.log))
-            - message: 'storage.log.size cannot shrink: volumes can only be expanded;
-                set the previous size or a larger one'
-              rule: 'quantity(string(has(self.storage) && has(self.storage.log) &&
-                has(self.storage.log.size) ? self.storage.log.size : ''10Gi'')).compareTo(quantity(string(has(oldSelf.storage)
-                && has(oldSelf.storage.log) && has(oldSelf.storage.log.size) ? oldSelf.storage.log.size
-                : ''10Gi''))) >= 0'
             - message: 'storage.data.accessMode cannot change: the access mode of
                 a PVC is immutable; restore the previous value'
               rule: '(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode)

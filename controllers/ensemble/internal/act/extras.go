@@ -13,7 +13,7 @@ import (
 )
 
 // applyExtras writes the objects that no member depends on: a Certificate that is already in use, additional
-// and per-member Services, and PVC labels, annotations and attributes. They are written after the step so
+// and per-member Services, and PVC metadata, attributes and lowered sizes. They are written after the step so
 // that they cannot delay it. It also manages the archive restore Job while the only step is to wait for that
 // Job.
 //
@@ -64,7 +64,8 @@ func (ex *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (w
 		if c.Name == modified {
 			changed.Spec.VolumeAttributesClassName = new(workload.AttributesClass(snap.Ensemble, c.Volume))
 		}
-		if c.Name == modified || !kube.IsTerminating(changed) && differsInMetadata(c.PersistentVolumeClaim, changed) {
+		lowered := state.LowerRequest(changed, workload.ClaimSize(snap.Ensemble, c.Volume))
+		if c.Name == modified || !kube.IsTerminating(changed) && (lowered || differsInMetadata(c.PersistentVolumeClaim, changed)) {
 			writes = append(writes, func(ctx context.Context) error {
 				if err := ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {
 					return err

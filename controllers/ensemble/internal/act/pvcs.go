@@ -131,6 +131,9 @@ func (ex *Executor) expandVolumes(ctx context.Context, snap *state.Snapshot, d p
 			return
 		}
 		pvc.Spec.Resources.Requests[corev1.ResourceStorage] = desired
+		if c.AutoSize == nil {
+			state.RecordSpecifiedSize(pvc)
+		}
 		if workload.AutoExpandLimit(snap.Ensemble, c.Volume) != nil {
 			state.RecordExpansion(pvc, snap.Member(d.Group, d.Ordinal).Space(c.Volume).Capacity)
 		}

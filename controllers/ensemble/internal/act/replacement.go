@@ -153,12 +153,12 @@ func (ex *Executor) recreatePVC(ctx context.Context, snap *state.Snapshot, old *
 		return nil
 	}
 	pvc := workload.NewPVC(snap.Ensemble, set, &set.Spec.VolumeClaimTemplates[i], state.PodName(snap.Ensemble, old.Group, old.Ordinal),
-		state.Larger(old.Requested(), snap.SizeForNewPVC(old.Volume)))
+		snap.SizeForNewPVC(old.Volume))
 	return kube.Join(ex.createPVC(ctx, pvc), ex.wakeController(ctx, set, old.UID))
 }
 
 // wakeController changes an annotation of a StatefulSet, so that its controller creates the Pod now. It has been
-// retrying with an increasing delay while the old PVC was terminating.
+// retrying with an increasing delay while the old PVC was terminating, or while a quota rejected the template.
 func (ex *Executor) wakeController(ctx context.Context, set *appsv1.StatefulSet, replaced types.UID) error {
 	live := &appsv1.StatefulSet{}
 	if err := ex.Live.Get(ctx, client.ObjectKeyFromObject(set), live); err != nil {
@@ -169,12 +169,12 @@ func (ex *Executor) wakeController(ctx context.Context, set *appsv1.StatefulSet,
 	return ex.Change(ctx, live, changed)
 }
 
-// lastReplacedAnnotation on a StatefulSet is the UID of the PVC that was replaced last.
+// lastReplacedAnnotation on a StatefulSet is the UID of the PVC that was last replaced, or created for a waiting Pod.
 const lastReplacedAnnotation = "zkensemble.dev/last-replaced-pvc"
 
 // createMissingPVCs creates the missing PVCs of a StatefulSet's Pods where its immutable templates have another class
-// or a smaller size than new PVCs need. Called before the replicas are raised, it does not race with the
-// StatefulSet controller. It fails only if a new member would get the wrong class.
+// or size than new PVCs need. Called before the replicas are raised, it does not race with the
+// StatefulSet controller. It fails only if a new member would get the wrong class, or a volume that is too large.
 func (ex *Executor) createMissingPVCs(ctx context.Context, snap *state.Snapshot, g plan.Group, replicas int32, outcome *state.Outcome) error {
 	e, set := snap.Ensemble, snap.StatefulSets()[g].Live
 	if set == nil {
@@ -184,16 +184,23 @@ func (ex *Executor) createMissingPVCs(ctx context.Context, snap *state.Snapshot,
 		template := &set.Spec.VolumeClaimTemplates[i]
 		size := snap.SizeForNewPVC(template.Name)
 		sameClass := equality.Semantic.DeepEqual(template.Spec.StorageClassName, workload.StorageClass(e, template.Name))
-		if sameClass && size.Cmp(*template.Spec.Resources.Requests.Storage()) <= 0 {
+		growth := size.Cmp(*template.Spec.Resources.Requests.Storage())
+		if sameClass && growth == 0 {
 			continue
 		}
 		for ordinal := range replicas {
-			if slices.ContainsFunc(snap.MemberPVCs(), func(c state.PVC) bool { return c.Group == g && c.Ordinal == ordinal && c.Volume == template.Name }) {
+			pvc := workload.NewPVC(e, set, template, state.PodName(e, g, ordinal), size)
+			if slices.ContainsFunc(snap.MemberPVCs(), func(c state.PVC) bool { return c.Name == pvc.Name }) {
 				continue
 			}
-			switch err := ex.createPVC(ctx, workload.NewPVC(e, set, template, state.PodName(e, g, ordinal), size)); {
+			awaited := ordinal < snap.Facts.Groups[g].Live
+			err := ex.createPVC(ctx, pvc)
+			if awaited && pvc.UID != "" {
+				err = ex.wakeController(ctx, set, pvc.UID)
+			}
+			switch {
 			case err == nil:
-			case sameClass || ordinal < snap.Facts.Groups[g].Live:
+			case awaited, sameClass && growth > 0:
 				outcome.Warn(err.Error())
 			default:
 				return err

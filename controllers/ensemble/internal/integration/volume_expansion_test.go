@@ -143,18 +143,6 @@ func TestAutoExpansion(t *testing.T) {
 		report.Usage, report.Free = agentapi.Usage{DataCapacity: capacity, DataNeeded: capacity / 10 * 9}, &agentapi.Free{Data: capacity / 5}
 		h.Servers.SetAgent(2, &report)
 	}
-	expect := func(want ...string) {
-		t.Helper()
-		h.AfterTurns(func() {
-			var got []string
-			for _, c := range h.PVCs() {
-				got = append(got, c.Spec.Resources.Requests.Storage().String())
-			}
-			if !slices.Equal(got, want) {
-				t.Fatalf("the PVCs request %q, want %q", got, want)
-			}
-		})
-	}
 	backdate := func() {
 		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"zkensemble.dev/expanded-at":%q}}}`, time.Now().Add(-time.Hour).Format(time.RFC3339))
 		h.Must(h.Patch(h.Context(), &h.PVCsOf("zk-1")[0], client.RawPatch(types.MergePatchType, patch)))
@@ -163,13 +151,13 @@ func TestAutoExpansion(t *testing.T) {
 	fill(1 << 30)
 	h.awaitNotReady(e, v1alpha1.ReasonVolumeExpanding)
 	h.Operators[0].Restart()
-	expect("1Gi", "1536Mi", "1Gi")
+	h.expectRequests("1Gi", "1536Mi", "1Gi")
 	h.Kubelet.Expand(true)
 	h.AwaitSettled(e)
-	expect("1Gi", "1536Mi", "1Gi") // the agent still reports the old volume
+	h.expectRequests("1Gi", "1536Mi", "1Gi") // the agent still reports the old volume
 	backdate()
 	fill(3 << 29)
-	expect("1Gi", "2Gi", "1Gi")
+	h.expectRequests("1Gi", "2Gi", "1Gi")
 	backdate()
 	fill(2 << 30)
 	h.awaitWarning(e, "PVC data-zk-1", "limit of 2Gi")
@@ -178,7 +166,7 @@ func TestAutoExpansion(t *testing.T) {
 		t.Errorf("the events are %q", h.Invariants.EventReasons)
 	}
 	h.awaitReplaced(e, h.requestReplacement(e, "zk-2"))
-	expect("1Gi", "2Gi", "2Gi")
+	h.expectRequests("1Gi", "2Gi", "2Gi")
 }
 
 func TestAutoExpansionWithAFixedClass(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -21,6 +22,8 @@ import (
 // its PVCs, and comes before any request.
 func (ob *Observer) observeReplacement(ctx context.Context, snap *state.Snapshot) error {
 	ob.warnOtherClasses(ctx, snap)
+	warnLargerPVCs(snap, workload.DataVolume)
+	warnLargerPVCs(snap, workload.LogVolume)
 	for i := range snap.PVCs {
 		c := &snap.PVCs[i]
 		if uids := workload.BegunReplacement(c.PersistentVolumeClaim); uids != nil {
@@ -117,6 +120,30 @@ func (ob *Observer) warnOtherClasses(ctx context.Context, snap *state.Snapshot) 
 		} else {
 			snap.SuggestReplacement(problem, "Replace one member at a time: "+workload.ReplaceCommand(e, next))
 		}
+	}
+}
+
+// warnLargerPVCs names the members whose PVCs request more than the spec allows. It suggests the leader last.
+func warnLargerPVCs(snap *state.Snapshot, volume string) {
+	e := snap.Ensemble
+	allowed := ptr.Deref(workload.AutoExpandLimit(e, volume), workload.ClaimSize(e, volume))
+	var pods []string
+	next := ""
+	for i := range snap.PVCs {
+		c := &snap.PVCs[i]
+		m := snap.Member(c.Group, c.Ordinal)
+		if m == nil || c.Volume != volume || c.HasDeparted() || new(c.Requested()).Value()-state.SmallestExpansion <= allowed.Value() {
+			continue
+		}
+		pod := state.PodName(e, c.Group, c.Ordinal)
+		if pods = append(pods, pod); next == "" || m.Health != plan.Leading {
+			next = pod
+		}
+	}
+	if next != "" && snap.HasServed() {
+		snap.SuggestReplacement(
+			fmt.Sprintf("spec.storage.%s.size: The PVCs of %s request more than %s, and a volume cannot shrink", volume, workload.Some(pods), &allowed),
+			"Raise the size to match. If the data fits, you can instead replace one member at a time: "+workload.ReplaceCommand(e, next))
 	}
 }
 

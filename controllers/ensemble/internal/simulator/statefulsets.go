@@ -58,9 +58,9 @@ func (k *Kubelet) statefulSet(ctx context.Context, set *appsv1.StatefulSet, pods
 		if slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Name == podOf(set, ordinal) }) {
 			continue
 		}
-		if terminating, err := k.createPVCs(ctx, set, ordinal); err != nil {
+		if terminating, err := k.createPVCs(ctx, set, ordinal); err != nil && !apierrors.IsForbidden(err) {
 			return err
-		} else if terminating {
+		} else if terminating || err != nil {
 			continue
 		}
 		if err := k.recordCreateEvent(ctx, set, ordinal, k.createPod(ctx, set, ordinal, k.revisionFor(set, ordinal))); err != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -38,6 +39,34 @@ func LastExpansion(pvc *corev1.PersistentVolumeClaim) (from int64, at time.Time,
 	at, _ = time.Parse(time.RFC3339, pvc.Annotations[expandedAtAnnotation]) // an invalid time is recorded again
 	return from, at, err == nil
 }
+
+// specifiedSizeAnnotation is the size in the spec to which the operator last raised a PVC's request. It distinguishes
+// that request from an automatic expansion and from a user's edit of the PVC.
+const specifiedSizeAnnotation = "zkensemble.dev/specified-size"
+
+// RecordSpecifiedSize notes on a PVC that its request comes from the spec.
+func RecordSpecifiedSize(pvc *corev1.PersistentVolumeClaim) {
+	metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, specifiedSizeAnnotation, pvc.Spec.Resources.Requests.Storage().String())
+}
+
+// LowerRequest lowers the request of an unfinished expansion whose size in the spec has been lowered since, and reports
+// whether it did. Kubernetes accepts only a request above the volume's capacity.
+func LowerRequest(pvc *corev1.PersistentVolumeClaim, specified resource.Quantity) bool {
+	requested := pvc.Spec.Resources.Requests.Storage()
+	if pvc.Status.Phase != corev1.ClaimBound || pvc.Annotations[specifiedSizeAnnotation] != requested.String() {
+		return false
+	}
+	lowered := Larger(specified, *resource.NewQuantity(pvc.Status.Capacity.Storage().Value()+SmallestExpansion, resource.BinarySI))
+	if lowered.Cmp(*requested) >= 0 {
+		return false
+	}
+	pvc.Spec.Resources.Requests[corev1.ResourceStorage] = lowered
+	RecordSpecifiedSize(pvc)
+	return true
+}
+
+// SmallestExpansion is the number of bytes by which a PVC still grows when its expansion is reverted.
+const SmallestExpansion = 1 << 20
 
 // Space is what an agent reports about one volume, in bytes.
 type Space struct {

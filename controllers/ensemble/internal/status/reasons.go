@@ -248,7 +248,7 @@ var Reasons = map[plan.Reason]reasonInfo{
 	}},
 	plan.VolumeNotExpandable: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		return "Volumes are smaller than specified and their StorageClass does not allow expansion: set allowVolumeExpansion on the class, " +
-			"or give each member a new volume with kubectl zk replace-member: " + snap.DescribeMembers(func(m *state.Member) bool { return m.Volumes == plan.VolumesFixed })
+			"lower the size again, or give each member a new volume with kubectl zk replace-member: " + snap.DescribeMembers(func(m *state.Member) bool { return m.Volumes == plan.VolumesFixed })
 	}},
 	plan.Joining:            {Requeue: 2 * state.RequeueWhileChanging, Message: joiningMessage},
 	plan.ReconfigDisabled:   {Requeue: state.RequeueSteadyState, Message: reconfigDisabledMessage},
