@@ -1,0 +1,78 @@
+package lifecycle
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// check returns why the data that was moved aside may still be needed.
+func (o observation) check(allowUnprotected bool) error {
+	problem := statusProblem(o.e)
+	for _, agent := range o.agents {
+		if problem == "" {
+			problem = agentProblem(agent)
+		}
+	}
+	if problem != "" {
+		return fmt.Errorf("%s, so these directories may still be needed; see kubectl zk why %s", problem, o.e.Name)
+	}
+	for _, agent := range o.agents {
+		if replay := agent.Value.Replay; !allowUnprotected && (replay == nil || !replay.Protected) {
+			return fmt.Errorf("%s has no replay protection, so its copy of the data can be incomplete; "+
+				"follow the warning in kubectl zk status %s, or add --allow-unprotected", agent.Pod, o.e.Name)
+		}
+	}
+	return nil
+}
+
+// statusProblem does not require Ready, because a lack of disk space can be why the ensemble is not ready.
+func statusProblem(e *v1alpha1.ZooKeeperEnsemble) string {
+	var voters int32
+	for _, m := range e.Status.Members {
+		if m.Health != v1alpha1.MemberHealthServing {
+			return m.Pod + " does not serve"
+		}
+		if m.Role == v1alpha1.MemberRoleVoter {
+			voters++
+		}
+	}
+	switch {
+	case kube.ConditionOf(e, v1alpha1.ConditionAvailable).Status != metav1.ConditionTrue:
+		return "the ensemble is not available"
+	case kube.ConditionOf(e, v1alpha1.ConditionConsistent).Status == metav1.ConditionFalse:
+		return "the members' data differs"
+	case voters < e.Spec.Replicas: // as during a restore, which starts with one voter
+		return fmt.Sprintf("only %d of %d members vote", voters, e.Spec.Replicas)
+	default:
+		return ""
+	}
+}
+
+// agentProblem checks a live report, because the status is stale while the operator is down.
+func agentProblem(agent agentReply) string {
+	switch state := agent.Value; {
+	case agent.Err != nil:
+		return fmt.Sprintf("%s cannot be reached (%v)", agent.Pod, agent.Err)
+	case state.Phase != agentapi.Running || state.Diagnosis != nil || state.Repair != nil && state.Epoch == 0: // the earliest agents report neither
+		return agent.Pod + " does not serve"
+	case state.Repair != nil && state.Repair.Phase != "":
+		return "the repair of " + agent.Pod + " is not finished"
+	case state.Consistency != nil && state.Consistency.Defect != "":
+		return agent.Pod + " has loaded a defective snapshot"
+	default:
+		return ""
+	}
+}
+
+// isUnchanged reports whether a member has neither restarted, nor changed its leader, nor moved files between two reports.
+func isUnchanged(before, after agentReply) bool {
+	a, b := before.Value, after.Value
+	return a.PodUID == b.PodUID && a.Epoch == b.Epoch && reflect.DeepEqual(a.LastFailure, b.LastFailure) && slices.Equal(a.MovedAside, b.MovedAside)
+}
