@@ -4,8 +4,8 @@
 // The groups share cli, input, kube, manifest, reasons and dataargs, and do not import each other, except
 // that migrate uses config and data.
 //
-// The plugin reaches members by port-forwarding through the API server, and runs no command in a member.
-// Only migrate runs commands, in the Pods of its source and in temporary Pods.
+// The plugin reaches members by port-forwarding through the API server. Only cleanup runs a command in a member;
+// migrate runs commands in the Pods of its source and in temporary Pods.
 package plugin
 
 import (
@@ -83,7 +83,7 @@ func newRootCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	add("cluster", inspect.NewFourLetterCommands(s, connect)...)
 	add("cluster", preview.NewCommand(s, connect), inspect.NewConnectionCommand(s, connect), shell.NewCommand(s, connect), inspect.NewVersionCommand(s, connect), inspect.NewCheckCommand(s, connect))
 	add("cluster", lifecycle.NewCommands(s, connect)...)
-	add("cluster", lifecycle.NewReplaceCommand(s, connect))
+	add("cluster", lifecycle.NewReplaceCommand(s, connect), lifecycle.NewCleanupCommand(s, connect, data.NewVerifyCommand))
 	add("cluster", data.NewBackupCommand(s, connect), data.NewBackupsCommand(s, connect), data.NewRestoreCommand(s, connect), data.NewExportCommand(s, connect), data.NewDiffCommand(s, connect), data.NewImportCommand(s, connect))
 	add("cluster", data.NewVerifyCommand(s, connect), migrate.NewCommand(s, connect))
 	add("files", config.NewLintCommand(s), config.NewConvertCommand(s), config.NewExplainCommand(s), txlog.NewCommand(s))
