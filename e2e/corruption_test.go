@@ -71,6 +71,10 @@ var _ = Describe("A member with unusable files", Ordered, ContinueOnFailure, Lab
 		zk.expectCause(ctx, folder, from, ordinal, reason)
 		must(zk.allUntouched(before, member.pod.Name)(ctx))
 		zk.expectWritesWentOn(from)
+		if action == "corrupt-log" {
+			Expect(zk.plugin(ctx, folder, "", "cleanup", zk.Name, "--yes")).To(ContainSubstring(member.pod.Name + ": deleted /data/version-2.corrupt-"))
+			Expect(member.run(ctx, "moved-files")).To(BeEmpty())
+		}
 	},
 		Entry("a corrupt log", Label("corrupt-log"), NodeTimeout(5*time.Minute), "corrupt-log", "CorruptLog", "log."),
 		Entry("corrupt snapshots", Label("corrupt-snapshot"), NodeTimeout(5*time.Minute), "corrupt-snapshots", "CorruptSnapshot", "snapshot."),

@@ -42,7 +42,7 @@ func TestRepairAndRepeat(t *testing.T) {
 
 		m.must(os.RemoveAll(m.path("data/version-2.corrupt-1")))
 		m.corrupt()
-		m.mentions(m.expect(stopped, agentapi.CorruptLog), "kubectl exec -n ns zk-0 -c zookeeper -- rm "+m.historyPath())
+		m.mentions(m.expect(stopped, agentapi.CorruptLog), "kubectl zk cleanup zk zk-0 -n ns --repair-history")
 		m.post(m.sign(permit), http.StatusConflict)
 		m.must(os.Rename(m.historyPath(), m.path("kept")))
 		m.expect(requested, agentapi.CorruptLog)

@@ -5,18 +5,15 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-const (
-	// historyFile holds the [history] at the root of the data volume.
-	historyFile = "zookeeper-repair"
-	// repeatWindow is how long after a repair another one is refused.
-	repeatWindow = 24 * time.Hour
-)
+// repeatWindow is how long after a repair another one is refused.
+const repeatWindow = 24 * time.Hour
 
 // history is the last repair. It is written before the files are moved, and applies only if
 // Folder exists or the server has served since, so a crash in between does not count as a repair.
@@ -28,7 +25,7 @@ type history struct {
 	Served bool            `json:"served,omitempty"`
 }
 
-func (g *Guard) historyPath() string { return filepath.Join(g.Options.DataDir, historyFile) }
+func (g *Guard) historyPath() string { return filepath.Join(g.Options.DataDir, agentapi.RepairHistory) }
 
 func (g *Guard) lastRepair() (history, bool) {
 	last, found := readJSON[history](g.historyPath())
@@ -46,12 +43,19 @@ func (g *Guard) obstacle(id int64) string {
 	}
 	if last, found := g.lastRepair(); found && time.Since(last.Time) < repeatWindow {
 		return fmt.Sprintf("This member was already repaired at %s, so its storage may be faulty. "+
-			"To allow another repair, which keeps the data files: %s rm %s.", last.Time.UTC().Format(time.RFC3339), g.exec(), g.historyPath())
+			"To allow another repair, which keeps the data files: %s.", last.Time.UTC().Format(time.RFC3339), g.resetCommand())
 	}
 	if volume, needed := g.lackOfRoom(); needed > 0 {
 		return fmt.Sprintf(agentapi.NoRoomForRepair+" %d MiB free in %s. Raise the size in spec.storage.", needed>>20+1, volume)
 	}
 	return ""
+}
+
+// resetCommand returns the command that deletes the history. Host names end with ENSEMBLE-servers.NAMESPACE.svc.DOMAIN.
+func (g *Guard) resetCommand() string {
+	service, rest, _ := strings.Cut(g.Options.HostSuffix, ".")
+	namespace, _, _ := strings.Cut(rest, ".")
+	return fmt.Sprintf("kubectl zk cleanup %s %s -n %s --repair-history", strings.TrimSuffix(service, "-servers"), g.Options.PodName, namespace)
 }
 
 // lackOfRoom returns a volume that cannot hold the leader's snapshot, the next one and a log.

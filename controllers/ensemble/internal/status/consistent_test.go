@@ -76,7 +76,7 @@ func TestDivergedLeader_NoHarmfulAdvice(t *testing.T) {
 		for _, message := range []string{
 			consistentCondition(snap).Message, repairNeededMessage(snap, plan.Decision{}), memberStatus(snap, leader).Message, saveDataInstructions(snap),
 		} {
-			for _, harmful := range []string{"rm -r", "kubectl delete", "replace-member"} {
+			for _, harmful := range []string{"zk cleanup", "kubectl delete", "replace-member"} {
 				if strings.Contains(message, harmful) {
 					t.Errorf("a message suggests %s: %s", harmful, message)
 				}
@@ -111,7 +111,7 @@ func TestNoAdviceDeletesDataWhileAFollowerDiffers(t *testing.T) {
 		messages := append(snap.SafeWarnings(),
 			consistentCondition(snap).Message, repairNeededMessage(snap, plan.Decision{}), memberStatus(snap, m).Message, blockerMessage(snap))
 		all := strings.Join(messages, "\n")
-		if strings.Contains(all, "replace-member") || strings.Contains(all, "rm -r") || !strings.Contains(consistentCondition(snap).Message, c.says) {
+		if strings.Contains(all, "replace-member") || strings.Contains(all, "zk cleanup") || !strings.Contains(consistentCondition(snap).Message, c.says) {
 			t.Errorf("%s: want %q and no deletion, got:\n%s", name, c.says, all)
 		}
 	}

@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -64,17 +62,13 @@ func repairProgress(snap *state.Snapshot, s *v1alpha1.MemberStatus) string {
 	}
 }
 
-// asidePath matches the directories that an agent moves data to. Other paths must not appear in a command that
-// deletes them.
-var asidePath = regexp.MustCompile(`^(` + agentapi.DataDir + `|` + agentapi.LogDir + `)/version-2\.[a-z0-9][-a-z0-9.]{0,39}$`)
-
 // maxAsidePaths is the number of directories that one message names.
 const maxAsidePaths = 6
 
 // movedAside names the directories with data that a member moved aside. It gives the command that deletes them
 // only while the member is in sync and all agree, because until then they may hold the last copy of a write.
 func movedAside(snap *state.Snapshot, m *state.Member) string {
-	paths := slices.DeleteFunc(slices.Clone(m.Report.Agent.MovedAside), func(path string) bool { return !asidePath.MatchString(path) })
+	paths := slices.DeleteFunc(slices.Clone(m.Report.Agent.MovedAside), func(path string) bool { return !agentapi.IsMovedAside(path) })
 	list := strings.Join(paths[:min(len(paths), maxAsidePaths)], " ")
 	switch {
 	case list == "":
@@ -82,8 +76,8 @@ func movedAside(snap *state.Snapshot, m *state.Member) string {
 	case !m.Health.Serves() || !snap.Bootstrapped() || mayNeedMovedFiles(snap):
 		return "Earlier files are kept in " + list
 	default:
-		return fmt.Sprintf("Earlier files were moved aside and use disk space. If no znode is missing, delete them: kubectl exec %s -n %s -c %s -- rm -r %s",
-			m.LivePod.Name, snap.Ensemble.Namespace, workload.ServerContainer, list)
+		return fmt.Sprintf("Earlier files use disk space in %s. If no znode is missing, delete them: kubectl zk cleanup %s %s -n %s",
+			list, snap.Ensemble.Name, m.LivePod.Name, snap.Ensemble.Namespace)
 	}
 }
 
