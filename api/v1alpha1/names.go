@@ -16,6 +16,9 @@ const (
 	LabelArchiveOf = "zkensemble.dev/archive-of"
 	// ComponentArchiver is the value of LabelComponent for the archiver.
 	ComponentArchiver = "archiver"
+	// LabelShellOf carries the name of the ensemble on a Pod of "kubectl zk shell". The NetworkPolicy
+	// admits such Pods of the ensemble's namespace as clients.
+	LabelShellOf = "zkensemble.dev/shell-of"
 	// LabelMember carries the name of a member's Pod on the Service that selects it.
 	LabelMember = "zkensemble.dev/member"
 	// LabelService carries the name of an item of spec.services.additional on its Service.

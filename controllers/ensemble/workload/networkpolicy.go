@@ -61,7 +61,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 		if err := overlay(&clients.From, e.Spec.Network.Clients); err != nil {
 			return nil, err
 		}
-		rules = append(rules, clients)
+		rules = append(rules, clients.WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(shells(e.Name))))
 	}
 	rules = append(rules, ambientIngress(in, rules)...)
 	return networkingv1ac.NetworkPolicy(e.Name, e.Namespace).
@@ -100,6 +100,11 @@ func membersIngress(ensemble string, further []string) *networkingv1ac.NetworkPo
 // members selects all members.
 func members(ensemble string) *metav1ac.LabelSelectorApplyConfiguration {
 	return metav1ac.LabelSelector().WithMatchLabels(EnsembleSelector(ensemble))
+}
+
+// shells selects the Pods of kubectl zk shell. Whoever can set their label can also set that of a member.
+func shells(ensemble string) *metav1ac.LabelSelectorApplyConfiguration {
+	return metav1ac.LabelSelector().WithMatchLabels(map[string]string{v1alpha1.LabelShellOf: ensemble})
 }
 
 func ingress(ports ...string) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {

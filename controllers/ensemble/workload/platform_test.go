@@ -150,7 +150,7 @@ func TestTheNetworkPolicyAdmitsAmbientTraffic(t *testing.T) {
 	}{
 		"no mesh":          {v1alpha1.ServiceMeshDisabled, nil, false, nil},
 		"all clients":      {v1alpha1.ServiceMeshAmbient, nil, false, []string{"", probes}},
-		"named clients":    {v1alpha1.ServiceMeshAmbient, clients, false, []string{own + " app=kafka", probes}},
+		"named clients":    {v1alpha1.ServiceMeshAmbient, clients, false, []string{own + " app=kafka zkensemble.dev/shell-of=zk", probes}},
 		"during a restore": {v1alpha1.ServiceMeshAmbient, clients, true, []string{own, probes}},
 	} {
 		in := input(backedUp, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.ServiceMesh, s.Network.Clients = c.mesh, c.clients })

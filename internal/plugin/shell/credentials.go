@@ -110,7 +110,7 @@ func (p *shellPod) mountCredentials(e *v1alpha1.ZooKeeperEnsemble, members *core
 		if c := &members.InitContainers[i]; c.Name == workload.AgentContainer {
 			p.InitContainers = []corev1.Container{{
 				Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: c.Command, SecurityContext: c.SecurityContext,
-				VolumeMounts: []corev1.VolumeMount{{Name: "agent", MountPath: agentapi.ProgramDir}},
+				VolumeMounts: []corev1.VolumeMount{{Name: "agent", MountPath: agentapi.ProgramDir}}, Resources: resources(e),
 			}}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -90,7 +91,7 @@ func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet,
 		ImagePullSecrets: set.Spec.Template.Spec.ImagePullSecrets,
 		SecurityContext:  set.Spec.Template.Spec.SecurityContext, // known to pass the cluster's admission
 		Containers: []corev1.Container{{
-			Name: name,
+			Name: name, Resources: resources(e),
 			SecurityContext: &corev1.SecurityContext{
 				AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 			},
@@ -101,6 +102,7 @@ func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet,
 	shell := pod.configureClient(e, &set.Spec.Template.Spec, id)
 	maps.Copy(annotations, mesh.Only(set.Spec.Template.Annotations))
 	metadata := metav1.ObjectMeta{Labels: mesh.Only(set.Spec.Template.Labels), Annotations: annotations}
+	metav1.SetMetaDataLabel(&metadata, v1alpha1.LabelShellOf, e.Name)
 	overrides, err := json.Marshal(corev1.PodTemplateSpec{ObjectMeta: metadata, Spec: pod.PodSpec})
 	if err != nil {
 		return nil, err
@@ -120,6 +122,21 @@ func kubectlRunArguments(e *v1alpha1.ZooKeeperEnsemble, set *appsv1.StatefulSet,
 		run = append(run, "--tty")
 	}
 	return slices.Concat(run, []string{"--command", "--"}, shell, command), nil
+}
+
+// resources sets every request and limit that a ResourceQuota can require of the members. The memory is twice the heap
+// of zkCli.sh.
+func resources(e *v1alpha1.ZooKeeperEnsemble) corev1.ResourceRequirements {
+	memory := resource.MustParse("512Mi")
+	r := corev1.ResourceRequirements{
+		Requests: corev1.ResourceList{corev1.ResourceMemory: memory, corev1.ResourceCPU: resource.MustParse("100m")},
+		Limits:   corev1.ResourceList{corev1.ResourceMemory: memory},
+	}
+	if limit, limited := e.Spec.Pod.Resources.Limits[corev1.ResourceCPU]; limited {
+		cpu := *resource.NewMilliQuantity(min(limit.MilliValue(), 500), resource.DecimalSI)
+		r.Requests[corev1.ResourceCPU], r.Limits[corev1.ResourceCPU] = cpu, cpu // equal, to satisfy any maxLimitRequestRatio
+	}
+	return r
 }
 
 // allowLargeZnodes gives the shell the members' jute.maxbuffer. A client disconnects on a response larger

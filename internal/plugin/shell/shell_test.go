@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/golden"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
 
 // The shell Pod uses the ensemble's image and security context.
@@ -46,5 +48,30 @@ func TestKubectlFlags(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, kubectlFlags(flags)); diff != "" {
 		t.Errorf("what kubectl is told (-want +got):\n%s", diff)
+	}
+}
+
+// podOf returns the overrides of a "kubectl run".
+func podOf(t *testing.T, run []string) (pod corev1.PodTemplateSpec) {
+	t.Helper()
+	for _, argument := range run {
+		if text, found := strings.CutPrefix(argument, "--overrides="); found {
+			require.NoError(t, json.Unmarshal([]byte(text), &pod))
+		}
+	}
+	return pod
+}
+
+func TestShell_SetsACPULimitIfTheMembersDo(t *testing.T) {
+	t.Parallel()
+	for limits, want := range map[string]string{"": "0", "cpu: 4": "500m", "cpu: 50m": "50m"} {
+		run, err := runArgumentsFor(t, "pod: {resources: {limits: {"+limits+"}}}, "+saslRequiring(""), identity{user: "alice"})
+		require.NoError(t, err)
+		pod := podOf(t, run).Spec
+		for _, r := range []corev1.ResourceRequirements{pod.InitContainers[0].Resources, pod.Containers[0].Resources} {
+			if r.Limits.Cpu().String() != want || r.Limits.Memory().IsZero() || want != "0" && r.Requests.Cpu().Cmp(*r.Limits.Cpu()) > 0 {
+				t.Errorf("with the limits {%s}, a container has %v", limits, r)
+			}
+		}
 	}
 }

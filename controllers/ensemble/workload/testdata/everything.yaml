@@ -940,6 +940,9 @@ spec:
           kubernetes.io/metadata.name: kafka
     - ipBlock:
         cidr: 10.20.0.0/16
+    - podSelector:
+        matchLabels:
+          zkensemble.dev/shell-of: zk
     ports:
     - port: client
       protocol: TCP
