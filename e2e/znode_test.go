@@ -105,6 +105,8 @@ var _ = Describe("A ZooKeeperZnode", Label("znode"), func() {
 		Expect(got(zk.Securely(ctx, 1, newCertificate("alice"), "/shop/first", "")).Data).To(Equal("hers"), "with a rotated certificate")
 		Expect(zk.Securely(ctx, 0, newCertificate("carol"), "/shop/second", "")).Error().To(HaveOccurred(), "another certificate of the CA")
 		Expect(zk.plugin(ctx, plugin, "", "shell", zk.Name, "--sasl-user", "bob", "--", "ls", "/shop")).To(ContainSubstring("[first]"))
+		zk.plugin(ctx, plugin, "", "shell", zk.Name, "--sasl-user", "bob", "--superuser", "--", "create", "/shop/third", "theirs") // bob may only read
+		Expect(got(zk.Securely(ctx, 1, newCertificate("alice"), "/shop/third", "")).Data).To(Equal("theirs"))
 	}, NodeTimeout(8*time.Minute))
 })
 

@@ -92,12 +92,7 @@ var plannerSections = []section{
 		row("RecordAhead", "The members record is newer than the committed membership, usually after a [volume snapshot restore](disaster-recovery.md#volumes-were-put-back). It is rewritten if a majority of its voters vote in the older membership.",
 			advice+"if the ensemble is `Stalled`, start the missing members. If their volumes are lost and you accept the serving members' data, run `kubectl delete configmap NAME-members`."),
 		row("ForeignMember", "The dynamic configuration contains an unmanaged server, which blocks rolling updates and scaling. An unmanaged voter counts toward the quorum.",
-			advice+"find out who added it, because that requires the superuser password. Then open a shell:",
-			"```sh\n"+
-				"kubectl get secret NAME-superuser -o jsonpath='{.data.password}' | base64 -d; echo\n"+
-				"kubectl zk shell NAME\n"+
-				"```",
-			"Run `addauth digest super:PASSWORD`, then `reconfig -remove ID`. If the ID belongs to a member, the operator adds it again."),
+			advice+"find out who added it, because that requires the superuser password. Then run `kubectl zk shell NAME --superuser -- reconfig -remove ID`. If the ID belongs to a member, the operator adds it again."),
 		row("RecordUnreadable", "A record is invalid, usually after a manual edit.",
 			"* `NAME-formation` is rewritten as closed. If that interrupts the initial bootstrap, delete the ensemble and its empty PVCs, and create it again.\n"+
 				"* `NAME-members` is rewritten when a leader responds. Until then, starting members wait.",

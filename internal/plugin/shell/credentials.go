@@ -17,6 +17,7 @@ import (
 const (
 	certificateFlag = "certificate-secret"
 	userFlag        = "sasl-user"
+	superuserFlag   = "superuser"
 )
 
 // identity names the credentials of a shell. The plugin never reads them: the kubelet mounts them into the
@@ -24,6 +25,7 @@ const (
 type identity struct {
 	certificate string // a Secret
 	user        string // a key in the ensemble's SASL users Secret
+	superuser   bool   // bypasses ACLs, but does not satisfy requireAnyOf
 }
 
 // check rejects an identity that the members would reject or ignore, and names the credentials that they
@@ -72,7 +74,7 @@ func hasNoPlaintext(members *corev1.PodSpec) bool {
 
 // usesTLS reports whether the shell must use TLS, or can use it to protect a password.
 func (id identity) usesTLS(e *v1alpha1.ZooKeeperEnsemble, members *corev1.PodSpec) bool {
-	protects := id.user != "" && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
+	protects := (id.user != "" || id.superuser) && workload.HasClientTLS(members) && !workload.WantsCertificates(e)
 	return workload.WantsClientTLS(e) && (hasNoPlaintext(members) || id.certificate != "" || protects)
 }
 
@@ -96,10 +98,13 @@ func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev
 			"-Dzookeeper.ssl.trustStore.location=/trusted/servers.pem", "-Dzookeeper.ssl.hostnameVerification=false")
 	}
 	var command []string
-	if id != (identity{}) {
+	if id.certificate != "" || id.user != "" {
 		command = p.mountCredentials(e, members, id)
 	}
-	p.Containers[0].Env = []corev1.EnvVar{{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")}}
+	if id.superuser {
+		command = append(command, p.authenticateAsSuperuser(e.Name)...)
+	}
+	p.Containers[0].Env = append(p.Containers[0].Env, corev1.EnvVar{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")})
 	return append(command, "zkCli.sh", "-server", fmt.Sprintf("%s:%d", e.Name, port))
 }
 

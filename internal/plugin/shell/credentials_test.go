@@ -73,7 +73,9 @@ func TestShell_PortAndCredentials(t *testing.T) {
 		{saslRequiring(""), alice, "zk:2181"},
 		{tlsFor("Optional", "") + saslRequiring("SASL"), alice, "zk:2281"},
 		{tlsFor("Optional", "Required") + saslRequiring("X509, SASL"), alice, "zk:2181"},
+		{tlsFor("Optional", ""), identity{superuser: true}, "zk:2281"},
 
+		{tlsFor("Required", "") + saslRequiring("SASL"), identity{superuser: true}, "add --sasl-user"},
 		{tlsFor("Required", "Required"), nobody, onlyCertificate},
 		{tlsFor("Required", "Required") + saslRequiring("X509, SASL"), alice, onlyCertificate},
 		{tlsFor("Optional", "Optional") + saslRequiring("X509"), alice, onlyCertificate},

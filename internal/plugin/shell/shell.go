@@ -37,11 +37,12 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 			"The shell uses TLS if the ensemble requires it. Credentials are mounted from Secrets in the ensemble's namespace; the " +
 			"plugin does not read them.",
 		Example: "  kubectl zk shell zk\n  kubectl zk shell zk -- ls /\n" +
-			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka",
+			"  kubectl zk shell zk --certificate-secret alice\n  kubectl zk shell zk --sasl-user kafka\n  kubectl zk shell zk --superuser -- getAcl /kafka",
 		Args: cobra.MinimumNArgs(1),
 	}
 	command.Flags().StringVar(&id.certificate, certificateFlag, "", "Secret with the client certificate (tls.crt and tls.key) to authenticate with")
 	command.Flags().StringVar(&id.user, userFlag, "", "SASL user to authenticate as, from spec.authentication.sasl.usersSecretName")
+	command.Flags().BoolVar(&id.superuser, superuserFlag, false, "bypass all ACLs; an ensemble that requires authentication also needs a certificate or SASL user")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {
@@ -68,7 +69,7 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 func kubectlFlags(flags *pflag.FlagSet) []string {
 	var all []string
 	flags.Visit(func(flag *pflag.Flag) {
-		if flag.Name == certificateFlag || flag.Name == userFlag {
+		if flag.Name == certificateFlag || flag.Name == userFlag || flag.Name == superuserFlag {
 			return
 		}
 		values := []string{flag.Value.String()}

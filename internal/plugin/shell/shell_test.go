@@ -43,7 +43,7 @@ func TestKubectlFlags(t *testing.T) {
 	t.Parallel()
 	flags := NewCommand(cli.Streams{}, nil).Flags()
 	want := []string{"--as=ann", "--as-group=a,b", "--as-group=c", "--context=other", "--server=https://other", "--token=t"}
-	if err := flags.Parse(append([]string{"--certificate-secret=ours", "--sasl-user=ours"}, want...)); err != nil {
+	if err := flags.Parse(append([]string{"--certificate-secret=ours", "--sasl-user=ours", "--superuser"}, want...)); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(want, kubectlFlags(flags)); diff != "" {
