@@ -71,7 +71,7 @@ func (c *Client) upToDate(r *request, live client.Object, hash string) (upToDate
 	switch {
 	case err != nil, !difference.Any():
 		return err == nil, "", err
-	case difference.Admitted() && live.GetAnnotations()[AppliedAnnotation] == hash, c.noops.contains(live, hash):
+	case difference.Admitted() && live.GetAnnotations()[AppliedAnnotation] == hash && !c.nowSupports(difference.Fields), c.noops.contains(live, hash):
 		kind, name := NameOf(r.desired)
 		return true, ChangedByAdmission(kind, name, difference.Fields), nil
 	default:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,7 +17,8 @@ type Client struct {
 	// Live bypasses the cache, for decisions that are unsafe with stale data.
 	Live client.Reader
 
-	noops noopWrites
+	noops   noopWrites
+	version atomic.Uint32 // see [Client.SetKubernetes]
 }
 
 // Find reads an object from the cache, or on a miss from the API server, and reports whether it exists. The object shares

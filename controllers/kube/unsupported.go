@@ -3,6 +3,7 @@ package kube
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -26,6 +27,13 @@ func explainDropped(fields []string) string {
 		}
 	}
 	return text.String()
+}
+
+// nowSupports reports whether the API server has a field that an earlier version may have dropped from a Service. Fields
+// of a Pod template wait for its next change, because writing them restarts the members.
+func (c *Client) nowSupports(fields []string) bool {
+	const name = "trafficDistribution"
+	return c.Kubernetes() >= gatedFields[name] && slices.Contains(fields, ".spec."+name)
 }
 
 // notStored warns of fields of which the API server may have dropped some.

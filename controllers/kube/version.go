@@ -16,6 +16,17 @@ type Version uint
 // Before reports whether the version is older than another one.
 func (v Version) Before(other Version) bool { return v != 0 && v < other }
 
+// Kubernetes returns the version from [Client.SetKubernetes], or 0 if there is none.
+func (c *Client) Kubernetes() Version { return Version(c.version.Load()) }
+
+// SetKubernetes records the API server's current version. After a change, fields that the earlier version dropped from
+// Services and PVCs are written again. It is safe for concurrent use.
+func (c *Client) SetKubernetes(v Version) {
+	if Version(c.version.Swap(uint32(v))) != v {
+		c.noops.last.Clear()
+	}
+}
+
 // ServerVersion asks the API server for its version.
 func ServerVersion(config *rest.Config) (Version, error) {
 	c, err := discovery.NewDiscoveryClientForConfig(config)

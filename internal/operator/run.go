@@ -77,6 +77,9 @@ func setup(mgr ctrl.Manager, o options) error {
 	if err := reconciler.SetupWithManager(mgr); err != nil {
 		return err
 	}
+	if err := mgr.Add(&versionTracker{config: mgr.GetConfig(), client: &reconciler.Client}); err != nil {
+		return err
+	}
 	if err := setupBackups(mgr, reconciler.Settings); err != nil {
 		return err
 	}

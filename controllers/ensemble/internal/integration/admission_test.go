@@ -310,3 +310,31 @@ func TestWritesRevertedByAdmissionAreReportedAndNotRepeated(t *testing.T) {
 		})
 	}
 }
+
+// An admission policy stands in for Kubernetes 1.30, which drops the field.
+func TestDroppedServiceFieldIsWrittenAfterAKubernetesUpgrade(t *testing.T) {
+	t.Parallel()
+	h := olderHarness(t)
+	h.Operators[0].Reconciler.SetKubernetes(30)
+	probe := foreignObjects()["Service"]().(*corev1.Service)
+	probe.Namespace, probe.Name, probe.Spec.TrafficDistribution = h.Namespace, "probe", new("PreferClose")
+	dropped := func(o client.Object) bool { return o.(*corev1.Service).Spec.TrafficDistribution == nil }
+	h.installMutatingPolicy("", "services",
+		`has(object.spec.trafficDistribution) ? [JSONPatch{op: "remove", path: "/spec/trafficDistribution"}] : []`, probe, dropped)
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Client.TrafficDistribution = "PreferSameZone" })
+	h.Operators[0].Reconciler.SetKubernetes(31) // the field is still dropped, which must not cause repeated writes
+	h.Turns(3)
+	h.expectNoWrites()
+	h.awaitWarning(e, "drops trafficDistribution")
+
+	h.Must(h.Delete(h.Context(), &admissionv1beta1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: h.Namespace + "-services"}}))
+	h.Eventually("the API server stores the field", func() bool {
+		stored := probe.DeepCopy()
+		return h.Create(h.Context(), stored, client.DryRunAll) == nil && !dropped(stored)
+	})
+	h.Operators[0].Reconciler.SetKubernetes(32)
+	h.Eventually("the Service has the field", func() bool {
+		service := &corev1.Service{}
+		return h.Read("zk", service) && !dropped(service)
+	})
+}

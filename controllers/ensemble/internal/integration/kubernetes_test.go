@@ -111,6 +111,20 @@ func TestKubernetesGetsASupportedTrafficDistribution(t *testing.T) {
 	}
 }
 
+func TestKubernetesUpgradeIsAppliedWithoutARestart(t *testing.T) {
+	t.Parallel()
+	h := olderHarness(t)
+	e := h.settled(1, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Services.Client.TrafficDistribution = "PreferSameZone" })
+	before, service := h.Pods(), &corev1.Service{}
+	h.Operators[0].Reconciler.SetKubernetes(simulator.Kubernetes)
+	h.Eventually("the Service has the value of the new version", func() bool {
+		return h.Read("zk", service) && (ptr.Deref(service.Spec.TrafficDistribution, "") == "PreferSameZone") == (simulator.Kubernetes >= 34)
+	})
+	h.AwaitSettled(e)
+	h.expectNoWrites()
+	h.expectSamePods(before)
+}
+
 // A field that the API server does not have stalls the ensemble, and one that it drops is a warning.
 func TestKubernetesFieldsOfNewerVersionsAreReported(t *testing.T) {
 	t.Parallel()

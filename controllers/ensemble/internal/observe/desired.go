@@ -64,7 +64,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 		LiveObservers:     snap.ObserverSet,
 		Source:            snap.Migration.Source,
 	}
-	in.PreferClose = ob.Settings.Kubernetes.Before(hasPreferSameZone)
+	in.PreferClose = ob.kubernetesVersion().Before(hasPreferSameZone)
 	in.Complete, in.Served = snap.AllUpdatedAndServing() && !snap.AnyMember(state.IsUnusable), snap.HasServed()
 	if snap.Superuser != nil {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))

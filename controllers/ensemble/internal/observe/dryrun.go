@@ -99,7 +99,7 @@ const (
 // dryRunPodTemplate validates the Pod template of a StatefulSet on an API server that would store it
 // unchecked. A rolling update would otherwise delete a member whose new Pod cannot be created.
 func (ob *Observer) dryRunPodTemplate(ctx context.Context, set state.StatefulSetPair) error {
-	if !ob.Settings.Kubernetes.Before(validatesPodTemplates) {
+	if !ob.kubernetesVersion().Before(validatesPodTemplates) {
 		return nil
 	}
 	template, err := workload.PodTemplateOf(set.Desired)

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -30,6 +31,11 @@ type Settings struct {
 	ClusterDomain string
 	Namespace     string // of the operator
 	Kubernetes    kube.Version
+}
+
+// kubernetesVersion returns the API server's latest known version.
+func (ob *Observer) kubernetesVersion() kube.Version {
+	return cmp.Or(ob.Kubernetes(), ob.Settings.Kubernetes)
 }
 
 // Caches holds the state that the observe phase keeps between reconciles. Its zero value is ready to use.
