@@ -61,6 +61,8 @@ type Settings struct {
 	TakeOver      bool   // take over every ensemble that another operator owns
 
 	Kubernetes kube.Version // API server version at operator startup
+
+	DomainDetected bool // ClusterDomain was not configured by a user
 }
 
 // Operator returns the name that this operator writes into the ensembles it owns. All Pods of one

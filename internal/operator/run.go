@@ -67,11 +67,13 @@ func setup(mgr ctrl.Manager, o options) error {
 		Recorder: mgr.GetEventRecorder(v1alpha1.FieldOwner),
 		Settings: ensemble.Settings{
 			AgentImage:    o.agentImage,
-			ClusterDomain: o.clusterDomain,
+			ClusterDomain: o.domain("/etc/resolv.conf"),
 			Namespace:     o.namespace,
 			Release:       o.release,
 			TakeOver:      o.takeOver,
 			Kubernetes:    kubernetes,
+
+			DomainDetected: o.clusterDomain == "",
 		},
 	}
 	if err := reconciler.SetupWithManager(mgr); err != nil {

@@ -121,7 +121,10 @@ func HostSuffix(in Input) string {
 	return strings.Join([]string{ServersServiceName(in.Ensemble.Name), in.Ensemble.Namespace, "svc", in.domain()}, ".")
 }
 
-func (in Input) domain() string { return cmp.Or(in.ClusterDomain, "cluster.local") }
+func (in Input) domain() string { return cmp.Or(in.ClusterDomain, DefaultClusterDomain) }
+
+// DefaultClusterDomain is the DNS domain of a cluster for which none is configured or detected.
+const DefaultClusterDomain = "cluster.local"
 
 // DomainOf is the cluster domain in the host names by which a membership knows the
 // servers of an ensemble, "" where it knows none of them.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/observe"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/reconciler"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/simulator"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
@@ -169,4 +170,22 @@ func TestChangedClusterDomainRestartsNoPod(t *testing.T) {
 	if m := h.Servers.Membership(); strings.Contains(m.String(), "other.example") {
 		t.Errorf("those that joined have other names: %s", m.String())
 	}
+}
+
+// Neither a record nor a serving member shows the domain of the addresses on the disks.
+func TestDetectedClusterDomainKeepsTheAddressesOfAStoppedEnsemble(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	e := h.settled(3)
+	h.change(e, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Mode = v1alpha1.ModeStop })
+	h.Eventually("no Pod is left", func() bool { return len(h.Pods()) == 0 })
+	h.deleteObject(workload.MembersName("zk"), &corev1.ConfigMap{})
+	h.Operators = nil
+	h.StartOperator(func(s *reconciler.Settings) { s.ClusterDomain, s.DomainDetected = "other.example", true })
+	h.Turns(5)
+	set := &appsv1.StatefulSet{}
+	if h.Read("zk", set); workload.DomainOfSet(e, set) != "cluster.local" {
+		t.Fatalf("the members have the domain %s", workload.DomainOfSet(e, set))
+	}
+	h.awaitWarning(e, "keep the cluster domain cluster.local")
 }

@@ -77,15 +77,18 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 
 // clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server
 // address and does not change. If no readable record has it, serving members show that the domain in their
-// StatefulSet is correct.
+// StatefulSet is correct. A detected domain never replaces the default, which a cluster can serve as a second domain.
 func (ob *Observer) clusterDomain(snap *state.Snapshot) string {
 	domain := workload.DomainOf(snap.Ensemble, snap.RecordedMembership)
 	if domain == "" && snap.DataGeneration > 0 && snap.FormationRecord != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(snap.FormationRecord.Data[agentapi.FormationServersKey])
 		domain = workload.DomainOf(snap.Ensemble, first)
 	}
-	if domain == "" && snap.AnyServes() {
-		domain = workload.DomainOfSet(snap.Ensemble, snap.VoterSet)
+	if domain != "" {
+		return domain
+	}
+	if live := workload.DomainOfSet(snap.Ensemble, snap.VoterSet); snap.AnyServes() || ob.Settings.DomainDetected && live == workload.DefaultClusterDomain {
+		domain = live
 	}
 	return cmp.Or(domain, ob.Settings.ClusterDomain)
 }

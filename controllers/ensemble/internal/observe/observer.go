@@ -31,6 +31,8 @@ type Settings struct {
 	ClusterDomain string
 	Namespace     string // of the operator
 	Kubernetes    kube.Version
+
+	DomainDetected bool // ClusterDomain was not configured by a user
 }
 
 // kubernetesVersion returns the API server's latest known version.

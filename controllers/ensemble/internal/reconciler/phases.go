@@ -19,8 +19,10 @@ func (r *Reconciler) Observer() *observe.Observer {
 	s := &r.Settings
 	return &observe.Observer{
 		Client: r.Client, Clock: r.Clock, Members: r.Members, QueryBudget: r.QueryBudget, EndpointDelay: r.EndpointDelay,
-		Settings: observe.Settings{AgentImage: s.AgentImage, ClusterDomain: s.ClusterDomain, Namespace: s.Namespace, Kubernetes: s.Kubernetes},
-		Caches:   &r.Observations, Counters: &r.Counters,
+		Settings: observe.Settings{
+			AgentImage: s.AgentImage, ClusterDomain: s.ClusterDomain, DomainDetected: s.DomainDetected, Namespace: s.Namespace, Kubernetes: s.Kubernetes,
+		},
+		Caches: &r.Observations, Counters: &r.Counters,
 	}
 }
 

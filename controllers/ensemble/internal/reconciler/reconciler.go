@@ -65,6 +65,7 @@ type Settings struct {
 	AgentImage, ClusterDomain, Namespace, Release string
 	TakeOver                                      bool
 	Kubernetes                                    kube.Version
+	DomainDetected                                bool
 }
 
 // reconcileRequest reconciles the ensemble of a request, or releases its PVCs if it no longer exists. The watch
