@@ -91,13 +91,13 @@ var _ = Describe("A wrong cluster domain setting", Ordered, Serial, func() {
 		over := young.DisturbOperator("tell the operator a wrong cluster domain")
 		right := young.cluster.TellDomain(ctx, wrong)
 		back := func(ctx SpecContext) {
-			if right != "" {
+			if right != wrong {
 				young.cluster.TellDomain(ctx, right)
-				right = ""
+				right = wrong
 			}
 		}
 		DeferCleanup(back)
-		value := right
+		value := clusterDomain
 
 		must(young.Create(ctx))
 		Await(ctx, 2*time.Minute, "the status reports the unresolvable name and the correct value", func(ctx context.Context) error {

@@ -49,9 +49,9 @@ leaderElection: # @schema additionalProperties: false
   # -- Enable leader election. Without it, run only one replica and one release.
   enabled: true
 
-# @schema pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
-# -- DNS domain of the cluster, which is part of every server address. An ensemble keeps its domain once it has served; until then you can correct it.
-clusterDomain: cluster.local
+# @schema pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
+# -- DNS domain of the cluster, which is part of every server address. Detected if empty. An ensemble keeps its domain once it has served; until then you can correct it.
+clusterDomain: ""
 
 # @schema allOf: [{type: array, uniqueItems: true, items: {type: string, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}}]
 # -- Namespaces to watch. Empty means all. With a list, the operator gets a Role in each instead of a ClusterRole.

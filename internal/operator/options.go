@@ -28,7 +28,6 @@ type options struct {
 
 func defaults() options {
 	return options{
-		clusterDomain:  "cluster.local",
 		namespace:      os.Getenv("POD_NAMESPACE"),
 		release:        "zookeeper-operator",
 		metricsAddress: ":8080",
@@ -38,7 +37,7 @@ func defaults() options {
 
 func (o *options) bind(flags *flag.FlagSet) {
 	flags.StringVar(&o.agentImage, "agent-image", o.agentImage, "image that contains the agent, normally the operator's own (required)")
-	flags.StringVar(&o.clusterDomain, "cluster-domain", o.clusterDomain, "DNS domain of the cluster; it becomes part of every server's address, so a change affects only ensembles that have not served yet")
+	flags.StringVar(&o.clusterDomain, "cluster-domain", o.clusterDomain, "DNS domain of the cluster, detected if empty; it becomes part of every server's address, so a change affects only ensembles that have not served yet")
 	flags.StringVar(&o.watchNamespaces, "watch-namespaces", o.watchNamespaces, "comma-separated namespaces to watch; all if empty")
 	flags.StringVar(&o.release, "release", o.release, "name of this installation in its namespace; both are recorded on the ensembles that it manages, and no other operator changes those")
 	flags.BoolVar(&o.takeOver, "take-over", o.takeOver, "take over every ensemble that another operator manages, once per ensemble until this process restarts")
@@ -64,8 +63,6 @@ func (o *options) check() error {
 		return fmt.Errorf("POD_NAMESPACE is %q: it must be the namespace of the operator's Pod", o.namespace)
 	case len(o.release) > longestRelease || len(validation.IsDNS1123Subdomain(o.release)) > 0:
 		return fmt.Errorf("--release is %q: use lower-case letters, digits, '-' and '.', at most %d characters", o.release, longestRelease)
-	case o.clusterDomain == "":
-		return errors.New("--cluster-domain is empty: specify the DNS domain of the cluster, such as cluster.local")
 	}
 	return o.checkMetrics()
 }

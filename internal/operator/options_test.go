@@ -29,7 +29,7 @@ func TestInvalidOptionsAreRejected(t *testing.T) {
 		{"no certificate for the metrics", func(o *options) { o.metricsCertDir = t.TempDir() }, "--metrics-cert-dir must contain"},
 		{"a client CA without TLS", func(o *options) { o.metricsClientCA = "ca.crt" }, "set --metrics-cert-dir"},
 		{"a missing client CA file", func(o *options) { o.metricsCertDir, o.metricsClientCA = t.TempDir(), "ca.crt" }, "--metrics-client-ca must be a PEM certificate file"},
-		{"no domain", func(o *options) { o.clusterDomain = "" }, "--cluster-domain"},
+		{"no domain", func(o *options) { o.clusterDomain = "" }, ""},
 	} {
 		o := validOptions()
 		c.change(&o)
