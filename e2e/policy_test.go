@@ -9,6 +9,7 @@ import (
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -27,6 +28,30 @@ var _ = Describe("A network that enforces policies", Ordered, Serial, func() {
 			MatchLabels: map[string]string{"app.kubernetes.io/name": "e2e-probe"},
 		}}}
 	})
+
+	It("runs members and a shell where egress is denied by default", Label("network-policy", "egress"), func(ctx SpecContext) {
+		plugin, policies := buildPlugin(ctx), zk.cluster.Kube.NetworkingV1().NetworkPolicies(zk.Namespace)
+		setPolicy := func(policy v1alpha1.NetworkPolicy) {
+			must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Network.Policy = policy }))
+			zk.AwaitHealthy(ctx, healTimeout)
+		}
+		before := zk.pods(ctx)
+		setPolicy(v1alpha1.NetworkPolicyIngressAndEgress)
+		got(policies.Create(ctx, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "deny"}, Spec: networkingv1.NetworkPolicySpec{
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress},
+			PodSelector: metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+				{Key: "app.kubernetes.io/name", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"e2e-probe"}},
+			}},
+		}}, metav1.CreateOptions{}))
+		Expect(zk.plugin(ctx, plugin, "", "shell", zk.Name, "--superuser", "--", "whoami")).To(ContainSubstring("\nsuper: "))
+		must(zk.allUntouched(before)(ctx))
+
+		By("restarting the members, because established connections survive a new policy")
+		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.Annotations = map[string]string{"egress": "denied"} }))
+		zk.AwaitHealthy(ctx, rollTimeout)
+		must(policies.Delete(ctx, "deny", metav1.DeleteOptions{}))
+		setPolicy(v1alpha1.NetworkPolicyEnabled)
+	}, NodeTimeout(threeRolls))
 
 	It("lets each Pod reach the ports that are for it", Label("network-policy"), func(ctx SpecContext) {
 		pods := zk.cluster.Kube.CoreV1().Pods(zk.Namespace)

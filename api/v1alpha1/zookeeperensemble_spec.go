@@ -280,16 +280,17 @@ type Network struct {
 	// +kubebuilder:validation:Enum=IPv4;IPv6
 	IPFamily corev1.IPFamily `json:"ipFamily,omitempty"`
 
-	// policy is Enabled or Disabled. With Enabled, the operator maintains a NetworkPolicy that
-	// restricts the quorum and election ports to members, restricts the agent port to members
-	// and the operator, and opens the client port to clients. The network plugin must enforce
-	// NetworkPolicies. Defaults to Enabled.
+	// policy is Enabled, IngressAndEgress or Disabled. With Enabled, the operator maintains a
+	// NetworkPolicy that restricts the quorum and election ports to members, restricts the agent
+	// port to members and the operator, and opens the client port to clients. IngressAndEgress
+	// adds the egress rules that a default-deny namespace needs, and blocks the members' other
+	// egress. The network plugin must enforce NetworkPolicies. Defaults to Enabled.
 	// +optional
 	Policy NetworkPolicy `json:"policy,omitempty"`
 
 	// clients lists the Pods and IP ranges that can connect to the client port, in addition to
-	// the members and the operator. Changing it does not restart members. Defaults to all
-	// sources.
+	// the members, the operator and "kubectl zk shell". Changing it does not restart members.
+	// Defaults to all sources.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -308,13 +309,15 @@ type Network struct {
 }
 
 // NetworkPolicy specifies whether the operator manages a NetworkPolicy.
-// +kubebuilder:validation:Enum=Enabled;Disabled
+// +kubebuilder:validation:Enum=Enabled;IngressAndEgress;Disabled
 type NetworkPolicy string
 
 // NetworkPolicy modes.
 const (
 	// NetworkPolicyEnabled restricts access to the internal ports.
 	NetworkPolicyEnabled NetworkPolicy = "Enabled"
+	// NetworkPolicyIngressAndEgress also allows the egress that the ensemble's Pods need.
+	NetworkPolicyIngressAndEgress NetworkPolicy = "IngressAndEgress"
 	// NetworkPolicyDisabled creates no NetworkPolicy, so only your own policies apply.
 	NetworkPolicyDisabled NetworkPolicy = "Disabled"
 )

@@ -94,6 +94,8 @@ type Objects struct {
 	Observers       *appsv1ac.StatefulSetApplyConfiguration
 	ObserversBudget *policyv1ac.PodDisruptionBudgetApplyConfiguration
 	NetworkPolicy   *networkingv1ac.NetworkPolicyApplyConfiguration
+	// ShellEgress and ArchiveEgress are nil unless the spec asks for egress rules.
+	ShellEgress, ArchiveEgress *networkingv1ac.NetworkPolicyApplyConfiguration
 }
 
 // Build returns the objects of an ensemble. Its error, if any, is about the
@@ -120,6 +122,7 @@ func Build(in Input) (Objects, error) {
 		if objects.NetworkPolicy, err = networkPolicy(in); err != nil {
 			return Objects{}, err
 		}
+		objects.addEgress(in)
 	}
 	if objects.StatefulSet, err = statefulSet(in, voters(in.Ensemble.Name), servers); err != nil {
 		return Objects{}, err

@@ -105,7 +105,11 @@ func (p *shellPod) configureClient(e *v1alpha1.ZooKeeperEnsemble, members *corev
 		command = append(command, p.authenticateAsSuperuser(e.Name)...)
 	}
 	p.Containers[0].Env = append(p.Containers[0].Env, corev1.EnvVar{Name: "CLIENT_JVMFLAGS", Value: strings.Join(p.jvm, " ")})
-	return append(command, "zkCli.sh", "-server", fmt.Sprintf("%s:%d", e.Name, port))
+	command = append(command, "zkCli.sh")
+	if network := e.Spec.Network; len(network.Clients) > 0 || network.Policy == v1alpha1.NetworkPolicyIngressAndEgress {
+		command = append(command, "-waitforconnection") // a network plugin can admit a new Pod some seconds after it starts
+	}
+	return append(command, "-server", fmt.Sprintf("%s:%d", e.Name, port))
 }
 
 // mountCredentials mounts the credentials, and returns the command of the agent that converts them for zkCli.sh.

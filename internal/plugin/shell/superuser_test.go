@@ -20,7 +20,7 @@ func TestRealShellBypassesACLsAsTheSuperuser(t *testing.T) {
 	server := zkserver.NewStandalone(t, zkserver.Newest, zkserver.SuperuserConfig).Start()
 	_, err := server.Connect().Create("/private", []byte("classified"), 0, zk.DigestACL(zk.PermAll, "alice", "hers"))
 	require.NoError(t, err)
-	run, err := runArgumentsFor(t, "", identity{superuser: true})
+	run, err := runArgumentsFor(t, "network: {policy: IngressAndEgress}", identity{superuser: true})
 	require.NoError(t, err)
 	line := run[slices.Index(run, "--")+1 : slices.Index(run, "zk:2181")]
 	for _, release := range zkserver.Releases {
@@ -29,7 +29,7 @@ func TestRealShellBypassesACLsAsTheSuperuser(t *testing.T) {
 			password, arguments, input, want string
 			fails                            bool
 		}{
-			{zkserver.Password, "get /private", "", "classified", false},
+			{zkserver.Password, "whoami", "", "\nsuper: ", false},
 			{zkserver.Password, "", "connect\nget /private\nhistory\nquit\n", "classified", false},
 			{"wrong", "get /private", "", "Insufficient permission", true},
 			{"", "get /private", "", "is missing", true},

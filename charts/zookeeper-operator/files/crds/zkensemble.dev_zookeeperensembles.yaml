@@ -1737,8 +1737,8 @@ spec:
                   clients:
                     description: |-
                       clients lists the Pods and IP ranges that can connect to the client port, in addition to
-                      the members and the operator. Changing it does not restart members. Defaults to all
-                      sources.
+                      the members, the operator and "kubectl zk shell". Changing it does not restart members.
+                      Defaults to all sources.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -2034,12 +2034,14 @@ spec:
                       rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
                   policy:
                     description: |-
-                      policy is Enabled or Disabled. With Enabled, the operator maintains a NetworkPolicy that
-                      restricts the quorum and election ports to members, restricts the agent port to members
-                      and the operator, and opens the client port to clients. The network plugin must enforce
-                      NetworkPolicies. Defaults to Enabled.
+                      policy is Enabled, IngressAndEgress or Disabled. With Enabled, the operator maintains a
+                      NetworkPolicy that restricts the quorum and election ports to members, restricts the agent
+                      port to members and the operator, and opens the client port to clients. IngressAndEgress
+                      adds the egress rules that a default-deny namespace needs, and blocks the members' other
+                      egress. The network plugin must enforce NetworkPolicies. Defaults to Enabled.
                     enum:
                     - Enabled
+                    - IngressAndEgress
                     - Disabled
                     type: string
                 type: object

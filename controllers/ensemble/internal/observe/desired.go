@@ -11,6 +11,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
@@ -161,8 +162,10 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 		}
 	}
 	add(*o.ServersService.Name, required(o.ServersService), &corev1.Service{})
-	if o.NetworkPolicy != nil {
-		add(*o.NetworkPolicy.Name, optional(o.NetworkPolicy), &networkingv1.NetworkPolicy{})
+	for _, policy := range []*networkingv1ac.NetworkPolicyApplyConfiguration{o.NetworkPolicy, o.ShellEgress, o.ArchiveEgress} {
+		if policy != nil {
+			add(*policy.Name, optional(policy), &networkingv1.NetworkPolicy{})
+		}
 	}
 	if o.Budget != nil {
 		add(*o.Budget.Name, optional(o.Budget), &policyv1.PodDisruptionBudget{})
@@ -178,6 +181,8 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 		into     client.Object
 	}{
 		{o.NetworkPolicy == nil, e.Name, &networkingv1.NetworkPolicy{}},
+		{o.ShellEgress == nil, workload.ShellEgressName(e.Name), &networkingv1.NetworkPolicy{}},
+		{o.ArchiveEgress == nil, workload.ArchiveEgressName(e.Name), &networkingv1.NetworkPolicy{}},
 		{o.Budget == nil, e.Name, &policyv1.PodDisruptionBudget{}},
 		{o.ObserversBudget == nil, workload.ObserversName(e.Name), &policyv1.PodDisruptionBudget{}},
 	} {
