@@ -10,9 +10,7 @@ import (
 // Immutable fields are compared by their effective values, so adding or omitting a default
 // value is not a change.
 //
-// +kubebuilder:validation:XValidation:rule="quantity(string(has(self.storage) && has(self.storage.data) && has(self.storage.data.size) ? self.storage.data.size : '10Gi')).compareTo(quantity(string(has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.size) ? oldSelf.storage.data.size : '10Gi'))) >= 0",message="storage.data.size cannot shrink: volumes can only be expanded; set the previous size or a larger one"
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log)) == (has(oldSelf.storage) && has(oldSelf.storage.log))",message="storage.log can neither be added nor removed: the transaction log cannot move to another volume; restore the previous value"
-// +kubebuilder:validation:XValidation:rule="quantity(string(has(self.storage) && has(self.storage.log) && has(self.storage.log.size) ? self.storage.log.size : '10Gi')).compareTo(quantity(string(has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.size) ? oldSelf.storage.log.size : '10Gi'))) >= 0",message="storage.log.size cannot shrink: volumes can only be expanded; set the previous size or a larger one"
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode) ? self.storage.data.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.data) && has(oldSelf.storage.data.accessMode) ? oldSelf.storage.data.accessMode : 'ReadWriteOnce')",message="storage.data.accessMode cannot change: the access mode of a PVC is immutable; restore the previous value"
 // +kubebuilder:validation:XValidation:rule="(has(self.storage) && has(self.storage.log) && has(self.storage.log.accessMode) ? self.storage.log.accessMode : 'ReadWriteOnce') == (has(oldSelf.storage) && has(oldSelf.storage.log) && has(oldSelf.storage.log.accessMode) ? oldSelf.storage.log.accessMode : 'ReadWriteOnce')",message="storage.log.accessMode cannot change: the access mode of a PVC is immutable; restore the previous value"
 // +kubebuilder:validation:XValidation:rule="!(self.?services.?client.?type.orValue('ClusterIP') == 'NodePort' || self.?services.?members.?type.orValue('ClusterIP') == 'NodePort' || (has(self.services) && has(self.services.additional) && self.services.additional.exists(s, has(s.type) && s.type == 'NodePort'))) || self.?network.?clients.hasValue() || self.?network.?policy.orValue('Enabled') == 'Disabled'",message="a NodePort Service exposes the ensemble to anyone who can reach a node; list the allowed clients in network.clients, or use the ipBlock 0.0.0.0/0 to allow all"
@@ -289,16 +287,17 @@ type Network struct {
 	// +kubebuilder:validation:Enum=IPv4;IPv6
 	IPFamily corev1.IPFamily `json:"ipFamily,omitempty"`
 
-	// policy is Enabled or Disabled. With Enabled, the operator maintains a NetworkPolicy that
-	// restricts the quorum and election ports to members, restricts the agent port to members
-	// and the operator, and opens the client port to clients. The network plugin must enforce
-	// NetworkPolicies. Defaults to Enabled.
+	// policy is Enabled, IngressAndEgress or Disabled. With Enabled, the operator maintains a
+	// NetworkPolicy that restricts the quorum and election ports to members, restricts the agent
+	// port to members and the operator, and opens the client port to clients. IngressAndEgress
+	// adds the egress rules that a default-deny namespace needs, and blocks the members' other
+	// egress. The network plugin must enforce NetworkPolicies. Defaults to Enabled.
 	// +optional
 	Policy NetworkPolicy `json:"policy,omitempty"`
 
 	// clients lists the Pods and IP ranges that can connect to the client port, in addition to
-	// the members and the operator. Changing it does not restart members. Defaults to all
-	// sources.
+	// the members, the operator and "kubectl zk shell". Changing it does not restart members.
+	// Defaults to all sources.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -317,13 +316,15 @@ type Network struct {
 }
 
 // NetworkPolicy specifies whether the operator manages a NetworkPolicy.
-// +kubebuilder:validation:Enum=Enabled;Disabled
+// +kubebuilder:validation:Enum=Enabled;IngressAndEgress;Disabled
 type NetworkPolicy string
 
 // NetworkPolicy modes.
 const (
 	// NetworkPolicyEnabled restricts access to the internal ports.
 	NetworkPolicyEnabled NetworkPolicy = "Enabled"
+	// NetworkPolicyIngressAndEgress also allows the egress that the ensemble's Pods need.
+	NetworkPolicyIngressAndEgress NetworkPolicy = "IngressAndEgress"
 	// NetworkPolicyDisabled creates no NetworkPolicy, so only your own policies apply.
 	NetworkPolicyDisabled NetworkPolicy = "Disabled"
 )

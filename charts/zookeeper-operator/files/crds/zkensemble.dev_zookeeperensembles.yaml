@@ -1747,8 +1747,8 @@ spec:
                   clients:
                     description: |-
                       clients lists the Pods and IP ranges that can connect to the client port, in addition to
-                      the members and the operator. Changing it does not restart members. Defaults to all
-                      sources.
+                      the members, the operator and "kubectl zk shell". Changing it does not restart members.
+                      Defaults to all sources.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -2044,12 +2044,14 @@ spec:
                       rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
                   policy:
                     description: |-
-                      policy is Enabled or Disabled. With Enabled, the operator maintains a NetworkPolicy that
-                      restricts the quorum and election ports to members, restricts the agent port to members
-                      and the operator, and opens the client port to clients. The network plugin must enforce
-                      NetworkPolicies. Defaults to Enabled.
+                      policy is Enabled, IngressAndEgress or Disabled. With Enabled, the operator maintains a
+                      NetworkPolicy that restricts the quorum and election ports to members, restricts the agent
+                      port to members and the operator, and opens the client port to clients. IngressAndEgress
+                      adds the egress rules that a default-deny namespace needs, and blocks the members' other
+                      egress. The network plugin must enforce NetworkPolicies. Defaults to Enabled.
                     enum:
                     - Enabled
+                    - IngressAndEgress
                     - Disabled
                     type: string
                 type: object
@@ -4828,8 +4830,9 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          size is the capacity of the volume, at least 256Mi. It can be increased if the
-                          StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
+                          size is the capacity of the volume, at least 256Mi. Raising it expands the PVCs if the
+                          StorageClass allows that. Lowering it affects only new PVCs and unfinished expansions.
+                          Defaults to 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
@@ -4914,8 +4917,9 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          size is the capacity of the volume, at least 256Mi. It can be increased if the
-                          StorageClass allows volume expansion, but never decreased. Defaults to 10Gi.
+                          size is the capacity of the volume, at least 256Mi. Raising it expands the PVCs if the
+                          StorageClass allows that. Lowering it affects only new PVCs and unfinished expansions.
+                          Defaults to 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
@@ -5168,22 +5172,10 @@ spec:
             - version
             type: object
             x-kubernetes-validations:
-            - message: 'storage.data.size cannot shrink: volumes can only be expanded;
-                set the previous size or a larger one'
-              rule: 'quantity(string(has(self.storage) && has(self.storage.data) &&
-                has(self.storage.data.size) ? self.storage.data.size : ''10Gi'')).compareTo(quantity(string(has(oldSelf.storage)
-                && has(oldSelf.storage.data) && has(oldSelf.storage.data.size) ? oldSelf.storage.data.size
-                : ''10Gi''))) >= 0'
             - message: 'storage.log can neither be added nor removed: the transaction
                 log cannot move to another volume; restore the previous value'
               rule: (has(self.storage) && has(self.storage.log)) == (has(oldSelf.storage)
                 && has(oldSelf.storage.log))
-            - message: 'storage.log.size cannot shrink: volumes can only be expanded;
-                set the previous size or a larger one'
-              rule: 'quantity(string(has(self.storage) && has(self.storage.log) &&
-                has(self.storage.log.size) ? self.storage.log.size : ''10Gi'')).compareTo(quantity(string(has(oldSelf.storage)
-                && has(oldSelf.storage.log) && has(oldSelf.storage.log.size) ? oldSelf.storage.log.size
-                : ''10Gi''))) >= 0'
             - message: 'storage.data.accessMode cannot change: the access mode of
                 a PVC is immutable; restore the previous value'
               rule: '(has(self.storage) && has(self.storage.data) && has(self.storage.data.accessMode)

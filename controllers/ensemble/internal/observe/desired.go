@@ -11,6 +11,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
@@ -64,7 +65,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 		LiveObservers:     snap.ObserverSet,
 		Source:            snap.Migration.Source,
 	}
-	in.PreferClose = ob.Settings.Kubernetes.Before(hasPreferSameZone)
+	in.PreferClose = ob.kubernetesVersion().Before(hasPreferSameZone)
 	in.Complete, in.Served = snap.AllUpdatedAndServing() && !snap.AnyMember(state.IsUnusable), snap.HasServed()
 	if snap.Superuser != nil {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
@@ -77,15 +78,18 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 
 // clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server
 // address and does not change. If no readable record has it, serving members show that the domain in their
-// StatefulSet is correct.
+// StatefulSet is correct. A detected domain never replaces the default, which a cluster can serve as a second domain.
 func (ob *Observer) clusterDomain(snap *state.Snapshot) string {
 	domain := workload.DomainOf(snap.Ensemble, snap.RecordedMembership)
 	if domain == "" && snap.DataGeneration > 0 && snap.FormationRecord != nil { // existing disks use the same domain
 		first, _ := zkconfig.ParseMembership(snap.FormationRecord.Data[agentapi.FormationServersKey])
 		domain = workload.DomainOf(snap.Ensemble, first)
 	}
-	if domain == "" && snap.AnyServes() {
-		domain = workload.DomainOfSet(snap.Ensemble, snap.VoterSet)
+	if domain != "" {
+		return domain
+	}
+	if live := workload.DomainOfSet(snap.Ensemble, snap.VoterSet); snap.AnyServes() || ob.Settings.DomainDetected && live == workload.DefaultClusterDomain {
+		domain = live
 	}
 	return cmp.Or(domain, ob.Settings.ClusterDomain)
 }
@@ -158,8 +162,10 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 		}
 	}
 	add(*o.ServersService.Name, required(o.ServersService), &corev1.Service{})
-	if o.NetworkPolicy != nil {
-		add(*o.NetworkPolicy.Name, optional(o.NetworkPolicy), &networkingv1.NetworkPolicy{})
+	for _, policy := range []*networkingv1ac.NetworkPolicyApplyConfiguration{o.NetworkPolicy, o.ShellEgress, o.ArchiveEgress} {
+		if policy != nil {
+			add(*policy.Name, optional(policy), &networkingv1.NetworkPolicy{})
+		}
 	}
 	if o.Budget != nil {
 		add(*o.Budget.Name, optional(o.Budget), &policyv1.PodDisruptionBudget{})
@@ -175,6 +181,8 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 		into     client.Object
 	}{
 		{o.NetworkPolicy == nil, e.Name, &networkingv1.NetworkPolicy{}},
+		{o.ShellEgress == nil, workload.ShellEgressName(e.Name), &networkingv1.NetworkPolicy{}},
+		{o.ArchiveEgress == nil, workload.ArchiveEgressName(e.Name), &networkingv1.NetworkPolicy{}},
 		{o.Budget == nil, e.Name, &policyv1.PodDisruptionBudget{}},
 		{o.ObserversBudget == nil, workload.ObserversName(e.Name), &policyv1.PodDisruptionBudget{}},
 	} {
