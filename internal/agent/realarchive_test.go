@@ -103,6 +103,21 @@ func (a *archiveFixture) leader() (ordinal int, at zkfiles.Zxid) {
 	return ordinal, at
 }
 
+// awaitIdle returns the leader once every server has logged and applied all transactions. Before 3.9.3, a server
+// that is elected with a transaction in progress can need a snapshot.
+func (a *archiveFixture) awaitIdle() (leader int) {
+	for i, k := range a.members {
+		a.await("a server is idle", func() bool {
+			var at zkfiles.Zxid
+			leader, at = a.leader()
+			data, logs := k.space().Files()
+			last, err := zkfiles.FindLast(data, logs, at+1)
+			return err == nil && last.Zxid == at && zkfiles.Zxid(a.servers[i].Status().Zxid) == at
+		})
+	}
+	return leader
+}
+
 // write creates numbered nodes.
 func (a *archiveFixture) write(n int) {
 	a.Helper()
@@ -275,7 +290,7 @@ func archiveRealServers(t *testing.T) {
 	t.Log("another server leads, and the last writes of the epoch before are still to be archived")
 	r.kill()
 	a.write(30)
-	old, _ := a.leader()
+	old := a.awaitIdle()
 	a.kill(old)
 	a.write(30)
 	if leader, _ := a.leader(); !a.servers[leader].Logged(snapshotOmitted) {

@@ -46,7 +46,7 @@ func allElectionCrashes() (all []electionCrash) {
 }
 
 // TestRealServersCrashDuringElections runs each crash twice on each release with ZK_TEST_EXHAUSTIVE=1, which makes 504.
-func TestRealServersCrashDuringElections(t *testing.T) {
+func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // Its servers need all cores.
 	zkserver.SkipUnlessEnabled(t)
 	if os.Geteuid() != 0 && !prereq.Exhaustive() {
 		t.Skip("only root can mount loop devices")

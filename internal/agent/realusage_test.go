@@ -29,7 +29,7 @@ func addLongWatch(client *zk.Conn, n int) error {
 	return err
 }
 
-func TestRealTreeUsage(t *testing.T) {
+func TestRealTreeUsage(t *testing.T) { //nolint:tparallel // Its servers need all cores.
 	zkserver.SkipUnlessEnabled(t)
 	const highCounter = `import org.apache.zookeeper.server.*;
 class Seed {

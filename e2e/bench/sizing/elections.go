@@ -34,7 +34,7 @@ func compareElections(ctx context.Context, out io.Writer, o *options, sizes []in
 	for _, znodes := range sizes {
 		var updates, crashes [2]samples
 		for range o.rolls {
-			leader := rand.N(3) //nolint:gosec // It is not a secret.
+			leader := rand.N(3)
 			for i, flag := range []string{plainServer, defaultServer} {
 				update, crash, err := measureElections(ctx, o, znodes, leader, flag)
 				if err != nil {

@@ -13,8 +13,8 @@ import (
 
 func TestElectionSnapshotIsWrittenIfTheFilesDifferFromTheTree(t *testing.T) {
 	needsSnapshot := map[string]bool{
-		"write write":                   false,
-		"write epoch epoch write":       false,
+		"write":                         false,
+		"write epoch write":             false,
 		"write unapplied":               false,
 		"write unlogged snapshot write": false,
 		"write unlogged":                true,
