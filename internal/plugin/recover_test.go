@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -159,4 +160,27 @@ func TestRecover_FromTheArchiveUnlessAVolumeReturns(t *testing.T) {
 	if run(func() {}).expect(t, exitOK); restored != string(d.zk().UID)+"@0x100000009" {
 		t.Errorf("restored %q", restored)
 	}
+}
+
+func TestRecover_ASuspectDiskNeedsAChoice(t *testing.T) {
+	d := newFixture(t)
+	m := d.loseMajority("0x100000007")
+	for why, agent := range map[string]*agentapi.State{
+		"its data differed": {Repair: &agentapi.Repair{Reason: agentapi.Diverged, Phase: agentapi.RepairRequested}},
+		"/a lacks its ACL":  {Consistency: &agentapi.Consistency{Defect: "/a lacks its ACL"}},
+	} {
+		agent.Disk = &agentapi.Disk{Last: "0x100000007"}
+		m.SetAgent(1, agent)
+		d.run("", "recover zk --dry-run").expect(t, exitFailed, "zk-0 is suspect")
+		d.run("", "recover zk --dry-run --from=disk").expect(t, exitOK, "selected; suspect: "+why)
+	}
+}
+
+func TestRecover_ExplainsAnUnreadableArchive(t *testing.T) {
+	d := newFixture(t)
+	m := d.loseMajority("")
+	m.setArchive(t, "0x100000009", contract.StoreUnreachable)
+	d.run("", "recover zk --dry-run --from=disk").expect(t, exitOK, "ahead, which would be LOST; "+string(contract.StoreUnreachable))
+	d.must(forceDelete(t.Context(), d, &corev1.Pod{ObjectMeta: inDefault("zk-archiver")}))
+	d.run("", "recover zk --dry-run --from=archive").expect(t, exitFailed, "could not be read", "backups --store", "zk --from-archive --in-place")
 }

@@ -38,7 +38,7 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	flags := command.Flags()
-	flags.StringVar(&o.from, "from", "", "disk or archive; required if a copy cannot be compared (default: the newest)")
+	flags.StringVar(&o.from, "from", "", "disk or archive; required if a copy is suspect or cannot be compared (default: the newest)")
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "Secret with the age private key of the archive (default: the one in spec.backup.encryption)")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery to start")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
@@ -84,7 +84,7 @@ func (c *comparison) checkUnchanged(ctx context.Context, cluster *kube.Cluster) 
 		return err
 	}
 	same := func(a, b dataCopy) bool {
-		return a.name == b.name && a.zxid == b.zxid && (a.problem == "") == (b.problem == "")
+		return a.name == b.name && a.zxid == b.zxid && (a.problem == "") == (b.problem == "") && a.suspect == b.suspect
 	}
 	if now.ensemble.UID != c.ensemble.UID || !slices.EqualFunc(c.copies, now.copies, same) {
 		return errors.New("nothing was changed, because a disk or the archive differs from the comparison; run the command again")

@@ -30,7 +30,9 @@ type dataCopy struct {
 	zxid zkfiles.Zxid // 0 if it is empty or unknown
 	time time.Time
 	// problem is why the copy cannot be trusted, or "".
-	problem  string
+	problem string
+	// suspect is why a readable disk may lack znodes, or "". It may be the only copy, so --from can select it.
+	suspect  string
 	observer bool
 }
 
@@ -72,6 +74,9 @@ func diskCopy(agent *agentapi.State) dataCopy {
 	disk := cmp.Or(agent.Disk, &agentapi.Disk{})
 	zxid, _ := zkfiles.ParseZxid(disk.Last) // an empty disk has none
 	found := dataCopy{zxid: zxid, time: disk.Time, problem: agentapi.Plain(disk.Problem)}
+	if zxid != 0 {
+		found.suspect = suspicion(agent)
+	}
 	switch repair := cmp.Or(agent.Repair, &agentapi.Repair{}); {
 	case repair.Reason != agentapi.Diverged && (repair.Phase == agentapi.RepairRequested || repair.Phase == agentapi.RepairStopped):
 		found.problem = "its files are corrupt"
@@ -81,6 +86,13 @@ func diskCopy(agent *agentapi.State) dataCopy {
 		found.problem = "it does not report its disk"
 	}
 	return found
+}
+
+func suspicion(agent *agentapi.State) string {
+	if r := agent.Repair; r != nil && r.Reason == agentapi.Diverged && r.Phase != "" && r.Phase != agentapi.RepairSyncing {
+		return "its data differed from the leader's"
+	}
+	return agentapi.Plain(cmp.Or(agent.Consistency, &agentapi.Consistency{}).Defect)
 }
 
 func archiveCopy(state *contract.State, err error) dataCopy {
@@ -115,12 +127,19 @@ func (c *comparison) newest(from string) (best dataCopy) {
 	return best
 }
 
-// choose makes no choice for the user while a copy may have newer data than it shows.
+// choose makes no choice for the user while a copy may have newer data than it shows, or is suspect.
 func (c *comparison) choose(from string) (dataCopy, error) {
 	best := c.newest(from)
+	suspect := slices.IndexFunc(c.copies, func(d dataCopy) bool { return d.suspect != "" })
+	archiveFailed := slices.ContainsFunc(c.copies, func(d dataCopy) bool { return d.name == archiveName && d.problem != "" })
 	switch at := slices.IndexFunc(c.copies, func(d dataCopy) bool { return d.problem != "" }); {
 	case at >= 0 && from == "":
 		return best, fmt.Errorf("nothing was changed: %s could not be compared, and may have newer data. Fix that, or choose with --from=disk or --from=archive", c.copies[at].name)
+	case suspect >= 0 && from == "":
+		return best, fmt.Errorf("nothing was changed: the disk of %s is suspect, and may lack znodes. Choose with --from=disk or --from=archive", c.copies[suspect].name)
+	case best.zxid == 0 && from == archiveName && archiveFailed:
+		return best, fmt.Errorf("nothing was changed: the archive could not be read. List its backups with kubectl zk backups --store URL, "+
+			"and restore them with kubectl zk restore %s --from-archive --in-place", c.ensemble.Name)
 	case best.zxid == 0:
 		return best, fmt.Errorf("no %s has intact data; restore a backup with kubectl zk restore %s --in-place", cmp.Or(from, "disk or archive"), c.ensemble.Name)
 	default:
@@ -136,9 +155,24 @@ func (c *comparison) write(s cli.Streams, chosen dataCopy) error {
 			fmt.Fprintf(table, "%s\t-\t-\t%s\n", d.name, cmp.Or(d.problem, "empty"))
 			continue
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", d.name, d.zxid, timeAndAge(s, &metav1.Time{Time: d.time}), cmp.Or(d.problem, d.relativeTo(chosen)))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", d.name, d.zxid, timeAndAge(s, &metav1.Time{Time: d.time}), d.state(chosen))
 	}
 	return table.Flush()
+}
+
+// state describes a copy that has data.
+func (d dataCopy) state(chosen dataCopy) string {
+	var parts []string
+	if chosen.zxid != 0 {
+		parts = append(parts, d.relativeTo(chosen))
+	}
+	if d.problem != "" {
+		parts = append(parts, d.problem)
+	}
+	if d.suspect != "" {
+		parts = append(parts, "suspect: "+d.suspect)
+	}
+	return cmp.Or(strings.Join(parts, "; "), "intact")
 }
 
 func (d dataCopy) relativeTo(chosen dataCopy) string {
@@ -147,12 +181,10 @@ func (d dataCopy) relativeTo(chosen dataCopy) string {
 		distance = cli.Plural(int(max(d.zxid, chosen.zxid)-min(d.zxid, chosen.zxid)), "transaction")
 	}
 	switch {
-	case chosen.zxid == 0:
-		return "intact"
 	case d.name == chosen.name:
 		return "selected"
 	case d.zxid == chosen.zxid:
-		return "the same"
+		return "the same zxid"
 	case d.zxid < chosen.zxid:
 		return distance + " behind"
 	default:
