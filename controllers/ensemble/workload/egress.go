@@ -14,6 +14,10 @@ import (
 // is not the name of another ensemble's policy.
 func ShellEgressName(ensemble string) string { return ensemble + ".shell-egress" }
 
+// MemberEgressName returns the name of the NetworkPolicy for the members' egress. It is separate from their ingress
+// policy, which an earlier operator rewrites without egress rules after a rollback.
+func MemberEgressName(ensemble string) string { return ensemble + ".member-egress" }
+
 // ArchiveEgressName returns the name of the NetworkPolicy for the egress of the archiver and Jobs.
 func ArchiveEgressName(ensemble string) string { return ensemble + ".archive-egress" }
 
@@ -35,7 +39,8 @@ func (o *Objects) addEgress(in Input) {
 	}
 	dns := egressToPorts(dnsPort, openShiftDNSPort)
 	toMembers := networkingv1ac.NetworkPolicyEgressRule().WithTo(networkingv1ac.NetworkPolicyPeer().WithPodSelector(members(e.Name)))
-	spec := o.NetworkPolicy.Spec.WithPolicyTypes(networkingv1.PolicyTypeEgress).WithEgress(dns, toMembers)
+	o.MemberEgress = egressPolicy(e, MemberEgressName(e.Name), members(e.Name), dns, toMembers)
+	spec := o.MemberEgress.Spec
 	if in.Source != nil {
 		spec.WithEgress(&egressRule{To: sourceIngress(in.Source).From})
 	}

@@ -16,10 +16,10 @@ func TestEgressCoversTheSourceTheKDCAndTheStore(t *testing.T) {
 	e := &v1alpha1.ZooKeeperEnsemble{}
 	require.NoError(t, yaml.UnmarshalStrict([]byte(`{metadata: {name: zk}, spec: {
   network: {policy: IngressAndEgress}, authentication: {sasl: {kerberos: {}}}, bootstrap: {archive: {}}}}`), e))
-	o := Objects{NetworkPolicy: networkingv1ac.NetworkPolicy("zk", "").WithSpec(networkingv1ac.NetworkPolicySpec())}
+	var o Objects
 	o.addEgress(Input{Ensemble: e, Source: &Source{Pods: []string{"old-0"}}})
 	text, err := yaml.Marshal(map[string]*networkingv1ac.NetworkPolicySpecApplyConfiguration{
-		"members": o.NetworkPolicy.Spec, *o.ShellEgress.Name: o.ShellEgress.Spec, *o.ArchiveEgress.Name: o.ArchiveEgress.Spec,
+		"members": o.MemberEgress.Spec, *o.ShellEgress.Name: o.ShellEgress.Spec, *o.ArchiveEgress.Name: o.ArchiveEgress.Spec,
 	})
 	require.NoError(t, err)
 	golden.Compare(t, "testdata/egress.txt", string(text))

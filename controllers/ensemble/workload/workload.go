@@ -94,8 +94,8 @@ type Objects struct {
 	Observers       *appsv1ac.StatefulSetApplyConfiguration
 	ObserversBudget *policyv1ac.PodDisruptionBudgetApplyConfiguration
 	NetworkPolicy   *networkingv1ac.NetworkPolicyApplyConfiguration
-	// ShellEgress and ArchiveEgress are nil unless the spec asks for egress rules.
-	ShellEgress, ArchiveEgress *networkingv1ac.NetworkPolicyApplyConfiguration
+	// MemberEgress, ShellEgress and ArchiveEgress are nil unless the spec asks for egress rules.
+	MemberEgress, ShellEgress, ArchiveEgress *networkingv1ac.NetworkPolicyApplyConfiguration
 }
 
 // Build returns the objects of an ensemble. Its error, if any, is about the

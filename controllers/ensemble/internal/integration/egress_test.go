@@ -34,7 +34,7 @@ func TestEgressRulesAreAddedAndRemovedWithoutARestart(t *testing.T) {
 			t.Errorf("%s: the numbers of egress rules are %v, want %v", mode, got, want)
 		}
 	}
-	expectRules(v1alpha1.NetworkPolicyIngressAndEgress, map[string]int{"zk": 2, "zk.shell-egress": 2, "zk.archive-egress": 1})
+	expectRules(v1alpha1.NetworkPolicyIngressAndEgress, map[string]int{"zk.member-egress": 2, "zk.shell-egress": 2, "zk.archive-egress": 1})
 	expectRules(v1alpha1.NetworkPolicyEnabled, nil)
 	h.expectSamePods(before)
 }

@@ -162,7 +162,7 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 		}
 	}
 	add(*o.ServersService.Name, required(o.ServersService), &corev1.Service{})
-	for _, policy := range []*networkingv1ac.NetworkPolicyApplyConfiguration{o.NetworkPolicy, o.ShellEgress, o.ArchiveEgress} {
+	for _, policy := range []*networkingv1ac.NetworkPolicyApplyConfiguration{o.NetworkPolicy, o.MemberEgress, o.ShellEgress, o.ArchiveEgress} {
 		if policy != nil {
 			add(*policy.Name, optional(policy), &networkingv1.NetworkPolicy{})
 		}
@@ -181,6 +181,7 @@ func (ob *Observer) FindManaged(ctx context.Context, snap *state.Snapshot) (err 
 		into     client.Object
 	}{
 		{o.NetworkPolicy == nil, e.Name, &networkingv1.NetworkPolicy{}},
+		{o.MemberEgress == nil, workload.MemberEgressName(e.Name), &networkingv1.NetworkPolicy{}},
 		{o.ShellEgress == nil, workload.ShellEgressName(e.Name), &networkingv1.NetworkPolicy{}},
 		{o.ArchiveEgress == nil, workload.ArchiveEgressName(e.Name), &networkingv1.NetworkPolicy{}},
 		{o.Budget == nil, e.Name, &policyv1.PodDisruptionBudget{}},
