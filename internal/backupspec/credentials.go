@@ -15,6 +15,8 @@ var (
 	// credential matches a login in a URL, or a private key.
 	credential  = regexp.MustCompile(`://[^/\s@]+@|PRIVATE KEY-----|AGE-SECRET-KEY-`)
 	assignedKey = regexp.MustCompile(`[\w.-]+["']?\s*[=:]`)
+	// referenceKey matches the keys with which CSI drivers name an object. The volume cannot be mounted without them.
+	referenceKey = regexp.MustCompile(`^secret(ProviderClass|Name|Namespace)$`)
 )
 
 func containsCredential(text string) bool {
@@ -35,7 +37,34 @@ func (r *Record) omitCredentials() {
 	if b := r.Spec.Backup; b != nil && b.Pod != nil {
 		r.omitFromPod("backup.pod", &b.Pod.Env, b.Pod.Annotations)
 	}
+	r.omitFromVolumes()
+	r.omitFromServices()
 	slices.Sort(r.Omitted)
+}
+
+func (r *Record) omitFromVolumes() {
+	for _, volume := range r.Spec.Pod.Volumes {
+		if volume.CSI != nil {
+			r.omitFromMap("pod.volumes["+volume.Name+"].csi.volumeAttributes", volume.CSI.VolumeAttributes)
+		}
+	}
+	r.omitFromMap("storage.data.annotations", r.Spec.Storage.Data.Annotations)
+	if log := r.Spec.Storage.Log; log != nil {
+		r.omitFromMap("storage.log.annotations", log.Annotations)
+	}
+}
+
+func (r *Record) omitFromServices() {
+	services := &r.Spec.Services
+	r.omitFromMap("services.client.annotations", services.Client.Annotations)
+	r.omitFromMap("services.headless.annotations", services.Headless.Annotations)
+	if services.Members != nil {
+		r.omitFromMap("services.members.annotations", services.Members.Annotations)
+	}
+	for i := range services.Additional {
+		service := &services.Additional[i]
+		r.omitFromMap("services.additional["+service.Name+"].annotations", service.Annotations)
+	}
 }
 
 func (r *Record) omitFromPod(field string, env *[]corev1.EnvVar, annotations map[string]string) {
@@ -43,7 +72,13 @@ func (r *Record) omitFromPod(field string, env *[]corev1.EnvVar, annotations map
 		named := catalogue.NamesSecret(v.Name) || strings.HasSuffix(v.Name, "_KEY")
 		return r.omitIf(v.Value != "" && (named || containsCredential(v.Value)), field+".env", v.Name)
 	})
-	maps.DeleteFunc(annotations, func(key, value string) bool { return r.omitIf(containsCredential(value), field+".annotations", key) })
+	r.omitFromMap(field+".annotations", annotations)
+}
+
+func (r *Record) omitFromMap(field string, entries map[string]string) {
+	maps.DeleteFunc(entries, func(key, value string) bool {
+		return r.omitIf(catalogue.NamesSecret(key) && !referenceKey.MatchString(key) || containsCredential(value), field, key)
+	})
 }
 
 func (r *Record) omitIf(omit bool, field, key string) bool {

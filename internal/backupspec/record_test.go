@@ -61,6 +61,25 @@ func TestRecordOmitsOnlyCredentialsAndOperations(t *testing.T) {
 	}
 }
 
+func TestRecordOmitsCredentialsInAnnotationsAndVolumeAttributes(t *testing.T) {
+	t.Parallel()
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	require.NoError(t, yaml.UnmarshalStrict([]byte(`
+pod:
+  annotations: &a {example.com/api-key: hunter2, url: "https://me:hunter2@host", team: kept}
+  volumes: [{name: v, csi: {volumeAttributes: {password: hunter2, secretProviderClass: kept}}}]
+backup: {pod: {annotations: *a}}
+storage: {data: {annotations: *a}, log: {annotations: *a}}
+services: {client: {annotations: *a}, headless: {annotations: *a}, members: {annotations: *a}, additional: [{name: lb, annotations: *a}]}
+`), &e.Spec))
+	r := Of(e)
+	text, err := json.Marshal(r)
+	require.NoError(t, err)
+	if bytes.Contains(text, []byte("hunter2")) || bytes.Count(text, []byte("kept")) != 9 || len(r.Omitted) != 17 {
+		t.Errorf("stored %s", text)
+	}
+}
+
 func TestProtectionsKeepTheirStoredNames(t *testing.T) {
 	t.Parallel()
 	want := []string{
