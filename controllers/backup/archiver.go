@@ -29,7 +29,11 @@ func (r *Reconciler) syncArchiver(ctx context.Context, seen *observed) error {
 	if err := r.syncNetworkPolicy(ctx, seen); err != nil {
 		return err
 	}
-	return kube.Join(r.syncConfigMap(ctx, seen), r.syncDeployment(ctx, seen))
+	err := r.syncConfigMap(ctx, seen)
+	if seen.specErr = kube.Permanent(err, isStale); seen.specErr != nil {
+		err = nil // the data is archived without the ConfigMap
+	}
+	return kube.Join(err, r.syncDeployment(ctx, seen))
 }
 
 func (r *Reconciler) syncConfigMap(ctx context.Context, seen *observed) error {

@@ -111,6 +111,14 @@ func TestSpecReachesTheArchiverWithoutARestart(t *testing.T) {
 	}
 }
 
+func TestRejectedSpecConfigMapIsAWarning(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.refused = "PATCH configmaps/"
+	h.start("zk-1")
+	h.expectBackedUp(metav1.ConditionTrue, v1alpha1.ReasonArchiving, "the current spec is not backed up")
+}
+
 func TestRemovingSpecBackupDeletesArchiver(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t)

@@ -42,6 +42,7 @@ type observed struct {
 	rewritten  bool  // this reconcile changed the archiver's objects after fetching state
 	mirrored   int   // ZooKeeperBackups created by this reconcile
 	requestErr error // why a backup request failed in this reconcile
+	specErr    error // why the ConfigMap with the spec could not be written
 
 	verifyJob *batchv1.Job // nil if missing; may have another owner
 	outcome   archiver.Outcome

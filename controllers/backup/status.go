@@ -145,12 +145,15 @@ func conditionOf(seen *observed, problems map[string]string) metav1.Condition {
 	}
 }
 
-// warningSuffix ends the message of BackedUp with the archiver's warning.
-func (seen *observed) warningSuffix() string {
-	if seen.state.Warning == "" {
-		return ""
+// warningSuffix ends the message of BackedUp with the problems that do not stop archiving.
+func (seen *observed) warningSuffix() (suffix string) {
+	if seen.state.Warning != "" {
+		suffix = "; " + stableMessage(seen.state.Warning)
 	}
-	return "; " + stableMessage(seen.state.Warning)
+	if seen.specErr != nil {
+		suffix += "; the current spec is not backed up: " + seen.specErr.Error()
+	}
+	return suffix
 }
 
 // unverifiedKeySuffix returns a note if backups are encrypted and never verified.
