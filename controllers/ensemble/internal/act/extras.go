@@ -64,7 +64,9 @@ func (ex *Executor) extraWrites(snap *state.Snapshot, outcome *state.Outcome) (w
 		if c.Name == modified {
 			changed.Spec.VolumeAttributesClassName = new(workload.AttributesClass(snap.Ensemble, c.Volume))
 		}
-		lowered := state.LowerRequest(changed, workload.ClaimSize(snap.Ensemble, c.Volume))
+		size := workload.ClaimSize(snap.Ensemble, c.Volume)
+		state.AdoptExpansion(changed, size)
+		lowered := state.LowerRequest(changed, size)
 		if c.Name == modified || !kube.IsTerminating(changed) && (lowered || differsInMetadata(c.PersistentVolumeClaim, changed)) {
 			writes = append(writes, func(ctx context.Context) error {
 				if err := ex.Owner.CheckSpecAndOwner(ctx, snap.Ensemble); err != nil {

@@ -111,11 +111,31 @@ func TestLoweredSizeAppliesToNewPVCsAsFarAsTheDataFits(t *testing.T) {
 			report.Usage.DataCapacity, report.Usage.DataNeeded = 500<<30, needed
 			h.Servers.SetAgent(1, &report)
 			h.change(e, dataSize("50Gi"))
-			h.awaitWarning(e, "request more than 50Gi", "replace-member")
+			h.awaitWarning(e, "request more than 50Gi", "A new PVC would request "+want)
+			if warnsOf(e, "replace-member") != (want != "500Gi") {
+				t.Errorf("the warnings are %q", e.Status.Warnings)
+			}
 			h.awaitReplaced(e, h.requestReplacement(e, "zk-1"))
 			h.resize(e, 4)
 			h.AwaitSettled(e)
 			h.expectRequests("500Gi", want, "500Gi", want)
 		})
 	}
+}
+
+func TestExpansionOfAnEarlierOperatorIsLowered(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	if simulator.Kubernetes < 32 {
+		t.Skip("Kubernetes rejects a lower request")
+	}
+	e := h.settled(1, h.dataClass(true))
+	h.Kubelet.Expand(false)
+	pvc := &h.PVCs()[0]
+	pvc.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("50Ti")
+	h.Must(h.Update(h.Context(), pvc))
+	h.change(e, dataSize("50Ti"))
+	h.expectRequests("50Ti")
+	h.change(e, dataSize("50Gi"))
+	h.expectRequests("50Gi")
 }

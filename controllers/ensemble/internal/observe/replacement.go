@@ -127,6 +127,7 @@ func (ob *Observer) warnOtherClasses(ctx context.Context, snap *state.Snapshot) 
 func warnLargerPVCs(snap *state.Snapshot, volume string) {
 	e := snap.Ensemble
 	allowed := ptr.Deref(workload.AutoExpandLimit(e, volume), workload.ClaimSize(e, volume))
+	newSize := snap.SizeForNewPVC(volume)
 	var pods []string
 	next := ""
 	for i := range snap.PVCs {
@@ -136,15 +137,20 @@ func warnLargerPVCs(snap *state.Snapshot, volume string) {
 			continue
 		}
 		pod := state.PodName(e, c.Group, c.Ordinal)
-		if pods = append(pods, pod); next == "" || m.Health != plan.Leading {
+		if pods = append(pods, pod); newSize.Cmp(c.Requested()) < 0 && (next == "" || m.Health != plan.Leading) {
 			next = pod
 		}
 	}
-	if next != "" && snap.HasServed() {
-		snap.SuggestReplacement(
-			fmt.Sprintf("spec.storage.%s.size: The PVCs of %s request more than %s, and a volume cannot shrink", volume, workload.Some(pods), &allowed),
-			"Raise the size to match. If the data fits, you can instead replace one member at a time: "+workload.ReplaceCommand(e, next))
+	if len(pods) == 0 || !snap.HasServed() {
+		return
 	}
+	problem := fmt.Sprintf("spec.storage.%s.size: The PVCs of %s request more than %s, and a volume cannot shrink. A new PVC would request %s",
+		volume, workload.Some(pods), &allowed, &newSize)
+	if next == "" {
+		snap.Warnings = append(snap.Warnings, problem+". Fix: Raise the size to match.")
+		return
+	}
+	snap.SuggestReplacement(problem, "Raise the size to match, or replace one member at a time: "+workload.ReplaceCommand(e, next))
 }
 
 // unusablePVCs describes the PVCs that keep a member's Pod from being scheduled because their volumes are lost or

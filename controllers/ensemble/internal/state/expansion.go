@@ -49,6 +49,13 @@ func RecordSpecifiedSize(pvc *corev1.PersistentVolumeClaim) {
 	metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, specifiedSizeAnnotation, pvc.Spec.Resources.Requests.Storage().String())
 }
 
+// AdoptExpansion records an unfinished expansion to the size in the spec, which earlier operators did not record.
+func AdoptExpansion(pvc *corev1.PersistentVolumeClaim, specified resource.Quantity) {
+	if pvc.Status.Phase == corev1.ClaimBound && pvc.Spec.Resources.Requests.Storage().Equal(specified) && pvc.Status.Capacity.Storage().Cmp(specified) < 0 {
+		RecordSpecifiedSize(pvc)
+	}
+}
+
 // LowerRequest lowers the request of an unfinished expansion whose size in the spec has been lowered since, and reports
 // whether it did. Kubernetes accepts only a request above the volume's capacity.
 func LowerRequest(pvc *corev1.PersistentVolumeClaim, specified resource.Quantity) bool {
