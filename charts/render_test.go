@@ -327,7 +327,7 @@ func text(t *testing.T, o *unstructured.Unstructured) string {
 func TestArguments(t *testing.T) {
 	t.Parallel()
 	base := []string{
-		"--agent-image=ghcr.io/zkensemble/zookeeper-operator:0.2.0", "--cluster-domain=", "--watch-namespaces=",
+		"--agent-image=ghcr.io/zkensemble/zookeeper-operator:0.2.0", "--watch-namespaces=",
 		"--release=zookeeper-operator", "--take-over=false", "--leader-elect=true", "--metrics-bind-address=:8080", "--health-probe-bind-address=:8081",
 		"--zap-log-level=info", "--zap-encoder=json",
 	}
@@ -351,6 +351,7 @@ func TestArguments(t *testing.T) {
 		{"by default", nil, base},
 		{"the agent comes from the operator's image", []string{"image.repository=r/o", "image.tag=t"}, with("--agent-image=r/o:t")},
 		{"or from another", []string{"agentImage=r/a:t"}, with("--agent-image=r/a:t")},
+		{"a cluster domain", []string{"clusterDomain=example.org"}, slices.Insert(with(), 1, "--cluster-domain=example.org")},
 		{"a few namespaces", []string{"watchNamespaces={a,b}"}, with("--watch-namespaces=a,b")},
 		{"another installation's ensembles", []string{"takeOver=true"}, with("--take-over=true")},
 		{"more detail", []string{"log.level=4"}, with("--zap-log-level=4")},

@@ -175,13 +175,12 @@ func (c *Cluster) operatorDeployment(ctx context.Context) (*appsv1.Deployment, e
 	return deployment, c.Client.Get(ctx, client.ObjectKey{Namespace: operatorNamespace, Name: "zookeeper-operator"}, deployment)
 }
 
-// setArgument changes an argument of the operator and returns the value that it
-// had.
+// setArgument sets an argument of the operator, and returns its previous value, or "" if it was missing.
 func setArgument(container *corev1.Container, flag, value string) (before string) {
-	ginkgo.GinkgoHelper()
 	i := slices.IndexFunc(container.Args, func(arg string) bool { return strings.HasPrefix(arg, flag) })
 	if i < 0 {
-		must(fmt.Errorf("the operator has no argument %s", flag))
+		container.Args = append(container.Args, flag+value)
+		return ""
 	}
 	before, container.Args[i] = strings.TrimPrefix(container.Args[i], flag), flag+value
 	return before

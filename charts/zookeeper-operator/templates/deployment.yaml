@@ -79,7 +79,9 @@ spec:
           command: ["/zookeeper-operator"]
           args:
             - --agent-image={{ .Values.agentImage | default (include "zookeeper-operator.image" .) }}
-            - --cluster-domain={{ .Values.clusterDomain }}
+            {{- with .Values.clusterDomain }}
+            - --cluster-domain={{ . }}
+            {{- end }}
             - --watch-namespaces={{ join "," .Values.watchNamespaces }}
             - --release={{ .Release.Name }}
             - --take-over={{ .Values.takeOver }}
