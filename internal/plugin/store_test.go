@@ -188,10 +188,30 @@ func TestStore_RestoreIntoAnEmptyCluster(t *testing.T) {
 	if l.spec.Bootstrap.From = v1alpha1.BootstrapBackup; err != nil || !reflect.DeepEqual(e.Spec, l.spec) {
 		t.Errorf("created %+v (%v), want %+v", e.Spec, err, l.spec)
 	}
+	if e.Annotations[v1alpha1.AnnotationIgnoreEarlierBackups] != "true" {
+		t.Errorf("the annotations are %v", e.Annotations)
+	}
 	dir := t.TempDir()
 	_, err = backupfile.Read(received, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) })
 	if err != nil || !l.history[:7].IsIn(dir) {
 		t.Errorf("the member received another state: %v", err)
+	}
+}
+
+func TestStore_OnlyTheRestoredObjectIgnoresEarlierBackups(t *testing.T) {
+	d, l, pods := newFixture(t), newLostEnsemble(t), &fakePods{}
+	d.Pods = pods
+	d.serveBackup(pods, nil)
+	got, e := d.run("", "restore zk --dry-run"+l.source), &v1alpha1.ZooKeeperEnsemble{}
+	got.expect(t, exitOK, "spec.services is kept")
+	require.NoError(t, yaml.UnmarshalStrict([]byte(got.out), e), d.Create(t.Context(), e))
+	if len(e.Annotations) > 0 {
+		t.Errorf("printed %s", got.out)
+	}
+	d.awaitBackup("zk")()
+	d.run("", "restore zk"+l.source).expect(t, exitOK, "is restored")
+	if annotations := d.zk().Annotations; annotations[v1alpha1.AnnotationIgnoreEarlierBackups] != "true" {
+		t.Errorf("the annotations are %v", annotations)
 	}
 }
 
@@ -203,9 +223,9 @@ func TestStore_ACopyGetsNoClientsOfTheOriginal(t *testing.T) {
 	d.run("", "restore next --yes"+l.source).expect(t, exitFailed, "the Service legacy selects")
 
 	got, e := d.run("", "restore next --dry-run"+l.source), &v1alpha1.ZooKeeperEnsemble{}
-	got.expect(t, exitOK, "spec.services is left out", "must cover the host names of default/next")
+	got.expect(t, exitOK, "spec.services is left out", "spec.backup is left out", "must cover the host names of default/next")
 	require.NoError(t, yaml.UnmarshalStrict([]byte(got.out), e), d.Create(t.Context(), e))
-	if len(e.Spec.Services.Client.Annotations) > 0 || !reflect.DeepEqual(e.Spec.TLS, l.spec.TLS) {
+	if len(e.Spec.Services.Client.Annotations) > 0 || e.Spec.Backup != nil || !reflect.DeepEqual(e.Spec.TLS, l.spec.TLS) {
 		t.Errorf("printed %s", got.out)
 	}
 }

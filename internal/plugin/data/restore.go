@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -24,6 +25,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/backupspec"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -153,7 +155,16 @@ func (o restoreOptions) restoreWaiting(ctx context.Context, s cli.Streams, c *ku
 	if err := contract.CheckProtections(b.manifest.Ensemble, unprotected(e), e.Name); err != nil {
 		return err
 	}
-	return o.send(ctx, s, c, e, b)
+	if err := o.send(ctx, s, c, e, b); err != nil {
+		return err
+	}
+	before := client.MergeFrom(e.DeepCopy())
+	if record, err := b.record(); err == nil && o.ignoreEarlierBackups(e, record) {
+		if err := c.Patch(ctx, e, before, client.FieldOwner(kube.FieldOwner)); err != nil {
+			dataargs.Warn(s, "the data is restored, but the annotation %s=true could not be set: %v", v1alpha1.AnnotationIgnoreEarlierBackups, err)
+		}
+	}
+	return nil
 }
 
 // unprotected returns the protections that a new ensemble lacks. A restore in place keeps the ensemble's settings.

@@ -28,7 +28,7 @@ func (o restoreOptions) createAndRestore(ctx context.Context, s cli.Streams, c *
 		return fmt.Errorf("%s/%s cannot be created: %w. Create it with spec.bootstrap.from: Backup and the original's tls, authentication and network, "+
 			"and run this command again", c.Namespace, name, err)
 	}
-	e := o.newEnsemble(s, record, c.Namespace, name)
+	e := newEnsemble(s, record, c.Namespace, name)
 	errMissing := checkReferences(ctx, s, c, e)
 	if o.dryRun {
 		return cli.Encode(s.Out, e, "yaml")
@@ -46,6 +46,7 @@ func (o restoreOptions) createAndRestore(ctx context.Context, s cli.Streams, c *
 	if err := o.ask(ctx, s, fmt.Sprintf("This creates %s/%s with the stored spec of %s.", e.Namespace, e.Name, cli.Printable(record.Namespace+"/"+record.Name))); err != nil {
 		return err
 	}
+	o.ignoreEarlierBackups(e, record)
 	if err := c.Create(ctx, e, client.FieldOwner(kube.FieldOwner), client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
 		return fmt.Errorf("create the ensemble: %w\n%s", err, editHelp)
 	}
@@ -66,18 +67,23 @@ func (b *localBackup) record() (*backupspec.Record, error) {
 }
 
 // newEnsemble returns the ensemble for a record, and warns of each difference from the original.
-func (o restoreOptions) newEnsemble(s cli.Streams, record *backupspec.Record, namespace, name string) *v1alpha1.ZooKeeperEnsemble {
+func newEnsemble(s cli.Streams, record *backupspec.Record, namespace, name string) *v1alpha1.ZooKeeperEnsemble {
 	e := &v1alpha1.ZooKeeperEnsemble{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: record.Spec}
 	e.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 	e.Spec.Bootstrap = v1alpha1.Bootstrap{From: v1alpha1.BootstrapBackup}
 	warnOmitted(s, record)
+	hasServices := !reflect.ValueOf(e.Spec.Services).IsZero()
 	if !isCopy(e, record) {
-		if o.store != "" { // the status would advise restoring these backups again
-			metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationIgnoreEarlierBackups, "true")
+		if hasServices {
+			dataargs.Warn(s, "spec.services is kept; if the original still runs in another cluster, this ensemble could take over its addresses and DNS names")
 		}
 		return e
 	}
-	if !reflect.ValueOf(e.Spec.Services).IsZero() {
+	if e.Spec.Backup != nil {
+		e.Spec.Backup = nil
+		dataargs.Warn(s, "spec.backup is left out, because a copy would use the original's store; set it to back up the copy")
+	}
+	if hasServices {
 		e.Spec.Services = v1alpha1.Services{}
 		dataargs.Warn(s, "spec.services is left out, because a copy could take over the original's addresses and DNS names")
 	}
@@ -85,6 +91,16 @@ func (o restoreOptions) newEnsemble(s cli.Streams, record *backupspec.Record, na
 		dataargs.Warn(s, "the certificate in the Secret %s must cover the host names of %s/%s", cli.Printable(tls.SecretName), namespace, name)
 	}
 	return e
+}
+
+// ignoreEarlierBackups annotates an ensemble whose status would advise restoring the same backups again, and reports
+// whether it did. In a manifest, the annotation would also hide that advice after the next loss of the cluster.
+func (o restoreOptions) ignoreEarlierBackups(e *v1alpha1.ZooKeeperEnsemble, record *backupspec.Record) bool {
+	if o.store == "" || isCopy(e, record) {
+		return false
+	}
+	metav1.SetMetaDataAnnotation(&e.ObjectMeta, v1alpha1.AnnotationIgnoreEarlierBackups, "true")
+	return true
 }
 
 // isCopy reports whether an ensemble can run beside the original.
