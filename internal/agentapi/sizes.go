@@ -1,4 +1,4 @@
 package agentapi
 
-// SizesPath, on [BackupPort], lists the paths and sizes of all znodes in the format of package treesize.
+// SizesPath is served on [BackupPort]. It lists the paths and sizes of all znodes in the format of package treesize.
 const SizesPath = "/sizes"

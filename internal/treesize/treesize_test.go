@@ -110,7 +110,7 @@ func TestCorruptLogIsReported(t *testing.T) {
 func TestTruncatedTransferFails(t *testing.T) {
 	files := serverFiles(t)
 	encoded := encode(t, Files(files, files)).Bytes()
-	for size := range len(encoded) {
+	for size := range encoded {
 		if _, err := Summarize(Decode(bytes.NewReader(encoded[:size])), everything); err == nil {
 			t.Errorf("%d of %d bytes were accepted", size, len(encoded))
 		}

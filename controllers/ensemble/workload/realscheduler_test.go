@@ -40,7 +40,7 @@ func startScheduler(t *testing.T) client.Client {
 	t.Cleanup(func() { require.NoError(t, env.Stop()) })
 	c, err := client.New(config, client.Options{})
 	require.NoError(t, err)
-	for _, name := range strings.Fields("a1 a2 a3 b1 b2 b3 c1 c2 c3") {
+	for name := range strings.FieldsSeq("a1 a2 a3 b1 b2 b3 c1 c2 c3") {
 		require.NoError(t, c.Create(t.Context(), &corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name, corev1.LabelTopologyZone: name[:1]}},
 			Status:     corev1.NodeStatus{Capacity: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}},
