@@ -160,7 +160,7 @@ func TestBootstrapFromArchive(t *testing.T) {
 
 	h.failJob(job, `{"error": "too large", "final": true, "needsStoredBytes": 4294967296}`)
 	h.Eventually("the Job has scratch space for the listed size", func() bool {
-		return restores() && job.Spec.Template.Spec.Containers[0].Resources.Requests.StorageEphemeral().String() == "50Gi"
+		return restores() && job.Spec.Template.Spec.Containers[0].Resources.Requests.StorageEphemeral().String() == "10Gi"
 	})
 
 	h.failJob(job, `{"error": "the archive ends before that time", "final": true}`)
