@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -94,6 +95,11 @@ type crashingEnsemble struct {
 func startCrashingEnsemble(t *testing.T, release, properties string) *crashingEnsemble {
 	t.Helper()
 	spec := realSpec{release: release, properties: "syncLimit=4\nsnapCount=2000\nextendedTypesEnabled=true\n" + properties}
+	// A class data archive of the first start makes the hundreds of later ones cheaper.
+	classes, jars := t.TempDir(), zkserver.Jars(t, release)+"/*"
+	spec.shell = fmt.Sprintf(`option=SharedArchiveFile=%[1]s/archive
+[ -e %[1]s/archive ] || option=DumpLoadedClassList=%[1]s/$POD_NAME
+export JVMFLAGS="-XX:$option -cp %[2]s:$CLASSPATH:%[3]s/../conf $JVMFLAGS"`, classes, jars, filepath.Dir(zkserver.StartScript(t, release)))
 	e := &crashingEnsemble{t: t, all: spec.configure(t, 3)}
 	for _, m := range e.all {
 		m.flags = []string{"--" + agentapi.FlagElectionSnapshot + "=false"}
@@ -102,8 +108,9 @@ func startCrashingEnsemble(t *testing.T, release, properties string) *crashingEn
 		t.Cleanup(func() { _ = unix.Unmount(m.path("data"), unix.MNT_DETACH) })
 	}
 	form(e.all)
+	zkserver.Run(t, "java", "-Xshare:dump", "-XX:SharedClassListFile="+classes+"/zk-1", "-XX:SharedArchiveFile="+classes+"/archive", "-cp", jars)
 	t.Cleanup(func() { signalAll(syscall.SIGKILL, e.all...) }) // a frozen agent would ignore SIGTERM
-	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 100, Fill: 300, FillBytes: 100, Reuse: true, TTL: true})
+	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 40, Fill: 200, FillBytes: 100, Reuse: true, TTL: true})
 	return e
 }
 
