@@ -82,13 +82,13 @@ func TestProgramsHavePublicCARoots(t *testing.T) {
 	}
 }
 
-// The SDKs are large, and only the archiver has credentials for a store.
-func TestOnlyTheArchiverLinksCloudSDKs(t *testing.T) {
+// The SDKs are large, and neither the operator nor the agent has credentials for a store.
+func TestOnlyTheArchiverAndThePluginLinkCloudSDKs(t *testing.T) {
 	t.Parallel()
 	for line := range strings.Lines(output(t, "go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, "./cmd/...")) {
 		program, _, _ := strings.Cut(line, " ")
 		for _, sdk := range []string{"gocloud.dev", "github.com/aws", "cloud.google.com", "github.com/Azure/azure-sdk-for-go"} {
-			if got, want := strings.Contains(line, " "+sdk+"/"), program == module+"/cmd/zookeeper-archiver"; got != want {
+			if got, want := strings.Contains(line, " "+sdk+"/"), program == module+"/cmd/zookeeper-archiver" || program == module+"/cmd/kubectl-zk"; got != want {
 				t.Errorf("%s links %s: %t, want %t", program, sdk, got, want)
 			}
 		}
