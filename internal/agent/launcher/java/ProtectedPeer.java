@@ -14,6 +14,7 @@ final class ProtectedPeer extends QuorumPeer {
     /** The same database, or null if every new leader writes a snapshot. */
     private volatile TrackedDatabase tracked;
     private volatile boolean hasServed;
+    private volatile boolean syncWritesSnapshot;
 
     ProtectedPeer() throws SaslException {}
 
@@ -47,12 +48,21 @@ final class ProtectedPeer extends QuorumPeer {
         return tracked != null ? new Leader(this, new FastLeaderServer(files, this, tracked, hasServed)) : super.makeLeader(files);
     }
 
+    /** ZooKeeper 3.8 resets the mode before it calls {@link #setCurrentEpoch}. */
+    @Override
+    public void setSyncMode(SyncMode mode) {
+        if (mode != SyncMode.NONE) {
+            syncWritesSnapshot = mode != SyncMode.DIFF;
+        }
+        super.setSyncMode(mode);
+    }
+
     /** A leader calls this before it serves, and a learner after it has received the leader's history. */
     @Override
     public void setCurrentEpoch(long epoch) throws IOException {
         if (tracked != null && getPeerState() == ServerState.LEADING) {
             Report.ELECTED.write(epoch + " " + tracked.getDataTreeLastProcessedZxid());
-        } else if (tracked != null && (getSyncMode() == SyncMode.SNAP || getSyncMode() == SyncMode.TRUNC)) {
+        } else if (tracked != null && syncWritesSnapshot) {
             tracked.snapshotWritten();
         }
         super.setCurrentEpoch(epoch);
