@@ -43,8 +43,8 @@ type Migration struct {
 	// SourceReady those that are ready and not terminating. All three come from uncached reads.
 	SourceSet               bool
 	SourcePods, SourceReady int
-	// SourceUsable counts the Pods that can take the votes back: those that are not terminating and
-	// were created before the cutover.
+	// SourceUsable counts the Pods that can take the votes back: those that are in DNS, are not terminating,
+	// and whose server has run since before the cutover.
 	SourceUsable int
 
 	// Agreed are the members through which a new session returned the committed configuration.

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -20,9 +23,12 @@ type SourceObjects struct {
 	SetExists bool
 	Managed   bool     // they belong to a ZooKeeperEnsemble
 	Pods      []string // those that exist
-	NotReady  []string // those that are missing, terminating or not ready
+	NotReady  []string // those that are missing, terminating, not ready or not in DNS
 	Recreated []string // those created after the members record, which may not know of the cutover
-	Usable    int      // how many are neither terminating nor recreated
+	Usable    int      // how many are in DNS and [CanTakeVotesBack]
+	// BrokenService names the source's headless Service if it is missing or does not select a Pod. The servers
+	// could then not find one another in an election.
+	BrokenService string
 }
 
 // ReadSource reads the source's objects from the API server. They are not in the cache. membersRecord may be nil.
@@ -35,25 +41,61 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 	if o.SetExists, err = get(source.StatefulSet, &appsv1.StatefulSet{}); err != nil {
 		return o, err
 	}
+	cutover := metav1.Time{}
+	if membersRecord != nil {
+		cutover = membersRecord.CreationTimestamp
+	}
+	headless := &corev1.Service{}
+	service := strings.Split(source.Membership.Servers[0].Addresses[0].Host, ".")[1]
+	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: service}, headless); client.IgnoreNotFound(err) != nil {
+		return o, err
+	}
 	for _, name := range source.Pods {
 		pod := &corev1.Pod{}
 		exists, err := get(name, pod)
 		if err != nil {
 			return o, err
 		}
+		inDNS := headless.Name != "" && labels.SelectorFromSet(headless.Spec.Selector).Matches(labels.Set(pod.Labels))
 		if exists {
-			o.Pods = append(o.Pods, name)
-			if membersRecord != nil && membersRecord.CreationTimestamp.Before(&pod.CreationTimestamp) {
-				o.Recreated = append(o.Recreated, name)
-			} else if pod.DeletionTimestamp == nil {
-				o.Usable++
-			}
+			o.add(pod, cutover, inDNS)
 		}
-		if !slices.ContainsFunc(pod.Status.Conditions, isReady) || pod.DeletionTimestamp != nil {
+		if exists && !inDNS {
+			o.BrokenService = service
+		}
+		if !slices.ContainsFunc(pod.Status.Conditions, isReady) || pod.DeletionTimestamp != nil || !inDNS {
 			o.NotReady = append(o.NotReady, name)
 		}
 	}
 	return o, nil
+}
+
+// add counts a Pod that exists. cutover is zero before the cutover.
+func (o *SourceObjects) add(pod *corev1.Pod, cutover metav1.Time, inDNS bool) {
+	o.Pods = append(o.Pods, pod.Name)
+	if !cutover.IsZero() && cutover.Before(&pod.CreationTimestamp) {
+		o.Recreated = append(o.Recreated, pod.Name)
+	}
+	if inDNS && CanTakeVotesBack(pod, cutover) {
+		o.Usable++
+	}
+}
+
+// CanTakeVotesBack reports whether the server in a source Pod has run since before the cutover, which is zero if there was none.
+// A server that starts later exits because it is not in its own configuration, or does not know of the cutover.
+func CanTakeVotesBack(pod *corev1.Pod, cutover metav1.Time) bool {
+	later := func(t metav1.Time) bool { return !cutover.IsZero() && cutover.Before(&t) }
+	if pod.DeletionTimestamp != nil || later(pod.CreationTimestamp) {
+		return false
+	}
+	// Sidecars may restart. If no container is recognized as the server, all must have kept running.
+	statuses := pod.Status.ContainerStatuses
+	if i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == "zookeeper" }); i >= 0 {
+		statuses = statuses[i : i+1]
+	}
+	return len(statuses) > 0 && !slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool {
+		return s.State.Running == nil || later(s.State.Running.StartedAt)
+	})
 }
 
 func isReady(c corev1.PodCondition) bool {

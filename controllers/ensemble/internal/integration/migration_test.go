@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -17,6 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -35,6 +37,7 @@ func newMigrationHarness(t *testing.T, clientPorts bool) *migrationHarness {
 	h.Servers.OnReconfig(nil)
 	for id := int64(1); id <= 3; id++ {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("old-%d", id-1), Namespace: h.Namespace}, Spec: sourcePodSpec()}
+		pod.Labels = map[string]string{"source": "old"}
 		h.Kubelet.Lose(pod.Name, true)
 		h.Must(h.Create(t.Context(), pod))
 		h.setSourceReady(pod.Name, corev1.ConditionTrue)
@@ -46,6 +49,10 @@ func newMigrationHarness(t *testing.T, clientPorts bool) *migrationHarness {
 	}
 	h.Servers.SetMembership(h.source)
 	h.installSource(nil)
+	h.Must(h.Create(t.Context(), &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Name: "old", Namespace: h.Namespace},
+		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: map[string]string{"source": "old"}},
+	}))
 	return h
 }
 
@@ -80,6 +87,8 @@ func (h *migrationHarness) setSourceReady(name string, status corev1.ConditionSt
 	pod := &corev1.Pod{}
 	h.Read(name, pod)
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: status}}
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: pod.CreationTimestamp}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "zookeeper", State: running}}
 	h.Must(h.Status().Update(h.Context(), pod))
 }
 
@@ -174,7 +183,7 @@ func TestMigration_Completes(t *testing.T) {
 	}
 
 	h.setSourceReady("old-1", corev1.ConditionTrue)
-	h.until(e, v1alpha1.ReasonSourceRunning, "kubectl delete pod old-0 old-1 old-2")
+	h.until(e, v1alpha1.ReasonSourceRunning, migrateCommand)
 	if m := h.Servers.Membership(); h.Servers.Reconfigs() != 1 || len(m.Servers) != 3 || !m.Voter(21) || !m.ListsClientPorts() {
 		t.Errorf("after %d reconfigs the configuration is:\n%s", h.Servers.Reconfigs(), m)
 	}
@@ -246,6 +255,57 @@ func TestMigration_NoRollbackToTerminatingPods(t *testing.T) {
 	h.until(e, v1alpha1.ReasonRollingBack, "No rollback is possible: only 1 of 3")
 	if n := h.Servers.Reconfigs(); n != 1 {
 		t.Errorf("%d reconfigs, want only the cutover", n)
+	}
+}
+
+func TestMigration_NoRollbackToRestartedServers(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	e := h.cutOver()
+	for name, state := range map[string]corev1.ContainerState{
+		"old-0": {Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
+		"old-1": {Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(time.Now().Add(time.Minute))}},
+	} {
+		pod := &corev1.Pod{}
+		h.Read(name, pod)
+		pod.Status.ContainerStatuses[0].State = state
+		h.Must(h.Status().Update(t.Context(), pod))
+	}
+	h.stage(e, v1alpha1.MigrationRollback)
+	h.until(e, v1alpha1.ReasonRollingBack, "No rollback is possible: only 1 of 3")
+	if n := h.Servers.Reconfigs(); n != 1 {
+		t.Errorf("%d reconfigs, want only the cutover", n)
+	}
+}
+
+func TestMigration_VotesStayWhileTheSourceHasNoHostNames(t *testing.T) {
+	t.Parallel()
+	h := newMigrationHarness(t, true)
+	selects := func(selector map[string]string) {
+		service := &corev1.Service{}
+		h.Read("old", service)
+		service.Spec.Selector = selector
+		h.Must(h.Update(t.Context(), service))
+	}
+	e := h.createEnsemble(3, h.migrates)
+	h.until(e, v1alpha1.ReasonFollowing)
+	h.deleteObject("old", &appsv1.StatefulSet{})
+	for _, step := range []struct {
+		stage         v1alpha1.MigrationStage
+		blocked, done string
+	}{
+		{v1alpha1.MigrationCutover, v1alpha1.ReasonCutoverBlocked, v1alpha1.ReasonSourceRunning},
+		{v1alpha1.MigrationRollback, v1alpha1.ReasonRollingBack, v1alpha1.ReasonRolledBack},
+	} {
+		before := h.Servers.Reconfigs()
+		selects(hostalias.Selector("zk"))
+		h.stage(e, step.stage)
+		h.until(e, step.blocked, "Service old is missing or does not select")
+		if h.Servers.Reconfigs() != before {
+			t.Fatalf("stage %s moved the votes while the source's host names led to the members", step.stage)
+		}
+		selects(map[string]string{"source": "old"})
+		h.until(e, step.done)
 	}
 }
 

@@ -155,6 +155,9 @@ func blockerMessage(snap *state.Snapshot) string {
 	case plan.VolumeTerminating:
 		return "PVCs are being deleted. Unless the operator recreates their Pods, delete those to get new PVCs: " + terminatingPVCs(snap)
 	case plan.SourceNotReady:
+		if m.BrokenService != "" {
+			return brokenServiceMessage(snap)
+		}
 		return "These source Pods are missing, terminating or not ready: " + strings.Join(m.NotReady, ", ") +
 			". To replace a Pod, recreate the source's StatefulSet, wait until it is ready, and run: " + migrateCommand(snap)
 	case plan.NoSuperuser:
@@ -162,6 +165,11 @@ func blockerMessage(snap *state.Snapshot) string {
 	default:
 		return "spec.bootstrap was removed and cannot be added again. Move the clients back to the source, and start again: " + recreateCommand(snap.Ensemble)
 	}
+}
+
+func brokenServiceMessage(snap *state.Snapshot) string {
+	return fmt.Sprintf("Service %s is missing or does not select the source's Pods, so their servers cannot find one another. Restore it; for the steps, run: %s",
+		snap.Migration.BrokenService, migrateCommand(snap))
 }
 
 func cuttingOverMessage(snap *state.Snapshot, d plan.Decision) string {
@@ -175,8 +183,7 @@ func sourceRunningMessage(snap *state.Snapshot, d plan.Decision) string {
 	if d.Stalled {
 		return "Only the members vote, but the source's StatefulSet exists again and would recreate its Pods; run: " + orphanCommand(snap)
 	}
-	return "Only the members vote. Check the applications, then complete the migration, after which no rollback is possible: kubectl delete pod " +
-		strings.Join(snap.Migration.Pods, " ")
+	return "Only the members vote. Check the applications. For the steps that complete the migration or roll it back, run: " + migrateCommand(snap)
 }
 
 func rollingBackMessage(snap *state.Snapshot, d plan.Decision) string {
@@ -185,8 +192,11 @@ func rollingBackMessage(snap *state.Snapshot, d plan.Decision) string {
 			"Keep the clients on the members, and run: %s --ignore-not-found && kubectl delete pod %s && %s",
 			orphanCommand(snap), strings.Join(recreated, " "), stageCommand(snap, v1alpha1.MigrationCutover))
 	}
+	if d.Stalled && snap.Migration.BrokenService != "" {
+		return "The rollback waits. " + brokenServiceMessage(snap)
+	}
 	if d.Stalled {
-		return fmt.Sprintf("No rollback is possible: only %d of %d source Pods exist and are not terminating, and the volumes of the others are stale. To complete the migration: %s",
+		return fmt.Sprintf("No rollback is possible: only %d of %d source servers have run since the cutover and are not terminating, and the volumes of the others are stale. To complete the migration: %s",
 			snap.Migration.Usable, snap.Facts.Migration.Servers, stageCommand(snap, v1alpha1.MigrationCutover))
 	}
 	return fmt.Sprintf("Returning the votes to %s, as soon as a majority of its servers is in sync; if this lasts, check the logs of: %s",
@@ -194,8 +204,8 @@ func rollingBackMessage(snap *state.Snapshot, d plan.Decision) string {
 }
 
 func rolledBackMessage(snap *state.Snapshot, _ plan.Decision) string {
-	return fmt.Sprintf("Only the servers of %s vote. Move the clients back, recreate that StatefulSet if you deleted it, and run: %s",
-		snap.Migration.Source.StatefulSet, recreateCommand(snap.Ensemble))
+	return fmt.Sprintf("Only the servers of %s vote. For the steps that move the clients back and delete this ensemble, run: %s",
+		snap.Migration.Source.StatefulSet, migrateCommand(snap))
 }
 
 // unexpectedServersMessage replaces the advice to remove foreign servers, which are the source's voters here.
