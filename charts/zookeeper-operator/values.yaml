@@ -72,6 +72,17 @@ certManager: # @schema additionalProperties: false
   # -- Allow the operator to create cert-manager Certificates for `tls.client.issuerRef`. Anyone who can create an ensemble can then use every ClusterIssuer.
   enabled: false
 
+hostAliases: # @schema additionalProperties: false
+  # -- Keep the host names of a source's Pods working after a migration. It allows the operator to write EndpointSlices, and thus to redirect any Service, in the namespaces that it watches.
+  enabled: false
+
+pravega: # @schema additionalProperties: false
+  # @schema allOf: [{type: array, uniqueItems: true, items: {type: string, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}}]
+  # -- Namespaces in which the operator serves Pravega's ZookeeperCluster, with host aliases. Pravega's operator must not watch them.
+  namespaces: []
+  # -- Install a CRD for ZookeeperCluster. Leave it off if the cluster has one from Pravega or Solr.
+  installCRD: false
+
 rbac: # @schema additionalProperties: false
   # -- Create roles and bindings.
   create: true

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -18,6 +19,8 @@ type options struct {
 	namespace       string
 	release         string
 	takeOver        bool
+	hostAliases     bool
+	pravega         string
 	leaderElect     bool
 	metricsAddress  string
 	metricsCertDir  string
@@ -41,6 +44,8 @@ func (o *options) bind(flags *flag.FlagSet) {
 	flags.StringVar(&o.watchNamespaces, "watch-namespaces", o.watchNamespaces, "comma-separated namespaces to watch; all if empty")
 	flags.StringVar(&o.release, "release", o.release, "name of this installation in its namespace; both are recorded on the ensembles that it manages, and no other operator changes those")
 	flags.BoolVar(&o.takeOver, "take-over", o.takeOver, "take over every ensemble that another operator manages, once per ensemble until this process restarts")
+	flags.BoolVar(&o.hostAliases, "host-aliases", o.hostAliases, "keep the host names of a source's Pods working after a migration; needs permission to write EndpointSlices")
+	flags.StringVar(&o.pravega, "pravega-namespaces", o.pravega, "comma-separated namespaces in which to serve Pravega's ZookeeperCluster, with host aliases; none if empty")
 	flags.BoolVar(&o.leaderElect, "leader-elect", o.leaderElect, "use leader election, so that only one Pod of this installation is active at a time")
 	flags.StringVar(&o.metricsAddress, "metrics-bind-address", o.metricsAddress, "address of the metrics endpoint, or 0 to disable it")
 	flags.StringVar(&o.metricsCertDir, "metrics-cert-dir", o.metricsCertDir, "directory with tls.crt and tls.key, to serve the metrics over TLS; plaintext if empty")
@@ -64,10 +69,17 @@ func (o *options) check() error {
 	case len(o.release) > longestRelease || len(validation.IsDNS1123Subdomain(o.release)) > 0:
 		return fmt.Errorf("--release is %q: use lower-case letters, digits, '-' and '.', at most %d characters", o.release, longestRelease)
 	}
+	for _, namespace := range splitList(o.pravega) {
+		if watched := o.namespaces(); len(watched) > 0 && !slices.Contains(watched, namespace) {
+			return fmt.Errorf("--pravega-namespaces has %s, which the operator does not watch: add it to --watch-namespaces", namespace)
+		}
+	}
 	return o.checkMetrics()
 }
 
 // namespaces are those to look after, none for all.
-func (o *options) namespaces() []string {
-	return strings.FieldsFunc(o.watchNamespaces, func(r rune) bool { return r == ',' || r == ' ' })
+func (o *options) namespaces() []string { return splitList(o.watchNamespaces) }
+
+func splitList(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
 }

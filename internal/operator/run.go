@@ -22,6 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/controllers/restore"
 	"github.com/zkensemble/zookeeper-operator/controllers/znode"
+	"github.com/zkensemble/zookeeper-operator/internal/operator/aliases"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -84,6 +85,9 @@ func setup(mgr ctrl.Manager, o options) error {
 	if err := setupBackups(mgr, reconciler.Settings); err != nil {
 		return err
 	}
+	if err := setupOptional(mgr, o); err != nil {
+		return err
+	}
 	znodes := &znode.Reconciler{
 		Client:   kube.Client{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Recorder: mgr.GetEventRecorder(v1alpha1.FieldOwner),
@@ -102,6 +106,18 @@ func setup(mgr ctrl.Manager, o options) error {
 		return err
 	}
 	return mgr.AddReadyzCheck("ping", healthz.Ping)
+}
+
+// setupOptional starts the controllers whose permissions the chart grants only on request.
+func setupOptional(mgr ctrl.Manager, o options) error {
+	adapted := splitList(o.pravega)
+	switch {
+	case o.hostAliases:
+		return aliases.Setup(mgr, o.namespaces())
+	case len(adapted) > 0:
+		return aliases.Setup(mgr, adapted)
+	}
+	return nil
 }
 
 func setupBackups(mgr ctrl.Manager, s ensemble.Settings) error {

@@ -9,6 +9,20 @@
 {{- end -}}
 {{- end -}}
 
+{{- /*
+The name of the main role and its binding, for the list (root, kind, namespace). Pravega's chart has the same name
+as this one, so the release's name alone would collide. A role that this chart has installed keeps its name.
+*/ -}}
+{{- define "zookeeper-operator.role" -}}
+{{- $name := include "zookeeper-operator.name" (first .) -}}
+{{- $installed := lookup "rbac.authorization.k8s.io/v1" (index . 1) (last .) $name -}}
+{{- if or (first .).Values.fullnameOverride (contains "zookeeperensembles" (toJson $installed.rules)) -}}
+{{- $name -}}
+{{- else -}}
+{{- printf "%s.zkensemble.dev" $name -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "zookeeper-operator.selector" -}}
 app.kubernetes.io/name: zookeeper-operator
 app.kubernetes.io/instance: {{ .Release.Name }}

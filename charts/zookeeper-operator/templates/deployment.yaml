@@ -7,12 +7,18 @@
 {{- if eq (int .Values.metrics.port) 8081 }}
 {{- fail "metrics.port is 8081, which is the health probe port; use another port" }}
 {{- end }}
+{{- range (.Values.pravega).namespaces }}
+{{- if and $.Values.watchNamespaces (not (has . $.Values.watchNamespaces)) }}
+{{- fail (printf "pravega.namespaces has %s, which the operator does not watch; add it to watchNamespaces" .) }}
+{{- end }}
+{{- end }}
 {{- $tls := .Values.metrics.tls }}
 {{- if and $tls.requireClientCertificate (not $tls.secretName) }}
 {{- fail "metrics.tls.requireClientCertificate needs TLS; set metrics.tls.secretName" }}
 {{- end }}
 {{- /* Rights, ports and the checks above follow from the values, so a flag must not say anything else. */}}
 {{- $valueOf := dict "agent-image" "agentImage" "cluster-domain" "clusterDomain" "watch-namespaces" "watchNamespaces" "release" "the release's name"
+  "host-aliases" "hostAliases.enabled" "pravega-namespaces" "pravega.namespaces"
   "take-over" "takeOver" "leader-elect" "leaderElection.enabled" "metrics-bind-address" "metrics.port" "health-probe-bind-address" "port 8081"
   "metrics-cert-dir" "metrics.tls" "metrics-client-ca" "metrics.tls" "zap-log-level" "log.level" "zap-encoder" "log.encoding" }}
 {{- range $arg := .Values.extraArgs }}
@@ -85,6 +91,12 @@ spec:
             - --watch-namespaces={{ join "," .Values.watchNamespaces }}
             - --release={{ .Release.Name }}
             - --take-over={{ .Values.takeOver }}
+            {{- if (.Values.hostAliases).enabled }}
+            - --host-aliases
+            {{- end }}
+            {{- with (.Values.pravega).namespaces }}
+            - --pravega-namespaces={{ join "," . }}
+            {{- end }}
             - --leader-elect={{ .Values.leaderElection.enabled }}
             - --metrics-bind-address={{ ternary (printf ":%d" (int .Values.metrics.port)) "0" .Values.metrics.enabled }}
             - --health-probe-bind-address=:8081

@@ -2,11 +2,12 @@
 {{- $name := include "zookeeper-operator.name" . }}
 {{- if .Values.watchNamespaces }}
 {{- range .Values.watchNamespaces }}
+{{- $role := include "zookeeper-operator.role" (list $ "Role" .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ $name }}
+  name: {{ $role }}
   namespace: {{ . }}
   labels:
     {{- include "zookeeper-operator.labels" $ | nindent 4 }}
@@ -16,23 +17,24 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ $name }}
+  name: {{ $role }}
   namespace: {{ . }}
   labels:
     {{- include "zookeeper-operator.labels" $ | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ $name }}
+  name: {{ $role }}
 subjects:
   {{- include "zookeeper-operator.subjects" $ | nindent 2 }}
 {{- end }}
 {{- else }}
+{{- $role := include "zookeeper-operator.role" (list $ "ClusterRole" "") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: {{ $name }}
+  name: {{ $role }}
   labels:
     {{- include "zookeeper-operator.labels" . | nindent 4 }}
 rules:
@@ -41,13 +43,13 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: {{ $name }}
+  name: {{ $role }}
   labels:
     {{- include "zookeeper-operator.labels" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: {{ $name }}
+  name: {{ $role }}
 subjects:
   {{- include "zookeeper-operator.subjects" . | nindent 2 }}
 {{- end }}

@@ -1,0 +1,41 @@
+{{- /* The Pravega adapter needs host aliases too, but only in its own namespaces. "" stands for all. */}}
+{{- $namespaces := (.Values.pravega).namespaces }}
+{{- if (.Values.hostAliases).enabled }}
+{{- $namespaces = .Values.watchNamespaces | default (list "") }}
+{{- end }}
+{{- if .Values.rbac.create }}
+{{- $name := printf "%s-host-aliases" (include "zookeeper-operator.name" .) }}
+{{- range $namespaces }}
+{{- $kind := ternary "ClusterRole" "Role" (empty .) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}
+metadata:
+  name: {{ $name }}
+  {{- with . }}
+  namespace: {{ quote . }}
+  {{- end }}
+  labels:
+    {{- include "zookeeper-operator.labels" $ | nindent 4 }}
+rules:
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [get, list, watch, create, patch, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  name: {{ $name }}
+  {{- with . }}
+  namespace: {{ quote . }}
+  {{- end }}
+  labels:
+    {{- include "zookeeper-operator.labels" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: {{ $kind }}
+  name: {{ $name }}
+subjects:
+  {{- include "zookeeper-operator.subjects" $ | nindent 2 }}
+{{- end }}
+{{- end }}
