@@ -129,21 +129,21 @@ func TestObjects(t *testing.T) {
 	}{
 		{"by default, everything for all namespaces", nil, append([]string{
 			crd,
-			"ClusterRole/zookeeper-operator", "ClusterRoleBinding/zookeeper-operator",
+			"ClusterRole/" + mainRole, "ClusterRoleBinding/" + mainRole,
 			"ClusterRole/zookeeper-operator-nodes", "ClusterRoleBinding/zookeeper-operator-nodes",
 		}, own...)},
 		{"for two namespaces, roles in these alone", []string{"watchNamespaces={a,b}"}, append([]string{
 			crd,
 			"ClusterRole/zookeeper-operator-nodes", "ClusterRoleBinding/zookeeper-operator-nodes",
-			"a/Role/zookeeper-operator", "a/RoleBinding/zookeeper-operator",
-			"b/Role/zookeeper-operator", "b/RoleBinding/zookeeper-operator",
+			"a/Role/" + mainRole, "a/RoleBinding/" + mainRole,
+			"b/Role/" + mainRole, "b/RoleBinding/" + mainRole,
 		}, own...)},
 		{"without definitions and node rights", []string{"crds.enabled=false", "rbac.nodes=false"}, append([]string{
-			"ClusterRole/zookeeper-operator", "ClusterRoleBinding/zookeeper-operator",
+			"ClusterRole/" + mainRole, "ClusterRoleBinding/" + mainRole,
 		}, own...)},
 		{"with rights for people, and a budget", []string{"rbac.aggregateClusterRoles=true", "podDisruptionBudget.enabled=true"}, append([]string{
 			crd,
-			"ClusterRole/zookeeper-operator", "ClusterRoleBinding/zookeeper-operator",
+			"ClusterRole/" + mainRole, "ClusterRoleBinding/" + mainRole,
 			"ClusterRole/zookeeper-operator-nodes", "ClusterRoleBinding/zookeeper-operator-nodes",
 			"ClusterRole/zookeeper-operator-edit", "ClusterRole/zookeeper-operator-view", "operators/PodDisruptionBudget/zookeeper-operator",
 		}, own...)},
@@ -228,18 +228,18 @@ func TestRulesAreThoseOfTheCode(t *testing.T) {
 	if len(want) == 0 {
 		t.Fatal("the code asks for no rights")
 	}
-	exact := find[rbacv1.ClusterRole](t, render(t, "rbac.adoption=false"), "ClusterRole", "zookeeper-operator")
+	exact := find[rbacv1.ClusterRole](t, render(t, "rbac.adoption=false"), "ClusterRole", mainRole)
 	if diff := cmp.Diff(want, exact.Rules); diff != "" {
 		t.Errorf("the ClusterRole without rbac.adoption (-code +chart):\n%s", diff)
 	}
 	want = append(want,
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"delete"}},
 		rbacv1.PolicyRule{APIGroups: []string{"apps"}, Resources: []string{"statefulsets"}, Verbs: []string{"delete"}})
-	wide := find[rbacv1.ClusterRole](t, render(t), "ClusterRole", "zookeeper-operator")
+	wide := find[rbacv1.ClusterRole](t, render(t), "ClusterRole", mainRole)
 	if diff := cmp.Diff(want, wide.Rules); diff != "" {
 		t.Errorf("the ClusterRole (-code +chart):\n%s", diff)
 	}
-	narrow := find[rbacv1.Role](t, render(t, "watchNamespaces={a}"), "Role", "zookeeper-operator")
+	narrow := find[rbacv1.Role](t, render(t, "watchNamespaces={a}"), "Role", mainRole)
 	if diff := cmp.Diff(want, narrow.Rules); diff != "" {
 		t.Errorf("the Role (-code +chart):\n%s", diff)
 	}

@@ -47,7 +47,7 @@ func TestValuesReachTheirObjects(t *testing.T) {
 		{"Pod", chart + "-test", "{..imagePullSecrets[*].name}", "own all"},
 		{"Service", chart + "-metrics", `{..port} {..targetPort} {..selector.app\.kubernetes\.io/instance}`, "8080 metrics " + chart},
 		{"PodMonitor", chart, "{.metadata.namespace} {..matchNames[*]}", "monitoring " + namespace},
-		{"Role", chart, "{.rules[-1].apiGroups[*]} {.rules[-1].resources[*]} {.rules[-1].verbs[*]}", "cert-manager.io certificates get create patch delete"},
+		{"Role", mainRole, "{.rules[-1].apiGroups[*]} {.rules[-1].resources[*]} {.rules[-1].verbs[*]}", "cert-manager.io certificates get create patch delete"},
 		{"ServiceAccount", chart, "{.metadata.labels.team}", "a"},
 		{"CustomResourceDefinition", "zookeeperensembles.zkensemble.dev", `{.metadata.annotations.note} {.metadata.annotations.helm\.sh/resource-policy}`, "x keep"},
 		{"NetworkPolicy", chart, "{..ingress..port} {..ingress..cidr}", "8080 10.1.0.0/16"},

@@ -250,6 +250,7 @@ func TestStopWithBadRevisionRecoversAfterRevert(t *testing.T) {
 			h.stopEnsemble(e)
 			for _, step := range steps {
 				step(h, e)
+				h.AwaitCache()
 			}
 			h.AwaitSettled(e)
 		})

@@ -156,8 +156,8 @@ func (inv *Invariants) checkReplicas(set *appsv1ac.StatefulSetApplyConfiguration
 	if inv.cluster.Servers.awaitsGeneration(inv.cluster.Context()) {
 		return nil // enterGeneration checks each new Pod
 	}
-	// Client TLS is prepared before a start, and a reconcile may still have the spec with mode Stop.
-	staysStopped := existed && *before.Spec.Replicas == 0 && size == 0 && (workload.WantsClientTLS(e) || e.Status.ObservedGeneration < e.Generation)
+	// Client TLS is prepared before a start.
+	staysStopped := existed && *before.Spec.Replicas == 0 && size == 0 && workload.WantsClientTLS(e)
 	if e.Spec.Mode == v1alpha1.ModeStop || staysStopped {
 		return nil
 	}
