@@ -16,9 +16,12 @@ import org.slf4j.LoggerFactory;
 final class TrackedDatabase extends ProtectedDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
     private static final long UNKNOWN = Long.MIN_VALUE;
+    /** With fewer znodes, a young collection takes well under 100 ms. */
+    private static final int LARGE_TREE = 50_000;
 
     /** The zxid to which a synced snapshot and the logs lead without a gap. */
     private final AtomicLong stored = new AtomicLong(UNKNOWN);
+    private volatile boolean hasLoaded;
 
     TrackedDatabase(FileTxnSnapLog files) {
         super(files);
@@ -36,7 +39,25 @@ final class TrackedDatabase extends ProtectedDatabase {
         long zxid = super.loadDataBase();
         File snapshot = snapLog.findMostRecentSnapshot();
         stored.set(snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0)) ? zxid : UNKNOWN);
+        // After TRUNC, the quorum may be waiting for this load.
+        if (!hasLoaded && snapshot != null && getNodeCount() >= LARGE_TREE) {
+            collectGarbage(snapshot);
+        }
+        hasLoaded = true;
         return zxid;
+    }
+
+    /**
+     * Moves the loaded znodes to the old generation. The next young collections would otherwise copy them, and stop
+     * writes while another member restarts. The open snapshot tells the agent that the server is still loading.
+     */
+    private static void collectGarbage(File snapshot) throws IOException {
+        FileChannel open = FileChannel.open(snapshot.toPath());
+        try {
+            System.gc();
+        } finally {
+            open.close();
+        }
     }
 
     /** Is called when SNAP, TRUNC or an election has ended with a snapshot. ZooKeeper does not sync the one after TRUNC. */
