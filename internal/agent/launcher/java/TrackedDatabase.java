@@ -39,25 +39,13 @@ final class TrackedDatabase extends ProtectedDatabase {
         long zxid = super.loadDataBase();
         File snapshot = snapLog.findMostRecentSnapshot();
         stored.set(snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0)) ? zxid : UNKNOWN);
-        // After TRUNC, the quorum may be waiting for this load.
-        if (!hasLoaded && snapshot != null && getNodeCount() >= LARGE_TREE) {
-            collectGarbage(snapshot);
+        // Otherwise the next young collections copy the loaded znodes, and stop writes while another member restarts.
+        // A later load follows TRUNC, and the quorum may be waiting for it.
+        if (!hasLoaded && getNodeCount() >= LARGE_TREE) {
+            System.gc();
         }
         hasLoaded = true;
         return zxid;
-    }
-
-    /**
-     * Moves the loaded znodes to the old generation. The next young collections would otherwise copy them, and stop
-     * writes while another member restarts. The open snapshot tells the agent that the server is still loading.
-     */
-    private static void collectGarbage(File snapshot) throws IOException {
-        FileChannel open = FileChannel.open(snapshot.toPath());
-        try {
-            System.gc();
-        } finally {
-            open.close();
-        }
     }
 
     /** Is called when SNAP, TRUNC or an election has ended with a snapshot. ZooKeeper does not sync the one after TRUNC. */
