@@ -68,7 +68,7 @@ func newACLEditCommand(s cli.Streams, connect kube.Connector, verb, summary stri
 		if err != nil {
 			return err
 		}
-		password, err := superuserPassword(ctx, c, e)
+		password, err := c.SuperuserPassword(ctx, e)
 		if err != nil {
 			return err
 		}

@@ -240,7 +240,7 @@ func (o backupOptions) downloadFromMember(ctx context.Context, s cli.Streams, c 
 		switch {
 		case err == nil:
 			return response.Body, nil
-		case !errors.Is(err, errAgentUnreachable):
+		case !errors.Is(err, kube.ErrAgentUnreachable):
 			return nil, fmt.Errorf("%w. Do not delete or empty any volume while there is no quorum, even if this message suggests it", err)
 		case s.Now().After(deadline):
 			return nil, err

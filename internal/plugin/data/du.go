@@ -152,7 +152,7 @@ func followersFirst(e *v1alpha1.ZooKeeperEnsemble) []v1alpha1.MemberStatus {
 
 func (o *duOptions) fromMember(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, pod string) (duReport, error) {
 	response, err := agentRequest(ctx, c, e, pod, http.MethodGet, agentapi.SizesPath, nil)
-	if errors.Is(err, errAgentTooOld) {
+	if errors.Is(err, kube.ErrAgentTooOld) {
 		dataargs.Warn(s, "%v; downloading a backup instead, which takes longer", err)
 		backup, err := backupOptions{member: pod}.download(ctx, s, c, e)
 		if err != nil {

@@ -166,7 +166,7 @@ func dialSession(ctx context.Context, c *kube.Cluster, pod client.ObjectKey, pas
 
 // applyWrites sends writes to the leader.
 func applyWrites(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
-	password, err := superuserPassword(ctx, c, e)
+	password, err := c.SuperuserPassword(ctx, e)
 	if err != nil {
 		return err
 	}

@@ -226,7 +226,7 @@ func (o restoreOptions) upload(ctx context.Context, s cli.Streams, c *kube.Clust
 	query := url.Values{agentapi.BackupUntil: {o.to}, agentapi.BackupLife: {o.incarnation}, agentapi.BackupNow: {s.Now().UTC().Format(time.RFC3339)}}
 	response, err := backupRequest(ctx, c, e, first, http.MethodPut, query, sent)
 	switch {
-	case errors.Is(err, errAgentUnreachable) && !errors.Is(err, errUnreadable):
+	case errors.Is(err, kube.ErrAgentUnreachable) && !errors.Is(err, errUnreadable):
 		return fmt.Errorf("it is unknown whether %s accepted the backup; check with kubectl zk status %s: %w", first, e.Name, err)
 	case err != nil:
 		return fmt.Errorf("the backup was not accepted, and nothing was changed: %w", err)

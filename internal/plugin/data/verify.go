@@ -83,7 +83,7 @@ func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Clus
 	if err != nil {
 		return nil, err
 	}
-	password, err := superuserPassword(ctx, c, e)
+	password, err := c.SuperuserPassword(ctx, e)
 	if err != nil {
 		return nil, err
 	}

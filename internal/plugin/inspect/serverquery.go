@@ -9,11 +9,7 @@ import (
 	"io"
 	"net/http"
 
-	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
@@ -25,7 +21,7 @@ const maxQueryResultBytes = 32 << 20
 type serverQuerier struct {
 	cluster  *kube.Cluster
 	ensemble *v1alpha1.ZooKeeperEnsemble
-	password string
+	agents   *kube.AgentClient
 }
 
 func newServerQuerier(ctx context.Context, c *kube.Cluster, name string) (*serverQuerier, error) {
@@ -33,11 +29,11 @@ func newServerQuerier(ctx context.Context, c *kube.Cluster, name string) (*serve
 	if err != nil {
 		return nil, err
 	}
-	var secret corev1.Secret
-	if err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: workload.SuperuserName(e.Name)}, &secret); err != nil {
-		return nil, fmt.Errorf("read the superuser password: %w", err)
+	agents, err := kube.NewAgentClient(ctx, c, e)
+	if err != nil {
+		return nil, err
 	}
-	return &serverQuerier{c, e, string(secret.Data[workload.SuperuserPasswordKey])}, nil
+	return &serverQuerier{c, e, agents}, nil
 }
 
 func (q *serverQuerier) pods() []string {
@@ -71,27 +67,17 @@ func (q *serverQuerier) query(ctx context.Context, pod string, query agentapi.Qu
 	if err != nil {
 		return result, err
 	}
-	addr, err := q.cluster.Pods.PortForward(ctx, client.ObjectKey{Namespace: q.ensemble.Namespace, Name: pod}, agentapi.BackupPort)
+	response, err := q.agents.Request(ctx, pod, http.MethodPost, agentapi.QueryPath, bytes.NewReader(body))
+	// During a backup, an older agent rejects all paths with 409.
+	if rejection, ok := errors.AsType[*kube.AgentError](err); errors.Is(err, kube.ErrAgentTooOld) || ok && rejection.StatusCode == http.StatusConflict {
+		return result, fmt.Errorf("%w; upgrade the operator if needed, and then, to update the agents, run kubectl zk restart %s", kube.ErrAgentTooOld, q.ensemble.Name)
+	}
 	if err != nil {
 		return result, err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+addr+agentapi.QueryPath, bytes.NewReader(body))
-	if err != nil {
-		return result, err
-	}
-	request.SetBasicAuth(agentapi.Superuser, q.password)
-	update := "to update the agents, run kubectl zk restart " + q.ensemble.Name
-	response, err := kube.HTTPClient.Do(request)
-	if err != nil {
-		return result, fmt.Errorf("no response from its agent, which may be older than this command; %s: %w", update, err)
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxQueryResultBytes))
-	switch code := response.StatusCode; {
-	case code == http.StatusNotFound || code == http.StatusConflict: // an older agent rejects all paths with 409 during a backup
-		return result, errors.New("its agent is older than this command; upgrade the operator if needed, and then, " + update)
-	case code != http.StatusOK:
-		return result, errors.New(agentapi.Plain(string(text)))
+	switch {
 	case err != nil || json.Unmarshal(text, &result) != nil:
 		return result, errors.New("the response is incomplete: the server exited or is stuck, or the connection was lost")
 	case result.Error != "":

@@ -1,0 +1,84 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+)
+
+// ErrAgentUnreachable means that no agent responded on the backup port.
+var ErrAgentUnreachable = errors.New("no response from its agent")
+
+// ErrAgentTooOld means that an agent does not know a request.
+var ErrAgentTooOld = errors.New("its agent is older than this command")
+
+const maxAgentErrorBytes = 4 << 10
+
+// AgentError is an agent's rejection of a request.
+type AgentError struct {
+	StatusCode int
+	Message    string
+}
+
+func (e *AgentError) Error() string { return e.Message }
+
+// SuperuserPassword reads the password from the ensemble's Secret.
+func (c *Cluster) SuperuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (string, error) {
+	secret := &corev1.Secret{}
+	if err := c.Get(ctx, client.ObjectKey{Namespace: e.Namespace, Name: workload.SuperuserName(e.Name)}, secret); err != nil {
+		return "", fmt.Errorf("read the superuser password: %w", err)
+	}
+	return string(secret.Data[workload.SuperuserPasswordKey]), nil
+}
+
+// AgentClient sends requests to the backup port of an ensemble's members, as the superuser.
+type AgentClient struct {
+	cluster  *Cluster
+	ensemble *v1alpha1.ZooKeeperEnsemble
+	password string
+}
+
+// NewAgentClient reads the superuser password once for all requests.
+func NewAgentClient(ctx context.Context, c *Cluster, e *v1alpha1.ZooKeeperEnsemble) (*AgentClient, error) {
+	password, err := c.SuperuserPassword(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+	return &AgentClient{c, e, password}, nil
+}
+
+// Request returns a response with the status 200. For 404 it returns [ErrAgentTooOld], and for any other
+// status an [AgentError]. The caller adds the Pod's name to errors.
+func (a *AgentClient) Request(ctx context.Context, pod, method, target string, body io.Reader) (*http.Response, error) {
+	addr, err := a.cluster.Pods.PortForward(ctx, client.ObjectKey{Namespace: a.ensemble.Namespace, Name: pod}, agentapi.BackupPort)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrAgentUnreachable, err)
+	}
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+target, body)
+	if err != nil {
+		return nil, err
+	}
+	request.SetBasicAuth(agentapi.Superuser, a.password)
+	response, err := HTTPClient.Do(request)
+	if err != nil {
+		return nil, fmt.Errorf("%w, which may be older than this command; to update the agents, run kubectl zk restart %s: %w", ErrAgentUnreachable, a.ensemble.Name, err)
+	}
+	if response.StatusCode == http.StatusOK {
+		return response, nil
+	}
+	defer response.Body.Close()
+	if response.StatusCode == http.StatusNotFound {
+		return nil, ErrAgentTooOld
+	}
+	message, err := io.ReadAll(io.LimitReader(response.Body, maxAgentErrorBytes))
+	return nil, errors.Join(&AgentError{response.StatusCode, agentapi.Plain(string(message))}, err)
+}
