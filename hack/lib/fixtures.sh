@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Writes the fixtures of internal/stored with the programs of a released commit and a real server.
+# Writes the fixtures of internal/stored with the programs of a commit and a real server.
 # Existing fixtures are never replaced. It needs unshare and ip: the programs use their fixed ports
 # in a network namespace that has only the loopback.
 #
 #   hack/lib/fixtures.sh fa7494f controllers/workload
 #   hack/lib/fixtures.sh e89f0bc internal/plugin
 #   hack/lib/fixtures.sh 6514081 internal/plugin/data
+#   hack/lib/fixtures.sh 60633d7 internal/plugin/data
 #
 # The second argument is the package of that commit into which testdata/writers/COMMIT_test.go is compiled.
+# Only a release gets the fixtures of a migration.
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
@@ -31,7 +33,7 @@ go -C "$stored" test -c -vet=off -o "$built/driver"
 
 log "writing the fixtures"
 tests=^TestWriteFixtures$
-if [[ -d $tree/internal/plugin/migrate ]]; then
+if [[ -d $tree/internal/plugin/migrate && $(releases) == *"$commit"* ]]; then
   tests+='|^TestWriteMigrationFixtures$'
   # The tests of that commit compare these manifests with what its kubectl zk migrate writes.
   install -D -m 644 -t "$stored/testdata/$commit/migration" "$tree"/internal/plugin/migrate/testdata/{live,offline}.yaml

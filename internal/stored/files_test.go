@@ -20,6 +20,7 @@ const (
 	recordsFile    = "records.json"     // ConfigMaps by the name of their mount
 	volumeTreeFile = "volume-tree.json" // what a client read from the server of the volumes
 	backupTreeFile = "backup-tree.json" // the same for the backups, the archives and the export
+	ensembleFile   = "ensemble.yaml"    // the manifest whose spec the backups and the archives store
 	keyFile        = "key.txt"
 )
 

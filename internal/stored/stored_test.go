@@ -25,25 +25,31 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
-// generations has each released commit, with the data generation of its volumes.
-var generations = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife}
+// specCommit is not a release. It wrote the first fixtures with a stored spec.
+const specCommit = "60633d7"
+
+// generations has each commit with fixtures, with the data generation of its volumes.
+var generations = map[string]agentapi.Life{"fa7494f": 0, "e89f0bc": laterLife, "6514081": laterLife, specCommit: laterLife}
 
 func TestEveryReleaseHasFixtures(t *testing.T) {
 	t.Parallel()
 	for _, release := range releases.All() {
 		if _, exists := generations[release.Name]; !exists {
-			t.Errorf("write the fixtures of %s with hack/lib/fixtures.sh, and add it to lives", release.Name)
+			t.Errorf("write the fixtures of %s with hack/lib/fixtures.sh, and add it to generations", release.Name)
 		}
 	}
 }
 
-// withBackups runs a test with the folder of each release but the first, which could not write backups.
+// withBackups runs a test with the folder of each commit but the first release, which could not write backups.
 func withBackups(t *testing.T, test func(t *testing.T, backups string)) {
 	t.Helper()
-	for _, release := range releases.All()[1:] {
-		t.Run(release.Name, func(t *testing.T) {
+	for commit := range generations {
+		if commit == releases.All()[0].Name {
+			continue
+		}
+		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			test(t, "testdata/"+release.Name+"/")
+			test(t, "testdata/"+commit+"/")
 		})
 	}
 }

@@ -192,6 +192,9 @@ func (w *writer) writeBackups() []byte {
 	must(w.T, err)
 	writeFile(w.T, filepath.Join(w.output, keyFile), "# This key protects only the test fixtures beside it.\n"+key.String()+"\n")
 	recipient := key.Recipient().String()
+	spec := filepath.Join(w.TempDir(), "spec")
+	w.run("TestWriteSpec", nil, "OUTPUT="+spec, "MANIFEST="+filepath.Join(w.output, ensembleFile))
+	storesSpec := second(os.Stat(spec)) == nil // the writers of earlier commits have no such test
 	archivers := map[string]*exec.Cmd{}
 	awaitArchived := func(address, text string) {
 		zkserver.Await(w.T, 3*time.Minute, "the archive has "+text, func() bool {
@@ -205,10 +208,17 @@ func (w *writer) writeBackups() []byte {
 			"--superuser-dir", w.root+"/superuser", "--scratch-dir", w.TempDir())
 		archiver.Env = []string{fmt.Sprintf(`ARCHIVER_CONFIG={"store":{"folder":%q},"ensemble":{"namespace":"default","name":"zk","uid":"1c2d3e4f"},`+
 			`"version":"3.9.7","servers":"127.0.0.1","continuous":true,"recipients":[%s]}`, folder, store[1])}
+		if storesSpec {
+			archiver.Args = append(archiver.Args, "--spec-file", spec)
+		}
 		archiver.Stderr = os.Stderr
 		must(w.T, archiver.Start())
 		archivers[address] = archiver
 		awaitArchived(address, `"name":"zk-`)
+		zkserver.Await(w.T, time.Minute, "the archive has the spec", func() bool {
+			specs, _ := filepath.Glob(folder + "/default/zk/*/specs/*-spec.json.gz*")
+			return !storesSpec || len(specs) > 0
+		})
 	}
 	w.create("/app/in-log")
 	_, last, err := w.client.Exists("/app/in-log/lock")
