@@ -128,7 +128,7 @@ const (
 	ReasonBudgetExhausted = "BudgetExhausted"
 	// ReasonRestartingMember: The operator evicts one outdated member, or one that needs a new Pod, and waits until it is in sync again.
 	ReasonRestartingMember = "RestartingMember"
-	// ReasonRestartingLeader: The leader is the last voter to restart. Writes pause for the election, longer with more data. With one or two voters, every restart interrupts service.
+	// ReasonRestartingLeader: The leader is the last voter to restart. Writes pause for the election. With one or two voters, every restart interrupts service.
 	ReasonRestartingLeader = "RestartingLeader"
 	// ReasonLeaderHandover: The operator transfers leadership, then restarts the old leader as a follower. If the leader and a follower have diverged, their votes are suspended instead, until another member leads.
 	ReasonLeaderHandover = "LeaderHandover"

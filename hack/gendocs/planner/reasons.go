@@ -157,7 +157,7 @@ var plannerSections = []section{
 		row("BudgetExhausted", "A PodDisruptionBudget allows no eviction now: a member is not ready, a node is being drained, or an interrupted eviction still counts.",
 			advice+"wait two minutes, then check `kubectl get pdb NAME`."),
 		row("RestartingMember", "The operator evicts [one outdated member](upgrades.md#restart-order), or one that [needs a new Pod](repair.md#recreated-pods), and waits until it is in sync again."),
-		row("RestartingLeader", "The leader is the last voter to restart. Writes pause for the election, [longer with more data](sizing.md#memory). With one or two voters, every restart interrupts service."),
+		row("RestartingLeader", "The leader is the last voter to restart. Writes [pause for the election](../benchmarks.md#leader-changes). With one or two voters, every restart interrupts service."),
 		row("LeaderHandover", "The operator [transfers leadership](upgrades.md#leader-handover), then restarts the old leader as a follower. "+
 			"If the leader and a follower have diverged, [their votes are suspended](../design/consistency.md#making-a-complete-member-lead) instead, until another member leads."),
 	}},
