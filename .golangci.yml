@@ -399,12 +399,22 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/mesh
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/subtree
+            - github.com/zkensemble/zookeeper-operator/internal/convert
+            - github.com/zkensemble/zookeeper-operator/internal/input
+            - github.com/zkensemble/zookeeper-operator/internal/manifest
+            - github.com/zkensemble/zookeeper-operator/internal/shellword
             - github.com/zkensemble/zookeeper-operator/internal/treesize
             - github.com/zkensemble/zookeeper-operator/internal/version
             - github.com/zkensemble/zookeeper-operator/internal/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/zkclient
             - github.com/zkensemble/zookeeper-operator/internal/testing
             - github.com/zkensemble/zookeeper-operator/internal/planner
+        convert:
+          list-mode: lax
+          files: ["**/internal/convert/*.go", "**/internal/input/*.go", "**/internal/manifest/*.go"]
+          deny:
+            - {pkg: github.com/zkensemble/zookeeper-operator/internal/plugin, desc: the operator imports these packages}
+            - {pkg: github.com/spf13/cobra, desc: the operator imports these packages}
         plugin-groups:
           list-mode: lax
           files: ["**/internal/plugin/*/*.go", "!$test"]
@@ -414,13 +424,11 @@ linters:
           allow:
             - github.com/zkensemble/zookeeper-operator/internal/plugin/cli
             - github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs
-            - github.com/zkensemble/zookeeper-operator/internal/plugin/input
             - github.com/zkensemble/zookeeper-operator/internal/plugin/kube
-            - github.com/zkensemble/zookeeper-operator/internal/plugin/manifest
             - github.com/zkensemble/zookeeper-operator/internal/plugin/reasons
         plugin-shared:
           list-mode: lax
-          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/input/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/manifest/*.go", "**/internal/plugin/reasons/*.go", "!$test"]
+          files: ["**/internal/plugin/cli/*.go", "**/internal/plugin/dataargs/*.go", "**/internal/plugin/kube/*.go", "**/internal/plugin/reasons/*.go", "!$test"]
           deny:
             - pkg: github.com/zkensemble/zookeeper-operator/internal/plugin
               desc: a shared package of the plugin imports only cli

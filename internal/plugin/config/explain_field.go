@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 )
 
@@ -40,7 +41,7 @@ func isField(key string) bool {
 
 // explainField describes a field of ZooKeeperEnsemble from the embedded CRD, so it needs no cluster.
 func explainField(s cli.Streams, path, output string) error {
-	field := ensembleSchema[fieldSchema]()
+	field := manifest.EnsembleSchema[fieldSchema]()
 	for name := range strings.SplitSeq(path, ".") {
 		if field.fields()[name] == nil {
 			fmt.Fprintln(s.Err, s.Stderr().Wrap(fmt.Sprintf("ZooKeeperEnsemble has no field %s. Valid fields instead of %q: %s", path, name, cli.OrDash(field.names())), ""))

@@ -18,8 +18,9 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/input"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
+	"github.com/zkensemble/zookeeper-operator/internal/input"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
@@ -30,22 +31,10 @@ const (
 	specRule     lint.Rule = "spec"
 )
 
-// readObjects returns the objects of a manifest.
-func readObjects(file input.File) ([]manifest.Object, error) {
-	objects, err := manifest.Objects(file.Text)
-	if err != nil && strings.Contains(file.Text, "{{") {
-		return nil, fmt.Errorf("%s is a template of a Kubernetes manifest; pass its rendered output, for example from helm template", file.Name)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s is a Kubernetes manifest that cannot be read: %w", file.Name, err)
-	}
-	return objects, nil
-}
-
 // lintManifest validates every ZooKeeperEnsemble in a manifest as the operator would. If there is none, it
 // checks the ConfigMaps against a version.
 func (o lintOptions) lintManifest(file input.File, version zkconfig.Version) (report, error) {
-	objects, err := readObjects(file)
+	objects, err := manifest.Read(file)
 	if err != nil {
 		return report{}, err
 	}
@@ -161,30 +150,23 @@ func (m *manifestEnsemble) decode() bool {
 // checkVersion applies the CRD's rule for spec.version, on which all other checks depend.
 func (m *manifestEnsemble) checkVersion() bool {
 	version, err := zkconfig.ParseVersion(m.spec.Spec.Version)
-	supported := err == nil && version.String() == m.spec.Spec.Version && supportedVersion.MatchString(m.spec.Spec.Version)
+	supported := err == nil && version.String() == m.spec.Spec.Version && manifest.SupportedVersion.MatchString(m.spec.Spec.Version)
 	if !supported {
-		m.report(lint.Error, "spec.version", fmt.Sprintf("%q is not a supported version: it must be a full x.y.z version of ZooKeeper 3.7, 3.8 or 3.9.", m.spec.Spec.Version), "Write version: "+newestVersion+".")
+		m.report(lint.Error, "spec.version", fmt.Sprintf("%q is not a supported version: it must be a full x.y.z version of ZooKeeper 3.7, 3.8 or 3.9.", m.spec.Spec.Version), "Write version: "+convert.NewestVersion+".")
 	}
 	return supported
 }
 
-// supportedVersion is the CRD's rule for spec.version.
-var supportedVersion = regexp.MustCompile(`^3[.][789][.]`)
-
-// newestVersion is the default version: the newest that is tested and known to have an official image.
-// Images are published later than releases.
-const newestVersion = "3.9.7"
-
-// The bounds and the default of the schema.
-const maxReplicas, maxObservers, defaultReplicas = 15, 32, 3
+// A bound and the default of the schema.
+const maxObservers, defaultReplicas = 32, 3
 
 func (m *manifestEnsemble) checkReplicas() {
 	_, spec := manifest.Child(m.node, "spec")
 	if _, set := manifest.Child(spec, "replicas"); set == nil {
 		m.spec.Spec.Replicas = defaultReplicas
 	}
-	if n := m.spec.Spec.Replicas; n < 1 || n > maxReplicas {
-		m.report(lint.Error, "spec.replicas", fmt.Sprintf("%d is not between 1 and %d.", n, maxReplicas), "Write replicas: 3; to stop an ensemble, use mode: Stop.")
+	if n := m.spec.Spec.Replicas; n < 1 || n > manifest.MaxReplicas {
+		m.report(lint.Error, "spec.replicas", fmt.Sprintf("%d is not between 1 and %d.", n, manifest.MaxReplicas), "Write replicas: 3; to stop an ensemble, use mode: Stop.")
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
@@ -21,7 +21,7 @@ func (m *manifestEnsemble) checkSchema() {
 	if err != nil {
 		return // decode has reported it
 	}
-	for _, wrong := range schemaErrors(text) {
+	for _, wrong := range manifest.SchemaErrors(text) {
 		if wrong.Field != "spec.replicas" { // checkReplicas has better advice
 			m.report(lint.Error, wrong.Field, wrong.ErrorBody()+".", "")
 		}

@@ -16,8 +16,8 @@ import (
 	kjson "sigs.k8s.io/json"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
 )
 
 // parseManifests returns the ensembles in a YAML or JSON text, as they would be sent to the API server.

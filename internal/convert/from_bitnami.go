@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"cmp"
@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/input"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/input"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -46,7 +46,7 @@ func (t *translation) readHelmValues(file input.File) error {
 	}
 	if foreign != "" {
 		return fmt.Errorf("%s does not look like values of Bitnami's ZooKeeper chart, because of %s. If it is, pass the output of helm get values --all; for another chart, %s",
-			file.Name, foreign, copyZooCfg)
+			file.Name, foreign, CopyZooCfg)
 	}
 	return nil
 }

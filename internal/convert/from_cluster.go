@@ -1,17 +1,17 @@
-package config
+package convert
 
 import (
 	"fmt"
 
 	yamlv3 "go.yaml.in/yaml/v3"
 
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 )
 
 const pravegaGroup, stackableGroup = "zookeeper.pravega.io", "zookeeper.stackable.tech"
 
-// isOtherOperators reports whether an object is a ZookeeperCluster of Pravega's or Stackable's operator.
-func isOtherOperators(object manifest.Object) bool {
+// IsCluster reports whether an object is a ZookeeperCluster of Pravega's or Stackable's operator.
+func IsCluster(object manifest.Object) bool {
 	return object.Kind == "ZookeeperCluster" && (object.Group() == pravegaGroup || object.Group() == stackableGroup)
 }
 
@@ -30,6 +30,9 @@ func (t *translation) readCluster(object manifest.Object) error {
 	}
 	t.note("metadata.name", "The ensemble is named "+t.ensemble.Name+". In the source's namespace, it needs a name other than "+object.Name+": set it with --name.")
 	if object.Group() == pravegaGroup {
+		if tag, _ := v.peek("spec.image.tag").(string); pravegaTag.MatchString(tag) && !t.fixedVersion {
+			t.note("spec.image.tag", "It is Pravega's version, not ZooKeeper's, so spec.version is "+t.ensemble.Spec.Version+". Change it with --version.")
+		}
 		readPravega(v.child("spec"), object.Name)
 	} else {
 		readStackable(v.child("spec"), object.Name)

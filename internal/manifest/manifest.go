@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/input"
 )
 
 // Object is a document of a manifest, or an item of a list.
@@ -151,4 +152,16 @@ func ToJSON(object *yamlv3.Node) ([]byte, error) {
 		return nil, err
 	}
 	return yaml.YAMLToJSONStrict(text)
+}
+
+// Read returns the objects of a manifest.
+func Read(file input.File) ([]Object, error) {
+	objects, err := Objects(file.Text)
+	if err != nil && strings.Contains(file.Text, "{{") {
+		return nil, fmt.Errorf("%s is a template of a Kubernetes manifest; pass its rendered output, for example from helm template", file.Name)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s is a Kubernetes manifest that cannot be read: %w", file.Name, err)
+	}
+	return objects, nil
 }

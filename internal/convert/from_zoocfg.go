@@ -1,6 +1,7 @@
-package config
+package convert
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -10,7 +11,8 @@ import (
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/input"
+	"github.com/zkensemble/zookeeper-operator/internal/input"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
@@ -55,7 +57,7 @@ func (t *translation) readFiles(static, dynamic input.File) (listed bool, err er
 	}
 	if t.properties["serverId"].isSet() && strings.HasSuffix(t.properties["dataDir"].value, "version-2") {
 		t.note(t.take("serverId").origin, "This looks like the output of the four-letter word conf, which omits SASL, quorum TLS and most other settings. "+
-			"To keep them, "+copyZooCfg+".")
+			"To keep them, "+CopyZooCfg+".")
 	}
 	t.take("version") // of the membership
 	t.take("peerType")
@@ -83,7 +85,7 @@ func (t *translation) readProperties(file input.File) (servers zkconfig.Properti
 		return nil, fmt.Errorf("%s: %w", file.Name, err)
 	}
 	if p, found := placeholder(properties); found {
-		return nil, fmt.Errorf("%s is a template, with a placeholder in line %d: %s", file.Name, p.Line, copyZooCfg)
+		return nil, fmt.Errorf("%s is a template, with a placeholder in line %d: %s", file.Name, p.Line, CopyZooCfg)
 	}
 	known := false
 	for _, p := range properties {
@@ -183,11 +185,43 @@ func (t *translation) readAddresses(server zkconfig.Server) {
 // checkPort notes a port that differs from the ensemble's.
 func (t *translation) checkPort(key, port string, fixed int32, who string) {
 	if port != "" && port != fmt.Sprint(fixed) {
-		t.note(key, fmt.Sprintf("%s use port %d instead of %s.", who, fixed, port))
+		t.differ(key, fmt.Sprintf("%s use port %d instead of %s.", who, fixed, port))
 	}
 }
 
 func isLoopback(host string) bool {
 	address, _ := netip.ParseAddr(strings.Trim(host, "[]"))
 	return address.IsLoopback() || strings.EqualFold(host, "localhost")
+}
+
+// ZooCfg returns the ensemble with the given name that a zoo.cfg describes, and one note for each setting
+// that it does not carry over unchanged. dynamic is the dynamic configuration file or the content of
+// /zookeeper/config, and empty if there is none. spec.version is the newest tested version, or
+// sourceVersion if that is newer and supported.
+func ZooCfg(name, sourceVersion string, cfg, dynamic []byte) (*v1alpha1.ZooKeeperEnsemble, []string, error) {
+	static, err := input.Decode("zoo.cfg", cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	var members input.File
+	if len(bytes.TrimSpace(dynamic)) > 0 {
+		if members, err = input.Decode("the dynamic configuration", dynamic); err != nil {
+			return nil, nil, err
+		}
+	}
+	t := newTranslation(name, NewestVersion)
+	if isOlder(NewestVersion, sourceVersion) && manifest.SupportedVersion.MatchString(sourceVersion) {
+		t.ensemble.Spec.Version = sourceVersion
+	}
+	if err := t.readZooCfg(static, members); err != nil {
+		return nil, nil, err
+	}
+	if err := t.finish(); err != nil {
+		return nil, nil, err
+	}
+	notes := make([]string, 0, len(t.notes))
+	for _, n := range t.notes {
+		notes = append(notes, n.String())
+	}
+	return t.ensemble, notes, nil
 }

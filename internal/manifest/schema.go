@@ -1,9 +1,10 @@
-package config
+package manifest
 
 import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,8 +15,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/charts"
 )
 
-// ensembleSchema decodes the schema in the embedded CRD of ZooKeeperEnsemble.
-func ensembleSchema[T any]() *T {
+// EnsembleSchema decodes the schema in the embedded CRD of ZooKeeperEnsemble.
+func EnsembleSchema[T any]() *T {
 	var crd struct {
 		Spec struct {
 			Versions [1]struct {
@@ -41,10 +42,10 @@ type constraints struct {
 	Items                              *constraints
 }
 
-var specConstraints = sync.OnceValue(func() *constraints { return ensembleSchema[constraints]().Properties["spec"] })
+var specConstraints = sync.OnceValue(func() *constraints { return EnsembleSchema[constraints]().Properties["spec"] })
 
-// schemaErrors checks the spec of an ensemble in JSON.
-func schemaErrors(ensemble []byte) field.ErrorList {
+// SchemaErrors checks the spec of an ensemble in JSON.
+func SchemaErrors(ensemble []byte) field.ErrorList {
 	var object struct{ Spec any }
 	path := field.NewPath("spec")
 	if err := json.Unmarshal(ensemble, &object); err != nil {
@@ -115,3 +116,9 @@ func (c *constraints) checkList(path *field.Path, items []any) (found field.Erro
 	}
 	return found
 }
+
+// SupportedVersion is the CRD's rule for spec.version.
+var SupportedVersion = regexp.MustCompile(`^3[.][789][.]`)
+
+// MaxReplicas is the maximum of spec.replicas.
+const MaxReplicas = 15

@@ -1,13 +1,14 @@
-package config
+package convert
 
 import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -20,16 +21,20 @@ type spec = v1alpha1.ZooKeeperEnsembleSpec
 // The ensemble is valid at all times: a change that would make it invalid becomes a note instead.
 type translation struct {
 	ensemble *v1alpha1.ZooKeeperEnsemble
-	notes    []note
+	notes    []Note
 	// failures are the settings without which the result would be wrong or less secure.
 	failures []error
 
 	// partlyRead holds the prefixes of the mappings from which a setting was taken. See [values].
 	partlyRead map[string]bool
+	// secretPrefix begins the names of the Secrets that the user must create.
+	secretPrefix string
 	// fixedVersion is true if the user chose the version.
 	fixedVersion bool
 	// properties are those of the source's zoo.cfg that are not translated yet.
 	properties map[string]setting
+	// implied are further properties of that file, which are not carried over but override JVM flags.
+	implied map[string]string
 	// plaintext is true if a server line opens a plaintext client port to the network.
 	plaintext bool
 	// jaas is the setting that names a JAAS file.
@@ -37,9 +42,6 @@ type translation struct {
 	heapMiB    int32
 	heapOrigin string
 }
-
-// note tells the user about a setting that is not carried over unchanged.
-type note struct{ key, text string }
 
 // setting is the value of a property, and its name in the source.
 type setting struct{ value, origin string }
@@ -52,18 +54,24 @@ func (s setting) isTrue() bool { return strings.EqualFold(s.value, "true") }
 func newTranslation(name, version string) *translation {
 	e := &v1alpha1.ZooKeeperEnsemble{Spec: spec{Version: version, Replicas: 1}}
 	e.APIVersion, e.Kind, e.Name = v1alpha1.GroupVersion.String(), v1alpha1.Kind, name
-	return &translation{ensemble: e, properties: map[string]setting{}, partlyRead: map[string]bool{}}
+	return &translation{ensemble: e, secretPrefix: name, properties: map[string]setting{}, partlyRead: map[string]bool{}}
 }
 
 func (t *translation) note(key, text string) {
 	if strings.ContainsFunc(key, func(r rune) bool { return r < ' ' }) {
-		key = cli.Printable(key)
+		key = strconv.Quote(key)
 	}
-	t.notes = append(t.notes, note{key, text})
+	t.notes = append(t.notes, Note{Key: key, Text: text})
 }
 
 // omit notes that a setting is not carried over, and why.
-func (t *translation) omit(key, why string) { t.note(key, "Not carried over. "+why) }
+func (t *translation) omit(key, why string) { t.differ(key, "Not carried over. "+why) }
+
+// differ notes that the ensemble lacks what a setting asks for.
+func (t *translation) differ(key, text string) {
+	t.note(key, text)
+	t.notes[len(t.notes)-1].NotHonoured = true
+}
 
 func (t *translation) fail(key, why string) {
 	t.failures = append(t.failures, fmt.Errorf("%s: %s", key, why))
@@ -95,16 +103,16 @@ func (t *translation) require(key string, change func(*spec)) {
 	why, version := t.try(change), t.ensemble.Spec.Version
 	switch {
 	case why == "":
-	case !t.fixedVersion && isOlder(version, newestVersion) && t.try(func(s *spec) { s.Version = newestVersion; change(s) }) == "":
-		t.note(key, fmt.Sprintf("spec.version is %s, because the operator does not support this with %s.", newestVersion, version))
+	case !t.fixedVersion && isOlder(version, NewestVersion) && t.try(func(s *spec) { s.Version = NewestVersion; change(s) }) == "":
+		t.note(key, fmt.Sprintf("spec.version is %s, because the operator does not support this with %s.", NewestVersion, version))
 	default:
 		t.fail(key, why)
 	}
 }
 
 func (t *translation) setReplicas(key string, replicas int) {
-	if replicas < 1 || replicas > maxReplicas {
-		t.fail(key, fmt.Sprintf("the source has %d voters, but an ensemble has 1 to %d", replicas, maxReplicas))
+	if replicas < 1 || replicas > manifest.MaxReplicas {
+		t.fail(key, fmt.Sprintf("the source has %d voters, but an ensemble has 1 to %d", replicas, manifest.MaxReplicas))
 		return
 	}
 	t.ensemble.Spec.Replicas = int32(replicas)
@@ -135,7 +143,7 @@ func (t *translation) setVersion(key, tag string) {
 		t.omit(key, "--version sets spec.version to "+current+", which is a downgrade from "+version+".")
 	case t.fixedVersion:
 		t.omit(key, "--version sets spec.version to "+current+".")
-	case supportedVersion.MatchString(version):
+	case manifest.SupportedVersion.MatchString(version):
 		t.set(key, func(s *spec) { s.Version = version })
 	case isOlder(current, version):
 		t.fail(key, version+" is newer than the supported versions of ZooKeeper: upgrade the operator and this plugin, or choose a version with --version")

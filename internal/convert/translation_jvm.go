@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"fmt"
@@ -78,6 +78,8 @@ func (t *translation) addSystemProperty(key string, s setting) {
 		t.omit(s.origin, "ZooKeeper does not read this system property.")
 	case earlier.isSet() && !strings.HasSuffix(earlier.origin, ")") && earlier.value != s.value:
 		t.omit(s.origin, earlier.origin+" overrides it.")
+	case !earlier.isSet() && t.implied[key] != "" && t.implied[key] != s.value:
+		t.omit(s.origin, "The source's zoo.cfg overrides it with "+t.implied[key]+".")
 	default:
 		t.properties[key] = s
 	}

@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"encoding/json"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 )
 
 // rejections returns the reasons for which the API server or the operator would reject an ensemble.
@@ -19,7 +20,7 @@ func rejections(e *v1alpha1.ZooKeeperEnsemble) field.ErrorList {
 	if err != nil {
 		return field.ErrorList{field.InternalError(field.NewPath("spec"), err)}
 	}
-	found := append(schemaErrors(text), ruleErrors(&e.Spec)...)
+	found := append(manifest.SchemaErrors(text), ruleErrors(&e.Spec)...)
 	if all, wrong := errors.AsType[utilerrors.Aggregate](workload.ConfigOf(e).Check()); wrong {
 		for _, err := range all.Errors() {
 			if wrong, ok := errors.AsType[*field.Error](err); ok {

@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"bytes"
@@ -87,6 +87,13 @@ func (v values) drop(paths ...string) {
 			v.t.partlyRead[parent.prefix] = true
 		}
 		delete(parent.fields, key)
+	}
+}
+
+// dropIf removes a setting if it has one of the given values.
+func (v values) dropIf(path string, defaults ...string) {
+	if slices.Contains(defaults, fmt.Sprint(v.peek(path))) {
+		v.drop(path)
 	}
 }
 
@@ -204,7 +211,7 @@ func decode[T any](t *translation, name string, raw any) (value T, ok bool) {
 		return value, false
 	}
 	for _, field := range unknown {
-		t.note(name, "A part is not carried over: "+field.Error()+".")
+		t.differ(name, "A part is not carried over: "+field.Error()+".")
 	}
 	return value, true
 }

@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"cmp"
@@ -14,10 +14,10 @@ import (
 const threeServers = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n"
 
 // Each property of ZooKeeper, with a value other than its default, changes the ensemble or is named in a note.
-func TestTranslate_LosesNoProperty(t *testing.T) {
+func TestZooCfg_LosesNoProperty(t *testing.T) {
 	t.Parallel()
 	const base = "dataDir=/data\nclientPort=2181\n" + threeServers
-	plain, _, err := Translate("zk", "", []byte(base), nil)
+	plain, _, err := ZooCfg("zk", "", []byte(base), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestTranslate_LosesNoProperty(t *testing.T) {
 			key = strings.TrimSuffix(d.Prefix(), ".") + ".1"
 		}
 		value := cmp.Or(map[string]string{"true": "false", "false": "true", "yes": "no", "no": "yes"}[d.Default], "1234")
-		e, notes, err := Translate("zk", "", []byte(base+key+"="+value+"\n"), nil)
+		e, notes, err := ZooCfg("zk", "", []byte(base+key+"="+value+"\n"), nil)
 		if err != nil {
 			t.Errorf("%s: %v", key, err)
 			continue
@@ -47,14 +47,14 @@ func TestTranslate_LosesNoProperty(t *testing.T) {
 	}
 }
 
-func TestTranslate_DynamicConfiguration(t *testing.T) {
+func TestZooCfg_DynamicConfiguration(t *testing.T) {
 	t.Parallel()
 	static := []byte("dataDir=/data\ndynamicConfigFile=/conf/zoo.cfg.dynamic.100000000\n")
-	e, notes, err := Translate("zk", "", static, []byte(threeServers+"version=100000000"))
+	e, notes, err := ZooCfg("zk", "", static, []byte(threeServers+"version=100000000"))
 	if err != nil || e.Spec.Replicas != 3 || len(notes) > 0 {
 		t.Errorf("got %+v, %q, %v", e, notes, err)
 	}
-	if _, _, err := Translate("zk", "", static, []byte{}); err == nil {
+	if _, _, err := ZooCfg("zk", "", static, []byte{}); err == nil {
 		t.Error("an empty server list is accepted")
 	}
 }

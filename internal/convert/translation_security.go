@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"cmp"
@@ -53,7 +53,7 @@ func (t *translation) translateClientSecurity() {
 		origin = cmp.Or(origin, required.origin)
 	}
 	if origin != "" {
-		secret := t.ensemble.Name + "-users"
+		secret := t.secretPrefix + "-users"
 		t.require(origin, func(s *spec) { s.Authentication.SASL = &v1alpha1.SASL{UsersSecretName: secret} })
 		t.note(origin, "SASL users are not carried over. Create the Secret "+secret+", with each user name as a key and the password as its value. "+
 			"For Kerberos, set spec.authentication.sasl.kerberos instead.")
@@ -91,9 +91,9 @@ func (t *translation) takeRequirement() (r requirement) {
 	}
 	switch {
 	case !r.sasl && !r.x509:
-		t.note(cmp.Or(schemes.origin, r.origin), lessProtected+"it accepts anonymous clients, because spec.authentication.requireAnyOf supports only SASL and X509.")
+		t.differ(cmp.Or(schemes.origin, r.origin), lessProtected+"it accepts anonymous clients, because spec.authentication.requireAnyOf supports only SASL and X509.")
 	case len(others) > 0:
-		t.note(schemes.origin, "Clients that use only "+strings.Join(others, " or ")+" are rejected, because spec.authentication.requireAnyOf supports only SASL and X509.")
+		t.differ(schemes.origin, "Clients that use only "+strings.Join(others, " or ")+" are rejected, because spec.authentication.requireAnyOf supports only SASL and X509.")
 	}
 	return r
 }
@@ -110,7 +110,7 @@ func (t *translation) takeProvider(class string) (origin string) {
 
 func (t *translation) translateClientTLS(required requirement) {
 	secure, unified := t.take("secureClientPort"), t.properties["client.portUnification"]
-	client := v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSOptional, SecretName: t.ensemble.Name + "-tls"}
+	client := v1alpha1.ClientTLS{Mode: v1alpha1.ClientTLSOptional, SecretName: t.secretPrefix + "-tls"}
 	create := "Create the Secret " + client.SecretName + " with tls.crt and tls.key in PEM format, or use spec.tls.client.issuerRef."
 	origin, serves := secure.origin, secure.isSet() || unified.isTrue()
 	switch {
@@ -151,7 +151,7 @@ func (t *translation) takeClientAuth(servesTLS bool, origin string, required req
 		return cmp.Or(certificates, v1alpha1.ClientCertificatesOptional)
 	}
 	if required.sasl && certificates != "" {
-		t.note(cmp.Or(auth.origin, origin), lessProtected+"it requires SASL but asks for no client certificate, so x509 ACLs match no client. "+
+		t.differ(cmp.Or(auth.origin, origin), lessProtected+"it requires SASL but asks for no client certificate, so x509 ACLs match no client. "+
 			"To accept either, set spec.tls.client.clientCAs and add X509 to spec.authentication.requireAnyOf.")
 		return ""
 	}

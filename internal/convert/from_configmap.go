@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"cmp"
@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/input"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/input"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 )
 
 var (
@@ -22,21 +22,21 @@ var (
 )
 
 // readConfigMap reads a zoo.cfg in a ConfigMap. If it lists no servers, a StatefulSet among objects may provide their number.
-func (t *translation) readConfigMap(c zooConfigMap, dynamic input.File, objects []manifest.Object) error {
-	listed, err := t.readFiles(c.static.File, cmp.Or(dynamic, c.dynamic.File))
+func (t *translation) readConfigMap(c manifest.ZooConfigMap, dynamic input.File, objects []manifest.Object) error {
+	listed, err := t.readFiles(c.Static.File, cmp.Or(dynamic, c.Dynamic.File))
 	if err != nil {
 		return err
 	}
-	for _, other := range c.others {
+	for _, other := range c.Others {
 		flags := dataFlag.FindAllString(shellComment.ReplaceAllString(other.Text, ""), -1)
-		t.addFlags(other.key, flags)
-		if strings.Contains(strings.ToLower(other.key), "jaas") && strings.Contains(other.Text, "Server") {
-			t.jaas = other.key
+		t.addFlags(other.Key, flags)
+		if strings.Contains(strings.ToLower(other.Key), "jaas") && strings.Contains(other.Text, "Server") {
+			t.jaas = other.Key
 		}
 		if len(flags) > 0 {
-			t.note(other.key, "Only these settings of the file are read: "+strings.Join(flags, " ")+".")
+			t.note(other.Key, "Only these settings of the file are read: "+strings.Join(flags, " ")+".")
 		} else {
-			t.omit(other.key, "Members have no such file. Use spec.jvm, spec.logging and spec.authentication.")
+			t.omit(other.Key, "Members have no such file. Use spec.jvm, spec.logging and spec.authentication.")
 		}
 	}
 	if listed {

@@ -1,4 +1,4 @@
-package config
+package convert
 
 import (
 	"fmt"
@@ -49,6 +49,7 @@ func (t *translation) belongsInConfig(key string, s setting, operators zkconfig.
 	operator, operatorSets := operators.Get(key)
 	switch {
 	case operatorSets && s.value == operator:
+	case isTunedDefault(key, s.value):
 	case managed && !operatorSets && s.value == definition.Default && (s.value == "false" || explanation(key) == ""):
 	case managed:
 		t.omit(s.origin, whyManaged(key, definition, operator))
@@ -58,6 +59,13 @@ func (t *translation) belongsInConfig(key string, s setting, operators zkconfig.
 		return true
 	}
 	return false
+}
+
+// isTunedDefault reports whether a property that the agent derives from the size of the volume has ZooKeeper's
+// default. Charts and operators write such values, and in spec.config they would disable the tuning.
+func isTunedDefault(key, value string) bool {
+	tuned := []string{"snapSizeLimitInKb", "preAllocSize", "snapshotSizeFactor", "maxBatchSize"}
+	return slices.Contains(tuned, key) && value == catalogue.Find(key).Default
 }
 
 // setConfig sets all properties that the operator accepts. Properties constrain each other, so they are
