@@ -13,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/input"
 	"github.com/zkensemble/zookeeper-operator/internal/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
@@ -51,7 +52,7 @@ func (t *translation) readFiles(static, dynamic input.File) (listed bool, err er
 	case dynamic.Name != "" && len(lines) == 0:
 		return false, fmt.Errorf("%s lists no servers: pass the file that dynamicConfigFile names", dynamic.Name)
 	case named != "" && dynamic.Name == "":
-		return false, fmt.Errorf("%s lists its servers in another file: add --dynamic %s", static.Name, named)
+		return false, fmt.Errorf("%s lists its servers in another file: add --dynamic %s", static.Name, shellword.Quote(named))
 	case named == "/data/zoo.cfg.dynamic":
 		t.note("dynamicConfigFile", "Under Pravega's operator, this file can be stale. Check spec.replicas, or convert /data/conf/zoo.cfg with the file that it names.")
 	}

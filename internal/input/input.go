@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -72,14 +73,9 @@ func Decode(name string, data []byte) (File, error) {
 		return File{}, fmt.Errorf("%s is larger than %d MiB, the limit for configuration files and manifests: check the path, or split the file", name, MaxSize>>20)
 	}
 	f := File{Name: name}
-	content := string(data)
-	if order := utf16Order(data); order != nil {
-		if len(data)%2 != 0 {
-			return File{}, fmt.Errorf("%s is in UTF-16 and ends in the middle of a character: save it again as UTF-8", name)
-		}
-		content, f.Encoding = strings.TrimPrefix(decodeUTF16(data, order), BOM), UTF16
-	} else if rest, marked := strings.CutPrefix(content, BOM); marked {
-		content, f.Encoding = rest, UTF8WithBOM
+	content, err := f.unmark(data)
+	if err != nil {
+		return File{}, err
 	}
 	if strings.ContainsFunc(content, isBinary) {
 		return File{}, fmt.Errorf("%s is a binary file, not a text file: check the path", name)
@@ -97,13 +93,48 @@ func Decode(name string, data []byte) (File, error) {
 		return File{}, fmt.Errorf("%s is empty or has only comments: check that the command that wrote it succeeded", name)
 	}
 	f.Kind = kindOf(name, f.Text, lines)
+	if i := strings.IndexFunc(f.Text, isC1); i >= 0 && f.Text != f.Bytes && (f.Kind == Manifest || f.Kind == Values) {
+		return File{}, fmt.Errorf("%s, line %d: the text is neither UTF-8 nor Latin-1: save the file as UTF-8", name, 1+strings.Count(f.Text[:i], "\n"))
+	}
 	return f, nil
 }
+
+// unmark decodes UTF-16, removes a byte order mark, and sets the encoding accordingly.
+func (f *File) unmark(data []byte) (string, error) {
+	order := utf16Order(data)
+	if order == nil {
+		content, marked := strings.CutPrefix(string(data), BOM)
+		if marked {
+			f.Encoding = UTF8WithBOM
+		}
+		return content, nil
+	}
+	if len(data)%2 != 0 {
+		return "", fmt.Errorf("%s is in UTF-16 and ends in the middle of a character: save it again as UTF-8", f.Name)
+	}
+	content, valid := decodeUTF16(data, order)
+	if !valid {
+		return "", fmt.Errorf("%s is in UTF-16 and has half of a surrogate pair: correct it, and save the file as UTF-8", f.Name)
+	}
+	f.Encoding = UTF16
+	return strings.TrimPrefix(content, BOM), nil
+}
+
+// IsAssumedLatin1 reports whether a line other than a comment was read as Latin-1, which cannot be told from
+// other 8-bit encodings.
+func (f File) IsAssumedLatin1() bool {
+	return slices.ContainsFunc(contentLines(f.Bytes), func(line string) bool { return !utf8.ValidString(line) })
+}
+
+// isC1 reports whether a character is a control character of Latin-1, where other encodings have text.
+func isC1(r rune) bool { return r >= 0x80 && r < 0xa0 }
 
 // binaryFormats are the files that are most likely passed by mistake.
 var binaryFormats = []struct{ magic, name, advice string }{
 	{"ZKLG\x00", "a ZooKeeper transaction log", "read its directory with kubectl zk txlog"},
 	{"ZKSN\x00", "a ZooKeeper snapshot", "read its directory with kubectl zk txlog"},
+	{"\xff\xfe\x00\x00", "UTF-32 data", "save it as UTF-8"},
+	{"\x00\x00\xfe\xff", "UTF-32 data", "save it as UTF-8"},
 	{"\x1f\x8b", "a gzip archive", "extract it first"},
 	{"PK\x03\x04", "a zip archive", "extract it first"},
 }
@@ -125,18 +156,26 @@ func utf16Order(data []byte) binary.ByteOrder {
 	return nil
 }
 
-func decodeUTF16(data []byte, order binary.ByteOrder) string {
+func decodeUTF16(data []byte, order binary.ByteOrder) (text string, valid bool) {
 	units := make([]uint16, len(data)/2)
 	for i := range units {
 		units[i] = order.Uint16(data[2*i:])
 	}
-	return string(utf16.Decode(units))
+	runes := utf16.Decode(units)
+	return string(runes), slices.Equal(utf16.Encode(runes), units)
 }
 
+// decodeLatin1 decodes the lines that are not valid UTF-8.
 func decodeLatin1(data string) string {
 	var b strings.Builder
-	for i := range len(data) {
-		b.WriteRune(rune(data[i]))
+	for line := range strings.Lines(data) {
+		if utf8.ValidString(line) {
+			b.WriteString(line)
+			continue
+		}
+		for i := range len(line) {
+			b.WriteRune(rune(line[i]))
+		}
 	}
 	return b.String()
 }

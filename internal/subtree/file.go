@@ -6,7 +6,6 @@ package subtree
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -102,22 +101,9 @@ func entryOf(z *zkfiles.Znode) entry {
 
 // Read parses an export, which a user may have edited. It rejects an incomplete tree.
 func Read(r io.Reader) (Export, error) {
-	text := bufio.NewReader(r)
-	switch start, _ := text.Peek(3); { // the decoder reports the error
-	case string(start) == "\ufeff":
-		_, _ = text.Discard(len(start))
-	case bytes.HasPrefix(start, []byte("\xff\xfe")), bytes.HasPrefix(start, []byte("\xfe\xff")):
-		return Export{}, errors.New("the file is in UTF-16, which Windows PowerShell's > writes and which can change non-ASCII data: " +
-			"export again with --output FILE")
-	}
-	var d document
-	decoder := json.NewDecoder(text)
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&d); err != nil {
-		return Export{}, fmt.Errorf("this is not a complete file from kubectl zk export: %w", err)
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return Export{}, errors.New("unexpected data follows the export: put each export in a separate file")
+	d, err := decode(r)
+	if err != nil {
+		return Export{}, err
 	}
 	if d.Format != format {
 		return Export{}, fmt.Errorf("the export has format %d, but this kubectl zk supports format %d", d.Format, format)

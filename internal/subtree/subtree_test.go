@@ -79,6 +79,11 @@ func TestInvalidExportIsRejected(t *testing.T) {
 		{`world:anyone:cdrwa`, `world:cdrwa`, "does not have the form"},
 		{`"container":true`, `"container":true,"ttlMillis":1`, "cannot be set on a container"},
 		{`"ttlMillis":3600000`, `"ttlMillis":1099511627776`, "about 34 years"},
+		{"ü", "\xfc", "line 5 is not valid UTF-8"},
+		{"ü", `\\ud800\ud83d\ude00\uD83D`, `line 5: \uD83D is half`},
+		{"ü", "\n", "line 5: invalid character"},
+		{`"container":true`, `"container":"true"`, "line 4: "},
+		{"{", "{\x00", "UTF-16"},
 		{"\n]}", "\n]}{}", "unexpected data follows"},
 	} {
 		if _, err := Read(strings.NewReader(strings.Replace(file, c.old, c.edited, 1))); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
@@ -52,7 +53,7 @@ func (m *manifestEnsemble) checkScalars(node *yamlv3.Node, path, format string) 
 	case errors.Is(err, resource.ErrFormatWrong) || errors.Is(err, resource.ErrSuffix) || errors.Is(err, resource.ErrNumeric):
 		m.report(lint.Error, path, fmt.Sprintf("%q is not a Kubernetes quantity.", node.Value), quantityFix(node.Value))
 	default:
-		m.report(lint.Error, path, "The value is malformed: "+err.Error()+".", "Compare it with kubectl zk explain "+path+".")
+		m.report(lint.Error, path, "The value is malformed: "+err.Error()+".", "Compare it with kubectl zk explain "+shellword.Quote(path)+".")
 	}
 	return true
 }

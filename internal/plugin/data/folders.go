@@ -10,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -49,7 +50,7 @@ func (b *backupSource) openFolders(s cli.Streams) (io.ReadCloser, error) {
 	server, err := openServer(b.writtenBy34, b.files...)
 	if _, noLogs := errors.AsType[noLogsError](err); noLogs {
 		newest := filepath.Join(server.Data.Dir, server.Snapshots[len(server.Snapshots)-1].String())
-		return nil, fmt.Errorf("%w\nTo read a snapshot without its logs: kubectl zk export -f %s --path /", err, newest)
+		return nil, fmt.Errorf("%w\nTo read a snapshot without its logs: kubectl zk export -f %s --path /", err, shellword.Quote(newest))
 	}
 	if err != nil {
 		return nil, err

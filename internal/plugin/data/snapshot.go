@@ -10,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/dataargs"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/internal/subtree"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
@@ -23,7 +24,7 @@ type snapshotStream struct {
 // notRestorable is the error of a restore from a snapshot alone.
 func (f snapshotStream) notRestorable() error {
 	return fmt.Errorf("%s is a snapshot, which is a complete state only with the transaction logs after it: pass the server's data directory with -f, "+
-		"and its log directory with a second -f. Without logs, run kubectl zk export -f %[1]s --path / and then kubectl zk import", f.name)
+		"and its log directory with a second -f. Without logs, run kubectl zk export -f %s --path / and then kubectl zk import", f.name, shellword.Quote(f.name))
 }
 
 // export reads a subtree from the snapshot, and warns of what the logs would add.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
@@ -47,9 +48,13 @@ func find(root string, wanted func(zkfiles.Folder) bool, patterns ...string) (fo
 	return found
 }
 
+// suggest lists directories in a form that can be pasted into a command.
 func suggest(dirs []string) string {
 	if len(dirs) == 0 {
 		return ""
+	}
+	for i, dir := range dirs {
+		dirs[i] = shellword.Quote(dir)
 	}
 	return "; found such files in " + strings.Join(dirs[:min(len(dirs), maxSuggestions)], ", ")
 }

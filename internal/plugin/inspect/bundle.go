@@ -28,6 +28,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 )
 
 // NewBundleCommand returns the bundle command.
@@ -64,7 +65,7 @@ func NewBundleCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		for _, omitted := range b.omitted {
 			fmt.Fprintln(s.Out, s.Wrap("omitted: "+omitted, "  "))
 		}
-		fmt.Fprintf(s.Out, "Review the bundle before you share it: unzip -l %s\n", file)
+		fmt.Fprintf(s.Out, "Review the bundle before you share it: unzip -l %s\n", shellword.Quote(file))
 		return nil
 	})
 }
