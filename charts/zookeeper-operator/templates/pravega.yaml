@@ -1,0 +1,72 @@
+{{- if .Values.rbac.create }}
+{{- $name := printf "%s-pravega" (include "zookeeper-operator.name" .) }}
+{{- range (.Values.pravega).namespaces }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote . }}
+  labels:
+    {{- include "zookeeper-operator.labels" $ | nindent 4 }}
+rules:
+  - apiGroups: [zookeeper.pravega.io]
+    resources: [zookeeperclusters]
+    verbs: [get, list, watch, patch]
+  - apiGroups: [zookeeper.pravega.io]
+    resources: [zookeeperclusters/status, zookeeperclusters/finalizers]
+    verbs: [update]
+  - apiGroups: [zkensemble.dev]
+    resources: [zookeeperensembles]
+    verbs: [create, patch, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote . }}
+  labels:
+    {{- include "zookeeper-operator.labels" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $name }}
+subjects:
+  {{- include "zookeeper-operator.subjects" $ | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- if (.Values.pravega).installCRD }}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: zookeeperclusters.zookeeper.pravega.io
+  annotations:
+    {{- merge (dict "helm.sh/resource-policy" "keep") (.Values.crds.annotations | default dict) | toYaml | nindent 4 }}
+spec:
+  group: zookeeper.pravega.io
+  scope: Namespaced
+  names:
+    kind: ZookeeperCluster
+    plural: zookeeperclusters
+    shortNames: [zk]
+  versions:
+    - name: v1beta1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - {name: Replicas, type: integer, jsonPath: .spec.replicas}
+        - {name: Ready, type: integer, jsonPath: .status.readyReplicas}
+        - {name: Status, type: string, jsonPath: '.status.conditions[?(@.type=="PodsReady")].reason'}
+        - {name: Ensemble, type: string, jsonPath: '.metadata.annotations.zkensemble\.dev/ensemble'}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+      schema:
+        openAPIV3Schema:
+          description: ZookeeperCluster is the resource of Pravega's operator, served by a ZooKeeperEnsemble.
+          type: object
+          properties:
+            spec: {type: object, x-kubernetes-preserve-unknown-fields: true}
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+{{- end }}

@@ -1,0 +1,85 @@
+package pravega
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+)
+
+const (
+	// finalizer is on a resource whose PVCs are deleted with it. The ensemble's own retention would lose the data if the
+	// policy changed to Retain while the operator is down, or if only the ensemble were deleted.
+	finalizer = "zkensemble.dev/delete-pvcs"
+	// pravegaFinalizer would block the deletion forever once Pravega's operator is stopped.
+	pravegaFinalizer = "cleanUpZookeeperPVC"
+)
+
+// deletesData reports whether Pravega's operator would delete the data with the resource.
+func deletesData(c *cluster) bool {
+	switch spec, err := section[clusterSpec](c, "spec"); {
+	case err != nil:
+		return false
+	case spec.Persistence != nil:
+		return spec.Persistence.ReclaimPolicy == "Delete"
+	default:
+		return strings.EqualFold(spec.StorageType, "ephemeral")
+	}
+}
+
+func (r *reconciler) finalize(ctx context.Context, c *cluster) error {
+	if !controllerutil.ContainsFinalizer(c, finalizer) {
+		return nil
+	}
+	if deletesData(c) && !controllerutil.ContainsFinalizer(c, metav1.FinalizerOrphanDependents) {
+		if err := r.deleteData(ctx, c); err != nil {
+			return err
+		}
+	}
+	before := c.DeepCopy()
+	controllerutil.RemoveFinalizer(c, finalizer)
+	return r.patch(ctx, before, c)
+}
+
+// deleteData deletes the ensemble that was created for a resource, and then its PVCs.
+func (r *reconciler) deleteData(ctx context.Context, c *cluster) error {
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	exists, err := r.find(ctx, c, ensembleName(c), e)
+	if err != nil || exists && !metav1.IsControlledBy(e, c) {
+		return err
+	}
+	if exists {
+		if err := r.Delete(ctx, e, client.Preconditions{UID: &e.UID}); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+	}
+	// Pravega's operator also keeps the PVCs that an earlier resource retained.
+	inherited := func(claim corev1.PersistentVolumeClaim) bool { return createdBefore(&claim, c) }
+	claims, err := r.claims(ctx, c)
+	if err != nil || slices.ContainsFunc(claims, inherited) {
+		return err
+	}
+	for _, claim := range claims {
+		if err := r.Delete(ctx, &claim, client.Preconditions{UID: &claim.UID}); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// claims returns the members' PVCs of the ensemble with the [ensembleName].
+func (r *reconciler) claims(ctx context.Context, c *cluster) ([]corev1.PersistentVolumeClaim, error) {
+	list, name := &corev1.PersistentVolumeClaimList{}, ensembleName(c)
+	err := r.List(ctx, list, client.InNamespace(c.GetNamespace()), client.MatchingLabels(workload.EnsembleSelector(name)))
+	return slices.DeleteFunc(list.Items, func(claim corev1.PersistentVolumeClaim) bool {
+		_, ofMember := workload.ParseClaimName(name, claim.Name)
+		return !ofMember
+	}), err
+}

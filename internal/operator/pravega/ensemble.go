@@ -1,0 +1,92 @@
+package pravega
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	kjson "sigs.k8s.io/json"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
+)
+
+// applied records what a resource last asked of its ensemble. Only an edit of the resource changes the ensemble, so
+// neither a takeover nor a release with another translation restarts a member.
+type applied struct {
+	// Source is the hash of the resource's spec.
+	Source string `json:"source"`
+	// Spec is its translation, without the fields that are set only at creation.
+	Spec fields `json:"spec"`
+}
+
+// translation is what a resource asks for.
+type translation struct {
+	spec    v1alpha1.ZooKeeperEnsembleSpec
+	applied applied
+	notes   []convert.Note
+}
+
+func translate(c *cluster) (*translation, error) {
+	spec, _ := c.Object["spec"].(fields)
+	if spec == nil {
+		spec = fields{}
+	}
+	source, err := json.Marshal(fields{"apiVersion": c.GetAPIVersion(), "kind": c.GetKind(), "metadata": fields{"name": c.GetName()}, "spec": spec})
+	if err != nil {
+		return nil, err
+	}
+	e, notes, err := convert.Pravega(source)
+	if err != nil {
+		return nil, err
+	}
+	e.Spec.Storage.Retention = ""         // see [finalizer]
+	e.Spec.Storage.Data.AccessMode = ""   // Pravega's operator always uses ReadWriteOnce
+	e.Spec.Services = v1alpha1.Services{} // the annotations belong on the Services with Pravega's names
+	t := &translation{spec: e.Spec, notes: notes, applied: applied{Source: fmt.Sprintf("%x", sha256.Sum256(source))}}
+	if spec["replicas"] == int64(0) {
+		t.notes = append(t.notes, convert.Note{Key: "spec.replicas", NotHonoured: true, Text: "0 means 3, as for Pravega's operator. To stop the servers, set the ensemble's spec.mode."})
+	}
+	e.Spec.Version, e.Spec.Image, e.Spec.FirstServerID, e.Spec.Storage.Log = "", "", 0, nil
+	t.applied.Spec, err = runtime.DefaultUnstructuredConverter.ToUnstructured(&e.Spec)
+	return t, err
+}
+
+func (t *translation) annotate(e *v1alpha1.ZooKeeperEnsemble, c *cluster) {
+	text, _ := json.Marshal(t.applied) // cannot fail for this type
+	metav1.SetMetaDataAnnotation(&e.ObjectMeta, annotationApplied, string(text))
+	metav1.SetMetaDataAnnotation(&e.ObjectMeta, annotationCluster, c.GetName())
+}
+
+func (r *reconciler) createEnsemble(ctx context.Context, c *cluster, t *translation) (*v1alpha1.ZooKeeperEnsemble, error) {
+	e := &v1alpha1.ZooKeeperEnsemble{Spec: t.spec, ObjectMeta: metav1.ObjectMeta{
+		Namespace: c.GetNamespace(), Name: ensembleName(c), OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(c, clusterKind)},
+	}}
+	t.annotate(e, c)
+	return e, kube.Refused(v1alpha1.Kind, e.Name, r.Create(ctx, e))
+}
+
+func (r *reconciler) updateEnsemble(ctx context.Context, c *cluster, live *v1alpha1.ZooKeeperEnsemble, t *translation) (*v1alpha1.ZooKeeperEnsemble, error) {
+	e := live.DeepCopy()
+	var last applied
+	switch err := kjson.UnmarshalCaseSensitivePreserveInts([]byte(e.Annotations[annotationApplied]), &last); {
+	case err != nil || e.Annotations[annotationCluster] == "": // a takeover keeps the ensemble's settings
+		t.annotate(e, c)
+	case last.Source != t.applied.Source:
+		spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&live.Spec)
+		if err != nil {
+			return nil, err
+		}
+		e.Spec = v1alpha1.ZooKeeperEnsembleSpec{}
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applyChanges(spec, last.Spec, t.applied.Spec), &e.Spec); err != nil {
+			return nil, err
+		}
+		t.annotate(e, c)
+	}
+	e.Spec.Replicas = t.spec.Replicas // clients compute their host names from the resource
+	return e, kube.Refused(v1alpha1.Kind, e.Name, r.patch(ctx, live, e))
+}
