@@ -16,9 +16,12 @@ import org.slf4j.LoggerFactory;
 final class TrackedDatabase extends ProtectedDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
     private static final long UNKNOWN = Long.MIN_VALUE;
+    /** With fewer znodes, a young collection takes well under 100 ms. */
+    private static final int LARGE_TREE = 50_000;
 
     /** The zxid to which a synced snapshot and the logs lead without a gap. */
     private final AtomicLong stored = new AtomicLong(UNKNOWN);
+    private volatile boolean hasLoaded;
 
     TrackedDatabase(FileTxnSnapLog files) {
         super(files);
@@ -36,6 +39,12 @@ final class TrackedDatabase extends ProtectedDatabase {
         long zxid = super.loadDataBase();
         File snapshot = snapLog.findMostRecentSnapshot();
         stored.set(snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0)) ? zxid : UNKNOWN);
+        // Otherwise the next young collections copy the loaded znodes, and stop writes while another member restarts.
+        // A later load follows TRUNC, and the quorum may be waiting for it.
+        if (!hasLoaded && getNodeCount() >= LARGE_TREE) {
+            System.gc();
+        }
+        hasLoaded = true;
         return zxid;
     }
 
