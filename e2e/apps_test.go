@@ -153,14 +153,30 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 	})
 })
 
+// expectState waits for a write, and fails on an expired session, a failover or a lost record.
+func (a *Application) expectState(ctx context.Context, want ApplicationState) {
+	GinkgoHelper()
+	a.AwaitWrite(ctx)
+	var state ApplicationState
+	Await(ctx, time.Minute, a.Name()+" is connected", func(ctx context.Context) (err error) {
+		state, err = a.State(ctx)
+		return err
+	})
+	Expect(state).To(Equal(want), "the connect string, sessions and leader of %s", a.Name())
+	must(a.Audit(ctx))
+}
+
+// solrStatus is the content of Solr's page "ZK Status".
+type solrStatus struct {
+	Status       string   `json:"status"`
+	Mode         string   `json:"mode"`
+	EnsembleSize int      `json:"ensembleSize"`
+	Errors       []string `json:"errors"`
+}
+
 // solrIsGreen asks Solr's ZookeeperStatusHandler about an ensemble of three.
 func solrIsGreen(ctx context.Context, solr *Application) error {
-	status, err := askDriver[struct {
-		Status       string   `json:"status"`
-		Mode         string   `json:"mode"`
-		EnsembleSize int      `json:"ensembleSize"`
-		Errors       []string `json:"errors"`
-	}](ctx, solr, "zookeeper-status")
+	status, err := askDriver[solrStatus](ctx, solr, "zookeeper-status")
 	if err == nil && (status.Status != "green" || status.Mode != "ensemble" || status.EnsembleSize != 3 || len(status.Errors) > 0) {
 		err = fmt.Errorf("the status is %+v", status)
 	}

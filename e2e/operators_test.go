@@ -150,6 +150,13 @@ func (e *Ensemble) admits(ctx context.Context, namespace string) error {
 	return err
 }
 
+// upgradeOperator changes a chart value of the first operator, given as key=JSON.
+func upgradeOperator(ctx context.Context, value string) {
+	GinkgoHelper()
+	helm(ctx, "upgrade", firstRelease, chartFolder(), "--namespace", operatorNamespace, "--reset-then-reuse-values", "--force-conflicts", "--wait", "--set-json", value)
+	cluster.AwaitOperator(ctx)
+}
+
 // scaleOperator changes how many Pods the first operator has.
 func (c *Cluster) scaleOperator(ctx context.Context, replicas int32) {
 	GinkgoHelper()

@@ -57,14 +57,7 @@ var _ = Describe("A ZookeeperCluster of Solr's operator", Serial, Label("pravega
 			})
 			kubectl("wait", "--for=condition=PodsReady", "--timeout=1m")
 			kubectl("wait", fmt.Sprint("--for=jsonpath={.status.readyReplicas}=", replicas), "--timeout=1m")
-			solr.AwaitWrite(ctx)
-			var state ApplicationState
-			Await(ctx, time.Minute, "Solr is connected", func(ctx context.Context) (err error) {
-				state, err = solr.State(ctx)
-				return err
-			})
-			Expect(state).To(Equal(baseline), "Solr's connect string, session and leader")
-			must(solr.Audit(ctx))
+			solr.expectState(ctx, baseline)
 		}
 		change(`{"replicas":5}`, 5)
 		for _, host := range []string{name + "-client", name + "-4." + name + "-headless"} {
@@ -101,21 +94,15 @@ var _ = Describe("A ZookeeperCluster of Solr's operator", Serial, Label("pravega
 // Pod both times, and leaves the CRD installed.
 func servePravega(ctx context.Context, namespace string) {
 	GinkgoHelper()
-	upgrade := func(ctx context.Context, values string) {
-		GinkgoHelper()
-		helm(ctx, "upgrade", "zookeeper-operator", chartFolder(), "--namespace", operatorNamespace,
-			"--reset-then-reuse-values", "--force-conflicts", "--wait", "--set-json", "pravega="+values)
-		cluster.AwaitOperator(ctx)
-	}
 	in := &Ensemble{Namespace: namespace}
 	DeferCleanup(func(ctx SpecContext) {
-		upgrade(ctx, `{"namespaces":[],"installCRD":false}`)
+		upgradeOperator(ctx, `pravega={"namespaces":[],"installCRD":false}`)
 		// A remaining finalizer would block the deletion of the namespace.
 		for resource := range strings.FieldsSeq(in.kubectlWith(ctx, "", "", "get", pravegaResource, "-o", "name")) {
 			in.kubectlWith(ctx, "", "", "patch", resource, "--type=merge", "-o", "yaml", "-p", `{"metadata":{"finalizers":null}}`)
 		}
 	})
-	upgrade(ctx, fmt.Sprintf(`{"namespaces":[%q],"installCRD":true}`, namespace))
+	upgradeOperator(ctx, fmt.Sprintf(`pravega={"namespaces":[%q],"installCRD":true}`, namespace))
 	in.kubectlWith(ctx, "", "", "wait", "--for=condition=Established", "crd/"+pravegaResource)
 }
 

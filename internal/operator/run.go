@@ -23,6 +23,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/restore"
 	"github.com/zkensemble/zookeeper-operator/controllers/znode"
 	"github.com/zkensemble/zookeeper-operator/internal/operator/aliases"
+	"github.com/zkensemble/zookeeper-operator/internal/operator/pravega"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
 )
 
@@ -111,6 +112,9 @@ func setup(mgr ctrl.Manager, o options) error {
 // setupOptional starts the controllers whose permissions the chart grants only on request.
 func setupOptional(mgr ctrl.Manager, o options) error {
 	adapted := splitList(o.pravega)
+	if err := pravega.Setup(mgr, adapted); err != nil {
+		return err
+	}
 	switch {
 	case o.hostAliases:
 		return aliases.Setup(mgr, o.namespaces())

@@ -1,0 +1,104 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
+)
+
+var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-run"), func() {
+	It("is killed after each step, and rolls back or resumes", func(ctx SpecContext) {
+		DeferCleanup(func(ctx SpecContext) { upgradeOperator(ctx, "hostAliases.enabled=false") })
+		upgradeOperator(ctx, "hostAliases.enabled=true")
+		m := startLiveMigration(ctx, "bitnami", "", treemodel.Options{Unprotected: true})
+		before := m.sourceState(ctx)
+
+		// The step after the host names deletes the source's Pods.
+		rollbacks, kills := 0, 0
+		for last := ""; !strings.Contains(last, "host names"); {
+			rollbacks++
+			last = m.killAfter(ctx, "--run", rollbacks)
+			Expect(last).NotTo(BeEmpty(), "the migration completed without moving the host names")
+			By("rolling back after " + last)
+			kills += m.killAfterEachStep(ctx, "--rollback")
+			m.awaitSource(ctx)
+			Expect(m.pods(ctx)).To(BeEmpty(), "the members")
+			Expect(m.sourceState(ctx)).To(Equal(before))
+			m.expectNoLoss(ctx, append(m.sourceHosts(), oldService)...)
+		}
+
+		By("resuming after each step")
+		resumptions := m.killAfterEachStep(ctx, "--run")
+		m.AwaitReady(ctx)
+		Expect(got(m.migrate(ctx, "--check"))).To(ContainSubstring("is complete"))
+		m.expectNoLoss(ctx, append(m.memberAddresses(), m.sourceHosts()...)...)
+		AddReportEntry("kills", fmt.Sprintf("%d rollbacks, killed %d times; a migration killed %d times", rollbacks, kills, resumptions), ReportEntryVisibilityAlways)
+	}, NodeTimeout(28*time.Minute))
+})
+
+// sourceHosts returns the addresses of the source's Pods, as Solr's operator computes them.
+func (m *migration) sourceHosts() (hosts []string) {
+	for _, pod := range m.sourcePods() {
+		hosts = append(hosts, fmt.Sprintf("%s.old-headless.%s.svc.%s:2181", pod, m.Namespace, clusterDomain))
+	}
+	return hosts
+}
+
+// sourceState describes what a rollback must restore.
+func (m *migration) sourceState(ctx context.Context) []string {
+	GinkgoHelper()
+	state := []string{got(cluster.Kube.AppsV1().StatefulSets(m.Namespace).Get(ctx, "old", metav1.GetOptions{})).Spec.String()}
+	for _, name := range []string{"old-client", "old-headless"} {
+		service := got(cluster.Kube.CoreV1().Services(m.Namespace).Get(ctx, name, metav1.GetOptions{}))
+		state = append(state, service.Spec.String(), fmt.Sprint(service.Labels, service.Annotations))
+	}
+	for _, name := range m.sourcePods() {
+		state = append(state, string(got(m.podNamed(ctx, name)).UID))
+	}
+	return state
+}
+
+// killAfter sends SIGKILL to the plugin once it has reported a number of changes, and returns the last report.
+// It returns "" if the plugin succeeds before that. Each call has a new working directory.
+func (m *migration) killAfter(ctx context.Context, mode string, changes int) string {
+	GinkgoHelper()
+	command := exec.CommandContext(ctx, filepath.Join(m.folder, "kubectl-zk"), "migrate", m.Name, "--from", "statefulset/old", "-n", m.Namespace, mode, "--yes")
+	command.Dir = GinkgoT().TempDir()
+	lines := bufio.NewScanner(got(command.StderrPipe()))
+	must(command.Start())
+	for lines.Scan() {
+		if strings.HasPrefix(lines.Text(), "Done: ") {
+			changes--
+		}
+		if changes == 0 {
+			must(command.Process.Kill())
+			logf("%s: %s (%v)", mode, lines.Text(), command.Wait())
+			return lines.Text()
+		}
+		logf("%s: %s", mode, lines.Text())
+	}
+	must(command.Wait())
+	return ""
+}
+
+// killAfterEachStep repeats a command until it succeeds without a change, and returns how often it was killed.
+func (m *migration) killAfterEachStep(ctx context.Context, mode string) (kills int) {
+	GinkgoHelper()
+	for m.killAfter(ctx, mode, 1) != "" {
+		kills++
+		Expect(kills).To(BeNumerically("<", 30), "%s repeats its steps", mode)
+	}
+	return kills
+}
