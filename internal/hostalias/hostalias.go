@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -27,6 +28,11 @@ const (
 	AnnotationPorts = "zkensemble.dev/alias-ports"
 	// DefaultPorts keeps the members' own port numbers.
 	DefaultPorts = "2181=client,2281=client-tls"
+
+	// AnnotationSwitched holds the time at which the plugin last changed the selector, in RFC 3339.
+	AnnotationSwitched = "zkensemble.dev/migration-switched"
+	// CacheLifetime covers the 30 seconds for which the cluster DNS keeps an address, and those of a JVM after it.
+	CacheLifetime = 65 * time.Second
 
 	// maxHosts limits the ClusterIPs that one Service can use.
 	maxHosts = 64

@@ -4,6 +4,8 @@ package aliases
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -21,16 +23,29 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 )
 
-// Setup starts the controller in some namespaces, or in all if none is given, once it may list EndpointSlices there.
+// Setup serves some namespaces, or all if none is given. Each has its own controller, so a deleted one stops no other.
 func Setup(mgr ctrl.Manager, namespaces []string) error {
-	return kube.WhenListable(mgr, &discoveryv1.EndpointSliceList{}, namespaces, func() error {
-		labelled, err := newCache(mgr, namespaces)
+	if len(namespaces) == 0 {
+		return setup(mgr, cache.AllNamespaces)
+	}
+	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(namespaces))) {
+		if err := setup(mgr, namespace); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// setup starts a controller once it may list EndpointSlices.
+func setup(mgr ctrl.Manager, namespace string) error {
+	return kube.WhenListable(mgr, &discoveryv1.EndpointSliceList{}, []string{namespace}, func() error {
+		labelled, err := newCache(mgr, namespace)
 		if err != nil {
 			return err
 		}
 		ofService := handler.EnqueueRequestsFromMapFunc(headlessService)
 		ofEnsemble := handler.EnqueueRequestsFromMapFunc(servicesOfEnsemble(labelled))
-		return ctrl.NewControllerManagedBy(mgr).Named("hostaliases").
+		return ctrl.NewControllerManagedBy(mgr).Named(strings.TrimSuffix("hostaliases-"+namespace, "-")).
 			WatchesRawSource(source.Kind[client.Object](labelled, &corev1.Service{}, ofService)).
 			WatchesRawSource(source.Kind[client.Object](labelled, &discoveryv1.EndpointSlice{}, ofService)).
 			Watches(&v1alpha1.ZooKeeperEnsemble{}, ofEnsemble, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
@@ -43,15 +58,14 @@ func Setup(mgr ctrl.Manager, namespaces []string) error {
 }
 
 // newCache starts a cache of the objects with [hostalias.Label]. The manager's cache has no Services of users.
-func newCache(mgr ctrl.Manager, namespaces []string) (cache.Cache, error) {
+func newCache(mgr ctrl.Manager, namespace string) (cache.Cache, error) {
 	selector, err := labels.Parse(hostalias.Label)
 	if err != nil {
 		return nil, err
 	}
 	options := cache.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(), HTTPClient: mgr.GetHTTPClient(), DefaultLabelSelector: selector}
-	options.DefaultNamespaces = map[string]cache.Config{}
-	for _, namespace := range namespaces {
-		options.DefaultNamespaces[namespace] = cache.Config{}
+	if namespace != cache.AllNamespaces {
+		options.DefaultNamespaces = map[string]cache.Config{namespace: {}}
 	}
 	labelled, err := cache.New(mgr.GetConfig(), options)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -16,6 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 )
 
 // SourceObjects is the state of the source's StatefulSet and Pods.
@@ -26,7 +28,7 @@ type SourceObjects struct {
 	NotReady  []string // those that are missing, terminating, not ready or not in DNS
 	Recreated []string // those created after the members record, which may not know of the cutover
 	Usable    int      // how many are in DNS and [CanTakeVotesBack]
-	// BrokenService names the source's headless Service if it is missing or does not select a Pod. The servers
+	// BrokenService names the source's headless Service if it does not publish a usable Pod. The servers
 	// could then not find one another in an election.
 	BrokenService string
 }
@@ -56,28 +58,38 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 		if err != nil {
 			return o, err
 		}
-		inDNS := headless.Name != "" && labels.SelectorFromSet(headless.Spec.Selector).Matches(labels.Set(pod.Labels))
+		ready := slices.ContainsFunc(pod.Status.Conditions, isReady)
+		// Servers may fail their readiness probe once they have no vote.
+		inDNS := leadsTo(headless, pod) && (ready || cutover.IsZero() || headless.Spec.PublishNotReadyAddresses)
 		if exists {
-			o.add(pod, cutover, inDNS)
+			o.add(pod, cutover, service, inDNS)
 		}
-		if exists && !inDNS {
-			o.BrokenService = service
-		}
-		if !slices.ContainsFunc(pod.Status.Conditions, isReady) || pod.DeletionTimestamp != nil || !inDNS {
+		if !ready || pod.DeletionTimestamp != nil || !inDNS {
 			o.NotReady = append(o.NotReady, name)
 		}
 	}
 	return o, nil
 }
 
+// leadsTo reports whether a headless Service gives a Pod its host name, and no cache can have an alias instead.
+func leadsTo(headless *corev1.Service, pod *corev1.Pod) bool {
+	switched, _ := time.Parse(time.RFC3339, headless.Annotations[hostalias.AnnotationSwitched]) // zero if it never was
+	return headless.Name != "" && labels.SelectorFromSet(headless.Spec.Selector).Matches(labels.Set(pod.Labels)) &&
+		time.Since(switched) >= hostalias.CacheLifetime
+}
+
 // add counts a Pod that exists. cutover is zero before the cutover.
-func (o *SourceObjects) add(pod *corev1.Pod, cutover metav1.Time, inDNS bool) {
+func (o *SourceObjects) add(pod *corev1.Pod, cutover metav1.Time, service string, inDNS bool) {
 	o.Pods = append(o.Pods, pod.Name)
 	if !cutover.IsZero() && cutover.Before(&pod.CreationTimestamp) {
 		o.Recreated = append(o.Recreated, pod.Name)
 	}
-	if inDNS && CanTakeVotesBack(pod, cutover) {
+	switch {
+	case !CanTakeVotesBack(pod, cutover):
+	case inDNS:
 		o.Usable++
+	default:
+		o.BrokenService = service
 	}
 }
 

@@ -300,12 +300,34 @@ func TestMigration_VotesStayWhileTheSourceHasNoHostNames(t *testing.T) {
 		before := h.Servers.Reconfigs()
 		selects(hostalias.Selector("zk"))
 		h.stage(e, step.stage)
-		h.until(e, step.blocked, "Service old is missing or does not select")
+		h.until(e, step.blocked, "Service old must select")
 		if h.Servers.Reconfigs() != before {
 			t.Fatalf("stage %s moved the votes while the source's host names led to the members", step.stage)
 		}
 		selects(map[string]string{"source": "old"})
 		h.until(e, step.done)
+	}
+}
+
+func TestMigration_RollbackWaitsForTheSourcesAddresses(t *testing.T) {
+	t.Parallel()
+	for _, cached := range []bool{true, false} {
+		h := newMigrationHarness(t, true)
+		e, service := h.cutOver(), &corev1.Service{}
+		h.Read("old", service)
+		if cached {
+			service.Annotations = map[string]string{hostalias.AnnotationSwitched: time.Now().Format(time.RFC3339)}
+			h.Must(h.Update(t.Context(), service))
+		} else {
+			h.setSourceReady("old-0", corev1.ConditionFalse)
+			h.setSourceReady("old-1", corev1.ConditionFalse)
+		}
+		h.stage(e, v1alpha1.MigrationRollback)
+		h.until(e, v1alpha1.ReasonRollingBack, "The rollback waits")
+		service.Annotations = map[string]string{hostalias.AnnotationSwitched: time.Now().Add(-hostalias.CacheLifetime).Format(time.RFC3339)}
+		service.Spec.PublishNotReadyAddresses = true
+		h.Must(h.Update(t.Context(), service))
+		h.until(e, v1alpha1.ReasonRolledBack)
 	}
 }
 

@@ -168,7 +168,8 @@ func blockerMessage(snap *state.Snapshot) string {
 }
 
 func brokenServiceMessage(snap *state.Snapshot) string {
-	return fmt.Sprintf("Service %s is missing or does not select the source's Pods, so their servers cannot find one another. Restore it; for the steps, run: %s",
+	return fmt.Sprintf("The source's servers may not find one another. Service %s must select their Pods and have publishNotReadyAddresses, "+
+		"and DNS caches need a minute after that. For the steps, run: %s",
 		snap.Migration.BrokenService, migrateCommand(snap))
 }
 
