@@ -14,6 +14,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/input"
 	"github.com/zkensemble/zookeeper-operator/internal/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -37,6 +38,8 @@ func (n Note) String() string { return n.Key + ": " + n.Text }
 // Options are the flags of kubectl zk convert.
 type Options struct {
 	Name, Version, JVMFlags string
+	// Select names the object, release or subchart to convert if a file has several.
+	Select []string
 	// Dynamic is the dynamic configuration file, or the zero File.
 	Dynamic input.File
 }
@@ -50,9 +53,15 @@ func File(file input.File, o Options) (*v1alpha1.ZooKeeperEnsemble, []Note, erro
 	if err := o.translate(t, file); err != nil {
 		return nil, nil, err
 	}
+	if len(t.selected) > 0 {
+		return nil, nil, fmt.Errorf("--select %s matches no further configuration in %s: remove it", shellword.Quote(t.selected[0]), file.Name)
+	}
+	if file.Kind != input.ZooCfg && file.IsAssumedLatin1() {
+		t.note(file.Name, "The file is not valid UTF-8, and is read as Latin-1. Check the non-ASCII text in the result.")
+	}
 	t.addFlags("--jvm-flags", splitFlags(o.JVMFlags))
-	if t.properties[maxBufferKey].origin == maxBufferKey {
-		t.note(maxBufferKey, "The source ignores this line of zoo.cfg, but spec.config applies it.")
+	if s := t.properties[maxBufferKey]; s.isSet() && !s.isFlag() {
+		t.note(s.origin, "The source ignores this line of zoo.cfg, but spec.config applies it.")
 	}
 	if err := t.finish(); err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", file.Name, err)
@@ -70,7 +79,7 @@ func (o Options) start() (*translation, error) {
 		return nil, errors.Join(fmt.Errorf("--version=%s: use a version that the operator supports, such as %s", o.Version, NewestVersion), err)
 	}
 	t := newTranslation(o.Name, version.String())
-	t.fixedVersion = o.Version != ""
+	t.fixedVersion, t.selected = o.Version != "", slices.Clone(o.Select)
 	return t, nil
 }
 
@@ -82,12 +91,12 @@ func (o Options) translate(t *translation, file input.File) error {
 		o.remindOfFlags(t)
 		return t.readZooCfg(file, dynamic)
 	case input.Manifest:
-		return o.translateManifest(t, file, dynamic)
+		return o.translateManifest(t, file)
 	case input.Values:
 		t.ignoreDynamic(dynamic)
 		return t.readHelmValues(file)
 	default:
-		return fmt.Errorf("%s is %s: pass a zoo.cfg, a ConfigMap, Bitnami's Helm values or a ZookeeperCluster", file.Name, file.Kind)
+		return fmt.Errorf("%s is %s: pass a zoo.cfg, a ConfigMap, Bitnami's Helm values (helm get values --all), a Helm release or a ZookeeperCluster", file.Name, file.Kind)
 	}
 }
 
@@ -102,44 +111,4 @@ func (t *translation) ignoreDynamic(dynamic input.File) {
 	if dynamic.Name != "" {
 		t.omit("--dynamic", "It applies only to a zoo.cfg.")
 	}
-}
-
-// translateManifest converts the one ZookeeperCluster in a manifest, or else its one zoo.cfg.
-func (o Options) translateManifest(t *translation, file, dynamic input.File) error {
-	objects, err := manifest.Read(file)
-	if err != nil {
-		return err
-	}
-	sources := slices.DeleteFunc(slices.Clone(objects), func(object manifest.Object) bool { return !IsCluster(object) })
-	var configMaps []manifest.ZooConfigMap
-	names := make([]string, 0, len(sources))
-	for _, cluster := range sources {
-		names = append(names, cluster.String())
-	}
-	if len(sources) == 0 {
-		configMaps = manifest.FindConfigMaps(objects)
-	}
-	for _, c := range configMaps {
-		sources, names = append(sources, c.Object), append(names, c.Static.Name)
-	}
-	switch {
-	case len(sources) > 1:
-		return fmt.Errorf("%s contains several configurations (%s): convert one at a time", file.Name, strings.Join(names, "; "))
-	case len(sources) == 0 && slices.ContainsFunc(objects, manifest.Object.IsEnsemble):
-		return fmt.Errorf("%s already contains a ZooKeeperEnsemble: check it with kubectl zk lint", file.Name)
-	case len(sources) == 0:
-		return fmt.Errorf("%s is a Kubernetes manifest without a ZookeeperCluster of Pravega or Stackable, or a ConfigMap that holds a zoo.cfg: %s", file.Name, CopyZooCfg)
-	}
-	t.ensemble.Namespace = sources[0].Namespace
-	for _, object := range objects {
-		if object.Node != sources[0].Node && object.Kind != "" {
-			t.omit(object.String(), "Only "+sources[0].String()+" is converted.")
-		}
-	}
-	if len(configMaps) == 1 {
-		o.remindOfFlags(t)
-		return t.readConfigMap(configMaps[0], dynamic, objects)
-	}
-	t.ignoreDynamic(dynamic)
-	return t.readCluster(sources[0])
 }

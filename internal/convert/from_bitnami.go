@@ -4,88 +4,29 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/input"
-	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
-
-// readHelmValues reads the values of Bitnami's ZooKeeper chart, or of a chart that depends on it. It accepts
-// the older names of values too.
-func (t *translation) readHelmValues(file input.File) error {
-	v, err := t.parseValues([]byte(file.Text))
-	if err != nil {
-		return fmt.Errorf("%s is YAML that cannot be read: %w", file.Name, err)
-	}
-	if documents, _ := manifest.Objects(file.Text); len(documents) > 1 { // Objects fails only where parseValues has
-		return fmt.Errorf("%s has several YAML documents: to merge Helm values, pass the output of helm get values", file.Name)
-	}
-	global := v.child("global")
-	if subchart := v.child("zookeeper"); subchart.fields != nil {
-		if !subchart.flag("enabled", true) {
-			return fmt.Errorf("%s has zookeeper.enabled: false, so the release runs no ZooKeeper servers", file.Name)
-		}
-		t.note("zookeeper", "Only the values under this key, and those under global, are converted.")
-		v = subchart
-	} else if !slices.ContainsFunc(v.keys(), v.has) {
-		return fmt.Errorf("%s has no values: pass the output of helm get values --all", file.Name)
-	}
-	certain, foreign := identifyChart(v)
-	bitnami{v, global}.translate()
-	if v.prefix != "" {
-		values{t: t, fields: map[string]any{"global": global.fields}}.omitRest(bitnamiReasons)
-	}
-	if unknown := v.omitRest(bitnamiReasons); !certain && len(unknown) > 0 {
-		foreign = cmp.Or(foreign, unknown[0])
-	}
-	if foreign != "" {
-		return fmt.Errorf("%s does not look like values of Bitnami's ZooKeeper chart, because of %s. If it is, pass the output of helm get values --all; for another chart, %s",
-			file.Name, foreign, CopyZooCfg)
-	}
-	return nil
-}
-
-// identifyChart reports whether values are recognizably those of Bitnami's chart, or else names one that
-// belongs to another chart. Values such as replicaCount alone show neither.
-func identifyChart(v values) (certain bool, foreign string) {
-	repository, _ := v.peek("image.repository").(string)
-	switch {
-	case strings.Contains(repository, "bitnami") && strings.Contains(repository, "zookeeper"), v.has("fourlwCommandsWhitelist"):
-		return true, ""
-	case repository != "" && !zooKeeperName.MatchString(path.Base(repository)):
-		return false, v.name("image.repository")
-	case v.has("replicas") && !v.has("replicaCount"):
-		return false, v.name("replicas")
-	case v.has("servers") && !v.has("replicaCount"):
-		return false, v.name("servers")
-	default:
-		return slices.ContainsFunc([]string{
-			"minServerId", "listenOnAllIPs", "allowAnonymousLogin", "heapSize", "autopurge", "tickTime", "maxClientCnxns",
-			"auth.client", "auth.quorum", "auth.serverUsers", "tls.quorum",
-		}, v.has), ""
-	}
-}
 
 // bitnami holds the values of the chart, and the global values of the release.
 type bitnami struct {
 	values
 
 	global values
+	// release is the name of the release, or "" if it is unknown.
+	release string
 }
 
 func (b bitnami) translate() {
-	var variables []corev1.EnvVar
-	items(b.values, "extraEnvVars", func(_ string, variable corev1.EnvVar) {
-		if !b.override(variable) {
-			variables = append(variables, variable)
-		}
-	})
+	b.parseStrings()
+	for _, path := range []string{"tls", "tls.client", "tls.client.auth", "tls.quorum", "auth", "auth.client", "auth.quorum"} {
+		b.isKnown(path)
+	}
+	variables := slices.DeleteFunc(b.variables("extraEnvVars"), b.override)
+	custom := b.look("configuration", "config", "existingConfigmap") != ""
 	b.t.setVersion(b.name("image.tag"), b.text("image.tag"))
 	if !b.has("replicaCount") {
 		b.t.note(b.name("replicaCount"), "It is not set, so spec.replicas is 1, the default of Bitnami's chart.")
@@ -97,51 +38,13 @@ func (b bitnami) translate() {
 	b.storage()
 	b.pod()
 	b.network()
-	b.heap()
-	b.t.addFlags(b.name("jvmFlags"), splitFlags(b.text("jvmFlags")))
-	for _, variable := range variables {
-		if key, isProperty := strings.CutPrefix(variable.Name, "ZOO_CFG_"); isProperty && variable.ValueFrom == nil {
-			b.t.addProperty(strings.ReplaceAll(key, "_", "."), setting{variable.Value, variable.Name})
-		} else {
-			b.t.addVariable(b.name("extraEnvVars"), variable)
-		}
-	}
+	b.environment(variables, custom)
 	b.drop("common") // helm get values --all lists the values of this library chart
 	for _, feature := range []string{"diagnosticMode", "volumePermissions", "metrics", "startupProbe"} {
 		if b.is(feature+".enabled", false) {
 			b.drop(feature)
 		}
 	}
-}
-
-// bitnamiVariables maps the variables of Bitnami's image to the values that set them.
-var bitnamiVariables = map[string]string{
-	"ZOO_TICK_TIME": "tickTime", "ZOO_INIT_LIMIT": "initLimit", "ZOO_SYNC_LIMIT": "syncLimit",
-	"ZOO_PRE_ALLOC_SIZE": "preAllocSize", "ZOO_SNAPCOUNT": "snapCount", "ZOO_MAX_SESSION_TIMEOUT": "maxSessionTimeout",
-	"ZOO_MAX_CNXNS": "maxCnxns", "ZOO_MAX_CLIENT_CNXNS": "maxClientCnxns", "ZOO_4LW_COMMANDS_WHITELIST": "fourlwCommandsWhitelist",
-	"ZOO_AUTOPURGE_INTERVAL": "autopurge.purgeInterval", "ZOO_AUTOPURGE_RETAIN_COUNT": "autopurge.snapRetainCount",
-	"ZOO_HEAP_SIZE": "heapSize", "ZOO_LOG_LEVEL": "logLevel", "ZOO_DATA_LOG_DIR": "dataLogDir",
-	"ZOO_ENABLE_AUTH": "auth.client.enabled", "ZOO_ENABLE_QUORUM_AUTH": "auth.quorum.enabled",
-	"ZOO_TLS_CLIENT_ENABLE": "tls.client.enabled", "ZOO_TLS_CLIENT_AUTH": "tls.client.auth", "ZOO_TLS_QUORUM_ENABLE": "tls.quorum.enabled",
-}
-
-// override replaces a value by the variable that overrides it in the container, and reports whether it did.
-func (b bitnami) override(variable corev1.EnvVar) bool {
-	path := bitnamiVariables[variable.Name]
-	if path == "" || variable.ValueFrom != nil {
-		return false
-	}
-	fields, keys := b.fields, strings.Split(path, ".")
-	for _, key := range keys[:len(keys)-1] {
-		child, isMapping := fields[key].(map[string]any)
-		if !isMapping {
-			child = map[string]any{}
-			fields[key] = child
-		}
-		fields = child
-	}
-	fields[keys[len(keys)-1]] = variable.Value
-	return true
 }
 
 // zooCfg takes the properties. A custom zoo.cfg replaces the one that the image would generate.
@@ -154,7 +57,7 @@ func (b bitnami) zooCfg() {
 		paths[key] = key
 	}
 	custom := b.first("configuration", "config")
-	text := b.text(custom)
+	text := strings.TrimSpace(b.raw(custom))
 	for _, key := range slices.Sorted(maps.Keys(paths)) {
 		if text == "" {
 			b.property(paths[key], key)
@@ -224,12 +127,17 @@ func (b bitnami) enabled(feature string, switches ...string) (name string) {
 	return name
 }
 
-// heap takes the heap size. The chart's default applies unless it exceeds the memory limit.
-func (b bitnami) heap() {
-	const defaultMiB = 1024
-	limit := b.t.ensemble.Spec.Pod.Resources.Limits.Memory()
-	if b.has("heapSize") || limit.IsZero() || limit.Value()>>20 > defaultMiB {
-		b.t.heapMiB, b.t.heapOrigin = b.number("heapSize", defaultMiB), b.name("heapSize")
+// parseStrings parses the values that the chart also accepts as YAML in a string.
+func (b bitnami) parseStrings() {
+	for _, key := range []string{
+		"affinity", "nodeSelector", "tolerations", "topologySpreadConstraints", "hostAliases", "podLabels", "podAnnotations",
+		"commonLabels", "commonAnnotations", "extraEnvVars", "extraVolumes", "extraVolumeMounts",
+	} {
+		if text := b.look(key); text != "" {
+			if parsed, err := b.t.parseValues([]byte(strings.ReplaceAll(key+":\n"+text, "\n", "\n "))); err == nil {
+				b.fields[key] = parsed.fields[key]
+			}
+		}
 	}
 }
 
@@ -257,5 +165,7 @@ var bitnamiReasons = []reason{
 	because(`serviceAccount|automountServiceAccountToken`, "The operator creates no ServiceAccount and mounts no token."),
 	because(`persistentVolumeClaimRetentionPolicy`, "Use spec.storage.retention."),
 	because(`zooServers`, "spec.replicas determines the members."),
-	because(`extraDeploy|kubeVersion|enableServiceLinks|dnsPolicy|podAffinityPreset|global\.\w+`, "The ensemble has no equivalent."),
+	because(`extraDeploy|kubeVersion|enableServiceLinks|dnsPolicy`, "The ensemble has no equivalent."),
+	because(`podAffinityPreset`, "Use spec.placement.podAffinity."),
+	because(`global\.[^.]+`, "It is not a known value of the ZooKeeper chart."),
 }

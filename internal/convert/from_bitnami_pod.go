@@ -2,6 +2,7 @@ package convert
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ func (b bitnami) storage() {
 	if !b.flag("persistence.enabled", true) {
 		b.t.omit(b.name("persistence.enabled"), volumeNote)
 	}
-	if b.text("dataLogDir") != "" {
+	if b.raw("dataLogDir") != "" {
 		b.t.ensemble.Spec.Storage.Log = &v1alpha1.Volume{}
 		size := b.quantity("persistence.dataLogDir.size", defaultSize)
 		b.t.set(b.name("persistence.dataLogDir.size"), func(s *spec) { s.Storage.Log.Size = size })
@@ -27,6 +28,9 @@ func (b bitnami) storage() {
 	}
 	size := b.quantity("persistence.size", defaultSize)
 	b.t.set(b.name("persistence.size"), func(s *spec) { s.Storage.Data.Size = size })
+	if own, global := b.look("persistence.storageClass"), b.global.look("storageClass"); own != "" && global != "" && own != global {
+		b.t.omit(b.name("persistence.storageClass"), "global.storageClass overrides it.")
+	}
 	if class := cmp.Or(b.global.text("storageClass"), b.text("persistence.storageClass"), b.global.text("defaultStorageClass")); class != "" {
 		class = strings.TrimPrefix(class, "-") // the chart's word for no class
 		b.t.set(b.name("persistence.storageClass"), func(s *spec) { eachVolume(s, func(v *v1alpha1.Volume) { v.StorageClassName = &class }) })
@@ -40,11 +44,10 @@ func (b bitnami) storage() {
 }
 
 func (b bitnami) pod() {
-	b.t.ensemble.Namespace = b.text("namespaceOverride")
+	b.t.setNamespace(b.name("namespaceOverride"), b.text("namespaceOverride"))
 	b.preset()
 	b.affinityPresets()
-	source, _ := b.peek("fullnameOverride").(string)
-	b.podSettings(source)
+	b.podSettings(b.sourcePods())
 	carryMap(b.values, "commonLabels", podLabels)
 	carryMap(b.values, "podLabels", podLabels)
 	carryMap(b.values, "commonAnnotations", podAnnotations)
@@ -62,6 +65,20 @@ func (b bitnami) pod() {
 		b.drop(context)
 		b.t.set(b.name(context), func(s *spec) { s.Pod.UserIDs = v1alpha1.UserIDsPlatform })
 	}
+}
+
+func (b bitnami) sourcePods() sourcePods {
+	pods := sourcePods{name: b.look("fullnameOverride", "nameOverride"), labels: map[string]string{
+		nameLabel: cmp.Or(b.look("nameOverride"), strings.TrimPrefix(path.Ext("."+b.path()), "."), "zookeeper"), componentLabel: "zookeeper",
+	}}
+	if b.release != "" && !b.t.isTemplate(b.release) {
+		pods.labels[instanceLabel] = b.release
+		if b.prefix == "" { // otherwise the Pods of the parent chart have this label too
+			pods.name = b.release
+		}
+	}
+	pods.add(b.child("commonLabels"), b.child("podLabels"))
+	return pods
 }
 
 // resourcePresets holds the CPU and memory requests, then limits, of the presets of Bitnami's charts.
@@ -100,14 +117,19 @@ func (b bitnami) affinityPresets() {
 	if strength == "hard" {
 		affinity = corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{term}}}
 	}
-	if strength != "" {
+	if strength != "" && (key == "" || len(selected) == 0) {
+		b.t.omit(b.name("nodeAffinityPreset"), "It needs a key and values.")
+	} else if strength != "" {
 		b.t.set(b.name("nodeAffinityPreset"), func(s *spec) { s.Placement.NodeAffinity = &affinity })
 	}
 }
 
 func (b bitnami) network() {
 	if !b.is("networkPolicy.enabled", false) && !b.flag("networkPolicy.allowExternal", true) {
-		fullname, _ := b.peek("fullnameOverride").(string)
+		fullname := b.look("fullnameOverride")
+		if b.t.isTemplate(fullname) {
+			fullname = ""
+		}
 		label := cmp.Or(fullname, b.t.ensemble.Name) + "-client"
 		peer := networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{label: "true"}}}
 		b.t.require(b.name("networkPolicy.allowExternal"), func(s *spec) { s.Network.Clients = append(s.Network.Clients, peer) })

@@ -3,8 +3,6 @@ package convert
 import (
 	"fmt"
 
-	yamlv3 "go.yaml.in/yaml/v3"
-
 	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 )
 
@@ -17,11 +15,7 @@ func IsCluster(object manifest.Object) bool {
 
 // readCluster reads a ZookeeperCluster.
 func (t *translation) readCluster(object manifest.Object) error {
-	text, err := yamlv3.Marshal(object.Node)
-	if err != nil {
-		return fmt.Errorf("%s: %w", object, err)
-	}
-	v, err := t.parseValues(text)
+	v, err := t.parseObject(object)
 	if err != nil {
 		return fmt.Errorf("%s: %w", object, err)
 	}
@@ -30,7 +24,7 @@ func (t *translation) readCluster(object manifest.Object) error {
 	}
 	t.note("metadata.name", "The ensemble is named "+t.ensemble.Name+". In the source's namespace, it needs a name other than "+object.Name+": set it with --name.")
 	if object.Group() == pravegaGroup {
-		if tag, _ := v.peek("spec.image.tag").(string); pravegaTag.MatchString(tag) && !t.fixedVersion {
+		if pravegaTag.MatchString(v.look("spec.image.tag")) && !t.fixedVersion {
 			t.note("spec.image.tag", "It is Pravega's version, not ZooKeeper's, so spec.version is "+t.ensemble.Spec.Version+". Change it with --version.")
 		}
 		readPravega(v.child("spec"), object.Name)

@@ -16,7 +16,8 @@ import (
 )
 
 var (
-	shellComment = regexp.MustCompile(`(?m)^\s*#.*$`)
+	// notForServer matches the comments and the settings of clients in a script.
+	notForServer = regexp.MustCompile(`(?m)((^|\s)#|CLIENT_JVMFLAGS=).*$`)
 	// dataFlag matches the JVM flags in a script on which it depends whether a server can load its data.
 	dataFlag = regexp.MustCompile(`-((Xmx|XX:MaxHeapSize=)\d+[mMgG]|Djute\.maxbuffer=\w+|Dzookeeper\.(extendedTypesEnabled|emulate353TTLNodes|jute\.maxbuffer\.extrasize)=\w+)`)
 )
@@ -28,7 +29,7 @@ func (t *translation) readConfigMap(c manifest.ZooConfigMap, dynamic input.File,
 		return err
 	}
 	for _, other := range c.Others {
-		flags := dataFlag.FindAllString(shellComment.ReplaceAllString(other.Text, ""), -1)
+		flags := dataFlag.FindAllString(notForServer.ReplaceAllString(other.Text, ""), -1)
 		t.addFlags(other.Key, flags)
 		if strings.Contains(strings.ToLower(other.Key), "jaas") && strings.Contains(other.Text, "Server") {
 			t.jaas = other.Key

@@ -18,6 +18,7 @@ import (
 // spec.version is [NewestVersion] unless the image's tag begins with a version of ZooKeeper.
 func Pravega(resource []byte) (*v1alpha1.ZooKeeperEnsemble, []Note, error) {
 	t := newTranslation("zk", NewestVersion)
+	t.literal = true
 	v, err := t.parseValues(resource)
 	if err != nil {
 		return nil, nil, fmt.Errorf("parse the ZookeeperCluster: %w", err)
@@ -111,7 +112,7 @@ func pravegaConfig(config values) {
 	for _, field := range config.keys() {
 		config.dropIf(field, "0") // Pravega's operator takes 0 for unset
 	}
-	tick, _ := strconv.Atoi(fmt.Sprint(config.peek("tickTime"))) // a malformed value gets a note later
+	tick, _ := strconv.Atoi(config.look("tickTime")) // a malformed value gets a note later
 	tick = cmp.Or(tick, 2000)
 	own := map[string]string{
 		"initLimit": "10", "syncLimit": "2", "snapCount": "10000", "autopurge.purgeInterval": "1", whitelistKey: "cons,envi,conf,crst,srvr,stat,mntr,ruok",
@@ -152,6 +153,7 @@ func pravegaStorage(v values) {
 		v.t.ensemble.Spec.Storage.Data.StorageClassName = new("")
 	}
 	carry(v, "persistence.spec.storageClassName", func(s *spec, class string) { s.Storage.Data.StorageClassName = &class })
+	carry(v, "persistence.spec.volumeAttributesClassName", func(s *spec, class string) { s.Storage.Data.VolumeAttributesClassName = class })
 	carry(v, "persistence.reclaimPolicy", func(s *spec, r v1alpha1.Retention) { s.Storage.Retention = r })
 	carryMap(v, "persistence.annotations", dataAnnotations)
 	v.accessModes("persistence.spec.accessModes")
@@ -159,6 +161,9 @@ func pravegaStorage(v values) {
 
 func pravegaPod(v values, name string) {
 	pod := v.child("pod")
+	pods := sourcePods{name: name, exact: true, labels: map[string]string{}}
+	pods.add(v.child("labels"), pod.child("labels"))
+	pods.labels["app"], pods.labels["kind"], pods.labels["release"] = name, "ZookeeperMember", cmp.Or(pod.look("labels.release"), name)
 	for _, labels := range []values{v.child("labels"), pod.child("labels")} {
 		for _, key := range []string{"app", "release", "kind"} {
 			if labels.text(key) != "" {
@@ -169,11 +174,9 @@ func pravegaPod(v values, name string) {
 	carryMap(v, "labels", podLabels)
 	carryMap(pod, "labels", podLabels)
 	carryMap(pod, "annotations", podAnnotations)
-	pod.podSettings(name)
-	pod.pullSecrets("imagePullSecrets")
-	pod.serviceAccount("serviceAccountName")
-	carry(pod, "securityContext", func(s *spec, c corev1.PodSecurityContext) { s.Pod.SecurityContext = &c })
-	items(pod, "env", func(_ string, variable corev1.EnvVar) { v.t.addVariable(pod.name("env"), variable) })
+	pod.podSettings(pods)
+	pod.podIdentity()
+	v.t.addVariables(pod.variables("env"))
 	v.volumes("volumes", "volumeMounts")
 }
 

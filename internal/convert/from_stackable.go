@@ -2,7 +2,6 @@ package convert
 
 import (
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -23,24 +22,20 @@ func readStackable(v values, name string) {
 	v.pullSecrets("image.pullSecrets")
 	s := stackable{role: v.child("servers"), name: name}
 	groups := s.role.child("roleGroups")
-	var total, largest int32
-	for _, key := range groups.keys() {
-		replicas := groups.child(key).number("replicas", 1)
-		if total += replicas; replicas > largest {
-			s.group, largest = groups.child(key), replicas
-		}
-	}
-	t.setReplicas(s.role.name("roleGroups"), int(total))
-	if largest == 0 {
+	active := s.takeGroups(groups)
+	if len(active) == 0 {
 		return
 	}
-	if total > largest {
-		t.note(s.role.name("roleGroups"), "All groups become one set of voters, with the settings of "+strings.TrimSuffix(s.group.prefix, ".")+" and consecutive IDs.")
-	}
+	s.group = active[0]
+	zones := takeZones(active)
+	s.checkGroups(active)
 	stackableSecurity(v)
 	s.zooCfg()
 	s.resources()
-	s.overrides()
+	s.pod()
+	if zones != nil {
+		t.spreadOver(groups.path(), zones)
+	}
 	s.logging()
 	for _, path := range []string{"clusterConfig.listenerClass", "servers.roleConfig.listenerClass"} {
 		if class := v.text(path); class != "" && class != "cluster-internal" {
@@ -59,6 +54,25 @@ func readStackable(v values, name string) {
 		}
 	}
 	v.omitRest(stackableReasons)
+}
+
+// takeGroups sets the number of voters, and returns the groups that have any. The first is the largest.
+func (s stackable) takeGroups(groups values) (active []values) {
+	var total, largest int32
+	for _, key := range groups.keys() {
+		group := groups.child(key)
+		replicas := group.number("replicas", 1)
+		if total += replicas; replicas > largest {
+			active, largest = slices.Insert(active, 0, group), replicas
+		} else if replicas > 0 {
+			active = append(active, group)
+		}
+	}
+	s.role.t.setReplicas(groups.path(), int(total))
+	if len(active) > 1 {
+		s.role.t.note(groups.path(), "All groups become one set of voters, with the settings of "+active[0].path()+" and consecutive IDs.")
+	}
+	return active
 }
 
 // stackableSecurity sets the properties that Stackable's operator derives. It always encrypts the quorum, and
@@ -96,10 +110,14 @@ func (s stackable) pick(path string) (values, string) {
 
 func (s stackable) zooCfg() {
 	t := s.role.t
-	for key, value := range map[string]string{"tickTime": "3000", "initLimit": "5", "syncLimit": "2"} {
-		t.setDefault(key, value)
+	for _, key := range []string{"tickTime", "initLimit", "syncLimit"} {
 		v, path := s.pick("config." + key)
 		v.property(path, key)
+	}
+	s.role.child("configOverrides").child("zoo.cfg").properties()
+	s.group.child("configOverrides").child("zoo.cfg").properties()
+	for key, value := range map[string]string{"tickTime": "3000", "initLimit": "5", "syncLimit": "2"} {
+		t.setDefault(key, value)
 	}
 	v, path := s.pick("config.myidOffset")
 	t.setFirstID(v.name(path), v.number(path, 1))
@@ -124,24 +142,6 @@ func (s stackable) resources() {
 	t.set(v.name(path), func(s *spec) { s.Storage.Data.Size = size })
 	v, path = s.pick("config.resources.storage.data.storageClass")
 	carry(v, path, func(s *spec, class string) { s.Storage.Data.StorageClassName = &class })
-}
-
-// overrides takes the settings in which the group adds to the role.
-func (s stackable) overrides() {
-	for _, v := range []values{s.role, s.group} {
-		v.child("configOverrides").child("zoo.cfg").properties()
-		carryMap(v, "config.affinity.nodeSelector", nodeSelector)
-		carryMap(v, "podOverrides.metadata.labels", podLabels)
-		carryMap(v, "podOverrides.metadata.annotations", podAnnotations)
-		v.at("podOverrides.spec").podSettings(s.name)
-		v.at("config.affinity").affinity(s.name)
-		flags, _ := take[[]string](v, "jvmArgumentOverrides.add")
-		v.t.addFlags(v.name("jvmArgumentOverrides.add"), flags)
-	}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(append(s.role.child("envOverrides").keys(), s.group.child("envOverrides").keys()...)))) {
-		v, path := s.pick("envOverrides." + name)
-		v.t.addVariable(v.name("envOverrides"), corev1.EnvVar{Name: name, Value: v.text(path)})
-	}
 }
 
 func (s stackable) logging() {
@@ -172,5 +172,4 @@ var stackableReasons = []reason{
 	because(`servers\.roleConfig\.podDisruptionBudget`, budgetNote),
 	because(anyGroup+`config\.gracefulShutdownTimeout`, lifecycleNote),
 	because(`clusterConfig\.vectorAggregatorConfigMapName|`+anyGroup+`config\.logging`, "Members log to standard output, as spec.logging configures. They run no Vector sidecar."),
-	because(anyGroup+`podOverrides\.spec\.(containers|initContainers)`, "Containers cannot be added or patched. Use spec.pod for resources, variables and volumes."),
 }

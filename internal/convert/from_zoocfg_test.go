@@ -58,3 +58,11 @@ func TestZooCfg_DynamicConfiguration(t *testing.T) {
 		t.Error("an empty server list is accepted")
 	}
 }
+
+func TestZooCfg_OmitsDefaultsThatDisableTheDiskTuning(t *testing.T) {
+	t.Parallel()
+	const defaults = "tickTime=2000\nsnapSizeLimitInKb=4194304\npreAllocSize=65536\nmaxBatchSize=1000\nsnapshotSizeFactor=0.33\n"
+	if e, _, err := ZooCfg("zk", "", []byte(threeServers+defaults), nil); err != nil || len(e.Spec.Config) > 0 {
+		t.Errorf("got %+v, %v", e, err)
+	}
+}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -29,6 +31,10 @@ type translation struct {
 	partlyRead map[string]bool
 	// secretPrefix begins the names of the Secrets that the user must create.
 	secretPrefix string
+	// literal is true for an object from a cluster, in which nothing is a template.
+	literal bool
+	// selected holds the values of --select that are not used yet.
+	selected []string
 	// fixedVersion is true if the user chose the version.
 	fixedVersion bool
 	// properties are those of the source's zoo.cfg that are not translated yet.
@@ -47,6 +53,9 @@ type translation struct {
 type setting struct{ value, origin string }
 
 func (s setting) isSet() bool { return s.origin != "" }
+
+// isFlag reports whether the origin is a JVM flag, which addFlags puts in parentheses.
+func (s setting) isFlag() bool { return strings.HasSuffix(s.origin, ")") }
 
 // isTrue reads a boolean as the server does.
 func (s setting) isTrue() bool { return strings.EqualFold(s.value, "true") }
@@ -116,6 +125,18 @@ func (t *translation) setReplicas(key string, replicas int) {
 		return
 	}
 	t.ensemble.Spec.Replicas = int32(replicas)
+}
+
+func (t *translation) setNamespace(key, namespace string) {
+	switch {
+	case namespace == "":
+	case t.isTemplate(namespace):
+		t.omit(key, templateNote)
+	case len(validation.IsDNS1123Label(namespace)) > 0:
+		t.omit(key, fmt.Sprintf("%q is not a valid namespace. Set metadata.namespace.", namespace))
+	default:
+		t.ensemble.Namespace = namespace
+	}
 }
 
 func (t *translation) setFirstID(key string, id int32) {

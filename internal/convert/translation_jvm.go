@@ -16,8 +16,8 @@ const maxBufferKey = "jute.maxbuffer"
 
 var (
 	heapFlag = regexp.MustCompile(`^-(?:Xmx|XX:MaxHeapSize=)(\d{1,12})([kKmMgG]?)$`)
-	// removedFlag matches common options with which Java 17 refuses to start, or that it ignores.
-	removedFlag = regexp.MustCompile(`^-XX:.*(CMS|ConcMarkSweep|ParNew|PermSize|GCLogFile|PrintGC\w+(Stamps|Time)|PrintTenuring|PrintHeapAtGC|CGroupMemory)`)
+	// templateAction matches a placeholder that can contain spaces.
+	templateAction = regexp.MustCompile(`(?s)\{\{.*?\}\}|\{%.*?%\}|<%.*?%>`)
 	// flagWords matches one flag: a quoted one with spaces, an option with a separate argument, one with a quoted value, or any other word.
 	flagWords = regexp.MustCompile(`["']-[^ "']+=[^ "']*(?: -?[^-A-Za-z "'][^ "']*| [A-Za-z][^ "']*)+["']|` +
 		`["']?(?:--add-(?:opens|exports|reads|modules)|--(?:class|module)-path|-cp|-classpath) \S+|["']?-[^ "']+=(?:"[^"]*"|'[^']*')\S*|\S+`)
@@ -28,6 +28,7 @@ var (
 
 // splitFlags returns the flags of a command line. A JVM does not start with only a part of a flag.
 func splitFlags(line string) []string {
+	line = templateAction.ReplaceAllString(line, "{{}}")
 	return flagWords.FindAllString(strings.Join(strings.Fields(line), " "), -1)
 }
 
@@ -45,26 +46,20 @@ func (t *translation) addFlags(origin string, flags []string) {
 		key := origin + " (" + name + ")"
 		property, isProperty := strings.CutPrefix(name, "-D"+catalogue.PropertyPrefix)
 		switch heap := heapFlag.FindStringSubmatch(flag); {
+		case t.isTemplate(flag):
+			t.omit(key, templateNote)
 		case heap != nil:
 			size, _ := strconv.ParseInt(heap[1], 10, 64) // the pattern limits its length
 			shift := map[string]int{"": 0, "k": 10, "m": 20, "g": 30}[strings.ToLower(heap[2])]
-			t.heapMiB, t.heapOrigin = int32(min(size, 1<<50>>shift)<<shift>>20), key
+			t.setHeap(key, int32(min(size, 1<<50>>shift)<<shift>>20))
 		case name == "-D"+maxBufferKey:
-			t.properties[maxBufferKey] = setting{value, key}
+			t.replaceProperty(maxBufferKey, setting{value, key})
 		case isProperty:
 			t.addSystemProperty(property, setting{value, key})
 		case name == "-Djava.security.auth.login.config":
 			t.jaas = key
-		case strings.HasPrefix(flag, "-Xms"):
-			t.omit(key, "spec.jvm.heapMiB sets only the maximum heap size.")
-		case strings.ContainsAny(flag, "/$") && !moduleFlag.MatchString(flag) || !flagName.MatchString(flag):
-			t.omit(key, "It depends on a file or a variable of the source. Mount files with spec.pod.volumes, then add it to spec.jvm.flags.")
-		case catalogue.NamesSecret(name):
-			t.omit(key, "It may contain a secret. Add it to spec.jvm.flags if you need it.")
-		case strings.Contains(flag, " "):
-			t.omit(key, "An entry of spec.jvm.flags cannot contain spaces.")
-		case removedFlag.MatchString(flag):
-			t.omit(key, "Current versions of Java no longer have this option.")
+		case t.whyNotCopied(flag) != "":
+			t.omit(key, t.whyNotCopied(flag))
 		default:
 			t.set(key, func(s *spec) { s.JVM.Flags = append(s.JVM.Flags, flag) })
 		}
@@ -76,31 +71,21 @@ func (t *translation) addSystemProperty(key string, s setting) {
 	switch definition, earlier := catalogue.Find(key), t.properties[key]; {
 	case definition != nil && definition.Source != catalogue.PassThrough:
 		t.omit(s.origin, "ZooKeeper does not read this system property.")
-	case earlier.isSet() && !strings.HasSuffix(earlier.origin, ")") && earlier.value != s.value:
+	case earlier.isSet() && !earlier.isFlag() && earlier.value != s.value:
 		t.omit(s.origin, earlier.origin+" overrides it.")
 	case !earlier.isSet() && t.implied[key] != "" && t.implied[key] != s.value:
 		t.omit(s.origin, "The source's zoo.cfg overrides it with "+t.implied[key]+".")
 	default:
-		t.properties[key] = s
+		t.replaceProperty(key, s)
 	}
 }
 
-// addVariable translates an environment variable of the server's container.
-func (t *translation) addVariable(origin string, variable corev1.EnvVar) {
-	key := origin + " (" + variable.Name + ")"
-	isFlags := strings.HasSuffix(variable.Name, "JVMFLAGS") || strings.HasSuffix(variable.Name, "JAVA_OPTIONS") || variable.Name == "JAVA_TOOL_OPTIONS"
-	switch {
-	case isFlags && variable.ValueFrom != nil:
-		t.omit(key, "Its value is in another object. Pass it with --jvm-flags.")
-	case isFlags:
-		t.addFlags(variable.Name, splitFlags(variable.Value))
-	case variable.Name == "ZK_SERVER_HEAP" && heapFlag.MatchString("-Xmx"+variable.Value+"m"):
-		t.addFlags(variable.Name, []string{"-Xmx" + variable.Value + "m"})
-	case variable.Value != "" && catalogue.NamesSecret(variable.Name):
-		t.omit(key, "It may contain a secret. Add it to spec.pod.env with valueFrom.")
-	default:
-		t.set(key, func(s *spec) { s.Pod.Env = append(s.Pod.Env, variable) })
+// setHeap sets the heap size, and notes an earlier JVM flag that this overrides.
+func (t *translation) setHeap(origin string, mib int32) {
+	if (setting{origin: t.heapOrigin}).isFlag() && t.heapMiB != mib {
+		t.omit(t.heapOrigin, origin+" overrides it.")
 	}
+	t.heapMiB, t.heapOrigin = mib, origin
 }
 
 // translateHeap sets the heap. Other installations often have a heap that exceeds the container's memory,

@@ -179,9 +179,12 @@ var propertyReasons = []reason{
 }
 
 // explanation returns the reason in propertyReasons for a property, or "".
-func explanation(key string) string {
-	if i := slices.IndexFunc(propertyReasons, func(r reason) bool { return r.pattern.MatchString(key) }); i >= 0 {
-		return propertyReasons[i].text
+func explanation(key string) string { return reasonFor(propertyReasons, key) }
+
+// reasonFor returns the first reason that matches a key, or "".
+func reasonFor(reasons []reason, key string) string {
+	if i := slices.IndexFunc(reasons, func(r reason) bool { return r.pattern.MatchString(key) }); i >= 0 {
+		return reasons[i].text
 	}
 	return ""
 }

@@ -10,9 +10,12 @@ import (
 	"strconv"
 	"strings"
 
+	yamlv3 "go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/api/resource"
 	kjson "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
 )
 
 // values is a mapping in Helm values or in another operator's resource. Reading a setting removes it, so that
@@ -28,13 +31,30 @@ type values struct {
 // parseValues parses YAML as Helm and kubectl do.
 func (t *translation) parseValues(text []byte) (values, error) {
 	v := values{t: t}
-	text, err := yaml.YAMLToJSON(text)
-	if err != nil {
+	converted, err := yaml.YAMLToJSON(text)
+	switch {
+	case err != nil && unquotedTemplate.Match(text):
+		return v, errors.New("it is a template: pass its rendered output, or that of helm get values --all")
+	case err != nil:
 		return v, err
+	case converted[0] != '{' && string(converted) != "null":
+		return v, errors.New("it is not a mapping: pass the values or the object alone")
 	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder := json.NewDecoder(bytes.NewReader(converted))
 	decoder.UseNumber()
 	return v, decoder.Decode(&v.fields)
+}
+
+func (t *translation) parseObject(object manifest.Object) (values, error) {
+	text, err := yamlv3.Marshal(object.Node)
+	if err != nil {
+		return values{}, err
+	}
+	v, err := t.parseValues(text)
+	if err != nil && bytes.Contains(text, []byte("{? {")) { // how YAML reads {{ }}
+		err = errors.New("it is a template: pass its rendered output")
+	}
+	return v, err
 }
 
 // child returns the mapping under a key. It is empty if there is none.
@@ -113,20 +133,61 @@ func isEmpty(value any) bool {
 	}
 }
 
-// text takes a string, number or boolean. It leaves other values in place and returns "".
-func (v values) text(path string) string {
-	switch value := v.peek(path).(type) {
+// path returns the name of the mapping itself.
+func (v values) path() string { return strings.TrimSuffix(v.prefix, ".") }
+
+// list returns the items of a list without taking them. An item that is not a mapping has no fields.
+func (v values) list(path string) []values {
+	list, _ := v.peek(path).([]any)
+	found := make([]values, 0, len(list))
+	for i, item := range list {
+		fields, _ := item.(map[string]any)
+		found = append(found, values{v.t, fmt.Sprintf("%s[%d].", v.name(path), i), fields})
+	}
+	return found
+}
+
+// look returns the first of several settings that is present, if it is a string, number or boolean.
+func (v values) look(paths ...string) string {
+	switch value := v.peek(v.first(paths...)).(type) {
 	case string, json.Number, bool:
-		v.drop(path)
-		return strings.TrimSpace(fmt.Sprint(value))
+		return fmt.Sprint(value)
 	default:
 		return ""
 	}
 }
 
+// raw takes a string, number or boolean. It leaves other values in place and returns "".
+func (v values) raw(path string) string {
+	value := v.look(path)
+	if value != "" {
+		v.drop(path)
+	}
+	return value
+}
+
+// text is like raw, but trims spaces. For a template it adds a note and returns "".
+func (v values) text(path string) string {
+	value := v.raw(path)
+	if v.t.isTemplate(value) {
+		v.t.omit(v.name(path), templateNote)
+		return ""
+	}
+	return strings.TrimSpace(value)
+}
+
+// isKnown reports whether a setting that must not be guessed is present. A template is a failure.
+func (v values) isKnown(path string) bool {
+	if v.t.isTemplate(v.look(path)) {
+		v.t.fail(v.name(path), templateFailure)
+		v.drop(path)
+	}
+	return v.has(path)
+}
+
 // number takes an integer on which the size or the identity of the ensemble depends.
 func (v values) number(path string, otherwise int32) int32 {
-	if !v.has(path) {
+	if !v.isKnown(path) {
 		return otherwise
 	}
 	n, err := strconv.ParseInt(v.text(path), 10, 32)
@@ -139,7 +200,7 @@ func (v values) number(path string, otherwise int32) int32 {
 
 // flag takes a boolean. Guessing one could disable TLS, so any other value is a failure.
 func (v values) flag(path string, otherwise bool) bool {
-	if !v.has(path) {
+	if !v.isKnown(path) {
 		return otherwise
 	}
 	switch strings.ToLower(v.text(path)) {
@@ -155,7 +216,7 @@ func (v values) flag(path string, otherwise bool) bool {
 
 // property takes a zoo.cfg property.
 func (v values) property(path, key string) {
-	if value := v.text(path); value != "" {
+	if value := strings.TrimSpace(v.raw(path)); value != "" {
 		v.t.addProperty(key, setting{value, v.name(path)})
 	}
 }
@@ -172,14 +233,22 @@ func (t *translation) addProperty(key string, s setting) {
 	switch {
 	case strings.HasPrefix(key, serverPrefix) || key == "dynamicConfigFile":
 		t.omit(s.origin, "spec.replicas determines the members.")
-	case strings.Contains(key+s.value, "{{"):
+	case t.isTemplate(s.value) && securityKey.MatchString(key):
+		t.fail(s.origin, templateFailure)
+	case t.isTemplate(key + s.value):
 		t.omit(s.origin, templateNote)
 	default:
-		t.properties[key] = s
+		t.replaceProperty(key, s)
 	}
 }
 
-const templateNote = "It contains a template. Write the rendered value into the manifest."
+// replaceProperty sets a property, and notes another setting that this overrides.
+func (t *translation) replaceProperty(key string, s setting) {
+	if earlier := t.properties[key]; earlier.isSet() && earlier.origin != s.origin && earlier.value != s.value {
+		t.note(s.origin, "It overrides "+earlier.origin+".")
+	}
+	t.properties[key] = s
+}
 
 // take takes a setting of a Kubernetes type.
 func take[T any](v values, path string) (value T, ok bool) {
@@ -194,7 +263,7 @@ func take[T any](v values, path string) (value T, ok bool) {
 // decode converts a value to a Kubernetes type, and notes the parts that do not fit.
 func decode[T any](t *translation, name string, raw any) (value T, ok bool) {
 	text, err := json.Marshal(raw)
-	if bytes.Contains(text, []byte("{{")) {
+	if t.isTemplate(fmt.Sprint(raw)) {
 		t.omit(name, templateNote)
 		return value, false
 	}
@@ -250,9 +319,10 @@ func carryItems[T any](v values, path string, list func(*spec) *[]T) {
 func carryMap(v values, path string, target func(*spec) *map[string]string) {
 	entries := v.at(path)
 	for _, key := range entries.keys() {
-		if value := entries.text(key); strings.Contains(key+value, "{{") {
+		if value := entries.raw(key); v.t.isTemplate(key) || v.t.isTemplate(value) {
 			v.t.omit(entries.name(key), templateNote)
 		} else if !entries.has(key) {
+			value = v.t.scrapeValue(entries.name(key), key, value)
 			v.t.set(entries.name(key), func(s *spec) { put(target(s), key, value) })
 		}
 	}
@@ -272,8 +342,10 @@ func (v values) omitRest(reasons []reason) (unknown []string) {
 			for _, key := range slices.Sorted(maps.Keys(fields)) {
 				visit(path+"."+key, fields[key])
 			}
+		case v.t.isTemplate(v.look(path)):
+			v.t.omit(v.name(path), templateNote)
 		default:
-			v.t.omit(v.name(path), "The ensemble has no equivalent.")
+			v.t.omit(v.name(path), "The setting is not recognized. Look for an equivalent with kubectl zk explain spec.")
 			unknown = append(unknown, v.name(path))
 		}
 	}

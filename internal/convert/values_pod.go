@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -8,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
@@ -32,9 +32,8 @@ func clientAnnotations(s *spec) *map[string]string   { return &s.Services.Client
 func headlessAnnotations(s *spec) *map[string]string { return &s.Services.Headless.Annotations }
 func dataAnnotations(s *spec) *map[string]string     { return &s.Storage.Data.Annotations }
 
-// podSettings takes the settings that sources name as the Pod spec does. source is the name of the source,
-// if it is known.
-func (v values) podSettings(source string) {
+// podSettings takes the settings that sources name as the Pod spec does.
+func (v values) podSettings(pods sourcePods) {
 	carry(v, "resources", func(s *spec, r corev1.ResourceRequirements) { s.Pod.Resources = r })
 	carryMap(v, "nodeSelector", nodeSelector)
 	carryItems(v, "tolerations", func(s *spec) *[]corev1.Toleration { return &s.Placement.Tolerations })
@@ -43,73 +42,31 @@ func (v values) podSettings(source string) {
 	carry(v, "priorityClassName", func(s *spec, name string) { s.Placement.PriorityClassName = name })
 	carry(v, "schedulerName", func(s *spec, name string) { s.Placement.SchedulerName = name })
 	carry(v, "runtimeClassName", func(s *spec, name string) { s.Pod.RuntimeClassName = name })
-	items(v, "topologySpreadConstraints", func(name string, c corev1.TopologySpreadConstraint) {
-		c.LabelSelector, c.MatchLabelKeys = nil, nil // the operator selects the members
-		v.t.set(name, func(s *spec) {
-			s.Placement.TopologySpreadConstraints = append(s.Placement.TopologySpreadConstraints, c)
-		})
-	})
-	v.at("affinity").affinity(source)
+	v.spreadConstraints(pods)
+	v.at("affinity").affinity(pods)
 }
 
-// affinity takes the fields of a Kubernetes Affinity. Terms that keep the source's servers apart would not
-// select the members, and become spec.placement.antiAffinity and zoneSpread.
-func (v values) affinity(source string) {
-	carry(v, "nodeAffinity", func(s *spec, a corev1.NodeAffinity) { s.Placement.NodeAffinity = &a })
-	carry(v, "podAffinity", func(s *spec, a corev1.PodAffinity) { s.Placement.PodAffinity = &a })
-	others := func(s *spec) *corev1.PodAntiAffinity {
-		if s.Placement.PodAntiAffinity == nil {
-			s.Placement.PodAntiAffinity = &corev1.PodAntiAffinity{}
-		}
-		return s.Placement.PodAntiAffinity
-	}
-	items(v, "podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution", func(name string, term corev1.WeightedPodAffinityTerm) {
-		if selectsServers(term.PodAffinityTerm.LabelSelector, source) {
-			v.t.spread(name, term.PodAffinityTerm.TopologyKey, false)
-			return
-		}
-		v.t.set(name, func(s *spec) {
-			others(s).PreferredDuringSchedulingIgnoredDuringExecution = append(others(s).PreferredDuringSchedulingIgnoredDuringExecution, term)
-		})
-	})
-	items(v, "podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution", func(name string, term corev1.PodAffinityTerm) {
-		if selectsServers(term.LabelSelector, source) {
-			v.t.spread(name, term.TopologyKey, true)
-			return
-		}
-		v.t.set(name, func(s *spec) {
-			others(s).RequiredDuringSchedulingIgnoredDuringExecution = append(others(s).RequiredDuringSchedulingIgnoredDuringExecution, term)
-		})
-	})
+// podIdentity takes the further fields of the Pod spec that operators have, and that charts name differently.
+func (v values) podIdentity() {
+	v.pullSecrets("imagePullSecrets")
+	v.serviceAccount("serviceAccountName")
+	carry(v, "securityContext", func(s *spec, c corev1.PodSecurityContext) { s.Pod.SecurityContext = &c })
 }
 
-var zooKeeperName = regexp.MustCompile(`(?i)zookeeper|(^|-)zk($|-)`)
+// sourcePort matches the ports for metrics, TLS and the AdminServer that sources have and members do not.
+var sourcePort = regexp.MustCompile(`(^|[\s:,"])(9141|9505|3181|2282|8080)($|[\s/,"}])`)
 
-// selectsServers reports whether a selector has a label value that names ZooKeeper or the source.
-func selectsServers(selector *metav1.LabelSelector, source string) bool {
-	if selector == nil {
-		return false
+// scrapeValue returns the value of an annotation, adapted to the members' metrics endpoint.
+func (t *translation) scrapeValue(name, key, value string) string {
+	endpoint := map[string]string{"prometheus.io/port": fmt.Sprint(v1alpha1.MetricsPort), "prometheus.io/path": "/metrics", "prometheus.io/scheme": "http"}
+	if want := endpoint[key]; want != "" && want != value {
+		t.note(name, "The value is "+want+" instead of "+value+". "+metricsNote)
+		return want
 	}
-	selected := slices.Collect(maps.Values(selector.MatchLabels))
-	for _, expression := range selector.MatchExpressions {
-		if expression.Operator == metav1.LabelSelectorOpIn {
-			selected = append(selected, expression.Values...)
-		}
+	if port := sourcePort.FindStringSubmatch(value); port != nil {
+		t.note(name, "It is copied, but members have no port "+port[2]+". "+metricsNote)
 	}
-	return slices.ContainsFunc(selected, func(value string) bool { return value != "" && value == source || zooKeeperName.MatchString(value) })
-}
-
-// spread keeps members apart. A preference for nodes or zones is the operator's default.
-func (t *translation) spread(name, topologyKey string, required bool) {
-	isZone := topologyKey == corev1.LabelTopologyZone || topologyKey == corev1.LabelFailureDomainBetaZone
-	switch {
-	case !isZone && topologyKey != corev1.LabelHostname:
-		t.omit(name, "Spread members over "+topologyKey+" with spec.placement.topologySpreadConstraints.")
-	case required && isZone:
-		t.set(name, func(s *spec) { s.Placement.ZoneSpread = v1alpha1.ZoneSpreadRequired })
-	case required:
-		t.set(name, func(s *spec) { s.Placement.AntiAffinity = v1alpha1.AntiAffinityRequired })
-	}
+	return value
 }
 
 // volumes takes additional volumes and their mounts.

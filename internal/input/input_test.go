@@ -75,3 +75,16 @@ func TestDecode_Kinds(t *testing.T) {
 		}
 	}
 }
+
+func TestDecode_RejectsTextThatItWouldChange(t *testing.T) {
+	t.Parallel()
+	for data, want := range map[string]string{
+		"a: b\nc: 5 \x80\n":             "line 2: the text is neither UTF-8 nor Latin-1",
+		"a\x00=\x00\x00\xd8b\x00":       "half of a surrogate pair",
+		"\xff\xfe\x00\x00a\x00\x00\x00": "UTF-32",
+	} {
+		if _, err := Decode("file", []byte(data)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", data, err, want)
+		}
+	}
+}

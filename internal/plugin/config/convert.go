@@ -30,7 +30,8 @@ func NewConvertCommand(s cli.Streams) *cobra.Command {
 		Use:   "convert -f FILE",
 		Short: "Convert a zoo.cfg, Helm values or another operator's resource",
 		Long: "Print a ZooKeeperEnsemble manifest for a zoo.cfg, a ConfigMap that holds one, the values of Bitnami's ZooKeeper chart, or a " +
-			"ZookeeperCluster of Pravega's or Stackable's operator. No data is migrated.\n\n" +
+			"ZookeeperCluster of Pravega's or Stackable's operator. The values can be in a release of Flux, Argo CD, Helmfile or a similar tool. " +
+			"No data is migrated.\n\n" +
 			"Each setting is carried over, or named in a warning on standard error. TLS and SASL stay enabled, and the warnings name the " +
 			"Secrets to create.\n\n" +
 			"The exit status is 2 if the file cannot be converted.",
@@ -46,6 +47,7 @@ func NewConvertCommand(s cli.Streams) *cobra.Command {
 	flags.StringVar(&o.JVMFlags, "jvm-flags", "", "the servers' JVM flags, which a zoo.cfg does not contain")
 	flags.StringVar(&o.Version, "version", "", "ZooKeeper version of the new ensemble (default: the version in the file, or "+convert.NewestVersion+")")
 	flags.StringVar(&o.Name, "name", "zk", "name of the new ensemble")
+	flags.StringArrayVar(&o.Select, "select", nil, "object, release or subchart to convert if the file has several; can be repeated")
 	cli.RequireFlag(command, "filename")
 	return command
 }

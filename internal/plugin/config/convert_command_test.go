@@ -98,7 +98,7 @@ func TestConvert_Rejects(t *testing.T) {
 		"two files":                   {text: plugintest.ThreeServers, flags: []string{"-f", "other"}, want: "one file"},
 		"values of another image":     {text: "replicaCount: 2\nimage: {repository: bitnami/nginx}\n", want: "because of image.repository"},
 		"values of another chart":     {text: "replicaCount: 2\ningress: {enabled: true}\n", want: "because of ingress.enabled"},
-		"values of Pravega's chart":   {text: "replicas: 3\nimage: {repository: pravega/zookeeper}\n", want: "because of replicas"},
+		"values of Pravega's chart":   {text: "replicas: 3\nimage: {repository: pravega/zookeeper}\n", want: "kubectl get zookeepercluster NAME -o yaml"},
 		"values of Confluent's chart": {text: "servers: 3\nimage: confluentinc/cp-zookeeper\ntickTime: 2000\n", want: "because of servers"},
 		"a disabled subchart":         {text: "zookeeper: {enabled: false}\n", want: "runs no ZooKeeper"},
 		"invalid YAML":                {text: "replicaCount: 3\ntickTime: 2000\nauth:\n\tenabled: true\n", want: "YAML that cannot be read"},

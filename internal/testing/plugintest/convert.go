@@ -93,7 +93,7 @@ var ConvertCases = map[string]struct {
 	"values that the API server would reject": {
 		Text: "heapSize: 32\nminServerId: 200\nlogLevel: LOUD\njvmFlags: -XX:MaxRAMPercentage=70\nimage: {pullPolicy: Sometimes}\n" +
 			"extraEnvVars: [{name: A, value: a}, {name: A, value: b}, {name: POD_IP, value: c}]\nhostAliases: [{hostnames: [a]}]\npersistence: {size: 20GB, accessModes: [ReadWriteMany]}\n",
-		Fields: map[string]string{"jvm": "null", "firstServerID": "null", "logging": "null", "pod": `{"env":[{"name":"A","value":"a"}]}`},
+		Fields: map[string]string{"jvm": "null", "firstServerID": "null", "logging": "null", "pod": `{"env":[{"name":"A","value":"b"}]}`},
 		Warnings: []string{
 			"heapSize:", "minServerId:", "logLevel:", "MaxRAMPercentage", "image.pullPolicy:", "(A):", "(POD_IP):", "hostAliases[0]:", "persistence.size:", "accessModes[0]:",
 		},
