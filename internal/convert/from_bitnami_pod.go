@@ -31,9 +31,13 @@ func (b bitnami) storage() {
 	if own, global := b.look("persistence.storageClass"), b.global.look("storageClass"); own != "" && global != "" && own != global {
 		b.t.omit(b.name("persistence.storageClass"), "global.storageClass overrides it.")
 	}
+	key := b.name("persistence.storageClass")
+	if b.global.has("storageClass") || !b.has("persistence.storageClass") {
+		key = b.global.name(b.global.first("storageClass", "defaultStorageClass"))
+	}
 	if class := cmp.Or(b.global.text("storageClass"), b.text("persistence.storageClass"), b.global.text("defaultStorageClass")); class != "" {
 		class = strings.TrimPrefix(class, "-") // the chart's word for no class
-		b.t.set(b.name("persistence.storageClass"), func(s *spec) { eachVolume(s, func(v *v1alpha1.Volume) { v.StorageClassName = &class }) })
+		b.t.set(key, func(s *spec) { eachVolume(s, func(v *v1alpha1.Volume) { v.StorageClassName = &class }) })
 	}
 	b.accessModes("persistence.accessModes")
 	carryMap(b.values, "persistence.annotations", dataAnnotations)

@@ -2,6 +2,7 @@ package convert
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -87,12 +88,18 @@ func choose[T any](t *translation, where string, candidates []T, name func(T) st
 
 // whyUnsupported says what a manifest contains, and where the configuration of ZooKeeper is instead.
 func whyUnsupported(objects []manifest.Object) string {
+	if len(objects) == 0 {
+		return "is an empty list, or a list without kind: List: pass one object, or separate several with ---"
+	}
+	kinds := map[string]bool{}
 	for _, o := range objects {
 		if why := redirect(o); why != "" {
 			return why
 		}
+		kinds[strconv.Quote(o.APIVersion+" "+o.Kind)] = true
 	}
-	return "is a Kubernetes manifest without a ZookeeperCluster of Pravega or Stackable, a Helm release, or a ConfigMap that holds a zoo.cfg: " + useServers
+	return "contains " + strings.Join(slices.Sorted(maps.Keys(kinds)), ", ") +
+		", but not a ZookeeperCluster of Pravega or Stackable, a Helm release, or a ConfigMap that holds a zoo.cfg: " + useServers
 }
 
 // redirect returns the end of the error for an object that leads to a supported input, or "".

@@ -143,6 +143,8 @@ func (r *release) identify(c chart) (certain bool, foreign string) {
 		return false, c.name("image.repository")
 	case size != "replicaCount":
 		return false, c.name(size)
+	case c.look("image") != "": // it is a mapping in Bitnami's chart
+		return false, c.name("image")
 	case slices.ContainsFunc([]string{
 		"minServerId", "listenOnAllIPs", "allowAnonymousLogin", "heapSize", "autopurge", "tickTime", "maxClientCnxns",
 		"auth.client", "auth.quorum", "auth.serverUsers", "tls.quorum", "tls.client",

@@ -23,7 +23,9 @@ func (v variable) key() string { return v.origin + " (" + v.Name + ")" }
 func (v values) variables(path string) (found []variable) {
 	for _, item := range v.list(path) {
 		value := item.raw("value")
-		if decoded, ok := decode[corev1.EnvVar](v.t, item.path(), item.fields); ok {
+		if !item.has("name") {
+			v.t.omit(item.path(), "It is not a mapping with a name.")
+		} else if decoded, ok := decode[corev1.EnvVar](v.t, item.path(), item.fields); ok {
 			decoded.Value = value
 			found = append(found, variable{decoded, v.name(path)})
 		}

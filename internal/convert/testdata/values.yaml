@@ -52,3 +52,5 @@ scrape annotations:
   input: 'podAnnotations: {prometheus.io/port: "9141", check: "http://host:9141/"}'
   spec: {pod.annotations: {prometheus.io/port: "7000", check: "http://host:9141/"}}
   notes: [7000 instead of 9141, no port 9141]
+an image in one string: {input: "{replicaCount: 3, image: nginx}", error: because of image}
+malformed settings: {input: "{global: {storageClass: A}, extraEnvVars: [A=b]}", notes: ["global.storageClass: Not", "extraEnvVars[0]: Not"]}

@@ -87,3 +87,5 @@ the chart of Solr's operator: {input: "zk: {provided: {replicas: 3}}", error: ku
 a StatefulSet: {input: "{apiVersion: apps/v1, kind: StatefulSet}", error: kubectl zk migrate}
 Compose: {input: "services: {zookeeper: {image: zookeeper}}", error: is a Compose file}
 a path with a space: {input: "dynamicConfigFile=/zk conf/members", error: "--dynamic '/zk conf/members'"}
+a bare list: {input: "[{apiVersion: v1, kind: ConfigMap}]", error: "without kind: List"}
+a misspelled kind: {input: "{apiVersion: v1, kind: Configmap}", error: v1 Configmap}
