@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient"
@@ -21,6 +22,10 @@ import (
 type Member struct {
 	// Name identifies the member in the result, and Addr is its address for the client.
 	Name, Addr string
+	// Anonymous says that the server does not know the superuser. The password hashes in ACLs are then not compared.
+	Anonymous bool
+	// Before36 says that an anonymous server is ZooKeeper 3.5, whose [Orphans] cannot be counted.
+	Before36 bool
 }
 
 // Options configure a comparison.
@@ -90,7 +95,12 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 	c := &comparison{Options: o, all: 1<<len(members) - 1, memory: budget(cmp.Or(o.MaxMemory, 32<<20))}
 	c.groups, c.result = []memberSet{c.all}, Result{Differences: []Difference{}, Totals: map[Kind]int64{}, Skipped: []Skipped{}}
 	for _, m := range members {
-		c.members = append(c.members, &member{Member: m, reader: client.NewReader(ctx, m.Addr, o.Password), hiddenMemory: c.memory / 16})
+		reader := client.NewReader(ctx, m.Addr, o.Password)
+		if m.Anonymous {
+			reader = client.NewAnonymousReader(ctx, m.Addr)
+		}
+		reader.IgnorePasswords = slices.ContainsFunc(members, func(m Member) bool { return m.Anonymous })
+		c.members = append(c.members, &member{Member: m, reader: reader, hiddenMemory: c.memory / 16})
 	}
 	if err := c.run(); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
@@ -100,6 +110,9 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 
 func (c *comparison) run() error {
 	err := c.each(func(_ int, m *member) (err error) {
+		if m.Before36 {
+			return m.reader.CatchUp(0) // only connects
+		}
 		if m.unseen, err = m.reader.Count(); err == nil {
 			m.start = m.reader.Zxid()
 		}

@@ -97,7 +97,7 @@ func listAgain(i int, reader *zkclient.Reader, candidates []*candidate) error {
 	paths = slices.Compact(paths)
 	return reader.List(paths, func(path string) { delete(wanted, path) }, func(k int, presence zkclient.Presence) {
 		for path, n := range wanted {
-			if parentOf(path) == paths[k] && presence != zkclient.Unreadable {
+			if parentOf(path) == paths[k] && presence != zkclient.Unreadable && presence != zkclient.Denied {
 				n.omitted[i] = true
 			}
 		}
@@ -106,7 +106,8 @@ func listAgain(i int, reader *zkclient.Reader, candidates []*candidate) error {
 
 func (c *comparison) findLosses(n *candidate) {
 	kept := c.where(func(i int) bool {
-		return n.before.exists(i) && n.before[i].Presence == n.after[i].Presence && n.before[i].Data.Czxid == n.after[i].Data.Czxid
+		// Without its czxid, a denied znode may have been deleted and recreated.
+		return n.before.exists(i) && !n.before.denied(i) && n.before[i].Presence == n.after[i].Presence && n.before[i].Data.Czxid == n.after[i].Data.Czxid
 	})
 	if kept == 0 {
 		return

@@ -86,7 +86,7 @@ type recount struct {
 // countOrphans returns how many of a member's unseen znodes are orphans. Clients deleted the others
 // before the walk reached them.
 func (c *comparison) countOrphans(m *member, memory budget) (int64, error) {
-	if m.unseen == 0 {
+	if m.unseen == 0 || m.Before36 || m.reader.WasDenied() {
 		return 0, nil
 	}
 	if m.hiddenMemory < 0 {
@@ -111,6 +111,9 @@ func (c *comparison) countOrphans(m *member, memory budget) (int64, error) {
 		}
 	}
 	total, err := m.reader.Count()
+	if m.reader.WasDenied() {
+		return 0, err
+	}
 	return max(min(total-r.listed, m.unseen), 0), err
 }
 

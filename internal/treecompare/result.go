@@ -57,6 +57,8 @@ type Result struct {
 	// Skipped has the first parts that could not be compared. SkippedTotal counts them all.
 	Skipped      []Skipped `json:"skipped"`
 	SkippedTotal int64     `json:"skippedTotal"`
+	// Denied counts the znodes that ACLs hid on an anonymous member. Its [Orphans] are then not counted.
+	Denied int64 `json:"denied,omitempty"`
 	// Groups are the members that are equal to each other, the largest group first.
 	Groups [][]string `json:"groups"`
 	// Complete are the members that lack no znode, listing entry or ACL that another member has.
@@ -64,7 +66,7 @@ type Result struct {
 }
 
 // Equal reports whether everything was compared, and no difference or defect was found.
-func (r *Result) Equal() bool { return r.SkippedTotal == 0 && len(r.Totals) == 0 }
+func (r *Result) Equal() bool { return r.SkippedTotal == 0 && r.Denied == 0 && len(r.Totals) == 0 }
 
 // Conflicts counts the differences of value.
 func (r *Result) Conflicts() int64 {

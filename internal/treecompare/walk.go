@@ -134,6 +134,9 @@ func (c *comparison) compareBatch(batch []entry) error {
 		if c.where(v.present) == 0 && c.where(v.exists) != 0 {
 			c.unlistable = e.path
 		}
+		if c.where(v.denied) != 0 {
+			c.result.Denied++
+		}
 		for k := range v {
 			e.children = max(e.children, int(v[k].Data.Children))
 			normalize(e.path, &v[k])
@@ -168,6 +171,7 @@ type view []zkclient.Fingerprint
 
 func (v view) exists(i int) bool  { return v[i].Presence != zkclient.Absent }
 func (v view) present(i int) bool { return v[i].Presence == zkclient.Present }
+func (v view) denied(i int) bool  { return v[i].Presence == zkclient.Denied }
 func (v view) lostACL(i int) bool { return v[i].Presence == zkclient.Unreadable || v[i].DeniesAll() }
 
 // read returns a view of each path. No member's state is older than any earlier response of any member.

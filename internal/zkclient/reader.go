@@ -33,6 +33,7 @@ const (
 	Absent Presence = iota
 	Present
 	Unreadable
+	Denied // the znode exists, but its ACL does not admit an anonymous reader
 )
 
 // Stat is the metadata of a znode, without cversion.
@@ -58,16 +59,21 @@ var denyAll = sha256.Sum256(appendText(appendText(appendInt(appendInt(nil, 1), 0
 // DeniesAll reports whether the ACL is world:anyone without permissions, which replaces a lost ACL.
 func (f *Fingerprint) DeniesAll() bool { return f.ACL.Sum == denyAll }
 
-// Reader reads many znodes from one server as the superuser, for any length of time. It is not safe
+// Reader reads many znodes from one server, for any length of time. It is not safe
 // for concurrent use, nor usable after an error.
 type Reader struct {
+	// IgnorePasswords omits the password hashes of digest ACLs, which a server shows only to a znode's administrators.
+	IgnorePasswords bool
+
+	anonymous, denied bool
+
 	open       func() (*pipeline, error)
 	renewAfter time.Duration
 	session    *pipeline
 	successor  *pipeline // has the watch too, and has not taken over yet
 }
 
-// NewReader returns a reader that connects at its first request, and fails once ctx has ended.
+// NewReader returns a reader for the superuser that connects at its first request, and fails once ctx has ended.
 func (c *Client) NewReader(ctx context.Context, addr, password string) *Reader {
 	return &Reader{renewAfter: renewAfter, open: func() (*pipeline, error) { return c.openPipeline(ctx, addr, password) }}
 }
@@ -111,12 +117,17 @@ func (r *Reader) CatchUp(zxid int64) error {
 	return err
 }
 
-// Count returns the number of znodes, including the root and those that no parent lists.
-func (r *Reader) Count() (int64, error) {
+// Count returns the number of znodes, including the root and those that no parent lists, or 0 if the root is [Denied].
+func (r *Reader) Count() (n int64, err error) {
 	if err := r.renew(); err != nil {
 		return 0, err
 	}
-	return r.session.count()
+	n, err = r.session.count()
+	if code, ok := errors.AsType[codeError](err); ok && r.denies(int32(code)) {
+		r.Close() // the error has ended the session
+		return 0, r.renew()
+	}
+	return n, err
 }
 
 // count takes constant time. For any path but the root, the server would scan all znodes.
@@ -130,7 +141,7 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 	if err := r.renew(); err != nil {
 		return err
 	}
-	if len(paths) > 1 && (op == opGetData || op == opNames) {
+	if len(paths) > 1 && !r.anonymous && (op == opGetData || op == opNames) {
 		if done, err := r.session.multiRead(op, paths, decode); done || err != nil {
 			return err
 		}
@@ -149,7 +160,10 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 		case marshallingError:
 			decode(i, Unreadable, nil)
 		default:
-			return fmt.Errorf("read %.200q: %w", paths[i], codeError(code))
+			if !r.denies(code) {
+				return fmt.Errorf("read %.200q: %w", paths[i], codeError(code))
+			}
+			decode(i, Denied, nil)
 		}
 		return nil
 	})
@@ -188,7 +202,7 @@ func (r *Reader) Fingerprints(paths []string) ([]Fingerprint, error) {
 	nodes := make([]Fingerprint, len(paths))
 	err := r.read(opGetACL, paths, func(i int, presence Presence, d *decoder) {
 		if nodes[i].Presence = presence; presence == Present {
-			nodes[i].ACL = d.hashed(d.left - statLength)
+			nodes[i].ACL = r.hashACL(d)
 		}
 	})
 	for from, to := 0, 0; err == nil && from < len(paths); from = to {

@@ -1,0 +1,40 @@
+package treecompare
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+)
+
+func TestRealServersAreComparedWithoutALogin(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	for _, release := range []string{"3.5.10", "3.7.2", zkserver.Newest} {
+		t.Run(release, func(t *testing.T) {
+			servers := zkserver.NewEnsemble(t, release, 2, "preAllocSize=64\nforceSync=no\n"+zkserver.SuperuserConfig)
+			servers[0].Release = zkserver.Newest
+			servers.Start()
+			members := []Member{{Name: "new", Addr: servers[0].Addr}, {Name: "old", Addr: servers[1].Addr, Anonymous: true, Before36: release == "3.5.10"}}
+			client, private := servers[0].Connect(), zk.DigestACL(zk.PermAll, "a", "b")
+			zkserver.Create(t, client, "/busy", "/private", "/private/open")
+			require.NoError(t, require.Err(client.Create("/masked", nil, 0, slices.Concat(private, zk.WorldACL(zk.PermRead)))))
+			keepChanging(t, client, "/busy")
+			if r := compare(t, Options{}, members...); !r.Equal() || r.Denied != 0 {
+				t.Fatalf("with readable znodes: %+v", r)
+			}
+			require.NoError(t, require.Err(client.SetACL("/private", private, -1)))
+			load, err := treemodel.Start(t.Context(), treemodel.Options{Servers: servers.Addrs()[:1], Seed: 1, Clients: 4, Rate: 100, Fill: 100, FillBytes: 10, Reuse: true})
+			require.NoError(t, err)
+			defer load.Stop()
+			for run, before := 0, load.Acknowledged(); run < 5 || load.Acknowledged() < before+500; run++ {
+				if r := compare(t, Options{}, members...); len(r.Totals) > 0 || r.Denied == 0 || r.Equal() {
+					t.Fatalf("with a private znode: %+v", r)
+				}
+			}
+		})
+	}
+}

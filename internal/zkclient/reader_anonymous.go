@@ -1,0 +1,42 @@
+package zkclient
+
+import (
+	"context"
+	"crypto/sha256"
+	"strings"
+)
+
+// NewAnonymousReader returns a reader that does not log in, for ZooKeeper 3.5 and later. Count and Watch need 3.6.
+func (c *Client) NewAnonymousReader(ctx context.Context, addr string) *Reader {
+	return &Reader{renewAfter: renewAfter, anonymous: true, open: func() (*pipeline, error) { return c.openAnonymous(ctx, addr) }}
+}
+
+// WasDenied reports whether an ACL has denied any read.
+func (r *Reader) WasDenied() bool { return r.denied }
+
+// denies reports whether an error code is the outcome [Denied], and records it.
+func (r *Reader) denies(code int32) bool {
+	const noAuth = -102
+	denied := r.anonymous && code == noAuth
+	r.denied = r.denied || denied
+	return denied
+}
+
+// hashACL reads an ACL and the stat after it.
+func (r *Reader) hashACL(d *decoder) (h Hashed) {
+	if !r.IgnorePasswords {
+		return d.hashed(d.left - statLength)
+	}
+	sum, n := sha256.New(), d.int32()
+	sum.Write(appendInt(nil, n))
+	for ; n > 0 && d.err == nil; n-- {
+		permissions, scheme, id := d.int32(), d.text(), d.text()
+		if scheme == "digest" {
+			id, _, _ = strings.Cut(id, ":")
+		}
+		sum.Write(appendText(appendText(appendInt(nil, permissions), scheme), id))
+	}
+	sum.Sum(h.Sum[:0])
+	h.Stat = d.stat()
+	return h
+}
