@@ -98,8 +98,13 @@ func (m *liveMigration) cutOver(ctx context.Context) time.Duration {
 // rollBack returns the votes to the source, and deletes the ensemble.
 func (m *liveMigration) rollBack(ctx context.Context) time.Duration {
 	GinkgoHelper()
-	pause := m.pause(ctx, func() { m.follow(ctx, got(m.migrate(ctx, "")), "To roll back instead:") })
-	m.follow(ctx, got(m.migrate(ctx, "")), "Next steps:")
+	pause := m.pause(ctx, func() {
+		Expect(m.rejected(ctx, "--rollback")).To(ContainSubstring("Stopped before the step delete-ensemble"))
+	})
+	if m.afterCommand != nil {
+		m.afterCommand(ctx, "--rollback")
+	}
+	got(m.migrate(ctx, "--rollback --yes"))
 	Eventually(ctx, m.pods).WithTimeout(time.Minute).WithPolling(time.Second).Should(BeEmpty(), "the members")
 	m.awaitSource(ctx)
 	m.expectNoLoss(ctx, oldService)
@@ -121,7 +126,7 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/policies.sh", nil, "off")) })
 		got(script(ctx, "lib/policies.sh", nil, "on"))
 		m := startLiveMigration(ctx, "bitnami", "", treemodel.Options{Unprotected: true})
-		beginsStage := regexp.MustCompile(`^kubectl (apply -f zk.yaml|patch zookeeperensemble|delete pod)`)
+		beginsStage := regexp.MustCompile(`apply -f zk.yaml|--step (cutover|delete-source)|--rollback`)
 		kills := 0
 		m.afterCommand = func(ctx context.Context, command string) {
 			if beginsStage.MatchString(command) {
@@ -144,6 +149,7 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		By("reinstalling the source, which forms a second ensemble")
 		before, config := m.pods(ctx), got(m.GetZnode(ctx, 0, "/zookeeper/config"))
 		Expect(config.Data).NotTo(ContainSubstring("old-"))
+		m.kubectl(ctx, "kubectl delete service old-headless") // kubectl apply would keep the selector of the host aliases
 		m.installSource(ctx)
 		m.awaitSource(ctx)
 		got(m.znode(ctx, "create", "old-0.old-headless:2181", "/second", ""))

@@ -29,7 +29,7 @@ var _ = DescribeTable("An offline migration gives the members an identical tree"
 
 		By("rejecting a copy of a running source")
 		m.follow(ctx, got(m.migrate(ctx, "> zk.yaml")), "Next steps:")
-		Expect(m.rejected(ctx, "--copy")).To(ContainSubstring("--replicas=0"))
+		Expect(m.rejected(ctx, "--copy")).To(ContainSubstring("--step stop-source"))
 
 		By("following the printed steps")
 		_, rollback, _ := strings.Cut(got(m.migrate(ctx, "")), "To roll back instead:")
@@ -37,8 +37,8 @@ var _ = DescribeTable("An offline migration gives the members an identical tree"
 
 		By("running the rollback that was printed before the copy")
 		_, command, _ := strings.Cut(rollback, "\n  ")
-		Expect(command).To(ContainSubstring("delete pvc"))
-		_, err := m.shell(ctx, command)
+		Expect(command).To(ContainSubstring("--rollback"))
+		_, err := m.shell(ctx, strings.TrimSpace(command)+" --yes")
 		Expect(err).To(MatchError(ContainSubstring("has received the data")))
 		m.AwaitReady(ctx)
 		m.spec = got(m.Get(ctx)).Spec // a standalone server becomes one member

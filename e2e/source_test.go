@@ -138,7 +138,7 @@ func (m *migration) follow(ctx context.Context, output, title string) {
 // proceed follows the plugin's next steps until its first line contains a text, and returns that output.
 func (m *migration) proceed(ctx context.Context, until string) string {
 	GinkgoHelper()
-	for range 6 {
+	for range 8 {
 		output := got(m.migrate(ctx, ""))
 		if status, _, _ := strings.Cut(output, "\nNext steps:"); strings.Contains(status, until) {
 			return output

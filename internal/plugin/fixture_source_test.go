@@ -61,22 +61,24 @@ func (d *fixture) startSource() *fakeSource {
 	}
 	ports := []corev1.ServicePort{{Name: "tcp-client", Port: 12181, TargetPort: intstr.FromInt32(2181)}, {Name: "tcp-quorum", Port: 2888}}
 	template := corev1.PodSpec{Subdomain: "old-headless", Containers: []corev1.Container{{Name: "sidecar", Image: "proxy"}, {Name: "zookeeper", Image: "old"}}}
+	volume := corev1.PersistentVolumeClaimSpec{
+		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("20Gi")}},
+	}
 	objects := []client.Object{
 		&corev1.Service{ObjectMeta: meta("old-client"), Spec: corev1.ServiceSpec{Selector: labels, Ports: ports, Type: corev1.ServiceTypeNodePort}},
 		&corev1.Service{ObjectMeta: meta("old-headless"), Spec: corev1.ServiceSpec{Selector: labels, Ports: ports, ClusterIP: corev1.ClusterIPNone}},
 		&networkingv1.NetworkPolicy{ObjectMeta: meta("old"), Spec: networkingv1.NetworkPolicySpec{PodSelector: metav1.LabelSelector{MatchLabels: labels}}},
 		&appsv1.StatefulSet{ObjectMeta: meta("old"), Spec: appsv1.StatefulSetSpec{
 			Replicas: new(int32(3)), Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: corev1.PodTemplateSpec{ObjectMeta: meta(""), Spec: template},
+			VolumeClaimTemplates: []corev1.PersistentVolumeClaim{{ObjectMeta: metav1.ObjectMeta{Name: "data"}, Spec: volume}},
 		}},
 	}
 	for i := range 3 {
 		pod, claim := &corev1.Pod{ObjectMeta: meta(fmt.Sprint("old-", i)), Spec: *template.DeepCopy()}, fmt.Sprint("data-old-", i)
 		pod.Spec.Containers[1].VolumeMounts = []corev1.VolumeMount{{Name: "data", MountPath: filepath.Join(root, claim)}}
 		pod.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}}}}
-		objects = append(objects, pod, &corev1.PersistentVolumeClaim{ObjectMeta: meta(claim), Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("20Gi")}},
-		}})
+		objects = append(objects, pod, &corev1.PersistentVolumeClaim{ObjectMeta: meta(claim), Spec: *volume.DeepCopy()})
 		s.write(claim+"/myid", fmt.Sprintln(i+1))
 		s.write(claim+"/conf/zoo.cfg", "dataDir=.\ntickTime=2500\ninitLimit=10\nsyncLimit=2\nreconfigEnabled=true\nskipACL=yes\ndynamicConfigFile=conf/zoo.cfg.dynamic.100000001\n")
 		s.write(claim+"/conf/zoo.cfg.dynamic.100000001", lines.String())
@@ -124,6 +126,8 @@ func (s *fakeSource) Exec(ctx context.Context, key client.ObjectKey, container s
 	return errors.Join(err, copyErr)
 }
 
+const podAddress = "192.0.2.1"
+
 // startsPods makes new Pods running and ready, because envtest has no kubelet.
 type startsPods struct{ client.Client }
 
@@ -131,6 +135,8 @@ func (c startsPods) Create(ctx context.Context, o client.Object, options ...clie
 	err := c.Client.Create(ctx, o, options...)
 	if pod, ok := o.(*corev1.Pod); ok && err == nil {
 		pod.Status.Phase, pod.Status.Conditions = corev1.PodRunning, []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+		pod.Status.PodIP, pod.Status.PodIPs = podAddress, []corev1.PodIP{{IP: podAddress}}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "zookeeper", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
 		return c.Status().Update(ctx, pod)
 	}
 	return err
@@ -156,9 +162,9 @@ func (s *fakeSource) execute(printed result, containing string) {
 	if len(lines) != 1 {
 		s.Fatalf("%d commands contain %s:\n%s", len(lines), containing, printed.err)
 	}
-	if guard, rest, chained := strings.Cut(lines[0], " && "); chained && strings.Contains(guard, "--check-discard") {
-		s.migrate("--check-discard", exitOK, "no writes that the source lacks") // the plugin is not on kubectl's PATH
-		lines[0] = rest
+	if flags, isPlugin := strings.CutPrefix(lines[0], "  kubectl zk migrate zk --from statefulset/old "); isPlugin {
+		s.migrate(flags+" --skip-comparison", exitOK, "Done: ") // the plugin is not on kubectl's PATH, and the fake servers have no tree
+		return
 	}
 	bash := exec.CommandContext(s.Context(), "bash", "-c", strings.Replace(lines[0], "--timeout=15m", "--timeout=1m", 1))
 	bash.Dir = s.root

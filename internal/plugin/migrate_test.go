@@ -53,21 +53,20 @@ func (s *fakeSource) applyManifest(got result) {
 	s.execute(got, "apply")
 }
 
-func TestMigrate_LiveWithRollback(t *testing.T) {
-	s := newFixture(t).startSource()
-	migrated := func(reason string) *v1alpha1.ZooKeeperEnsemble {
-		return s.report(v1alpha1.ConditionMigrated, metav1.ConditionFalse, reason)
-	}
+func TestMigrate_LiveWithPrintedSteps(t *testing.T) {
+	s := newMigrationCluster(t)
 	original := s.clientService()
 	if refused, checked := s.migrate("", exitFindings, "--enforce-acls"), s.migrate("--enforce-acls --check", exitOK, "is live"); refused.out+checked.out != "" {
 		t.Errorf("a manifest was printed: %s%s", refused.out, checked.out)
 	}
 	got := s.migrate("--enforce-acls", exitOK, "SASL user of the source (kafka)")
-	s.execute(got, "publishNotReadyAddresses")
 	s.applyManifest(got)
 	s.migrate("--check", exitFindings, "Wait for the operator")
 	s.migrate("--copy", exitFailed, "needs no copy")
-	spec := migrated(v1alpha1.ReasonFollowing).Spec
+	s.reconcile()
+	e := &v1alpha1.ZooKeeperEnsemble{}
+	s.find("zk", e)
+	spec := e.Spec
 	if spec.JVM.HeapMiB != 512 || spec.Config["jute.maxbuffer"] != "2097152" || spec.Config["tickTime"] != "2500" || spec.Storage.Data.Size.String() != "20Gi" ||
 		spec.FirstServerID != 21 || spec.Bootstrap.Ensemble.Servers[2] != "server.3=old-2.old-headless.default.svc.cluster.local:2888:3888:participant;0.0.0.0:2181" {
 		t.Errorf("the spec is %+v", spec)
@@ -75,7 +74,8 @@ func TestMigrate_LiveWithRollback(t *testing.T) {
 	s.execute(got, "=Following")
 
 	got = s.migrate("", exitOK, "Following")
-	s.execute(got, v1alpha1.LabelEnsemble+`":"zk"`)
+	s.execute(got, "--step prepare")
+	s.execute(got, "--step move-clients")
 	want := *original.DeepCopy()
 	want.Selector, want.Ports = workload.EnsembleSelector("zk"), want.Ports[:1]
 	want.Ports[0].TargetPort = intstr.FromString("client")
@@ -83,25 +83,20 @@ func TestMigrate_LiveWithRollback(t *testing.T) {
 		t.Errorf("after the move: %s%s", diff, got.out)
 	}
 
-	got = s.migrate("--check", exitOK, "--cascade=orphan")
-	s.execute(got, "> old-statefulset.yaml")
-	s.must(s.Delete(t.Context(), &appsv1.StatefulSet{ObjectMeta: inDefault("old")})) // without a garbage collector, orphaning never ends
-	s.execute(s.migrate("--check", exitOK, "Move the votes"), `"Cutover"`)
+	got = s.migrate("", exitOK, "move the votes")
+	s.migrate("--step cutover", exitFindings, "is not the next step")
+	s.execute(got, "--step orphan-source")
+	s.execute(got, "--step cutover")
 	s.migrate("--check", exitFindings, "latest spec")
-	migrated(v1alpha1.ReasonSourceRunning)
-	<-time.After(time.Second) // the members record must be newer than the Pods, in whole seconds
-	s.must(s.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: inDefault(workload.MembersName("zk"))}))
-	got = s.migrate("--check", exitOK, "kubectl delete pod old-0 old-1 old-2")
-	s.execute(got, "patch service")
+	s.execute(s.migrate("--check", exitOK, "SourceRunning"), "--step move-names")
+	s.migrate("--check", exitOK, "--step delete-source")
+	s.killAfter(3, rollbackFlags)
 	if ahead := s.clientService(); !ahead.PublishNotReadyAddresses || !cmp.Equal(ahead.Selector, original.Selector) {
 		t.Errorf("before the rollback: %+v", ahead)
 	}
-	s.execute(got, `"Rollback"`)
-	migrated(v1alpha1.ReasonRolledBack)
-
-	got = s.migrate("--check", exitOK, "RolledBack")
-	for _, command := range []string{"create -f", "wait pod/", "patch service", "delete networkpolicy zk-migration-ingress"} {
-		s.execute(got, command)
+	for _, step := range []string{"recreate-source", "return-clients", "restore-services", "delete-ensemble", "delete-volumes", "delete-state"} {
+		s.reconcile()
+		s.execute(s.migrate("--check", exitOK, "Rolling back"), "--step "+step)
 	}
 	if diff := cmp.Diff(original, s.clientService()); diff != "" {
 		t.Errorf("after the rollback: %s", diff)
@@ -120,8 +115,8 @@ func TestMigrate_Offline(t *testing.T) {
 	s.must(err)
 	s.must(s.Apply(t.Context(), objects.StatefulSet, client.FieldOwner(v1alpha1.FieldOwner)))
 	got := s.migrate("--copy", exitFindings, "The source still runs")
-	s.execute(got, "--replicas=0")
-	s.execute(got, "delete pod")
+	s.execute(got, "--step prepare")
+	s.execute(got, "--step stop-source")
 
 	// The first voter lags, and the last has lost its volume.
 	s.must(os.Remove(filepath.Join(s.root, "data-old-0/version-2/log.200000001")))
@@ -168,7 +163,10 @@ func TestMigrate_Offline(t *testing.T) {
 	if s.must(s.List(t.Context(), &pods)); len(pods.Items) > 0 {
 		t.Errorf("%d temporary Pods are left", len(pods.Items))
 	}
-	s.execute(s.migrate("--copy", exitOK, "Nothing was copied"), v1alpha1.LabelEnsemble+`":"zk"`)
+	got = s.migrate("--copy", exitOK, "Nothing was copied")
+	s.clock = func() time.Time { s.now = s.now.Add(time.Minute); return s.now } // no aliases appear
+	s.execute(got, "--step accept-copy")
+	s.execute(got, "--step move-clients")
 	s.migrate("--check", exitOK, "is complete")
 	s.migrate("--check-discard", exitFindings, "has received the data")
 }
@@ -220,17 +218,23 @@ func TestMigrate_BadInput(t *testing.T) {
 	d := newFixture(t)
 	d.createEnsemble("taken")
 	for line, want := range map[string]string{
-		"zk":                               `"from" not set`,
-		"zk --from old":                    "use statefulset/NAME",
-		"zk --from deployment/old":         "use statefulset/NAME",
-		"zk --from sts/":                   "use statefulset/NAME",
-		"Zk --from sts/old":                "not a valid name",
-		"zk --from statefulsets.apps/zk":   "use another name",
-		"zk --from sts/old --dry-run":      "--dry-run is for --copy",
-		"zk --from sts/old --copy --check": "use --copy --dry-run",
-		"taken --from sts/old":             "was not created by this command",
-		"zk --from sts/taken":              "already belongs to a ZooKeeperEnsemble",
-		"zk --from StatefulSet/missing":    "does not exist in the namespace default",
+		"zk":                                 `"from" not set`,
+		"zk --from old":                      "use statefulset/NAME",
+		"zk --from deployment/old":           "use statefulset/NAME",
+		"zk --from sts/":                     "use statefulset/NAME",
+		"Zk --from sts/old":                  "not a valid name",
+		"zk --from statefulsets.apps/zk":     "use another name",
+		"zk --from sts/old --dry-run":        "--dry-run is for --copy",
+		"zk --from sts/old --copy --check":   "use --copy --dry-run",
+		"zk --from sts/old --run --rollback": "cannot be combined",
+		"zk --from sts/old --yes":            "--yes is for --run",
+		"zk --from sts/old --discard-writes": "is for --rollback",
+		"zk --from sts/old --manifests":      "does not exist",
+		"zk --from sts/old --rollback":       "Check the names",
+		"zk --from sts/old --run":            "does not exist in the namespace default",
+		"taken --from sts/old":               "was not created by this command",
+		"zk --from sts/taken":                "already belongs to a ZooKeeperEnsemble",
+		"zk --from StatefulSet/missing":      "does not exist in the namespace default",
 	} {
 		if got := d.run("", "migrate "+line); got.code == exitOK || got.out != "" || !strings.Contains(got.err, want) {
 			t.Errorf("%s: %+v", line, got)

@@ -141,3 +141,8 @@ func damageIn(server *dataargs.Server, err error) error {
 	advised.File, advised.Fix = filepath.Join(server.DirOf(problem), problem.File), dataargs.Advice(problem)
 	return &advised
 }
+
+// SaveBackup backs up a running ensemble to a new file in the working directory.
+func SaveBackup(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble) error {
+	return backupOptions{output: "."}.save(ctx, s, c, e)
+}

@@ -223,8 +223,11 @@ func (f *facts) voters() []voter {
 // sourceProblems returns why the StatefulSet cannot be the source of a new migration.
 func (f *facts) sourceProblems() []string {
 	switch {
+	case f.set == nil && len(f.pods) > 0 && len(f.pods[0].OwnerReferences) > 0 && f.pods[0].OwnerReferences[0].Kind != "StatefulSet":
+		owner := f.pods[0].OwnerReferences[0]
+		return []string{fmt.Sprintf("%s belongs to the %s %s, and only a StatefulSet is supported as the source. Instead, %s.", f.pods[0].Name, owner.Kind, owner.Name, manualCopy)}
 	case f.set == nil && len(f.pods) > 0:
-		return []string{fmt.Sprintf("statefulset/%s does not exist, although its Pods do. Recreate it from the file that you saved or from its chart.", f.source)}
+		return []string{fmt.Sprintf("statefulset/%s does not exist, although its Pods do. Recreate it from its chart or manifest.", f.source)}
 	case f.set == nil:
 		return []string{fmt.Sprintf("statefulset/%s does not exist in the namespace %s. Check --from and --namespace.", f.source, f.namespace)}
 	case f.set.Labels[v1alpha1.LabelEnsemble] != "":

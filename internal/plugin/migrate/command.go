@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,8 +23,24 @@ type request struct {
 	// clusterFlags select the same cluster and identity in the printed commands.
 	clusterFlags []string
 
-	check, checkDiscard, offline, enforceACLs, copy, dryRun bool
-	timeout                                                 time.Duration
+	// At most one of these is set.
+	check, checkDiscard, copy, run, rollback, manifests bool
+	step                                                string
+
+	offline, dryRun, yes                                          bool
+	enforceACLs, skipComparison, disconnectClients, discardWrites bool
+	timeout                                                       time.Duration
+}
+
+func (r *request) performs() bool { return r.run || r.rollback || r.step != "" }
+
+// overrides returns the flags that printed commands repeat. Those that can lose data are left out, because the
+// commands may be saved.
+func (r *request) overrides() []string {
+	if r.enforceACLs {
+		return []string{"--enforce-acls"}
+	}
+	return nil
 }
 
 // NewCommand returns the migrate command.
@@ -33,28 +50,37 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "migrate NAME --from statefulset/SOURCE",
 		Short: "Migrate a ZooKeeper StatefulSet to a new ensemble",
-		Long: "Inspect a ZooKeeper StatefulSet in the same namespace, and print the manifest of an ensemble that replaces it. The " +
-			"migration is live if the source allows it, so that clients keep their sessions. Otherwise it is offline: you stop the " +
-			"source, and --copy copies its data.\n\n" +
-			"Once the ensemble exists, the command prints the progress and the next commands instead of a manifest. Run it again " +
-			"after every step. Only --copy changes anything.\n\n" +
-			"The manifest goes to standard output, and everything else to standard error. The exit status is 1 if a problem blocks " +
+		Long: "Replace a ZooKeeper StatefulSet in the same namespace with an ensemble. The migration is live if the source allows it, so " +
+			"that clients keep their sessions. Otherwise it is offline: the source is stopped, and its data is copied.\n\n" +
+			"--run performs all steps, and asks before the cutover or the downtime, and before the point of no return. --rollback does " +
+			"the reverse. Both resume after an interruption, and exit with status 0 only when they are complete.\n\n" +
+			"Without these flags, the command changes nothing. It prints the ensemble's manifest or, once the ensemble exists, the " +
+			"progress and the commands for the next steps.\n\n" +
+			"Manifests go to standard output, and everything else to standard error. The exit status is 1 if a problem blocks " +
 			"the migration.",
 		Example: "  kubectl zk migrate zk --from statefulset/old > zk.yaml\n" +
-			"  kubectl zk migrate zk --from statefulset/old --check\n" +
-			"  kubectl zk migrate zk --from statefulset/old --copy --dry-run\n" +
-			"  kubectl zk migrate zk --from statefulset/old --copy",
+			"  kubectl zk migrate zk --from statefulset/old --run\n" +
+			"  kubectl zk migrate zk --from statefulset/old --rollback\n" +
+			"  kubectl zk migrate zk --from statefulset/old --copy --dry-run",
 		Args: cobra.ExactArgs(1),
 	}
 	flags := command.Flags()
 	flags.StringVar(&from, "from", "", "source to migrate, as statefulset/NAME")
+	flags.BoolVar(&r.run, "run", false, "perform all remaining steps, and create the ensemble if it does not exist")
+	flags.BoolVar(&r.rollback, "rollback", false, "restore the source, and delete the ensemble and its PVCs")
+	flags.StringVar(&r.step, "step", "", "perform one printed step without a prompt, if it is the next one and is safe now")
+	flags.BoolVarP(&r.yes, "yes", "y", false, "with --run or --rollback, do not prompt for confirmation")
+	flags.BoolVar(&r.manifests, "manifests", false, "print the ensemble and the kept Services as they are now, to commit after the migration")
+	flags.BoolVar(&r.skipComparison, "skip-comparison", false, "cut over or roll back without comparing the servers' data")
+	flags.BoolVar(&r.disconnectClients, "disconnect-clients", false, "delete the source's Pods even if clients depend on them")
+	flags.BoolVar(&r.discardWrites, "discard-writes", false, "with --rollback of an offline migration, accept the loss of all writes since the copy")
 	flags.BoolVar(&r.check, "check", false, "print no manifest, and exit with status 0 only if the next step is safe now")
 	flags.BoolVar(&r.checkDiscard, "check-discard", false, "exit with status 0 only if deleting the ensemble and its PVCs would lose no data")
 	flags.BoolVar(&r.offline, "offline", false, "migrate offline even if a live migration is possible")
 	flags.BoolVar(&r.enforceACLs, "enforce-acls", false, "accept that the new ensemble enforces the ACLs that a source with skipACL=yes ignores")
 	flags.BoolVar(&r.copy, "copy", false, "copy the data of the stopped source into the ensemble")
 	flags.BoolVar(&r.dryRun, "dry-run", false, "with --copy, verify the source's files and estimate the copy time, but restore nothing")
-	flags.DurationVar(&r.timeout, "timeout", 10*time.Minute, "with --copy, how long to wait for Pods to start")
+	flags.DurationVar(&r.timeout, "timeout", 10*time.Minute, "how long each step waits for Pods or for the operator")
 	cli.RequireFlag(command, "from")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		r.name, r.namespace = arguments[0], c.Namespace
@@ -71,7 +97,7 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if err := r.validate(); err != nil {
 			return err
 		}
-		return r.run(ctx, s, c)
+		return r.execute(ctx, s, c)
 	})
 }
 
@@ -86,26 +112,37 @@ func parseSource(from string) (string, error) {
 }
 
 func (r *request) validate() error {
+	modes := slices.DeleteFunc([]bool{r.check, r.checkDiscard, r.copy, r.run, r.rollback, r.manifests, r.step != ""}, func(set bool) bool { return !set })
 	switch problems := validation.IsDNS1035Label(r.name); {
 	case len(problems) > 0:
 		return fmt.Errorf("%q is not a valid name for an ensemble: %s", r.name, strings.Join(problems, "; "))
 	case r.name == r.source:
 		return fmt.Errorf("the ensemble needs a StatefulSet of its own, so it cannot be named %s like the source: use another name", r.name)
 	case r.dryRun && !r.copy:
-		return errors.New("--dry-run is for --copy; without --copy, the command changes nothing")
-	case r.checkDiscard && (r.check || r.copy):
-		return errors.New("--check-discard cannot be combined with --check or --copy: run them separately")
+		return errors.New("--dry-run is for --copy; without other flags, the command changes nothing")
 	case r.check && r.copy:
 		return errors.New("--check cannot be combined with --copy: use --copy --dry-run")
+	case len(modes) > 1:
+		return errors.New("--run, --rollback, --step, --copy, --check, --check-discard and --manifests cannot be combined: run them separately")
+	case r.discardWrites && !r.rollback:
+		return errors.New("--discard-writes is for --rollback")
+	case r.yes && !r.performs():
+		return errors.New("--yes is for --run and --rollback: add one of them")
 	default:
 		return nil
 	}
 }
 
-func (r *request) run(ctx context.Context, s cli.Streams, c *kube.Cluster) error {
+func (r *request) execute(ctx context.Context, s cli.Streams, c *kube.Cluster) error {
+	if r.performs() {
+		return newRunner(*r, s, c).perform(ctx, s.Out)
+	}
 	f, err := gather(ctx, c, *r)
 	if err != nil {
 		return err
+	}
+	if r.manifests {
+		return f.writeManifests(s.Out)
 	}
 	if r.checkDiscard {
 		return f.discardReport().print(s.Stderr(), true)
@@ -117,14 +154,11 @@ func (r *request) run(ctx context.Context, s cli.Streams, c *kube.Cluster) error
 	switch {
 	case r.copy:
 		return runCopy(ctx, s.Stderr(), c, f)
-	case f.ensemble != nil:
-		return f.progress().print(s.Stderr(), r.check)
+	case f.ensemble != nil, f.rollingBack():
+		return f.printProgress(ctx, s, c)
 	}
-	p := f.plan()
-	if err := p.validate(ctx, c); err != nil {
-		return err
-	}
-	if err := (copier{facts: f, streams: s.Stderr(), cluster: c}).checkFiles(ctx, p); err != nil {
+	p, err := f.checkedPlan(ctx, s.Stderr(), c)
+	if err != nil {
 		return err
 	}
 	if len(p.problems) == 0 && !r.check {
@@ -133,6 +167,17 @@ func (r *request) run(ctx context.Context, s cli.Streams, c *kube.Cluster) error
 		}
 	}
 	return f.planReport(p).print(s.Stderr(), r.check)
+}
+
+// printProgress prints the next steps. With --check, it also verifies the conditions of the first.
+func (f *facts) printProgress(ctx context.Context, s cli.Streams, c *kube.Cluster) error {
+	r := f.progress()
+	if a := r.nextAction(); f.check && a != nil && a.check != nil && len(r.problems) == 0 {
+		if err := a.check(ctx, newRunner(f.request, s, c)); err != nil {
+			r.problems = []string{err.Error()}
+		}
+	}
+	return r.print(s.Stderr(), f.check)
 }
 
 // validate adds a problem if the API server would reject the ensemble.

@@ -44,8 +44,8 @@ func (f *facts) selected(selector *metav1.LabelSelector) []string {
 	return names
 }
 
-// nameConflicts reports the objects that have a name that the ensemble needs.
-func (f *facts) nameConflicts() []string {
+// takenNames returns the objects that have a name that the ensemble needs.
+func (f *facts) takenNames() []string {
 	var taken []string
 	add := func(exists bool, kind, name string) {
 		if exists {
@@ -67,6 +67,11 @@ func (f *facts) nameConflicts() []string {
 		_, needed := workload.ParseClaimName(f.name, f.claims[i].Name)
 		add(needed, "persistentvolumeclaim", f.claims[i].Name)
 	}
+	return taken
+}
+
+func (f *facts) nameConflicts() []string {
+	taken := f.takenNames()
 	if len(taken) == 0 {
 		return nil
 	}

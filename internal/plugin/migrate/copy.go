@@ -43,6 +43,12 @@ type serverCopy struct {
 
 // runCopy runs --copy, with or without --dry-run. s writes to standard error.
 func runCopy(ctx context.Context, s cli.Streams, c *kube.Cluster, f *facts) error {
+	if f.ensemble != nil && f.terminating() != "" { // the previous step does not wait for the Pods to exit
+		var err error
+		if f, err = newRunner(f.request, s, c).watch(ctx, f.timeout, func(f *facts) bool { return f.ensemble == nil || f.terminating() == "" }); err != nil {
+			return err
+		}
+	}
 	r, target := f.beforeCopy()
 	if target == nil {
 		return r.print(s, true)
@@ -54,7 +60,7 @@ func runCopy(ctx context.Context, s cli.Streams, c *kube.Cluster, f *facts) erro
 	case err != nil:
 		failed := report{
 			status: "The copy failed. The source's files were not changed.", rollback: r.rollback,
-			next: []step{{"Resolve the error below, and try again:", []string{f.migrate(f.copyFlags()...)}}},
+			next: []step{manual("Resolve the error below, and try again:", f.migrate(f.copyFlags()...))},
 		}
 		return errors.Join(err, failed.print(s, false))
 	case f.dryRun:
@@ -62,6 +68,42 @@ func runCopy(ctx context.Context, s cli.Streams, c *kube.Cluster, f *facts) erro
 		return r.print(s, false)
 	}
 	return job.reportRestore(ctx)
+}
+
+// copyData copies a stopped source, and waits until the status shows it.
+func (f *facts) copyData(ctx context.Context, r *runner) error {
+	ctx, stop := interruptible(ctx)
+	defer stop()
+	if err := (copier{facts: f, streams: r.streams, cluster: r.cluster}).run(ctx, f.ensemble); err != nil {
+		return fmt.Errorf("the copy failed, and the source is still stopped; --rollback starts it: %w", err)
+	}
+	_, err := r.watch(ctx, r.timeout, hasCopy)
+	return err
+}
+
+func hasCopy(f *facts) bool { return f.ensemble == nil || f.restored() }
+
+// awaitEarlierCopy gives the operator time to report the data that an interrupted run has uploaded.
+func (f *facts) awaitEarlierCopy(ctx context.Context, r *runner) error {
+	if f.ensemble.Annotations[annotationCopied] == "" {
+		return nil
+	}
+	r.say("Checking whether the interrupted copy has arrived.")
+	_, err := r.watch(ctx, patience/2, hasCopy)
+	return err
+}
+
+// rehearseCopy finds before the downtime what would make the copy fail.
+func (f *facts) rehearseCopy(ctx context.Context, r *runner) error {
+	ctx, stop := interruptible(ctx)
+	defer stop()
+	switch err := (copier{facts: f, streams: r.streams, cluster: r.cluster}).run(ctx, f.ensemble); {
+	case errors.Is(err, errConfigHidden), errors.Is(err, errLimits):
+		return err
+	case err != nil: // the real copy needs neither the source's programs nor files that change
+		r.say(fmt.Sprintf("note: The source's files could not be verified: %v.", err))
+	}
+	return ctx.Err()
 }
 
 // interruptible lets a copy remove its temporary files and Pods when the command is interrupted.
@@ -128,6 +170,8 @@ func (f *facts) beforeCopy() (report, *v1alpha1.ZooKeeperEnsemble) {
 	}
 	switch {
 	case len(r.problems) > 0, r.waiting:
+	case f.rollingBack():
+		r.problems = []string{"A rollback has begun, so nothing was copied."}
 	case f.ensemble == nil && !f.dryRun:
 		r.problems = []string{fmt.Sprintf("%s does not exist, so there is nothing to copy the data into.", f.object())}
 	case f.ensemble != nil && f.restored():

@@ -10,44 +10,58 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
-// discard returns the steps that remove an ensemble that has neither votes nor the only copy of any write.
-func (f *facts) discard() []step {
-	return f.ifDiscardable(append(f.moveClientsBack(f.changedServices()), step{
-		"When no client uses the members any more, delete the ensemble and its PVCs:", []string{f.deleteEnsemble()},
+const inheritedClaims = "The members have the PVCs of an earlier ensemble, which may hold the only current data. Check them before you delete them by hand."
+
+func (f *facts) discardQuestion() string {
+	question := fmt.Sprintf("This deletes %s and its PVCs. Clients that use %s must return to the source first.", f.object(), f.newAddress())
+	if f.record.Path == offlinePath && f.restored() {
+		question += " The source lacks all writes since the copy. A running ensemble is backed up to the working directory first, but a stopped one is not."
+	}
+	return question
+}
+
+// discard reports on an ensemble that has no votes or is stopped, beside a source that has its clients back.
+func (f *facts) discard() report {
+	restore := f.act("Restore the owners and annotations of the Services:", action{name: "restore-services", writes: f.unprotectServices()})
+	if len(restore) == 0 && f.record.Path == offlinePath && f.inheritsClaims() {
+		return f.rollbackSteps().needing([]string{inheritedClaims})
+	}
+	return f.rollbackSteps(restore, f.act("When no client uses the members any more, delete the ensemble:", action{
+		name: "delete-ensemble", question: f.discardQuestion(), check: awaitSource,
+		writes: append(f.enter(phaseDiscarding), write{"deleted " + f.object(), remove(f.ensemble)}),
 	}))
 }
 
-// ifDiscardable makes the commands of each step depend on --check-discard. Users save rollback commands, and may
-// run them when the ensemble has the only current data.
-func (f *facts) ifDiscardable(steps []step) []step {
-	return guarded(f.migrate("--check-discard"), steps)
-}
-
-// guarded makes the commands of each step depend on the success of another command.
-func guarded(guard string, steps []step) []step {
-	for i, s := range steps {
-		if len(s.commands) > 0 {
-			steps[i].commands = []string{chain(guard, chain(s.commands...))}
-		}
+// afterDiscard reports on what a deleted ensemble has left.
+func (f *facts) afterDiscard() report {
+	claims := slices.DeleteFunc(slices.Clone(f.claims), func(c corev1.PersistentVolumeClaim) bool { return c.Labels[v1alpha1.LabelEnsemble] != f.name })
+	discarding := f.state.Phase == phaseDiscarding
+	switch {
+	case f.replicas() == 0:
+		return f.noRollback(fmt.Sprintf("%s does not exist, and statefulset/%s does not run. Check the names and --namespace.", f.object(), f.source))
+	case !discarding && (len(claims) > 0 || f.state.Source != ""):
+		return f.noRollback(fmt.Sprintf("%s was not deleted by a rollback, so its PVCs may hold the only current data. Check them, and restore the source by hand "+
+			"from configmap/%s%s.", f.object(), f.name, stateSuffix))
+	case discarding && named(f.sets, f.name) != nil: // it would recreate the PVCs
+		return f.waitForDeletion("statefulset/" + f.name)
 	}
-	return steps
+	writes := append(removeAll("PVCs", claims), f.deletePolicies(sourceIngressSuffix, sourceEgressSuffix, memberEgressSuffix)...)
+	switch taken := f.takenNames(); {
+	case len(writes) > 0:
+		return f.rollbackSteps(f.act("Delete the ensemble's PVCs and NetworkPolicies:", action{name: "delete-volumes", writes: writes}))
+	case !discarding:
+		return report{status: fmt.Sprintf("The rollback to statefulset/%s is complete. You can resume whatever manages it.", f.source)}
+	case len(taken) > 0:
+		return f.waitForDeletion(taken[0])
+	default:
+		return f.rollbackSteps(f.act("Delete the saved state:", action{name: "delete-state", writes: []write{{"deleted configmap/" + f.stateMap.Name, remove(f.stateMap)}}}))
+	}
 }
 
-// discardCopy returns the steps that remove an ensemble that may have the only copy of some writes.
-func (f *facts) discardCopy(services []clientService) []step {
-	return append(f.moveClientsBack(services), step{
-		"When no client uses the members any more, back up the ensemble, and delete it and its PVCs. " +
-			"Without a quorum, add --member POD to the backup command. " +
-			"Warning: only that backup will have the writes that clients have sent to the members:",
-		[]string{chain(f.kubectl("zk", "backup", f.name), f.deleteEnsemble())},
+func (f *facts) inheritsClaims() bool {
+	return slices.ContainsFunc(f.claims, func(claim corev1.PersistentVolumeClaim) bool {
+		return claim.Labels[v1alpha1.LabelEnsemble] == f.name && claim.CreationTimestamp.Before(&f.ensemble.CreationTimestamp)
 	})
-}
-
-func (f *facts) deleteEnsemble() string {
-	return chain(append([]string{
-		f.kubectl("delete", f.object()),
-		f.kubectl("delete", "pvc", "-l", v1alpha1.LabelEnsemble+"="+f.name),
-	}, f.deletePolicies(sourceIngressSuffix, sourceEgressSuffix, memberEgressSuffix)...)...)
 }
 
 // discardReport is the result of --check-discard.
@@ -55,7 +69,7 @@ func (f *facts) discardReport() report {
 	if problem := f.whyKeep(); problem != "" {
 		return report{
 			status: "This rollback command is not safe now. Nothing was changed.", problems: []string{problem},
-			next: []step{{"Get the steps for the current state:", []string{f.migrate()}}},
+			next: []step{manual("Get the steps for the current state:", f.migrate())},
 		}
 	}
 	return report{status: f.object() + " has no votes and no writes that the source lacks."}
@@ -63,9 +77,6 @@ func (f *facts) discardReport() report {
 
 // whyKeep returns why deleting the ensemble and its PVCs could lose data, or "".
 func (f *facts) whyKeep() string {
-	inherited := func(claim corev1.PersistentVolumeClaim) bool {
-		return claim.Labels[v1alpha1.LabelEnsemble] == f.name && claim.CreationTimestamp.Before(&f.ensemble.CreationTimestamp)
-	}
 	switch {
 	case f.ensemble == nil:
 		return f.object() + " does not exist, so the data in any PVCs that it left is unknown."
@@ -75,8 +86,8 @@ func (f *facts) whyKeep() string {
 		return "The operator has not confirmed a rollback, so the members may have the only votes and the only current data."
 	case f.record.Path == offlinePath && f.restored():
 		return fmt.Sprintf("The ensemble has received the data, so it may have writes that the source lacks. Before you delete it, run: %s", f.kubectl("zk", "backup", f.name))
-	case slices.ContainsFunc(f.claims, inherited):
-		return "The members have the PVCs of an earlier ensemble, which may hold the only current data. Check them before you delete them by hand."
+	case f.inheritsClaims():
+		return inheritedClaims
 	default:
 		return ""
 	}

@@ -34,7 +34,13 @@ type facts struct {
 	pods    []corev1.Pod        // the source's, by ordinal
 	servers []server            // one for each Pod, or none if the step needs no inspection
 
-	copyPods []corev1.Pod // of a copy that is running or was interrupted
+	state    state
+	stateMap *corev1.ConfigMap             // nil if it does not exist
+	aliases  map[string]string             // the ClusterIP for each of the source's host names, if the operator provides them
+	pravega  *metav1.PartialObjectMetadata // the ZookeeperCluster that owned the source, or nil
+
+	copyPods              []corev1.Pod // of a copy that is running or was interrupted
+	memberPods, otherPods []corev1.Pod
 
 	// All objects of these kinds in the namespace.
 	ensembles []v1alpha1.ZooKeeperEnsemble
@@ -84,6 +90,11 @@ func gather(ctx context.Context, c *kube.Cluster, r request) (*facts, error) {
 			f.formed, f.formedAt = exists, configMap.CreationTimestamp
 		}
 	}
+	for _, read := range []func(context.Context, *kube.Cluster) error{f.readState, f.readAliases, f.readPravega} {
+		if err := read(ctx, c); err != nil {
+			return nil, err
+		}
+	}
 	return f, f.readRecord()
 }
 
@@ -103,10 +114,17 @@ func named[T any, P interface {
 // sortPods finds the source's Pods by name, because they outlive their StatefulSet.
 func (f *facts) sortPods(pods []corev1.Pod) {
 	for _, pod := range pods {
-		if _, ok := workload.Ordinal(pod.Name, f.source); ok {
+		_, ofSource := workload.Ordinal(pod.Name, f.source)
+		_, ofEnsemble := workload.Ordinal(pod.Name, f.name)
+		switch {
+		case ofSource:
 			f.pods = append(f.pods, pod)
-		} else if pod.Labels[labelCopy] == f.name {
+		case ofEnsemble:
+			f.memberPods = append(f.memberPods, pod)
+		case pod.Labels[labelCopy] == f.name:
 			f.copyPods = append(f.copyPods, pod)
+		default:
+			f.otherPods = append(f.otherPods, pod)
 		}
 	}
 	slices.SortFunc(f.pods, func(a, b corev1.Pod) int {
@@ -140,7 +158,7 @@ func (f *facts) readRecord() error {
 // needsInspection reports whether the next step depends on the state of the source's servers.
 func (f *facts) needsInspection() bool {
 	switch {
-	case len(f.pods) == 0:
+	case len(f.pods) == 0, f.rollingBack():
 		return false
 	case f.ensemble == nil:
 		return true
@@ -193,4 +211,8 @@ func isReady(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
+}
+
+func (f *facts) readyMembers() []corev1.Pod {
+	return slices.DeleteFunc(slices.Clone(f.memberPods), func(pod corev1.Pod) bool { return !isReady(&pod) })
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
 // Suffixes of the NetworkPolicies in the manifest. The last one is still needed after the migration.
@@ -185,16 +186,18 @@ func (f *facts) clientEgressNotes() []string {
 	return notes
 }
 
-// deletePolicies returns the command that deletes those of the manifest's policies that exist.
-func (f *facts) deletePolicies(suffixes ...string) []string {
-	words := []string{"delete", "networkpolicy"}
+// deletePolicies deletes those of the manifest's policies that exist.
+func (f *facts) deletePolicies(suffixes ...string) []write {
+	var policies []networkingv1.NetworkPolicy
 	for _, suffix := range suffixes {
-		if named(f.policies, f.name+suffix) != nil {
-			words = append(words, f.name+suffix)
+		// Without a trace of the migration, a policy with such a name may be the user's own.
+		if policy := named(f.policies, f.name+suffix); policy != nil && (f.ensemble != nil || f.state.Source != "" || createdHere(policy)) {
+			policies = append(policies, *policy)
 		}
 	}
-	if len(words) == 2 {
-		return nil
-	}
-	return []string{f.kubectl(words...)}
+	return removeAll("NetworkPolicies", policies)
+}
+
+func createdHere(object metav1.Object) bool {
+	return slices.ContainsFunc(object.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool { return entry.Manager == kube.FieldOwner })
 }

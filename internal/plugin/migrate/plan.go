@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -9,11 +10,11 @@ import (
 
 	networkingv1 "k8s.io/api/networking/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
 // plan is the decision for a migration that has not begun.
@@ -40,6 +41,9 @@ func (f *facts) plan() *plan {
 		return p
 	}
 	p.problems = slices.Concat(f.dataProblems(p.ensemble.Spec.Version), f.nameConflicts(), f.selectorConflicts())
+	if f.enablingReconfig() {
+		p.problems = append(p.problems, "The step enable-reconfig was interrupted. Run it again.")
+	}
 	p.record = record{Source: f.source, Replicas: f.replicas(), Services: f.findClientServices()}
 	if p.obstacles = f.liveObstacles(); len(p.obstacles) == 0 && !f.offline && !f.copy {
 		p.migrateLive(f)
@@ -48,7 +52,7 @@ func (f *facts) plan() *plan {
 	}
 	p.ensemble.Spec.Network.Clients = f.admittedClients()
 	p.policies = f.extraPolicies(p.record.Path)
-	p.notes = slices.Concat(p.notes, f.clientEgressNotes(), f.ownerNotes(p.record.Services))
+	p.notes = slices.Concat(p.notes, f.clientEgressNotes(), helmNotes(f.keptServices(state{Headless: f.pods[0].Spec.Subdomain})))
 	text, _ := json.Marshal(p.record) // cannot fail for this type
 	p.ensemble.Annotations = map[string]string{annotationRecord: string(text)}
 	if err := workload.ConfigOf(p.ensemble).Check(); err != nil {
@@ -90,16 +94,37 @@ func (p *plan) writeManifest(out io.Writer) error {
 	for i := range p.policies {
 		objects = append(objects, &p.policies[i])
 	}
-	documents := make([]string, 0, cap(objects))
-	for _, object := range append(objects, p.ensemble) {
-		text, err := yaml.Marshal(object)
-		if err != nil {
-			return fmt.Errorf("encode the manifest: %w", err)
-		}
-		documents = append(documents, string(text))
+	return writeObjects(out, append(objects, p.ensemble))
+}
+
+// checkedPlan returns a plan that the API server and, if necessary, the source's files have confirmed.
+func (f *facts) checkedPlan(ctx context.Context, s cli.Streams, c *kube.Cluster) (*plan, error) {
+	p := f.plan()
+	if err := p.validate(ctx, c); err != nil {
+		return nil, err
 	}
-	_, err := io.WriteString(out, strings.Join(documents, "---\n"))
-	return err
+	return p, copier{facts: f, streams: s, cluster: c}.checkFiles(ctx, p)
+}
+
+// beginning is [facts.planReport] for a runner, which needs no manifest.
+func (f *facts) beginning(p *plan) report {
+	r := f.planReport(p)
+	switch {
+	case len(r.instead) > 0 && (len(r.problems) == 0 || f.enablingReconfig() || f.step != ""):
+		return report{status: "The source does not allow a live migration yet.", next: r.instead}
+	case len(r.problems) > 0:
+		r.waiting = f.enablingReconfig()
+		return r
+	}
+	var writes []write
+	for i := range p.policies {
+		if policy := &p.policies[i]; named(f.policies, policy.Name) == nil {
+			writes = append(writes, write{"created networkpolicy/" + policy.Name, create(policy)})
+		}
+	}
+	r.notes = slices.Concat([]string{r.status}, r.notes, p.prerequisites, []string{f.suspend().text})
+	r.next = f.act("Create the ensemble:", action{name: "create", writes: append(writes, write{"created " + f.object(), create(p.ensemble)})})
+	return r
 }
 
 // planReport describes a plan and its first steps.
@@ -107,9 +132,10 @@ func (f *facts) planReport(p *plan) report {
 	if len(p.problems) > 0 {
 		r := report{status: fmt.Sprintf("statefulset/%s cannot be migrated yet. Nothing was changed.", f.source), problems: p.problems}
 		if p.record.Path == offlinePath {
-			r.notes, r.instead = obstacleNotes(p.obstacles), f.enableReconfig(p.obstacles)
+			r.notes = obstacleNotes(p.obstacles)
 		}
-		r.next = []step{{"Resolve the errors, and inspect the source again:", []string{f.generate()}}}
+		r.instead = f.enableReconfig()
+		r.next = []step{manual("Resolve the errors, and inspect the source again:", f.generate())}
 		return r
 	}
 	r := report{status: f.describe(p), notes: slices.Concat(obstacleNotes(p.obstacles), p.notes, f.clientNotes())}
@@ -117,22 +143,22 @@ func (f *facts) planReport(p *plan) report {
 		r.next = append(r.next, step{text: text})
 	}
 	if f.check || f.copy {
-		r.next = append(r.next, step{"Write the manifest:", []string{f.generate()}})
+		r.next = append(r.next, manual("Write the manifest:", f.generate()))
 		return r
 	}
 	apply := f.kubectl("apply", "-f", f.name+".yaml")
 	if p.record.Path == offlinePath {
-		r.instead = f.enableReconfig(p.obstacles)
-		r.next = append(r.next, step{
+		r.instead = f.enableReconfig()
+		r.next = append(r.next, manual(
 			fmt.Sprintf("Review the manifest, saved as %s.yaml, and create the ensemble. The source keeps running:", f.name),
-			[]string{apply, f.waitForReason(v1alpha1.ConditionReady, v1alpha1.ReasonBackupAwaited)},
-		}, f.again())
+			apply, f.waitForReason(v1alpha1.ConditionReady, v1alpha1.ReasonBackupAwaited),
+		), f.again())
 		return r
 	}
-	r.next = slices.Concat(r.next, []step{f.suspend()}, f.publishAddresses(), []step{{
+	r.next = append(r.next, f.suspend(), manual(
 		fmt.Sprintf("Review the manifest, saved as %s.yaml, and start the members as non-voting followers of the source:", f.name),
-		[]string{apply, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonFollowing)},
-	}, f.again()})
+		apply, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonFollowing),
+	), f.again())
 	return r
 }
 
@@ -159,20 +185,9 @@ func obstacleNotes(obstacles []string) []string {
 // clientNotes returns what the owners of the clients have to check.
 func (f *facts) clientNotes() []string {
 	return []string{
-		fmt.Sprintf("Clients that use the host names of the source's Pods or its headless Service need the new address, %s.%s.svc:%d.", f.name, f.namespace, v1alpha1.ClientPort),
+		fmt.Sprintf("The host names of the source's Pods are kept if the operator has the chart value hostAliases.enabled=true. "+
+			"Otherwise their clients need the new address, %s.", f.newAddress()),
+		subchartNote,
 		"Apache Curator before 5.6.0 drops the chroot from its connect string when the server list changes. Upgrade such clients, or disable their ensemble tracker.",
 	}
-}
-
-// enableReconfig returns the steps that make a live migration possible, if one variable is all that it lacks.
-func (f *facts) enableReconfig(obstacles []string) []step {
-	s := &f.servers[0]
-	if f.offline || len(obstacles) != 1 || !strings.HasSuffix(obstacles[0], reconfigDisabled) || !s.isBitnami() {
-		return nil
-	}
-	set := "statefulset/" + f.source
-	return []step{f.suspend(), {
-		"Enable reconfiguration. This restarts the source's Pods one by one, so their image must still be available:",
-		[]string{f.kubectl("set", "env", set, "-c", s.container.Name, bitnamiReconfig+"=yes"), f.kubectl("rollout", "status", set, waitTimeout)},
-	}, {"Inspect the source again:", []string{f.generate()}}}
 }

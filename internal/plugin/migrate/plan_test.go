@@ -104,8 +104,11 @@ func TestPlan_Rejects(t *testing.T) {
 		facts   *facts
 		problem string
 	}{
-		"no source":         {apply(bitnami(3), setDeleted, podsDeleted), "does not exist in the namespace data"},
-		"orphaned Pods":     {apply(bitnami(3), setDeleted), "although its Pods do"},
+		"no source":     {apply(bitnami(3), setDeleted, podsDeleted), "does not exist in the namespace data"},
+		"orphaned Pods": {apply(bitnami(3), setDeleted), "although its Pods do"},
+		"Strimzi": {apply(bitnami(3), setDeleted, func(f *facts) {
+			f.pods[0].OwnerReferences = []metav1.OwnerReference{{Kind: "StrimziPodSet", Name: "old"}}
+		}), "belongs to the StrimziPodSet old"},
 		"scaled down":       {apply(bitnami(3), scaledDown, podsDeleted), "has no Pods"},
 		"Pod missing":       {apply(bitnami(3), func(f *facts) { f.servers = f.servers[:2] }), "has 2 of 3 Pods"},
 		"server down":       {apply(bitnami(3), func(f *facts) { f.servers[1].err = errors.New("no quorum") }), "old-1 cannot be inspected: no quorum"},
@@ -244,5 +247,13 @@ func TestPlan_SeparateLogVolume(t *testing.T) {
 	mounts := []corev1.VolumeMount{{Name: "source-0", MountPath: dataMount, ReadOnly: true}, {Name: "source-1", MountPath: logMount, SubPath: "sub", ReadOnly: true}}
 	if diff := cmp.Diff(mounts, pod.Containers[0].VolumeMounts); diff != "" || *pod.SecurityContext.RunAsUser != 1001 || pod.SecurityContext.FSGroup != nil {
 		t.Errorf("%s\n%v", diff, pod.SecurityContext)
+	}
+}
+
+func TestPlan_RestartsNoSourceWithoutPVCs(t *testing.T) {
+	t.Parallel()
+	f := apply(bitnami(3), configure("reconfigEnabled=false"), ephemeralData)
+	if r := f.beginning(f.plan()); len(r.instead) > 0 || r.nextAction() != nil {
+		t.Errorf("a restart is offered: %+v", r)
 	}
 }

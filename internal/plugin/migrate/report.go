@@ -14,7 +14,7 @@ import (
 type report struct {
 	status          string
 	problems, notes []string
-	// waiting means that the operator has not finished the previous step.
+	// waiting means that the previous step has not taken effect, or that the problems may resolve themselves.
 	waiting bool
 
 	next     []step
@@ -26,14 +26,15 @@ type report struct {
 type step struct {
 	text     string
 	commands []string
+	action   *action // nil if the step is left to the user
 }
 
-// stepIf returns a step only if it has commands.
-func stepIf(text string, commands []string) []step {
-	if len(commands) == 0 {
-		return nil
-	}
-	return []step{{text, commands}}
+func manual(text string, commands ...string) step { return step{text: text, commands: commands} }
+
+// needing adds the problems that keep a report's steps from being performed.
+func (r report) needing(problems []string) report {
+	r.problems = append(r.problems, problems...)
+	return r
 }
 
 // print writes the report, and returns [cli.ErrFindings] if there are problems, or if strict is set and the
@@ -90,6 +91,3 @@ func (r *request) kubectl(words ...string) string {
 	}
 	return strings.Join(words, " ")
 }
-
-// chain returns one command line that stops at the first command that fails.
-func chain(commands ...string) string { return strings.Join(commands, " && ") }

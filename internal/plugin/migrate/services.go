@@ -1,12 +1,10 @@
 package migrate
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -57,15 +55,20 @@ func (f *facts) findClientServices() []clientService {
 	return found
 }
 
-// clientServices returns the existing client Services that lead to the source, and those that lead to the members.
-func (f *facts) clientServices() (pending, moved []clientService) {
-	known := f.findClientServices()
-	for _, recorded := range f.record.Services {
-		if !slices.ContainsFunc(known, func(s clientService) bool { return s.Name == recorded.Name }) {
-			known = append(known, recorded)
+// knownClients returns the recorded client Services, and those that the inspection has found since.
+func (f *facts) knownClients() []clientService {
+	var known []clientService
+	for _, s := range slices.Concat(f.state.Clients, f.findClientServices(), f.record.Services) {
+		if !slices.ContainsFunc(known, func(other clientService) bool { return other.Name == s.Name }) {
+			known = append(known, s)
 		}
 	}
-	for _, s := range known {
+	return known
+}
+
+// clientServices returns the existing client Services that lead to the source, and those that lead to the members.
+func (f *facts) clientServices() (pending, moved []clientService) {
+	for _, s := range f.knownClients() {
 		switch current := named(f.services, s.Name); {
 		case current == nil:
 		case selects(selectorOf(current), f.memberLabels()):
@@ -77,27 +80,18 @@ func (f *facts) clientServices() (pending, moved []clientService) {
 	return pending, moved
 }
 
-// patchService returns the command that replaces the selector and the ports of a Service. A merge patch would
-// keep the old selector's labels, and a new Service would get another ClusterIP.
-func (f *facts) patchService(s clientService) string {
-	selectorJSON, _ := json.Marshal(s.Selector) // cannot fail for these types
-	portsJSON, _ := json.Marshal(s.Ports)
-	publish := ""
-	if f.publishingDiffers(s) {
-		publish = fmt.Sprintf(`,{"op":"add","path":"/spec/publishNotReadyAddresses","value":%t}`, s.PublishesNotReady)
-	}
-	return f.kubectl("patch", "service", s.Name, "--type=json", "-p",
-		fmt.Sprintf(`[{"op":"replace","path":"/spec/selector","value":%s},{"op":"replace","path":"/spec/ports","value":%s}%s]`, selectorJSON, portsJSON, publish))
+// pointService replaces the selector and the ports of a Service. A new Service would get another ClusterIP.
+func (f *facts) pointService(s clientService, target string) write {
+	return write{fmt.Sprintf("pointed service/%s at %s", s.Name, target), edit(named(f.services, s.Name), func(service *corev1.Service) {
+		service.Spec.Selector, service.Spec.Ports, service.Spec.PublishNotReadyAddresses = s.Selector, s.Ports, s.PublishesNotReady
+	})}
 }
 
-func (f *facts) publishingDiffers(s clientService) bool {
-	return named(f.services, s.Name).Spec.PublishNotReadyAddresses != s.PublishesNotReady
-}
-
-// moveClients returns the step that points Services at the members.
-func (f *facts) moveClients(services []clientService) []step {
-	commands := make([]string, 0, len(services))
-	for _, s := range services {
+// moveClients returns the step that points the client Services at the members.
+func (f *facts) moveClients() []step {
+	pending, _ := f.clientServices()
+	writes := make([]write, 0, len(pending))
+	for _, s := range pending {
 		var ports []corev1.ServicePort
 		for _, port := range s.Ports {
 			if target, ok := s.Targets[port.Port]; ok {
@@ -106,87 +100,37 @@ func (f *facts) moveClients(services []clientService) []step {
 			}
 		}
 		s.Selector, s.Ports, s.PublishesNotReady = workload.EnsembleSelector(f.name), ports, false
-		commands = append(commands, f.patchService(s))
+		writes = append(writes, f.pointService(s, "the members"))
 	}
-	return stepIf("Point the old Service at the members. It keeps its name and ClusterIP. If no client needs it, you can delete it instead:", commands)
+	return f.act("Point the old Service at the members. It keeps its name and ClusterIP:", action{name: "move-clients", writes: writes})
 }
 
-// moveClientsBack returns the inverse of [facts.moveClients].
-func (f *facts) moveClientsBack(services []clientService) []step {
-	commands := make([]string, 0, len(services))
+// moveClientsBack is the inverse of [facts.moveClients].
+func (f *facts) moveClientsBack(services []clientService) []write {
+	writes := make([]write, 0, len(services))
 	for _, s := range services {
-		commands = append(commands, f.patchService(s))
+		writes = append(writes, f.pointService(s, "the source"))
 	}
-	return stepIf("Restore the old Service, so that it leads to the source:", commands)
+	return writes
 }
 
-// moveClientsAhead returns the step that points Services at the source before it gets the votes back. A leader that
+// moveClientsAhead points Services at the source before it gets the votes back. A leader that
 // a reconfig removes accepts clients for up to one tickTime, but commits nothing. Its followers reject clients at
 // first, so a Service that selected the members would send every reconnecting client to that leader.
-func (f *facts) moveClientsAhead(services []clientService) []step {
-	// A Pod that was created after the cutover may belong to a second ensemble.
-	unusable := func(pod corev1.Pod) bool {
-		return pod.DeletionTimestamp != nil || !pod.CreationTimestamp.Before(&f.formedAt)
-	}
-	if f.set != nil || len(f.pods) < int(f.record.Replicas) || slices.ContainsFunc(f.pods, unusable) {
-		return nil
-	}
-	stillRuns := f.kubectl("wait", f.object(), forReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonSourceRunning), "--timeout=1m")
-	commands := make([]string, 0, len(services))
+func (f *facts) moveClientsAhead(services []clientService) []write {
+	writes := make([]write, 0, len(services))
 	for _, s := range services {
 		s.PublishesNotReady = true // servers may fail their readiness probe while they have no vote
-		commands = append(commands, chain(stillRuns, f.patchService(s)))
+		writes = append(writes, f.pointService(s, "the source, including Pods that are not ready"))
 	}
-	return stepIf("Point the old Service at the source first, which shortens the pause in writes:", commands)
+	return writes
 }
 
 // changedServices returns the client Services that a rollback has yet to restore.
 func (f *facts) changedServices() []clientService {
 	pending, moved := f.clientServices()
-	return append(moved, slices.DeleteFunc(pending, func(s clientService) bool { return !f.publishingDiffers(s) })...)
-}
-
-// publishAddresses returns the step that keeps the source's host names in DNS. Servers may fail their
-// readiness probe once they have no vote, and a rollback needs their names.
-func (f *facts) publishAddresses() []step {
-	if len(f.pods) == 0 {
-		return nil
-	}
-	headless := named(f.services, f.pods[0].Spec.Subdomain)
-	if headless == nil || headless.Spec.PublishNotReadyAddresses {
-		return nil
-	}
-	return []step{{
-		"Keep the source's host names in DNS while its Pods are not ready:",
-		[]string{f.kubectl("patch", "service", headless.Name, "--type=merge", "-p", `{"spec":{"publishNotReadyAddresses":true}}`)},
-	}}
-}
-
-// releaseServices returns the step that keeps Services from being deleted with the source's custom resource.
-func (f *facts) releaseServices(services []clientService) []step {
-	var commands []string
-	for _, s := range services {
-		if len(named(f.services, s.Name).OwnerReferences) > 0 {
-			commands = append(commands, f.kubectl("patch", "service", s.Name, "--type=merge", "-p", `{"metadata":{"ownerReferences":null}}`))
-		}
-	}
-	return stepIf("Keep the old Service from being deleted with its owner:", commands)
-}
-
-// ownerNotes warns of what uninstalling the source would delete.
-func (f *facts) ownerNotes(services []clientService) []string {
-	var notes []string
-	for _, s := range services {
-		if service := named(f.services, s.Name); service.Annotations["meta.helm.sh/release-name"] != "" && service.Annotations["helm.sh/resource-policy"] != "keep" {
-			notes = append(notes, fmt.Sprintf("helm uninstall would delete service/%s. Before you begin, upgrade the release %s with the annotation "+
-				"helm.sh/resource-policy: keep on that Service.", s.Name, service.Annotations["meta.helm.sh/release-name"]))
-		}
-	}
-	if owner := metav1.GetControllerOf(f.set); owner != nil {
-		notes = append(notes, fmt.Sprintf("Deleting the %s %s may delete the source's PVCs. Check its reclaim policy first.", owner.Kind, owner.Name))
-	}
-	if len(services) == 0 {
-		notes = append(notes, fmt.Sprintf("No Service with a ClusterIP leads to the source's client port, so every client must be changed to use port %d of service/%s.", v1alpha1.ClientPort, f.name))
-	}
-	return notes
+	return append(moved, slices.DeleteFunc(pending, func(s clientService) bool {
+		spec := &named(f.services, s.Name).Spec
+		return spec.PublishNotReadyAddresses == s.PublishesNotReady && spec.Selector[v1alpha1.LabelEnsemble] == ""
+	})...)
 }

@@ -1,61 +1,58 @@
 package migrate
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 )
 
+const (
+	bootstrapRemoved = "spec.bootstrap was removed during the migration, so neither a cutover nor a rollback can be requested. " +
+		"Do not delete the ensemble if its members vote: kubectl zk status shows their roles."
+	subchartNote = "If the source is a subchart of its application, do not disable it before the cutover or the copy: that deletes the only voters. " +
+		"Disabling it afterwards ends the option to roll back."
+	cutoverQuestion = "The cutover deletes the source's StatefulSet, but not its Pods, and moves the votes to the members. " +
+		"Writes pause for one leader election. A rollback remains possible."
+)
+
+func (f *facts) liveStatus() string {
+	c := f.migrated()
+	return fmt.Sprintf("Live migration from statefulset/%s, %s: %s", f.source, c.Reason, c.Message)
+}
+
 // liveProgress reports on a live migration.
 func (f *facts) liveProgress() report {
-	c, stage := f.migrated(), f.ensemble.Spec.Bootstrap.Stage()
-	status := fmt.Sprintf("Live migration from statefulset/%s, %s: %s", f.source, c.Reason, c.Message)
+	c, stage, status := f.migrated(), f.ensemble.Spec.Bootstrap.Stage(), f.liveStatus()
 	var r report
 	switch {
 	case c.Status == metav1.ConditionTrue:
 		return f.afterLiveMigration()
-	case c.Reason == v1alpha1.ReasonRolledBack:
-		return report{status: status, next: slices.Concat(f.recreateSource(), f.waitForSource(), f.discard())}
 	case c.Reason == v1alpha1.ReasonRecordRestored && !f.stopped():
 		return report{status: status, next: f.retry(), problems: []string{"The members started from the PVCs of an earlier ensemble, and have not joined the source. " +
 			"Keep both until you know which has your current data."}}
 	case f.sourceLostPods(c.Reason):
-		return report{status: status, next: slices.Concat(f.recreateSource(), []step{f.again()}), problems: []string{
-			"Only the source votes, but some of its Pods are missing, and nothing replaces them without its StatefulSet.",
+		return report{status: status, next: append(f.recreateSource(), f.again()), problems: []string{
+			"Only the source votes, but some of its Pods are missing, and nothing replaces them without its StatefulSet. " +
+				"If a Helm upgrade removed the source, run helm rollback instead, which also restores its other objects.",
 		}}
-	case stage == v1alpha1.MigrationRollback:
-		return f.rollingBack(status, c)
 	case c.Reason == v1alpha1.ReasonSourceRunning:
 		r = f.afterCutover(status)
 	case stage == "":
-		return report{status: status, next: f.retry(), problems: []string{"spec.bootstrap was removed during the migration, so neither a cutover nor a rollback " +
-			"can be requested. Do not delete the ensemble if its members vote: kubectl zk status shows their roles."}}
-	case c.Reason == v1alpha1.ReasonFollowing, c.Reason == v1alpha1.ReasonSourceCanRestart:
+		return report{status: status, next: f.retry(), problems: []string{bootstrapRemoved}}
+	case c.Reason == v1alpha1.ReasonFollowing, c.Reason == v1alpha1.ReasonSourceCanRestart && f.set != nil:
 		r = f.beforeCutover(status)
 	case stage == v1alpha1.MigrationFollow:
-		return f.joining(status, c.Reason)
+		r = f.wait(status, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonFollowing))
 	default:
 		r = f.wait(status, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonSourceRunning))
 	}
-	// The operator confirms that the source votes before the ensemble may be deleted, so these commands stay
-	// safe after a later cutover.
-	if len(f.pods) > 0 && stage != "" {
-		r.rollback = append(r.rollback, step{"Leave the votes with the source, or return them to it:", []string{
-			f.setStage(v1alpha1.MigrationRollback), f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonRolledBack),
-		}}, f.again())
-	}
-	return r
-}
-
-// joining reports on members that do not follow the source yet.
-func (f *facts) joining(status, reason string) report {
-	r := f.wait(status, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonFollowing))
-	// These commands may be saved and run after a cutover, so they delete nothing.
-	if f.onlySourceVotes(reason) {
-		r.rollback = []step{{"Leave the votes with the source:", []string{f.setStage(v1alpha1.MigrationRollback)}}, f.again()}
+	if len(f.pods) > 0 && stage != "" && !f.cannotRollBack() {
+		r.rollback = f.offerRollback()
 	}
 	return r
 }
@@ -74,19 +71,6 @@ func (f *facts) neverJoined(reason string) bool {
 	return f.onlySourceVotes(reason) && named(f.services, f.name) == nil
 }
 
-// rollingBack reports on a rollback that the operator has not confirmed. It cannot confirm one through members
-// that never joined the source.
-func (f *facts) rollingBack(status string, c metav1.Condition) report {
-	switch {
-	case !f.neverJoined(c.Reason):
-		return f.wait(status, f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonRolledBack))
-	case c.Status != metav1.ConditionFalse:
-		return f.wait(status, f.kubectl("wait", f.object(), fmt.Sprintf("--for=jsonpath={.status.observedGeneration}=%d", f.ensemble.Generation), waitTimeout))
-	default:
-		return report{status: status, next: append(f.recreateSource(), f.discard()...)}
-	}
-}
-
 // sourceLostPods reports whether the source must get its StatefulSet back. The operator reports other reasons
 // if a member may have saved the cutover, which new Pods would not know of.
 func (f *facts) sourceLostPods(reason string) bool {
@@ -95,8 +79,11 @@ func (f *facts) sourceLostPods(reason string) bool {
 	return beforeCutover && !f.formed && f.set == nil && bootstrap.Ensemble != nil && len(f.pods) < len(bootstrap.Ensemble.Servers)
 }
 
-func (f *facts) setStage(stage v1alpha1.MigrationStage) string {
-	return f.kubectl("patch", f.object(), "--type=merge", "-p", fmt.Sprintf(`{"spec":{"bootstrap":{"ensemble":{"stage":"%s"}}}}`, stage))
+func (f *facts) setStage(stage v1alpha1.MigrationStage) []write {
+	if f.ensemble.Spec.Bootstrap.Stage() == stage {
+		return nil
+	}
+	return []write{{fmt.Sprintf("set the stage of %s to %s", f.object(), stage), f.setSpec("bootstrap/ensemble/stage", string(stage))}}
 }
 
 // cutoverProblems repeats the inspection.
@@ -116,72 +103,83 @@ func (f *facts) cutoverProblems() []string {
 
 // beforeCutover reports on members that follow the source.
 func (f *facts) beforeCutover(status string) report {
-	pending, moved := f.clientServices()
-	// After the migration, the old selector matches no Pods, or a reinstalled source with outdated data.
-	unfinished := f.kubectl("wait", f.object(), "--for=condition="+v1alpha1.ConditionMigrated+"=false", "--timeout=10s")
-	r := report{status: status, problems: f.cutoverProblems(), rollback: guarded(unfinished, f.moveClientsBack(slices.Concat(pending, moved)))}
-	switch {
-	case len(r.problems) > 0:
-		r.next = append(f.recreateSource(), f.retry()...)
-		return r
-	case len(pending) > 0:
-		r.next = append(f.moveClients(pending), f.again())
+	r := report{status: status, problems: f.cutoverProblems(), notes: []string{subchartNote}}
+	if len(r.problems) > 0 {
+		r.next, r.waiting = append(f.recreateSource(), f.retry()...), len(f.healthProblems()) > 0 && f.step != stepRecreate
 		return r
 	}
-	r.next = f.publishAddresses()
-	if f.set != nil {
-		set := "statefulset/" + f.source
-		r.next = append(r.next, step{text: fmt.Sprintf("Change the clients that use the source's host names to %s.%s.svc:%d. There is no deadline, "+
-			"because the source and the members are one ensemble.", f.name, f.namespace, v1alpha1.ClientPort)}, step{
-			"Save the source's StatefulSet and delete it. Its Pods keep running, but nothing replaces them, so continue promptly:",
-			[]string{f.kubectl("get", set, "-o", "yaml") + " > " + f.savedSource(), f.kubectl("delete", set, "--cascade=orphan")},
-		})
+	if next := append(f.prepare(), f.moveClients()...); len(next) > 0 {
+		r.next = append(next, f.again())
+		return r
 	}
-	r.next = append(r.next, step{"Move the votes to the members:", []string{
-		f.setStage(v1alpha1.MigrationCutover), f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonSourceRunning),
-	}}, f.again())
+	if !f.performs() { // a runner first gives the operator time
+		r.notes = append(r.notes, f.aliasNotes()...)
+	}
+	r.next = slices.Concat(
+		f.act("Compare the data of all servers, and delete the source's StatefulSet. Its Pods keep running, but nothing replaces them, so continue promptly:", action{
+			name: "orphan-source", inform: awaitAliases, question: cutoverQuestion, check: f.compareTrees, writes: f.orphanSource(),
+		}),
+		f.act("Compare the data, and move the votes to the members:", action{
+			name: "cutover", question: cutoverQuestion, check: inOrder(f.compareTrees, f.awaitOwner), writes: f.setStage(v1alpha1.MigrationCutover),
+			otherwise: f.createSet(),
+		}),
+		[]step{manual("Wait for the operator:", f.waitForReason(v1alpha1.ConditionMigrated, v1alpha1.ReasonSourceRunning)), f.again()},
+	)
+	r.waiting = r.nextAction() == nil
 	return r
 }
 
-func (f *facts) savedSource() string { return f.source + "-statefulset.yaml" }
+const stepRecreate = "recreate-source"
 
-func (f *facts) recreateSource() []step {
-	if f.set != nil {
+// savedSet reports a StatefulSet that was deleted without the step that saves it.
+func (f *facts) savedSet() []string {
+	if f.set != nil || f.state.Set != nil {
 		return nil
 	}
-	return []step{{"Recreate the source's StatefulSet, which adopts its Pods:", []string{f.kubectl("create", "-f", f.savedSource())}}}
+	return []string{fmt.Sprintf("configmap/%s%s has no copy of statefulset/%s.", f.name, stateSuffix, f.source)}
 }
 
-// waitForSource returns the step that waits until Services can send clients to the source's Pods.
-func (f *facts) waitForSource() []step {
-	words := []string{"wait"}
-	for _, name := range f.podNames() {
-		words = append(words, "pod/"+name)
+func (f *facts) recreateSource() []step {
+	if len(f.savedSet()) > 0 {
+		return []step{manual(fmt.Sprintf("Recreate the source's StatefulSet from its chart, or from %s-statefulset.yaml if you saved it.", f.source))}
 	}
-	if len(words) == 1 {
+	return f.act("Recreate the source's StatefulSet, which adopts its Pods:", action{name: stepRecreate, writes: f.createSet()})
+}
+
+func (f *facts) createSet() []write {
+	saved := f.state.Set
+	if f.set != nil || saved == nil {
 		return nil
 	}
-	return []step{{"Wait until the source's Pods are ready:", []string{f.kubectl(append(words, "--for=condition=Ready", waitTimeout)...)}}}
+	return []write{{"recreated statefulset/" + f.source, func(ctx context.Context, r *runner) error {
+		owners, err := existingOwners(ctx, r.cluster, saved.OwnerReferences)
+		if err != nil {
+			return err
+		}
+		return create(&appsv1.StatefulSet{Spec: saved.Spec, ObjectMeta: metav1.ObjectMeta{
+			Namespace: f.namespace, Name: f.source, Labels: saved.Labels, Annotations: saved.Annotations, OwnerReferences: owners,
+		}})(ctx, r)
+	}}}
 }
 
 // afterCutover reports on members that vote while the source's Pods still run.
 func (f *facts) afterCutover(status string) report {
-	pending, moved := f.clientServices()
-	r := report{status: status, rollback: f.moveClientsAhead(moved)}
 	switch {
 	case f.set != nil:
 		return f.reinstalled(status)
-	case len(pending) > 0:
-		r.next = append(f.moveClients(pending), f.again())
 	case len(f.pods) == 0:
 		return f.wait(status, f.waitForCondition(v1alpha1.ConditionMigrated))
-	default:
-		r.next = []step{{
-			"Check your applications, and delete the source's Pods. After that, a rollback is no longer possible:",
-			[]string{f.deleteSourcePods(), f.waitForCondition(v1alpha1.ConditionMigrated)},
-		}, f.again()}
 	}
-	return r
+	if next := slices.Concat(f.prepare(), f.moveClients(), f.moveNames()); len(next) > 0 {
+		return report{status: status, next: append(next, f.again())}
+	}
+	return report{status: status, notes: append(f.aliasNotes(), f.missingServiceNotes()...), next: append(
+		f.act("Check your applications, and delete the source's Pods if no client depends on them. After that, a rollback is no longer possible:", action{
+			name: "delete-source", check: f.checkClients, writes: f.deleteSourcePods(),
+			question: "Only the members vote. Check your applications: the next step deletes the source's Pods, after which no rollback is possible.",
+		}),
+		manual("Wait for the operator:", f.waitForCondition(v1alpha1.ConditionMigrated)), f.again(),
+	)}
 }
 
 func (f *facts) afterLiveMigration() report {
@@ -193,13 +191,10 @@ func (f *facts) afterLiveMigration() report {
 
 // reinstalled reports on a source that came back after the members took over.
 func (f *facts) reinstalled(status string) report {
-	pending, _ := f.clientServices()
-	next := append([]step{f.suspend()}, f.moveClients(pending)...)
-	if f.set != nil {
-		next = append(next, step{"Delete the source's StatefulSet, but not its PVCs:", []string{f.kubectl("delete", "statefulset/"+f.source, "--cascade=orphan")}})
-	}
-	if len(f.pods) > 0 && f.migrated().Status == metav1.ConditionTrue {
-		next = append(next, step{"Delete its Pods:", []string{f.deleteSourcePods()}})
+	next := slices.Concat([]step{f.suspend()}, f.moveClients(), f.moveNames(),
+		f.act("Delete the source's StatefulSet, but not its PVCs:", action{name: "orphan-reinstalled", writes: f.orphanSource()}))
+	if f.migrated().Status == metav1.ConditionTrue {
+		next = append(next, f.act("Delete its Pods:", action{name: "delete-reinstalled", writes: f.deleteSourcePods()})...)
 	}
 	return report{status: status, next: append(next, f.again()), problems: []string{fmt.Sprintf(
 		"statefulset/%s was recreated after the cutover. Its new Pods can form a second ensemble with outdated data, whose writes never reach the members.", f.source)}}

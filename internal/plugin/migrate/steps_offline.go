@@ -3,7 +3,8 @@ package migrate
 import (
 	"fmt"
 	"slices"
-	"strconv"
+
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
@@ -20,7 +21,10 @@ func (f *facts) offlineProgress() report {
 	}
 	ready := kube.ConditionOf(f.ensemble, v1alpha1.ConditionReady)
 	r := report{status: fmt.Sprintf("Offline migration from statefulset/%s: the ensemble is waiting for the data.", f.source)}
-	copyData := step{"Copy the data into the ensemble:", []string{f.migrate("--copy")}}
+	copyData := []step{{text: "Copy the data into the ensemble:", commands: []string{f.migrate("--copy")}, action: &action{
+		name: "copy", inform: f.awaitEarlierCopy, writes: []write{{"copied the data into " + f.object(), f.copyData}},
+	}}}
+	stop := action{name: "stop-source", writes: f.stopSource()}
 	switch {
 	case !f.awaitsCopy():
 		command := f.waitForReason(v1alpha1.ConditionReady, v1alpha1.ReasonBackupAwaited)
@@ -29,24 +33,21 @@ func (f *facts) offlineProgress() report {
 		}
 		r = f.wait(fmt.Sprintf("Offline migration from statefulset/%s, %s: %s", f.source, ready.Reason, ready.Message), command)
 	case f.stopped():
-		r.problems, r.next = f.claimProblems(), []step{copyData}
+		r.problems, r.next = f.claimProblems(), copyData
 	case f.replicas() == 0:
-		r.next = []step{f.stopSource(), copyData}
+		r.next = append(f.act("Stop the source:", stop), copyData...)
 	default:
+		stop.inform, stop.question = f.rehearseCopy, "This stops the source. ZooKeeper is unavailable until the data is copied, and all sessions expire."
 		r.problems = f.stopProblems()
-		r.next = []step{
-			{"Verify the source's files, and estimate the downtime:", []string{f.migrate("--copy", "--dry-run")}},
-			f.suspend(), f.stopSource(), copyData,
-		}
+		r.next = slices.Concat(
+			[]step{manual("Verify the source's files, and estimate the downtime:", f.migrate("--copy", "--dry-run")), f.suspend()},
+			f.prepare(), f.act("Stop the source:", stop), copyData,
+		)
 	}
 	if len(r.problems) > 0 && !r.waiting {
-		r.next = f.retry()
+		r.next = append([]step{f.suspend()}, f.retry()...)
 	}
-	start := f.startSource()
-	if f.whyKeep() == "" { // PVCs that must be kept are no reason to leave the source stopped
-		start = f.ifDiscardable(start)
-	}
-	r.rollback = slices.Concat(start, f.discard())
+	r.rollback = f.offerRollback()
 	return r
 }
 
@@ -67,6 +68,10 @@ func (f *facts) claimProblems() []string {
 	if len(f.record.Voters) == 0 {
 		return []string{fmt.Sprintf("The annotation %s lists no voters. Restore it from the manifest.", annotationRecord)}
 	}
+	return append(f.missingClaims(), f.addedClaims()...)
+}
+
+func (f *facts) missingClaims() []string {
 	var problems []string
 	for _, v := range f.record.Voters {
 		for _, name := range slices.Compact([]string{v.Data.Claim, v.Log.Claim}) {
@@ -76,79 +81,65 @@ func (f *facts) claimProblems() []string {
 			}
 		}
 	}
-	return append(problems, f.addedClaims()...)
+	return problems
 }
 
 // stopSource also deletes the Pods, because a StatefulSet does not scale down past Pods that are not ready,
 // which they may be without a quorum.
-func (f *facts) stopSource() step {
-	var commands []string
-	if f.replicas() > 0 {
-		commands = append(commands, f.kubectl("scale", "statefulset/"+f.source, "--replicas=0"))
+func (f *facts) stopSource() []write { return append(f.scaleSource(0), f.deleteSourcePods()...) }
+
+func (f *facts) scaleSource(replicas int32) []write {
+	if f.replicas() == replicas {
+		return nil
 	}
-	if len(f.pods) > 0 {
-		commands = append(commands, f.deleteSourcePods())
-	}
-	return step{"Stop the source:", commands}
+	return []write{{fmt.Sprintf("scaled statefulset/%s to %d", f.source, replicas), edit(f.set, func(set *appsv1.StatefulSet) { set.Spec.Replicas = &replicas })}}
 }
 
 func (f *facts) startSource() []step {
-	set := "statefulset/" + f.source
-	switch {
-	case f.set == nil:
-		return []step{{text: fmt.Sprintf("Recreate %s from its chart or manifest.", set)}}
-	case f.replicas() > 0:
+	if f.set == nil || f.replicas() > 0 {
 		return nil
 	}
-	var commands []string
-	if len(f.copyPods) > 0 {
-		commands = append(commands, f.kubectl("delete", "pod", "-l", labelCopy+"="+f.name))
-	}
-	replicas := strconv.Itoa(int(f.record.Replicas))
-	return []step{{"Start the source. It lacks any writes that clients have sent to the members:", append(commands,
-		f.kubectl("scale", set, "--replicas="+replicas),
-		f.kubectl("wait", set, "--for=jsonpath={.status.readyReplicas}="+replicas, waitTimeout),
-	)}}
+	return f.act("Start the source:", action{
+		name: "start-source", check: f.awaitNamesAtSource, writes: append(removeAll("Pods", f.copyPods), f.scaleSource(f.record.Replicas)...),
+	})
+}
+
+func (f *facts) changedSinceCopy() bool {
+	copied := f.ensemble.Annotations[annotationCopied]
+	return copied != "" && f.set != nil && copied != revision(f.set)
+}
+
+// accepted reports whether an offline migration has passed its point of no return.
+func (f *facts) accepted() bool {
+	_, moved := f.clientServices()
+	return f.state.Phase == phaseAccepted || len(moved) > 0
 }
 
 // afterCopy reports on an ensemble that has the source's data.
 func (f *facts) afterCopy() report {
-	pending, moved := f.clientServices()
-	status := fmt.Sprintf("Offline migration from statefulset/%s: the ensemble has the data.", f.source)
-	copied := f.ensemble.Annotations[annotationCopied]
-	changed := copied != "" && f.set != nil && copied != revision(f.set)
-	var r report
+	r := report{status: fmt.Sprintf("Offline migration from statefulset/%s: the ensemble has the data.", f.source)}
 	switch {
-	case !f.stopped() && len(moved) > 0:
-		return report{
-			status: status, next: f.keepMembers(pending), rollback: f.discardCopy(moved),
-			problems: []string{"The source runs again as a second ensemble, whose writes never reach the members."},
-		}
-	case !f.stopped(), changed && len(moved) == 0:
-		return report{
-			status: status, rollback: append(f.startSource(), f.discardCopy(moved)...),
-			next: append([]step{{
-				"Find out whether clients use the members. Continue only if you keep the members' data:", []string{f.kubectl("zk", "top", f.name)},
-			}}, f.keepMembers(pending)...),
-			problems: []string{"The source was started or changed after the copy, so it may have writes that the ensemble lacks. " +
-				"The members may also have writes that the source lacks, for example if Helm has reset the source and its Service after the clients moved. " +
-				"Roll back only if no client has written to the members."},
-		}
-	case len(moved) > 0 && len(pending) == 0, len(pending) == 0 && f.available():
+	case !f.stopped(), f.changedSinceCopy() && !f.accepted():
+		r.problems = []string{"The source was started or changed after the copy, so it may have writes that the ensemble lacks. " +
+			"The members may also have writes that the source lacks, for example if Helm has reset the source and its Service after the clients moved. " +
+			"Roll back only if no client has written to the members."}
+		r.next = slices.Concat(
+			[]step{manual("Find out whether clients use the members:", f.kubectl("zk", "top", f.name)), f.suspend()},
+			f.act("Keep the members' data, and stop the source:", action{name: "keep-members", writes: append(f.enter(phaseAccepted), f.stopSource()...)}),
+			f.moveClients(), []step{f.again()},
+		)
+	case f.accepted():
 		return f.completed()
 	case f.available():
-		r = report{status: status, next: append(f.moveClients(pending), f.again())}
+		r.next = slices.Concat(f.act("Accept the copy. After that, a rollback loses the writes that clients send to the members:", action{
+			name: "accept-copy", inform: awaitAliases, writes: f.enter(phaseAccepted),
+			question: "The next step sends the clients to the members, after which no rollback is possible without losing their writes. Until then, they reach no server.",
+		}), f.moveClients(), []step{f.again()})
 	default:
-		r = f.wait(status+" The other members are copying it.", f.waitForCondition(v1alpha1.ConditionAvailable))
+		r = f.wait(r.status+" The other members are copying it.", f.waitForCondition(v1alpha1.ConditionAvailable))
 	}
-	r.rollback = append(f.startSource(), f.discardCopy(slices.Concat(pending, moved))...)
+	r.rollback = f.offerRollback()
 	return r
-}
-
-// keepMembers returns the steps that stop a source that was started again, and send its clients to the members.
-func (f *facts) keepMembers(pending []clientService) []step {
-	stop := f.stopSource()
-	return slices.Concat([]step{f.suspend()}, stepIf(stop.text, stop.commands), f.moveClients(pending), []step{f.again()})
 }
 
 // addedClaims reports the source's PVCs that were created after the ensemble, and so belong to servers that the

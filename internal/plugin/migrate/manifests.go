@@ -1,0 +1,65 @@
+package migrate
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+// writeManifests writes the objects that remain after the migration, for a GitOps tool to manage.
+func (f *facts) writeManifests(out io.Writer) error {
+	if f.ensemble == nil {
+		return fmt.Errorf("%s does not exist: omit --manifests for the manifest that begins the migration", f.object())
+	}
+	objects := []client.Object{&v1alpha1.ZooKeeperEnsemble{
+		TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind}, ObjectMeta: portable(f.ensemble), Spec: f.ensemble.Spec,
+	}}
+	for _, s := range f.keptServices(f.state) {
+		if s.Spec.ClusterIP != corev1.ClusterIPNone {
+			s.Spec.ClusterIP = ""
+		}
+		s.Spec.ClusterIPs = nil
+		objects = append(objects, &corev1.Service{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"}, ObjectMeta: portable(&s), Spec: s.Spec})
+	}
+	if policy := named(f.policies, f.name+memberEgressSuffix); policy != nil {
+		objects = append(objects, &networkingv1.NetworkPolicy{
+			TypeMeta: metav1.TypeMeta{APIVersion: networkingv1.SchemeGroupVersion.String(), Kind: "NetworkPolicy"}, ObjectMeta: portable(policy), Spec: policy.Spec,
+		})
+	}
+	return writeObjects(out, objects)
+}
+
+// portable returns metadata without what the API server and the source's deployment tools have added.
+func portable(object metav1.Object) metav1.ObjectMeta {
+	m := metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName(), Labels: maps.Clone(object.GetLabels()), Annotations: maps.Clone(object.GetAnnotations())}
+	for _, key := range []string{
+		corev1.LastAppliedConfigAnnotation, annotationSwitched, helmRelease, "meta.helm.sh/release-namespace", "helm.sh/chart", "app.kubernetes.io/managed-by",
+		"argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name", "kustomize.toolkit.fluxcd.io/namespace",
+	} {
+		delete(m.Labels, key)
+		delete(m.Annotations, key)
+	}
+	return m
+}
+
+func writeObjects(out io.Writer, objects []client.Object) error {
+	documents := make([]string, 0, len(objects))
+	for _, object := range objects {
+		text, err := yaml.Marshal(object)
+		if err != nil {
+			return fmt.Errorf("encode the manifest: %w", err)
+		}
+		documents = append(documents, strings.TrimSuffix(string(text), "status:\n  loadBalancer: {}\n"))
+	}
+	_, err := io.WriteString(out, strings.Join(documents, "---\n"))
+	return err
+}

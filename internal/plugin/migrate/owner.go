@@ -1,0 +1,135 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+const (
+	pravegaVersion   = "zookeeper.pravega.io/v1beta1"
+	pravegaKind      = "ZookeeperCluster"
+	pravegaFinalizer = "cleanUpZookeeperPVC"
+	// annotationServedBy names the ensemble with which the Pravega adapter serves a ZookeeperCluster.
+	annotationServedBy = "zkensemble.dev/ensemble"
+
+	// ownerReaction is how long an operator may take to recreate a StatefulSet that it watches.
+	ownerReaction = 10 * time.Second
+)
+
+// owner returns the controller of the source's StatefulSet, or nil.
+func (f *facts) owner() *metav1.OwnerReference {
+	if set := cmp.Or(f.state.Set, f.set); set != nil {
+		return metav1.GetControllerOf(set)
+	}
+	return nil
+}
+
+func readOwner(ctx context.Context, c *kube.Cluster, ref metav1.OwnerReference) (owner *metav1.PartialObjectMetadata, exists bool, err error) {
+	owner = &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
+	err = c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: ref.Name}, owner)
+	if client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
+		return nil, false, fmt.Errorf("read the source's owner, the %s %s: %w", ref.Kind, ref.Name, err)
+	}
+	return owner, owner.UID == ref.UID, nil
+}
+
+// existingOwners omits the references for which the garbage collector would delete a restored object.
+func existingOwners(ctx context.Context, c *kube.Cluster, refs []metav1.OwnerReference) ([]metav1.OwnerReference, error) {
+	var existing []metav1.OwnerReference
+	for _, ref := range refs {
+		owner, exists, err := readOwner(ctx, c, ref)
+		if err != nil {
+			return nil, err
+		}
+		if exists && owner.DeletionTimestamp == nil {
+			existing = append(existing, ref)
+		}
+	}
+	return existing, nil
+}
+
+func (f *facts) readPravega(ctx context.Context, c *kube.Cluster) error {
+	ref := f.owner()
+	if f.ensemble == nil || ref == nil || ref.APIVersion != pravegaVersion || ref.Kind != pravegaKind {
+		return nil
+	}
+	owner, exists, err := readOwner(ctx, c, *ref)
+	if exists {
+		f.pravega = owner
+	}
+	return err
+}
+
+func (f *facts) handedOver() bool {
+	return f.pravega != nil && f.pravega.Annotations[annotationServedBy] == f.name
+}
+
+// awaitOwner gives an operator that still runs the time to recreate the source's StatefulSet. The next facts show it.
+func (f *facts) awaitOwner(ctx context.Context, r *runner) error {
+	owner := f.owner()
+	if owner == nil {
+		return nil
+	}
+	r.say(fmt.Sprintf("Checking that the operator of the %s %s does not recreate the StatefulSet.", owner.Kind, owner.Name))
+	_, err := r.watch(ctx, ownerReaction, func(now *facts) bool { return now.set != nil })
+	return err
+}
+
+// releaseClaims keeps the source's PVCs from being deleted with their owners.
+func (f *facts) releaseClaims() []write {
+	set := cmp.Or(f.state.Set, f.set)
+	if f.owner() == nil || f.handedOver() {
+		return nil
+	}
+	var writes []write
+	for _, template := range set.Spec.VolumeClaimTemplates {
+		for _, claim := range f.claims {
+			// A StatefulSet with whenDeleted: Delete would add its own reference again.
+			others := slices.DeleteFunc(slices.Clone(claim.OwnerReferences), func(ref metav1.OwnerReference) bool { return ref.UID == f.owner().UID })
+			if _, ok := workload.Ordinal(claim.Name, template.Name+"-"+f.source); ok && len(others) < len(claim.OwnerReferences) {
+				writes = append(writes, write{"released the PVC " + claim.Name + " from its owner", edit(&claim, func(c *corev1.PersistentVolumeClaim) { c.OwnerReferences = others })})
+			}
+		}
+	}
+	return writes
+}
+
+// handOver lets the adapter serve the ZookeeperCluster. With the finalizer, its deletion would wait for Pravega's
+// operator, which would then delete the source's PVCs or start the source again.
+func (f *facts) handOver() []write {
+	if f.pravega == nil || f.handedOver() && !slices.Contains(f.pravega.Finalizers, pravegaFinalizer) {
+		return nil
+	}
+	return []write{{
+		fmt.Sprintf("removed Pravega's finalizer from the %s %s, and annotated it with %s=%s", pravegaKind, f.pravega.Name, annotationServedBy, f.name),
+		edit(f.pravega, func(o *metav1.PartialObjectMetadata) {
+			o.Finalizers = slices.DeleteFunc(o.Finalizers, func(name string) bool { return name == pravegaFinalizer })
+			metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationServedBy, f.name)
+		}),
+	}}
+}
+
+// ownerAdvice says what to do with the source's owner after the migration.
+func (f *facts) ownerAdvice() []step {
+	switch owner := f.owner(); {
+	case f.pravega != nil:
+		return []step{manual(fmt.Sprintf("Pravega's operator would start the source again for the %s %s. Either keep that resource, never let that operator watch "+
+			"this namespace again, and enable the adapter (docs/operations/pravega.md); a SolrCloud with zookeeperRef.provided needs this. "+
+			"Or delete the resource with --cascade=orphan before that operator resumes.", pravegaKind, owner.Name))}
+	case owner != nil && owner.APIVersion != pravegaVersion:
+		return []step{manual(fmt.Sprintf("Delete the %s %s with --cascade=orphan before its operator resumes. Check whether its finalizers delete PVCs.", owner.Kind, owner.Name))}
+	default:
+		return nil
+	}
+}
