@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/manifest"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
 
@@ -21,7 +22,7 @@ func (m *manifestEnsemble) checkSchema() {
 	if err != nil {
 		return // decode has reported it
 	}
-	for _, wrong := range schemaErrors(text) {
+	for _, wrong := range manifest.SchemaErrors(text) {
 		if wrong.Field != "spec.replicas" { // checkReplicas has better advice
 			m.report(lint.Error, wrong.Field, wrong.ErrorBody()+".", "")
 		}
@@ -52,7 +53,7 @@ func (m *manifestEnsemble) checkScalars(node *yamlv3.Node, path, format string) 
 	case errors.Is(err, resource.ErrFormatWrong) || errors.Is(err, resource.ErrSuffix) || errors.Is(err, resource.ErrNumeric):
 		m.report(lint.Error, path, fmt.Sprintf("%q is not a Kubernetes quantity.", node.Value), quantityFix(node.Value))
 	default:
-		m.report(lint.Error, path, "The value is malformed: "+err.Error()+".", "Compare it with kubectl zk explain "+path+".")
+		m.report(lint.Error, path, "The value is malformed: "+err.Error()+".", "Compare it with kubectl zk explain "+shellword.Quote(path)+".")
 	}
 	return true
 }
