@@ -129,7 +129,6 @@ func TestMigrate_ResumesAndRollsBackAfterEveryWrite(t *testing.T) {
 				}
 			}
 			got := m.completeInSingleWrites(runFlags + tt.flags)
-			t.Log(got.err, got.out)
 			if strings.Count(got.out, "Validate=false,Prune=false,Delete=false") != 2 || got.out != m.migrate("--manifests", exitOK, "").out {
 				t.Errorf("the manifests are:\n%s", got.out)
 			}

@@ -8,10 +8,6 @@ import (
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/treecompare"
@@ -59,9 +55,9 @@ func (f *facts) compareTrees(ctx context.Context, r *runner) error {
 }
 
 func (f *facts) compare(ctx context.Context, r *runner) (*treecompare.Result, error) {
-	secret := &corev1.Secret{}
-	if err := r.cluster.Get(ctx, client.ObjectKey{Namespace: f.namespace, Name: workload.SuperuserName(f.name)}, secret); err != nil {
-		return nil, fmt.Errorf("read the superuser's password: %w", err)
+	password, err := r.cluster.SuperuserPassword(ctx, f.ensemble)
+	if err != nil {
+		return nil, err
 	}
 	dial := func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
 		addr, err := f.forward(ctx, r.cluster, pod)
@@ -87,7 +83,7 @@ func (f *facts) compare(ctx context.Context, r *runner) (*treecompare.Result, er
 	}
 	reported := r.streams.Now()
 	return treecompare.Compare(ctx, &zkclient.Client{Dial: dial}, servers, treecompare.Options{
-		Password: string(secret.Data[workload.SuperuserPasswordKey]), MaxDifferences: listedDifferences, MaxMemory: comparisonMemory,
+		Password: password, MaxDifferences: listedDifferences, MaxMemory: comparisonMemory,
 		Progress: func(p treecompare.Progress) {
 			if now := r.streams.Now(); now.Sub(reported) >= 5*time.Second {
 				reported = now

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
@@ -123,6 +124,8 @@ func (r *runner) settle(ctx context.Context) (f *facts, current report, err erro
 
 // perform runs --run, --rollback or --step. It reads the facts again after every question, check and action.
 func (r *runner) perform(ctx context.Context, manifests io.Writer) error {
+	// Without a logger, the client prints a stack trace for a warning of the API server after 30 seconds.
+	ctx = logr.NewContext(ctx, logr.Discard())
 	for {
 		f, current, err := r.settle(ctx)
 		if err != nil {
