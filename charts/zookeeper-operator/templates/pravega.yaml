@@ -19,6 +19,10 @@ rules:
   - apiGroups: [zkensemble.dev]
     resources: [zookeeperensembles]
     verbs: [create, patch, delete]
+  # The settings that are retained with the PVCs. Changing an owner reference can require delete.
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [get, create, update, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

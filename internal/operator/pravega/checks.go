@@ -14,7 +14,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
-	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 )
 
 // Reasons why a resource is not served.
@@ -39,7 +38,7 @@ func block(reason, format string, args ...any) error {
 }
 
 func existingData(kind, name string) error {
-	return block(reasonExistingData, "%s %s exists, so a new, empty ensemble could hide existing data. Migrate the data with kubectl zk migrate --run. "+
+	return block(reasonExistingData, "%s %s exists, so a new, empty ensemble could hide existing data. Migrate the data to another ensemble with kubectl zk migrate --run. "+
 		"If an ensemble already has it, annotate this resource with %s=NAME. If you do not need the data, delete the %[1]s.", kind, name, annotationEnsemble)
 }
 
@@ -84,11 +83,14 @@ func (r *reconciler) checkNew(ctx context.Context, c *cluster) error {
 		service := &corev1.Service{}
 		if exists, err := r.find(ctx, c, name, service); err != nil {
 			return err
-		} else if exists && !leadsTo(service, ensembleName(c)) {
+		} else if exists && targetOf(service) != ensembleName(c) {
 			return existingData("Service", name)
 		}
 	}
-	claims, err := r.claims(ctx, c)
+	if err := r.checkNoneRetained(ctx, c); err != nil {
+		return err
+	}
+	claims, err := r.claims(ctx, c, ensembleName(c))
 	if err != nil {
 		return err
 	}
@@ -139,12 +141,29 @@ func (r *reconciler) checkExisting(ctx context.Context, c *cluster, e *v1alpha1.
 	case serves == "" && !receivedData(e):
 		return block(reasonNotMigrated, "ZooKeeperEnsemble %s has not completed a migration or a restore, so it may be empty. "+
 			"If it has this resource's data, annotate it with %s=%s.", e.Name, annotationCluster, c.GetName())
-	case serves == "" && e.Name != c.GetName():
-		if err := r.checkNoOrdinal(ctx, c, "Pod", c.GetName()); err != nil {
-			return err
-		}
 	}
-	return r.checkPravegaStopped(ctx, c, e)
+	if err := r.checkPravegaStopped(ctx, c, e); err != nil {
+		return err
+	}
+	return r.checkTakeover(ctx, c, e)
+}
+
+// checkTakeover returns an error unless the Services may lead to an ensemble.
+func (r *reconciler) checkTakeover(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble) error {
+	headless, clients, err := r.usableServices(ctx, c, e)
+	if err != nil {
+		return err
+	}
+	switch unclaimed := e.Annotations[annotationCluster] == ""; {
+	case unclaimed && targetOf(headless) != e.Name && targetOf(clients) != e.Name:
+		return block(reasonNameConflict, "No Service of this resource leads to ZooKeeperEnsemble %s. If it has this resource's data, annotate it with %s=%s.",
+			e.Name, annotationCluster, c.GetName())
+	case e.Name == ensembleName(c) && !receivedData(e) && targetOf(headless) != e.Name:
+		return r.checkNoSource(ctx, c) // Pravega's operator may have started servers since the ensemble was created
+	case (unclaimed || e.Annotations[annotationApplied] == "") && e.Name != c.GetName():
+		return r.checkNoOrdinal(ctx, c, "Pod", c.GetName())
+	}
+	return nil
 }
 
 func receivedData(e *v1alpha1.ZooKeeperEnsemble) bool {
@@ -164,14 +183,10 @@ func (r *reconciler) checkPravegaStopped(ctx context.Context, c *cluster, since 
 		if *set.Spec.Replicas == 0 || set.Labels[v1alpha1.LabelEnsemble] != "" {
 			continue
 		}
-		if set.Name == c.GetName() || owningCluster(set) != "" && !createdBefore(set, since) {
+		if set.Name == c.GetName() || owningCluster(set) != "" && !createdBefore(set, since) && !metav1.HasAnnotation(set.ObjectMeta, annotationRecreated) {
 			return block(reasonPravegaActive, "StatefulSet %s shows that Pravega's operator manages this namespace, so nothing is applied. "+
-				"Stop that operator. Then migrate the StatefulSet, or scale it to 0 if no client uses it.", set.Name)
+				"Stop that operator. Then migrate the StatefulSet to another ensemble, or scale it to 0 if no client uses it.", set.Name)
 		}
 	}
 	return nil
-}
-
-func leadsTo(service *corev1.Service, ensemble string) bool {
-	return service.Labels[hostalias.Label] == ensemble || service.Spec.Selector[v1alpha1.LabelEnsemble] == ensemble
 }

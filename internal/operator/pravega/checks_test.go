@@ -153,3 +153,41 @@ func TestStopsWhilePravegasOperatorIsActive(t *testing.T) {
 	f.expectServed()
 	equal(f, "replicas", f.ensemble(created).Spec.Replicas, 5)
 }
+
+// createMigrated leaves the resource as a migration to the ensemble zk does.
+func (f *fixture) createMigrated() {
+	f.createEnsemble("zk", liveMigration+", jvm: {heapMiB: 1000}, pod: {resources: {limits: {memory: 1666Mi}}}")
+	f.setStatus("zk", "Migrated")
+	f.createMovedServices()
+	f.edit(f.resource, attach)
+}
+
+func TestNamingAnEnsembleDoesNotClaimIt(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("thing", "{replicas: 1}")
+	f.createMigrated()
+	want := f.ensemble("zk")
+	f.expectRefused(reasonNameConflict, annotationCluster+"=thing")
+	equal(f, "the ensemble", f.ensemble("zk"), want)
+}
+
+func TestAnAnnotatedEnsembleWaitsForTheSourcesPods(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{}")
+	f.edit(f.createEnsemble("zk", ""), claimForOld)
+	f.createPod("old-0")
+	f.expectRefused(reasonExistingData, "Pod old-0")
+}
+
+func TestARollbackOfAnotherResourceDoesNotBlock(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{}")
+	const recreated = `metadata: {annotations: {zkensemble.dev/migration-recreated: ""}}`
+	f.edit(f.createSet("other", &metav1.ObjectMeta{Name: "other", UID: "other"}), recreated)
+	f.expectServed()
+	f.edit(f.createSet("old", f.resource), recreated)
+	f.expect(conditionServed, "False PravegaOperatorActive", "StatefulSet old")
+}

@@ -20,10 +20,12 @@ var clusterKind = schema.GroupVersionKind{Group: "zookeeper.pravega.io", Version
 const (
 	// annotationEnsemble on a resource names its ensemble. No ensemble is created for a resource that has it.
 	annotationEnsemble = v1alpha1.LabelEnsemble
-	// annotationCluster on an ensemble names the resource that it serves, so that a recreated one finds its data.
+	// annotationCluster on an ensemble and its PVCs names the resource that it serves, so that a recreated one finds its data.
 	annotationCluster = "zkensemble.dev/zookeepercluster"
 	// annotationApplied on an ensemble holds [applied] as JSON.
 	annotationApplied = "zkensemble.dev/zookeepercluster-applied"
+	// annotationRecreated is on a source's StatefulSet that the rollback of a migration created.
+	annotationRecreated = "zkensemble.dev/migration-recreated"
 )
 
 // cluster is a ZookeeperCluster. It is unstructured, so that writes keep the fields that this package does not know.

@@ -62,7 +62,7 @@ func (r *reconciler) deleteData(ctx context.Context, c *cluster) error {
 	}
 	// Pravega's operator also keeps the PVCs that an earlier resource retained.
 	inherited := func(claim corev1.PersistentVolumeClaim) bool { return createdBefore(&claim, c) }
-	claims, err := r.claims(ctx, c)
+	claims, err := r.claims(ctx, c, ensembleName(c))
 	if err != nil || slices.ContainsFunc(claims, inherited) {
 		return err
 	}
@@ -74,9 +74,9 @@ func (r *reconciler) deleteData(ctx context.Context, c *cluster) error {
 	return nil
 }
 
-// claims returns the members' PVCs of the ensemble with the [ensembleName].
-func (r *reconciler) claims(ctx context.Context, c *cluster) ([]corev1.PersistentVolumeClaim, error) {
-	list, name := &corev1.PersistentVolumeClaimList{}, ensembleName(c)
+// claims returns the members' PVCs of an ensemble.
+func (r *reconciler) claims(ctx context.Context, c *cluster, name string) ([]corev1.PersistentVolumeClaim, error) {
+	list := &corev1.PersistentVolumeClaimList{}
 	err := r.List(ctx, list, client.InNamespace(c.GetNamespace()), client.MatchingLabels(workload.EnsembleSelector(name)))
 	return slices.DeleteFunc(list.Items, func(claim corev1.PersistentVolumeClaim) bool {
 		_, ofMember := workload.ParseClaimName(name, claim.Name)

@@ -5,10 +5,12 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	kjson "sigs.k8s.io/json"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
@@ -22,6 +24,10 @@ type applied struct {
 	Source string `json:"source"`
 	// Spec is its translation, without the fields that are set only at creation.
 	Spec fields `json:"spec"`
+	// NotHonoured has the notes on what the translation omits.
+	NotHonoured []string `json:"notHonoured,omitempty"`
+	// Skipped explains the parts of the last edit that were unsafe to apply.
+	Skipped []string `json:"skipped,omitempty"`
 }
 
 // translation is what a resource asks for.
@@ -32,10 +38,11 @@ type translation struct {
 }
 
 func translate(c *cluster) (*translation, error) {
-	spec, _ := c.Object["spec"].(fields)
+	spec, _ := c.DeepCopy().Object["spec"].(fields)
 	if spec == nil {
 		spec = fields{}
 	}
+	sizeEphemeral(spec)
 	source, err := json.Marshal(fields{"apiVersion": c.GetAPIVersion(), "kind": c.GetKind(), "metadata": fields{"name": c.GetName()}, "spec": spec})
 	if err != nil {
 		return nil, err
@@ -48,12 +55,32 @@ func translate(c *cluster) (*translation, error) {
 	e.Spec.Storage.Data.AccessMode = ""   // Pravega's operator always uses ReadWriteOnce
 	e.Spec.Services = v1alpha1.Services{} // the annotations belong on the Services with Pravega's names
 	t := &translation{spec: e.Spec, notes: notes, applied: applied{Source: fmt.Sprintf("%x", sha256.Sum256(source))}}
+	for _, note := range notes {
+		if note.NotHonoured {
+			t.applied.NotHonoured = append(t.applied.NotHonoured, note.String())
+		}
+	}
 	if spec["replicas"] == int64(0) {
 		t.notes = append(t.notes, convert.Note{Key: "spec.replicas", NotHonoured: true, Text: "0 means 3, as for Pravega's operator. To stop the servers, set the ensemble's spec.mode."})
 	}
 	e.Spec.Version, e.Spec.Image, e.Spec.FirstServerID, e.Spec.Storage.Log = "", "", 0, nil
 	t.applied.Spec, err = runtime.DefaultUnstructuredConverter.ToUnstructured(&e.Spec)
 	return t, err
+}
+
+// sizeEphemeral turns the size limit of ephemeral storage into the size of the PVCs that replace it.
+func sizeEphemeral(spec fields) {
+	path := []string{"ephemeral", "emptydirvolumesource", "sizeLimit"}
+	limit, _, _ := unstructured.NestedFieldNoCopy(spec, path...)
+	size, err := resource.ParseQuantity(fmt.Sprint(limit))
+	if err != nil || spec["persistence"] != nil || !strings.EqualFold(fmt.Sprint(spec["storageType"]), "ephemeral") {
+		return // the translation reports a limit that remains
+	}
+	if least := resource.MustParse("256Mi"); !size.IsZero() && size.Cmp(least) < 0 {
+		size = least
+	}
+	unstructured.RemoveNestedField(spec, path...)
+	spec["persistence"] = fields{"spec": fields{"resources": fields{"requests": fields{"storage": size.String()}}}}
 }
 
 func (t *translation) annotate(e *v1alpha1.ZooKeeperEnsemble, c *cluster) {
@@ -66,27 +93,19 @@ func (r *reconciler) createEnsemble(ctx context.Context, c *cluster, t *translat
 	e := &v1alpha1.ZooKeeperEnsemble{Spec: t.spec, ObjectMeta: metav1.ObjectMeta{
 		Namespace: c.GetNamespace(), Name: ensembleName(c), OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(c, clusterKind)},
 	}}
-	t.annotate(e, c)
+	if err := r.loadSettings(ctx, c, e); err != nil {
+		return nil, err
+	}
+	if err := t.applyTo(e, c); err != nil {
+		return nil, err
+	}
 	return e, kube.Refused(v1alpha1.Kind, e.Name, r.Create(ctx, e))
 }
 
 func (r *reconciler) updateEnsemble(ctx context.Context, c *cluster, live *v1alpha1.ZooKeeperEnsemble, t *translation) (*v1alpha1.ZooKeeperEnsemble, error) {
 	e := live.DeepCopy()
-	var last applied
-	switch err := kjson.UnmarshalCaseSensitivePreserveInts([]byte(e.Annotations[annotationApplied]), &last); {
-	case err != nil || e.Annotations[annotationCluster] == "": // a takeover keeps the ensemble's settings
-		t.annotate(e, c)
-	case last.Source != t.applied.Source:
-		spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&live.Spec)
-		if err != nil {
-			return nil, err
-		}
-		e.Spec = v1alpha1.ZooKeeperEnsembleSpec{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applyChanges(spec, last.Spec, t.applied.Spec), &e.Spec); err != nil {
-			return nil, err
-		}
-		t.annotate(e, c)
+	if err := t.applyTo(e, c); err != nil {
+		return nil, err
 	}
-	e.Spec.Replicas = t.spec.Replicas // clients compute their host names from the resource
 	return e, kube.Refused(v1alpha1.Kind, e.Name, r.patch(ctx, live, e))
 }

@@ -38,6 +38,28 @@ func applyChanges(live, before, after fields) fields {
 	return result
 }
 
+// withoutRemovals returns after with the fields that only before has. A list that lost an item has its earlier value.
+func withoutRemovals(before, after fields) fields {
+	result := fields{}
+	maps.Copy(result, before)
+	for key, value := range after {
+		switch is := value.(type) {
+		case fields:
+			was, _ := before[key].(fields)
+			value = withoutRemovals(was, is)
+		case []any:
+			was, _ := before[key].([]any)
+			for _, item := range was {
+				if !slices.ContainsFunc(is, func(other any) bool { return reflect.DeepEqual(item, other) }) {
+					value = was
+				}
+			}
+		}
+		result[key] = value
+	}
+	return result
+}
+
 // differences returns the sorted paths of the wanted values that live does not have.
 func differences(path string, live, wanted fields) []string {
 	var paths []string

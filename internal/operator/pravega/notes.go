@@ -19,7 +19,7 @@ const maxMessage = 32 << 10
 
 // fieldsCondition lists, one per line, the fields that the ensemble does not honour, and then other differences from Pravega.
 func fieldsCondition(found *outcome) metav1.Condition {
-	var unapplied, others []string
+	unapplied, others := slices.Clone(found.translation.applied.Skipped), defaultNotes(&found.ensemble.Spec)
 	// The Services honour any client port, and the translation does not know the ensemble's version.
 	port := slices.IndexFunc(found.spec.Ports, func(p corev1.ContainerPort) bool { return p.Name == "client" })
 	for _, note := range found.translation.notes {
@@ -43,6 +43,16 @@ func fieldsCondition(found *outcome) metav1.Condition {
 		return kube.Condition(conditionFieldsApplied, false, "FieldsNotApplied", message)
 	}
 	return kube.Condition(conditionFieldsApplied, true, v1alpha1.ReasonAsSpecified, message)
+}
+
+// defaultNotes returns differences from Pravega's defaults that the translation does not report.
+func defaultNotes(spec *v1alpha1.ZooKeeperEnsembleSpec) []string {
+	notes := []string{"spec.ports: The adapter does not publish the metrics port on the headless Service. Scrape the ensemble's Pods."}
+	if r := &spec.Pod.Resources; spec.JVM.HeapMiB == 0 && r.Limits.Memory().IsZero() && !r.Requests.Memory().IsZero() {
+		notes = append(notes, fmt.Sprintf("spec.pod.resources.requests.memory: The heap is 60 percent of %d MiB, not 1000 MiB as under Pravega. "+
+			"To change it, set -Xmx in SERVER_JVMFLAGS.", r.Requests.Memory().Value()>>20))
+	}
+	return notes
 }
 
 // pravegaRelease matches the image tags that name no version of ZooKeeper.

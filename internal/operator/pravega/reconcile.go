@@ -46,6 +46,12 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 	found := &outcome{}
 	err := r.serve(ctx, c, found)
+	if err != nil {
+		err = cmp.Or(r.followTarget(ctx, c, found), err)
+	}
+	if found.ensemble != nil && found.ensemble.Annotations[annotationCluster] == c.GetName() {
+		err = cmp.Or(r.prepareRetention(ctx, c, found.ensemble), err)
+	}
 	if !apierrors.IsConflict(err) {
 		err = cmp.Or(client.IgnoreNotFound(r.report(ctx, c, found, err)), err)
 	}

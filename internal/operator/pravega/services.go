@@ -1,6 +1,7 @@
 package pravega
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -11,6 +12,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
@@ -27,11 +29,7 @@ const memberPort = "client"
 
 // applyServices points the two Services with Pravega's names at the members, or neither if one belongs to something else.
 func (r *reconciler) applyServices(ctx context.Context, c *cluster, found *outcome) error {
-	headless, err := r.usableService(ctx, c, headlessName(c), found.ensemble)
-	if err != nil {
-		return err
-	}
-	clients, err := r.usableService(ctx, c, clientName(c), found.ensemble)
+	headless, clients, err := r.usableServices(ctx, c, found.ensemble)
 	if err != nil {
 		return err
 	}
@@ -41,15 +39,80 @@ func (r *reconciler) applyServices(ctx context.Context, c *cluster, found *outco
 	return r.applyClient(ctx, c, clients, found)
 }
 
+// targetOf returns the ensemble to which a Service leads, or "". Labels do not count: a migration sets them earlier.
+func targetOf(service *corev1.Service) string {
+	return cmp.Or(service.Spec.Selector[v1alpha1.LabelEnsemble], service.Spec.Selector[hostalias.Label])
+}
+
+func (r *reconciler) usableServices(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble) (headless, clients *corev1.Service, err error) {
+	if headless, err = r.usableService(ctx, c, headlessName(c), e); err == nil {
+		clients, err = r.usableService(ctx, c, clientName(c), e)
+	}
+	return headless, clients, err
+}
+
 // usableService returns a Service that the adapter may change. It has only a name if it does not exist.
 func (r *reconciler) usableService(ctx context.Context, c *cluster, name string, e *v1alpha1.ZooKeeperEnsemble) (*corev1.Service, error) {
-	live := &corev1.Service{}
-	exists, err := r.find(ctx, c, name, live)
-	if exists && !metav1.IsControlledBy(live, c) && (metav1.GetControllerOf(live) != nil || !leadsTo(live, e.Name)) {
-		return nil, block(reasonNameConflict, "Service %s has another owner, or does not lead to ZooKeeperEnsemble %s. Delete it if nothing else uses it.", name, e.Name)
+	live := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	if exists, err := r.find(ctx, c, name, live); !exists {
+		return live, err
 	}
-	live.Name = name
-	return live, err
+	target := targetOf(live)
+	if target != "" && target != e.Name {
+		if err := r.checkNoMembers(ctx, live); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case !metav1.IsControlledBy(live, c) && (metav1.GetControllerOf(live) != nil || target != e.Name):
+		return nil, block(reasonNameConflict, "Service %s has another owner, or does not lead to ZooKeeperEnsemble %s. Delete it if nothing else uses it.", name, e.Name)
+	case target == "": // the resource also owns the Services of Pravega's operator
+		return nil, existingData("Service", name)
+	}
+	return live, nil
+}
+
+// checkNoMembers looks for a Pod of the ensemble to which a Service leads. Its connections would survive a move.
+func (r *reconciler) checkNoMembers(ctx context.Context, service *corev1.Service) error {
+	pods, target := metadataList(corev1.SchemeGroupVersion.WithKind("Pod")), targetOf(service)
+	err := r.List(ctx, pods, client.InNamespace(service.Namespace), client.MatchingLabels(workload.EnsembleSelector(target)))
+	if err != nil || len(pods.Items) == 0 {
+		return err
+	}
+	return block(reasonNameConflict, "Service %s leads to ZooKeeperEnsemble %s, whose Pod %s may have clients. "+
+		"Set that ensemble's spec.mode to Stopped, or annotate this resource with %s=%[2]s.", service.Name, target, pods.Items[0].Name, annotationEnsemble)
+}
+
+// followTarget keeps the counts and the client Service of a resource that is not served up to date with the ensemble
+// that its clients use.
+func (r *reconciler) followTarget(ctx context.Context, c *cluster, found *outcome) error {
+	live, e := &corev1.Service{}, &v1alpha1.ZooKeeperEnsemble{}
+	if _, err := r.find(ctx, c, clientName(c), live); err != nil || targetOf(live) == "" {
+		return err
+	}
+	if exists, err := r.find(ctx, c, targetOf(live), e); !exists {
+		return err
+	}
+	found.ensemble = e
+	if e.Annotations[annotationCluster] != c.GetName() || e.Migrating() || metav1.GetControllerOf(live) != nil && owningCluster(live) != c.GetName() {
+		return nil
+	}
+	selector, err := r.clientSelector(ctx, c, e)
+	if err != nil {
+		return err
+	}
+	before := live.DeepCopy()
+	live.Spec.Selector = selector
+	return r.patch(ctx, before, live)
+}
+
+// clientSelector returns the selector of an ensemble's own Service, which selects no member during a restore.
+func (r *reconciler) clientSelector(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble) (map[string]string, error) {
+	own := &corev1.Service{}
+	if _, err := r.find(ctx, c, e.Name, own); err != nil || !metav1.IsControlledBy(own, e) {
+		return workload.EnsembleSelector(e.Name), err
+	}
+	return labels.Merge(workload.EnsembleSelector(e.Name), own.Spec.Selector), nil
 }
 
 func (r *reconciler) applyHeadless(ctx context.Context, c *cluster, live *corev1.Service, found *outcome) error {
@@ -79,15 +142,12 @@ func (r *reconciler) applyHeadless(ctx context.Context, c *cluster, live *corev1
 }
 
 func (r *reconciler) applyClient(ctx context.Context, c *cluster, live *corev1.Service, found *outcome) error {
-	e, own := found.ensemble, &corev1.Service{}
-	desired := newService(c, live.Name, found).WithAnnotations(found.spec.ClientService.Annotations)
-	desired.Spec.WithSelector(workload.EnsembleSelector(e.Name))
-	if _, err := r.find(ctx, c, e.Name, own); err != nil {
+	selector, err := r.clientSelector(ctx, c, found.ensemble)
+	if err != nil {
 		return err
 	}
-	if metav1.IsControlledBy(own, e) {
-		desired.Spec.WithSelector(own.Spec.Selector) // it selects no member during a restore
-	}
+	desired := newService(c, live.Name, found).WithAnnotations(found.spec.ClientService.Annotations)
+	desired.Spec.WithSelector(selector)
 	if err := r.applyService(ctx, live, desired); err != nil {
 		return err
 	}
@@ -118,6 +178,7 @@ func (r *reconciler) applyService(ctx context.Context, live *corev1.Service, des
 	if err != nil || equality.Semantic.DeepEqual(owned, desired) {
 		return err
 	}
+	desired.WithResourceVersion(live.ResourceVersion) // the checks saw this version
 	if err := r.Apply(ctx, desired, client.FieldOwner(fieldOwner), client.ForceOwnership); err != nil {
 		return kube.Refused("Service", live.Name, err)
 	}
