@@ -2,6 +2,7 @@ package convert
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,16 +29,40 @@ func (t *translation) readReleases(file input.File, objects []manifest.Object) (
 	if len(all) == 0 {
 		return false, nil
 	}
-	if likely := slices.DeleteFunc(slices.Clone(all), func(r *release) bool { return !r.runsZooKeeper() }); len(likely) > 0 {
-		all = likely
-	}
+	all = prefer(all, func(r *release) bool { return r.disabledBy == "" })
+	all = prefer(all, func(r *release) bool { return r.runsZooKeeper() || slices.Contains(t.selected, r.label) })
 	r, err := choose(t, file.Name, all, func(r *release) string { return r.label })
 	if err != nil {
 		return true, err
 	}
 	r.label = fmt.Sprintf("%s: the release %q", file.Name, r.label)
+	if r.disabledBy != "" {
+		return true, fmt.Errorf("%s is not installed, because %s is false: convert the release that runs the servers, or remove that setting", r.label, r.disabledBy)
+	}
+	for _, n := range r.skipped {
+		t.omit(n.Key, n.Text)
+	}
 	t.note("release", "Only its values in this file are converted, without patches, overlays or post-renderers.")
 	return true, r.read()
+}
+
+// prefer returns the releases that match, or all if none does.
+func prefer(all []*release, matches func(*release) bool) []*release {
+	if !slices.ContainsFunc(all, matches) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(r *release) bool { return !matches(r) })
+}
+
+const patchNote = "It changes the rendered objects. If the servers are among them, make the same change in the manifest."
+
+// skip records those settings of the tool that are set.
+func (r *release) skip(why string, from values, paths ...string) {
+	for _, path := range paths {
+		if from.has(path) {
+			r.skipped = append(r.skipped, Note{Key: from.name(path), Text: why})
+		}
+	}
 }
 
 func (r *release) runsZooKeeper() bool {
@@ -55,6 +80,7 @@ var releaseReaders = map[string]func(values, []manifest.Object) []*release{
 	"ApplicationSet.argoproj.io":            argoSetReleases,
 	"HelmChart.helm.cattle.io":              k3sRelease,
 	"Release.helm.crossplane.io":            crossplaneRelease,
+	"Release.helm.m.crossplane.io":          crossplaneRelease,
 	"Kustomization.kustomize.config.k8s.io": toolReleases,
 	"Kustomization.":                        toolReleases,
 	".":                                     toolReleases,
@@ -67,11 +93,20 @@ func (t *translation) newRelease(name, namespace, chartName, repository string) 
 	}
 }
 
+// fluxName returns Flux's default name for a release, which has a hash if it would exceed Helm's limit.
+func fluxName(targetNamespace, name string) string {
+	const limit = 53
+	if name = strings.TrimPrefix(targetNamespace+"-"+name, "-"); len(name) > limit && !template.MatchString(name) {
+		return fmt.Sprintf("%.40s-%.6x", name, sha256.Sum256([]byte(name)))
+	}
+	return name
+}
+
 func fluxRelease(v values, objects []manifest.Object) []*release {
 	s, name, namespace := v.child("spec"), v.look("metadata.name"), v.look("metadata.namespace")
 	r := v.t.newRelease(name, cmp.Or(s.look("targetNamespace"), namespace),
 		s.look("chart.spec.chart", "chart.name", "chart.path", "chartRef.name"), s.look("chart.spec.sourceRef.name", "chart.repository"))
-	r.releaseName = cmp.Or(s.look("releaseName"), strings.TrimPrefix(s.look("targetNamespace")+"-"+name, "-"))
+	r.releaseName = cmp.Or(s.look("releaseName"), fluxName(s.look("targetNamespace"), name))
 	r.storage = cmp.Or(s.look("storageNamespace"), namespace)
 	if !strings.Contains(v.look("apiVersion"), "toolkit") { // Flux 1 has other defaults
 		r.releaseName, r.storage = s.look("releaseName"), ""
@@ -91,6 +126,7 @@ func fluxRelease(v values, objects []manifest.Object) []*release {
 	}
 	r.merge(s, "values")
 	r.cannotRead(s, "chart.spec.valuesFiles", "chart.spec.valuesFile", "valueFileSecrets")
+	r.skip(patchNote, s, "postRenderers")
 	return []*release{r}
 }
 
@@ -107,7 +143,12 @@ func argoReleases(v values, _ []manifest.Object) (found []*release) {
 		r := v.t.newRelease(cmp.Or(helm.look("releaseName"), v.look("metadata.name")), v.look("spec.destination.namespace"),
 			cmp.Or(strings.Trim(source.look("chart", "path"), "./"), source.look("repoURL")), source.look("repoURL"))
 		r.rendered = true
-		r.merge(helm, helm.first("valuesObject", "values")) // Argo CD does not merge the two
+		if helm.peek("valuesObject") == nil {
+			r.merge(helm, "values")
+		} else {
+			r.merge(helm, "valuesObject")
+			r.skip("Argo CD ignores it, because valuesObject is set.", helm, "values")
+		}
 		r.setAll(helm.list("parameters"))
 		if !source.has("chart") || fmt.Sprint(helm.peek("valueFiles")) != "[values.yaml]" { // the defaults of a packaged chart
 			r.cannotRead(helm, "valueFiles")
@@ -132,34 +173,35 @@ func k3sRelease(v values, objects []manifest.Object) []*release {
 	s := v.child("spec")
 	r := v.t.newRelease(v.look("metadata.name"), v.look("spec.targetNamespace", "metadata.namespace"), s.look("chart"), s.look("repo"))
 	r.merge(s, "valuesContent")
+	r.merge(s, "values")
 	for _, o := range objects {
 		if o.Kind == "HelmChartConfig" && o.Name == r.releaseName {
 			r.unread = append(r.unread, o.String())
 		}
 	}
 	for _, key := range s.child("set").keys() {
-		r.set(key, s.child("set").look(key), false)
+		text, _ := s.child("set").peek(key).(string)
+		r.set(key, s.child("set").look(key), integer.MatchString(text)) // K3s keeps a quoted number as a string
 	}
-	r.cannotRead(s, "values", "valuesSecrets", "chartContent")
+	r.cannotRead(s, "valuesSecrets", "chartContent")
 	return []*release{r}
 }
 
 func crossplaneRelease(v values, _ []manifest.Object) []*release {
 	s := v.at("spec.forProvider")
 	name := cmp.Or(v.at("metadata.annotations").look("crossplane.io/external-name"), v.look("metadata.name"))
-	r := v.t.newRelease(name, s.look("namespace"), s.look("chart.name", "chart.url"), s.look("chart.repository"))
+	r := v.t.newRelease(name, cmp.Or(s.look("namespace"), v.look("metadata.namespace")), s.look("chart.name", "chart.url"), s.look("chart.repository"))
 	r.merge(s, "values")
 	r.setAll(s.list("set"))
 	r.cannotRead(s, "valuesFrom")
+	r.skip(patchNote, s, "patchesFrom")
 	return []*release{r}
 }
 
 // toolReleases reads the files of Helmfile, Kustomize and Fleet, which need no kind.
 func toolReleases(v values, _ []manifest.Object) (found []*release) {
 	for _, s := range v.list("releases") {
-		if !s.is("installed", false) {
-			found = append(found, helmfileRelease(s))
-		}
+		found = append(found, helmfileRelease(s, cmp.Or(v.look("namespace"), s.look("namespace"))))
 	}
 	for _, s := range v.list("helmCharts") {
 		r := v.t.newRelease(s.look("releaseName"), cmp.Or(v.look("namespace"), s.look("namespace")), s.look("name"), s.look("repo"))
@@ -167,19 +209,25 @@ func toolReleases(v values, _ []manifest.Object) (found []*release) {
 		r.merge(s, "valuesInline")
 		s.dropIf("valuesMerge", "override")
 		r.cannotRead(s, "valuesFile", "additionalValuesFiles", "valuesMerge")
+		r.skip(patchNote, v, "replicas", "images", "patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "transformers", "components",
+			"labels", "commonLabels", "commonAnnotations")
 		found = append(found, r)
 	}
-	if s := v.child("helm"); s.has("chart") {
-		r := v.t.newRelease(s.look("releaseName"), v.look("namespace", "defaultNamespace"), s.look("chart"), s.look("repo"))
+	if s := v.child("helm"); s.look("chart", "repo") != "" {
+		r := v.t.newRelease(s.look("releaseName"), v.look("namespace", "defaultNamespace"), s.look("chart", "repo"), s.look("repo"))
 		r.merge(s, "values")
-		r.cannotRead(v, "helm.valuesFiles", "helm.valuesFrom", "targetCustomizations")
+		r.cannotRead(v, "helm.valuesFiles", "helm.valuesFrom", "helm.templateValues", "targetCustomizations")
+		r.skip(patchNote, v, "kustomize")
 		found = append(found, r)
 	}
 	return found
 }
 
-func helmfileRelease(s values) *release {
-	r := s.t.newRelease(s.look("name"), s.look("namespace"), s.look("chart"), "")
+func helmfileRelease(s values, namespace string) *release {
+	r := s.t.newRelease(s.look("name"), namespace, s.look("chart"), "")
+	if s.is("installed", false) {
+		r.disabledBy = s.name("installed")
+	}
 	for _, item := range s.list("values") {
 		if item.fields == nil { // the name of a file
 			r.unread = append(r.unread, item.path())
@@ -187,6 +235,7 @@ func helmfileRelease(s values) *release {
 		r.fields = merged(r.fields, item.fields)
 	}
 	r.setAll(s.list("set"))
-	r.cannotRead(s, "secrets", "valuesTemplate", "setTemplate", "setString", "inherit")
+	r.cannotRead(s, "secrets", "valuesTemplate", "setTemplate", "setString", "env", "inherit")
+	r.skip(patchNote, s, "jsonPatches", "strategicMergePatches", "transformers", "postRenderer")
 	return r
 }

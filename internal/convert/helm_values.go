@@ -24,6 +24,10 @@ type release struct {
 	storage string
 	// unread names the sources of further values, which are not in the file.
 	unread []string
+	// skipped has the settings of the tool that get a note if this release is converted.
+	skipped []Note
+	// disabledBy names the setting that keeps the tool from installing the release, if there is one.
+	disabledBy string
 	// rendered is true if the tool only renders the chart, so that Helm has no record of the release.
 	rendered bool
 }

@@ -10,8 +10,8 @@ const (
 )
 
 var (
-	// template matches the placeholders of Helm, Jinja, ERB, envsubst, Argo CD and its Vault plugin, vals and SOPS.
-	template         = regexp.MustCompile(`\{\{|\{%|<%|[$#]\{|^\$[A-Z_]+$|\$ARGOCD_|<path:|\bref\+\w+://|\bENC\[`)
+	// template matches the placeholders of Helm, Jinja, ERB, envsubst, Fleet, Argo CD and its Vault plugin, vals and SOPS.
+	template         = regexp.MustCompile(`\{\{|\{%|<%|[$#]\{|^\$[A-Z_]+$|\$ARGOCD_|\bglobal\.fleet\.clusterLabels\.|<path:|\bref\+\w+://|\bENC\[`)
 	unquotedTemplate = regexp.MustCompile(`(?m)^[^#"'\n]*(\{\{|\{%|<%|%\{)`)
 	securityKey      = regexp.MustCompile(`^(secureClientPort|sslQuorum|quorum\.auth\.enableSasl|enforce\.auth\.\w+|sessionRequireClientSASLAuth)$`)
 )

@@ -89,3 +89,55 @@ Compose: {input: "services: {zookeeper: {image: zookeeper}}", error: is a Compos
 a path with a space: {input: "dynamicConfigFile=/zk conf/members", error: "--dynamic '/zk conf/members'"}
 a bare list: {input: "[{apiVersion: v1, kind: ConfigMap}]", error: "without kind: List"}
 a misspelled kind: {input: "{apiVersion: v1, kind: Configmap}", error: v1 Configmap}
+Flux with a long name:
+  input: |
+    apiVersion: helm.toolkit.fluxcd.io/v2
+    kind: HelmRelease
+    metadata: {name: zookeeper-for-the-search-cluster}
+    spec: {targetNamespace: data-platform-production, chart: {spec: {chart: zookeeper}}}
+  error: --all data-platform-production-zookeeper-for-t-7e5ce841f0ff
+Flux with a post-renderer:
+  input: "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, spec: {chartRef: {name: zookeeper}, values: {replicaCount: 3}, postRenderers: [{}]}}"
+  notes: ["spec.postRenderers: Not carried over"]
+Argo CD with an empty valuesObject:
+  input: |
+    apiVersion: argoproj.io/v1alpha1
+    kind: Application
+    spec: {source: {chart: zookeeper, repoURL: bitnamicharts, helm: {values: "replicaCount: 5", valuesObject: {}}}}
+  spec: {replicas: 1}
+  notes: ["spec.source.helm.values: Not carried over"]
+Helmfile with a namespace for all releases:
+  input: "{namespace: a, releases: [{chart: bitnami/zookeeper, namespace: b}]}"
+  namespace: a
+Helmfile with variables: {input: "releases: [{chart: bitnami/zookeeper, env: [{name: replicaCount, value: SIZE}]}]", error: "releases[0].env"}
+Helmfile without an installed release: {input: "releases: [{chart: bitnami/zookeeper, installed: false}]", error: "releases[0].installed is false"}
+Helmfile with a replaced release:
+  input: "releases: [{chart: bitnami/zookeeper, installed: false, jsonPatches: [a]}, {chart: bitnami/zookeeper, values: [{replicaCount: 5}]}]"
+  spec: {replicas: 5}
+  never: [jsonPatches]
+a selected release that does not mention ZooKeeper:
+  input: "releases: [{chart: bitnami/zookeeper}, {name: search, chart: bitnami/solr}]"
+  select: [search]
+  error: helm get values --all search
+K3s with a number in a string:
+  input: |
+    apiVersion: helm.cattle.io/v1
+    kind: HelmChart
+    spec: {chart: bitnami/zookeeper, set: {"tolerations[0].key": a, "tolerations[0].value": "1"}}
+  spec: {placement.tolerations: [{key: a, value: "1"}]}
+K3s with structured values:
+  input: "{apiVersion: helm.cattle.io/v1, kind: HelmChart, spec: {chart: zookeeper, valuesContent: '{replicaCount: 1, heapSize: 512}', values: {replicaCount: 3}}}"
+  spec: {replicas: 3, jvm.heapMiB: 512}
+Kustomize with replicas:
+  input: "{helmCharts: [{name: zookeeper, valuesInline: {replicaCount: 3}}], replicas: [{name: zookeeper, count: 5}]}"
+  notes: ["replicas: Not carried over"]
+Fleet with templates: {input: "helm: {chart: bitnami/zookeeper, templateValues: {replicaCount: '${ .ClusterValues.n }'}}", error: helm.templateValues}
+Fleet with an OCI repository: {input: "helm: {repo: 'oci://example.com/zookeeper', values: {replicaCount: 3}}", spec: {replicas: 3}}
+Fleet with a cluster label:
+  input: "helm: {chart: bitnami/zookeeper, values: {nodeSelector: {pool: global.fleet.clusterLabels.pool}}}"
+  spec: {placement.nodeSelector: null}
+  notes: [It contains a template]
+Crossplane in a namespace:
+  input: "{apiVersion: helm.m.crossplane.io/v1beta1, kind: Release, metadata: {namespace: a}, spec: {forProvider: {chart: {name: zookeeper}, values: {replicaCount: 3}}}}"
+  namespace: a
+  spec: {replicas: 3}
