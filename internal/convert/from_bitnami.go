@@ -27,6 +27,9 @@ func (b bitnami) translate() {
 	}
 	variables := slices.DeleteFunc(b.variables("extraEnvVars"), b.override)
 	custom := b.look("configuration", "config", "existingConfigmap") != ""
+	if !b.has("image.tag") {
+		b.t.noteUnknownVersion(b.name("image.tag"))
+	}
 	b.t.setVersion(b.name("image.tag"), b.text("image.tag"))
 	if !b.has("replicaCount") {
 		b.t.note(b.name("replicaCount"), "It is not set, so spec.replicas is 1, the default of Bitnami's chart.")

@@ -27,6 +27,9 @@ func (t *translation) readCluster(object manifest.Object) error {
 		if pravegaTag.MatchString(v.look("spec.image.tag")) && !t.fixedVersion {
 			t.note("spec.image.tag", "It is Pravega's version, not ZooKeeper's, so spec.version is "+t.ensemble.Spec.Version+". Change it with --version.")
 		}
+		if !v.has("spec.image.tag") {
+			t.noteUnknownVersion("spec.image.tag")
+		}
 		readPravega(v.child("spec"), object.Name)
 	} else {
 		readStackable(v.child("spec"), object.Name)

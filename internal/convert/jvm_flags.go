@@ -21,7 +21,8 @@ const (
 )
 
 var (
-	portableFlag = regexp.MustCompile(`^(-D.+|-server|-[ed]s?a|-verbose:(gc|class)|-X(ss|mn)\d+[kKmMgG]|-Xshare:(auto|off)|` +
+	// portableFlag has only thread stacks from 512k, because the minimum depends on the JVM and the processor.
+	portableFlag = regexp.MustCompile(`^(-D.+|-server|-[ed]s?a|-verbose:(gc|class)|-Xss((51[2-9]|5[2-9]\d|[6-9]\d\d|\d{4})[kK]|\d{1,2}[mM])|-Xmn\d+[kKmMgG]|-Xshare:(auto|off)|` +
 		`-Xlog:(gc|safepoint)\*?(=(info|debug|warning))?(:(stdout|stderr)?(:(time|uptime|level|tags|,)+)?)?|--add-(opens|exports|reads)=.+|` +
 		`-XX:([+-](` + switches + `)|(` + counts + `)=\d+|(` + sizes + `)=\d+[kKmMgG]?|NativeMemoryTracking=(summary|detail)))$`)
 	collectorFlag = regexp.MustCompile(`^-XX:\+(` + collectors + `)$`)

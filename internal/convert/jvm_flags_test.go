@@ -12,7 +12,7 @@ import (
 func TestRealJVMStartsWithTheCopiedFlags(t *testing.T) {
 	t.Parallel()
 	prereq.Programs(t, "default-jdk-headless", "java")
-	flags := []string{"-server", "-ea", "-verbose:gc", "-Xss1m", "-Xmn32m", "-Xshare:auto", "-Xlog:gc*:stdout:time,tags", "-XX:NativeMemoryTracking=summary"}
+	flags := []string{"-server", "-ea", "-verbose:gc", "-Xss1m", "-Xss512k", "-Xmn32m", "-Xshare:auto", "-Xlog:gc*:stdout:time,tags", "-XX:NativeMemoryTracking=summary"}
 	for names, format := range map[string]string{switches: "-XX:-%s", counts: "-XX:%s=2", sizes: "-XX:%s=32m"} {
 		for name := range strings.SplitSeq(names, "|") {
 			flags = append(flags, fmt.Sprintf(format, name))

@@ -173,6 +173,13 @@ func (t *translation) setVersion(key, tag string) {
 	}
 }
 
+// noteUnknownVersion notes that spec.version is not taken from the source, unless the user chose it.
+func (t *translation) noteUnknownVersion(key string) {
+	if !t.fixedVersion {
+		t.note(key, "The file names no version of ZooKeeper, so spec.version is "+t.ensemble.Spec.Version+". Change it with --version.")
+	}
+}
+
 // take removes a property and returns it.
 func (t *translation) take(key string) setting {
 	s := t.properties[key]

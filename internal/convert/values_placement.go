@@ -79,8 +79,13 @@ func (t *translation) selectionOf(term *corev1.PodAffinityTerm, pods sourcePods)
 		return selection{others: term.LabelSelector}
 	}
 	s := pods.evaluate(term.LabelSelector)
-	s.assumed = s.assumed || term.NamespaceSelector != nil || slices.ContainsFunc(term.Namespaces, func(n string) bool { return n != namespace })
+	s.assumed = s.assumed || t.spansNamespaces(term)
 	return s
+}
+
+// spansNamespaces reports whether a term can select Pods outside the source's namespace.
+func (t *translation) spansNamespaces(term *corev1.PodAffinityTerm) bool {
+	return term.NamespaceSelector != nil || slices.ContainsFunc(term.Namespaces, func(n string) bool { return n != t.ensemble.Namespace })
 }
 
 func (t *translation) addTerm(name string, a affinityTerm, pods sourcePods) {
@@ -93,7 +98,11 @@ func (t *translation) addTerm(name string, a affinityTerm, pods sourcePods) {
 		t.omit(name, "It selects the source's servers, so members would depend on them. Write a term for the members in spec.placement.podAffinity.")
 		return
 	case selected.servers && t.spread(name, term.TopologyKey, a.required) && (a.required || selected.assumed):
-		t.note(name, "The term is taken to select the source's servers. In its place, spec.placement keeps only the members of this ensemble apart.")
+		text := "The term is taken to select the source's servers. In its place, spec.placement keeps only the members of this ensemble apart."
+		if t.spansNamespaces(term) {
+			text += " To avoid servers in other namespaces too, add a term to spec.placement.podAntiAffinity."
+		}
+		t.note(name, text)
 	}
 	if term.LabelSelector = selected.others; selected.others == nil || !t.set(name, a.addTo) {
 		return

@@ -84,3 +84,13 @@ groups on different racks:
     metadata: {name: old}
     spec: {servers: {roleGroups: {a: {replicas: 2, podOverrides: {spec: {nodeSelector: {rack: a}}}}, b: {}}}}
   error: the groups differ in podOverrides.spec.nodeSelector
+a term for several namespaces:
+  input: |
+    namespaceOverride: a
+    affinity:
+      podAntiAffinity:
+        requiredDuringSchedulingIgnoredDuringExecution:
+        - {topologyKey: kubernetes.io/hostname, namespaces: [a, b], labelSelector: {matchLabels: {app.kubernetes.io/name: zookeeper}}}
+  namespace: a
+  spec: {placement: {antiAffinity: Required}}
+  notes: [servers in other namespaces]

@@ -54,3 +54,8 @@ scrape annotations:
   notes: [7000 instead of 9141, no port 9141]
 an image in one string: {input: "{replicaCount: 3, image: nginx}", error: because of image}
 malformed settings: {input: "{global: {storageClass: A}, extraEnvVars: [A=b]}", notes: ["global.storageClass: Not", "extraEnvVars[0]: Not"]}
+a small thread stack: {input: "jvmFlags: -Xss128k -Xss512k", spec: {jvm.flags: [-Xss512k]}, notes: [-Xss128k]}
+values without a version: {input: "heapSize: 512", notes: [spec.version is]}
+Pravega without a version:
+  input: "{apiVersion: zookeeper.pravega.io/v1beta1, kind: ZookeeperCluster, spec: {replicas: 3}}"
+  notes: [spec.version is]
