@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -72,11 +71,9 @@ func (f *facts) checkClients(ctx context.Context, r *runner) error {
 		return nil
 	}
 	for i := range f.pods {
-		if pod := &f.pods[i]; planfacts.CanTakeVotesBack(pod, metav1.Time{}) { // its server runs
-			if err := r.await(ctx, probeDuration, func() error { return f.checkIdle(ctx, r.cluster, pod.Name) }); err != nil {
-				return fmt.Errorf("%w. Clients that know only the source's addresses would reach no server. Keep its host names with the operator's "+
-					"chart value hostAliases.enabled=true, change the clients to %s, or add --disconnect-clients", err, f.newAddress())
-			}
+		if err := r.await(ctx, probeDuration, func() error { return f.checkIdle(ctx, r.cluster, &f.pods[i]) }); err != nil {
+			return fmt.Errorf("%w. Clients that know only the source's addresses would reach no server. Keep its host names with the operator's "+
+				"chart value hostAliases.enabled=true, change the clients to %s, or add --disconnect-clients", err, f.newAddress())
 		}
 	}
 	return nil
@@ -90,20 +87,23 @@ func (f *facts) leadsToSource(service corev1.Service) bool {
 }
 
 // checkIdle fails unless this query is the only connection of a server.
-func (f *facts) checkIdle(ctx context.Context, c *kube.Cluster, pod string) error {
+func (f *facts) checkIdle(ctx context.Context, c *kube.Cluster, pod *corev1.Pod) error {
 	ctx, cancel := context.WithTimeout(ctx, kube.QueryTimeout)
 	defer cancel()
 	var answer string
-	addr, err := f.forward(ctx, c, pod)
+	addr, err := f.forward(ctx, c, pod.Name)
 	if err == nil {
 		answer, err = fourletter.Ask(ctx, addr, "srvr")
 	}
 	match := connectionsLine.FindStringSubmatch(answer)
+	if match == nil && !planfacts.CanTakeVotesBack(pod, f.formedAt) { // its server has exited
+		return nil
+	}
 	if match == nil { // the clients of a server that is in an election return afterwards
-		return fmt.Errorf("the clients of %s cannot be counted: %w", pod, cmp.Or(err, fourletter.ErrUnexpected))
+		return fmt.Errorf("the clients of %s cannot be counted: %w", pod.Name, cmp.Or(err, fourletter.ErrUnexpected))
 	}
 	if n, _ := strconv.Atoi(match[1]); n > 1 {
-		return fmt.Errorf("%s still has %s", pod, cli.Plural(n-1, "client"))
+		return fmt.Errorf("%s still has %s", pod.Name, cli.Plural(n-1, "client"))
 	}
 	return nil
 }
