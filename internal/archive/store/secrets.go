@@ -46,7 +46,7 @@ func secretAt(dir string) (read func(key string) string, mounted bool) {
 	dir = mount.Dir(dir)
 	return func(key string) string {
 		text, _ := os.ReadFile(filepath.Join(dir, key)) // the driver names the key that it misses
-		return strings.TrimSpace(string(text))
+		return strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff"))
 	}, true
 }
 
