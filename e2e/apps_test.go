@@ -166,6 +166,17 @@ func (a *Application) expectState(ctx context.Context, want ApplicationState) {
 	must(a.Audit(ctx))
 }
 
+// awaitServer waits until a host name in the application's namespace leads it to a server that serves.
+func (a *Application) awaitServer(ctx context.Context, host string) {
+	GinkgoHelper()
+	Await(ctx, time.Minute, host+" leads to a member", func(ctx context.Context) error {
+		address := fmt.Sprintf("/dev/tcp/%s.%s.svc.%s./2181", host, a.pod.Namespace, clusterDomain)
+		_, err := cluster.Exec(ctx, a.pod.Namespace, a.Name(), a.Name(), nil,
+			"timeout", "10", "bash", "-c", "exec 3<>"+address+" && printf srvr >&3 && grep -q Mode: <&3")
+		return err
+	})
+}
+
 // solrStatus is the content of Solr's page "ZK Status".
 type solrStatus struct {
 	Status       string   `json:"status"`

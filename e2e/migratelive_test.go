@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 )
 
-// liveMigration has two clients on the source's Service: a numbered writer with one session, and a Kafka broker.
+// liveMigration has two clients of the source: a numbered writer with one session, and a Kafka broker.
 type liveMigration struct {
 	*migration
 
@@ -31,16 +31,21 @@ type liveMigration struct {
 func startLiveMigration(ctx context.Context, layout, flags string, workload treemodel.Options) *liveMigration {
 	GinkgoHelper()
 	m := &liveMigration{migration: newMigration(ctx, layout, 3), flags: flags}
+	m.startClients(ctx, workload, oldService)
+	return m
+}
+
+func (m *liveMigration) startClients(ctx context.Context, workload treemodel.Options, kafkaServers ...string) {
+	GinkgoHelper()
 	m.workload = workload
 	m.awaitSource(ctx)
 	must(m.startVisitor(ctx, probePod, "one-session", oldService))
 	following, stop := context.WithCancel(context.WithoutCancel(ctx))
 	DeferCleanup(stop)
 	go m.followProbe(following)
-	m.kafka = m.StartApplication(ctx, "kafka", kafkaBroker, oldService+"/kafka")
+	m.kafka = m.StartApplication(ctx, "kafka", kafkaBroker, strings.Join(kafkaServers, ",")+"/kafka")
 	m.kafka.AwaitStart(ctx)
 	m.state, m.clusterIP = got(m.kafka.State(ctx)), m.serviceIP(ctx)
-	return m
 }
 
 func (m *liveMigration) serviceIP(ctx context.Context) string {

@@ -45,6 +45,17 @@ var _ = DescribeTable("An offline migration gives the members an identical tree"
 		for _, server := range append(m.memberAddresses(), oldService) {
 			Expect(m.tree(ctx, server)).To(Equal(before), server)
 		}
+		if replicas > 1 {
+			return
+		}
+
+		By("rolling back, and migrating again with a --run that is killed after each step")
+		got(m.migrate(ctx, "--rollback --yes --discard-writes"))
+		m.awaitSource(ctx)
+		Expect(m.tree(ctx, oldService)).To(Equal(before), "the source")
+		m.killAfterEachStep(ctx, "--run")
+		m.AwaitReady(ctx)
+		Expect(m.tree(ctx, oldService)).To(Equal(before), "the member")
 	},
 	Entry("from the Kubernetes tutorial on 3.4", "3.4.10", 3, NodeTimeout(10*time.Minute)),
 	Entry("from a standalone server", "3.6.4", 1, NodeTimeout(10*time.Minute)),

@@ -19,10 +19,17 @@ import (
 )
 
 var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-run"), func() {
-	It("is killed after each step, and rolls back or resumes", func(ctx SpecContext) {
+	// Kafka knows only the source's host names, and the other clients only its Service.
+	start := func(ctx context.Context, layout string) *liveMigration {
 		DeferCleanup(func(ctx SpecContext) { upgradeOperator(ctx, "hostAliases.enabled=false") })
 		upgradeOperator(ctx, "hostAliases.enabled=true")
-		m := startLiveMigration(ctx, "bitnami", "", treemodel.Options{Unprotected: true})
+		m := &liveMigration{migration: newMigration(ctx, layout, 3)}
+		m.startClients(ctx, treemodel.Options{Unprotected: true}, m.sourceHosts()...)
+		return m
+	}
+
+	It("is killed after each step, and rolls back", Label("migrate-rollback"), func(ctx SpecContext) {
+		m := start(ctx, "bitnami")
 		before := m.sourceState(ctx)
 
 		// The step after the host names deletes the source's Pods.
@@ -38,14 +45,17 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 			Expect(m.sourceState(ctx)).To(Equal(before))
 			m.expectNoLoss(ctx, append(m.sourceHosts(), oldService)...)
 		}
+		AddReportEntry("kills", fmt.Sprintf("%d rollbacks, killed %d times", rollbacks, kills), ReportEntryVisibilityAlways)
+	}, NodeTimeout(28*time.Minute))
 
-		By("resuming after each step")
-		resumptions := m.killAfterEachStep(ctx, "--run")
+	It("is killed after each step, and resumes", Label("migrate-resume"), func(ctx SpecContext) {
+		m := start(ctx, staticBitnami)
+		kills := m.killAfterEachStep(ctx, "--run")
 		m.AwaitReady(ctx)
 		Expect(got(m.migrate(ctx, "--check"))).To(ContainSubstring("is complete"))
 		m.expectNoLoss(ctx, append(m.memberAddresses(), m.sourceHosts()...)...)
-		AddReportEntry("kills", fmt.Sprintf("%d rollbacks, killed %d times; a migration killed %d times", rollbacks, kills, resumptions), ReportEntryVisibilityAlways)
-	}, NodeTimeout(28*time.Minute))
+		AddReportEntry("kills", kills, ReportEntryVisibilityAlways)
+	}, NodeTimeout(15*time.Minute))
 })
 
 // sourceHosts returns the addresses of the source's Pods, as Solr's operator computes them.

@@ -50,7 +50,9 @@ var _ = Describe("Solr on the host names of a ZookeeperCluster", Serial, Label("
 			m.awaitReplaced(ctx, pod)
 			solr.expectState(ctx, baseline)
 		}
-		// Solr queries each host name, and would report more errors unless it found one leader and two followers.
+		for _, host := range m.sourcePods() {
+			solr.awaitServer(ctx, host+".old-headless")
+		}
 		Eventually(ctx, askDriver[solrStatus]).WithArguments(solr, "zookeeper-status").WithTimeout(time.Minute).WithPolling(time.Second).
 			Should(HaveField("Errors", ConsistOf(ContainSubstring("is different from the dynamic ensemble config"))))
 		AddReportEntry("Solr's writes", fmt.Sprintf("%+v", solr.AwaitWrite(ctx)), ReportEntryVisibilityAlways)

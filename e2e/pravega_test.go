@@ -61,12 +61,7 @@ var _ = Describe("A ZookeeperCluster of Solr's operator", Serial, Label("pravega
 		}
 		change(`{"replicas":5}`, 5)
 		for _, host := range []string{name + "-client", name + "-4." + name + "-headless"} {
-			Await(ctx, time.Minute, host+" leads to a member", func(ctx context.Context) error {
-				address := fmt.Sprintf("/dev/tcp/%s.%s.svc.%s./2181", host, namespace, clusterDomain)
-				_, err := cluster.Exec(ctx, namespace, solr.Name(), solr.Name(), nil,
-					"timeout", "10", "bash", "-c", "exec 3<>"+address+" && printf srvr >&3 && grep -q Mode: <&3")
-				return err
-			})
+			solr.awaitServer(ctx, host)
 		}
 		change(`{"replicas":3}`, 3)
 		must(zk.allUntouched(pods)(ctx))

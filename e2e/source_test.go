@@ -24,6 +24,9 @@ import (
 // oldService is the address that the source's clients use before and after a migration.
 const oldService = "old-client:2181"
 
+// staticBitnami is the layout "bitnami" without reconfiguration, which is the default of that chart.
+const staticBitnami = "bitnami-static"
+
 // migration is the StatefulSet "old" from the folder sources, and the ensemble "zk" that replaces it.
 type migration struct {
 	*Ensemble
@@ -44,8 +47,12 @@ func newMigration(ctx context.Context, layout string, replicas int) *migration {
 
 func (m *migration) installSource(ctx context.Context) {
 	GinkgoHelper()
-	manifest := got(os.ReadFile(filepath.Join(got(moduleRoot()), "e2e", "sources", m.layout+".yaml")))
-	values := strings.NewReplacer("NAMESPACE", m.Namespace, "DOMAIN", clusterDomain, "REPLICAS", strconv.Itoa(m.replicas))
+	layout, dynamic := m.layout, "yes"
+	if layout == staticBitnami {
+		layout, dynamic = "bitnami", "no"
+	}
+	manifest := got(os.ReadFile(filepath.Join(got(moduleRoot()), "e2e", "sources", layout+".yaml")))
+	values := strings.NewReplacer("NAMESPACE", m.Namespace, "DOMAIN", clusterDomain, "REPLICAS", strconv.Itoa(m.replicas), "DYNAMIC", dynamic)
 	m.kubectlWith(ctx, "", values.Replace(string(manifest)), "apply", "-f", "-")
 }
 

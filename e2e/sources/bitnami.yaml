@@ -1,4 +1,4 @@
-# The layout of Bitnami's chart with ZOO_RECONFIG_ENABLED=yes: its names, labels, paths, user and NetworkPolicy.
+# The layout of Bitnami's chart: its names, labels, paths, user and NetworkPolicy.
 # Each new Pod writes a static zoo.cfg to an emptyDir. A restarted container keeps the file.
 apiVersion: v1
 kind: Service
@@ -61,16 +61,18 @@ spec:
             - -ec
             - |
               config=/opt/bitnami/zookeeper/conf/zoo.cfg data=/bitnami/zookeeper/data
+              [ "$ZOO_RECONFIG_ENABLED" = yes ] && reconfig=true || reconfig=false
               mkdir -p $data
               echo $((${HOSTNAME##*-} + 1)) >$data/myid
               [ -e $config ] || printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=$data clientPort=2181 maxClientCnxns=60 \
-                maxSessionTimeout=40000 admin.enableServer=false reconfigEnabled=true '4lw.commands.whitelist=srvr, mntr, ruok' \
+                maxSessionTimeout=40000 admin.enableServer=false reconfigEnabled=$reconfig '4lw.commands.whitelist=srvr, mntr, ruok' \
                 'server.1=old-0.old-headless.NAMESPACE.svc.DOMAIN:2888:3888;2181' \
                 'server.2=old-1.old-headless.NAMESPACE.svc.DOMAIN:2888:3888;2181' \
                 'server.3=old-2.old-headless.NAMESPACE.svc.DOMAIN:2888:3888;2181' >$config
               trap 'kill $!' TERM
               java -Xmx192m -XX:TieredStopAtLevel=1 -cp "/conf:$(echo /apache-zookeeper-*/lib)/*" org.apache.zookeeper.server.quorum.QuorumPeerMain $config &
               wait $!
+          env: [{name: ZOO_RECONFIG_ENABLED, value: "DYNAMIC"}]
           ports:
             - {name: client, containerPort: 2181}
             - {name: follower, containerPort: 2888}
