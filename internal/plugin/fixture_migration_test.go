@@ -38,7 +38,8 @@ type migrationCluster struct {
 	sourcePods []corev1.Pod
 	uploaded   atomic.Bool
 	elapsed    atomic.Int64
-	switchedAt int64 // the elapsed time when the host names last changed, or 0
+	ticks      atomic.Int64 // since the plugin last read the cluster
+	switchedAt int64        // the elapsed time when the host names last changed, or 0
 	active     bool
 	reads      int
 }
@@ -47,7 +48,7 @@ func newMigrationCluster(t *testing.T) *migrationCluster {
 	t.Helper()
 	m := &migrationCluster{fakeSource: newFixture(t).startSource(), aliases: true, writesLeft: -1, set: &appsv1.StatefulSet{}}
 	m.api, m.Client, m.Commands = m.Client, interrupted{m.Client, m}, m
-	m.clock = func() time.Time { return m.now.Add(time.Duration(m.elapsed.Add(int64(10 * time.Second)))) }
+	m.clock = m.tick
 	m.find("old", m.set)
 	m.sourcePods = m.podsWith("app", "old")
 	m.serveBackup(m.pods, backupArchive(t))
@@ -60,6 +61,19 @@ func newMigrationCluster(t *testing.T) *migrationCluster {
 		m.Client = m.api
 	})
 	return m
+}
+
+// tick advances the clock. While caches hold the old addresses, only a plugin that waits makes it run fast.
+func (m *migrationCluster) tick() time.Time {
+	step := 10 * time.Second
+	if m.ticks.Add(1) < 8 && m.cached() {
+		step = time.Second
+	}
+	return m.now.Add(time.Duration(m.elapsed.Add(int64(step))))
+}
+
+func (m *migrationCluster) cached() bool {
+	return m.switchedAt > 0 && time.Duration(m.elapsed.Load()-m.switchedAt) < time.Minute
 }
 
 func (m *migrationCluster) find(name string, into client.Object) bool {
@@ -163,7 +177,7 @@ func (m *migrationCluster) audit(written client.Object) {
 	if active := hostalias.Active(headless); active != m.active {
 		m.active, m.switchedAt = active, m.elapsed.Load()
 	}
-	stage, cached := e.Spec.Bootstrap.Stage(), m.switchedAt > 0 && time.Duration(m.elapsed.Load()-m.switchedAt) < time.Minute
+	stage, cached := e.Spec.Bootstrap.Stage(), m.cached()
 	_, isPod := written.(*corev1.Pod)
 	switch {
 	case m.active && (stage == v1alpha1.MigrationRollback || !m.find(workload.MembersName("zk"), &corev1.ConfigMap{})):
@@ -240,6 +254,7 @@ func (c interrupted) Delete(ctx context.Context, o client.Object, options ...cli
 // List runs the controllers, but not for the first read after a write.
 func (c interrupted) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	if _, first := list.(*v1alpha1.ZooKeeperEnsembleList); first {
+		c.m.ticks.Store(0)
 		if c.m.reads++; c.m.reads == 2 || c.m.reads == 3 {
 			c.m.reconcile()
 		}
