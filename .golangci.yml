@@ -400,6 +400,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/plugin
             - github.com/zkensemble/zookeeper-operator/internal/subtree
             - github.com/zkensemble/zookeeper-operator/internal/convert
+            - github.com/zkensemble/zookeeper-operator/internal/hostalias
             - github.com/zkensemble/zookeeper-operator/internal/input
             - github.com/zkensemble/zookeeper-operator/internal/manifest
             - github.com/zkensemble/zookeeper-operator/internal/shellword

@@ -62,11 +62,15 @@ func TestPlan_Migration(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newFixture(t)
+			d.must(d.Create(t.Context(), &corev1.Service{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "old"}, Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone},
+			}))
 			for i := range c.sourcePods {
 				pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprint("old-", i)}}
 				pod.Spec.Containers = []corev1.Container{{Name: "zookeeper", Image: "zookeeper"}}
 				d.must(d.Create(t.Context(), pod))
 				pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "zookeeper", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
 				d.must(d.Status().Update(t.Context(), pod))
 			}
 			if c.role != "" {
