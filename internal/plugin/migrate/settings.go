@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/config" //nolint:depguard // A migration begins with a conversion.
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
@@ -47,7 +49,28 @@ func (p *plan) carrySettings(f *facts) error {
 	if pod.Affinity != nil {
 		placement.NodeAffinity = pod.Affinity.NodeAffinity
 	}
+	// The Pod's own terms have additions from the API server and from webhooks.
+	for _, note := range convert.Placement(e, f.source, s.pod.Labels, &f.set.Spec.Template.Spec) {
+		p.notes = append(p.notes, note.String())
+	}
+	if omitted := omittedPodSettings(&f.set.Spec.Template, s.container); len(omitted) > 0 {
+		p.notes = append(p.notes, "These settings of the source's Pods are not carried over: "+strings.Join(omitted, ", ")+". Add those that the members need to the manifest.")
+	}
 	return nil
+}
+
+func omittedPodSettings(template *corev1.PodTemplateSpec, container *corev1.Container) []string {
+	var names []string
+	if template.Spec.SecurityContext.Size() > 0 || container.SecurityContext.Size() > 0 {
+		names = append(names, "securityContext")
+	}
+	for _, secret := range template.Spec.ImagePullSecrets {
+		names = append(names, "the image pull secret "+secret.Name)
+	}
+	for _, key := range slices.Sorted(maps.Keys(template.Annotations)) {
+		names = append(names, "the annotation "+key)
+	}
+	return names
 }
 
 // routineFlag matches the JVM flags that start scripts set, or that have a field in the spec.

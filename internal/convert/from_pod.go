@@ -1,0 +1,24 @@
+package convert
+
+import (
+	"encoding/json"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+// Placement adds the affinity and the topology spread constraints of a StatefulSet's Pods to a valid ensemble.
+// podLabels are all labels of one of these Pods.
+func Placement(e *v1alpha1.ZooKeeperEnsemble, statefulSet string, podLabels map[string]string, pod *corev1.PodSpec) []Note {
+	t := newTranslation(e.Name, e.Spec.Version)
+	t.ensemble, t.literal = e, true
+	// Neither call can fail for this type.
+	text, _ := json.Marshal(corev1.PodSpec{Affinity: pod.Affinity, TopologySpreadConstraints: pod.TopologySpreadConstraints})
+	v, _ := t.parseValues(text)
+	pods := sourcePods{labels: podLabels, name: statefulSet, exact: true}
+	v.spreadConstraints(pods)
+	v.child("affinity").affinity(pods)
+	e.Spec.Placement = t.ensemble.Spec.Placement
+	return t.notes
+}
