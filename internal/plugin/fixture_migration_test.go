@@ -31,6 +31,7 @@ type migrationCluster struct {
 
 	aliases      bool // the operator provides host aliases
 	staleDNS     bool // the host names keep the Pods' addresses
+	membersFail  bool // no member runs
 	sourceIsKept bool // the source's operator runs
 	writesLeft   int  // until the plugin is killed; negative for no limit
 
@@ -131,7 +132,7 @@ func (m *migrationCluster) reconcile() {
 	m.ensure(exists, &appsv1.StatefulSet{ObjectMeta: inDefault("zk"), Spec: *m.set.Spec.DeepCopy()})
 	for i := range int32(3) {
 		pod := &corev1.Pod{ObjectMeta: inDefault(workload.PodName("zk", i)), Spec: *m.set.Spec.Template.Spec.DeepCopy()}
-		m.ensure(exists && e.Spec.Mode != v1alpha1.ModeStop, pod)
+		m.ensure(exists && !m.membersFail && e.Spec.Mode != v1alpha1.ModeStop, pod)
 	}
 	if !m.find("data-zk-0", claim) && exists {
 		m.find("data-old-0", claim)
@@ -145,8 +146,14 @@ func (m *migrationCluster) reconcile() {
 		m.uploaded.Store(false)
 		return
 	}
+	m.reconcileStatus(e, record)
+}
+
+func (m *migrationCluster) reconcileStatus(e *v1alpha1.ZooKeeperEnsemble, record *corev1.ConfigMap) {
 	before, c := e.DeepCopy(), metav1.Condition{Type: v1alpha1.ConditionMigrated, Status: metav1.ConditionFalse}
 	switch stage := e.Spec.Bootstrap.Stage(); {
+	case m.membersFail:
+		c.Reason = v1alpha1.ReasonJoining
 	case stage == v1alpha1.MigrationFollow:
 		c.Reason = v1alpha1.ReasonFollowing
 	case stage == v1alpha1.MigrationRollback:

@@ -71,7 +71,7 @@ func (d *fixture) startSource() *fakeSource {
 		&networkingv1.NetworkPolicy{ObjectMeta: meta("old"), Spec: networkingv1.NetworkPolicySpec{PodSelector: metav1.LabelSelector{MatchLabels: labels}}},
 		&appsv1.StatefulSet{ObjectMeta: meta("old"), Spec: appsv1.StatefulSetSpec{
 			Replicas: new(int32(3)), Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: corev1.PodTemplateSpec{ObjectMeta: meta(""), Spec: template},
-			VolumeClaimTemplates: []corev1.PersistentVolumeClaim{{ObjectMeta: metav1.ObjectMeta{Name: "data"}, Spec: volume}},
+			ServiceName: "old-headless", VolumeClaimTemplates: []corev1.PersistentVolumeClaim{{ObjectMeta: metav1.ObjectMeta{Name: "data"}, Spec: volume}},
 		}},
 	}
 	for i := range 3 {

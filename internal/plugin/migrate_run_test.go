@@ -31,6 +31,8 @@ const (
 	rollbackFlags = "--rollback --skip-comparison --yes "
 )
 
+const annotationRecreated = "zkensemble.dev/migration-recreated"
+
 var doneLine = regexp.MustCompile(`(?m)^Done: .*`)
 
 func (m *migrationCluster) killAfter(writes int, flags string) result {
@@ -86,6 +88,7 @@ func (m *migrationCluster) inventory() (objects []string) {
 		list.SetKind(kind[1] + "List")
 		m.must(m.api.List(m.Context(), list, client.InNamespace("default")))
 		for _, o := range list.Items {
+			unstructured.RemoveNestedField(o.Object, "metadata", "annotations", annotationRecreated)
 			objects = append(objects, fmt.Sprint(kind[1], o.GetName(), o.GetLabels(), o.GetAnnotations(), len(o.GetOwnerReferences()), o.Object["spec"]))
 		}
 	}
@@ -128,8 +131,9 @@ func TestMigrate_ResumesAndRollsBackAfterEveryWrite(t *testing.T) {
 					t.Fatalf("after the rollback of %d writes: %s", writes, diff)
 				}
 			}
-			got := m.completeInSingleWrites(runFlags + tt.flags)
-			if strings.Count(got.out, "Validate=false,Prune=false,Delete=false") != 2 || got.out != m.migrate("--manifests", exitOK, "").out {
+			m.completeInSingleWrites(runFlags + tt.flags)
+			got := m.migrate("--manifests", exitOK, "")
+			if strings.Count(got.out, "Validate=false,Prune=false,Delete=false") != 2 {
 				t.Errorf("the manifests are:\n%s", got.out)
 			}
 			m.write("final.yaml", got.out)
@@ -171,7 +175,9 @@ func TestMigrate_SavedOfflineRollbackNeedsAFlag(t *testing.T) {
 	original := m.inventory()
 	m.answer("n\n", runFlags+"--offline", "Stopped before the step stop-source")
 	m.answer("y\nn\n", runFlags, "Stopped before the step accept-copy")
-	m.migrate(runFlags+"--yes", exitOK, "is complete")
+	if got := m.migrate(runFlags+"--yes", exitOK, "is complete"); got.out != m.migrate("--manifests", exitOK, "").out {
+		t.Errorf("the manifests are:\n%s", got.out)
+	}
 	m.migrate(rollbackFlags, exitFindings, "add --discard-writes")
 	m.completeInSingleWrites(rollbackFlags + "--discard-writes")
 	backups, _ := filepath.Glob("zk-*.tar.gz")
@@ -180,24 +186,30 @@ func TestMigrate_SavedOfflineRollbackNeedsAFlag(t *testing.T) {
 	}
 }
 
-func TestMigrate_EnablesReconfigOneServerAtATime(t *testing.T) {
-	m := newMigrationCluster(t)
-	configure := func(pod string, enabled bool) {
-		m.write("data-"+pod+"/conf/zoo.cfg", fmt.Sprintf("dataDir=.\ninitLimit=10\nsyncLimit=2\nreconfigEnabled=%t\ndynamicConfigFile=conf/zoo.cfg.dynamic.100000001\n", enabled))
-	}
+func (m *migrationCluster) configureReconfig(pod string, enabled bool) {
+	m.write("data-"+pod+"/conf/zoo.cfg", fmt.Sprintf("dataDir=.\ninitLimit=10\nsyncLimit=2\nreconfigEnabled=%t\ndynamicConfigFile=conf/zoo.cfg.dynamic.100000001\n", enabled))
+}
+
+// disableReconfig makes the source a default installation of Bitnami's chart, led by old-0.
+func (m *migrationCluster) disableReconfig() {
 	for _, pod := range m.sourcePods {
-		configure(pod.Name, false)
+		m.configureReconfig(pod.Name, false)
 		pod.Spec.Containers[1].Env = []corev1.EnvVar{{Name: "ZOO_RECONFIG_ENABLED", Value: "no"}}
 		m.ensure(false, pod.DeepCopy())
 	}
 	m.reconcile()
 	m.pods.Elect(1)
+}
+
+func TestMigrate_EnablesReconfigOneServerAtATime(t *testing.T) {
+	m := newMigrationCluster(t)
+	m.disableReconfig()
 	m.killAfter(1, runFlags+"--yes")
 	for _, pod := range []string{"old-1", "old-2", "old-0"} {
 		if got := m.killAfter(1, runFlags+"--yes"); !strings.Contains(got.err, "servers serve.\nDone: restarted "+pod) {
 			t.Fatalf("%s was not restarted and awaited: %s", pod, got.err)
 		}
-		configure(pod, true)
+		m.configureReconfig(pod, true)
 	}
 	m.answer("y\nn\n", runFlags, "The migration is live")
 	set := &appsv1.StatefulSet{}
@@ -221,6 +233,21 @@ func (p realSource) PortForward(ctx context.Context, pod client.ObjectKey, port 
 	default:
 		return p.servers[2].Addr, nil
 	}
+}
+
+// differsAfterRestart hides the difference of old-1 until enable-reconfig has begun.
+type differsAfterRestart struct {
+	realSource
+	m *migrationCluster
+}
+
+func (p differsAfterRestart) PortForward(ctx context.Context, pod client.ObjectKey, port int32) (string, error) {
+	set := &appsv1.StatefulSet{}
+	addr, err := p.realSource.PortForward(ctx, pod, port)
+	if addr == p.servers[1].Addr && p.m.find("old", set) && set.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType {
+		addr = p.servers[2].Addr
+	}
+	return addr, err
 }
 
 func TestRealServersBlockAMigrationWithDifferencesOrClients(t *testing.T) {
@@ -248,6 +275,19 @@ func TestRealServersBlockAMigrationWithDifferencesOrClients(t *testing.T) {
 	m.ensure(false, &corev1.Secret{ObjectMeta: inDefault(workload.SuperuserName("zk"))})
 	m.ensure(true, &corev1.Secret{ObjectMeta: inDefault(workload.SuperuserName("zk")), StringData: map[string]string{workload.SuperuserPasswordKey: zkserver.Password}})
 	const difference = "Unlisted /p/c on old-1 (1 in total)"
+	m.migrate("--run --yes --enforce-acls --offline", exitFindings, difference)
+	m.migrate("--rollback --yes", exitOK, "is complete")
+	m.disableReconfig()
+	m.migrate("--step enable-reconfig", exitFindings, difference)
+	m.Pods = differsAfterRestart{realSource{m.pods, servers}, m}
+	if got := m.migrate("--step enable-reconfig", exitFailed, difference); strings.Count(got.err, "Done: restarted") != 2 {
+		t.Fatalf("the followers were not restarted, or the leader was: %s", got.err)
+	}
+	for _, pod := range m.sourcePods {
+		m.configureReconfig(pod.Name, true)
+	}
+	m.Pods = realSource{m.pods, servers}
+	m.migrate("--step enable-reconfig --skip-comparison", exitOK, "Done")
 	m.migrate("--run --yes --enforce-acls", exitFindings, difference)
 	m.migrate("--step orphan-source --skip-comparison", exitOK, "Done")
 	m.migrate("--step cutover", exitFindings, difference)

@@ -21,6 +21,8 @@ type action struct {
 	// check verifies the conditions that the facts do not show.
 	check  task
 	writes []write
+	// verify tests the effect of the writes.
+	verify task
 	// otherwise restores a stable state if the answer is no or the check fails.
 	otherwise []write
 }

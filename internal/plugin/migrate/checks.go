@@ -233,11 +233,19 @@ func (f *facts) sourceProblems() []string {
 	case f.set.Labels[v1alpha1.LabelEnsemble] != "":
 		return []string{fmt.Sprintf("statefulset/%s already belongs to a ZooKeeperEnsemble. To move its data, use kubectl zk backup and kubectl zk restore.", f.source)}
 	}
+	if problems := f.otherMigration(); len(problems) > 0 {
+		return problems
+	}
+	return f.healthProblems()
+}
+
+// otherMigration reports an ensemble that migrates from the source, when the requested one does not exist.
+func (f *facts) otherMigration() []string {
 	for i := range f.ensembles {
 		other := &f.ensembles[i]
 		if r, _ := recordOf(other); r.Source == f.source && (r.Path == offlinePath || other.Migrating()) {
 			return []string{fmt.Sprintf("zookeeperensemble/%s already migrates from statefulset/%s. Run this command with that name to continue or to roll back.", other.Name, f.source)}
 		}
 	}
-	return f.healthProblems()
+	return nil
 }

@@ -41,6 +41,26 @@ func (f *facts) clientPorts() map[int32]string {
 	return ports
 }
 
+// recordedPorts is [facts.clientPorts] for a stopped source. Without a client Service, it assumes the default port.
+func (f *facts) recordedPorts() map[int32]string {
+	template := server{container: &corev1.Container{}}
+	for _, container := range f.set.Spec.Template.Spec.Containers {
+		template.container.Ports = append(template.container.Ports, container.Ports...)
+	}
+	ports := map[int32]string{}
+	for _, service := range f.record.Services {
+		for _, port := range service.Ports {
+			if number, name := template.resolvePort(port.TargetPort), service.Targets[port.Port]; number > 0 && name != "" {
+				ports[int32(number)] = name
+			}
+		}
+	}
+	if len(ports) == 0 {
+		ports[v1alpha1.ClientPort] = "client"
+	}
+	return ports
+}
+
 // forward returns a local address for the client port of a member or, in a live migration, of a source Pod.
 // After the cutover, the source's own configuration no longer has that port.
 func (f *facts) forward(ctx context.Context, c *kube.Cluster, pod string) (string, error) {
@@ -59,11 +79,7 @@ func (f *facts) checkClients(ctx context.Context, r *runner) error {
 		return fmt.Errorf("most members are not ready; see kubectl zk why %s", f.name)
 	}
 	if len(f.aliases) > 0 {
-		want := map[string][]string{}
-		for host, address := range f.aliases {
-			want[host] = []string{address}
-		}
-		if err := f.awaitNames(ctx, r, want); err != nil || !slices.ContainsFunc(f.services, f.leadsToSource) {
+		if err := f.awaitNames(ctx, r, f.aliasAddresses()); err != nil || !slices.ContainsFunc(f.services, f.leadsToSource) {
 			return err
 		}
 	}

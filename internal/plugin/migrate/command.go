@@ -71,9 +71,9 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.StringVar(&r.step, "step", "", "perform one printed step without a prompt, if it is the next one and is safe now")
 	flags.BoolVarP(&r.yes, "yes", "y", false, "with --run or --rollback, do not prompt for confirmation")
 	flags.BoolVar(&r.manifests, "manifests", false, "print the ensemble and the kept Services as they are now, to commit after the migration")
-	flags.BoolVar(&r.skipComparison, "skip-comparison", false, "cut over or roll back without comparing the servers' data")
-	flags.BoolVar(&r.disconnectClients, "disconnect-clients", false, "delete the source's Pods even if clients depend on them")
-	flags.BoolVar(&r.discardWrites, "discard-writes", false, "with --rollback of an offline migration, accept the loss of all writes since the copy")
+	flags.BoolVar(&r.skipComparison, "skip-comparison", false, "continue without comparing the servers' data")
+	flags.BoolVar(&r.disconnectClients, "disconnect-clients", false, "continue even if clients depend on the source's Pods or cannot reach the members")
+	flags.BoolVar(&r.discardWrites, "discard-writes", false, "with --rollback or --step cancel-rollback of an offline migration, accept the loss of all writes since the copy")
 	flags.BoolVar(&r.check, "check", false, "print no manifest, and exit with status 0 only if the next step is safe now")
 	flags.BoolVar(&r.checkDiscard, "check-discard", false, "exit with status 0 only if deleting the ensemble and its PVCs would lose no data")
 	flags.BoolVar(&r.offline, "offline", false, "migrate offline even if a live migration is possible")
@@ -124,8 +124,8 @@ func (r *request) validate() error {
 		return errors.New("--check cannot be combined with --copy: use --copy --dry-run")
 	case len(modes) > 1:
 		return errors.New("--run, --rollback, --step, --copy, --check, --check-discard and --manifests cannot be combined: run them separately")
-	case r.discardWrites && !r.rollback:
-		return errors.New("--discard-writes is for --rollback")
+	case r.discardWrites && !r.rollback && r.step != stepCancel:
+		return errors.New("--discard-writes is for --rollback and --step cancel-rollback")
 	case r.yes && !r.performs():
 		return errors.New("--yes is for --run and --rollback: add one of them")
 	default:

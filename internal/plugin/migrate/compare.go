@@ -3,10 +3,14 @@ package migrate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
@@ -23,6 +27,8 @@ const (
 	listedDifferences  = 5
 )
 
+var errNotCompared = errors.New("the data cannot be compared")
+
 // compareTrees fails if the source's servers and the members differ. The source has no replay protection, so a
 // server may lack znodes, and pass that on to the servers that it leads.
 func (f *facts) compareTrees(ctx context.Context, r *runner) error {
@@ -30,22 +36,67 @@ func (f *facts) compareTrees(ctx context.Context, r *runner) error {
 		return nil
 	}
 	r.say("Comparing the data of the source's servers and the members.")
+	err := r.requireEqual(ctx, f.compare)
+	if err == nil {
+		r.comparedAt = r.streams.Now()
+	}
+	return err
+}
+
+// compareSource fails if the inspected servers differ. A restart could replace the only complete tree.
+func (f *facts) compareSource(ctx context.Context, r *runner) error {
+	if f.skipComparison {
+		return nil
+	}
+	if len(f.servers) < 2 || slices.ContainsFunc(f.servers, func(s server) bool { return s.is34() || s.mode == "" || s.requiresLogin() }) {
+		r.say("note: The running servers are not compared. That needs several servers of ZooKeeper 3.5 or later that admit clients without TLS or a login.")
+		return nil
+	}
+	servers, ports := make([]treecompare.Member, len(f.servers)), map[string]int32{}
+	for i := range f.servers {
+		s := &f.servers[i]
+		servers[i], ports[s.pod.Name] = sourceMember(s.pod.Name, s.version.String()), int32(s.settings.ClientPort)
+	}
+	r.say("Comparing the data of the source's servers.")
+	return r.requireEqual(ctx, func(ctx context.Context, r *runner) (*treecompare.Result, error) {
+		return r.readTrees(ctx, servers, "", func(ctx context.Context, c *kube.Cluster, pod string) (string, error) {
+			return c.Pods.PortForward(ctx, client.ObjectKey{Namespace: f.namespace, Name: pod}, ports[pod])
+		})
+	})
+}
+
+func sourceMember(pod, version string) treecompare.Member {
+	return treecompare.Member{Name: pod, Addr: pod, Anonymous: true, Before36: strings.HasPrefix(version, "3.5.")}
+}
+
+// ifComparable lets a comparison fail only on differences.
+func ifComparable(compare task) task {
+	return func(ctx context.Context, r *runner) error {
+		if err := inOrder(compare)(ctx, r); !errors.Is(err, errNotCompared) {
+			return err
+		}
+		r.say("note: Not all servers can be read, so this step continues without a comparison.")
+		return ctx.Err()
+	}
+}
+
+// requireEqual runs a comparison and reports its result.
+func (r *runner) requireEqual(ctx context.Context, compare func(context.Context, *runner) (*treecompare.Result, error)) error {
 	var result *treecompare.Result
 	err := r.await(ctx, patience, func() (err error) { // a cutover that was just requested ends all connections
-		result, err = f.compare(ctx, r)
+		result, err = compare(ctx, r)
 		return err
 	})
 	switch {
 	case err != nil:
-		return fmt.Errorf("the data cannot be compared: %w. Try again when that server serves, or add --skip-comparison", err)
+		return fmt.Errorf("%w: %w. Try again when that server serves, or add --skip-comparison", errNotCompared, err)
 	case len(result.Totals) > 0:
-		return fmt.Errorf("the servers differ, so moving the votes could lose data: %s. Restart no server, and follow \"If the servers differ\" in "+
+		return fmt.Errorf("the servers differ, so this step could lose data: %s. Restart no server, and follow \"If the servers differ\" in "+
 			"docs/operations/migrate.md. To accept the difference, add --skip-comparison", describeDifferences(result))
 	}
-	r.comparedAt = r.streams.Now()
 	r.say(fmt.Sprintf("No difference in %s on %s.", cli.Plural(int(result.Znodes), "znode"), strings.Join(result.Groups[0], ", ")))
 	if result.Denied > 0 {
-		r.say(fmt.Sprintf("note: ACLs hid %s on the source, which does not know the ensemble's superuser. Their content was compared only between the members, "+
+		r.say(fmt.Sprintf("note: ACLs hid %s on the source, which does not know the ensemble's superuser. Their content was not compared there, "+
 			"and protected or unlisted znodes that only the source has cannot be found.", cli.Plural(int(result.Denied), "znode")))
 	}
 	for _, skipped := range result.Skipped {
@@ -59,20 +110,13 @@ func (f *facts) compare(ctx context.Context, r *runner) (*treecompare.Result, er
 	if err != nil {
 		return nil, err
 	}
-	dial := func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
-		addr, err := f.forward(ctx, r.cluster, pod)
-		if err != nil {
-			return nil, err
-		}
-		return new(net.Dialer).DialContext(ctx, "tcp", addr)
-	}
 	var servers []treecompare.Member
 	for _, pod := range f.usablePods() {
 		status, err := f.status(ctx, r.cluster, pod.Name)
 		if err != nil {
 			return nil, fmt.Errorf("srvr on %s: %w", pod.Name, err)
 		}
-		servers = append(servers, treecompare.Member{Name: pod.Name, Addr: pod.Name, Anonymous: true, Before36: strings.HasPrefix(status.Version, "3.5.")})
+		servers = append(servers, sourceMember(pod.Name, status.Version))
 	}
 	members := f.memberPods
 	if ready := f.readyMembers(); f.rollback && len(ready) > 0 { // a failed member may be the reason for the rollback
@@ -80,6 +124,20 @@ func (f *facts) compare(ctx context.Context, r *runner) (*treecompare.Result, er
 	}
 	for i := range members {
 		servers = append(servers, treecompare.Member{Name: members[i].Name, Addr: members[i].Name})
+	}
+	return r.readTrees(ctx, servers, password, f.forward)
+}
+
+// forwarder returns a local address for the client port of a Pod.
+type forwarder func(ctx context.Context, c *kube.Cluster, pod string) (string, error)
+
+func (r *runner) readTrees(ctx context.Context, servers []treecompare.Member, password string, forward forwarder) (*treecompare.Result, error) {
+	dial := func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
+		addr, err := forward(ctx, r.cluster, pod)
+		if err != nil {
+			return nil, err
+		}
+		return new(net.Dialer).DialContext(ctx, "tcp", addr)
 	}
 	reported := r.streams.Now()
 	return treecompare.Compare(ctx, &zkclient.Client{Dial: dial}, servers, treecompare.Options{

@@ -93,19 +93,6 @@ func (f *facts) awaitEarlierCopy(ctx context.Context, r *runner) error {
 	return err
 }
 
-// rehearseCopy finds before the downtime what would make the copy fail.
-func (f *facts) rehearseCopy(ctx context.Context, r *runner) error {
-	ctx, stop := interruptible(ctx)
-	defer stop()
-	switch err := (copier{facts: f, streams: r.streams, cluster: r.cluster}).run(ctx, f.ensemble); {
-	case errors.Is(err, errConfigHidden), errors.Is(err, errLimits):
-		return err
-	case err != nil: // the real copy needs neither the source's programs nor files that change
-		r.say(fmt.Sprintf("note: The source's files could not be verified: %v.", err))
-	}
-	return ctx.Err()
-}
-
 // interruptible lets a copy remove its temporary files and Pods when the command is interrupted.
 func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
@@ -126,25 +113,6 @@ func (c copier) run(ctx context.Context, target *v1alpha1.ZooKeeperEnsemble) (er
 var errConfigHidden = errors.New("the source " + hidesConfig)
 
 var errLimits = errors.New("the members could not load the data")
-
-// checkFiles reads the ACL of /zookeeper/config from the files of a source that admits no anonymous client.
-func (c copier) checkFiles(ctx context.Context, p *plan) error {
-	if len(p.problems) > 0 || c.servers[0].mode != "" && !c.servers[0].requiresLogin() {
-		return nil
-	}
-	ctx, stop := interruptible(ctx)
-	defer stop()
-	switch err := c.run(ctx, p.ensemble); {
-	case errors.Is(err, errConfigHidden):
-		p.problems = []string{"The source " + hidesConfig}
-	case errors.Is(err, errLimits): // a problem would withhold the manifest that needs the change
-		p.notes = append(p.notes, fmt.Sprintf("Edit the manifest before you apply it, because %v.", err))
-	case err != nil: // the real copy needs neither the source's programs nor files that change
-		p.notes = append(p.notes, fmt.Sprintf("The source's files could not be verified: %v. Before you stop the source, "+
-			"check with getAcl that everyone can read /zookeeper/config.", err))
-	}
-	return ctx.Err()
-}
 
 func (f *facts) copyFlags() []string {
 	flags := []string{"--copy"}
@@ -192,6 +160,9 @@ func (c copier) copyStopped(ctx context.Context) error {
 	}
 	newest, err := chooseCopy(copies, c.record.Weighted)
 	if err != nil {
+		return err
+	}
+	if err := checkZnodeCounts(copies); err != nil && !c.skipComparison {
 		return err
 	}
 	fmt.Fprintf(c.streams.Out, "%s has the newest data.\n", newest.pod)
@@ -247,16 +218,35 @@ func (c copier) examine(server *serverCopy) error {
 
 // chooseCopy returns the copy with the highest epoch and then the highest zxid. Every acknowledged write is on
 // a majority of the voters, so that copy has all of them if a majority still has its data. With weights,
-// a single voter may be a quorum.
+// a single voter may be a quorum. Of the copies with that zxid, it takes the one with the most znodes.
 func chooseCopy(copies []serverCopy, weighted bool) (serverCopy, error) {
 	candidates := slices.DeleteFunc(slices.Clone(copies), func(c serverCopy) bool { return c.empty })
 	if len(candidates) < zkconfig.Majority(len(copies)) || weighted && len(candidates) < len(copies) {
 		return serverCopy{}, fmt.Errorf("only %d of %s have data, so acknowledged writes may be missing. If you accept that, %s",
 			len(candidates), cli.Plural(len(copies), "voter"), manualCopy)
 	}
-	return slices.MaxFunc(candidates, func(a, b serverCopy) int {
+	newest := slices.MaxFunc(candidates, func(a, b serverCopy) int {
 		return cmp.Or(cmp.Compare(a.state.CurrentEpoch, b.state.CurrentEpoch), cmp.Compare(a.state.LastZxid, b.state.LastZxid))
-	}), nil
+	})
+	for _, c := range candidates {
+		if c.state.LastZxid == newest.state.LastZxid && c.state.Znodes > newest.state.Znodes {
+			newest = c
+		}
+	}
+	return newest, nil
+}
+
+// checkZnodeCounts fails if servers have applied the same transactions with different results.
+func checkZnodeCounts(copies []serverCopy) error {
+	for i, a := range copies {
+		for _, b := range copies[i+1:] {
+			if !a.empty && !b.empty && a.state.LastZxid == b.state.LastZxid && a.state.Znodes != b.state.Znodes {
+				return fmt.Errorf("the servers differ: at zxid %s, %s has %s and %s has %d. See \"If the servers differ\" in docs/operations/migrate.md, "+
+					"or add --skip-comparison to restore the largest of the newest copies", a.state.LastZxid, a.pod, cli.Plural(int(a.state.Znodes), "znode"), b.pod, b.state.Znodes)
+			}
+		}
+	}
+	return nil
 }
 
 // checkLimits fails if the members could not serve the data with their settings.
@@ -306,31 +296,4 @@ func (c copier) reportRestore(ctx context.Context) error {
 			return fmt.Errorf("the data was restored, but the wait ended: %w. To continue:\n  %s", err, c.migrate())
 		}
 	}
-}
-
-// rehearse copies and verifies the files of one running server, and estimates the time for all voters.
-func (c copier) rehearse(ctx context.Context, target *v1alpha1.ZooKeeperEnsemble) error {
-	var s *server
-	for i := range c.servers {
-		if c.servers[i].votes() && (s == nil || s.mode == "leader") { // spare the leader
-			s = &c.servers[i]
-		}
-	}
-	fmt.Fprintf(c.streams.Out, "Copying the files of %s, which keeps running.\n", s.pod.Name)
-	began, meter := c.streams.Now(), &meter{streams: c.streams, reported: c.streams.Now()}
-	from := remote{cluster: c.cluster, pod: s.pod.Name, container: s.container.Name, dataDir: s.dataDir, logDir: s.logDir, running: true}
-	dir, err := from.fetch(ctx, c.dir, meter)
-	if err != nil {
-		return fmt.Errorf("copy the files of %s: %w", s.pod.Name, err)
-	}
-	copied := serverCopy{pod: s.pod.Name, files: data.ServerCopy{DataDir: dir, WrittenBy34: s.is34()}}
-	if err := c.examine(&copied); err != nil {
-		return fmt.Errorf("%w. The server may have changed a file during the copy. If the error persists, repair that server", err)
-	}
-	voters := len(c.voters())
-	// Every voter is downloaded and verified, and one is uploaded.
-	estimate := max(c.streams.Now().Sub(began)*time.Duration(voters+1), time.Second).Round(time.Second)
-	fmt.Fprintf(c.streams.Out, "Copying %s will take about %s, plus the time to stop and start Pods, and needs %s in %s.\n",
-		cli.Plural(voters, "voter"), estimate, cli.ByteSize(meter.bytes*int64(voters)), os.TempDir())
-	return checkLimits(copied.state, target)
 }

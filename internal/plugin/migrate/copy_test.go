@@ -85,3 +85,18 @@ func TestCheckLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiesThatDifferAtOneZxid(t *testing.T) {
+	t.Parallel()
+	copies := []serverCopy{
+		{pod: "lagging", state: data.CopyState{CurrentEpoch: 1, LastZxid: 4, Znodes: 9}},
+		{pod: "incomplete", state: data.CopyState{CurrentEpoch: 2, LastZxid: 5, Znodes: 7}},
+		{pod: "complete", state: data.CopyState{CurrentEpoch: 1, LastZxid: 5, Znodes: 8}},
+	}
+	if lagging, differing := checkZnodeCounts(copies[:2]), checkZnodeCounts(copies); lagging != nil || differing == nil {
+		t.Errorf("with a lagging server: %v; with lost znodes: %v", lagging, differing)
+	}
+	if got := must(chooseCopy(copies, false)); got.pod != "complete" {
+		t.Errorf("the %s copy was chosen", got.pod)
+	}
+}

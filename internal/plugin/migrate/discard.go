@@ -3,6 +3,7 @@ package migrate
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -93,8 +94,21 @@ func (f *facts) whyKeep() string {
 	}
 }
 
-// abandoned reports whether the operator has seen the rollback of members that never joined the source.
+// abandon requests the rollback at the stage Follow, and records that. A later request for the cutover changes the
+// ensemble's revision, which invalidates the record.
+func (f *facts) abandon() []write {
+	var operations []string
+	if len(f.ensemble.Annotations) == 0 {
+		operations = append(operations, `{"op":"add","path":"/metadata/annotations","value":{}}`)
+	}
+	return f.setStage(v1alpha1.MigrationRollback, append(operations, fmt.Sprintf(`{"op":"add","path":"/metadata/annotations/%s","value":%q}`,
+		strings.ReplaceAll(annotationAbandoned, "/", "~1"), revisionAfter(f.ensemble, 1)))...)
+}
+
+// abandoned reports whether the operator has seen the rollback of members that cannot have voted. It does not
+// confirm such a rollback while no member runs.
 func (f *facts) abandoned() bool {
 	c := f.migrated()
-	return f.ensemble.Spec.Bootstrap.Stage() == v1alpha1.MigrationRollback && c.Status == metav1.ConditionFalse && f.neverJoined(c.Reason)
+	fromFollow := f.ensemble.Annotations[annotationAbandoned] == revisionAfter(f.ensemble, 0) && len(f.pods) > 0 && !f.formed && c.Reason != v1alpha1.ReasonRecordRestored
+	return f.ensemble.Spec.Bootstrap.Stage() == v1alpha1.MigrationRollback && c.Status == metav1.ConditionFalse && (fromFollow || f.neverJoined(c.Reason))
 }

@@ -3,6 +3,7 @@ package migrate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,14 +19,11 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 const (
-	// annotationSwitched holds the time at which the selector of the headless Service was last changed.
-	annotationSwitched = "zkensemble.dev/migration-switched"
-	// cacheLifetime covers the 30 seconds for which the cluster DNS keeps an address, and those of a JVM after it.
-	cacheLifetime = 65 * time.Second
-	// clockSkew is how far the clock of the machine that wrote [annotationSwitched] may be off.
+	// clockSkew is how far the clock of the machine that wrote [hostalias.AnnotationSwitched] may be off.
 	clockSkew = 10 * time.Minute
 	// aliasDelay is how long the operator may take to create the aliases.
 	aliasDelay = 10 * time.Second
@@ -89,7 +87,7 @@ func (f *facts) switchNames(target string, selector map[string]string) []write {
 		r.cachedAt = r.streams.Now()
 		return edit(f.headless(), func(s *corev1.Service) {
 			s.Spec.Selector = selector
-			metav1.SetMetaDataAnnotation(&s.ObjectMeta, annotationSwitched, r.cachedAt.UTC().Format(time.RFC3339))
+			metav1.SetMetaDataAnnotation(&s.ObjectMeta, hostalias.AnnotationSwitched, r.cachedAt.UTC().Format(time.RFC3339))
 		})(ctx, r)
 	}}}
 }
@@ -99,7 +97,41 @@ func (f *facts) moveNames() []step {
 	if len(f.aliases) == 0 || hostalias.Active(f.headless()) {
 		return nil
 	}
-	return f.act("Point the source's host names at the members:", action{name: "move-names", writes: f.switchNames("the members", hostalias.Selector(f.name))})
+	return f.act("Point the source's host names at the members:", action{
+		name: "move-names", check: f.checkEgress, writes: f.switchNames("the members", hostalias.Selector(f.name)), verify: verifyNames,
+	})
+}
+
+func (f *facts) aliasAddresses() map[string][]string {
+	addresses := map[string][]string{}
+	for host, address := range f.aliases {
+		addresses[host] = []string{address}
+	}
+	return addresses
+}
+
+// verifyNames fails if active aliases do not resolve. It then returns the names to source servers that still follow the members.
+func verifyNames(ctx context.Context, r *runner) error {
+	f, err := gather(ctx, r.cluster, r.request)
+	if err != nil || r.namesVerified || len(f.aliases) == 0 || !hostalias.Active(f.headless()) || f.handedOver() {
+		return err
+	}
+	r.say("Checking that the host names lead to the members.")
+	failure := f.awaitResolution(ctx, r, f.aliasAddresses(), hostalias.CacheLifetime)
+	if r.namesVerified = failure == nil; r.namesVerified {
+		return nil
+	}
+	if f, err = gather(ctx, r.cluster, r.request); err == nil && f.sourceFollows() {
+		for _, back := range f.moveNamesBack(nil) {
+			err = r.write(ctx, back.action.writes)
+		}
+	}
+	return errors.Join(failure, err)
+}
+
+// sourceFollows reports whether the source's Pods serve the members' data after a cutover, and cannot form an ensemble of their own.
+func (f *facts) sourceFollows() bool {
+	return f.record.Path == livePath && f.set == nil && len(f.usablePods()) >= zkconfig.Majority(int(f.record.Replicas))
 }
 
 // moveNamesBack is the inverse of [facts.moveNames].
@@ -113,7 +145,7 @@ func (f *facts) moveNamesBack(check task) []step {
 
 // awaitNamesAtSource waits until no server has a member's address for a source Pod.
 func (f *facts) awaitNamesAtSource(ctx context.Context, r *runner) error {
-	if f.headless() == nil || f.headless().Annotations[annotationSwitched] == "" {
+	if f.headless() == nil || f.headless().Annotations[hostalias.AnnotationSwitched] == "" {
 		return nil
 	}
 	want := map[string][]string{}
@@ -128,24 +160,28 @@ func (f *facts) awaitNamesAtSource(ctx context.Context, r *runner) error {
 // awaitNames waits until each host resolves only to its wanted addresses, and no cache can have an earlier one.
 // After an interruption the wait starts again, unless the switch was long ago.
 func (f *facts) awaitNames(ctx context.Context, r *runner, want map[string][]string) error {
+	r.say(fmt.Sprintf("Checking the host names, and letting DNS and JVM caches expire for %s.", hostalias.CacheLifetime))
+	if err := f.awaitResolution(ctx, r, want, 2*hostalias.CacheLifetime); err != nil {
+		return err
+	}
+	return r.poll(ctx, r.cachedAt.Add(hostalias.CacheLifetime).Sub(r.streams.Now()), func() (bool, error) { return false, nil })
+}
+
+// awaitResolution waits for the cluster DNS, and tracks when it last gave an earlier address.
+func (f *facts) awaitResolution(ctx context.Context, r *runner, want map[string][]string, limit time.Duration) error {
 	if r.cachedAt.IsZero() {
 		r.cachedAt = r.streams.Now()
-		if switched, err := time.Parse(time.RFC3339, f.headless().Annotations[annotationSwitched]); err == nil && r.cachedAt.Sub(switched) > clockSkew {
+		if switched, err := time.Parse(time.RFC3339, f.headless().Annotations[hostalias.AnnotationSwitched]); err == nil && r.cachedAt.Sub(switched) > clockSkew {
 			r.cachedAt = switched
 		}
 	}
-	r.say(fmt.Sprintf("Checking the host names, and letting DNS and JVM caches expire for %s.", cacheLifetime))
-	err := r.await(ctx, 2*cacheLifetime, func() error {
+	return r.await(ctx, limit, func() error {
 		err := f.checkResolution(ctx, r.cluster, want)
-		if late := r.streams.Now().Add(-cacheLifetime / 2); err != nil && late.After(r.cachedAt) {
+		if late := r.streams.Now().Add(-hostalias.CacheLifetime / 2); err != nil && late.After(r.cachedAt) {
 			r.cachedAt = late // a JVM may have received the same answer
 		}
 		return err
 	})
-	if err != nil {
-		return err
-	}
-	return r.poll(ctx, r.cachedAt.Add(cacheLifetime).Sub(r.streams.Now()), func() (bool, error) { return false, nil })
 }
 
 func (f *facts) checkResolution(ctx context.Context, c *kube.Cluster, want map[string][]string) error {

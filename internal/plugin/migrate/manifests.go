@@ -13,12 +13,17 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 )
 
 // writeManifests writes the objects that remain after the migration, for a GitOps tool to manage.
 func (f *facts) writeManifests(out io.Writer) error {
 	if f.ensemble == nil {
 		return fmt.Errorf("%s does not exist: omit --manifests for the manifest that begins the migration", f.object())
+	}
+	if f.servedByAdapter() {
+		return fmt.Errorf("the adapter manages %s and its Services, and would conflict with a GitOps tool: keep the %s %s in Git, and commit nothing else",
+			f.object(), pravegaKind, f.pravega.Name)
 	}
 	objects := []client.Object{&v1alpha1.ZooKeeperEnsemble{
 		TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind}, ObjectMeta: portable(f.ensemble), Spec: f.ensemble.Spec,
@@ -42,8 +47,8 @@ func (f *facts) writeManifests(out io.Writer) error {
 func portable(object metav1.Object) metav1.ObjectMeta {
 	m := metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName(), Labels: maps.Clone(object.GetLabels()), Annotations: maps.Clone(object.GetAnnotations())}
 	for _, key := range []string{
-		corev1.LastAppliedConfigAnnotation, annotationSwitched, helmRelease, "meta.helm.sh/release-namespace", "helm.sh/chart", "app.kubernetes.io/managed-by",
-		"argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name", "kustomize.toolkit.fluxcd.io/namespace",
+		corev1.LastAppliedConfigAnnotation, hostalias.AnnotationSwitched, helmRelease, "meta.helm.sh/release-namespace", "helm.sh/chart", "app.kubernetes.io/managed-by",
+		"argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name", "kustomize.toolkit.fluxcd.io/namespace", annotationApplied, annotationAbandoned,
 	} {
 		delete(m.Labels, key)
 		delete(m.Annotations, key)

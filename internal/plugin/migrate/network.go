@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"context"
 	"fmt"
 	"reflect"
 	"slices"
@@ -167,10 +168,36 @@ func (f *facts) admittedClients() []networkingv1.NetworkPolicyPeer {
 }
 
 // clientEgressNotes names the policies that let clients reach the source, but not the members.
-func (f *facts) clientEgressNotes() []string {
+func (f *facts) clientEgressNotes() []string { return f.egressNotes(f.policies) }
+
+// checkEgress fails if the policies of a Pod let it reach the source, and none of them can let it reach the members.
+func (f *facts) checkEgress(context.Context, *runner) error {
+	for i := range f.otherPods {
+		policies := f.isolating(f.otherPods[i].Labels, networkingv1.PolicyTypeEgress)
+		if notes := f.egressNotes(policies); len(notes) > 0 && !slices.ContainsFunc(policies, f.mayAdmitMembers) && !f.disconnectClients {
+			return fmt.Errorf("%s would reach no server: %s To continue anyway, add --disconnect-clients", f.otherPods[i].Name, notes[0])
+		}
+	}
+	return nil
+}
+
+// mayAdmitMembers assumes that namespace selectors and IP blocks include the members.
+func (f *facts) mayAdmitMembers(policy networkingv1.NetworkPolicy) bool {
+	member := server{container: &corev1.Container{Ports: []corev1.ContainerPort{
+		{Name: "client", ContainerPort: v1alpha1.ClientPort}, {Name: "client-tls", ContainerPort: v1alpha1.SecurePort},
+	}}}
+	member.settings.ClientPort, member.settings.SecureClientPort = int(v1alpha1.ClientPort), int(v1alpha1.SecurePort)
+	return slices.ContainsFunc(policy.Spec.Egress, func(rule networkingv1.NetworkPolicyEgressRule) bool {
+		return member.opensClientPort(rule.Ports) && (len(rule.To) == 0 || slices.ContainsFunc(rule.To, func(peer networkingv1.NetworkPolicyPeer) bool {
+			return peer.PodSelector == nil || selects(peer.PodSelector, f.memberLabels())
+		}))
+	})
+}
+
+func (f *facts) egressNotes(policies []networkingv1.NetworkPolicy) []string {
 	var notes []string
-	for i := range f.policies {
-		policy := &f.policies[i]
+	for i := range policies {
+		policy := &policies[i]
 		toSource, toMembers := false, false
 		for _, rule := range policy.Spec.Egress {
 			for _, peer := range rule.To {

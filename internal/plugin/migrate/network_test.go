@@ -86,3 +86,26 @@ func TestClientEgressNotes(t *testing.T) {
 		expectOne(t, "notes", apply(bitnami(3), policy(map[string]string{"app": "kafka"}, spec, networkingv1.PolicyTypeEgress)).clientEgressNotes(), want)
 	}
 }
+
+func TestStepsThatMoveClients_CheckTheirEgress(t *testing.T) {
+	t.Parallel()
+	type rule = networkingv1.NetworkPolicyEgressRule
+	kafka := map[string]string{"app": "kafka"}
+	allow := func(r rule) change {
+		return policy(kafka, networkingv1.NetworkPolicySpec{Egress: []rule{r}}, networkingv1.PolicyTypeEgress)
+	}
+	for name, c := range map[string]change{
+		"blocked":       allow(rule{Ports: policyPorts(corev1.ProtocolTCP, 53)}),
+		"second policy": allow(rule{To: bitnami(3).members()}),
+		"open port":     allow(rule{Ports: policyPorts(corev1.ProtocolTCP, 2181)}),
+		"override":      func(f *facts) { f.disconnectClients = true },
+	} {
+		f := apply(bitnami(3), offline, applied, prepared, awaiting, aliased, allow(rule{To: peers(sourceLabels)}), c)
+		f.skipComparison, f.otherPods = true, []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Labels: kafka}}}
+		for _, a := range []*action{f.progress().nextAction(), f.moveClients()[0].action, f.moveNames()[0].action} {
+			if err := inOrder(a.check)(t.Context(), nil); (err != nil) != (name == "blocked") {
+				t.Errorf("%s, %s: %v", name, a.name, err)
+			}
+		}
+	}
+}

@@ -22,6 +22,10 @@ const (
 	pravegaFinalizer = "cleanUpZookeeperPVC"
 	// annotationServedBy names the ensemble with which the Pravega adapter serves a ZookeeperCluster.
 	annotationServedBy = "zkensemble.dev/ensemble"
+	// annotationApplied is on an ensemble that the adapter serves.
+	annotationApplied = "zkensemble.dev/zookeepercluster-applied"
+	// annotationRecreated tells the adapter that a new StatefulSet was not created by Pravega's operator.
+	annotationRecreated = "zkensemble.dev/migration-recreated"
 
 	// ownerReaction is how long an operator may take to recreate a StatefulSet that it watches.
 	ownerReaction = 10 * time.Second
@@ -31,6 +35,12 @@ const (
 func (f *facts) owner() *metav1.OwnerReference {
 	if set := cmp.Or(f.state.Set, f.set); set != nil {
 		return metav1.GetControllerOf(set)
+	}
+	// Earlier releases deleted the StatefulSet without saving it. Pravega's operator names it after the resource.
+	for _, service := range slices.Concat(f.state.Services, f.services) {
+		if ref := metav1.GetControllerOf(&service); ref != nil && ref.APIVersion == pravegaVersion && ref.Name == f.source {
+			return ref
+		}
 	}
 	return nil
 }
@@ -75,6 +85,10 @@ func (f *facts) handedOver() bool {
 	return f.pravega != nil && f.pravega.Annotations[annotationServedBy] == f.name
 }
 
+func (f *facts) servedByAdapter() bool {
+	return f.pravega != nil && f.ensemble.Annotations[annotationApplied] != ""
+}
+
 // awaitOwner gives an operator that still runs the time to recreate the source's StatefulSet. The next facts show it.
 func (f *facts) awaitOwner(ctx context.Context, r *runner) error {
 	owner := f.owner()
@@ -88,12 +102,15 @@ func (f *facts) awaitOwner(ctx context.Context, r *runner) error {
 
 // releaseClaims keeps the source's PVCs from being deleted with their owners.
 func (f *facts) releaseClaims() []write {
-	set := cmp.Or(f.state.Set, f.set)
 	if f.owner() == nil || f.handedOver() {
 		return nil
 	}
+	templates := []corev1.PersistentVolumeClaim{{ObjectMeta: metav1.ObjectMeta{Name: "data"}}} // Pravega's
+	if set := cmp.Or(f.state.Set, f.set); set != nil {
+		templates = set.Spec.VolumeClaimTemplates
+	}
 	var writes []write
-	for _, template := range set.Spec.VolumeClaimTemplates {
+	for _, template := range templates {
 		for _, claim := range f.claims {
 			// A StatefulSet with whenDeleted: Delete would add its own reference again.
 			others := slices.DeleteFunc(slices.Clone(claim.OwnerReferences), func(ref metav1.OwnerReference) bool { return ref.UID == f.owner().UID })
@@ -131,5 +148,22 @@ func (f *facts) ownerAdvice() []step {
 		return []step{manual(fmt.Sprintf("Delete the %s %s with --cascade=orphan before its operator resumes. Check whether its finalizers delete PVCs.", owner.Kind, owner.Name))}
 	default:
 		return nil
+	}
+}
+
+// gitAdvice says what to commit after the migration.
+func (f *facts) gitAdvice() step {
+	const (
+		adapter = "With the adapter, keep the " + pravegaKind + " in Git, and commit nothing. "
+		replace = "the source in Git and Helm with these manifests before you resume their reconciliation. "
+		keep    = "Keep the source's PVCs for now. Never start the source again: its data is outdated."
+	)
+	switch {
+	case f.servedByAdapter():
+		return manual(adapter + keep)
+	case f.pravega != nil:
+		return manual(adapter+"Only if you delete that resource, replace "+replace+keep, f.migrate("--manifests"))
+	default:
+		return manual("Replace "+replace+keep, f.migrate("--manifests"))
 	}
 }

@@ -71,7 +71,7 @@ func (f *facts) unprotectServices() []write {
 			return edit(service, func(s *corev1.Service) {
 				s.OwnerReferences, s.Spec.PublishNotReadyAddresses = owners, original.Spec.PublishNotReadyAddresses
 				delete(s.Labels, hostalias.Label)
-				for _, key := range []string{annotationKept, annotationSwitched, hostalias.AnnotationHosts, hostalias.AnnotationPorts} {
+				for _, key := range []string{annotationKept, hostalias.AnnotationSwitched, hostalias.AnnotationHosts, hostalias.AnnotationPorts} {
 					delete(s.Annotations, key)
 				}
 				for _, key := range []string{helmPolicy, argoOptions, fluxPrune} {

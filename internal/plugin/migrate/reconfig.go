@@ -50,6 +50,7 @@ func (f *facts) enableReconfig() []step {
 		switch {
 		case s.settings.ReconfigEnabled:
 		case s.mode == "leader": // last, so that its successor commits a configuration
+			restart.apply = inOrder(awaitSource, f.compareSource, restart.apply)
 			leader = append(leader, restart)
 		default:
 			writes = append(writes, restart)
@@ -58,7 +59,7 @@ func (f *facts) enableReconfig() []step {
 	const effect = "restarts the source's Pods one at a time, each when all servers serve, so their image must still be available"
 	return slices.Concat([]step{f.suspend()}, f.act("Enable reconfiguration. This "+effect+":", action{
 		name: "enable-reconfig", question: "A live migration needs reconfiguration, unlike --offline. Enabling it " + effect + ".",
-		writes: slices.Concat(writes, leader, []write{{"restored the update strategy of statefulset/" + f.source, f.restoreStrategy}}),
+		check: f.compareSource, writes: slices.Concat(writes, leader, []write{{"restored the update strategy of statefulset/" + f.source, f.restoreStrategy}}),
 	}), []step{manual("Inspect the source again:", f.generate())})
 }
 

@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
@@ -18,6 +19,8 @@ const (
 	annotationRecord = "zkensemble.dev/migration"
 	// annotationCopied holds the [revision] of the source's StatefulSet at the time of the copy.
 	annotationCopied = "zkensemble.dev/migration-copied"
+	// annotationAbandoned holds the revision of the ensemble at which its stage went from Follow directly to Rollback.
+	annotationAbandoned = "zkensemble.dev/migration-abandoned"
 	// labelCopy marks the temporary Pods of a copy with the name of the ensemble.
 	labelCopy = "zkensemble.dev/migration-copy"
 )
@@ -99,5 +102,10 @@ func revision(set *appsv1.StatefulSet) string {
 	if set == nil {
 		return "deleted"
 	}
-	return string(set.UID) + "/" + strconv.FormatInt(set.Generation, 10)
+	return revisionAfter(set, 0)
+}
+
+// revisionAfter returns the revision of an object after a number of changes to its spec.
+func revisionAfter(object metav1.Object, changes int64) string {
+	return string(object.GetUID()) + "/" + strconv.FormatInt(object.GetGeneration()+changes, 10)
 }

@@ -3,11 +3,11 @@ package migrate
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/shellword"
 )
 
 // report is the state of a migration and what to do next.
@@ -78,16 +78,11 @@ func (r report) print(s cli.Streams, strict bool) error {
 	return nil
 }
 
-// plainWord matches what a shell passes on unchanged.
-var plainWord = regexp.MustCompile(`^[-\w./=:@,]+$`)
-
 // kubectl returns a command line for the migration's cluster and namespace.
 func (r *request) kubectl(words ...string) string {
 	words = slices.Concat([]string{"kubectl"}, words, []string{"-n", r.namespace}, r.clusterFlags)
 	for i, word := range words {
-		if !plainWord.MatchString(word) {
-			words[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
+		words[i] = shellword.Quote(word)
 	}
 	return strings.Join(words, " ")
 }

@@ -1,8 +1,6 @@
 package migrate
 
 import (
-	"cmp"
-	"context"
 	"fmt"
 	"slices"
 
@@ -11,7 +9,6 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	planfacts "github.com/zkensemble/zookeeper-operator/internal/planner/facts"
-	"github.com/zkensemble/zookeeper-operator/internal/plugin/data" //nolint:depguard // A rollback saves a backup.
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -55,6 +52,13 @@ func (f *facts) rollbackSteps(steps ...[]step) report {
 // rollbackProgress reports on a rollback, whether or not it has begun.
 func (f *facts) rollbackProgress() report {
 	switch {
+	case f.ensemble == nil && !f.rollingBack() && len(f.otherMigration()) > 0:
+		return f.noRollback(f.otherMigration()[0])
+	case f.ensemble == nil && !f.rollingBack() && f.enablingReconfig():
+		// Restoring only the update strategy would start a rolling update that does not wait for the quorum.
+		r := f.noRollback(fmt.Sprintf("The step enable-reconfig was interrupted, so statefulset/%s still has the update strategy OnDelete.", f.source))
+		r.next = []step{manual("Finish that step, which restores the strategy and creates no ensemble:", f.migrate("--step", "enable-reconfig"))}
+		return r
 	case f.ensemble == nil:
 		return f.afterDiscard()
 	case f.terminating() != "":
@@ -62,7 +66,7 @@ func (f *facts) rollbackProgress() report {
 	case f.record.Path == livePath:
 		return f.liveRollback()
 	default:
-		return f.offlineRollback()
+		return f.offerCancellation(f.offlineRollback())
 	}
 }
 
@@ -80,7 +84,7 @@ func (f *facts) liveRollback() report {
 	case f.cannotRollBack():
 		r := f.noRollback(fmt.Sprintf("Only %d of the source's %d servers have run since before the cutover, and a rollback needs a majority. "+
 			"Keep the clients on the members, and complete the migration.", len(f.usablePods()), f.record.Replicas))
-		r.next = append(f.act("Withdraw the rollback:", action{name: "cancel-rollback", writes: f.setStage(v1alpha1.MigrationCutover)}), r.next...)
+		r.next = append(f.act("Withdraw the rollback:", action{name: stepCancel, writes: f.setStage(v1alpha1.MigrationCutover)}), r.next...)
 		return r
 	case f.sourceLostPods(c.Reason):
 		return f.rollbackSteps(f.recreateSource()).needing(f.savedSet())
@@ -103,61 +107,19 @@ func (f *facts) returnVotes(reason string) report {
 	}
 	var clients []write
 	_, moved := f.clientServices()
+	request := f.setStage(v1alpha1.MigrationRollback)
 	switch {
+	case f.ensemble.Spec.Bootstrap.Stage() == v1alpha1.MigrationFollow && f.onlySourceVotes(reason) && !f.inheritsClaims():
+		clients, request = f.moveClientsBack(moved), append(f.createSet(), f.abandon()...)
 	case reason == v1alpha1.ReasonFollowing:
 		clients = f.moveClientsBack(moved)
 	case reason == v1alpha1.ReasonSourceRunning && f.set == nil && len(f.usablePods()) == len(f.pods):
 		clients = f.moveClientsAhead(moved)
 	}
 	check := inOrder(f.awaitNamesAtSource, compare)
-	return f.rollbackSteps(f.moveNamesBack(compare), f.act("Compare the data, and return the clients and the votes to the source:",
-		action{name: "return-votes", check: check, writes: append(clients, f.setStage(v1alpha1.MigrationRollback)...)}))
-}
-
-// copyInUse reports whether clients may have been sent to the members of an offline migration that is not being rolled back.
-func (f *facts) copyInUse() bool {
-	return f.restored() && !f.rollingBack() && (f.accepted() || f.changedSinceCopy() || f.state.Source == "")
-}
-
-func (f *facts) offlineRollback() report {
-	switch {
-	case f.handedOver():
-		return f.noRollback(fmt.Sprintf("The %s %s was handed over to the ensemble. The only way back is a backup of the ensemble.", pravegaKind, f.pravega.Name))
-	case f.restored() && f.inheritsClaims():
-		return f.noRollback(inheritedClaims)
-	case f.set == nil:
-		return f.noRollback(fmt.Sprintf("statefulset/%s does not exist. Recreate it from its chart or manifest, with no replicas.", f.source))
-	case f.restored() && len(f.missingClaims()) > 0:
-		return f.noRollback("PVCs of the source were deleted, so the ensemble may have the only copy of the data.")
-	case f.copyInUse() && !f.discardWrites:
-		return f.noRollback("The ensemble has received the data, and clients may have written to it. The source lacks those writes. " +
-			"To return to the source's outdated data anyway, add --discard-writes.")
-	case f.restored() && f.ensemble.Spec.Mode != v1alpha1.ModeStop:
-		return f.rollbackSteps(f.stopMembers())
-	case !f.rollingBack():
-		return f.rollbackSteps(f.act("Begin the rollback:", action{name: "begin-rollback", question: f.discardQuestion(), writes: f.enter(phaseRollingBack)}))
-	case f.restored() && len(f.memberPods) > 0:
-		return f.waitForDeletion("pod/" + f.memberPods[0].Name)
-	default:
-		return f.restoreSource()
-	}
-}
-
-// stopMembers keeps an offline copy from serving beside the source. If the backup fails, no rollback has begun.
-func (f *facts) stopMembers() []step {
-	backUp := func(ctx context.Context, r *runner) error {
-		now, err := r.watch(ctx, patience, func(now *facts) bool { return now.ensemble == nil || now.available() })
-		if err != nil {
-			return err
-		}
-		if err := data.SaveBackup(ctx, r.streams, r.cluster, cmp.Or(now.ensemble, f.ensemble)); err != nil {
-			return fmt.Errorf("%w. Without a quorum, run kubectl zk backup %s --member POD, and then kubectl zk stop %[2]s", err, f.name)
-		}
-		return nil
-	}
-	writes := append(f.enter(phaseRollingBack), write{"stopped " + f.object(), f.setSpec("mode", string(v1alpha1.ModeStop))})
-	writes[0].apply = inOrder(backUp, writes[0].apply)
-	return f.act("Back up the ensemble to the working directory, and stop it:", action{name: "stop-members", question: f.discardQuestion(), writes: writes})
+	// Source servers may be unable to rejoin until they have their names back.
+	return f.rollbackSteps(f.moveNamesBack(ifComparable(compare)), f.act("Compare the data, and return the clients and the votes to the source:",
+		action{name: "return-votes", check: check, writes: append(clients, request...)}))
 }
 
 // restoreSource reports on a source that can take its clients back.
@@ -165,13 +127,29 @@ func (f *facts) restoreSource() report {
 	if steps := slices.Concat(f.moveNamesBack(nil), f.recreateSource(), f.startSource()); len(steps) > 0 {
 		return f.rollbackSteps(steps).needing(f.savedSet())
 	}
-	if len(f.pods) < max(int(f.replicas()), 1) || slices.ContainsFunc(f.pods, func(pod corev1.Pod) bool { return !isReady(&pod) }) {
-		return report{
-			status: "Waiting until the source's Pods are ready. Delete a Pod whose server restarted after a cutover.", waiting: true, next: []step{f.again()},
-		}
-	}
-	if writes := f.moveClientsBack(f.changedServices()); len(writes) > 0 {
+	if writes := f.moveClientsBack(f.changedServices()); len(writes) > 0 && f.majorityReady() {
 		return f.rollbackSteps(f.act("Point the old Service at the source:", action{name: "return-clients", writes: writes}))
 	}
+	if f.readyServers() < max(int(f.replicas()), len(f.pods), 1) {
+		return report{status: "Waiting until the source's Pods are ready." + f.restartAdvice(), waiting: true, next: []step{f.again()}}
+	}
 	return f.discard()
+}
+
+func (f *facts) readyServers() int {
+	return len(slices.DeleteFunc(slices.Clone(f.pods), func(pod corev1.Pod) bool { return !isReady(&pod) }))
+}
+
+func (f *facts) majorityReady() bool {
+	return f.readyServers() >= zkconfig.Majority(int(f.record.Replicas))
+}
+
+// restartAdvice says how to repair a server that has saved the configuration of the cutover, which does not list it.
+func (f *facts) restartAdvice() string {
+	i := slices.IndexFunc(f.pods, func(pod corev1.Pod) bool { return !isReady(&pod) && !planfacts.CanTakeVotesBack(&pod, f.formedAt) })
+	if i < 0 || f.record.Path != livePath || !f.formed || !f.majorityReady() {
+		return ""
+	}
+	return fmt.Sprintf(" If the server in %s exits because it is not in the peer list, delete that Pod. If its configuration is on its PVC, "+
+		"as with Pravega's operator, check that the other servers serve, and delete the PVC with the Pod.", f.pods[i].Name)
 }

@@ -31,6 +31,7 @@ type runner struct {
 	// informed and checked name the action whose question and check have passed.
 	informed, checked    string
 	comparedAt, cachedAt time.Time
+	namesVerified        bool
 }
 
 func newRunner(r request, s cli.Streams, c *kube.Cluster) *runner {
@@ -137,10 +138,7 @@ func (r *runner) perform(ctx context.Context, manifests io.Writer) error {
 			current.problems = append(current.problems, fmt.Sprintf("%s is not the next step, so nothing was changed.", r.step))
 			return current.print(r.streams, true)
 		case r.step == "" && (a == nil || len(current.problems) > 0):
-			if err := current.print(r.streams, true); err != nil || r.rollback {
-				return err
-			}
-			return f.writeManifests(manifests)
+			return r.conclude(ctx, f, current, manifests)
 		}
 		if performed, err := r.advance(ctx, current, a); err != nil || performed && r.step != "" {
 			return err
@@ -166,16 +164,36 @@ func (r *runner) advance(ctx context.Context, current report, a *action) (perfor
 			return false, nil
 		}
 		r.informed, r.checked = "", ""
-		return true, err
+		if err != nil {
+			return true, err
+		}
+		return true, r.stopOn(inOrder(a.verify)(ctx, r), fmt.Sprintf("The step %s has not taken effect.", a.name), current)
 	}
 	if err == nil {
 		return false, nil
 	}
-	stopped := report{
-		status: fmt.Sprintf("Stopped before the step %s.", a.name), problems: []string{errors.Join(err, r.write(ctx, a.otherwise)).Error()},
-		next: []step{manual("To resume:", r.resume())}, rollback: current.rollback,
+	return false, r.stopOn(errors.Join(err, r.write(ctx, a.otherwise)), fmt.Sprintf("Stopped before the step %s.", a.name), current)
+}
+
+// stopOn reports an error, if there is one, as a problem.
+func (r *runner) stopOn(err error, status string, current report) error {
+	if err == nil {
+		return nil
 	}
-	return false, stopped.print(r.streams, true)
+	return report{status: status, problems: []string{err.Error()}, next: []step{manual("To resume:", r.resume())}, rollback: current.rollback}.print(r.streams, true)
+}
+
+// conclude prints the last report of --run or --rollback.
+func (r *runner) conclude(ctx context.Context, f *facts, last report, manifests io.Writer) error {
+	if r.run && len(last.problems) == 0 {
+		if err := verifyNames(ctx, r); err != nil {
+			return r.stopOn(err, "The source's host names do not lead to the members.", last)
+		}
+	}
+	if err := last.print(r.streams, true); err != nil || r.rollback || f.pravega != nil {
+		return err
+	}
+	return f.writeManifests(manifests)
 }
 
 func (r *runner) ask(ctx context.Context, a *action) error {

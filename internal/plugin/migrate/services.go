@@ -102,7 +102,7 @@ func (f *facts) moveClients() []step {
 		s.Selector, s.Ports, s.PublishesNotReady = workload.EnsembleSelector(f.name), ports, false
 		writes = append(writes, f.pointService(s, "the members"))
 	}
-	return f.act("Point the old Service at the members. It keeps its name and ClusterIP:", action{name: "move-clients", writes: writes})
+	return f.act("Point the old Service at the members. It keeps its name and ClusterIP:", action{name: "move-clients", check: f.checkEgress, writes: writes})
 }
 
 // moveClientsBack is the inverse of [facts.moveClients].

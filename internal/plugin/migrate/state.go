@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -70,8 +71,8 @@ func (f *facts) currentState() state {
 		s.Set = &appsv1.StatefulSet{ObjectMeta: f.set.ObjectMeta, Spec: f.set.Spec}
 		s.Set.ManagedFields = nil
 	}
-	if s.Source == "" && len(f.pods) > 0 {
-		s.Headless, s.Hosts, s.Ports = f.pods[0].Spec.Subdomain, f.podNames(), f.clientPorts()
+	if f.state.Set == nil && s.Headless == "" {
+		s.Headless, s.Hosts, s.Ports = f.sourceNames()
 		if slices.ContainsFunc(f.otherPods, func(pod corev1.Pod) bool { return pod.Spec.Subdomain == s.Headless }) {
 			s.Hosts = nil // aliases would remove the names of those Pods
 		}
@@ -84,6 +85,21 @@ func (f *facts) currentState() state {
 		}
 	}
 	return s
+}
+
+// sourceNames returns the source's headless Service, the host names below it, and their client ports.
+func (f *facts) sourceNames() (headless string, hosts []string, ports map[int32]string) {
+	switch {
+	case len(f.pods) > 0:
+		return f.pods[0].Spec.Subdomain, f.podNames(), f.clientPorts()
+	case f.set == nil:
+		return "", nil, nil
+	}
+	first := cmp.Or(f.set.Spec.Ordinals, &appsv1.StatefulSetOrdinals{}).Start
+	for i := range f.record.Replicas {
+		hosts = append(hosts, fmt.Sprintf("%s-%d", f.source, first+i))
+	}
+	return f.set.Spec.ServiceName, hosts, f.recordedPorts()
 }
 
 func (f *facts) saveState(done string, s state) write {
@@ -114,4 +130,16 @@ func (f *facts) prepare() []step {
 	}
 	return f.act("Save "+where+", protect the Services from pruning and from their owners, and request host aliases:",
 		action{name: "prepare", writes: append(writes, f.protectServices(s)...)})
+}
+
+// prepareLate is [facts.prepare] for a source that was stopped without that step.
+func (f *facts) prepareLate() []step {
+	if f.set == nil || f.handedOver() || f.state.Set != nil && len(f.protectServices(f.state)) == 0 {
+		return nil
+	}
+	steps := f.prepare()
+	if f.accepted() { // otherwise accept-copy waits for the aliases
+		steps[0].action.verify = awaitAliases
+	}
+	return steps
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -124,9 +125,11 @@ func (f *facts) orphanSource() []write {
 }
 
 // setSpec sets a field of the ensemble, unless its spec has changed since it was read. Its status changes too often for [edit].
-func (f *facts) setSpec(field, value string) task {
-	patch := fmt.Appendf(nil, `[{"op":"test","path":"/metadata/uid","value":%q},{"op":"test","path":"/metadata/generation","value":%d},`+
-		`{"op":"add","path":"/spec/%s","value":%q}]`, f.ensemble.UID, f.ensemble.Generation, field, value)
+// Further operations of a JSON patch are applied with it.
+func (f *facts) setSpec(field, value string, operations ...string) task {
+	operations = append(operations, fmt.Sprintf(`{"op":"add","path":"/spec/%s","value":%q}`, field, value))
+	patch := fmt.Appendf(nil, `[{"op":"test","path":"/metadata/uid","value":%q},{"op":"test","path":"/metadata/generation","value":%d},%s]`,
+		f.ensemble.UID, f.ensemble.Generation, strings.Join(operations, ","))
 	return func(ctx context.Context, r *runner) error {
 		if err := r.cluster.Patch(ctx, f.ensemble.DeepCopy(), client.RawPatch(types.JSONPatchType, patch), client.FieldOwner(kube.FieldOwner)); err != nil {
 			return fmt.Errorf("request %s for %s: %w", value, f.object(), err)
@@ -141,7 +144,9 @@ func (f *facts) finish() []step {
 	if !f.handedOver() { // afterwards, the Services are the adapter's
 		writes = append(writes, f.protectServices(f.state)...)
 	}
-	return f.act("Delete the temporary NetworkPolicies, and release what remains from the source's owner:", action{name: "finish", writes: append(writes, f.handOver()...)})
+	return f.act("Delete the temporary NetworkPolicies, and release what remains from the source's owner:", action{
+		name: "finish", inform: verifyNames, writes: append(writes, f.handOver()...),
+	})
 }
 
 // completed reports on an ensemble that has taken over from a source that no longer runs.
@@ -164,8 +169,7 @@ func (f *facts) completed() report {
 		r.notes = append(r.notes, fmt.Sprintf("Keep networkpolicy/%s%s for as long as other policies restrict the members' egress.", f.name, memberEgressSuffix))
 	}
 	r.next = append(f.ownerAdvice(),
-		manual("Replace the source in Git and Helm with these manifests before you resume their reconciliation. Keep the source's PVCs for now. "+
-			"Never start the source again: its data is outdated.", f.migrate("--manifests")),
+		f.gitAdvice(),
 		manual("Check the ensemble:", f.waitForCondition(v1alpha1.ConditionReady), f.kubectl("zk", "status", f.name)),
 	)
 	return r

@@ -3,6 +3,7 @@ package migrate
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -38,7 +39,8 @@ func (f *facts) liveProgress() report {
 	case f.sourceLostPods(c.Reason):
 		return report{status: status, next: append(f.recreateSource(), f.again()), problems: []string{
 			"Only the source votes, but some of its Pods are missing, and nothing replaces them without its StatefulSet. " +
-				"If a Helm upgrade removed the source, run helm rollback instead, which also restores its other objects.",
+				"If a Helm upgrade removed the source, run helm upgrade with the previous values and " + bitnamiReconfig + "=yes instead, and then this command. " +
+				"helm rollback fails on the kept Services.",
 		}}
 	case c.Reason == v1alpha1.ReasonSourceRunning:
 		r = f.afterCutover(status)
@@ -79,11 +81,11 @@ func (f *facts) sourceLostPods(reason string) bool {
 	return beforeCutover && !f.formed && f.set == nil && bootstrap.Ensemble != nil && len(f.pods) < len(bootstrap.Ensemble.Servers)
 }
 
-func (f *facts) setStage(stage v1alpha1.MigrationStage) []write {
+func (f *facts) setStage(stage v1alpha1.MigrationStage, operations ...string) []write {
 	if f.ensemble.Spec.Bootstrap.Stage() == stage {
 		return nil
 	}
-	return []write{{fmt.Sprintf("set the stage of %s to %s", f.object(), stage), f.setSpec("bootstrap/ensemble/stage", string(stage))}}
+	return []write{{fmt.Sprintf("set the stage of %s to %s", f.object(), stage), f.setSpec("bootstrap/ensemble/stage", string(stage), operations...)}}
 }
 
 // cutoverProblems repeats the inspection.
@@ -156,9 +158,13 @@ func (f *facts) createSet() []write {
 		if err != nil {
 			return err
 		}
-		return create(&appsv1.StatefulSet{Spec: saved.Spec, ObjectMeta: metav1.ObjectMeta{
-			Namespace: f.namespace, Name: f.source, Labels: saved.Labels, Annotations: saved.Annotations, OwnerReferences: owners,
-		}})(ctx, r)
+		set := &appsv1.StatefulSet{Spec: saved.Spec, ObjectMeta: metav1.ObjectMeta{
+			Namespace: f.namespace, Name: f.source, Labels: saved.Labels, Annotations: maps.Clone(saved.Annotations), OwnerReferences: owners,
+		}}
+		if len(owners) > 0 {
+			metav1.SetMetaDataAnnotation(&set.ObjectMeta, annotationRecreated, "true")
+		}
+		return create(set)(ctx, r)
 	}}}
 }
 
@@ -175,7 +181,7 @@ func (f *facts) afterCutover(status string) report {
 	}
 	return report{status: status, notes: append(f.aliasNotes(), f.missingServiceNotes()...), next: append(
 		f.act("Check your applications, and delete the source's Pods if no client depends on them. After that, a rollback is no longer possible:", action{
-			name: "delete-source", check: f.checkClients, writes: f.deleteSourcePods(),
+			name: "delete-source", inform: verifyNames, check: f.checkClients, writes: f.deleteSourcePods(),
 			question: "Only the members vote. Check your applications: the next step deletes the source's Pods, after which no rollback is possible.",
 		}),
 		manual("Wait for the operator:", f.waitForCondition(v1alpha1.ConditionMigrated)), f.again(),

@@ -33,11 +33,12 @@ func (f *facts) offlineProgress() report {
 		}
 		r = f.wait(fmt.Sprintf("Offline migration from statefulset/%s, %s: %s", f.source, ready.Reason, ready.Message), command)
 	case f.stopped():
-		r.problems, r.next = f.claimProblems(), copyData
+		r.problems, r.next = f.claimProblems(), append(f.prepareLate(), copyData...)
 	case f.replicas() == 0:
 		r.next = append(f.act("Stop the source:", stop), copyData...)
 	default:
 		stop.inform, stop.question = f.rehearseCopy, "This stops the source. ZooKeeper is unavailable until the data is copied, and all sessions expire."
+		stop.check = inOrder(f.checkEgress, ifComparable(f.compareSource))
 		r.problems = f.stopProblems()
 		r.next = slices.Concat(
 			[]step{manual("Verify the source's files, and estimate the downtime:", f.migrate("--copy", "--dry-run")), f.suspend()},
@@ -128,7 +129,12 @@ func (f *facts) afterCopy() report {
 			f.act("Keep the members' data, and stop the source:", action{name: "keep-members", writes: append(f.enter(phaseAccepted), f.stopSource()...)}),
 			f.moveClients(), []step{f.again()},
 		)
-	case f.accepted():
+	case f.ensemble.Spec.Mode == v1alpha1.ModeStop:
+		r.problems = []string{"Both the source and the ensemble are stopped."}
+		r.next = append(f.act("Start the ensemble:", action{name: "start-members", writes: f.startMembers()}), f.again())
+	case f.accepted() && len(f.prepareLate()) > 0:
+		r.next = append(f.prepareLate(), f.again())
+	case f.accepted() && f.available():
 		return f.completed()
 	case f.available():
 		r.next = slices.Concat(f.act("Accept the copy. After that, a rollback loses the writes that clients send to the members:", action{
@@ -136,7 +142,7 @@ func (f *facts) afterCopy() report {
 			question: "The next step sends the clients to the members, after which no rollback is possible without losing their writes. Until then, they reach no server.",
 		}), f.moveClients(), []step{f.again()})
 	default:
-		r = f.wait(r.status+" The other members are copying it.", f.waitForCondition(v1alpha1.ConditionAvailable))
+		r = f.wait(r.status+" It is not available yet.", f.waitForCondition(v1alpha1.ConditionAvailable))
 	}
 	r.rollback = f.offerRollback()
 	return r

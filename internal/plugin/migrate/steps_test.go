@@ -246,3 +246,9 @@ func TestCompleted_NamesAPrunedService(t *testing.T) {
 	f.services = f.services[1:]
 	expectOne(t, "notes", f.completed().notes, "service/old no longer exists")
 }
+
+func TestSourceRemovedByHelm_AdvisesAnUpgrade(t *testing.T) {
+	t.Parallel()
+	f := apply(bitnami(3), applied, prepared, at(v1alpha1.MigrationFollow, v1alpha1.ReasonJoining), setDeleted, podsDeleted)
+	expectOne(t, "problems", f.progress().problems, "run helm upgrade")
+}
