@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -73,8 +76,11 @@ func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // I
 	}
 	t.Run("a power loss discards unsynced writes", func(t *testing.T) {
 		e := startCrashingEnsemble(t, zkserver.Newest, "forceSync=no\n")
-		e.inject(electionCrash{afterWrites, [3]bool{true, true, true}, true})
-		err := e.restartAndCompare()
+		var err error
+		for attempt := 0; attempt < 5 && err == nil; attempt++ { // the kernel may write its cache at any time
+			e.inject(electionCrash{afterWrites, [3]bool{true, true, true}, true})
+			err = e.restartAndCompare()
+		}
 		if _, differs := errors.AsType[treemodel.Differences](err); !differs && !errors.Is(err, errRepairRequested) {
 			t.Fatalf("servers without fsync lost nothing: %v", err)
 		}
@@ -84,12 +90,37 @@ func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // I
 	})
 }
 
+// After a power loss, such a snapshot would be corrupt, and look like one from the leader that the logs cannot replace.
+func TestRealLeaderStartsNoSnapshotBeforeItsFirstCommit(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	if os.Geteuid() != 0 {
+		t.Skip("only root can mount loop devices")
+	}
+	e := startCrashingEnsemble(t, zkserver.Newest, "snapCount=2\n")
+	periodic := regexp.MustCompile(`Snapshot Thread.*Snapshotting: 0x\w+\s`)
+	for range 4 {
+		e.inject(electionCrash{afterWrites, [3]bool{true, false, false}, false})
+		lines := periodic.FindAllString(e.all[0].OutputFrom(0)+e.all[1].OutputFrom(0)+e.all[2].OutputFrom(0), -1)
+		if len(lines) == 0 {
+			t.Fatal("no server took a periodic snapshot")
+		}
+		for _, line := range lines {
+			if strings.HasSuffix(line, "00000000 ") {
+				t.Fatal(line)
+			}
+		}
+		require.NoError(t, e.restartAndCompare())
+	}
+}
+
 // crashingEnsemble is three members under load, each on its own ext4 volume.
 type crashingEnsemble struct {
 	t       *testing.T
 	all     []*realPod
 	load    *treemodel.Workload
 	omitted int
+	// frozen is the stopped leader, or nil.
+	frozen atomic.Pointer[realPod]
 }
 
 func startCrashingEnsemble(t *testing.T, release, properties string) *crashingEnsemble {
@@ -109,9 +140,17 @@ export JVMFLAGS="-XX:$option -cp %[2]s:$CLASSPATH:%[3]s/../conf $JVMFLAGS"`, cla
 	}
 	form(e.all)
 	zkserver.Run(t, "java", "-Xshare:dump", "-XX:SharedClassListFile="+classes+"/zk-1", "-XX:SharedArchiveFile="+classes+"/archive", "-cp", jars)
+	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 40, Fill: 200, FillBytes: 100, Reuse: true, TTL: true, Dial: e.dial})
 	t.Cleanup(func() { signalAll(syscall.SIGKILL, e.all...) }) // a frozen agent would ignore SIGTERM
-	e.load = startWorkload(t, e.all, treemodel.Options{Rate: 40, Fill: 200, FillBytes: 100, Reuse: true, TTL: true})
 	return e
+}
+
+// dial keeps clients from the frozen leader. Its kernel would accept them, and they would wait two minutes for the handshake.
+func (e *crashingEnsemble) dial(network, address string, timeout time.Duration) (net.Conn, error) {
+	if frozen := e.frozen.Load(); frozen != nil && frozen.client == address {
+		return nil, syscall.ECONNREFUSED
+	}
+	return (&net.Dialer{Timeout: timeout}).DialContext(e.t.Context(), network, address)
 }
 
 // inject ends the leadership with a crash, or with a freeze if the leader is to survive.
@@ -127,6 +166,8 @@ func (e *crashingEnsemble) inject(crash electionCrash) {
 	loggedBy := func(text string) int {
 		return slices.IndexFunc(others, func(m *realPod) bool { return strings.Contains(m.OutputFrom(offsets[m]), text) })
 	}
+	e.frozen.Store(leader)
+	defer e.frozen.Store(nil)
 	signalAll(syscall.SIGSTOP, leader)
 	if crash.killed[0] {
 		leader.crash(crash.powerLoss)

@@ -23,12 +23,27 @@ func TestElectionSnapshotIsWrittenIfTheFilesDifferFromTheTree(t *testing.T) {
 		"write epoch unlogged write":    true,
 		"write ephemeral":               true, // its session does not exist
 	}
+	expectElections(t, "snapshot=%t same=true", needsSnapshot)
+}
+
+func TestPeriodicSnapshotWaitsForACommit(t *testing.T) {
+	expectElections(t, "periodic=%t", map[string]bool{
+		"write snapshot unapplied":   false,
+		"write snapshot write":       true,
+		"write epoch lead unapplied": false,
+		"write epoch lead write":     true,
+	})
+}
+
+// expectElections runs histories on each release, and expects a line in the given format for each.
+func expectElections(t *testing.T, format string, histories map[string]bool) {
+	t.Helper()
 	classPath := compileTests(t)
 	for _, release := range zkserver.AllReleases {
 		args := []string{"-XX:TieredStopAtLevel=1", "-cp", classPath + ":" + zkserver.Jars(t, release) + "/*", "dev.zkensemble.launcher.Elections", t.TempDir()}
-		output, err := exec.CommandContext(t.Context(), "java", slices.AppendSeq(args, maps.Keys(needsSnapshot))...).CombinedOutput()
-		for history, needed := range needsSnapshot {
-			if want := fmt.Sprintf("[%s] snapshot=%t same=true", history, needed); !strings.Contains(string(output), want) {
+		output, err := exec.CommandContext(t.Context(), "java", slices.AppendSeq(args, maps.Keys(histories))...).CombinedOutput()
+		for history, value := range histories {
+			if want := fmt.Sprintf("[%s] "+format, history, value); !strings.Contains(string(output), want) {
 				t.Fatalf("%s: want %s: %v\n%s", release, want, err, output)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net"
 	"slices"
 	"time"
 
@@ -39,12 +40,17 @@ type Options struct {
 	// Unprotected omits what an unmodified ZooKeeper can lose when it replays transactions over
 	// a snapshot: recreated parents and new ACLs.
 	Unprotected bool
+	// Dial replaces the dialer, unless Connect is set.
+	Dial zk.Dialer
 }
 
 func (o Options) withDefaults() (Options, error) {
 	o.Root, o.Clients = cmp.Or(o.Root, "/model"), cmp.Or(o.Clients, 4)
+	if o.Dial == nil {
+		o.Dial = net.DialTimeout
+	}
 	if o.Connect == nil {
-		o.Connect = connect
+		o.Connect = o.connect
 	}
 	switch {
 	case len(o.Servers) == 0:
@@ -57,8 +63,8 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
-func connect(ctx context.Context, servers ...string) (*zk.Conn, func(), error) {
-	conn, _, err := zk.Connect(slices.Clone(servers), 20*time.Second, zk.WithLogger(discard{}))
+func (o Options) connect(ctx context.Context, servers ...string) (*zk.Conn, func(), error) {
+	conn, _, err := zk.Connect(slices.Clone(servers), 20*time.Second, zk.WithLogger(discard{}), zk.WithDialer(o.Dial))
 	if err != nil {
 		return nil, nil, err
 	}

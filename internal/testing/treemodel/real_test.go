@@ -77,7 +77,7 @@ func testUnknownOutcomes(t *testing.T, addr string) {
 	awaitWrites(t, w, 1000)
 	require.NoError(t, w.Check(t.Context(), addr))
 
-	direct, done, err := connect(t.Context(), addr)
+	direct, done, err := Options{Dial: net.DialTimeout}.connect(t.Context(), addr)
 	require.NoError(t, err)
 	defer done()
 	session := w.clients[0].conn.SessionID()

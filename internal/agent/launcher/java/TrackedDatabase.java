@@ -21,7 +21,8 @@ final class TrackedDatabase extends ProtectedDatabase {
 
     /** The zxid to which a synced snapshot and the logs lead without a gap. */
     private final AtomicLong stored = new AtomicLong(UNKNOWN);
-    private volatile boolean hasLoaded;
+    /** The zxid of the tree after the last load or synced snapshot. */
+    private volatile long base = UNKNOWN;
 
     TrackedDatabase(FileTxnSnapLog files) {
         super(files);
@@ -41,10 +42,10 @@ final class TrackedDatabase extends ProtectedDatabase {
         stored.set(snapshot != null && sync(snapshot) && sync(snapLog.getSnapshotLogs(0)) ? zxid : UNKNOWN);
         // Otherwise the next young collections copy the loaded znodes, and stop writes while another member restarts.
         // A later load follows TRUNC, and the quorum may be waiting for it.
-        if (!hasLoaded && getNodeCount() >= LARGE_TREE) {
+        if (base == UNKNOWN && getNodeCount() >= LARGE_TREE) {
             System.gc();
         }
-        hasLoaded = true;
+        base = zxid;
         return zxid;
     }
 
@@ -52,6 +53,27 @@ final class TrackedDatabase extends ProtectedDatabase {
     void snapshotWritten() {
         long zxid = getDataTreeLastProcessedZxid();
         stored.set(sync(new File(snapLog.getSnapDir(), Util.makeSnapshotName(zxid))) ? zxid : UNKNOWN);
+        base = zxid;
+    }
+
+    /**
+     * A periodic snapshot is not synced, so it waits for the next commit if a power loss would make it harmful. It would
+     * overwrite the snapshot that the logs continue, or have the counter 0 like one that the logs cannot replace.
+     */
+    private boolean delaysSnapshot() {
+        long zxid = getDataTreeLastProcessedZxid();
+        return zxid == base || ZxidUtils.getCounterFromZxid(zxid) == 0;
+    }
+
+    /** ZooKeeper reads this and {@link #getTxnSize} only to decide whether a periodic snapshot is due. */
+    @Override
+    public int getTxnCount() {
+        return delaysSnapshot() ? 0 : super.getTxnCount();
+    }
+
+    @Override
+    public long getTxnSize() {
+        return delaysSnapshot() ? 0 : super.getTxnSize();
     }
 
     @Override

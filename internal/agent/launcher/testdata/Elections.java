@@ -34,6 +34,7 @@ final class Elections {
             for (String step : args[i].split(" ")) {
                 server.run(step);
             }
+            System.out.println("[" + args[i] + "] periodic=" + (server.database.getTxnCount() + server.database.getTxnSize() > 0));
             System.out.println("[" + args[i] + "] " + server.elect());
         }
         System.exit(0);
@@ -43,6 +44,8 @@ final class Elections {
         if (step.equals("epoch")) {
             database.epochEnded();
             zxid = (zxid | 0xffffffffL) + 1;
+        } else if (step.equals("lead")) {
+            database.setlastProcessedZxid(zxid);
         } else if (step.equals("snapshot")) {
             File file = new File(files.getSnapDir(), Util.makeSnapshotName(zxid));
             new FileSnap(files.getSnapDir()).serialize(database.getDataTree(), database.getSessionWithTimeOuts(), file, false);
