@@ -212,6 +212,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/controllers/ensemble
             - github.com/zkensemble/zookeeper-operator/controllers/kube
             - github.com/zkensemble/zookeeper-operator/internal/drift
+            - github.com/zkensemble/zookeeper-operator/internal/hostalias
             - github.com/zkensemble/zookeeper-operator/internal/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/agentapi
             - github.com/zkensemble/zookeeper-operator/internal/zkclient

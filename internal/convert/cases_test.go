@@ -31,7 +31,6 @@ type testCase struct {
 }
 
 func TestFile(t *testing.T) {
-	t.Parallel()
 	paths, err := filepath.Glob("testdata/*.yaml")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no cases: %v", err)

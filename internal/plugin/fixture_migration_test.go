@@ -128,6 +128,9 @@ func (m *migrationCluster) reconcile() {
 	exists, record := m.find("zk", e), &corev1.ConfigMap{ObjectMeta: inDefault(workload.MembersName("zk"))}
 	m.find("old-headless", headless)
 	m.ensure(m.aliases && headless.Labels[hostalias.Label] == "zk", aliasSlice())
+	alias := &corev1.Service{ObjectMeta: inDefault("alias-old-0"), Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 2181}}}}
+	alias.Labels = hostalias.Selector("zk")
+	m.ensure(m.aliases && headless.Labels[hostalias.Label] == "zk", alias)
 	m.ensure(exists, &corev1.Service{ObjectMeta: inDefault("zk"), Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 2181}}}})
 	m.ensure(exists, &appsv1.StatefulSet{ObjectMeta: inDefault("zk"), Spec: *m.set.Spec.DeepCopy()})
 	for i := range int32(3) {

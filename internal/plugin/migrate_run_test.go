@@ -80,8 +80,13 @@ func (m *migrationCluster) answer(answers, flags, want string) {
 // inventory returns the objects of the namespace without what the API server assigns.
 func (m *migrationCluster) inventory() (objects []string) {
 	for _, kind := range [][2]string{
-		{"v1", "Service"}, {"v1", "ConfigMap"}, {"v1", "PersistentVolumeClaim"}, {"v1", "Pod"}, {"apps/v1", "StatefulSet"},
-		{"networking.k8s.io/v1", "NetworkPolicy"}, {v1alpha1.GroupVersion.String(), v1alpha1.Kind},
+		{"v1", "Service"},
+		{"v1", "ConfigMap"},
+		{"v1", "PersistentVolumeClaim"},
+		{"v1", "Pod"},
+		{"apps/v1", "StatefulSet"},
+		{"networking.k8s.io/v1", "NetworkPolicy"},
+		{v1alpha1.GroupVersion.String(), v1alpha1.Kind},
 	} {
 		list := &unstructured.UnstructuredList{}
 		list.SetAPIVersion(kind[0])
@@ -162,7 +167,7 @@ func TestMigrate_RunStopsInAStableState(t *testing.T) {
 	m.sourceIsKept = true
 	m.answer("y\n", runFlags, "probably still runs")
 	m.sourceIsKept, m.aliases, m.staleDNS = false, true, true
-	m.answer("y\ny\n", runFlags, "old-0.old-headless.default.svc resolves to "+podAddress)
+	m.answer("y\nyes\n", runFlags, "old-0.old-headless.default.svc resolves to "+podAddress)
 	m.staleDNS = false
 	m.answer("n\n", runFlags, "Stopped before the step delete-source")
 	m.answer("n\n", "--rollback --skip-comparison", "Stopped before the step delete-ensemble")

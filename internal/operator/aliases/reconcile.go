@@ -90,7 +90,7 @@ func (r *reconciler) write(ctx context.Context, headless *corev1.Service, name s
 	if found && live.GetLabels()[labelParent] != headless.Name {
 		return fmt.Errorf("%s %s exists without the label %s=%s; delete or rename it", kube.KindOf(live), name, labelParent, headless.Name)
 	}
-	return r.Client.Client.Apply(ctx, desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
+	return r.Apply(ctx, desired, client.FieldOwner(v1alpha1.FieldOwner), client.ForceOwnership)
 }
 
 // remove deletes the aliases of a Service that no longer asks for them.

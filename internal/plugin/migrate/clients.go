@@ -64,7 +64,7 @@ func (f *facts) recordedPorts() map[int32]string {
 // forward returns a local address for the client port of a member or, in a live migration, of a source Pod.
 // After the cutover, the source's own configuration no longer has that port.
 func (f *facts) forward(ctx context.Context, c *kube.Cluster, pod string) (string, error) {
-	port := int32(v1alpha1.ClientPort)
+	port := v1alpha1.ClientPort
 	for _, listed := range listedServers(f.ensemble).Servers {
 		if strings.HasPrefix(listed.Addresses[0].Host, pod+".") {
 			port = cmp.Or(int32(listed.ClientPort), cmp.Or(slices.Sorted(maps.Keys(f.state.Ports))...), port)

@@ -27,7 +27,9 @@ const (
 func (f *facts) keptServices(s state) []corev1.Service {
 	clients := f.knownClients()
 	return slices.DeleteFunc(slices.Clone(f.services), func(service corev1.Service) bool {
-		return service.Name != s.Headless && service.Labels[hostalias.Label] != f.name &&
+		// The operator's Service for each host name has the label too.
+		hasAliases := service.Labels[hostalias.Label] == f.name && service.Spec.ClusterIP == corev1.ClusterIPNone
+		return service.Name != s.Headless && !hasAliases &&
 			!slices.ContainsFunc(clients, func(c clientService) bool { return c.Name == service.Name })
 	})
 }

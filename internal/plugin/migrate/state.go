@@ -129,7 +129,7 @@ func (f *facts) prepare() []step {
 		writes = []write{f.saveState("saved "+where, s)}
 	}
 	return f.act("Save "+where+", protect the Services from pruning and from their owners, and request host aliases:",
-		action{name: "prepare", writes: append(writes, f.protectServices(s)...)})
+		action{name: "prepare", writes: slices.Concat(writes, f.protectServices(s))})
 }
 
 // prepareLate is [facts.prepare] for a source that was stopped without that step.

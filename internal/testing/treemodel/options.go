@@ -41,7 +41,7 @@ type Options struct {
 	// a snapshot: recreated parents and new ACLs.
 	Unprotected bool
 	// Dial replaces the dialer, unless Connect is set.
-	Dial zk.Dialer
+	Dial zk.Dialer `json:"-"`
 }
 
 func (o Options) withDefaults() (Options, error) {
