@@ -1,14 +1,18 @@
 package charts
 
 import (
+	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/releases"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
 
 func TestEnsembleChartKeepsTheRunningVersion(t *testing.T) {
@@ -17,6 +21,9 @@ func TestEnsembleChartKeepsTheRunningVersion(t *testing.T) {
 	released := releases.All()[2].Tree(t, "..") + "/charts/" + ensembleChart
 	i := newInstallation(t)
 	i.mustHelm("install", "operator", chart)
+	require.NoError(t, poll.Until(t.Context(), 20*time.Millisecond, time.Minute, func(context.Context) error { // Helm does not wait for the CRD
+		return require.Err(i.RESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind).GroupKind()))
+	}))
 	for _, step := range []struct{ verb, release, chart, flags, version, note string }{
 		{"install", "new", ensembleChart, "", "3.9.7", "Set spec.version to 3.9.7"},
 		{"install", "old", released, "", "3.9.5", ""},

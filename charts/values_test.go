@@ -94,7 +94,7 @@ func TestEveryValueHasAnEffect(t *testing.T) {
 		"image.digest": "sha256:" + strings.Repeat("a", 64), "image.pullPolicy": "Always", "podDisruptionBudget.maxUnavailable": "2",
 		"log.level": "debug", "log.encoding": "console", "goMemoryLimit": "1GiB", "metrics.podMonitor.interval": "1m",
 		"watchNamespaces": "{a}", "extraArgs": "{--other}", "networkPolicy.apiServerPorts": "{1}",
-		"metrics.prometheusRule.disabled": "{ZooKeeperOperatorAbsent}",
+		"metrics.prometheusRule.disabled": "{ZooKeeperOperatorAbsent}", "pravega.namespaces": "{a}",
 	}
 	byType[""] = byType["array"] // a list with item constraints declares its type among them
 	before, err := helmTemplate(t, everything...)
