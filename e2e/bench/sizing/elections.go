@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"math"
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -22,15 +24,27 @@ const (
 // samples are times without writes.
 type samples []time.Duration
 
+func (s samples) median() float64 { return slices.Sorted(slices.Values(s))[len(s)/2].Seconds() }
+
 // String returns the median and the range.
 func (s samples) String() string {
-	sorted := slices.Sorted(slices.Values(s))
-	return fmt.Sprintf("%.2f s (%.2f–%.2f)", sorted[len(s)/2].Seconds(), sorted[0].Seconds(), sorted[len(s)-1].Seconds())
+	return fmt.Sprintf("%.2f s (%.2f–%.2f)", s.median(), slices.Min(s).Seconds(), slices.Max(s).Seconds())
 }
+
+// plot is a Mermaid bar chart. Its arguments are the labels, the end of the axis and the values.
+const plot = "\n```mermaid" + `
+xychart-beta horizontal
+    title "Time without writes in a rolling update"
+    x-axis [%s]
+    y-axis "Seconds (median)" 0 --> %.0f
+    bar [%s]
+` + "```\n"
 
 // compareElections alternates between the two kinds of server, with the same random leader in each pair.
 func compareElections(ctx context.Context, out io.Writer, o *options, sizes []int) error {
 	fmt.Fprint(out, "| Znodes | Update, plain | Update, operator | Crash, plain | Crash, operator |\n| --- | --- | --- | --- | --- |\n")
+	var labels, bars []string
+	longest := 0.0
 	for _, znodes := range sizes {
 		var updates, crashes [2]samples
 		for range o.rolls {
@@ -45,7 +59,12 @@ func compareElections(ctx context.Context, out io.Writer, o *options, sizes []in
 			}
 		}
 		fmt.Fprintf(out, "| %d | %s | %s | %s | %s |\n", znodes, updates[0], updates[1], crashes[0], crashes[1])
+		for i, kind := range []string{"plain", "operator"} {
+			labels, bars = append(labels, fmt.Sprintf(`"%d znodes, %s"`, znodes, kind)), append(bars, fmt.Sprintf("%.2f", updates[i].median()))
+			longest = max(longest, updates[i].median())
+		}
 	}
+	fmt.Fprintf(out, plot, strings.Join(labels, ", "), math.Ceil(longest), strings.Join(bars, ", "))
 	return nil
 }
 
