@@ -93,6 +93,7 @@ func deleteTestObjects(ctx context.Context, c client.Client) error {
 		&corev1.PersistentVolumeClaimList{},
 		&corev1.PodList{},
 		&corev1.SecretList{},
+		&corev1.ServiceList{},
 		&storagev1.StorageClassList{},
 	} {
 		if err := c.List(ctx, list); err != nil {
@@ -107,7 +108,7 @@ func deleteTestObjects(ctx context.Context, c client.Client) error {
 
 // forceDelete deletes an object at once. No kubelet or controller runs that would finish the deletion.
 func forceDelete(ctx context.Context, c client.Client, o client.Object) error {
-	if o.GetNamespace() == metav1.NamespaceSystem {
+	if o.GetNamespace() == metav1.NamespaceSystem || o.GetName() == "kubernetes" {
 		return nil // the API server's own
 	}
 	if len(o.GetFinalizers()) > 0 {

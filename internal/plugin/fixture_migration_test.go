@@ -57,7 +57,6 @@ func newMigrationCluster(t *testing.T) *migrationCluster {
 	t.Chdir(t.TempDir()) // for backups
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())
-		m.must(client.IgnoreNotFound(m.api.Delete(ctx, &corev1.Service{ObjectMeta: inDefault("zk")})))
 		m.must(client.IgnoreNotFound(m.api.Delete(ctx, aliasSlice())))
 		m.Client = m.api
 	})
