@@ -35,6 +35,10 @@ func TestPeriodicSnapshotWaitsForACommit(t *testing.T) {
 	})
 }
 
+func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) {
+	expectElections(t, "vote is current=%t", map[string]bool{"write unapplied": false, "write unapplied interrupted": true})
+}
+
 // expectElections runs histories on each release, and expects a line in the given format for each.
 func expectElections(t *testing.T, format string, histories map[string]bool) {
 	t.Helper()

@@ -15,6 +15,8 @@ final class ProtectedPeer extends QuorumPeer {
     private volatile TrackedDatabase tracked;
     private volatile boolean hasServed;
     private volatile boolean syncWritesSnapshot;
+    /** This follower has saved a new epoch, but does not serve in it yet. */
+    private volatile boolean entersEpoch;
 
     ProtectedPeer() throws SaslException {}
 
@@ -34,6 +36,10 @@ final class ProtectedPeer extends QuorumPeer {
 
     @Override
     public void setZabState(ZabState state) {
+        if (entersEpoch && state != ZabState.BROADCAST && database != null && database.isInitialized()) {
+            database.applyLog();
+        }
+        entersEpoch = false;
         if (state == ZabState.BROADCAST && database != null) {
             database.tree().lostAcl().ifPresent(Report.LOST_ACL::write);
             hasServed = true;
@@ -65,6 +71,7 @@ final class ProtectedPeer extends QuorumPeer {
         } else if (tracked != null && syncWritesSnapshot) {
             tracked.snapshotWritten();
         }
+        entersEpoch = getPeerState() == ServerState.FOLLOWING;
         super.setCurrentEpoch(epoch);
     }
 }

@@ -2,6 +2,7 @@ package dev.zkensemble.launcher;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.zookeeper.ZooDefs;
@@ -11,6 +12,7 @@ import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.Util;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.txn.CreateTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 
@@ -19,13 +21,28 @@ final class Elections {
     private final File folder;
     private final FileTxnSnapLog files;
     private final TrackedDatabase database;
+    private final ProtectedPeer peer = new ProtectedPeer();
     private long zxid = 1L << 32;
 
     private Elections(Path parent) throws IOException {
         folder = Files.createTempDirectory(parent, "data").toFile();
         files = new FileTxnSnapLog(folder, folder);
-        database = new TrackedDatabase(files);
+        System.setProperty("zkensemble.launcher.omitElectionSnapshot", "true");
+        System.setProperty("zkensemble.launcher.reports", parent.toString());
+        peer.setTxnFactory(files);
+        peer.setZKDatabase(null);
+        database = (TrackedDatabase) databaseOf(peer);
         database.loadDataBase();
+    }
+
+    private static Object databaseOf(QuorumPeer peer) throws IOException {
+        try {
+            Field field = QuorumPeer.class.getDeclaredField("zkDb");
+            field.setAccessible(true);
+            return field.get(peer);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException(e);
+        }
     }
 
     public static void main(String[] args) throws IOException {
@@ -34,6 +51,7 @@ final class Elections {
             for (String step : args[i].split(" ")) {
                 server.run(step);
             }
+            System.out.println("[" + args[i] + "] vote is current=" + (server.peer.getLastLoggedZxid() == server.zxid));
             System.out.println("[" + args[i] + "] periodic=" + (server.database.getTxnCount() + server.database.getTxnSize() > 0));
             System.out.println("[" + args[i] + "] " + server.elect());
         }
@@ -44,6 +62,10 @@ final class Elections {
         if (step.equals("epoch")) {
             database.epochEnded();
             zxid = (zxid | 0xffffffffL) + 1;
+        } else if (step.equals("interrupted")) {
+            peer.setPeerState(QuorumPeer.ServerState.FOLLOWING);
+            peer.setCurrentEpoch(2);
+            peer.setPeerState(QuorumPeer.ServerState.LOOKING);
         } else if (step.equals("lead")) {
             database.setlastProcessedZxid(zxid);
         } else if (step.equals("snapshot")) {
@@ -67,7 +89,7 @@ final class Elections {
     private String elect() throws IOException {
         database.fastForwardDataBase();
         database.epochEnded();
-        new FastLeaderServer(files, new ProtectedPeer(), database, true).loadData();
+        new FastLeaderServer(files, peer, database, true).loadData();
         ZKDatabase restarted = new ZKDatabase(new FileTxnSnapLog(folder, folder));
         boolean same = restarted.loadDataBase() == zxid && restarted.getNodeCount() == database.getNodeCount();
         return "snapshot=" + new File(files.getSnapDir(), Util.makeSnapshotName(zxid)).exists() + " same=" + same;
