@@ -32,6 +32,9 @@ func Pravega(resource []byte) (*v1alpha1.ZooKeeperEnsemble, []Note, error) {
 	if err := t.finish(); err != nil {
 		return nil, nil, err
 	}
+	for i := range t.notes {
+		t.notes[i].Text = strings.Replace(t.notes[i].Text, asOption, asVariable, 1)
+	}
 	t.ensemble.Name = name
 	return t.ensemble, t.notes, nil
 }

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -71,5 +72,15 @@ func TestPravega_NamesOnlyFieldsThatAreNotDefaults(t *testing.T) {
 		if strings.Join(keys, " ") != c.want || e.Namespace != "search" || e.Spec.Config["snapSizeLimitInKb"]+e.Spec.Config["preAllocSize"] != "" {
 			t.Errorf("%s: got %+v with %s", c.edited, e, notes)
 		}
+	}
+}
+
+func TestPravega_AdvisesNoCommandLineFlag(t *testing.T) {
+	t.Parallel()
+	_, notes, err := Pravega([]byte(`{"metadata": {"name": "old"}, "spec": {"pod": {"env": [{"name": "JAVA_OPTS", "value": "-Xmx1g"},
+		{"name": "JVMFLAGS", "valueFrom": {"configMapKeyRef": {"name": "a", "key": "a"}}}]}}}`))
+	require.NoError(t, err)
+	if text := fmt.Sprint(notes); strings.Contains(text, "--jvm-flags") || strings.Count(text, "value of SERVER_JVMFLAGS") != 2 {
+		t.Errorf("the notes are %s", text)
 	}
 }

@@ -40,9 +40,15 @@ func (v values) variables(path string) (found []variable) {
 // flagVariables hold JVM flags. zkServer.sh and the JVM apply them in this order, and the last flag wins.
 var flagVariables = []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "ZK_SERVER_HEAP", "SERVER_JVMFLAGS", "JVMFLAGS", "_JAVA_OPTIONS"}
 
+// These end the notes on JVM flags that are not read. The adapter has no command line.
+const (
+	asOption   = "with --jvm-flags."
+	asVariable = "as the literal value of SERVER_JVMFLAGS."
+)
+
 var variableReasons = []reason{
 	because(`CLIENT_JVMFLAGS|ZK_CLIENT_HEAP`, "It applies only to command-line clients."),
-	because(`\w*(_OPTS|JAVA_OPTIONS|JVM_?(FLAGS|ARGS|OPTIONS))`, "The start script of ZooKeeper does not read it. If the source's image does, pass its value with --jvm-flags."),
+	because(`\w*(_OPTS|JAVA_OPTIONS|JVM_?(FLAGS|ARGS|OPTIONS))`, "The start script of ZooKeeper does not read it. If the source's image does, pass its value "+asOption),
 	because(`(JAVA|JRE)_HOME|CLASSPATH|LD_\w+|BITNAMI_\w+|ALLOW_ANONYMOUS_LOGIN`, "It depends on the source's image."),
 }
 
@@ -73,7 +79,7 @@ func (t *translation) addFlagVariable(v variable) {
 	}
 	switch {
 	case v.ValueFrom != nil:
-		t.omit(v.key(), "Its value is in another object. Pass it with --jvm-flags.")
+		t.omit(v.key(), "Its value is in another object. Pass it "+asOption)
 	case v.Name == "ZK_SERVER_HEAP":
 		t.addFlags(origin, []string{"-Xmx" + v.Value + "m"})
 	default:

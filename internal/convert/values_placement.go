@@ -122,6 +122,9 @@ func (t *translation) spread(name, topologyKey string, required bool) bool {
 	switch placement := &t.ensemble.Spec.Placement; {
 	case !isZone && topologyKey != corev1.LabelHostname:
 		t.omit(name, "Spread members over "+topologyKey+" with spec.placement.topologySpreadConstraints.")
+		if required { // servers in different domains were also on different nodes
+			t.spread(name, corev1.LabelHostname, true)
+		}
 		return false
 	case required && isZone:
 		return t.set(name, func(s *spec) { s.Placement.ZoneSpread = v1alpha1.ZoneSpreadRequired })

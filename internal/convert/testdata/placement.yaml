@@ -94,3 +94,11 @@ a term for several namespaces:
   namespace: a
   spec: {placement: {antiAffinity: Required}}
   notes: [servers in other namespaces]
+a required term with a custom topology key:
+  input: |
+    affinity:
+      podAntiAffinity:
+        requiredDuringSchedulingIgnoredDuringExecution:
+        - {topologyKey: rack, labelSelector: {matchLabels: {app.kubernetes.io/name: zookeeper}}}
+  spec: {placement: {antiAffinity: Required}}
+  notes: [Spread members over rack]
