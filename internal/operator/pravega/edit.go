@@ -19,10 +19,12 @@ func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 	case err != nil || e.Annotations[annotationCluster] == "": // a takeover keeps the ensemble's settings
 		t.annotate(e, c)
 	case last.Source != t.applied.Source:
-		if err := t.applyEdit(e, last); err != nil {
+		edited := *t // the status compares the ensemble with the whole translation
+		if err := edited.applyEdit(e, last); err != nil {
 			return err
 		}
-		t.annotate(e, c)
+		edited.annotate(e, c)
+		t.applied.Skipped = edited.applied.Skipped
 	default:
 		t.applied.Skipped = last.Skipped
 	}
@@ -31,27 +33,49 @@ func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 }
 
 func (t *translation) applyEdit(e *v1alpha1.ZooKeeperEnsemble, last applied) error {
-	live, wanted := e.Spec, t.applied.Spec
-	if slices.ContainsFunc(t.applied.NotHonoured, func(note string) bool { return !slices.Contains(last.NotHonoured, note) }) {
-		wanted = withoutRemovals(last.Spec, wanted)
-		if kept := differences("spec", t.applied.Spec, wanted); len(kept) > 0 {
-			t.applied.Skipped = append(t.applied.Skipped, "The last edit has a field that is not honoured, so the ensemble kept "+strings.Join(kept, ", ")+".")
-		}
-	}
+	live := e.Spec
+	t.applied.withholdRemovals(last)
 	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&live)
 	if err != nil {
 		return err
 	}
 	e.Spec = v1alpha1.ZooKeeperEnsembleSpec{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applyChanges(spec, last.Spec, wanted), &e.Spec); err != nil {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applyChanges(spec, last.Spec, t.applied.Spec), &e.Spec); err != nil {
 		return err
 	}
 	if left := headroomMiB(&e.Spec); left < headroomMiB(&live) && (left <= 0 || len(workload.HeapWarnings(e)) > 0) {
 		e.Spec.Pod.Resources, e.Spec.JVM.HeapMiB = live.Pod.Resources, live.JVM.HeapMiB
+		t.applied.Spec = applyChanges(t.applied.Spec, memoryFields(t.applied.Spec), memoryFields(last.Spec))
 		t.applied.Skipped = append(t.applied.Skipped, "The last edit leaves too little memory beside the heap, so the ensemble kept "+
 			"spec.pod.resources and spec.jvm.heapMiB. Ask for more memory, or also set a smaller -Xmx in SERVER_JVMFLAGS.")
 	}
 	return nil
+}
+
+// withholdRemovals keeps what an edit removes while it adds a field that is not honoured, until that field is gone.
+func (a *applied) withholdRemovals(last applied) {
+	wanted := a.Spec
+	var causes []string
+	for _, note := range a.NotHonoured {
+		switch {
+		case !slices.Contains(last.NotHonoured, note):
+			wanted, causes = withoutRemovals(last.Spec, wanted), append(causes, note)
+		case slices.Contains(last.KeptFor, note):
+			wanted, causes = withoutRemovals(last.Kept, wanted), append(causes, note)
+		}
+	}
+	if paths := differences("spec", a.Spec, wanted); len(paths) > 0 {
+		a.Kept, a.KeptFor = applyChanges(nil, a.Spec, wanted), causes
+		a.Skipped = append(a.Skipped, "An edit added a field that is not honoured, so the ensemble kept "+strings.Join(paths, ", ")+".")
+	}
+	a.Spec = wanted
+}
+
+// memoryFields returns only the resources and the heap of a spec.
+func memoryFields(spec fields) fields {
+	pod, _ := spec["pod"].(fields)
+	jvm, _ := spec["jvm"].(fields)
+	return fields{"pod": fields{"resources": pod["resources"]}, "jvm": fields{"heapMiB": jvm["heapMiB"]}}
 }
 
 // headroomMiB returns a voter's memory minus spec.jvm.heapMiB.

@@ -18,9 +18,14 @@ func TestAnEditThatIsNotHonouredRemovesNothing(t *testing.T) {
 	equal(f, "the spec", f.ensemble(created).Spec, want)
 
 	f.edit(f.resource, "spec: {pod: {annotations: null}}")
-	f.expectServed()
+	f.expect(conditionFieldsApplied, "False FieldsNotApplied", "kept spec.config.jute.maxbuffer")
 	want.Pod.Annotations = nil
 	equal(f, "the spec after another edit", f.ensemble(created).Spec, want)
+
+	f.edit(f.resource, "spec: {pod: {env: null}}")
+	f.expect(conditionFieldsApplied, "True AsSpecified")
+	equal(f, "the heap", f.ensemble(created).Spec.JVM.HeapMiB, 0)
+	equal(f, "jute.maxbuffer", f.ensemble(created).Spec.Config["jute.maxbuffer"], "")
 }
 
 func TestEditsLeaveMemoryBesideTheHeap(t *testing.T) {
@@ -56,4 +61,18 @@ func TestEphemeralStorageHasItsSizeLimit(t *testing.T) {
 		message := f.status().condition(conditionFieldsApplied).Message
 		equal(f, "the limit is reported in "+message, strings.Contains(message, "spec.ephemeral"), false)
 	}
+}
+
+func TestASkippedHeapAppliesWithMoreMemory(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{pod: {resources: {limits: {memory: 1Gi}}}}")
+	f.expectServed()
+	for _, edit := range []string{"env: [{name: SERVER_JVMFLAGS, value: -Xmx900m}]", "annotations: {a: b}"} {
+		f.edit(f.resource, "spec: {pod: {"+edit+"}}")
+		f.expect(conditionFieldsApplied, "False FieldsNotApplied", "too little memory")
+	}
+	f.edit(f.resource, "spec: {pod: {resources: {limits: {memory: 2Gi}}}}")
+	f.expect(conditionFieldsApplied, "True AsSpecified")
+	equal(f, "the heap", f.ensemble(created).Spec.JVM.HeapMiB, 900)
 }

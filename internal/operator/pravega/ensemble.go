@@ -22,12 +22,16 @@ import (
 type applied struct {
 	// Source is the hash of the resource's spec.
 	Source string `json:"source"`
-	// Spec is its translation, without the fields that are set only at creation.
+	// Spec is its translation, without the fields that are set only at creation. In the annotation, skipped
+	// fields have their last applied values, so that a later edit applies them.
 	Spec fields `json:"spec"`
 	// NotHonoured has the notes on what the translation omits.
 	NotHonoured []string `json:"notHonoured,omitempty"`
 	// Skipped explains the parts of the last edit that were unsafe to apply.
 	Skipped []string `json:"skipped,omitempty"`
+	// Kept has the values that are not removed while NotHonoured has one of the notes in KeptFor.
+	Kept    fields   `json:"kept,omitempty"`
+	KeptFor []string `json:"keptFor,omitempty"`
 }
 
 // translation is what a resource asks for.

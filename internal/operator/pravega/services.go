@@ -64,12 +64,19 @@ func (r *reconciler) usableService(ctx context.Context, c *cluster, name string,
 		}
 	}
 	switch {
+	case migratedWithoutAliases(live, c, e):
 	case !metav1.IsControlledBy(live, c) && (metav1.GetControllerOf(live) != nil || target != e.Name):
 		return nil, block(reasonNameConflict, "Service %s has another owner, or does not lead to ZooKeeperEnsemble %s. Delete it if nothing else uses it.", name, e.Name)
 	case target == "": // the resource also owns the Services of Pravega's operator
 		return nil, existingData("Service", name)
 	}
 	return live, nil
+}
+
+// migratedWithoutAliases reports whether a completed migration has left the headless Service with the source's selector.
+func migratedWithoutAliases(service *corev1.Service, c *cluster, e *v1alpha1.ZooKeeperEnsemble) bool {
+	return targetOf(service) == "" && metav1.GetControllerOf(service) == nil &&
+		service.Labels[hostalias.Label] == e.Name && c.GetAnnotations()[annotationEnsemble] == e.Name && receivedData(e)
 }
 
 // checkNoMembers looks for a Pod of the ensemble to which a Service leads. Its connections would survive a move.
@@ -80,7 +87,7 @@ func (r *reconciler) checkNoMembers(ctx context.Context, service *corev1.Service
 		return err
 	}
 	return block(reasonNameConflict, "Service %s leads to ZooKeeperEnsemble %s, whose Pod %s may have clients. "+
-		"Set that ensemble's spec.mode to Stopped, or annotate this resource with %s=%[2]s.", service.Name, target, pods.Items[0].Name, annotationEnsemble)
+		"Set that ensemble's spec.mode to Stop, or annotate this resource with %s=%[2]s.", service.Name, target, pods.Items[0].Name, annotationEnsemble)
 }
 
 // followTarget keeps the counts and the client Service of a resource that is not served up to date with the ensemble

@@ -39,7 +39,7 @@ func TestServicesLeaveOnlyAStoppedEnsemble(t *testing.T) {
 	f.edit(pod, "metadata: {labels: {zkensemble.dev/ensemble: "+created+"}}")
 	f.edit(f.createEnsemble("zk", "replicas: 5"), claimForOld)
 	f.edit(f.resource, attach)
-	f.expect(conditionServed, "False NameConflict", "Pod "+pod.Name)
+	f.expect(conditionServed, "False NameConflict", "Pod "+pod.Name, "spec.mode to Stop,")
 	equal(f, "the selector", f.service("old-client").Spec.Selector, workload.EnsembleSelector(created))
 	equal(f, "replicas", f.ensemble("zk").Spec.Replicas, 5)
 	f.remove(pod)
@@ -69,4 +69,20 @@ func TestABlockedResourceFollowsItsEnsemble(t *testing.T) {
 	}
 	f.remove(set)
 	follows("null", "True EnsembleAttached")
+}
+
+func TestAMigrationWithoutHostAliasesIsServed(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.createResource("old", "{}")
+	f.createMigrated()
+	headless := f.service("old-headless")
+	f.edit(headless, "{metadata: {labels: {zkensemble.dev/alias-of: other}}, spec: {selector: {app: old, zkensemble.dev/alias-of: null}}}")
+	f.expect(conditionServed, "False NameConflict", "Service old-headless")
+	f.edit(headless, "metadata: {labels: {zkensemble.dev/alias-of: zk}}")
+	pod := f.createPod("old-0")
+	f.expect(conditionServed, "False ExistingData", "Pod old-0")
+	f.remove(pod)
+	f.expectServed()
+	equal(f, "the selector", f.service("old-headless").Spec.Selector, map[string]string{"zkensemble.dev/alias-of": "zk"})
 }
