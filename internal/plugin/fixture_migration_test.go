@@ -31,6 +31,7 @@ type migrationCluster struct {
 
 	aliases      bool // the operator provides host aliases
 	staleDNS     bool // the host names keep the Pods' addresses
+	lookupsFail  bool // exec fails for getent
 	membersFail  bool // no member runs
 	sourceIsKept bool // the source's operator runs
 	writesLeft   int  // until the plugin is killed; negative for no limit
@@ -204,6 +205,9 @@ func (m *migrationCluster) audit(written client.Object) {
 func (m *migrationCluster) Exec(ctx context.Context, pod client.ObjectKey, container string, command []string, out io.Writer) error {
 	if !strings.Contains(command[2], "getent") {
 		return m.fakeSource.Exec(ctx, pod, container, command, out)
+	}
+	if m.lookupsFail {
+		return io.ErrUnexpectedEOF
 	}
 	address := podAddress
 	if m.active && !m.staleDNS {

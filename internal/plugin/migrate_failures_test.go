@@ -136,3 +136,19 @@ func TestMigrate_HandsOverASourceOrphanedByHand(t *testing.T) {
 	m.patch("zk", &v1alpha1.ZooKeeperEnsemble{}, served)
 	m.migrate("--manifests", exitFailed, "the adapter manages")
 }
+
+func TestMigrate_KeepsNamesThatCannotBeChecked(t *testing.T) {
+	m := newMigrationCluster(t)
+	m.lookupsFail = true
+	for range 2 {
+		if got := m.migrate(runFlags+"--yes", exitFindings, "getent"); strings.Contains(got.err, "headless at the source") || strings.Contains(got.err, "not taken effect") {
+			t.Fatalf("a failed exec counts as a wrong answer: %s", got.err)
+		}
+	}
+	m.lookupsFail = false
+	m.migrate(runFlags+"--yes", exitOK, "is complete")
+	m.lookupsFail = true
+	m.migrate(runFlags, exitFindings, "host names could not be checked")
+	m.lookupsFail, m.staleDNS = false, true
+	m.migrate(runFlags, exitFindings, "do not lead to the members")
+}

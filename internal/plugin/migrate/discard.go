@@ -83,7 +83,9 @@ func (f *facts) whyKeep() string {
 		return f.object() + " does not exist, so the data in any PVCs that it left is unknown."
 	case f.record.Path == livePath && f.migrated().Reason == v1alpha1.ReasonRolledBack:
 		return ""
-	case f.record.Path == livePath && !f.abandoned():
+	case f.sourceLostData():
+		return f.onlyCopyProblem()
+	case f.record.Path == livePath && !f.abandoned(), f.sourceReplaced():
 		return "The operator has not confirmed a rollback, so the members may have the only votes and the only current data."
 	case f.record.Path == offlinePath && f.restored():
 		return fmt.Sprintf("The ensemble has received the data, so it may have writes that the source lacks. Before you delete it, run: %s", f.kubectl("zk", "backup", f.name))

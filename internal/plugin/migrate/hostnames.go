@@ -32,6 +32,11 @@ const (
 	resolveHost = `getent ahosts "$1" || [ $? = 2 ]`
 )
 
+var (
+	errWrongAddress = errors.New("wrong DNS answer")
+	errNoLookup     = errors.New("no DNS lookup was possible")
+)
+
 func (f *facts) headless() *corev1.Service { return named(f.services, f.state.Headless) }
 
 // requestAliases also keeps the host names in DNS for a rollback: servers without a vote may fail their readiness probe.
@@ -110,7 +115,7 @@ func (f *facts) aliasAddresses() map[string][]string {
 	return addresses
 }
 
-// verifyNames fails if active aliases do not resolve. It then returns the names to source servers that still follow the members.
+// verifyNames fails if active aliases do not resolve. After a wrong answer, it returns the names to source servers that still follow the members.
 func verifyNames(ctx context.Context, r *runner) error {
 	f, err := gather(ctx, r.cluster, r.request)
 	if err != nil || r.namesVerified || len(f.aliases) == 0 || !hostalias.Active(f.headless()) || f.handedOver() {
@@ -118,8 +123,8 @@ func verifyNames(ctx context.Context, r *runner) error {
 	}
 	r.say("Checking that the host names lead to the members.")
 	failure := f.awaitResolution(ctx, r, f.aliasAddresses(), hostalias.CacheLifetime)
-	if r.namesVerified = failure == nil; r.namesVerified {
-		return nil
+	if r.namesVerified = failure == nil; !errors.Is(failure, errWrongAddress) {
+		return failure
 	}
 	if f, err = gather(ctx, r.cluster, r.request); err == nil && f.sourceFollows() {
 		for _, back := range f.moveNamesBack(nil) {
@@ -189,16 +194,16 @@ func (f *facts) checkResolution(ctx context.Context, c *kube.Cluster, want map[s
 	for _, host := range slices.Sorted(maps.Keys(want)) {
 		name := fmt.Sprintf("%s.%s.%s.svc", host, f.state.Headless, f.namespace)
 		if len(members) == 0 {
-			return fmt.Errorf("no member is ready to resolve %s; see kubectl zk why %s", name, f.name)
+			return fmt.Errorf("%w: no member is ready to resolve %s; see kubectl zk why %s", errNoLookup, name, f.name)
 		}
 		var out strings.Builder
 		if err := c.Commands.Exec(ctx, client.ObjectKeyFromObject(&members[0]), workload.ServerContainer, shell(resolveHost, name), &out); err != nil {
-			return fmt.Errorf("resolve %s with getent in %s: %w", name, members[0].Name, err)
+			return fmt.Errorf("%w: resolve %s with getent in %s: %w", errNoLookup, name, members[0].Name, err)
 		}
 		for line := range strings.SplitSeq(strings.TrimSpace(out.String()), "\n") {
 			if address, _, _ := strings.Cut(line, " "); !slices.Contains(want[host], address) {
-				return fmt.Errorf("%s resolves to %s instead of %s. Check that the operator and the cluster DNS run, and see the EndpointSlices of service/%s",
-					name, cmp.Or(cli.Printable(address), "nothing"), want[host][0], f.state.Headless)
+				return fmt.Errorf("%w: %s resolves to %s instead of %s. Check that the operator and the cluster DNS run, and see the EndpointSlices of service/%s",
+					errWrongAddress, name, cmp.Or(cli.Printable(address), "nothing"), want[host][0], f.state.Headless)
 			}
 		}
 	}

@@ -79,8 +79,12 @@ func (f *facts) liveRollback() report {
 		return f.restoreSource()
 	case stage == "":
 		return f.noRollback(bootstrapRemoved)
-	case c.Reason == v1alpha1.ReasonRecordRestored, f.abandoned():
+	case c.Reason == v1alpha1.ReasonRecordRestored, f.abandoned() && f.inheritsClaims():
 		return f.noRollback(inheritedClaims)
+	case f.sourceLostData():
+		r := f.noRollback(f.onlyCopyProblem())
+		r.waiting = stage == v1alpha1.MigrationRollback // the operator may yet confirm it
+		return r
 	case f.cannotRollBack():
 		r := f.noRollback(fmt.Sprintf("Only %d of the source's %d servers have run since before the cutover, and a rollback needs a majority. "+
 			"Keep the clients on the members, and complete the migration.", len(f.usablePods()), f.record.Replicas))

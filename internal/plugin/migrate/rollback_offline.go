@@ -13,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/data" //nolint:depguard // A rollback saves a backup.
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
 const (
@@ -67,12 +68,23 @@ func (f *facts) stopMembers() []step {
 	return f.act("Back up the ensemble to the working directory, and stop it:", action{name: "stop-members", question: f.discardQuestion(), writes: writes})
 }
 
-// lostClaims reports whether a voter's PVC is missing, or is newer than the ensemble and so may be empty.
+// lostClaims reports whether a voter's PVC is missing, or is newer than the copy and so may be empty. A rollback that
+// has begun needs only a quorum, so that a server which does not start can get a new PVC.
 func (f *facts) lostClaims() bool {
-	recreated := func(l location) bool {
-		return f.ensemble.CreationTimestamp.Before(&named(f.claims, l.Claim).CreationTimestamp)
+	since := f.ensemble.CreationTimestamp
+	if f.formed {
+		since = f.formedAt
 	}
-	return len(f.missingClaims()) > 0 || slices.ContainsFunc(f.record.Voters, func(v voter) bool { return recreated(v.Data) || recreated(v.Log) })
+	intact, needed := 0, len(f.record.Voters)
+	if f.rollingBack() && !f.record.Weighted {
+		needed = min(needed, zkconfig.Majority(needed))
+	}
+	for _, v := range f.record.Voters {
+		if f.hasClaimSince(v.Data.Claim, since) && f.hasClaimSince(v.Log.Claim, since) {
+			intact++
+		}
+	}
+	return intact < needed
 }
 
 // offerCancellation adds a step to a rollback that waits or is blocked while the source is down. Only --step performs it.

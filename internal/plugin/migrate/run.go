@@ -167,12 +167,23 @@ func (r *runner) advance(ctx context.Context, current report, a *action) (perfor
 		if err != nil {
 			return true, err
 		}
-		return true, r.stopOn(inOrder(a.verify)(ctx, r), fmt.Sprintf("The step %s has not taken effect.", a.name), current)
+		return true, r.verify(ctx, current, a)
 	}
 	if err == nil {
 		return false, nil
 	}
 	return false, r.stopOn(errors.Join(err, r.write(ctx, a.otherwise)), fmt.Sprintf("Stopped before the step %s.", a.name), current)
+}
+
+const namesUnchecked = "The source's host names could not be checked."
+
+// verify reports an action whose effect is missing or unknown.
+func (r *runner) verify(ctx context.Context, current report, a *action) error {
+	err := inOrder(a.verify)(ctx, r)
+	if errors.Is(err, errNoLookup) {
+		return r.stopOn(err, namesUnchecked, current)
+	}
+	return r.stopOn(err, fmt.Sprintf("The step %s has not taken effect.", a.name), current)
 }
 
 // stopOn reports an error, if there is one, as a problem.
@@ -186,8 +197,11 @@ func (r *runner) stopOn(err error, status string, current report) error {
 // conclude prints the last report of --run or --rollback.
 func (r *runner) conclude(ctx context.Context, f *facts, last report, manifests io.Writer) error {
 	if r.run && len(last.problems) == 0 {
-		if err := verifyNames(ctx, r); err != nil {
+		switch err := verifyNames(ctx, r); {
+		case errors.Is(err, errWrongAddress):
 			return r.stopOn(err, "The source's host names do not lead to the members.", last)
+		case err != nil:
+			return r.stopOn(err, namesUnchecked, last)
 		}
 	}
 	if err := last.print(r.streams, true); err != nil || r.rollback || f.pravega != nil {

@@ -37,11 +37,7 @@ func (f *facts) liveProgress() report {
 		return report{status: status, next: f.retry(), problems: []string{"The members started from the PVCs of an earlier ensemble, and have not joined the source. " +
 			"Keep both until you know which has your current data."}}
 	case f.sourceLostPods(c.Reason):
-		return report{status: status, next: append(f.recreateSource(), f.again()), problems: []string{
-			"Only the source votes, but some of its Pods are missing, and nothing replaces them without its StatefulSet. " +
-				"If a Helm upgrade removed the source, run helm upgrade with the previous values and " + bitnamiReconfig + "=yes instead, and then this command. " +
-				"helm rollback fails on the kept Services.",
-		}}
+		return f.missingPods(status)
 	case c.Reason == v1alpha1.ReasonSourceRunning:
 		r = f.afterCutover(status)
 	case stage == "":
@@ -57,6 +53,18 @@ func (f *facts) liveProgress() report {
 		r.rollback = f.offerRollback()
 	}
 	return r
+}
+
+// missingPods reports on a source that has lost Pods and its StatefulSet before the cutover.
+func (f *facts) missingPods(status string) report {
+	if f.sourceLostData() {
+		return report{status: status, next: f.retry(), problems: append(f.savedSet(), f.onlyCopyProblem())}
+	}
+	return report{status: status, next: append(f.recreateSource(), f.again()), problems: []string{
+		"Only the source votes, but some of its Pods are missing, and nothing replaces them without its StatefulSet. " +
+			"If a Helm upgrade removed the source, run helm upgrade with the previous values and " + bitnamiReconfig + "=yes instead, and then this command. " +
+			"helm rollback fails on the kept Services.",
+	}}
 }
 
 // onlySourceVotes reports whether the source runs and nothing suggests that the members have voted. A manifest that
@@ -142,6 +150,9 @@ func (f *facts) savedSet() []string {
 }
 
 func (f *facts) recreateSource() []step {
+	if f.set == nil && f.sourceLostData() {
+		return []step{manual(f.onlyCopyProblem())}
+	}
 	if len(f.savedSet()) > 0 {
 		return []step{manual(fmt.Sprintf("Recreate the source's StatefulSet from its chart, or from %s-statefulset.yaml if you saved it.", f.source))}
 	}

@@ -98,9 +98,6 @@ func TestLiveProgress(t *testing.T) {
 	serverDown := func(f *facts) { f.servers[1].err = errors.New("down") }
 	respecified := func(f *facts) { f.ensemble.Generation++ }
 	drained := func(f *facts) { f.pods = f.pods[:1] }
-	joined := func(f *facts) {
-		f.services = append(f.services, corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "zk"}})
-	}
 	formed := func(f *facts) { f.formed = true }
 	movedAhead := func(f *facts) { f.services[0].Spec.PublishNotReadyAddresses = true }
 	for name, tt := range map[string]progressCase{
