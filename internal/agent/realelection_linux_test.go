@@ -204,8 +204,9 @@ func (m *realPod) checkOmission(offset int) {
 	elected, err := zkfiles.ParseZxid(strings.Fields(text)[0])
 	require.NoError(m.t, err)
 	files := os.DirFS(m.Files())
-	if last, err := zkfiles.FindLast(files, files, elected); err != nil || last.Zxid != elected {
-		m.t.Errorf("zk-%d was elected at %s, but its files end at %s: %v", m.ordinal, elected, last.Zxid, err)
+	// Like a server, this check accepts a transaction that 3.7 has logged twice.
+	if last, err := zkfiles.CheckStart(files, files, []zkfiles.Zxid{elected}, nil); err != nil {
+		m.t.Errorf("zk-%d was elected at %s, but its files end at %s: %v", m.ordinal, elected, last, err)
 	}
 }
 

@@ -39,6 +39,21 @@ func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) 
 	expectElections(t, "vote is current=%t", map[string]bool{"write unapplied": false, "write unapplied interrupted": true})
 }
 
+// After SNAP, the target of a TRUNC can be in a snapshot and in no log.
+func TestTruncationRemovesTheUncommittedTransaction(t *testing.T) {
+	expectElections(t, "vote is current=%t", map[string]bool{
+		"write write unapplied truncate":                  true,
+		"write write roll unapplied truncate":             true,
+		"write unlogged snapshot unapplied truncate":      true,
+		"write unlogged snapshot roll unapplied truncate": true,
+		"unlogged snapshot unapplied truncate":            true,
+	})
+	expectElections(t, "snapshot=false same=%t", map[string]bool{
+		"write unlogged snapshot unapplied truncate write": true,
+		"unlogged snapshot unapplied truncate write":       true,
+	})
+}
+
 // expectElections runs histories on each release, and expects a line in the given format for each.
 func expectElections(t *testing.T, format string, histories map[string]bool) {
 	t.Helper()
@@ -48,7 +63,7 @@ func expectElections(t *testing.T, format string, histories map[string]bool) {
 		output, err := exec.CommandContext(t.Context(), "java", slices.AppendSeq(args, maps.Keys(histories))...).CombinedOutput()
 		for history, value := range histories {
 			if want := fmt.Sprintf("[%s] "+format, history, value); !strings.Contains(string(output), want) {
-				t.Fatalf("%s: want %s: %v\n%s", release, want, err, output)
+				t.Errorf("%s: want %s: %v\n%s", release, want, err, output)
 			}
 		}
 	}

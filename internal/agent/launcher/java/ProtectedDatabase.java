@@ -1,10 +1,14 @@
 package dev.zkensemble.launcher;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.persistence.TxnLog;
+import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 
@@ -37,6 +41,40 @@ class ProtectedDatabase extends ZKDatabase {
             System.err.println("Cannot apply the transaction log, so the server loads its files again: " + e);
             clear();
         }
+    }
+
+    /**
+     * ZooKeeper cuts the log after the first transaction at or above the zxid. If only a snapshot has that zxid, as after SNAP,
+     * it would keep and apply a transaction that the leader has discarded.
+     */
+    @Override
+    public boolean truncateLog(long zxid) throws IOException {
+        commit();
+        long kept = -1;
+        TxnHeader next;
+        try (TxnLog.TxnIterator log = snapLog.readTxnLog(zxid, false)) {
+            for (next = log.getHeader(); next != null && next.getZxid() < zxid; next = log.next() ? log.getHeader() : null) {
+                kept = next.getZxid();
+            }
+        } catch (IOException e) {
+            System.err.println("Cannot read the transaction log to truncate it: " + e);
+            return false;
+        }
+        if (next == null || next.getZxid() == zxid) {
+            return super.truncateLog(zxid);
+        }
+        if (kept >= 0) {
+            return super.truncateLog(kept);
+        }
+        clear();
+        rollLog();
+        for (File log : Util.sortDataDir(snapLog.getSnapshotLogs(zxid), "log", false)) {
+            if (Util.getZxidFromName(log.getName(), "log") > zxid) {
+                Files.delete(log.toPath());
+            }
+        }
+        loadDataBase();
+        return true;
     }
 
     ProtectedTree tree() {

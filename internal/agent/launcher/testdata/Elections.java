@@ -66,6 +66,10 @@ final class Elections {
             peer.setPeerState(QuorumPeer.ServerState.FOLLOWING);
             peer.setCurrentEpoch(2);
             peer.setPeerState(QuorumPeer.ServerState.LOOKING);
+        } else if (step.equals("roll")) {
+            database.rollLog();
+        } else if (step.equals("truncate")) {
+            database.truncateLog(--zxid);
         } else if (step.equals("lead")) {
             database.setlastProcessedZxid(zxid);
         } else if (step.equals("snapshot")) {
