@@ -36,7 +36,9 @@ func TestPeriodicSnapshotWaitsForACommit(t *testing.T) {
 }
 
 func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) {
-	expectElections(t, "vote is current=%t", map[string]bool{"write unapplied": false, "write unapplied interrupted": true})
+	expectElections(t, "vote is current=%t", map[string]bool{
+		"write unapplied": false, "write unapplied interrupted": true, "unlogged SNAP unapplied interrupted": true,
+	})
 }
 
 // After SNAP, the target of a TRUNC can be in a snapshot and in no log.
@@ -47,6 +49,7 @@ func TestTruncationRemovesTheUncommittedTransaction(t *testing.T) {
 		"write unlogged snapshot unapplied truncate":      true,
 		"write unlogged snapshot roll unapplied truncate": true,
 		"unlogged snapshot unapplied truncate":            true,
+		"unlogged snapshot unapplied truncate overwrite":  true,
 	})
 	expectElections(t, "snapshot=false same=%t", map[string]bool{
 		"write unlogged snapshot unapplied truncate write": true,
@@ -63,7 +66,7 @@ func expectElections(t *testing.T, format string, histories map[string]bool) {
 		output, err := exec.CommandContext(t.Context(), "java", slices.AppendSeq(args, maps.Keys(histories))...).CombinedOutput()
 		for history, value := range histories {
 			if want := fmt.Sprintf("[%s] "+format, history, value); !strings.Contains(string(output), want) {
-				t.Errorf("%s: want %s: %v\n%s", release, want, err, output)
+				t.Fatalf("%s: want %s: %v\n%s", release, want, err, output)
 			}
 		}
 	}

@@ -3,9 +3,11 @@ package dev.zkensemble.launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Map;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
 import org.apache.zookeeper.server.persistence.Util;
@@ -43,18 +45,34 @@ class ProtectedDatabase extends ZKDatabase {
         }
     }
 
+    /** The snapshot after TRUNC may replace the only one with that zxid, so it must not be written in place. */
+    @Override
+    public boolean truncateLog(long zxid) throws IOException {
+        boolean truncated = removeTransactionsAfter(zxid);
+        try {
+            Internals.field(FileTxnSnapLog.class, "snapLog").set(snapLog, new FileSnap(snapLog.getSnapDir()) {
+                @Override
+                public void serialize(DataTree tree, Map<Long, Integer> sessions, File file, boolean sync) throws IOException {
+                    super.serialize(tree, sessions, file, sync || file.exists());
+                }
+            });
+        } catch (ReflectiveOperationException e) {
+            System.err.println("Cannot make the snapshot after TRUNC atomic: " + e);
+        }
+        return truncated;
+    }
+
     /**
      * ZooKeeper cuts the log after the first transaction at or above the zxid. If only a snapshot has that zxid, as after SNAP,
      * it would keep and apply a transaction that the leader has discarded.
      */
-    @Override
-    public boolean truncateLog(long zxid) throws IOException {
+    private boolean removeTransactionsAfter(long zxid) throws IOException {
         commit();
         long kept = -1;
         TxnHeader next;
         try (TxnLog.TxnIterator log = snapLog.readTxnLog(zxid, false)) {
             for (next = log.getHeader(); next != null && next.getZxid() < zxid; next = log.next() ? log.getHeader() : null) {
-                kept = next.getZxid();
+                kept = Math.max(kept, next.getZxid());
             }
         } catch (IOException e) {
             System.err.println("Cannot read the transaction log to truncate it: " + e);

@@ -54,13 +54,23 @@ final class ProtectedPeer extends QuorumPeer {
         return tracked != null ? new Leader(this, new FastLeaderServer(files, this, tracked, hasServed)) : super.makeLeader(files);
     }
 
-    /** ZooKeeper 3.8 resets the mode before it calls {@link #setCurrentEpoch}. */
+    /** ZooKeeper 3.8 resets the mode, logs the outstanding proposals, and then calls {@link #setCurrentEpoch}. */
     @Override
     public void setSyncMode(SyncMode mode) {
         if (mode != SyncMode.NONE) {
             syncWritesSnapshot = mode != SyncMode.DIFF;
+        } else {
+            trackSyncSnapshot();
         }
         super.setSyncMode(mode);
+    }
+
+    /** Must run before the next transaction is logged, or the database would take its log to end at the snapshot. */
+    private void trackSyncSnapshot() {
+        if (tracked != null && syncWritesSnapshot) {
+            syncWritesSnapshot = false;
+            tracked.snapshotWritten();
+        }
     }
 
     /** A leader calls this before it serves, and a learner after it has received the leader's history. */
@@ -68,8 +78,8 @@ final class ProtectedPeer extends QuorumPeer {
     public void setCurrentEpoch(long epoch) throws IOException {
         if (tracked != null && getPeerState() == ServerState.LEADING) {
             Report.ELECTED.write(epoch + " " + tracked.getDataTreeLastProcessedZxid());
-        } else if (tracked != null && syncWritesSnapshot) {
-            tracked.snapshotWritten();
+        } else {
+            trackSyncSnapshot();
         }
         entersEpoch = getPeerState() == ServerState.FOLLOWING;
         super.setCurrentEpoch(epoch);

@@ -2,13 +2,13 @@ package dev.zkensemble.launcher;
 
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.Util;
@@ -24,28 +24,18 @@ final class Elections {
     private final ProtectedPeer peer = new ProtectedPeer();
     private long zxid = 1L << 32;
 
-    private Elections(Path parent) throws IOException {
+    private Elections(Path parent) throws IOException, ReflectiveOperationException {
         folder = Files.createTempDirectory(parent, "data").toFile();
         files = new FileTxnSnapLog(folder, folder);
         System.setProperty("zkensemble.launcher.omitElectionSnapshot", "true");
         System.setProperty("zkensemble.launcher.reports", parent.toString());
         peer.setTxnFactory(files);
         peer.setZKDatabase(null);
-        database = (TrackedDatabase) databaseOf(peer);
+        database = (TrackedDatabase) Internals.field(QuorumPeer.class, "zkDb").get(peer);
         database.loadDataBase();
     }
 
-    private static Object databaseOf(QuorumPeer peer) throws IOException {
-        try {
-            Field field = QuorumPeer.class.getDeclaredField("zkDb");
-            field.setAccessible(true);
-            return field.get(peer);
-        } catch (ReflectiveOperationException e) {
-            throw new IOException(e);
-        }
-    }
-
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, ReflectiveOperationException {
         for (int i = 1; i < args.length; i++) {
             Elections server = new Elections(Path.of(args[0]));
             for (String step : args[i].split(" ")) {
@@ -58,7 +48,7 @@ final class Elections {
         System.exit(0);
     }
 
-    private void run(String step) throws IOException {
+    private void run(String step) throws IOException, ReflectiveOperationException {
         if (step.equals("epoch")) {
             database.epochEnded();
             zxid = (zxid | 0xffffffffL) + 1;
@@ -66,6 +56,12 @@ final class Elections {
             peer.setPeerState(QuorumPeer.ServerState.FOLLOWING);
             peer.setCurrentEpoch(2);
             peer.setPeerState(QuorumPeer.ServerState.LOOKING);
+        } else if (step.equals("SNAP")) {
+            peer.setSyncMode(QuorumPeer.SyncMode.SNAP);
+            run("snapshot");
+            peer.setSyncMode(QuorumPeer.SyncMode.NONE);
+        } else if (step.equals("overwrite")) {
+            overwriteSnapshot();
         } else if (step.equals("roll")) {
             database.rollLog();
         } else if (step.equals("truncate")) {
@@ -87,6 +83,16 @@ final class Elections {
             } else {
                 database.processTxn(header, txn, null);
             }
+        }
+    }
+
+    /** Writes the snapshot as a follower does after TRUNC. An atomic write creates a new file. */
+    private void overwriteSnapshot() throws IOException, ReflectiveOperationException {
+        Path file = files.getSnapDir().toPath().resolve(Util.makeSnapshotName(zxid));
+        Path earlier = Files.createLink(folder.toPath().resolve("earlier"), file);
+        ZooKeeperServer.class.getMethod("takeSnapshot", boolean.class).invoke(new FastLeaderServer(files, peer, database, true), false);
+        if (Files.isSameFile(file, earlier)) {
+            throw new IOException("The snapshot was overwritten in place");
         }
     }
 
