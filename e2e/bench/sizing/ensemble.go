@@ -80,7 +80,8 @@ func (e *ensemble) form(ctx context.Context, znodes, dataBytes, leader int) (siz
 		if m == e.members[0] {
 			size, err = tree.WriteSnapshot(file(seedName), seedZxid)
 		} else {
-			err = os.Link(e.members[0].path("data", "version-2", seedName), file(seedName))
+			// A plain leader overwrites the snapshot in place, so the members cannot share it.
+			err = os.CopyFS(file(""), os.DirFS(e.members[0].path("data", "version-2")))
 		}
 		seedEpoch := "1"
 		if m.ordinal == leader {
