@@ -5,6 +5,7 @@ package e2e
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -42,7 +43,7 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 			kills += m.killAfterEachStep(ctx, "--rollback")
 			m.awaitSource(ctx)
 			Expect(m.pods(ctx)).To(BeEmpty(), "the members")
-			Expect(m.sourceState(ctx)).To(Equal(before))
+			Expect(m.sourceState(ctx)).To(BeComparableTo(before))
 			m.expectNoLoss(ctx, append(m.sourceHosts(), oldService)...)
 		}
 		AddReportEntry("kills", fmt.Sprintf("%d rollbacks, killed %d times", rollbacks, kills), ReportEntryVisibilityAlways)
@@ -69,10 +70,11 @@ func (m *migration) sourceHosts() (hosts []string) {
 // sourceState describes what a rollback must restore.
 func (m *migration) sourceState(ctx context.Context) []string {
 	GinkgoHelper()
-	state := []string{got(cluster.Kube.AppsV1().StatefulSets(m.Namespace).Get(ctx, "old", metav1.GetOptions{})).Spec.String()}
+	set := got(cluster.Kube.AppsV1().StatefulSets(m.Namespace).Get(ctx, "old", metav1.GetOptions{}))
+	state := []string{string(got(json.Marshal(set.Spec)))}
 	for _, name := range []string{"old-client", "old-headless"} {
 		service := got(cluster.Kube.CoreV1().Services(m.Namespace).Get(ctx, name, metav1.GetOptions{}))
-		state = append(state, service.Spec.String(), fmt.Sprint(service.Labels, service.Annotations))
+		state = append(state, string(got(json.Marshal(service.Spec))), fmt.Sprint(service.Labels, service.Annotations))
 	}
 	for _, name := range m.sourcePods() {
 		state = append(state, string(got(m.podNamed(ctx, name)).UID))

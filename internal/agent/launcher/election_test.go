@@ -44,8 +44,8 @@ func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) 
 // After SNAP, the target of a TRUNC can be in a snapshot and in no log.
 func TestTruncationRemovesTheUncommittedTransaction(t *testing.T) {
 	expectElections(t, "vote is current=%t", map[string]bool{
-		"write write unapplied truncate":                  true,
-		"write write roll unapplied truncate":             true,
+		"write epoch write unapplied truncate":            true,
+		"write epoch write roll unapplied truncate":       true,
 		"write unlogged snapshot unapplied truncate":      true,
 		"write unlogged snapshot roll unapplied truncate": true,
 		"unlogged snapshot unapplied truncate":            true,
