@@ -29,25 +29,25 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 		return m
 	}
 
-	It("is killed after each step, and rolls back", Label("migrate-rollback"), func(ctx SpecContext) {
+	// The tree grows and each comparison takes longer, so the last step has its own source.
+	DescribeTable("is killed, and rolls back", Label("migrate-rollback"), func(ctx SpecContext, first, last int, lastStep string) {
 		m := start(ctx, "bitnami")
-		before := m.sourceState(ctx)
-
-		// The step after the host names deletes the source's Pods.
-		rollbacks, kills := 0, 0
-		for last := ""; !strings.Contains(last, "host names"); {
-			rollbacks++
-			last = m.killAfter(ctx, "--run", rollbacks)
-			Expect(last).NotTo(BeEmpty(), "the migration completed without moving the host names")
-			By("rolling back after " + last)
+		before, step, kills := m.sourceState(ctx), "", 0
+		for changes := first; changes <= last; changes++ {
+			step = m.killAfter(ctx, "--run", changes)
+			By("rolling back after " + step)
 			kills += m.killAfterEachStep(ctx, "--rollback")
 			m.awaitSource(ctx)
 			Expect(m.pods(ctx)).To(BeEmpty(), "the members")
 			Expect(m.sourceState(ctx)).To(BeComparableTo(before))
 			m.expectNoLoss(ctx, append(m.sourceHosts(), oldService)...)
 		}
-		AddReportEntry("kills", fmt.Sprintf("%d rollbacks, killed %d times", rollbacks, kills), ReportEntryVisibilityAlways)
-	}, NodeTimeout(28*time.Minute))
+		Expect(step).To(ContainSubstring(lastStep))
+		AddReportEntry("kills of the rollbacks", kills, ReportEntryVisibilityAlways)
+	},
+		Entry("after each step up to the cutover", 1, 8, "to Cutover", NodeTimeout(25*time.Minute)),
+		Entry("after the last reversible step", Label("migrate-rollback-names"), 9, 9, "host names", NodeTimeout(15*time.Minute)),
+	)
 
 	It("is killed after each step, and resumes", Label("migrate-resume"), func(ctx SpecContext) {
 		m := start(ctx, staticBitnami)
