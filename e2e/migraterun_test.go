@@ -45,8 +45,8 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 		Expect(step).To(ContainSubstring(lastStep))
 		AddReportEntry("kills of the rollbacks", kills, ReportEntryVisibilityAlways)
 	},
-		Entry("after each step up to the cutover", 1, 8, "to Cutover", NodeTimeout(25*time.Minute)),
-		Entry("after the last reversible step", Label("migrate-rollback-names"), 9, 9, "host names", NodeTimeout(15*time.Minute)),
+		Entry("after each step up to the cutover", 1, 9, "to Cutover", NodeTimeout(25*time.Minute)),
+		Entry("after the last reversible step", Label("migrate-rollback-names"), 10, 10, "host names", NodeTimeout(15*time.Minute)),
 	)
 
 	It("is killed after each step, and resumes", Label("migrate-resume"), func(ctx SpecContext) {
