@@ -57,6 +57,17 @@ func TestTruncationRemovesTheUncommittedTransaction(t *testing.T) {
 	})
 }
 
+// The step overwrite ends the program if the file is written in place.
+func TestSnapshotIsReplacedAtomically(t *testing.T) {
+	expectElections(t, "snapshot=true same=%t", map[string]bool{
+		"write snapshot overwrite": true, "unlogged snapshot unapplied truncate overwrite": true,
+	})
+}
+
+func TestSnapshotAtTheStartOfAnEpochIsAtomic(t *testing.T) {
+	expectElections(t, "atomic=%t", map[string]bool{"write epoch lead periodic": true, "write periodic": false})
+}
+
 // expectElections runs histories on each release, and expects a line in the given format for each.
 func expectElections(t *testing.T, format string, histories map[string]bool) {
 	t.Helper()

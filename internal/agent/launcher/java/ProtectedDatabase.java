@@ -3,11 +3,9 @@ package dev.zkensemble.launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Map;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.ZKDatabase;
-import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
 import org.apache.zookeeper.server.persistence.Util;
@@ -45,20 +43,10 @@ class ProtectedDatabase extends ZKDatabase {
         }
     }
 
-    /** The snapshot after TRUNC may replace the only one with that zxid, so it must not be written in place. */
     @Override
     public boolean truncateLog(long zxid) throws IOException {
         boolean truncated = removeTransactionsAfter(zxid);
-        try {
-            Internals.field(FileTxnSnapLog.class, "snapLog").set(snapLog, new FileSnap(snapLog.getSnapDir()) {
-                @Override
-                public void serialize(DataTree tree, Map<Long, Integer> sessions, File file, boolean sync) throws IOException {
-                    super.serialize(tree, sessions, file, sync || file.exists());
-                }
-            });
-        } catch (ReflectiveOperationException e) {
-            System.err.println("Cannot make the snapshot after TRUNC atomic: " + e);
-        }
+        AtomicSnapshots.install(snapLog); // ZooKeeper has replaced it
         return truncated;
     }
 

@@ -22,6 +22,7 @@ final class ProtectedPeer extends QuorumPeer {
 
     @Override
     public void setZKDatabase(ZKDatabase unused) {
+        AtomicSnapshots.install(getTxnFactory());
         tracked = Boolean.getBoolean("zkensemble.launcher.omitElectionSnapshot") ? new TrackedDatabase(getTxnFactory()) : null;
         database = tracked != null ? tracked : new ProtectedDatabase(getTxnFactory());
         super.setZKDatabase(database);

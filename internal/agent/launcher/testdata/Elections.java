@@ -23,6 +23,7 @@ final class Elections {
     private final TrackedDatabase database;
     private final ProtectedPeer peer = new ProtectedPeer();
     private long zxid = 1L << 32;
+    private boolean atomic;
 
     private Elections(Path parent) throws IOException, ReflectiveOperationException {
         folder = Files.createTempDirectory(parent, "data").toFile();
@@ -43,6 +44,7 @@ final class Elections {
             }
             System.out.println("[" + args[i] + "] vote is current=" + (server.peer.getLastLoggedZxid() == server.zxid));
             System.out.println("[" + args[i] + "] periodic=" + (server.database.getTxnCount() + server.database.getTxnSize() > 0));
+            System.out.println("[" + args[i] + "] atomic=" + server.atomic);
             System.out.println("[" + args[i] + "] " + server.elect());
         }
         System.exit(0);
@@ -62,6 +64,11 @@ final class Elections {
             peer.setSyncMode(QuorumPeer.SyncMode.NONE);
         } else if (step.equals("overwrite")) {
             overwriteSnapshot();
+        } else if (step.equals("periodic")) {
+            // An atomic write renames this file.
+            Path temporary = Files.createFile(files.getSnapDir().toPath().resolve(Util.makeSnapshotName(zxid) + ".tmp"));
+            takeSnapshot();
+            atomic = !Files.deleteIfExists(temporary);
         } else if (step.equals("roll")) {
             database.rollLog();
         } else if (step.equals("truncate")) {
@@ -90,10 +97,14 @@ final class Elections {
     private void overwriteSnapshot() throws IOException, ReflectiveOperationException {
         Path file = files.getSnapDir().toPath().resolve(Util.makeSnapshotName(zxid));
         Path earlier = Files.createLink(folder.toPath().resolve("earlier"), file);
-        ZooKeeperServer.class.getMethod("takeSnapshot", boolean.class).invoke(new FastLeaderServer(files, peer, database, true), false);
+        takeSnapshot();
         if (Files.isSameFile(file, earlier)) {
             throw new IOException("The snapshot was overwritten in place");
         }
+    }
+
+    private void takeSnapshot() throws IOException, ReflectiveOperationException {
+        ZooKeeperServer.class.getMethod("takeSnapshot", boolean.class).invoke(new FastLeaderServer(files, peer, database, true), false);
     }
 
     private String elect() throws IOException {
