@@ -132,6 +132,8 @@ const floodLength = 40 * time.Second
 func Hostile(kind string) Change {
 	return func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 		s.Pod.Env = []corev1.EnvVar{{Name: "HOSTILE", Value: kind}}
+		// These servers make no progress. A restart after the default 20 s would reset their responses and their logs.
+		s.Config = map[string]string{"syncLimit": "150"}
 		small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
 		s.Pod.Resources = corev1.ResourceRequirements{Requests: small, Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("128Mi")}}
 	}
