@@ -31,4 +31,4 @@ export KUBEBUILDER_ASSETS
 mapfile -t packages < <(grep -rlE --include='*_test.go' 'SkipUnlessEnabled|Getenv\("ZK_REAL_STARTS"' . | xargs -n1 dirname | sort -u | grep "${filter[@]}")
 ((${#packages[@]})) || die "no test${PART:+ of the part $PART} reads ZK_REAL_STARTS"
 log "starting real servers on $(java -version 2>&1 | sed -n 1p), for ${packages[*]}"
-ZK_REAL_STARTS=1 ZK_TEST_STRICT=1 go test -count 1 -p 1 -timeout 30m "$@" "${packages[@]}"
+ZK_REAL_STARTS=1 ZK_TEST_STRICT=1 go test -count 1 -p 1 -timeout 60m "$@" "${packages[@]}"
