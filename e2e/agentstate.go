@@ -20,7 +20,7 @@ const agentStateTimeout = 15 * time.Second
 func (c *Cluster) agentState(ctx context.Context, namespace, pod string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, agentStateTimeout)
 	defer cancel()
-	port, err := c.forwardAgentPort(ctx, namespace, pod)
+	port, err := c.forwardPort(ctx, namespace, pod, v1alpha1.AgentPort)
 	if err != nil {
 		return nil, fmt.Errorf("forward the agent port of %s: %w", pod, err)
 	}
@@ -39,8 +39,8 @@ func (c *Cluster) agentState(ctx context.Context, namespace, pod string) ([]byte
 	return io.ReadAll(response.Body)
 }
 
-// forwardAgentPort returns a loopback port that leads to a Pod's agent until ctx ends.
-func (c *Cluster) forwardAgentPort(ctx context.Context, namespace, pod string) (uint16, error) {
+// forwardPort returns a loopback port that leads to a Pod's port until ctx ends.
+func (c *Cluster) forwardPort(ctx context.Context, namespace, pod string, port int32) (uint16, error) {
 	url := c.Kube.CoreV1().RESTClient().Post().Resource("pods").Namespace(namespace).Name(pod).SubResource("portforward").URL()
 	dialer, err := portforward.NewSPDYOverWebsocketDialerForStreaming(url, c.Config)
 	if err != nil {
@@ -48,7 +48,7 @@ func (c *Cluster) forwardAgentPort(ctx context.Context, namespace, pod string) (
 	}
 	ready, ended := make(chan struct{}), make(chan error, 1)
 	forwarder, err := portforward.NewOnAddressesForStreamingWithContext(ctx, dialer,
-		[]string{"127.0.0.1"}, []string{fmt.Sprintf(":%d", v1alpha1.AgentPort)}, ready, nil, nil)
+		[]string{"127.0.0.1"}, []string{fmt.Sprintf(":%d", port)}, ready, nil, nil)
 	if err != nil {
 		return 0, err
 	}

@@ -88,7 +88,7 @@ func startS3(ctx context.Context) s3Server {
 	GinkgoHelper()
 	s3, company := s3Server{Ensemble: &Ensemble{Namespace: NewNamespace(ctx, "store"), cluster: cluster}}, got(certs.New("company"))
 	host, image := "s3."+s3.Namespace+".svc", strings.TrimSpace(got(script(ctx, "lib/store-image.sh", nil)))
-	must(s3.storeCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host))))
+	must(s3.storeCertificate(ctx, got(company.Issue("s3", 24*time.Hour, host, "localhost"))))
 	s3.kubectlWith(ctx, "", fmt.Sprintf(storeManifest, image), "apply", "-f", "-")
 	s3.kubectl(ctx, "kubectl rollout status deployment/s3 --timeout=3m")
 	s3.authority, s3.bucket.S3 = company.PEM, &v1alpha1.S3Store{

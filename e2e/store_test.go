@@ -1,0 +1,62 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+)
+
+var _ = Describe("The bucket of a deleted ensemble", Label("archive", "direct-store", "s3"), func() {
+	It("is listed, exported and restored with --store", func(ctx SpecContext) {
+		folder, s3 := buildPlugin(ctx), startS3(ctx)
+		zk := Unwatched(NewNamespace(ctx, "direct"), "zk", Replicas(1), Config(map[string]string{"maxClientCnxns": "77"}), ArchivedTo(s3.bucket))
+		zk.spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
+		s3.createSecrets(ctx, zk)
+		must(errors.Join(zk.Create(ctx), zk.startIdleProbe(ctx)))
+		zk.AwaitReady(ctx)
+		Await(ctx, 3*time.Minute, "it is backed up", zk.backedUp("True", v1alpha1.ReasonArchiving))
+		kept := got(zk.CreateZnode(ctx, 0, "/kept", "before the mistake"))
+		zk.awaitStored(ctx, got(zk.CreateZnode(ctx, 0, "/mistake", "after it")).Czxid)
+		zk.kubectl(ctx, "kubectl delete zke zk --cascade=foreground")
+		zk.kubectl(ctx, "kubectl delete pvc --all")
+
+		withStore := func(arguments ...string) string {
+			GinkgoHelper()
+			return zk.plugin(ctx, folder, "", append(arguments, s3.storeFlags(ctx)...)...)
+		}
+		source, to := zk.Namespace+"/"+zk.Name, fmt.Sprintf("--to=%#x", kept.Czxid)
+		Expect(withStore("backups")).To(ContainSubstring(source + "/"))
+		Expect(withStore("backups", "--source", source)).To(And(ContainSubstring("Recovery window:"), ContainSubstring("s3-authority")))
+		Expect(withStore("export", "--source", source, "--path=/", to)).To(And(ContainSubstring(`"/kept"`), Not(ContainSubstring(`"/mistake"`))))
+
+		withStore("restore", zk.Name, "--source", source, to, "--yes")
+		zk.AwaitReady(ctx)
+		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
+		Expect(got(zk.Get(ctx)).Spec.Config).To(Equal(zk.spec.Config), "the stored spec")
+		Await(ctx, 3*time.Minute, "it is backed up again", zk.backedUp("True", v1alpha1.ReasonArchiving))
+	}, NodeTimeout(15*time.Minute))
+})
+
+// storeFlags returns the flags with which one plugin command reaches the bucket. A reset connection ends
+// the port forwarding, so each command needs its own.
+func (s s3Server) storeFlags(ctx context.Context) []string {
+	GinkgoHelper()
+	dir := GinkgoT().TempDir()
+	for name, content := range map[string]string{"accessKeyId": accessKey, "secretAccessKey": secretKey, "ca.crt": string(s.authority)} {
+		must(os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
+	}
+	pod := s.kubectlWith(ctx, "", "", "get", "pods", "-l", "app=s3", "-o", "jsonpath={.items[0].metadata.name}")
+	port := got(s.cluster.forwardPort(ctx, s.Namespace, pod, 7070))
+	url := fmt.Sprintf("s3://%s/%s?endpoint=https://localhost:%d&region=us-east-1&pathStyle=true", s.bucket.S3.Bucket, s.bucket.S3.Prefix, port)
+	return []string{"--store", url, "--credentials-dir", dir, "--ca-dir", dir}
+}
