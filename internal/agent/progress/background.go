@@ -38,7 +38,8 @@ func (m *Monitor) watchProcess(ctx context.Context) {
 			continue
 		}
 		earlierThreads, earlierBacklog := threads, backlog
-		threads, backlog = p.threads(), p.peerBacklog()
+		threads = p.threads()
+		backlog = p.peerBacklog(checkedPeerPorts(earlierThreads, threads))
 		m.track(func(t *tracker) {
 			t.set(peerAccepts, backlog > 0 && backlog >= earlierBacklog)
 			t.sawThreads(earlierThreads, threads)

@@ -77,10 +77,22 @@ func (p process) threads() []thread {
 	return threads
 }
 
-// peerBacklog counts the connections to the peer ports that the server has not accepted yet.
-func (p process) peerBacklog() uint64 { return p.backlogIn("net/tcp") + p.backlogIn("net/tcp6") }
+// checkedPeerPorts returns the ports at which a waiting connection shows a stall. The election listener reads each
+// connection's first message before it accepts the next, so idle connections also queue behind a working one.
+func checkedPeerPorts(before, after []thread) []uint64 {
+	ports := []uint64{agentapi.QuorumPort, agentapi.HandoverPort}
+	if hasNotRun("ListenerHandler", before, after) {
+		ports = append(ports, agentapi.ElectionPort)
+	}
+	return ports
+}
 
-func (p process) backlogIn(table string) (backlog uint64) {
+// peerBacklog counts the connections to the peer ports that the server has not accepted yet.
+func (p process) peerBacklog(ports []uint64) uint64 {
+	return p.backlogIn("net/tcp", ports) + p.backlogIn("net/tcp6", ports)
+}
+
+func (p process) backlogIn(table string, ports []uint64) (backlog uint64) {
 	file, err := os.Open(p.path(table))
 	if err != nil {
 		return 0
@@ -98,7 +110,7 @@ func (p process) backlogIn(table string) (backlog uint64) {
 		if len(fields) <= queues || fields[state] != listening {
 			break
 		}
-		if slices.Contains([]uint64{agentapi.ElectionPort, agentapi.QuorumPort, agentapi.HandoverPort}, afterColon(fields[local])) {
+		if slices.Contains(ports, afterColon(fields[local])) {
 			backlog += afterColon(fields[queues])
 		}
 	}

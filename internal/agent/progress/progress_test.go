@@ -1,11 +1,13 @@
 package progress
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/cgroup"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
@@ -125,6 +127,17 @@ func TestTracker_ExcusesTLSConnectionsOnlyWhileNettyIsBusy(t *testing.T) {
 		tr.now += time.Minute
 		if tr.sawThreads([]thread{th}, []thread{th}); (tr.waited(tlsConnections) == 0) != excused {
 			t.Errorf("%+v: the connection has waited %v", th, tr.waited(tlsConnections))
+		}
+	}
+}
+
+func TestElectionBacklogCountsOnlyIfTheListenerDoesNotRun(t *testing.T) {
+	t.Parallel()
+	listener := func(switches string) []thread { return []thread{{"7", "ListenerHandler", "S", switches}} }
+	for switches, want := range map[string]bool{"3 0": true, "4 0": false} {
+		ports := checkedPeerPorts(listener("3 0"), listener(switches))
+		if slices.Contains(ports, agentapi.ElectionPort) != want || !slices.Contains(ports, agentapi.QuorumPort) {
+			t.Errorf("after the context switches %s, the checked ports are %v", switches, ports)
 		}
 	}
 }
