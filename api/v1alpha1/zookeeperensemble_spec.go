@@ -144,7 +144,7 @@ type ZooKeeperEnsembleSpec struct {
 	// electionSnapshot is Always or WhenNeeded. With Always, a new leader writes a snapshot before it
 	// serves, so the pause grows with the data. With WhenNeeded, it does so only if its files may lack a
 	// transaction. WhenNeeded has no effect without replayProtection. Changing it triggers a rolling update.
-	// Defaults to WhenNeeded, or to Always for an ensemble that was created before this field existed.
+	// Defaults to WhenNeeded, or Always for an ensemble that was created before this field existed.
 	// +optional
 	ElectionSnapshot ElectionSnapshot `json:"electionSnapshot,omitempty"`
 

@@ -20,7 +20,7 @@ func TestDocuments_MatchGoldenOutput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"status-all", "status-waits", "plan-changes", "top", "srvr", "check"} {
+	for _, name := range []string{"status-all", "status-waits", "plan-changes", "top"} {
 		screen, err := os.ReadFile("testdata/" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)

@@ -186,7 +186,7 @@ var plannerSections = []section{
 		row("RollingBack", "The votes return to the source, which needs a majority of its servers in sync.",
 			advice+"if its Pods are gone, set `stage: Cutover` to complete the migration."),
 		row("RolledBack", "Only the source votes. Members that have voted do not start again.",
-			advice+"move the clients back, recreate the source's StatefulSet, then delete the ensemble and its PVCs."),
+			advice+"finish with `kubectl zk migrate` and `--rollback`."),
 		row("MigrationCompleted", "`Migrated` is true: the members vote and the source's Pods are gone. Never start the source again; its data is stale."),
 	}},
 	{"Healthy", `<a id="everything-is-well"></a>`, []reason{
@@ -240,7 +240,7 @@ var otherSection = section{"Other conditions and events", `<a id="reasons-of-sin
 	row("MemberDiverged", "`Consistent` is false: clients of different members may read different data. The operator [repairs](repair.md) members that a comparison of the trees shows to be wrong.",
 		advice+"keep all Pods and files. If no repair starts, see [When members differ](repair.md#when-members-differ)."),
 	row("NotCompared", "`Consistent` is unknown: there is no leader, a member has just started or runs an [older agent](operator-upgrade.md#limits-of-older-agents), or the digests are disabled or unreliable.",
-		advice+"compare the members with `kubectl zk verify`. Do not change `digest.enabled`, because a server may then reject its snapshots."),
+		advice+"compare the members with `kubectl zk verify`."),
 	row("Authenticated", "`Secure` is true: all member and client connections require TLS and authentication."),
 	row("NotConfirmed", "`Secure` is unknown: a member does not respond, or could still restart with the previous revision."),
 	row("QuorumPlaintext", "`Secure` is false: without [quorum TLS](tls.md), anyone who reaches the quorum port can read and change all data."),
