@@ -49,6 +49,14 @@ type Progress struct {
 	Recounting bool
 }
 
+// String describes the progress for a user.
+func (p Progress) String() string {
+	if p.Recounting {
+		return fmt.Sprintf("checking for unlisted znodes: %d%%", 100*p.Compared/max(p.Total, 1))
+	}
+	return fmt.Sprintf("compared %d of about %d znodes", p.Compared, p.Total)
+}
+
 // memberSet has one bit for each member, by index.
 type memberSet uint64
 

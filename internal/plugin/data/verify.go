@@ -106,10 +106,7 @@ func verifyProgress(s cli.Streams) func(treecompare.Progress) {
 		if now.Sub(lastReport) < 5*time.Second {
 			return
 		}
-		if lastReport = now; !p.Recounting {
-			fmt.Fprintf(s.Err, "compared %d of about %d znodes\n", p.Compared, p.Total)
-		} else {
-			fmt.Fprintf(s.Err, "checking for unlisted znodes: %d%%\n", 100*p.Compared/p.Total)
-		}
+		lastReport = now
+		fmt.Fprintln(s.Err, p)
 	}
 }

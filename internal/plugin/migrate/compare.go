@@ -145,7 +145,7 @@ func (r *runner) readTrees(ctx context.Context, servers []treecompare.Member, pa
 		Progress: func(p treecompare.Progress) {
 			if now := r.streams.Now(); now.Sub(reported) >= 5*time.Second {
 				reported = now
-				r.say(fmt.Sprintf("read %d of about %d znodes", p.Compared, p.Total))
+				r.say(p.String())
 			}
 		},
 	})
