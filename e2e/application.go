@@ -24,6 +24,8 @@ const (
 	driverTimeout = time.Minute
 	// applicationStartTimeout is for several JVMs that start at once on two cores.
 	applicationStartTimeout = 4 * time.Minute
+	// nobodyUID is a non-root user that every Debian image has.
+	nobodyUID int64 = 65534
 )
 
 // Program is a release of one of the applications in the folder apps.
@@ -59,10 +61,16 @@ type ApplicationProgress struct {
 // plane, which no spec drains. It is deleted with the spec or container that called.
 func (e *Ensemble) StartApplication(ctx context.Context, name string, program Program, connectString string) *Application {
 	ginkgo.GinkgoHelper()
+	return e.startApplication(ctx, name, program, nil, connectString)
+}
+
+// startApplication writes files into the program's folder, and runs its driver with args.
+func (e *Ensemble) startApplication(ctx context.Context, name string, program Program, files map[string]string, args ...string) *Application {
+	ginkgo.GinkgoHelper()
 	archive := got(os.Open(strings.TrimSpace(got(script(ctx, "lib/apps.sh", nil, program.Name, program.Version)))))
 	defer archive.Close()
 
-	a := &Application{cluster: e.cluster, pod: e.applicationPod(ctx, name, program, connectString)}
+	a := &Application{cluster: e.cluster, pod: e.applicationPod(ctx, name, program, args)}
 	must(e.cluster.Client.Create(ctx, a.pod))
 	ginkgo.DeferCleanup(func(ctx ginkgo.SpecContext) error {
 		if keep && e.watch.failed {
@@ -71,12 +79,16 @@ func (e *Ensemble) StartApplication(ctx context.Context, name string, program Pr
 		return client.IgnoreNotFound(e.cluster.Client.Delete(ctx, a.pod))
 	})
 	Await(ctx, 2*time.Minute, "the Pod "+name+" runs", e.cluster.podRuns(e.Namespace, name))
-	must(e.cluster.ExecTo(ctx, e.Namespace, name, name, archive, io.Discard, "sh", "-c", "tar -xf - && touch unpacked"))
+	must(e.cluster.ExecTo(ctx, e.Namespace, name, name, archive, io.Discard, "tar", "-xf", "-"))
+	for file, text := range files {
+		got(e.cluster.Exec(ctx, e.Namespace, name, name, strings.NewReader(text), "tee", file))
+	}
+	got(e.cluster.Exec(ctx, e.Namespace, name, name, nil, "touch", "unpacked"))
 	return a
 }
 
 // applicationPod waits for the files of a program, and runs it. The servers' image has the JRE.
-func (e *Ensemble) applicationPod(ctx context.Context, name string, program Program, connectString string) *corev1.Pod {
+func (e *Ensemble) applicationPod(ctx context.Context, name string, program Program, args []string) *corev1.Pod {
 	ginkgo.GinkgoHelper()
 	pod := e.visitor(name, nil)
 	pod.Spec.NodeSelector = map[string]string{"node-role.kubernetes.io/control-plane": ""}
@@ -99,16 +111,18 @@ func (e *Ensemble) applicationPod(ctx context.Context, name string, program Prog
 	}}}
 	container.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("150m")
 	container.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("768Mi")
-	if program.Name == "kazoo" {
+	if program.Name == "kazoo" || program.Name == "patroni" {
+		// PostgreSQL needs a user with a passwd entry, and a PID 1 that reaps it after it exits.
+		pod.Spec.SecurityContext.RunAsUser, pod.Spec.ShareProcessNamespace = new(nobodyUID), new(true)
 		container.Image = strings.TrimSpace(got(script(ctx, "lib/python-image.sh", nil)))
 		container.Env = append(container.Env, corev1.EnvVar{Name: "PYTHONPATH", Value: "lib"})
-		container.Args = []string{"python3.11", "main.py", connectString}
+		container.Args = append([]string{"python3.11", "main.py"}, args...)
 		return pod
 	}
-	container.Args = []string{
+	container.Args = append([]string{
 		"java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=.",
-		"-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider", "-classpath", ".:lib/*", "Main", connectString,
-	}
+		"-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider", "@jvm.options", "-classpath", ".:lib/*", "Main",
+	}, args...)
 	return pod
 }
 

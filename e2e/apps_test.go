@@ -81,17 +81,9 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 		expectUnaffected := func(ctx context.Context) {
 			GinkgoHelper()
 			states := map[string]ApplicationState{}
-			var writes []string
 			for _, app := range all {
-				progress := app.AwaitWrite(ctx)
-				writes = append(writes, fmt.Sprintf("%s %d (%d failed)", app.Name(), progress.Acknowledged, progress.Failed))
-				// A client may still be between two servers. That is no failure, and what follows shows an expiry.
-				Await(ctx, time.Minute, app.Name()+" is connected", func(ctx context.Context) (err error) {
-					states[app.Name()], err = app.State(ctx)
-					return err
-				})
+				states[app.Name()] = app.awaitState(ctx)
 			}
-			AddReportEntry("acknowledged records", strings.Join(writes, ", "), ReportEntryVisibilityAlways)
 			before := baseline
 			baseline = states // so that one expiry fails one spec, not all that follow
 			Expect(states).To(Equal(before), "connect strings, sessions and leaders")
@@ -120,15 +112,7 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 		}, NodeTimeout(3*scaleTimeout))
 
 		It("keep their sessions, leaders and records through a drain of the leader's node", func(ctx SpecContext) {
-			node := got(zk.Pod(ctx, zk.Leader())).Spec.NodeName
-			zk.cluster.CordonUntilEnd(ctx, node)
-			for _, ordinal := range zk.Ordinals() {
-				if got(zk.Pod(ctx, ordinal)).Spec.NodeName == node {
-					zk.drain(ctx, ordinal)
-				}
-			}
-			zk.AwaitHealthy(ctx, healTimeout)
-			Expect(zk.pods(ctx)).NotTo(ContainElement(HaveField("Spec.NodeName", node)), "members on the drained node")
+			zk.drainLeaderNode(ctx)
 			expectUnaffected(ctx)
 		}, NodeTimeout(8*time.Minute))
 
@@ -137,33 +121,59 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 			Await(ctx, 2*time.Minute, "the status is green", func(ctx context.Context) error { return solrIsGreen(ctx, solr) })
 		}, NodeTimeout(4*time.Minute))
 
-		// Without this, "no failover" could also mean that no contender was waiting.
 		It("fail over when the holder of a latch or lock releases it", func(ctx SpecContext) {
 			for _, app := range elections {
-				got(askDriver[bool](ctx, app, "resign"))
-				Await(ctx, time.Minute, "the contender of "+app.Name()+" takes over", func(ctx context.Context) error {
-					state, err := app.State(ctx)
-					if err == nil && !strings.Contains(state.Leader, "contender acquired") {
-						err = errors.New("the leader is " + state.Leader)
-					}
-					return err
-				})
+				app.expectTakeover(ctx)
 			}
 		}, NodeTimeout(4*time.Minute))
 	})
 })
 
-// expectState waits for a write, and fails on an expired session, a failover or a lost record.
-func (a *Application) expectState(ctx context.Context, want ApplicationState) {
+// drainLeaderNode evicts all members from the leader's node, and waits until they serve on other nodes.
+func (e *Ensemble) drainLeaderNode(ctx context.Context) {
 	GinkgoHelper()
-	a.AwaitWrite(ctx)
-	var state ApplicationState
+	node := got(e.Pod(ctx, e.Leader())).Spec.NodeName
+	e.cluster.CordonUntilEnd(ctx, node)
+	for _, ordinal := range e.Ordinals() {
+		if got(e.Pod(ctx, ordinal)).Spec.NodeName == node {
+			e.drain(ctx, ordinal)
+		}
+	}
+	e.AwaitHealthy(ctx, healTimeout)
+	Expect(e.pods(ctx)).NotTo(ContainElement(HaveField("Spec.NodeName", node)), "members on the drained node")
+}
+
+// awaitState waits for a write, and returns the state after it.
+func (a *Application) awaitState(ctx context.Context) (state ApplicationState) {
+	GinkgoHelper()
+	progress := a.AwaitWrite(ctx)
+	AddReportEntry("records of "+a.Name(), fmt.Sprintf("%d acknowledged, %d failed", progress.Acknowledged, progress.Failed), ReportEntryVisibilityAlways)
+	// A client may still be between two servers. That is no failure, and the state shows an expiry.
 	Await(ctx, time.Minute, a.Name()+" is connected", func(ctx context.Context) (err error) {
 		state, err = a.State(ctx)
 		return err
 	})
-	Expect(state).To(Equal(want), "the connect string, sessions and leader of %s", a.Name())
+	return state
+}
+
+// expectState waits for a write, and fails on an expired session, a failover or a lost record.
+func (a *Application) expectState(ctx context.Context, want ApplicationState) {
+	GinkgoHelper()
+	Expect(a.awaitState(ctx)).To(Equal(want), "the connect string, sessions and leader of %s", a.Name())
 	must(a.Audit(ctx))
+}
+
+// expectTakeover makes the holder resign. Without this check, "no failover" could also mean that no contender was waiting.
+func (a *Application) expectTakeover(ctx context.Context) {
+	GinkgoHelper()
+	got(askDriver[bool](ctx, a, "resign"))
+	Await(ctx, time.Minute, "the contender of "+a.Name()+" takes over", func(ctx context.Context) error {
+		state, err := a.State(ctx)
+		if err == nil && !strings.Contains(state.Leader, "contender acquired") {
+			err = errors.New("the leader is " + state.Leader)
+		}
+		return err
+	})
 }
 
 // awaitServer waits until a host name in the application's namespace leads it to a server that serves.

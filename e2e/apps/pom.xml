@@ -36,7 +36,7 @@
           <artifactId>curator-recipes</artifactId>
           <version>${app.version}</version>
         </dependency>
-        <!-- For the driver. Kafka and Solr bring their own version. -->
+        <!-- For the driver. The other applications bring their own version. -->
         <dependency>
           <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>jackson-databind</artifactId>
@@ -72,6 +72,26 @@
           <groupId>org.eclipse.jetty.http2</groupId>
           <artifactId>http2-server</artifactId>
           <version>${jetty.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>hbase</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.hbase</groupId>
+          <artifactId>hbase-server</artifactId>
+          <version>${app.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>bookkeeper</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.bookkeeper</groupId>
+          <artifactId>bookkeeper-server</artifactId>
+          <version>${app.version}</version>
         </dependency>
       </dependencies>
     </profile>

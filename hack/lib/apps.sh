@@ -2,11 +2,11 @@
 # Prints the path of a tar archive with one application of e2e/apps, its libraries
 # and its driver. The archive is built when it is missing.
 #
-#   hack/lib/apps.sh curator|kafka|solr|kazoo VERSION
+#   hack/lib/apps.sh bookkeeper|curator|hbase|kafka|kazoo|patroni|solr VERSION
 # shellcheck source=hack/lib/lib.sh
 source "$(dirname "$0")/lib.sh"
 
-usage="usage: hack/lib/apps.sh curator|kafka|solr|kazoo VERSION"
+usage="usage: hack/lib/apps.sh bookkeeper|curator|hbase|kafka|kazoo|patroni|solr VERSION"
 name=${1:?$usage} version=${2:?$usage}
 apps=$ROOT/e2e/apps
 
@@ -26,33 +26,53 @@ fetch_jars() {
     -DincludeScope=runtime "-DoutputDirectory=$1" >&2 || die "maven could not fetch $name $version"
 }
 
+# fetch_wheel FOLDER [PIP-ARGUMENT...] installs for the Python of python-image.sh.
 fetch_wheel() {
   debian_package python3-pip python3 -m pip --version
   log "fetching $name $version from PyPI"
   PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --no-deps --no-compile --only-binary :all: \
-    --target "$1" "$name==$version" >&2 || die "pip could not fetch $name $version"
+    --python-version 3.11 --target "$1" "$name==$version" "${@:2}" >&2 || die "pip could not fetch $name $version"
+}
+
+# The archive includes PostgreSQL, so the image needs only Python.
+fetch_patroni() {
+  local packages original
+  fetch_wheel "$1" --requirement "$apps/patroni/requirements.txt"
+  mapfile -t packages < <(grep -v '^#' "$apps/patroni/conda.txt")
+  "$LIB/conda.sh" "${packages[@]}" "$1"
+  mkdir "$1/postgresql"
+  mv "$1"/env/{lib,share} "$1/postgresql"
+  # The installer writes its folder into the programs. The originals find their files by relative paths.
+  original=$(python3 -c 'import json, sys; print(json.load(open(sys.argv[1]))["extracted_package_dir"])' "$1"/env/conda-meta/postgresql-*.json)
+  cp -r "$original/bin" "$1/postgresql"
+  rm -r "$1/env"
 }
 
 pack() {
   local files=$1/files
   cp -r "$apps/$name" "$files"
   cp -r "$libraries" "$files/lib"
-  if [[ $name != kazoo ]]; then
+  cp "$apps"/driver/*.* "$files"
+  if [[ -e $files/Main.java ]]; then
     debian_package openjdk-17-jdk-headless type javac
     log "compiling the driver of $name $version"
-    cp "$apps"/driver/* "$files"
-    javac -J-XX:TieredStopAtLevel=1 --release 17 -proc:none -classpath "$files/lib/*" -d "$files" "$files"/*.java >&2
+    touch "$files/jvm.options"
+    # The two disabled warnings are about the manifests and annotations of the libraries.
+    javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-path,-classfile -Werror --release 17 -proc:none \
+      -classpath "$files/lib/*" -d "$files" "$files"/*.java >&2
   fi
   (cd "$files" && tar --create --file ../app.tar --mode=a+rX -- *)
   rm -r "$files"
 }
 
+dependencies=("$apps/pom.xml")
 case $name in
-curator | kafka | solr) fetch=fetch_jars ;;
+bookkeeper | curator | hbase | kafka | solr) fetch=fetch_jars ;;
 kazoo) fetch=fetch_wheel ;;
+patroni) fetch=fetch_patroni dependencies=("$apps"/patroni/*.txt) ;;
 *) die "$usage" ;;
 esac
-libraries=$CACHE/apps/$name-$version-lib-$(key "$apps/pom.xml")
+libraries=$CACHE/apps/$name-$version-lib-$(key "${dependencies[@]}")
 keep "$libraries" "$fetch"
 mapfile -t sources < <(find "$apps/driver" "$apps/$name" -type f | sort)
 folder=$CACHE/apps/$name-$version-$(key "$LIB/apps.sh" "$apps/pom.xml" "${sources[@]}")

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Driver {
   private static final int PORT = 8000;
   private static final long WRITE_INTERVAL_MILLIS = 500;
+  private static final long POLL_INTERVAL_MILLIS = 100;
 
   record Progress(int acknowledged, int failed, int last) {}
 
@@ -40,6 +41,14 @@ final class Driver {
       failure.printStackTrace();
       Runtime.getRuntime().halt(1);
     });
+  }
+
+  /** Waits for a step of the application's startup. The spec has the timeout. */
+  static void await(String step, Callable<Boolean> done) throws Exception {
+    System.err.println("waiting until " + step);
+    while (!done.call()) {
+      Thread.sleep(POLL_INTERVAL_MILLIS);
+    }
   }
 
   /** Answers a path with the result of an action, or with status 500 and its exception. */

@@ -1,41 +1,11 @@
-"""Two kazoo clients that compete for a lock. The first one holds it, and writes a znode for each record.
+"""Two kazoo clients that compete for a lock. The first one holds it, and writes a znode for each record."""
 
-The HTTP interface is that of ../driver/Driver.java.
-"""
-
-import itertools
-import json
 import logging
-import os
 import sys
 import threading
-import time
-from collections.abc import Callable
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import TypedDict
 
+from driver import Driver, State
 from kazoo.client import KazooClient
-from kazoo.exceptions import KazooException
-
-PORT = 8000
-WRITE_INTERVAL_SECONDS = 0.5
-
-
-class State(TypedDict):
-    connectString: str
-    sessions: list[int]
-    leader: str
-
-
-class Progress(TypedDict):
-    acknowledged: int
-    failed: int
-    last: int
-
-
-class Audit(TypedDict):
-    checked: int
-    missing: list[int]
 
 
 class Candidate:
@@ -59,8 +29,6 @@ class Application:
     def __init__(self, connect_string: str) -> None:
         self.connect_string = connect_string
         self.events: list[str] = []
-        self.acknowledged: list[int] = []
-        self.failed = 0
         self.holder = Candidate(connect_string, "holder", self.events)
         self.holder.acquire()
         self.contender = Candidate(connect_string, "contender", self.events)
@@ -75,52 +43,19 @@ class Application:
             leader=f"{leader} after {', '.join(self.events)}",
         )
 
-    def progress(self) -> Progress:
-        records = list(self.acknowledged)
-        return Progress(acknowledged=len(records), failed=self.failed, last=max(records, default=0))
+    def write(self, record: int) -> None:
+        self.holder.client.create(f"/records/{record}", makepath=True)
 
-    def audit(self) -> Audit:
-        expected = list(self.acknowledged)
-        stored = {int(name) for name in self.holder.client.get_children("/records")}
-        return Audit(checked=len(expected), missing=[record for record in expected if record not in stored])
+    def read(self) -> set[int]:
+        return {int(name) for name in self.holder.client.get_children("/records")}
 
     def resign(self) -> bool:
         return bool(self.holder.lock.release())
 
-    def write_forever(self) -> None:
-        for record in itertools.count(1):
-            try:
-                self.holder.client.create(f"/records/{record}", makepath=True)
-                self.acknowledged.append(record)
-            except KazooException as error:
-                self.failed += 1
-                logging.warning("record %d was not acknowledged: %r", record, error)
-            time.sleep(WRITE_INTERVAL_SECONDS)
-
-
-def serve(actions: dict[str, Callable[[], State | Progress | Audit | bool]]) -> None:
-    """Answers each path with the result of its action, or with status 500 and its exception."""
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            try:
-                status, body = 200, json.dumps(actions[self.path]())
-            except Exception as error:
-                logging.exception("%s failed", self.path)
-                status, body = 500, repr(error)
-            self.send_response_only(status)
-            self.end_headers()
-            self.wfile.write(body.encode())
-
-    server = ThreadingHTTPServer((os.environ.get("POD_IP", "127.0.0.1"), PORT), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-
 
 def main() -> None:
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(threadName)s %(message)s")
-    app = Application(sys.argv[1])
-    serve({"/state": app.state, "/progress": app.progress, "/audit": app.audit, "/resign": app.resign})
-    app.write_forever()
+    Driver(Application(sys.argv[1])).run()
 
 
 if __name__ == "__main__":
