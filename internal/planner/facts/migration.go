@@ -48,8 +48,7 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 		cutover = membersRecord.CreationTimestamp
 	}
 	headless := &corev1.Service{}
-	service := strings.Split(source.Membership.Servers[0].Addresses[0].Host, ".")[1]
-	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: service}, headless); client.IgnoreNotFound(err) != nil {
+	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: source.Service}, headless); client.IgnoreNotFound(err) != nil {
 		return o, err
 	}
 	for _, name := range source.Pods {
@@ -60,9 +59,9 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 		}
 		ready := slices.ContainsFunc(pod.Status.Conditions, isReady)
 		// Servers may fail their readiness probe once they have no vote.
-		inDNS := leadsTo(headless, pod) && (ready || cutover.IsZero() || headless.Spec.PublishNotReadyAddresses)
+		inDNS := leadsTo(headless, pod, cutover) && (ready || cutover.IsZero() || headless.Spec.PublishNotReadyAddresses)
 		if exists {
-			o.add(pod, cutover, service, inDNS)
+			o.add(pod, cutover, source.Service, inDNS)
 		}
 		if !ready || pod.DeletionTimestamp != nil || !inDNS {
 			o.NotReady = append(o.NotReady, name)
@@ -72,10 +71,26 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 }
 
 // leadsTo reports whether a headless Service gives a Pod its host name, and no cache can have an alias instead.
-func leadsTo(headless *corev1.Service, pod *corev1.Pod) bool {
-	switched, _ := time.Parse(time.RFC3339, headless.Annotations[hostalias.AnnotationSwitched]) // zero if it never was
-	return headless.Name != "" && labels.SelectorFromSet(headless.Spec.Selector).Matches(labels.Set(pod.Labels)) &&
-		time.Since(switched) >= hostalias.CacheLifetime
+func leadsTo(headless *corev1.Service, pod *corev1.Pod, cutover metav1.Time) bool {
+	return len(headless.Spec.Selector) > 0 && labels.SelectorFromSet(headless.Spec.Selector).Matches(labels.Set(pod.Labels)) &&
+		time.Since(lastSwitch(headless, cutover)) >= hostalias.CacheLifetime
+}
+
+// lastSwitch returns when the selector may last have changed in a migration, or zero. It prefers the managed fields to the
+// plugin's annotation, because they have the API server's time and also show a change by hand.
+func lastSwitch(headless *corev1.Service, cutover metav1.Time) time.Time {
+	annotated, _ := time.Parse(time.RFC3339, headless.Annotations[hostalias.AnnotationSwitched]) // zero without one
+	var written time.Time
+	for _, entry := range headless.ManagedFields {
+		if entry.Time != nil && entry.Time.After(written) && entry.FieldsV1 != nil && strings.Contains(entry.FieldsV1.GetRawString(), `"f:selector"`) {
+			written = entry.Time.Time
+		}
+	}
+	afterCutover := !cutover.IsZero() && written.After(cutover.Time)
+	if afterCutover || !annotated.IsZero() && !written.IsZero() {
+		return written
+	}
+	return annotated
 }
 
 // add counts a Pod that exists. cutover is zero before the cutover.

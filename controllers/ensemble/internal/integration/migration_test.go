@@ -92,6 +92,30 @@ func (h *migrationHarness) setSourceReady(name string, status corev1.ConditionSt
 	h.Must(h.Status().Update(h.Context(), pod))
 }
 
+func (h *migrationHarness) editService(edit func(*corev1.Service)) {
+	h.Helper()
+	service := &corev1.Service{}
+	h.Read("old", service)
+	edit(service)
+	h.Must(h.Update(h.Context(), service))
+}
+
+func (h *migrationHarness) selects(selector map[string]string) {
+	h.Helper()
+	h.editService(func(s *corev1.Service) { s.Spec.Selector = selector })
+}
+
+// expireDNSCaches backdates the writes to the source's Service.
+func (h *migrationHarness) expireDNSCaches() {
+	h.Helper()
+	h.editService(func(s *corev1.Service) {
+		for i := range s.ManagedFields {
+			s.ManagedFields[i].Time = new(metav1.NewTime(time.Now().Add(-hostalias.CacheLifetime)))
+			s.ManagedFields[i].Manager += "-earlier" // the API server ignores a change of only the times
+		}
+	})
+}
+
 func (h *migrationHarness) deleteSourcePods() {
 	h.Helper()
 	for _, server := range h.source.Servers {
@@ -281,12 +305,6 @@ func TestMigration_NoRollbackToRestartedServers(t *testing.T) {
 func TestMigration_VotesStayWhileTheSourceHasNoHostNames(t *testing.T) {
 	t.Parallel()
 	h := newMigrationHarness(t, true)
-	selects := func(selector map[string]string) {
-		service := &corev1.Service{}
-		h.Read("old", service)
-		service.Spec.Selector = selector
-		h.Must(h.Update(t.Context(), service))
-	}
 	e := h.createEnsemble(3, h.migrates)
 	h.until(e, v1alpha1.ReasonFollowing)
 	h.deleteObject("old", &appsv1.StatefulSet{})
@@ -298,36 +316,60 @@ func TestMigration_VotesStayWhileTheSourceHasNoHostNames(t *testing.T) {
 		{v1alpha1.MigrationRollback, v1alpha1.ReasonRollingBack, v1alpha1.ReasonRolledBack},
 	} {
 		before := h.Servers.Reconfigs()
-		selects(hostalias.Selector("zk"))
+		h.selects(hostalias.Selector("zk"))
+		h.expireDNSCaches()
 		h.stage(e, step.stage)
 		h.until(e, step.blocked, "Service old must select")
 		if h.Servers.Reconfigs() != before {
 			t.Fatalf("stage %s moved the votes while the source's host names led to the members", step.stage)
 		}
-		selects(map[string]string{"source": "old"})
+		h.selects(map[string]string{"source": "old"})
+		h.expireDNSCaches()
 		h.until(e, step.done)
 	}
 }
 
 func TestMigration_RollbackWaitsForTheSourcesAddresses(t *testing.T) {
 	t.Parallel()
-	for _, cached := range []bool{true, false} {
-		h := newMigrationHarness(t, true)
-		e, service := h.cutOver(), &corev1.Service{}
-		h.Read("old", service)
-		if cached {
-			service.Annotations = map[string]string{hostalias.AnnotationSwitched: time.Now().Format(time.RFC3339)}
-			h.Must(h.Update(t.Context(), service))
-		} else {
+	switchBack := func(h *migrationHarness) {
+		h.selects(hostalias.Selector("zk"))
+		h.selects(map[string]string{"source": "old"})
+	}
+	byPlugin := func(skew time.Duration) func(*migrationHarness) {
+		return func(h *migrationHarness) {
+			switchBack(h)
+			h.editService(func(s *corev1.Service) {
+				s.Annotations = map[string]string{hostalias.AnnotationSwitched: time.Now().Add(skew).Format(time.RFC3339)}
+			})
+		}
+	}
+	for name, prepare := range map[string]func(*migrationHarness){
+		"slow clock": byPlugin(-time.Hour),
+		"fast clock": byPlugin(time.Hour),
+		"by hand": func(h *migrationHarness) {
+			record := &corev1.ConfigMap{}
+			h.Read(workload.MembersName("zk"), record)
+			h.awaitNextTimestamp(record)
+			switchBack(h)
+		},
+		"no selector": func(h *migrationHarness) { h.selects(nil) },
+		"not ready": func(h *migrationHarness) {
 			h.setSourceReady("old-0", corev1.ConditionFalse)
 			h.setSourceReady("old-1", corev1.ConditionFalse)
-		}
-		h.stage(e, v1alpha1.MigrationRollback)
-		h.until(e, v1alpha1.ReasonRollingBack, "The rollback waits")
-		service.Annotations = map[string]string{hostalias.AnnotationSwitched: time.Now().Add(-hostalias.CacheLifetime).Format(time.RFC3339)}
-		service.Spec.PublishNotReadyAddresses = true
-		h.Must(h.Update(t.Context(), service))
-		h.until(e, v1alpha1.ReasonRolledBack)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newMigrationHarness(t, true)
+			e := h.cutOver()
+			prepare(h)
+			h.stage(e, v1alpha1.MigrationRollback)
+			h.until(e, v1alpha1.ReasonRollingBack, "The rollback waits")
+			h.selects(map[string]string{"source": "old"})
+			h.editService(func(s *corev1.Service) { s.Spec.PublishNotReadyAddresses = true })
+			h.expireDNSCaches()
+			h.until(e, v1alpha1.ReasonRolledBack)
+		})
 	}
 }
 
