@@ -86,7 +86,7 @@ func setup(mgr ctrl.Manager, o options) error {
 	if err := setupBackups(mgr, reconciler.Settings); err != nil {
 		return err
 	}
-	if err := setupOptional(mgr, o); err != nil {
+	if err := setupOptional(mgr, o, reconciler.Settings.Operator()); err != nil {
 		return err
 	}
 	znodes := &znode.Reconciler{
@@ -110,16 +110,16 @@ func setup(mgr ctrl.Manager, o options) error {
 }
 
 // setupOptional starts the controllers whose permissions the chart grants only on request.
-func setupOptional(mgr ctrl.Manager, o options) error {
+func setupOptional(mgr ctrl.Manager, o options, operator string) error {
 	adapted := splitList(o.pravega)
 	if err := pravega.Setup(mgr, adapted); err != nil {
 		return err
 	}
 	switch {
 	case o.hostAliases:
-		return aliases.Setup(mgr, o.namespaces())
+		return aliases.Setup(mgr, operator, o.namespaces())
 	case len(adapted) > 0:
-		return aliases.Setup(mgr, adapted)
+		return aliases.Setup(mgr, operator, adapted)
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/config"
@@ -25,6 +26,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/apiserver"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/poll"
@@ -71,7 +73,7 @@ func newHarness(t *testing.T) *harness {
 		Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
 	})
 	require.NoError(t, err)
-	require.NoError(t, Setup(mgr, []string{namespace.Name}))
+	require.NoError(t, Setup(mgr, "this", []string{namespace.Name}))
 	stopped := make(chan error)
 	go func() { stopped <- mgr.Start(t.Context()) }()
 	t.Cleanup(func() { require.NoError(t, <-stopped) })
@@ -153,6 +155,54 @@ func TestAliasesFollowTheSelectorAndKeepTheirAddresses(t *testing.T) {
 	h.await("inactive old-0:2282>zk-0:clientClosed")
 	h.change(h.headless, func() { h.headless.Labels = nil })
 	h.await("")
+}
+
+// reconcile runs one reconcile to its end, so that a test can check what it did not write.
+func (h *harness) reconcile() {
+	h.Helper()
+	r := &reconciler{Client: kube.Client{Client: apiServer.Client(h.T), Live: h.Client}, recorder: &events.FakeRecorder{}, operator: "this"}
+	require.NoError(h.T, require.Err(r.Reconcile(h.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(h.headless)})))
+}
+
+func TestOnlyTheManagingOperatorWritesAliases(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	members := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "zk", Annotations: map[string]string{v1alpha1.AnnotationOperator: "other"}}}
+	members.Spec.Selector, members.Spec.Template.Labels = &metav1.LabelSelector{MatchLabels: h.clients.Spec.Selector}, h.clients.Spec.Selector
+	members.Spec.Template.Spec.Containers = []corev1.Container{{Name: "zookeeper", Image: "zookeeper"}}
+	require.NoError(t, h.Create(t.Context(), members))
+	h.change(h.headless, func() { h.headless.Spec.Selector = hostalias.Selector("zk") })
+	h.reconcile()
+	h.await("inactive " + threeHosts)
+	h.change(members, func() { members.Annotations[v1alpha1.AnnotationOperator] = "this" })
+	h.await("active " + threeHosts)
+}
+
+func TestAliasesIgnoreAnUnrelatedClientService(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.change(h.clients, func() { h.clients.Spec.Selector = map[string]string{"suffix": "Unrelated"} })
+	h.reconcile()
+	h.await("inactive " + threeHosts)
+}
+
+func TestRemovalKeepsTheObjectsOfUsers(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.change(h.headless, func() { h.headless.Labels = nil })
+	h.await("")
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Name: "copy", Labels: map[string]string{labelParent: h.headless.Name, labelHost: "old-0"}},
+		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone},
+	}
+	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Name: hostalias.SliceName(h.headless.Name)}, AddressType: discoveryv1.AddressTypeIPv4}
+	for _, o := range []client.Object{service, slice} {
+		require.NoError(t, h.Create(t.Context(), o))
+		h.reconcile()
+		if err := h.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
+			t.Error(err)
+		}
+	}
 }
 
 func TestDeletedObjectsAreRecreated(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -24,12 +25,13 @@ import (
 )
 
 // Setup serves some namespaces, or all if none is given. Each has its own controller, so a deleted one stops no other.
-func Setup(mgr ctrl.Manager, namespaces []string) error {
+// operator identifies this installation in [v1alpha1.AnnotationOperator].
+func Setup(mgr ctrl.Manager, operator string, namespaces []string) error {
 	if len(namespaces) == 0 {
-		return setup(mgr, cache.AllNamespaces)
+		return setup(mgr, operator, cache.AllNamespaces)
 	}
 	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(namespaces))) {
-		if err := setup(mgr, namespace); err != nil {
+		if err := setup(mgr, operator, namespace); err != nil {
 			return err
 		}
 	}
@@ -37,7 +39,7 @@ func Setup(mgr ctrl.Manager, namespaces []string) error {
 }
 
 // setup starts a controller once it may list EndpointSlices.
-func setup(mgr ctrl.Manager, namespace string) error {
+func setup(mgr ctrl.Manager, operator, namespace string) error {
 	return kube.WhenListable(mgr, &discoveryv1.EndpointSliceList{}, []string{namespace}, func() error {
 		labelled, err := newCache(mgr, namespace)
 		if err != nil {
@@ -49,10 +51,12 @@ func setup(mgr ctrl.Manager, namespace string) error {
 			WatchesRawSource(source.Kind[client.Object](labelled, &corev1.Service{}, ofService)).
 			WatchesRawSource(source.Kind[client.Object](labelled, &discoveryv1.EndpointSlice{}, ofService)).
 			Watches(&v1alpha1.ZooKeeperEnsemble{}, ofEnsemble, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+			Watches(&appsv1.StatefulSet{}, ofEnsemble, builder.WithPredicates(predicate.AnnotationChangedPredicate{})).
 			Watches(&corev1.Service{}, ofEnsemble). // the client Service has the ensemble's name
 			Complete(&reconciler{
 				Client:   kube.Client{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 				recorder: mgr.GetEventRecorder(v1alpha1.FieldOwner),
+				operator: operator,
 			})
 	})
 }

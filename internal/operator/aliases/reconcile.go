@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 )
@@ -24,6 +26,7 @@ const reasonFailed = "HostAliasesFailed"
 type reconciler struct {
 	kube.Client
 	recorder events.EventRecorder
+	operator string
 }
 
 // Reconcile writes or deletes the aliases of one headless Service. After an error, the existing ones stay.
@@ -42,7 +45,12 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	return ctrl.Result{}, err
 }
 
+// publish writes the aliases, unless another operator manages the ensemble.
 func (r *reconciler) publish(ctx context.Context, headless *corev1.Service) error {
+	key, members := client.ObjectKey{Namespace: headless.Namespace, Name: headless.Labels[hostalias.Label]}, &appsv1.StatefulSet{}
+	if _, err := r.FindLive(ctx, key, members); err != nil || archiver.IsKeptByAnother(members, r.operator) {
+		return err
+	}
 	request, err := hostalias.Parse(headless)
 	if err != nil {
 		return err
