@@ -14,6 +14,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 )
 
 // Reasons why a resource is not served.
@@ -160,7 +161,7 @@ func (r *reconciler) checkTakeover(ctx context.Context, c *cluster, e *v1alpha1.
 			e.Name, annotationCluster, c.GetName())
 	case e.Name == ensembleName(c) && !receivedData(e) && targetOf(headless) != e.Name:
 		return r.checkNoSource(ctx, c) // Pravega's operator may have started servers since the ensemble was created
-	case (unclaimed || e.Annotations[annotationApplied] == "") && e.Name != c.GetName():
+	case (unclaimed || e.Annotations[convert.AnnotationApplied] == "") && e.Name != c.GetName():
 		return r.checkNoOrdinal(ctx, c, "Pod", c.GetName())
 	}
 	return nil
@@ -183,7 +184,7 @@ func (r *reconciler) checkPravegaStopped(ctx context.Context, c *cluster, since 
 		if *set.Spec.Replicas == 0 || set.Labels[v1alpha1.LabelEnsemble] != "" {
 			continue
 		}
-		if set.Name == c.GetName() || owningCluster(set) != "" && !createdBefore(set, since) && !metav1.HasAnnotation(set.ObjectMeta, annotationRecreated) {
+		if set.Name == c.GetName() || owningCluster(set) != "" && !createdBefore(set, since) && !metav1.HasAnnotation(set.ObjectMeta, convert.AnnotationRecreated) {
 			return block(reasonPravegaActive, "StatefulSet %s shows that Pravega's operator manages this namespace, so nothing is applied. "+
 				"Stop that operator. Then migrate the StatefulSet to another ensemble, or scale it to 0 if no client uses it.", set.Name)
 		}

@@ -22,10 +22,6 @@ const (
 	annotationEnsemble = v1alpha1.LabelEnsemble
 	// annotationCluster on an ensemble and its PVCs names the resource that it serves, so that a recreated one finds its data.
 	annotationCluster = "zkensemble.dev/zookeepercluster"
-	// annotationApplied on an ensemble holds [applied] as JSON.
-	annotationApplied = "zkensemble.dev/zookeepercluster-applied"
-	// annotationRecreated is on a source's StatefulSet that the rollback of a migration created.
-	annotationRecreated = "zkensemble.dev/migration-recreated"
 )
 
 // cluster is a ZookeeperCluster. It is unstructured, so that writes keep the fields that this package does not know.

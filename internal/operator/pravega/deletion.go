@@ -14,13 +14,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 )
 
-const (
-	// finalizer is on a resource whose PVCs are deleted with it. The ensemble's own retention would lose the data if the
-	// policy changed to Retain while the operator is down, or if only the ensemble were deleted.
-	finalizer = "zkensemble.dev/delete-pvcs"
-	// pravegaFinalizer would block the deletion forever once Pravega's operator is stopped.
-	pravegaFinalizer = "cleanUpZookeeperPVC"
-)
+// finalizer is on a resource whose PVCs are deleted with it. The ensemble's own retention would lose the data if the
+// policy changed to Retain while the operator is down, or if only the ensemble were deleted.
+const finalizer = "zkensemble.dev/delete-pvcs"
 
 // deletesData reports whether Pravega's operator would delete the data with the resource.
 func deletesData(c *cluster) bool {

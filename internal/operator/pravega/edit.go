@@ -10,12 +10,13 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 )
 
 // applyTo changes an ensemble by what has changed in the resource.
 func (t *translation) applyTo(e *v1alpha1.ZooKeeperEnsemble, c *cluster) error {
 	var last applied
-	switch err := kjson.UnmarshalCaseSensitivePreserveInts([]byte(e.Annotations[annotationApplied]), &last); {
+	switch err := kjson.UnmarshalCaseSensitivePreserveInts([]byte(e.Annotations[convert.AnnotationApplied]), &last); {
 	case err != nil || e.Annotations[annotationCluster] == "": // a takeover keeps the ensemble's settings
 		t.annotate(e, c)
 	case last.Source != t.applied.Source:

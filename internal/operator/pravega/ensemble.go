@@ -89,7 +89,7 @@ func sizeEphemeral(spec fields) {
 
 func (t *translation) annotate(e *v1alpha1.ZooKeeperEnsemble, c *cluster) {
 	text, _ := json.Marshal(t.applied) // cannot fail for this type
-	metav1.SetMetaDataAnnotation(&e.ObjectMeta, annotationApplied, string(text))
+	metav1.SetMetaDataAnnotation(&e.ObjectMeta, convert.AnnotationApplied, string(text))
 	metav1.SetMetaDataAnnotation(&e.ObjectMeta, annotationCluster, c.GetName())
 }
 

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 )
 
 // whileBlocked is the delay between checks of an obstacle. Pods and PVCs are not watched.
@@ -106,7 +107,7 @@ func (r *reconciler) serve(ctx context.Context, c *cluster, found *outcome) erro
 func (r *reconciler) bind(ctx context.Context, c *cluster, e *v1alpha1.ZooKeeperEnsemble) error {
 	before := c.DeepCopy()
 	c.SetAnnotations(labels.Merge(c.GetAnnotations(), labels.Set{annotationEnsemble: e.Name}))
-	setFinalizer(c, pravegaFinalizer, false)
+	setFinalizer(c, convert.PravegaFinalizer, false)
 	setFinalizer(c, finalizer, metav1.IsControlledBy(e, c) && deletesData(c))
 	return r.patch(ctx, before, c)
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 )
 
 // annotationSpec on [savedSettings] holds the ensemble's spec as JSON. The data of a ControllerRevision is immutable.
@@ -53,7 +54,7 @@ func (r *reconciler) prepareRetention(ctx context.Context, c *cluster, e *v1alph
 		spec, err := json.Marshal(&e.Spec)
 		saved.OwnerReferences = owners
 		metav1.SetMetaDataAnnotation(&saved.ObjectMeta, annotationSpec, string(spec))
-		metav1.SetMetaDataAnnotation(&saved.ObjectMeta, annotationApplied, e.Annotations[annotationApplied])
+		metav1.SetMetaDataAnnotation(&saved.ObjectMeta, convert.AnnotationApplied, e.Annotations[convert.AnnotationApplied])
 		return err
 	})
 	return err
@@ -69,7 +70,7 @@ func (r *reconciler) loadSettings(ctx context.Context, c *cluster, e *v1alpha1.Z
 		return err
 	}
 	e.Spec = v1alpha1.ZooKeeperEnsembleSpec{}
-	e.Annotations = map[string]string{annotationCluster: c.GetName(), annotationApplied: saved.Annotations[annotationApplied]}
+	e.Annotations = map[string]string{annotationCluster: c.GetName(), convert.AnnotationApplied: saved.Annotations[convert.AnnotationApplied]}
 	if err := json.Unmarshal([]byte(saved.Annotations[annotationSpec]), &e.Spec); err != nil {
 		return block(reasonInvalidSpec, "Cannot read the earlier ensemble's settings: %v. To start without them, delete ControllerRevision %s.", err, saved.Name)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
@@ -68,7 +69,7 @@ func TestAnotherTranslationChangesNoEnsemble(t *testing.T) {
 	f.expectServed()
 	e := f.ensemble(created)
 	// This is a stored format: a release must compute the same hash.
-	e.Annotations[annotationApplied] = `{"source":"94d6b83f78cdeeaeb1e84ef043efaa86d5a1b146b2023f3dc88c5f17353ebb1d","spec":{"config":{"snapCount":"500"}}}`
+	e.Annotations[convert.AnnotationApplied] = `{"source":"94d6b83f78cdeeaeb1e84ef043efaa86d5a1b146b2023f3dc88c5f17353ebb1d","spec":{"config":{"snapCount":"500"}}}`
 	e.Spec.Version, e.Spec.Config = "3.8.6", v1alpha1.Properties{"snapCount": "500"}
 	require.NoError(t, f.admin.Update(t.Context(), e))
 	f.edit(f.resource, "metadata: {labels: {a: b}}")

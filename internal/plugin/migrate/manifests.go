@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/hostalias"
 )
 
@@ -48,7 +49,7 @@ func portable(object metav1.Object) metav1.ObjectMeta {
 	m := metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName(), Labels: maps.Clone(object.GetLabels()), Annotations: maps.Clone(object.GetAnnotations())}
 	for _, key := range []string{
 		corev1.LastAppliedConfigAnnotation, hostalias.AnnotationSwitched, helmRelease, "meta.helm.sh/release-namespace", "helm.sh/chart", "app.kubernetes.io/managed-by",
-		"argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name", "kustomize.toolkit.fluxcd.io/namespace", annotationApplied, annotationAbandoned,
+		"argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name", "kustomize.toolkit.fluxcd.io/namespace", convert.AnnotationApplied, annotationAbandoned,
 	} {
 		delete(m.Labels, key)
 		delete(m.Annotations, key)

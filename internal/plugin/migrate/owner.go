@@ -12,20 +12,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
 const (
-	pravegaVersion   = "zookeeper.pravega.io/v1beta1"
-	pravegaKind      = "ZookeeperCluster"
-	pravegaFinalizer = "cleanUpZookeeperPVC"
+	pravegaVersion = "zookeeper.pravega.io/v1beta1"
+	pravegaKind    = "ZookeeperCluster"
 	// annotationServedBy names the ensemble with which the Pravega adapter serves a ZookeeperCluster.
-	annotationServedBy = "zkensemble.dev/ensemble"
-	// annotationApplied is on an ensemble that the adapter serves.
-	annotationApplied = "zkensemble.dev/zookeepercluster-applied"
-	// annotationRecreated tells the adapter that a new StatefulSet was not created by Pravega's operator.
-	annotationRecreated = "zkensemble.dev/migration-recreated"
+	annotationServedBy = v1alpha1.LabelEnsemble
 
 	// ownerReaction is how long an operator may take to recreate a StatefulSet that it watches.
 	ownerReaction = 10 * time.Second
@@ -86,7 +83,7 @@ func (f *facts) handedOver() bool {
 }
 
 func (f *facts) servedByAdapter() bool {
-	return f.pravega != nil && f.ensemble.Annotations[annotationApplied] != ""
+	return f.pravega != nil && f.ensemble.Annotations[convert.AnnotationApplied] != ""
 }
 
 // awaitOwner gives an operator that still runs the time to recreate the source's StatefulSet. The next facts show it.
@@ -125,13 +122,13 @@ func (f *facts) releaseClaims() []write {
 // handOver lets the adapter serve the ZookeeperCluster. With the finalizer, its deletion would wait for Pravega's
 // operator, which would then delete the source's PVCs or start the source again.
 func (f *facts) handOver() []write {
-	if f.pravega == nil || f.handedOver() && !slices.Contains(f.pravega.Finalizers, pravegaFinalizer) {
+	if f.pravega == nil || f.handedOver() && !slices.Contains(f.pravega.Finalizers, convert.PravegaFinalizer) {
 		return nil
 	}
 	return []write{{
 		fmt.Sprintf("removed Pravega's finalizer from the %s %s, and annotated it with %s=%s", pravegaKind, f.pravega.Name, annotationServedBy, f.name),
 		edit(f.pravega, func(o *metav1.PartialObjectMetadata) {
-			o.Finalizers = slices.DeleteFunc(o.Finalizers, func(name string) bool { return name == pravegaFinalizer })
+			o.Finalizers = slices.DeleteFunc(o.Finalizers, func(name string) bool { return name == convert.PravegaFinalizer })
 			metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationServedBy, f.name)
 		}),
 	}}

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 )
 
 const (
@@ -173,7 +174,7 @@ func (f *facts) createSet() []write {
 			Namespace: f.namespace, Name: f.source, Labels: saved.Labels, Annotations: maps.Clone(saved.Annotations), OwnerReferences: owners,
 		}}
 		if len(owners) > 0 {
-			metav1.SetMetaDataAnnotation(&set.ObjectMeta, annotationRecreated, "true")
+			metav1.SetMetaDataAnnotation(&set.ObjectMeta, convert.AnnotationRecreated, "true")
 		}
 		return create(set)(ctx, r)
 	}}}
