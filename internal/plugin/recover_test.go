@@ -182,5 +182,5 @@ func TestRecover_ExplainsAnUnreadableArchive(t *testing.T) {
 	m.setArchive(t, "0x100000009", contract.StoreUnreachable)
 	d.run("", "recover zk --dry-run --from=disk").expect(t, exitOK, "ahead, which would be LOST; "+string(contract.StoreUnreachable))
 	d.must(forceDelete(t.Context(), d, &corev1.Pod{ObjectMeta: inDefault("zk-archiver")}))
-	d.run("", "recover zk --dry-run --from=archive").expect(t, exitFailed, "could not be read", "backups --store", "zk --from-archive --in-place")
+	d.run("", "recover zk --dry-run --from=archive").expect(t, exitFailed, "could not be read", "backups --store", "zk -n default --from-archive --in-place")
 }

@@ -100,7 +100,7 @@ func TestReplaceMember_Refusals(t *testing.T) {
 	d.expectReplace("", "1 --yes", exitFailed, false, "no majority serves without zk-1")
 	e.Status.Members = e.Status.Members[1:]
 	d.must(d.Status().Update(t.Context(), e))
-	d.expectReplace("", "1 --yes", exitFailed, false, "with 2 voters", "kubectl zk scale zk --replicas=3")
+	d.expectReplace("", "1 --yes", exitFailed, false, "with 2 voters", "kubectl zk scale zk -n default --replicas=3")
 	e.Status.Conditions = nil
 	d.must(d.Status().Update(t.Context(), e))
 	d.expectReplace("", "1 --yes", exitFailed, false, "Keep all volumes", "kubectl zk why zk")

@@ -17,6 +17,7 @@ type Streams struct {
 	Width       int              // of the terminal, or 0 without one
 	Interactive bool             // prompt even if the input is not a terminal
 	Now         func() time.Time // the clock
+	Target      Target           // of the commands in hints; see [Streams.For]
 
 	// Standard error may go to a file while the output goes to a terminal, or the reverse.
 	ErrColour bool

@@ -7,12 +7,12 @@ import (
 )
 
 // Wrap breaks a text between words, so that no line is longer than the terminal. Every
-// line after the first is indented.
+// line after the first is indented. It applies [Target.Qualify] first.
 func (s Streams) Wrap(text, indent string) string {
 	width := cmp.Or(s.Width, DefaultWidth)
 	var b strings.Builder
 	at := 0
-	for i, word := range strings.Fields(text) {
+	for i, word := range strings.Fields(s.Target.Qualify(text)) {
 		columns := len([]rune(ANSIEscape.ReplaceAllString(word, "")))
 		switch {
 		case i == 0:
@@ -41,7 +41,7 @@ const DefaultWidth = 80
 // WrapAtTerminal wraps a line if the output is a terminal. In a pipe it stays one line.
 func (s Streams) WrapAtTerminal(line string) string {
 	if s.Width == 0 {
-		return line
+		return s.Target.Qualify(line)
 	}
 	return restoreSpaces(s.Wrap(protectQuotedSpaces(line), "  "))
 }

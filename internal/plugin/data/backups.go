@@ -39,6 +39,7 @@ func NewBackupsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	o.addFlags(command.Flags())
 	command.Flags().StringVarP(&identity, "identity", "i", "", "with --source, the file with the age private key for an encrypted spec")
 	fromCluster := kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
@@ -106,7 +107,7 @@ func writeEarlier(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, state *contract.
 		return
 	}
 	for _, earlier := range state.Earlier {
-		fmt.Fprintf(s.Err, "! %s -n %s\n", earlier.Message(e.Name), e.Namespace) // not wrapped, so that the command can be copied
+		fmt.Fprintln(s.Err, "!", s.Target.Qualify(earlier.Message(e.Name)+" -n "+e.Namespace)) // not wrapped, so that the command can be copied
 	}
 }
 

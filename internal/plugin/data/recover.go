@@ -44,6 +44,7 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		if !slices.Contains([]string{"", "disk", archiveName}, o.from) {
 			return fmt.Errorf("unknown --from %q: use disk or archive", o.from)
 		}
@@ -128,7 +129,7 @@ func (o recoverOptions) fromVoter(ctx context.Context, s cli.Streams, c *kube.Cl
 	if err := o.waitForGeneration(ctx, s, c, e); err != nil {
 		return cancelRecovery(ctx, c, requested, err)
 	}
-	fmt.Fprintf(s.Out, "%s/%s is recovering to %s\nTo watch: kubectl zk status %[2]s --watch\n", e.Namespace, e.Name, disk.zxid)
+	fmt.Fprintf(s.Out, "%s/%s is recovering to %s\nTo watch: %s\n", e.Namespace, e.Name, disk.zxid, c.Target.Qualify("kubectl zk status "+e.Name+" --watch"))
 	return nil
 }
 

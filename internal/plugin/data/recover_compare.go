@@ -152,7 +152,7 @@ func (c *comparison) write(s cli.Streams, chosen dataCopy) error {
 	fmt.Fprintln(table, "COPY\tLAST ZXID\tTIME\tSTATE")
 	for _, d := range c.copies {
 		if d.zxid == 0 {
-			fmt.Fprintf(table, "%s\t-\t-\t%s\n", d.name, cmp.Or(d.problem, "empty"))
+			fmt.Fprintf(table, "%s\t-\t-\t%s\n", d.name, cmp.Or(s.Target.Qualify(d.problem), "empty"))
 			continue
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", d.name, d.zxid, timeAndAge(s, &metav1.Time{Time: d.time}), d.state(chosen))

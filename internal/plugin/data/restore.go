@@ -82,6 +82,7 @@ func NewRestoreCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt before creating the ensemble or replacing its data")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only verify the backup, and print the manifest of a new ensemble for it")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		o.timeoutSet = command.Flags().Changed("timeout")
 		point, err := parsePointFlag(command, o.to)
 		if err = cmp.Or(o.check(), err); err != nil {
@@ -237,7 +238,7 @@ func (o restoreOptions) upload(ctx context.Context, s cli.Streams, c *kube.Clust
 		return fmt.Errorf("%s accepted the backup, but did not report the restored zxid: %w", first, err)
 	}
 	restored := fmt.Sprintf("%s/%s: %s is restored to %s, and the other members will join it", e.Namespace, e.Name, first, agentapi.Plain(accepted.Zxid))
-	fmt.Fprintf(s.Out, "%s\nTo watch: kubectl zk status %s --watch\n", s.WrapAtTerminal(restored), e.Name)
+	fmt.Fprintf(s.Out, "%s\nTo watch: %s\n", s.WrapAtTerminal(restored), c.Target.Qualify("kubectl zk status "+e.Name+" --watch"))
 	if accepted.ClosedNodes > 0 {
 		fmt.Fprintln(s.Out, s.Wrap(fmt.Sprintf("The backup lacks the ACL of %s, which only the superuser can access until it sets a new ACL. "+
 			"The log of %s lists the paths.", cli.Plural(accepted.ClosedNodes, "znode"), first), ""))

@@ -47,6 +47,7 @@ func NewVerifyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.IntVar(&o.limit, "limit", 100, "maximum number of differences to list; all are counted")
 	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		if err := cli.CheckOutput(o.output); err != nil {
 			return err
 		}

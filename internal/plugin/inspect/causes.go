@@ -44,7 +44,7 @@ func memberNotes(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble) (notes []string) 
 
 // wrapNote wraps a note. A command at its end gets a line of its own and is not wrapped, so that it can be copied.
 func wrapNote(s cli.Streams, note string) string {
-	text, command, found := strings.Cut(note, ": kubectl ")
+	text, command, found := strings.Cut(s.Target.Qualify(note), ": kubectl ")
 	if !found || strings.Contains(command, ". ") || strings.Contains(command, "; ") || strings.Contains(command, ", ") {
 		return s.Wrap(note, "  ")
 	}

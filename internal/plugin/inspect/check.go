@@ -57,7 +57,7 @@ func NewCheckCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 				return fmt.Errorf("%s: %w", item.name, err)
 			}
 			failed = failed || result == checkFailed
-			fmt.Fprintf(table, "%s\t%s\t%s\n", item.name, result, message)
+			fmt.Fprintf(table, "%s\t%s\t%s\n", item.name, result, c.Target.Qualify(message))
 		}
 		if err := table.Flush(); err != nil {
 			return err

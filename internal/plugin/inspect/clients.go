@@ -31,6 +31,7 @@ func NewClientsCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		{name: "persistent", watches: true, value: func(l agentapi.Load) int64 { return l.PersistentWatches }},
 	})
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		return clients.show(ctx, s, c, arguments[0])
 	})
 }

@@ -29,6 +29,7 @@ func NewDumpCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	member := command.Flags().String("member", "", "Pod of the member, even if its pause delays writes (default: a follower)")
 	threadsOnly := command.Flags().Bool("threads-only", false, "omit the heap histogram and its pause")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		q, err := newServerQuerier(ctx, c, arguments[0])
 		if err != nil {
 			return err

@@ -42,6 +42,7 @@ func NewFourLetterCommands(s cli.Streams, connect kube.Connector) []*cobra.Comma
 		}
 		command.Flags().StringVarP(&output, "output", "o", "", "output format: json or yaml (default: text)")
 		commands = append(commands, kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+			s := s.For(c.Target)
 			if output != "" && output != "json" && output != "yaml" {
 				return fmt.Errorf("unknown output format %q: use json or yaml", output)
 			}

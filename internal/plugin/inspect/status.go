@@ -56,6 +56,7 @@ func NewStatusCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command.Flags().BoolVarP(&o.verbose, "verbose", "v", false, "also query each member directly; works when the operator is down")
 	command.Flags().BoolVarP(&watch, "watch", "w", false, "print the status whenever it changes, until you press Ctrl-C")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		if len(arguments) == 1 && o.allNamespaces {
 			return fmt.Errorf("specify an ensemble name or -A, not both")
 		}
@@ -172,10 +173,11 @@ func statusOfAll(ctx context.Context, s cli.Streams, c *kube.Cluster, o statusOp
 		if c.Status == metav1.ConditionTrue {
 			ready++
 		}
+		s.Target.Namespace, s.Target.Ensemble = e.Namespace, e.Name
 		o.row(table, []string{
 			e.Namespace, e.Name, cli.OrDash(e.Status.ReadyVoters), cli.OrDash(c.Reason), s.Age(c.LastTransitionTime),
 			cli.OrDash(e.Status.Leader), cli.OrDash(cmp.Or(e.Status.Version, e.Spec.Version)),
-		}, string(kube.ConditionOf(e, v1alpha1.ConditionAvailable).Status), cli.OrDash(e.Status.Activity))
+		}, string(kube.ConditionOf(e, v1alpha1.ConditionAvailable).Status), cli.OrDash(s.Target.Qualify(e.Status.Activity)))
 	}
 	if err := table.Flush(); err != nil || !o.isTable() {
 		return err
@@ -218,7 +220,7 @@ func writeStatus(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, pods map[string]*
 	for _, note := range memberNotes(s, e) {
 		fmt.Fprintf(&b, "\n%s\n", wrapNote(s, note))
 	}
-	writeBackupStatus(&b, e)
+	writeBackupStatus(s, &b, e)
 	for _, warning := range warningsOf(e) {
 		fmt.Fprintf(&b, "\n%s\n", s.Wrap("! "+warning, "  "))
 	}

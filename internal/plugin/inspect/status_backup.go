@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 )
 
 // writeBackupStatus writes status.backup. Lines are not wrapped, so that commands can be copied.
-func writeBackupStatus(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble) {
+func writeBackupStatus(s cli.Streams, w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble) {
 	status := &e.Status.Backup
 	if start := status.RecoveryWindowStart; start != nil {
 		end := "the last archived transaction"
@@ -19,9 +20,10 @@ func writeBackupStatus(w *strings.Builder, e *v1alpha1.ZooKeeperEnsemble) {
 		fmt.Fprintf(w, "\nUnbroken recovery window: %s to %s\n", start.UTC().Format(time.RFC3339), end)
 	}
 	for _, earlier := range status.EarlierArchives {
-		fmt.Fprintf(w, "\n! %s -n %s\n", earlier.Message, e.Namespace)
+		fmt.Fprintf(w, "\n! %s\n", s.Target.Qualify(earlier.Message+" -n "+e.Namespace))
 	}
 	if len(status.EarlierArchives) > 0 {
-		fmt.Fprintf(w, "  To keep the current data, run: kubectl annotate zke %s %s=true -n %s\n", e.Name, v1alpha1.AnnotationIgnoreEarlierBackups, e.Namespace)
+		keep := fmt.Sprintf("kubectl annotate zke %s %s=true -n %s", e.Name, v1alpha1.AnnotationIgnoreEarlierBackups, e.Namespace)
+		fmt.Fprintln(w, "  To keep the current data, run:", s.Target.Qualify(keep))
 	}
 }

@@ -38,6 +38,7 @@ func NewTopCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		{name: "znodes", value: func(l agentapi.Load) int64 { return l.Znodes }},
 	})
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		if interval <= 0 {
 			return fmt.Errorf("--interval=%s: use a positive duration, such as 2s", interval)
 		}

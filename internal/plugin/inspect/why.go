@@ -26,6 +26,7 @@ func NewWhyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err

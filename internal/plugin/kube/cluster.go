@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"path"
 	"reflect"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 )
 
 // FieldOwner is the field manager name of this program.
@@ -28,6 +30,8 @@ type Cluster struct {
 	Namespace string
 	Pods      PodAccess
 	Commands  Executor
+	// Target is set by [WithCluster].
+	Target cli.Target
 }
 
 // Connector connects to the cluster that the flags select. Tests provide their own.
@@ -83,7 +87,11 @@ func WithCluster(command *cobra.Command, connect Connector, do func(ctx context.
 		if err != nil {
 			return err
 		}
-		return do(command.Context(), c, arguments)
+		targeted := *c
+		if c.Target.Namespace == "" { // otherwise another command has called this one
+			targeted.Target = targetOf(c.Namespace, kubectlFlags, arguments)
+		}
+		return targeted.Target.QualifyError(do(command.Context(), &targeted, arguments))
 	}
 	if command.ValidArgsFunction == nil {
 		command.ValidArgsFunction = func(command *cobra.Command, arguments []string, _ string) ([]string, cobra.ShellCompDirective) {
@@ -94,6 +102,20 @@ func WithCluster(command *cobra.Command, connect Connector, do func(ctx context.
 		}
 	}
 	return command
+}
+
+// targetOf omits flags with credentials, such as --token.
+func targetOf(namespace string, flags *pflag.FlagSet, arguments []string) cli.Target {
+	t := cli.Target{Namespace: namespace}
+	if len(arguments) > 0 {
+		t.Ensemble = path.Base(arguments[0])
+	}
+	for _, name := range []string{"kubeconfig", "context", "cluster", "server", "user", "as"} {
+		if flags.Changed(name) {
+			t.Flags = append(t.Flags, "--"+name+"="+flags.Lookup(name).Value.String())
+		}
+	}
+	return t
 }
 
 // ensembleNames returns the names for shell completion, or none if they cannot be listed.

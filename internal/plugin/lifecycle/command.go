@@ -117,9 +117,9 @@ func applyChange(ctx context.Context, s cli.Streams, target *kube.Cluster, e *v1
 		}
 	}
 	note := map[string]string{"client": " (dry run)", "server": " (server dry run)"}[dryRun]
-	fmt.Fprintf(s.Out, "%s/%s: %s%s\n", e.Namespace, e.Name, c.summary, note)
+	fmt.Fprintf(s.Out, "%s/%s: %s%s\n", e.Namespace, e.Name, target.Target.Qualify(c.summary), note)
 	if c.undo != "" && dryRun == "none" {
-		fmt.Fprintf(s.Out, "To undo: kubectl zk %s\n", c.undo)
+		fmt.Fprintln(s.Out, "To undo:", target.Target.Qualify("kubectl zk "+c.undo))
 	}
 	return nil
 }

@@ -43,6 +43,7 @@ func NewReplaceCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		"continue although the members differ or cannot be compared; any member can lose what the leader lacks")
 	command.Flags().DurationVar(&timeout, "timeout", 15*time.Minute, "how long to wait; the request expires after this time")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
+		s := s.For(c.Target)
 		if timeout <= 0 {
 			return errors.New("--timeout must be positive, for example 15m")
 		}
@@ -338,10 +339,10 @@ func (r *replacement) reportDone() error {
 		}
 	}
 	if next == "" {
-		fmt.Fprintf(r.s.Out, "Next: kubectl zk status %s\n", r.e.Name)
+		fmt.Fprintln(r.s.Out, "Next:", r.c.Target.Qualify("kubectl zk status "+r.e.Name))
 		return nil
 	}
-	fmt.Fprintf(r.s.Out, "Members with another StorageClass: %s\nNext: %s\n", strings.Join(left, ", "), workload.ReplaceCommand(r.e, next))
+	fmt.Fprintf(r.s.Out, "Members with another StorageClass: %s\nNext: %s\n", strings.Join(left, ", "), r.c.Target.Qualify(workload.ReplaceCommand(r.e, next)))
 	return nil
 }
 

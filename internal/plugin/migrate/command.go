@@ -83,13 +83,8 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.DurationVar(&r.timeout, "timeout", 10*time.Minute, "how long each step waits for Pods or for the operator")
 	cli.RequireFlag(command, "from")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
-		r.name, r.namespace = arguments[0], c.Namespace
-		// Flags with credentials, such as --token, are not repeated.
-		for _, name := range []string{"kubeconfig", "context", "cluster", "server", "user", "as"} {
-			if flag := flags.Lookup(name); flag != nil && flag.Changed {
-				r.clusterFlags = append(r.clusterFlags, "--"+name+"="+flag.Value.String())
-			}
-		}
+		s := s.For(c.Target)
+		r.name, r.namespace, r.clusterFlags = arguments[0], c.Namespace, c.Target.Flags
 		var err error
 		if r.source, err = parseSource(from); err != nil {
 			return err

@@ -43,7 +43,7 @@ func (r report) print(s cli.Streams, strict bool) error {
 	var b strings.Builder
 	paragraph := func(label, text string) {
 		if s.Width == 0 {
-			b.WriteString(label + strings.Join(strings.Fields(text), " ") + "\n")
+			b.WriteString(label + strings.Join(strings.Fields(s.Target.Qualify(text)), " ") + "\n")
 		} else {
 			b.WriteString(s.HangingIndent(label, text) + "\n")
 		}

@@ -56,11 +56,11 @@ func forecastText(s cli.Streams, f *forecast) string {
 	if f.Starts {
 		b.WriteString("\nThe members start on their existing volumes.\n")
 	}
-	writeSteps(&b, f)
+	writeSteps(s, &b, f)
 	return b.String()
 }
 
-func writeSteps(b *strings.Builder, f *forecast) {
+func writeSteps(s cli.Streams, b *strings.Builder, f *forecast) {
 	if len(f.Steps) > 0 {
 		b.WriteByte('\n')
 		table := tabwriter.NewWriter(b, 0, 8, 2, ' ', 0)
@@ -84,7 +84,7 @@ func writeSteps(b *strings.Builder, f *forecast) {
 			b.WriteString("Then the ensemble matches the spec.\n")
 		}
 	case string(plan.ApprovalNeeded):
-		fmt.Fprintf(b, "Then the update waits for your approval: kubectl zk approve %s\n", f.Name)
+		fmt.Fprintf(b, "Then the update waits for your approval: %s\n", s.Target.Qualify("kubectl zk approve "+f.Name))
 	default:
 		fmt.Fprintf(b, "Then: %s.\nFor details: kubectl zk explain %s\n", f.FinalReason, f.FinalReason)
 	}

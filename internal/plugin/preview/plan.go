@@ -46,7 +46,8 @@ func NewCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := printForecast(s, f, output, i > 0); err != nil {
+			target := cli.Target{Ensemble: f.Name, Namespace: f.Namespace, Flags: c.Target.Flags}
+			if err := printForecast(s.For(target), f, output, i > 0); err != nil {
 				return err
 			}
 			found = found || f.Rejected != "" || exitCode && f.isDisruptive()

@@ -31,7 +31,7 @@ func Text(s cli.Streams, reason string) (string, bool) {
 		if strings.HasPrefix(paragraph, "```") || code {
 			// A code block is printed unchanged, so that it can be copied.
 			code = strings.Count(paragraph, "```")%2 == 1 != code
-			out = append(out, indented(fence.ReplaceAllString(paragraph, "")))
+			out = append(out, indented(fence.ReplaceAllString(s.Target.Qualify(paragraph), "")))
 			continue
 		}
 		var lines []string
