@@ -12,6 +12,7 @@ func TestHintsSelectTheSameEnsemble(t *testing.T) {
 	d.setNotReady(d.createEnsemble("zk"), v1alpha1.ReasonMembersNotServing, "Run: kubectl delete pod zk-1")
 	for _, c := range []struct{ line, hint string }{
 		{"status zk", "kubectl delete pod zk-1"},
+		{"status zke/zk", "kubectl zk why zk"},
 		{"status -A -o wide", "kubectl delete pod zk-1"},
 		{"why zk", "kubectl delete pod zk-1"},
 		{"backup zk --member zk-9", "kubectl zk status zk"},
