@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -28,8 +27,6 @@ type Source struct {
 	// StatefulSet and Pods are names in the ensemble's namespace.
 	StatefulSet string
 	Pods        []string
-	// Service is the headless Service in the first server's host name.
-	Service string
 	// Domain is the cluster domain of the servers' host names.
 	Domain string
 	// Membership has the server lines, without a version.
@@ -65,8 +62,8 @@ func ParseSource(e *v1alpha1.ZooKeeperEnsemble, lines string) (*Source, error) {
 
 func (s *Source) add(e *v1alpha1.ZooKeeperEnsemble, server zkconfig.Server) error {
 	host := server.Addresses[0].Host
-	pod, rest, _ := strings.Cut(host, ".")
-	service, namespace, _ := strings.Cut(rest, ".")
+	pod, service, _ := strings.Cut(host, ".")
+	_, namespace, _ := strings.Cut(service, ".")
 	domain, inNamespace := strings.CutPrefix(namespace, e.Namespace+".svc.")
 	set := pod[:max(strings.LastIndex(pod, "-"), 0)]
 	_, numbered := Ordinal(pod, set)
@@ -87,7 +84,6 @@ func (s *Source) add(e *v1alpha1.ZooKeeperEnsemble, server zkconfig.Server) erro
 		return fmt.Errorf("names Pod %s a second time", pod)
 	}
 	s.StatefulSet, s.Domain, s.Pods = set, domain, append(s.Pods, pod)
-	s.Service = cmp.Or(s.Service, service)
 	return nil
 }
 

@@ -48,7 +48,8 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 		cutover = membersRecord.CreationTimestamp
 	}
 	headless := &corev1.Service{}
-	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: source.Service}, headless); client.IgnoreNotFound(err) != nil {
+	service := strings.Split(source.Membership.Servers[0].Addresses[0].Host, ".")[1]
+	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: service}, headless); client.IgnoreNotFound(err) != nil {
 		return o, err
 	}
 	for _, name := range source.Pods {
@@ -61,7 +62,7 @@ func ReadSource(ctx context.Context, live client.Reader, namespace string, sourc
 		// Servers may fail their readiness probe once they have no vote.
 		inDNS := leadsTo(headless, pod, cutover) && (ready || cutover.IsZero() || headless.Spec.PublishNotReadyAddresses)
 		if exists {
-			o.add(pod, cutover, source.Service, inDNS)
+			o.add(pod, cutover, service, inDNS)
 		}
 		if !ready || pod.DeletionTimestamp != nil || !inDNS {
 			o.NotReady = append(o.NotReady, name)
