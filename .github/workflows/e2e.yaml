@@ -49,8 +49,7 @@ jobs:
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       - if: startsWith(matrix.shard, 'real-servers')
         run: sudo apt-get update && sudo DEBIAN_FRONTEND=noninteractive apt-get install -y krb5-kdc krb5-admin-server
-      - if: startsWith(matrix.shard, 'real-servers')
-        run: echo "$CONDA/condabin" >>"$GITHUB_PATH" # for SeaweedFS
+      - run: echo "$CONDA/condabin" >>"$GITHUB_PATH" # for SeaweedFS and PostgreSQL
       - run: make e2e
         env:
           SHARD: ${{ matrix.shard }}
