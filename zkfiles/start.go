@@ -162,7 +162,7 @@ func (r *startReplay) loadSnapshot(data fs.FS, snapshots []serverFile, load func
 		if r.unreadable == nil && isReadError(err) {
 			r.unreadable = err
 		}
-		if !strings.HasSuffix(snapshot.name, ".tmp") { // an interrupted sync, which was never acknowledged
+		if !strings.HasSuffix(snapshot.name, ".tmp") { // an interrupted atomic write, on which nothing depends
 			r.skipped = append(r.skipped, snapshot)
 		}
 	}

@@ -60,7 +60,7 @@ func TestTruncationRemovesTheUncommittedTransaction(t *testing.T) {
 // The step overwrite ends the program if the file is written in place.
 func TestSnapshotIsReplacedAtomically(t *testing.T) {
 	expectElections(t, "snapshot=true same=%t", map[string]bool{
-		"write snapshot overwrite": true, "unlogged snapshot unapplied truncate overwrite": true,
+		"write snapshot overwrite": true, "unlogged snapshot full": true, "unlogged snapshot unapplied truncate overwrite": true,
 	})
 }
 

@@ -25,7 +25,7 @@ type file struct {
 	path      string
 	allocated int64 // less than Size for a log, whose padding is sparse
 	modified  int64 // in Unix nanoseconds
-	temporary bool  // a snapshot from the leader that has not been renamed yet
+	temporary bool  // an atomically written snapshot that has not been renamed yet
 }
 
 // volume is a file system, with sizes in bytes.

@@ -2,6 +2,10 @@ package dev.zkensemble.launcher;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.persistence.FileSnap;
@@ -28,7 +32,25 @@ final class AtomicSnapshots extends FileSnap {
 
     @Override
     public synchronized void serialize(DataTree tree, Map<Long, Integer> sessions, File file, boolean sync) throws IOException {
-        long zxid = Util.getZxidFromName(file.getName(), SNAPSHOT_FILE_PREFIX);
-        super.serialize(tree, sessions, file, sync || file.exists() || ZxidUtils.getCounterFromZxid(zxid) == 0);
+        if (!file.exists()) {
+            long zxid = Util.getZxidFromName(file.getName(), SNAPSHOT_FILE_PREFIX);
+            super.serialize(tree, sessions, file, sync || ZxidUtils.getCounterFromZxid(zxid) == 0);
+            return;
+        }
+        // ZooKeeper's atomic stream would also replace the file after a failed write, as on a full volume.
+        File temporary = new File(file + ".tmp");
+        super.serialize(tree, sessions, temporary, false);
+        fsync(temporary);
+        Files.move(temporary.toPath(), file.toPath(), StandardCopyOption.ATOMIC_MOVE);
+        fsync(file);
+    }
+
+    /** Syncs a file and its folder. The agent would take a file that is open only for reading as a sign that the server loads its data. */
+    static void fsync(File file) throws IOException {
+        try (FileChannel content = FileChannel.open(file.toPath(), StandardOpenOption.WRITE);
+                FileChannel folder = FileChannel.open(file.getParentFile().toPath())) {
+            content.force(true);
+            folder.force(true);
+        }
     }
 }

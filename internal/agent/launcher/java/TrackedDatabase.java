@@ -2,8 +2,6 @@ package dev.zkensemble.launcher;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
@@ -107,13 +105,10 @@ final class TrackedDatabase extends ProtectedDatabase {
         return isStored() ? getDataTreeLastProcessedZxid() : super.fastForwardDataBase();
     }
 
-    /** The agent would take a file that is open only for reading as a sign that the server loads its data. */
     private static boolean sync(File... files) {
         for (File file : files) {
-            try (FileChannel content = FileChannel.open(file.toPath(), StandardOpenOption.WRITE);
-                    FileChannel folder = FileChannel.open(file.getParentFile().toPath())) {
-                content.force(true);
-                folder.force(true);
+            try {
+                AtomicSnapshots.fsync(file);
             } catch (IOException e) {
                 LOG.warn("Cannot sync {}, so this server writes a snapshot when it is elected: {}", file, e.toString());
                 return false;

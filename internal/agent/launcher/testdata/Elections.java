@@ -4,8 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.jute.OutputArchive;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -69,6 +71,8 @@ final class Elections {
             Path temporary = Files.createFile(files.getSnapDir().toPath().resolve(Util.makeSnapshotName(zxid) + ".tmp"));
             takeSnapshot();
             atomic = !Files.deleteIfExists(temporary);
+        } else if (step.equals("full")) {
+            failSnapshot();
         } else if (step.equals("roll")) {
             database.rollLog();
         } else if (step.equals("truncate")) {
@@ -101,6 +105,23 @@ final class Elections {
         if (Files.isSameFile(file, earlier)) {
             throw new IOException("The snapshot was overwritten in place");
         }
+    }
+
+    /** Begins a snapshot that fails, as on a full volume. */
+    private void failSnapshot() throws ReflectiveOperationException {
+        DataTree failing = new DataTree() {
+            @Override
+            public void serialize(OutputArchive archive, String tag) throws IOException {
+                throw new IOException("No space left on device");
+            }
+        };
+        FileSnap snapshots = (FileSnap) Internals.field(FileTxnSnapLog.class, "snapLog").get(files);
+        try {
+            snapshots.serialize(failing, database.getSessionWithTimeOuts(), new File(files.getSnapDir(), Util.makeSnapshotName(zxid)), false);
+        } catch (IOException expected) {
+            return;
+        }
+        throw new IllegalStateException("The snapshot did not fail");
     }
 
     private void takeSnapshot() throws IOException, ReflectiveOperationException {
