@@ -30,12 +30,12 @@ var plannerSections = []section{
 			"It also does not promote a new member whose PVC is being deleted. The PodDisruptionBudget blocks node drains. **It cannot block a manual Pod deletion.**",
 			advice+"stop whatever deletes the PVCs. Then retain the volumes, which restarts nothing:",
 			"```sh\n"+
-				"kubectl get pvc -l zkensemble.dev/ensemble=zk -o custom-columns=CLAIM:.metadata.name,VOLUME:.spec.volumeName\n"+
+				"kubectl get pvc -l zkensemble.dev/ensemble=NAME -o custom-columns=CLAIM:.metadata.name,VOLUME:.spec.volumeName\n"+
 				"kubectl patch pv VOLUME -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'   # for each of them\n"+
 				"```",
 			"Revert to `spec.mode: Run` and the current size, then copy the data to new volumes:",
 			"* With one or two voters, set `spec.replicas` to 3.\n"+
-				"* With three or more, delete one Pod (`kubectl delete pod zk-2`) and wait until every member is in sync. Repeat until a majority of the voters have new PVCs.\n"+
+				"* With three or more, delete one Pod (`kubectl delete pod POD`) and wait until every member is in sync. Repeat until a majority of the voters have new PVCs.\n"+
 				"* For a new member that does not vote yet, delete its Pod if the operator does not.",
 			"Without a quorum, delete no Pod until the volumes of all voters are retained."),
 	}},
