@@ -61,12 +61,12 @@ func TestPlan_Migration(t *testing.T) {
 		"source deleted":  {votes, 0, "Cutover", roll, "complete the migration.*(restart zk.*){3}matches the spec"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := newFixture(t)
+			d, labels := newFixture(t), map[string]string{"app": "old"}
 			d.must(d.Create(t.Context(), &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "old"}, Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone},
+				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "old"}, Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: labels},
 			}))
 			for i := range c.sourcePods {
-				pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprint("old-", i)}}
+				pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprint("old-", i), Labels: labels}}
 				pod.Spec.Containers = []corev1.Container{{Name: "zookeeper", Image: "zookeeper"}}
 				d.must(d.Create(t.Context(), pod))
 				pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
