@@ -69,6 +69,9 @@ var errMissingACL = errors.New("the server failed on a missing ACL")
 func (s replayScenario) repeat(t *testing.T, spec realSpec, rounds int, sameACLs bool) error {
 	t.Helper()
 	spec.properties = replayProperties + s.properties
+	if spec.unprotected {
+		spec.properties += "preAllocSize=4096\n" // plain ZooKeeper 3.9 can corrupt records that are larger than this
+	}
 	all := spec.start(t, 3)
 	load := startWorkload(t, all, treemodel.Options{Rate: 1000, Fill: 6000, FillBytes: 1500, Reuse: true, TTL: true, NoNewACLs: sameACLs})
 	for round := range rounds {

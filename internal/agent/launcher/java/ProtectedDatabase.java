@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
@@ -27,6 +28,20 @@ class ProtectedDatabase extends ZKDatabase {
     public DataTree.ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
         WriteRecorder.record(getDataTree(), header, txn);
         return super.processTxn(header, txn, digest);
+    }
+
+    /**
+     * ZooKeeper 3.9 preallocates the log by writing a zero byte, and computes its offset from the last commit. A second
+     * preallocation before the next commit would corrupt a record that is larger than preAllocSize.
+     */
+    @Override
+    public boolean append(Request request) throws IOException {
+        long size = snapLog.getTotalLogSize();
+        boolean appended = super.append(request);
+        if (snapLog.getTotalLogSize() > size) {
+            commit();
+        }
+        return appended;
     }
 
     /**
