@@ -15,6 +15,8 @@ var _ = Describe("Clients that recreate parents in a source ensemble", Serial, L
 		m.awaitFilled(ctx)
 		m.cutOver(ctx)
 		Expect(m.receivedSnapshot(ctx)).To(Equal(m.Ordinals()), "members that received a snapshot")
+		// A lost ACL can keep a source server from serving again, so its clients cannot be counted. Ours use the Service.
+		got(m.migrate(ctx, "--step delete-source --disconnect-clients"))
 		m.complete(ctx)
 	}, NodeTimeout(20*time.Minute))
 })
