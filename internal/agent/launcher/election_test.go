@@ -65,7 +65,7 @@ func TestSnapshotIsReplacedAtomically(t *testing.T) {
 }
 
 func TestSnapshotAtTheStartOfAnEpochIsAtomic(t *testing.T) {
-	expectElections(t, "atomic=%t", map[string]bool{"write epoch lead periodic": true, "write periodic": false})
+	expectElections(t, "atomic=%t", map[string]bool{"write epoch lead periodic": true, "write epoch lead full": true, "write periodic": false})
 }
 
 // expectElections runs histories on each release, and expects a line in the given format for each.

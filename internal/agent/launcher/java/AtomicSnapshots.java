@@ -32,12 +32,12 @@ final class AtomicSnapshots extends FileSnap {
 
     @Override
     public synchronized void serialize(DataTree tree, Map<Long, Integer> sessions, File file, boolean sync) throws IOException {
-        if (!file.exists()) {
-            long zxid = Util.getZxidFromName(file.getName(), SNAPSHOT_FILE_PREFIX);
-            super.serialize(tree, sessions, file, sync || ZxidUtils.getCounterFromZxid(zxid) == 0);
+        boolean beginsEpoch = ZxidUtils.getCounterFromZxid(Util.getZxidFromName(file.getName(), SNAPSHOT_FILE_PREFIX)) == 0;
+        if (!sync && !beginsEpoch && !file.exists()) {
+            super.serialize(tree, sessions, file, false);
             return;
         }
-        // ZooKeeper's atomic stream would also replace the file after a failed write, as on a full volume.
+        // ZooKeeper's atomic stream would also rename the file after a failed write, as on a full volume.
         File temporary = new File(file + ".tmp");
         super.serialize(tree, sessions, temporary, false);
         fsync(temporary);

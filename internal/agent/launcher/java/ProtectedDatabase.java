@@ -3,10 +3,12 @@ package dev.zkensemble.launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Arrays;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
 import org.apache.zookeeper.server.persistence.Util;
@@ -15,6 +17,10 @@ import org.apache.zookeeper.txn.TxnHeader;
 
 /** A database that creates a {@link ProtectedTree} at the start, and for each SNAP and TRUNC. */
 class ProtectedDatabase extends ZKDatabase {
+    /** Versions without this field ask the file for its position, which is safe. */
+    private static final boolean CACHES_LOG_POSITION =
+            Arrays.stream(FileTxnLog.class.getDeclaredFields()).anyMatch(field -> field.getName().equals("filePosition"));
+
     ProtectedDatabase(FileTxnSnapLog files) {
         super(files);
     }
@@ -36,6 +42,9 @@ class ProtectedDatabase extends ZKDatabase {
      */
     @Override
     public boolean append(Request request) throws IOException {
+        if (!CACHES_LOG_POSITION) {
+            return super.append(request);
+        }
         long size = snapLog.getTotalLogSize();
         boolean appended = super.append(request);
         if (snapLog.getTotalLogSize() > size) {

@@ -73,6 +73,7 @@ final class Elections {
             atomic = !Files.deleteIfExists(temporary);
         } else if (step.equals("full")) {
             failSnapshot();
+            atomic = !new File(files.getSnapDir(), Util.makeSnapshotName(zxid)).exists();
         } else if (step.equals("roll")) {
             database.rollLog();
         } else if (step.equals("truncate")) {
