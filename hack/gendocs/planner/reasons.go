@@ -27,7 +27,7 @@ var plannerSections = []section{
 		row("Stopping", "`spec.mode` is `Stop`, so the members [are being stopped](upgrades.md#stop-and-start)."),
 		row("Stopped", "`spec.mode` is `Stop`, and no Pod is left. Set `Run` to start the members."),
 		row("VolumesTerminating", "PVCs of running members were deleted, which cannot be undone. Each loses its data when its Pod terminates. While the unaffected voters are not a majority, the operator terminates none of these Pods. "+
-			"It also does not promote a new member whose PVC is being deleted. The PodDisruptionBudget blocks node drains. **It cannot block a manual Pod deletion.**",
+			"It also does not promote a new member whose PVC is being deleted. It blocks node drains with its PodDisruptionBudget, unless it is down, `mode` is `Pause` or `disruption.budget` is `None`. **It cannot block a manual Pod deletion.**",
 			advice+"stop whatever deletes the PVCs. Then retain the volumes, which restarts nothing:",
 			"```sh\n"+
 				"kubectl get pvc -l zkensemble.dev/ensemble=NAME -o custom-columns=CLAIM:.metadata.name,VOLUME:.spec.volumeName\n"+

@@ -151,8 +151,9 @@ func TestEvictionsAreBlockedWhileTheLastPVCIsTerminating(t *testing.T) {
 	h := newSteppedHarness(t)
 	e := h.settled(1)
 	h.AfterTurns(func() {}) // the operator now reuses its last comparison of the objects
-	h.deletePVCs(e, "data-zk-0")
-	h.Eventually("evictions are blocked", h.evictionsBlocked)
+	if h.deletePVCs(e, "data-zk-0"); !h.evictionsBlocked() {
+		t.Error("the reconcile that reported the PVC did not block evictions")
+	}
 	h.resize(e, 3)
 	if h.AwaitSettled(e); h.evictionsBlocked() {
 		t.Error("evictions are blocked although a majority has intact PVCs")
