@@ -100,6 +100,17 @@ func TestLoweredSizeAppliesToPVCsThatAQuotaRejected(t *testing.T) {
 	h.expectRequests("50Gi", "50Gi", "50Gi")
 }
 
+func TestLoweredSizeOfPendingPVCsIsExplained(t *testing.T) {
+	t.Parallel()
+	h := newSteppedHarness(t)
+	h.Kubelet.Bind(false)
+	h.quota() // the fake kubelet would start Pods without volumes
+	e := h.createEnsemble(3, withLogVolume, dataSize("50Ti"))
+	h.Eventually("the PVCs exist", func() bool { return h.Read("data-zk-0", &corev1.PersistentVolumeClaim{}) })
+	h.change(e, dataSize("50Gi"))
+	h.awaitWarning(e, "Pending PVCs data-zk-0", "create it again")
+}
+
 func TestLoweredSizeAppliesToNewPVCsAsFarAsTheDataFits(t *testing.T) {
 	t.Parallel()
 	for want, needed := range map[string]int64{"50Gi": 20 << 30, "90Gi": 60 << 30, "500Gi": 0} {

@@ -24,6 +24,7 @@ func (ob *Observer) observeReplacement(ctx context.Context, snap *state.Snapshot
 	ob.warnOtherClasses(ctx, snap)
 	warnLargerPVCs(snap, workload.DataVolume)
 	warnLargerPVCs(snap, workload.LogVolume)
+	warnLargerPendingPVCs(snap)
 	for i := range snap.PVCs {
 		c := &snap.PVCs[i]
 		if uids := workload.BegunReplacement(c.PersistentVolumeClaim); uids != nil {
@@ -151,6 +152,20 @@ func warnLargerPVCs(snap *state.Snapshot, volume string) {
 		return
 	}
 	snap.SuggestReplacement(problem, "Raise the size to match, or replace one member at a time: "+workload.ReplaceCommand(e, next))
+}
+
+// warnLargerPendingPVCs explains how to apply a lower size before the bootstrap, when no member can be replaced.
+func warnLargerPendingPVCs(snap *state.Snapshot) {
+	var names []string
+	for i := range snap.PVCs {
+		if c := &snap.PVCs[i]; c.NeverBound() && new(c.Requested()).Cmp(workload.ClaimSize(snap.Ensemble, c.Volume)) > 0 {
+			names = append(names, c.Name)
+		}
+	}
+	if len(names) > 0 && snap.Facts.Formation == plan.Open && !snap.AnyMember(func(m *state.Member) bool { return m.Report.Agent != nil }) {
+		snap.Warnings = append(snap.Warnings, "spec.storage: The Pending PVCs "+workload.Some(names)+" request more than the spec, and cannot be changed. "+
+			"Fix: If no member has started yet, delete the ensemble and its PVCs, and create it again.")
+	}
 }
 
 // unusablePVCs describes the PVCs that keep a member's Pod from being scheduled because their volumes are lost or
