@@ -17,7 +17,7 @@ import (
 )
 
 var _ = Describe("The bucket of a deleted ensemble", Label("archive", "direct-store", "s3"), func() {
-	It("is listed, exported and restored with --store", func(ctx SpecContext) {
+	It("is listed, exported and restored with --store, and recovers a lost volume", func(ctx SpecContext) {
 		folder, s3 := buildPlugin(ctx), startS3(ctx)
 		zk := Unwatched(NewNamespace(ctx, "direct"), "zk", Replicas(1), Config(map[string]string{"maxClientCnxns": "77"}), ArchivedTo(s3.bucket))
 		zk.spec.Backup.Verify.Schedule = v1alpha1.ScheduleNever
@@ -44,6 +44,18 @@ var _ = Describe("The bucket of a deleted ensemble", Label("archive", "direct-st
 		must(zk.holds(map[string]string{"/kept": kept.Data, "/mistake": ""})(ctx))
 		Expect(got(zk.Get(ctx)).Spec.Config).To(Equal(zk.spec.Config), "the stored spec")
 		Await(ctx, 3*time.Minute, "it is backed up again", zk.backedUp("True", v1alpha1.ReasonArchiving))
+
+		By("recovering from the archive after the only volume is lost")
+		last := got(zk.CreateZnode(ctx, 0, "/last", "only in the archive"))
+		zk.awaitStored(ctx, last.Czxid)
+		must(zk.LoseVolumes(ctx, 0, DataVolume))
+		Await(ctx, 2*time.Minute, "the majority is lost", func(ctx context.Context) error {
+			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonMajorityLost)
+		})
+		Expect(got(zk.Get(ctx)).Status.Activity).To(ContainSubstring("kubectl zk recover zk"))
+		Expect(zk.plugin(ctx, folder, "", "recover", zk.Name, "--yes")).To(MatchRegexp(`archive .* selected`))
+		zk.AwaitReady(ctx)
+		must(zk.holds(map[string]string{"/kept": kept.Data, "/last": last.Data})(ctx))
 	}, NodeTimeout(15*time.Minute))
 })
 

@@ -24,6 +24,20 @@ type Consistency struct {
 	Mismatches Mismatches `json:"mismatches,omitzero"`
 }
 
+// Suspicion returns why a member's readable disk may lack znodes, or "".
+func (s *State) Suspicion() string {
+	switch {
+	case s == nil:
+		return ""
+	case s.Repair != nil && s.Repair.Reason == Diverged && s.Repair.Phase != "" && s.Repair.Phase != RepairSyncing:
+		return "its data differed from the leader's"
+	case s.Consistency != nil:
+		return Plain(s.Consistency.Defect)
+	default:
+		return ""
+	}
+}
+
 // Mismatches is a server's count of digest mismatches, read between two zxids.
 type Mismatches struct {
 	Count int64  `json:"count"`

@@ -176,6 +176,22 @@ func TestRecover_ASuspectDiskNeedsAChoice(t *testing.T) {
 	}
 }
 
+func TestRecover_PrefersAnIntactDiskWithTheSameZxid(t *testing.T) {
+	d := newFixture(t)
+	m := d.loseMajority("")
+	m.SetAgent(1, &agentapi.State{Disk: &agentapi.Disk{Last: "0x100000007"}, Consistency: &agentapi.Consistency{Defect: "/a lacks its ACL"}})
+	m.setDisk(1, "0x100000007")
+	var requested string
+	d.runWhile("", "recover zk --from=disk --yes --timeout=1m", func() {
+		if requested = d.zk().Annotations[v1alpha1.AnnotationRecoverFrom]; requested != "" {
+			d.editStatus(func(s *v1alpha1.ZooKeeperEnsembleStatus) { s.Life = 7 })
+		}
+	}).expect(t, exitOK)
+	if !strings.HasPrefix(requested, "1@0x100000007/") {
+		t.Errorf("requested %q", requested)
+	}
+}
+
 func TestRecover_ExplainsAnUnreadableArchive(t *testing.T) {
 	d := newFixture(t)
 	m := d.loseMajority("")

@@ -110,7 +110,7 @@ func (o recoverOptions) fromObserver(ctx context.Context, s cli.Streams, c *kube
 }
 
 // offeredRecovery matches the annotation in the status. Only the operator knows which disks count as lost.
-var offeredRecovery = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationRecoverFrom) + `=(\d+@(0x[0-9a-f]+)/\S+) --overwrite`)
+var offeredRecovery = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationRecoverFrom) + `=\d+(@(0x[0-9a-f]+)/\S+) --overwrite`)
 
 func (o recoverOptions) fromVoter(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, disk dataCopy) error {
 	offer := offeredRecovery.FindStringSubmatch(e.Status.Activity)
@@ -122,7 +122,7 @@ func (o recoverOptions) fromVoter(ctx context.Context, s cli.Streams, c *kube.Cl
 		return err
 	}
 	requested := e.DeepCopy()
-	metav1.SetMetaDataAnnotation(&requested.ObjectMeta, v1alpha1.AnnotationRecoverFrom, offer[1])
+	metav1.SetMetaDataAnnotation(&requested.ObjectMeta, v1alpha1.AnnotationRecoverFrom, strings.TrimPrefix(disk.name, e.Name+"-")+offer[1])
 	if err := c.Patch(ctx, requested, client.MergeFrom(e)); err != nil {
 		return fmt.Errorf("request the recovery: %w", err)
 	}

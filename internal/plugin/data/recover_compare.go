@@ -75,7 +75,7 @@ func diskCopy(agent *agentapi.State) dataCopy {
 	zxid, _ := zkfiles.ParseZxid(disk.Last) // an empty disk has none
 	found := dataCopy{zxid: zxid, time: disk.Time, problem: agentapi.Plain(disk.Problem)}
 	if zxid != 0 {
-		found.suspect = suspicion(agent)
+		found.suspect = agent.Suspicion()
 	}
 	switch repair := cmp.Or(agent.Repair, &agentapi.Repair{}); {
 	case repair.Reason != agentapi.Diverged && (repair.Phase == agentapi.RepairRequested || repair.Phase == agentapi.RepairStopped):
@@ -86,13 +86,6 @@ func diskCopy(agent *agentapi.State) dataCopy {
 		found.problem = "it does not report its disk"
 	}
 	return found
-}
-
-func suspicion(agent *agentapi.State) string {
-	if r := agent.Repair; r != nil && r.Reason == agentapi.Diverged && r.Phase != "" && r.Phase != agentapi.RepairSyncing {
-		return "its data differed from the leader's"
-	}
-	return agentapi.Plain(cmp.Or(agent.Consistency, &agentapi.Consistency{}).Defect)
 }
 
 func archiveCopy(state *contract.State, err error) dataCopy {
@@ -112,15 +105,26 @@ func archiveCopy(state *contract.State, err error) dataCopy {
 	return found
 }
 
-// newest returns the copy with the highest zxid that --from allows, or the zero value. Of equal copies, a voter's disk
-// needs no transfer.
+// isBetterThan prefers the higher zxid, then a copy that is not suspect, and then one that is not downloaded from an observer.
+func (d dataCopy) isBetterThan(other dataCopy) bool {
+	switch {
+	case d.zxid != other.zxid:
+		return d.zxid > other.zxid
+	case (d.suspect == "") != (other.suspect == ""):
+		return d.suspect == ""
+	default:
+		return other.observer
+	}
+}
+
+// newest returns the best copy that --from allows, or the zero value.
 func (c *comparison) newest(from string) (best dataCopy) {
 	for _, candidate := range c.copies {
 		usable := candidate.problem == "" && (from == "" || candidate.name != archiveName)
 		if from == archiveName { // a Job verifies it first
 			usable = candidate.name == archiveName
 		}
-		if usable && (candidate.zxid > best.zxid || candidate.zxid == best.zxid && best.observer) {
+		if usable && candidate.isBetterThan(best) {
 			best = candidate
 		}
 	}

@@ -102,7 +102,11 @@ func unknownDisks(snap *state.Snapshot) string {
 
 // memberWithNewestData returns a member with the newest data, preferring voters to observers, or nil.
 func memberWithNewestData(snap *state.Snapshot) *state.Member {
-	at := slices.IndexFunc(snap.Members, func(m state.Member) bool { return snap.Facts.Life.Newest[m.Group].Has(m.Ordinal) })
+	newest := func(m state.Member) bool { return snap.Facts.Life.Newest[m.Group].Has(m.Ordinal) }
+	at := slices.IndexFunc(snap.Members, func(m state.Member) bool { return newest(m) && m.Report.Agent.Suspicion() == "" })
+	if at < 0 {
+		at = slices.IndexFunc(snap.Members, newest)
+	}
 	if at < 0 {
 		return nil
 	}
@@ -137,8 +141,14 @@ func MajorityLostMessage(snap *state.Snapshot) string {
 		}
 		lost = append(lost, fmt.Sprintf("%s (%s)", state.PodName(snap.Ensemble, plan.Voters, ordinal), current))
 	}
-	return "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; reattach a lost volume if you can. " + corruptDisksHint(snap) +
-		uncomparedDisks(snap) + recoveryInstructions(snap)
+	problem := "A majority of the disks is lost: " + strings.Join(lost, ", ") + ". Nothing is overwritten; reattach a lost volume if you can. " + corruptDisksHint(snap)
+	advice := uncomparedDisks(snap)
+	if snap.Ensemble.Spec.Backup != nil {
+		advice += "The archive may be newer than the disks; use kubectl zk recover " + snap.Ensemble.Name + " to compare them. "
+	}
+	advice += recoveryInstructions(snap)
+	const limit = 1000 // below that of status.activity, from whose end the plugin reads the annotation
+	return kube.Truncated(strings.TrimSpace(problem), limit-len(advice)) + " " + advice
 }
 
 // uncomparedDisks lists the observer PVCs that could not be inspected because they have no Pod; observers are
