@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"filippo.io/age"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Ending is the file name suffix of encrypted files.
@@ -58,9 +60,18 @@ type unencrypted struct{ io.Writer }
 // Close does nothing.
 func (unencrypted) Close() error { return nil }
 
-// ParseIdentities reads a file of private keys.
+// ParseIdentities reads a file of private keys. It accepts a byte order mark, UTF-16, and spaces around a key.
 func ParseIdentities(file io.Reader) ([]age.Identity, error) {
-	identities, err := age.ParseIdentities(file)
+	const limit = 1 << 20
+	text, err := io.ReadAll(transform.NewReader(io.LimitReader(file, limit), unicode.BOMOverride(transform.Nop)))
+	if err != nil {
+		return nil, fmt.Errorf("unreadable: %w", err)
+	}
+	var trimmed strings.Builder
+	for line := range strings.FieldsFuncSeq(string(text), func(r rune) bool { return r == '\n' || r == '\r' }) {
+		trimmed.WriteString(strings.TrimSpace(line) + "\n")
+	}
+	identities, err := age.ParseIdentities(strings.NewReader(trimmed.String()))
 	if err != nil { // which may quote a key
 		return nil, errors.New("not a private key file in the format of age-keygen")
 	}

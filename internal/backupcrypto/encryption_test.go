@@ -1,6 +1,7 @@
 package backupcrypto_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -21,6 +22,24 @@ func TestFingerprintIdentifiesKeySet(t *testing.T) {
 	for keys, want := range map[string]string{"": "", first: "7a26d50c", first + " " + second: "df97a901", second + " " + first: "df97a901"} {
 		if r, err := backupcrypto.ParseRecipients(strings.Fields(keys)); err != nil || r.Fingerprint() != want {
 			t.Errorf("%q has %q, want %q: %v", keys, r.Fingerprint(), want, err)
+		}
+	}
+}
+
+func TestKeyFilesFromEditorsAreRead(t *testing.T) {
+	t.Parallel()
+	private, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	key := private.String()
+	for name, text := range map[string]string{
+		"byte order mark": "\ufeff# created\r\n" + key + "\r\n",
+		"indented":        "  # created\n \n  " + key + " \n",
+		"UTF-16":          "\xff\xfe" + strings.Join(strings.Split(key+"\r\n", ""), "\x00") + "\x00",
+	} {
+		if got, err := backupcrypto.ParseIdentities(strings.NewReader(text)); err != nil || !reflect.DeepEqual(got, []age.Identity{private}) {
+			t.Errorf("%s: got %d keys: %v", name, len(got), err)
 		}
 	}
 }

@@ -149,6 +149,7 @@ func TestStore_ListAndExportWithoutACluster(t *testing.T) {
 	for line, want := range map[string]string{
 		"backups":                                     "specify either",
 		"backups zk" + l.store:                        "specify either",
+		"du zk" + l.source:                            "unknown flag",
 		"backups zk --source a/b":                     "are for --store",
 		"backups --store " + t.TempDir():              "has no backups",
 		"backups --source zk" + l.store:               "neither NAMESPACE/NAME",

@@ -9,6 +9,9 @@ import (
 	"regexp"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
 	"github.com/zkensemble/zookeeper-operator/internal/mount"
 )
@@ -38,6 +41,25 @@ func (m Mounts) read() secrets {
 	}
 }
 
+// Check reports the keys that exist but cannot be read.
+func (m Mounts) Check() error {
+	var failed error
+	check := func(dir string, keys ...string) {
+		for _, key := range keys {
+			if _, err := os.ReadFile(filepath.Join(dir, key)); !errors.Is(err, fs.ErrNotExist) {
+				failed = errors.Join(failed, err)
+			}
+		}
+	}
+	if m.Credentials != "" {
+		check(m.Credentials, contract.AccessKeyID, contract.SecretAccessKey, contract.SessionToken, contract.ServiceAccountKey, contract.AccountKey, contract.SASToken)
+	}
+	if m.CA != "" {
+		check(m.CA, contract.CA)
+	}
+	return failed
+}
+
 // secretAt returns a function that reads the keys of one version of a mounted Secret.
 func secretAt(dir string) (read func(key string) string, mounted bool) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
@@ -45,8 +67,9 @@ func secretAt(dir string) (read func(key string) string, mounted bool) {
 	}
 	dir = mount.Dir(dir)
 	return func(key string) string {
-		text, _ := os.ReadFile(filepath.Join(dir, key)) // the driver names the key that it misses
-		return strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff"))
+		text, _ := os.ReadFile(filepath.Join(dir, key))                        // the driver names the key that it misses
+		text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // it replaces invalid characters
+		return strings.TrimSpace(string(text))
 	}, true
 }
 

@@ -49,7 +49,7 @@ func NewDuCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 	}
 	flags := command.Flags()
-	o.addFlags(flags)
+	o.addFileFlags(flags)
 	flags.StringVar(&o.Path, "path", "/", "root znode of the subtree to examine")
 	flags.IntVar(&o.Depth, "depth", 0, "list only subtrees up to this many levels below the path")
 	flags.IntVar(&o.Limit, "limit", 10, "maximum number of rows in each table, or 0 for all")

@@ -28,10 +28,14 @@ type backupSource struct {
 }
 
 func (b *backupSource) addFlags(flags *pflag.FlagSet) {
+	b.addFileFlags(flags)
+	b.storeOptions.addFlags(flags)
+}
+
+func (b *backupSource) addFileFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&b.files, "filename", "f", nil, "backup file, a server's data directory, or - for standard input")
 	flags.StringVarP(&b.identity, "identity", "i", "", "file with the age private key for an encrypted backup")
 	dataargs.AddReleaseFlag(flags, &b.writtenBy34)
-	b.storeOptions.addFlags(flags)
 }
 
 // hasOneSource reports whether exactly one of -f, --store and a command's other source is set.

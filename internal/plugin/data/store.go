@@ -46,7 +46,7 @@ func (o *storeOptions) checkStore() error {
 			return fmt.Errorf("%s is not a directory: correct --credentials-dir or --ca-dir", dir)
 		}
 	}
-	return nil
+	return o.mounts.Check()
 }
 
 func (o *storeOptions) openStore(ctx context.Context) (*store.Store, error) {
@@ -107,7 +107,7 @@ func parseStore(text string) (contract.Store, error) {
 // withFlagAdvice names the flags that fix an error whose own advice is meant for a Job.
 func withFlagAdvice(err error) error {
 	if recipients, needs := archive.NeedsKey(err); needs {
-		return fmt.Errorf("the archive is encrypted: pass a private key of the recipients %s with --identity", recipients)
+		return fmt.Errorf("the archive is encrypted, and its key was not given: pass a private key of the recipients %s with --identity", recipients)
 	}
 	if errors.Is(err, store.ErrFailed) {
 		return fmt.Errorf("%w\nWith --store, the URL sets the region and endpoint, --credentials-dir replaces credentialsSecret, and --ca-dir replaces caSecret", err)
