@@ -21,12 +21,14 @@ config: {tickTime: "3000", ssl.keyStore.password: hunter2}
 jvm: {flags: [-Xss1m, -Dhttps.proxyPassword=hunter2, "-javaagent:/a.jar=token=hunter2"]}
 logging: {configMapKeyRef: {name: logback, key: logback.xml}}
 network: {clients: [{podSelector: {}}]}
-storage: {data: {storageClassName: fast}, log: {storageClassName: fast}}
+storage: {data: {storageClassName: fast}, log: {storageClassName: fast, volumeAttributesClassName: iops}}
+placement: {priorityClassName: high}
 tls:
   quorum: {mode: Required, secretName: quorum}
   client: {mode: Required, secretName: server, clientCertificates: Required, clientCAs: {kind: ConfigMap, name: cas}}
 authentication: {requireAnyOf: [SASL], sasl: {kerberos: {keytabSecretName: keytab, krb5ConfigMapName: krb5}}}
 pod:
+  runtimeClassName: kata
   annotations: {check: '{"password": "hunter2"}', team: data}
   env: [{name: TZ, value: UTC}, {name: LICENSE_KEY, value: hunter2}, {name: TOKEN, valueFrom: {secretKeyRef: {name: token, key: k}}}]
   volumes: [{projected: {sources: [{secret: {name: extra, optional: true}}]}}]
@@ -102,7 +104,8 @@ func TestReferences(t *testing.T) {
 	for _, ref := range References(&protected(t).Spec) {
 		got[ref.Optional] += " " + ref.Kind + "/" + ref.Name
 	}
-	if want := " Secret/quorum Secret/server ConfigMap/cas Secret/keytab ConfigMap/krb5 ConfigMap/logback Secret/token"; got[false] != want {
+	const classes = " PriorityClass/high RuntimeClass/kata VolumeAttributesClass/iops"
+	if want := " Secret/quorum Secret/server ConfigMap/cas Secret/keytab ConfigMap/krb5 ConfigMap/logback Secret/token" + classes; got[false] != want {
 		t.Errorf("required:%s", got[false])
 	}
 	if want := " Secret/extra StorageClass/fast Secret/s3 Secret/age"; got[true] != want {

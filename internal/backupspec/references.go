@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/archive/contract"
@@ -52,11 +53,7 @@ func References(spec *v1alpha1.ZooKeeperEnsembleSpec) []Reference {
 	for i := range spec.Pod.Volumes {
 		r.addVolume(&spec.Pod.Volumes[i])
 	}
-	for _, v := range []*v1alpha1.Volume{&spec.Storage.Data, spec.Storage.Log} {
-		if v != nil && v.StorageClassName != nil { // static PersistentVolumes need no StorageClass object
-			r = append(r, Reference{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass", Name: *v.StorageClassName, Field: "storage", Optional: true})
-		}
-	}
+	r.addClasses(spec)
 	if spec.Backup != nil {
 		r.addBackup(spec.Backup)
 	}
@@ -65,6 +62,22 @@ func References(spec *v1alpha1.ZooKeeperEnsembleSpec) []Reference {
 
 func (r *references) add(kind, name, field, keys string, optional *bool) {
 	*r = append(*r, Reference{"v1", kind, name, field, keys, optional != nil && *optional || strings.HasPrefix(field, "backup")})
+}
+
+func (r *references) addClasses(spec *v1alpha1.ZooKeeperEnsembleSpec) {
+	add := func(group, kind, name, field string) {
+		optional := kind == "StorageClass" // static PersistentVolumes need no such object
+		*r = append(*r, Reference{APIVersion: group + ".k8s.io/v1", Kind: kind, Name: name, Field: field, Optional: optional})
+	}
+	add("scheduling", "PriorityClass", spec.Placement.PriorityClassName, "placement")
+	add("node", "RuntimeClass", spec.Pod.RuntimeClassName, "pod")
+	volumes := []*v1alpha1.Volume{&spec.Storage.Data, cmp.Or(spec.Storage.Log, &v1alpha1.Volume{})}
+	for _, v := range volumes {
+		add("storage", "StorageClass", ptr.Deref(v.StorageClassName, ""), "storage")
+	}
+	for _, v := range volumes {
+		add("storage", "VolumeAttributesClass", v.VolumeAttributesClassName, "storage")
+	}
 }
 
 func (r *references) addTLS(tls v1alpha1.TLS) {
