@@ -71,7 +71,7 @@ func TestVeleroRunsOfTheManualRestoreTheVolumesFirst(t *testing.T) {
 	h.AwaitSettled(e)
 	volumes := h.save(&corev1.PersistentVolumeClaimList{})
 	foreign := []client.Object{&corev1.Secret{}, &appsv1.StatefulSet{}, &corev1.PersistentVolumeClaim{}}
-	backup := slices.Concat(volumes, h.save(append(ownedKinds(), &corev1.PodList{})...), foreign, []client.Object{e, &v1alpha1.ZooKeeperRestore{}})
+	backup := slices.Concat(volumes, h.save(append(ownedKinds(), &corev1.PodList{})...), foreign, []client.Object{e, &v1alpha1.ZooKeeperRestore{}, &v1alpha1.ZooKeeperBackup{}})
 	want, runs := [][]client.Object{volumes, foreign, {e}}, veleroRuns(t)
 	if len(runs) != len(want) {
 		t.Fatalf("the page has %d runs", len(runs))
