@@ -14,7 +14,7 @@ const (
 	ReasonStopping = "Stopping"
 	// ReasonStopped: spec.mode is Stop, and no Pod is left. Set Run to start the members.
 	ReasonStopped = "Stopped"
-	// ReasonVolumesTerminating: PVCs of running members were deleted, which cannot be undone. Each loses its data when its Pod terminates. While the unaffected voters are not a majority, the operator terminates none of these Pods. It also does not promote a new member whose PVC is being deleted. The PodDisruptionBudget blocks node drains. It cannot block a manual Pod deletion.
+	// ReasonVolumesTerminating: PVCs of running members were deleted, which cannot be undone. Each loses its data when its Pod terminates. While the unaffected voters are not a majority, the operator terminates none of these Pods. It also does not promote a new member whose PVC is being deleted. It blocks node drains with its PodDisruptionBudget, unless it is down, mode is Pause or disruption.budget is None. It cannot block a manual Pod deletion.
 	ReasonVolumesTerminating = "VolumesTerminating"
 	// ReasonFormationStarts: The ensemble is new. The formation record opens, so that servers with empty volumes can vote.
 	ReasonFormationStarts = "FormationStarts"
