@@ -92,6 +92,9 @@ func run(ctx context.Context, o Options, d disk) (Result, error) {
 	if err := o.finishCorrupt(d); err != nil {
 		return Result{}, err
 	}
+	if err := o.finishSnapshots(d); err != nil {
+		return Result{}, err
+	}
 	if err := o.pair(d); err != nil {
 		return Result{}, err
 	}
@@ -218,7 +221,7 @@ func LastSaved(dataDir string) (last time.Time) {
 		return last
 	}
 	for _, name := range names {
-		if info, err := os.Stat(name); err == nil && info.Size() > 0 && info.ModTime().After(last) {
+		if info, err := os.Stat(name); err == nil && info.Size() > 0 && info.ModTime().After(last) && filepath.Ext(name) != ".tmp" {
 			last = info.ModTime()
 		}
 	}
