@@ -13,7 +13,10 @@ const (
 // Progress says whether a running server completes its work. See docs/design/health.md.
 type Progress struct {
 	// Logging means that the server has recently logged a transaction, so a quorum may depend on it.
+	// That is assumed for some seconds after an election.
 	Logging bool `json:"logging,omitempty"`
+	// Committed means that the agent has seen the server apply a transaction in its current role and epoch.
+	Committed bool `json:"committed,omitempty"`
 	// Delayed means that the server has made no progress for some seconds, and is not stalled yet.
 	Delayed bool `json:"delayed,omitempty"`
 	// Slow describes a server that makes progress slowly.

@@ -134,6 +134,7 @@ func (j *evaluator) evaluate(ctx context.Context) (v verdict) {
 	})
 	limit := j.server.limit()
 	v.serving, v.Logging, v.Delayed = t.status.Serving(), t.logging(), waited >= delayedAfter && waited < limit
+	v.Committed = t.committed
 	v.Slow = j.causes.sample(waited >= delayedAfter, v.serving && latency >= slowLatency/2, v.serving && waited < limit)
 	j.backoff.observe(v.serving && waited < delayedAfter, time.Now())
 	if v.serving && waited >= limit-probeLead {

@@ -43,6 +43,7 @@ type tracker struct {
 
 	status    fourletter.Status // the zero value while the server does not serve
 	served    bool              // since it was started
+	committed bool              // in its current role and epoch
 	position  string            // in the transaction log
 	logged    time.Duration     // when that last changed
 	queries   map[int]time.Duration
@@ -105,9 +106,9 @@ func (t *tracker) answered(query int, status fourletter.Status) {
 		t.excuse(slices.Collect(maps.Keys(t.due))...)
 		clear(t.queries)
 		t.due[commits], t.due[logWrites], t.logged, t.unreachable = t.now+heartbeat, t.now+heartbeat, t.now, nil
-		t.due[joining] = t.now
+		t.due[joining], t.committed = t.now, false
 	case status.Zxid != t.status.Zxid:
-		t.due[commits] = t.now + heartbeat
+		t.due[commits], t.committed = t.now+heartbeat, true
 	}
 	t.lastQuery, t.status, t.served = query, status, t.served || status.Serving()
 }
@@ -115,7 +116,7 @@ func (t *tracker) answered(query int, status fourletter.Status) {
 // applied records a zxid from the agent's session. A server at its connection limit answers no query.
 func (t *tracker) applied(zxid uint64) {
 	if t.status.Serving() && zxid > t.status.Zxid && zxid>>32 == t.status.Zxid>>32 {
-		t.status.Zxid, t.due[commits] = zxid, t.now+heartbeat
+		t.status.Zxid, t.due[commits], t.committed = zxid, t.now+heartbeat, true
 	}
 }
 

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -34,7 +35,7 @@ func TestProgress_OnlyTheStalledLeaderIsRestarted(t *testing.T) {
 		t.Errorf("the status is %+v", e.Status)
 	}
 	for id := int64(1); id <= 3; id++ {
-		h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Slow: "Requests are slow"})
+		h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Committed: true, Slow: "Requests are slow"})
 	}
 	if h.awaitReady(e); e.Status.Members[0].Message != "Requests are slow" {
 		t.Errorf("a slow member is %+v", e.Status.Members[0])
@@ -80,15 +81,33 @@ func TestProgress_APausedEnsembleIsReadyOnlyWhileAllMembersServe(t *testing.T) {
 		})
 	}
 	expect(metav1.ConditionTrue)
-	h.Servers.ReportProgress(1, agentapi.Progress{Logging: true}) // the others contradict it
+	h.Servers.ReportProgress(1, agentapi.Progress{Logging: true, Committed: true}) // the others contradict it
 	for id := int64(2); id <= 3; id++ {
 		h.Servers.ReportProgress(id, agentapi.Progress{Stall: agentapi.Stall{Diagnosis: agentapi.Diagnosis{Reason: agentapi.NoProgress}}})
 	}
 	expect(metav1.ConditionFalse)
-	h.Servers.ReportProgress(2, agentapi.Progress{Logging: true})
+	h.Servers.ReportProgress(2, agentapi.Progress{Logging: true, Committed: true})
 	h.Eventually("it is Available, but not Ready", func() bool {
 		return h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionTrue) != "" && h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonPaused
 	})
-	h.Servers.ReportProgress(3, agentapi.Progress{Logging: true})
+	h.Servers.ReportProgress(3, agentapi.Progress{Logging: true, Committed: true})
 	expect(metav1.ConditionTrue)
+}
+
+// After an election, agents assume that their servers log transactions.
+func TestProgress_SlowServersAreAvailableOnlyAfterACommit(t *testing.T) {
+	t.Parallel()
+	h, e := frozenHarness(t)
+	h.changeTemplate(e)
+	h.deletePod("zk-0")
+	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
+	for _, committed := range []bool{false, true} {
+		for id := int64(1); id <= 3; id++ {
+			h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Committed: committed, Slow: strconv.FormatBool(committed)})
+		}
+		h.Eventually("the report is read", func() bool { return h.Read(e.Name, e) && e.Status.Members[2].Message == strconv.FormatBool(committed) })
+		if meta.IsStatusConditionTrue(e.Status.Conditions, v1alpha1.ConditionAvailable) != committed {
+			t.Errorf("committed is %t, and the conditions are %+v", committed, e.Status.Conditions)
+		}
+	}
 }

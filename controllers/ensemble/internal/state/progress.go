@@ -22,7 +22,7 @@ func IsDelayed(m *Member) bool { return m.ReportedProgress().Delayed }
 
 // Progresses reports whether a member's agent sees requests complete and transactions commit.
 func Progresses(m *Member) bool {
-	return m.Health.Serves() && m.ReportedProgress().Logging && !IsDelayed(m)
+	return m.Health.Serves() && m.ReportedProgress().Logging && m.ReportedProgress().Committed && !IsDelayed(m)
 }
 
 // VoterMayStall reports whether a voter still counts as serving, and no step may rely on that.
