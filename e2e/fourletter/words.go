@@ -71,7 +71,7 @@ func ParseMonitor(answer string) State {
 	}
 	return State{
 		Role:         values["zk_server_state"],
-		Broadcasting: strings.HasSuffix(values["zk_peer_state"], "- broadcast"),
+		Broadcasting: strings.Contains(values["zk_peer_state"], "- broadcast"),
 		Voters:       int(number("zk_quorum_size")),
 		Following:    int(number("zk_synced_followers")),
 		NonVoting:    int(number("zk_synced_non_voting_followers")),

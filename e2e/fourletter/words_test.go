@@ -11,7 +11,7 @@ import (
 
 func TestParseMonitor(t *testing.T) {
 	t.Parallel()
-	const answer = "zk_version\t3.9.5-abc\nzk_server_state\tleader\nzk_peer_state\tleading - broadcast\nzk_quorum_size\t3\n" +
+	const answer = "zk_version\t3.9.5-abc\nzk_server_state\tleader\nzk_peer_state\tleading - broadcast - diff\nzk_quorum_size\t3\n" +
 		"zk_synced_followers\t2.0\nzk_synced_non_voting_followers\t1\nzk_looking_count\t4\nzk_approximate_data_size\t1048576\n"
 	want := State{Role: Leading, Broadcasting: true, Voters: 3, Following: 2, NonVoting: 1, Elections: 4, DataSize: 1 << 20}
 	if diff := cmp.Diff(want, ParseMonitor(answer)); diff != "" {

@@ -295,3 +295,12 @@ func FuzzMntr(f *testing.F) {
 		}
 	})
 }
+
+func TestBroadcastingIgnoresAnInterruptedSynchronization(t *testing.T) {
+	t.Parallel()
+	for state, want := range map[string]bool{"leading - broadcast - diff": true, "leading - synchronization - diff": false} {
+		if got := (fourletter.Monitor{PeerState: state}).Broadcasting(); got != want {
+			t.Errorf("%s: got %t", state, got)
+		}
+	}
+}

@@ -50,9 +50,10 @@ func (m Monitor) Serving() bool {
 	}
 }
 
-// Broadcasting reports whether the server is past synchronization.
+// Broadcasting reports whether the server is past synchronization. A leader still reports the mode of its
+// last synchronization as a follower if that was interrupted, as in "leading - broadcast - diff".
 func (m Monitor) Broadcasting() bool {
-	return strings.HasSuffix(m.PeerState, "- broadcast")
+	return strings.Contains(m.PeerState, "- broadcast")
 }
 
 // Mntr asks the server at addr how it is. The error is [ErrNotServing] while
