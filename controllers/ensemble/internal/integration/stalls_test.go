@@ -99,7 +99,9 @@ func TestProgress_SlowServersAreAvailableOnlyAfterACommit(t *testing.T) {
 	t.Parallel()
 	h, e := frozenHarness(t)
 	h.changeTemplate(e)
+	before := h.Pods()
 	h.deletePod("zk-0")
+	h.Eventually("the member runs again", func() bool { return h.replaced(before["zk-0"]) && h.Servers.Runs(1) })
 	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
 	for _, committed := range []bool{false, true} {
 		for id := int64(1); id <= 3; id++ {
