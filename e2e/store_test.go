@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -30,9 +32,10 @@ var _ = Describe("The bucket of a deleted ensemble", Label("archive", "direct-st
 		zk.kubectl(ctx, "kubectl delete zke zk --cascade=foreground")
 		zk.kubectl(ctx, "kubectl delete pvc --all")
 
+		flags := s3.storeFlags(ctx)
 		withStore := func(arguments ...string) string {
 			GinkgoHelper()
-			return zk.plugin(ctx, folder, "", append(arguments, s3.storeFlags(ctx)...)...)
+			return zk.plugin(ctx, folder, "", append(arguments, flags...)...)
 		}
 		source, to := zk.Namespace+"/"+zk.Name, fmt.Sprintf("--to=%#x", kept.Czxid)
 		Expect(withStore("backups")).To(ContainSubstring(source + "/"))
@@ -59,16 +62,41 @@ var _ = Describe("The bucket of a deleted ensemble", Label("archive", "direct-st
 	}, NodeTimeout(15*time.Minute))
 })
 
-// storeFlags returns the flags with which one plugin command reaches the bucket. A reset connection ends
-// the port forwarding, so each command needs its own.
+// storeFlags returns the flags with which the plugin reaches the bucket.
 func (s s3Server) storeFlags(ctx context.Context) []string {
 	GinkgoHelper()
 	dir := GinkgoT().TempDir()
 	for name, content := range map[string]string{"accessKeyId": accessKey, "secretAccessKey": secretKey, "ca.crt": string(s.authority)} {
 		must(os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
 	}
-	pod := s.kubectlWith(ctx, "", "", "get", "pods", "-l", "app=s3", "-o", "jsonpath={.items[0].metadata.name}")
-	port := got(s.cluster.forwardPort(ctx, s.Namespace, pod, 7070))
-	url := fmt.Sprintf("s3://%s/%s?endpoint=https://localhost:%d&region=us-east-1&pathStyle=true", s.bucket.S3.Bucket, s.bucket.S3.Prefix, port)
+	url := fmt.Sprintf("s3://%s/%s?endpoint=https://localhost:%s&region=us-east-1&pathStyle=true", s.bucket.S3.Bucket, s.bucket.S3.Prefix, s.localPort(ctx))
 	return []string{"--store", url, "--credentials-dir", dir, "--ca-dir", dir}
+}
+
+// localPort returns a loopback port that leads to the server. Each connection gets its own port forwarding, because the
+// server resets connections after its response, and a reset ends the forwarding.
+func (s s3Server) localPort(ctx context.Context) string {
+	GinkgoHelper()
+	pod := s.kubectlWith(ctx, "", "", "get", "pods", "-l", "app=s3", "-o", "jsonpath={.items[0].metadata.name}")
+	listener := got(new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0"))
+	DeferCleanup(listener.Close)
+	relay := func(local net.Conn) {
+		defer GinkgoRecover()
+		defer local.Close()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		port := got(s.cluster.forwardPort(ctx, s.Namespace, pod, 7070))
+		remote := got(new(net.Dialer).DialContext(ctx, "tcp", fmt.Sprintf("127.0.0.1:%d", port)))
+		defer remote.Close()
+		go func() { _, _ = io.Copy(remote, local) }()
+		_, _ = io.Copy(local, remote) // the plugin reports an incomplete response
+	}
+	go func() {
+		for local, err := listener.Accept(); err == nil; local, err = listener.Accept() {
+			go relay(local)
+		}
+	}()
+	_, port, err := net.SplitHostPort(listener.Addr().String())
+	must(err)
+	return port
 }
