@@ -91,7 +91,10 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster"), f
 			must(zk.Signal(ctx, 2, "STOP"))
 			kept := got(zk.CreateZnode(ctx, 0, "/kept", "on the last disk")) // and so is each write that is acknowledged from now on
 			must(zk.Signal(ctx, 1, "STOP"))
+			first, second := got(zk.Pod(ctx, 1)), got(zk.Pod(ctx, 2))
 			must(errors.Join(zk.LoseVolumes(ctx, 1, DataVolume), zk.LoseVolumes(ctx, 2, DataVolume)))
+			zk.AwaitNewPod(ctx, first, 2*time.Minute)
+			zk.AwaitNewPod(ctx, second, 2*time.Minute)
 			offered := zk.awaitMajorityLost(ctx, "empty")
 			end := regexp.MustCompile(`up to (0x\w+) of (\S+Z)`).FindStringSubmatch(got(zk.Get(ctx)).Status.Activity)
 			Expect(offered).To(ContainSubstring("=0@" + end[1] + "/life-0,lost=1.2"))

@@ -51,9 +51,12 @@ var _ = Describe("The bucket of a deleted ensemble", Label("archive", "direct-st
 		By("recovering from the archive after the only volume is lost")
 		last := got(zk.CreateZnode(ctx, 0, "/last", "only in the archive"))
 		zk.awaitStored(ctx, last.Czxid)
+		lost := got(zk.Pod(ctx, 0))
 		must(zk.LoseVolumes(ctx, 0, DataVolume))
-		Await(ctx, 2*time.Minute, "the majority is lost", func(ctx context.Context) error {
-			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonMajorityLost)
+		zk.AwaitNewPod(ctx, lost, 2*time.Minute)
+		Await(ctx, 2*time.Minute, "the member reports its empty disk", func(ctx context.Context) error {
+			_, err := zk.memberStatus(ctx, func(m v1alpha1.MemberStatus) bool { return m.Health == v1alpha1.MemberHealthNotServing })
+			return errors.Join(err, zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonMajorityLost))
 		})
 		Expect(got(zk.Get(ctx)).Status.Activity).To(ContainSubstring("kubectl zk recover zk"))
 		Expect(zk.plugin(ctx, folder, "", "recover", zk.Name, "--yes")).To(MatchRegexp(`archive .* selected`))
