@@ -54,6 +54,7 @@ var startAPIServer = sync.OnceValues(func() (client.Client, error) {
 		return nil, err
 	}
 	sharedServer.env = env
+	config.QPS = -1 // as in kube.Connect
 	return client.New(config, client.Options{Scheme: scheme})
 })
 

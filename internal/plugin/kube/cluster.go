@@ -46,6 +46,8 @@ func Connect(flags *genericclioptions.ConfigFlags) (*Cluster, error) {
 	if config.Timeout == 0 {
 		config.Timeout = requestTimeout
 	}
+	// The API server limits the rate. Near a deadline, the client's limiter fails with an error that is not a timeout.
+	config.QPS = -1
 	namespace, _, err := flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
 		return nil, fmt.Errorf("read the namespace from the kubeconfig: %w", err)
