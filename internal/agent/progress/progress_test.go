@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -55,13 +56,22 @@ func TestTracker_AnElectionIsNoCommit(t *testing.T) {
 	for query, step := range []struct {
 		zxid      uint64
 		committed bool
-	}{{1 << 32, false}, {1 << 32, false}, {1<<32 + 1, true}, {2 << 32, false}} {
+	}{{1 << 32, false}, {1 << 32, false}, {1<<32 + 1, true}, {2<<32 + 1, false}, {2 << 32, false}} {
 		if tr.answered(query, fourletter.Status{Mode: "leader", Zxid: step.zxid}); tr.committed != step.committed {
 			t.Errorf("at %#x, committed is %t", step.zxid, tr.committed)
 		}
 	}
 	if tr.applied(2<<32 + 1); !tr.committed {
 		t.Error("a commit in the agent's session does not count")
+	}
+}
+
+func TestMonitor_ForgetsCommitsWhenItsSessionEnds(t *testing.T) {
+	t.Parallel()
+	m := &Monitor{tracker: newTracker(), updated: time.Now()}
+	m.tracker.committed = true
+	if m.complete(func() error { return io.EOF }); m.tracker.committed {
+		t.Error("a commit from before a possible election still counts")
 	}
 }
 

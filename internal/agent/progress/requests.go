@@ -90,6 +90,7 @@ func (m *Monitor) useSession(ctx context.Context) (completed bool) {
 func (m *Monitor) complete(request func() error) bool {
 	m.track(func(t *tracker) { t.begin(requests) })
 	if request() != nil {
+		m.track(func(t *tracker) { t.committed = false }) // an election closes sessions, and can fall between two queries
 		return false
 	}
 	m.track(func(t *tracker) {

@@ -107,7 +107,7 @@ func (t *tracker) answered(query int, status fourletter.Status) {
 		clear(t.queries)
 		t.due[commits], t.due[logWrites], t.logged, t.unreachable = t.now+heartbeat, t.now+heartbeat, t.now, nil
 		t.due[joining], t.committed = t.now, false
-	case status.Zxid != t.status.Zxid:
+	case status.Zxid > t.status.Zxid:
 		t.due[commits], t.committed = t.now+heartbeat, true
 	}
 	t.lastQuery, t.status, t.served = query, status, t.served || status.Serving()
