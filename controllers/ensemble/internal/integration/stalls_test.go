@@ -113,3 +113,18 @@ func TestProgress_SlowServersAreAvailableOnlyAfterACommit(t *testing.T) {
 		}
 	}
 }
+
+// Agents need about ten seconds to report an overload.
+func TestProgress_AvailabilityIsUnknownWhileAgentsContradictTheWriteCheck(t *testing.T) {
+	t.Parallel()
+	h, e := frozenHarness(t)
+	h.changeTemplate(e)
+	h.deletePod("zk-0")
+	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
+	for _, want := range []metav1.ConditionStatus{metav1.ConditionUnknown, metav1.ConditionFalse} {
+		for id := int64(1); id <= 3; id++ {
+			h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Committed: true, Delayed: want == metav1.ConditionFalse})
+		}
+		h.Eventually("Available is "+string(want), func() bool { return h.Reason(e, v1alpha1.ConditionAvailable, want) != "" })
+	}
+}

@@ -35,6 +35,8 @@ func availableCondition(snap *state.Snapshot) metav1.Condition {
 			unreachableVotersMessage(snap)
 	case snap.Facts.Stop:
 		c.Reason, c.Message = v1alpha1.ReasonStopped, "spec.mode is Stop; the volumes are kept"+exceptTerminating(snap)
+	case missing == plan.NotCommitting && agentsSeeCommits(snap): // an overload or a stall has just begun
+		c.Status, c.Message = metav1.ConditionUnknown, "The write check failed, but requests recently completed on "+podNames(snap, state.Progresses)
 	case missing == plan.RecordUnreadable:
 		c.Message = "The membership is unknown: " + snap.MembersRecordErr.Error()
 		if snap.AnyMember(func(m *state.Member) bool { return m.Health.Serves() || snap.Unreachable(m) }) {

@@ -40,13 +40,18 @@ func progressNote(snap *state.Snapshot, m *state.Member) string {
 }
 
 // commitsBesideStall reports whether clients are served by a quorum that includes a stalled or slow server.
-// One member's report does not suffice: a majority of the voters must log transactions.
 func commitsBesideStall(snap *state.Snapshot) bool {
+	return agentsSeeCommits(snap) && snap.AnyMember(func(m *state.Member) bool { return state.IsStalled(m) || m.ReportedProgress().Slow != "" })
+}
+
+// agentsSeeCommits reports whether transactions commit according to the agents.
+// One member's report does not suffice: a majority of the voters must log transactions.
+func agentsSeeCommits(snap *state.Snapshot) bool {
 	logging := 0
 	for i := range snap.Members {
 		if m := &snap.Members[i]; snap.Facts.Voter(&m.Member) && m.Progress.Logging {
 			logging++
 		}
 	}
-	return logging >= zkconfig.Majority(snap.Facts.Electorate()) && snap.AnyMember(state.Progresses) && snap.AnyMember(func(m *state.Member) bool { return state.IsStalled(m) || m.ReportedProgress().Slow != "" })
+	return logging >= zkconfig.Majority(snap.Facts.Electorate()) && snap.AnyMember(state.Progresses)
 }

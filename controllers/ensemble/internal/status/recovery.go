@@ -100,7 +100,7 @@ func unknownDisks(snap *state.Snapshot) string {
 	return strings.Join(unknown, ", ")
 }
 
-// memberWithNewestData returns a member with the newest data, preferring voters to observers, or nil.
+// memberWithNewestData returns a member with the newest data, or nil. It prefers intact disks, and then voters.
 func memberWithNewestData(snap *state.Snapshot) *state.Member {
 	newest := func(m state.Member) bool { return snap.Facts.Life.Newest[m.Group].Has(m.Ordinal) }
 	at := slices.IndexFunc(snap.Members, func(m state.Member) bool { return newest(m) && m.Report.Agent.Suspicion() == "" })
