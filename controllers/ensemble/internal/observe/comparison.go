@@ -36,7 +36,7 @@ func comparisonInputs(snap *state.Snapshot) state.ComparisonInputs {
 // CacheComparison caches a reconcile that found everything up to date and wrote nothing, or else clears the
 // cache.
 func (ob *Observer) CacheComparison(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) {
-	if d.Action != plan.Done || outcome.Applied || outcome.Changed() || len(outcome.Warnings) > 0 || snap.Superuser == nil {
+	if d.Action != plan.Done || outcome.Applied || outcome.Changed() || len(outcome.Warnings) > 0 || snap.Superuser == nil || evictionsUnsafe(snap) {
 		ob.Comparisons.Delete(snap.Ensemble.UID)
 		return
 	}

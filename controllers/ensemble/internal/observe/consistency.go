@@ -132,12 +132,16 @@ func needsComparison(snap *state.Snapshot, d plan.Decision) bool {
 	return first || snap.Disputed() || d.Reason == plan.ComparingMembers || d.Reason == plan.ComparisonFailed
 }
 
-// blockEvictions closes the voters' PDB while members differ, except for the operator's own evictions. An evicted
+// evictionsUnsafe reports whether members differ, or an eviction could delete one of the last volumes. An evicted
 // member could copy a wrong leader, and an evicted leader could be succeeded by a wrong follower.
-// It does the same while an eviction could delete one of the last volumes.
+func evictionsUnsafe(snap *state.Snapshot) bool {
+	return snap.Disputed() || snap.Facts.LastVolumesTerminating()
+}
+
+// blockEvictions closes the voters' PDB while evictions are unsafe, except for the operator's own evictions.
 func blockEvictions(snap *state.Snapshot, d plan.Decision) {
 	evicts := d.Reason == plan.BudgetExhausted || d.Action == plan.ScheduleRepair || action.Has(d.Action, action.Evicts)
-	if budget := snap.Desired.Budget; budget != nil && (snap.Disputed() || snap.Facts.LastVolumesTerminating()) && (!evicts || d.Group == plan.Observers) {
+	if budget := snap.Desired.Budget; budget != nil && evictionsUnsafe(snap) && (!evicts || d.Group == plan.Observers) {
 		budget.Spec.WithMaxUnavailable(intstr.FromInt32(0))
 	}
 }

@@ -50,10 +50,10 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 }
 
 // DecideOnObjects plans the next step. If the decision differs from the cached one, it builds the objects and
-// plans again, so that no step is based on the in-memory cache. Terminating PVCs change the PDB without changing the decision.
+// plans again, so that no step is based on the in-memory cache. The PDB can close without a change of the decision.
 func (ob *Observer) DecideOnObjects(ctx context.Context, snap *state.Snapshot) (plan.Decision, error) {
 	d := ob.Decide(ctx, snap)
-	if snap.CachedComparison == nil || d == snap.CachedComparison.Decision && !snap.Facts.LastVolumesTerminating() {
+	if snap.CachedComparison == nil || d == snap.CachedComparison.Decision && !evictionsUnsafe(snap) {
 		return d, nil
 	}
 	snap.CachedComparison = nil
