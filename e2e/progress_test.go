@@ -144,7 +144,7 @@ var _ = Describe("Blocked election connections", Ordered, ContinueOnFailure, Lab
 
 	It("are replaced when the leader is lost", func(ctx SpecContext) {
 		leader, followers := zk.Leader(), zk.Followers()
-		zk.restartMember(ctx, followers[1]) // the bootstrap can close all election connections
+		zk.restartMember(ctx, followers[1])                                              // the bootstrap can close all election connections
 		server, client := got(zk.Pod(ctx, followers[0])), got(zk.Pod(ctx, followers[1])) // the higher ID connects
 		ports := strings.Fields(got(zk.Run(ctx, followers[1], `cat /proc/net/tcp* | sed -nE 's/.*:(....) \w+:0F30 01 .*/\1/p'`)))
 		Expect(ports).NotTo(BeEmpty(), "connections to port 3888")
