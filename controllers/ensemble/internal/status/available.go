@@ -38,12 +38,17 @@ func availableCondition(snap *state.Snapshot) metav1.Condition {
 	case missing == plan.NotCommitting && agentsSeeCommits(snap): // an overload or a stall has just begun
 		c.Status, c.Message = metav1.ConditionUnknown, "The write check failed, but requests recently completed on "+podNames(snap, state.Progresses)
 	case missing == plan.RecordUnreadable:
-		c.Message = "The membership is unknown: " + snap.MembersRecordErr.Error()
-		if snap.AnyMember(func(m *state.Member) bool { return m.Health.Serves() || snap.Unreachable(m) }) {
-			c.Status = metav1.ConditionUnknown
-		}
+		c.Status, c.Message = availabilityWithoutRecord(snap), "The membership is unknown: "+snap.MembersRecordErr.Error()
 	}
 	return c
+}
+
+// availabilityWithoutRecord is False only if no member can be serving.
+func availabilityWithoutRecord(snap *state.Snapshot) metav1.ConditionStatus {
+	if snap.AnyMember(func(m *state.Member) bool { return m.Health.Serves() || snap.Unreachable(m) }) {
+		return metav1.ConditionUnknown
+	}
+	return metav1.ConditionFalse
 }
 
 // servesWhileUnreachable reports whether a quorum is committing writes even though the planner cannot rely on it.
