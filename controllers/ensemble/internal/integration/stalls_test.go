@@ -94,15 +94,22 @@ func TestProgress_APausedEnsembleIsReadyOnlyWhileAllMembersServe(t *testing.T) {
 	expect(metav1.ConditionTrue)
 }
 
-// After an election, agents assume that their servers log transactions.
-func TestProgress_SlowServersAreAvailableOnlyAfterACommit(t *testing.T) {
-	t.Parallel()
+// notCommittingHarness returns an ensemble whose members all run, and whose write check fails.
+func notCommittingHarness(t *testing.T) (*harness, *v1alpha1.ZooKeeperEnsemble) {
+	t.Helper()
 	h, e := frozenHarness(t)
 	h.changeTemplate(e)
 	before := h.Pods()
 	h.deletePod("zk-0")
 	h.Eventually("the member runs again", func() bool { return h.replaced(before["zk-0"]) && h.Servers.Runs(1) })
 	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
+	return h, e
+}
+
+// After an election, agents assume that their servers log transactions.
+func TestProgress_SlowServersAreAvailableOnlyAfterACommit(t *testing.T) {
+	t.Parallel()
+	h, e := notCommittingHarness(t)
 	for _, committed := range []bool{false, true} {
 		for id := int64(1); id <= 3; id++ {
 			h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Committed: committed, Slow: strconv.FormatBool(committed)})
@@ -117,10 +124,7 @@ func TestProgress_SlowServersAreAvailableOnlyAfterACommit(t *testing.T) {
 // Agents need about ten seconds to report an overload.
 func TestProgress_AvailabilityIsUnknownWhileAgentsContradictTheWriteCheck(t *testing.T) {
 	t.Parallel()
-	h, e := frozenHarness(t)
-	h.changeTemplate(e)
-	h.deletePod("zk-0")
-	h.awaitNotReady(e, v1alpha1.ReasonNotCommitting)
+	h, e := notCommittingHarness(t)
 	for _, want := range []metav1.ConditionStatus{metav1.ConditionUnknown, metav1.ConditionFalse} {
 		for id := int64(1); id <= 3; id++ {
 			h.Servers.ReportProgress(id, agentapi.Progress{Logging: true, Committed: true, Delayed: want == metav1.ConditionFalse})
