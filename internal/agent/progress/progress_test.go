@@ -56,12 +56,12 @@ func TestTracker_AnElectionIsNoCommit(t *testing.T) {
 	for query, step := range []struct {
 		zxid      uint64
 		committed bool
-	}{{1 << 32, false}, {1 << 32, false}, {1<<32 + 1, true}, {2<<32 + 1, false}, {2 << 32, false}} {
+	}{{1 << 32, false}, {1 << 32, false}, {1<<32 + 1, true}, {2<<32 + 1, false}, {2 << 32, false}, {2<<32 + 1, false}} {
 		if tr.answered(query, fourletter.Status{Mode: "leader", Zxid: step.zxid}); tr.committed != step.committed {
 			t.Errorf("at %#x, committed is %t", step.zxid, tr.committed)
 		}
 	}
-	if tr.applied(2<<32 + 1); !tr.committed {
+	if tr.applied(2<<32 + 2); !tr.committed {
 		t.Error("a commit in the agent's session does not count")
 	}
 }

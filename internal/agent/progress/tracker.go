@@ -109,6 +109,8 @@ func (t *tracker) answered(query int, status fourletter.Status) {
 		t.due[joining], t.committed = t.now, false
 	case status.Zxid > t.status.Zxid:
 		t.due[commits], t.committed = t.now+heartbeat, true
+	default:
+		status.Zxid = t.status.Zxid // the session can be ahead of a query
 	}
 	t.lastQuery, t.status, t.served = query, status, t.served || status.Serving()
 }
