@@ -2,18 +2,21 @@ package progress
 
 import (
 	"os"
+	"strings"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agent/cgroup"
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 )
 
-// A server is slow once its score reaches slowScore, and until the score is 0 again. An interval at whose end
-// the agent's request has waited adds slowStep, and any other subtracts 1.
+// A server is slow once its score reaches slowScore, and until requests have been fast for fastIntervals. An interval
+// at whose end the agent's request has waited adds slowStep, and any other subtracts 1. The score outlasts the
+// report, so a server that becomes slow again is reported sooner.
 const (
-	slowStep  = 3
-	slowScore = 30
-	maxScore  = 60
+	slowStep      = 3
+	slowScore     = 30
+	maxScore      = 60
+	fastIntervals = 4
 	// causeWindow is the number of samples from which one cause is derived.
 	causeWindow = 4
 )
@@ -22,7 +25,8 @@ const (
 type causes struct {
 	process process
 	score   int
-	slow    string // changes at most once per episode, because each change is a write to the API server
+	fast    int    // intervals since a request last waited
+	slow    string // keeps the first lasting cause of an episode, because each change is a write to the API server
 
 	text string // a suffix for a message
 	disk bool
@@ -40,7 +44,10 @@ type usage struct {
 	collecting bool
 }
 
-const slowMessage = "Requests are slow"
+const (
+	slowMessage = "Requests are slow"
+	isStopped   = " is stopped"
+)
 
 // sample is called once per interval, and returns the description of a slow server.
 func (c *causes) sample(delayed, requestWaits, serving bool) string {
@@ -48,21 +55,28 @@ func (c *causes) sample(delayed, requestWaits, serving bool) string {
 	case !serving:
 		c.score = 0
 	case requestWaits:
-		c.score = min(c.score+slowStep, maxScore)
+		c.score, c.fast = min(c.score+slowStep, maxScore), 0
 	default:
-		c.score = max(c.score-1, 0)
+		c.score, c.fast = max(c.score-1, 0), c.fast+1
 	}
 	if !delayed && c.score == 0 {
 		*c = causes{process: c.process}
 		return ""
 	}
 	c.measure()
-	if c.score == 0 {
-		c.slow = ""
-	} else if c.score >= slowScore && (c.slow == "" || c.slow == slowMessage) {
-		c.slow = slowMessage + c.text
-	}
+	c.slow = c.describe()
 	return c.slow
+}
+
+func (c *causes) describe() string {
+	switch {
+	case c.score == 0, c.fast >= fastIntervals:
+		return ""
+	case c.slow == "" && c.score >= slowScore, c.slow == slowMessage, strings.HasSuffix(c.slow, isStopped):
+		return slowMessage + c.text
+	default:
+		return c.slow
+	}
 }
 
 func (c *causes) measure() {
@@ -89,9 +103,9 @@ func explain(from, to usage, blocked []thread) (text string, disk bool) {
 	case len(blocked) > 0 && blocked[0].state == "D":
 		return ": thread " + blocked[0].name + " waits for the disk", true
 	case len(blocked) > 0 && blocked[0].state == "T":
-		return ": its process is stopped", false
+		return ": its process" + isStopped, false
 	case len(blocked) > 0:
-		return ": thread " + blocked[0].name + " is stopped", false
+		return ": thread " + blocked[0].name + isStopped, false
 	case 2*(to.cpu.Throttled-from.cpu.Throttled) > to.cpu.Periods-from.cpu.Periods:
 		return ": its CPU is throttled; raise or remove the CPU limit", false
 	case from.collecting && to.collecting || 3*(to.collected-from.collected) > to.at.Sub(from.at):
