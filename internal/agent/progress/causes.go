@@ -9,9 +9,9 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/agent/metrics"
 )
 
-// A server is slow once its score reaches slowScore, and until requests have been fast for fastIntervals. An interval
-// at whose end the agent's request has waited adds slowStep, and any other subtracts 1. The score outlasts the
-// report, so a server that becomes slow again is reported sooner.
+// A server is slow once its score reaches slowScore, and until the score is 0 again. An interval at whose end
+// the agent's request has waited adds slowStep, and any other subtracts 1. To exclude a single pause, the first
+// report of an episode also ends after fastIntervals without a wait.
 const (
 	slowStep      = 3
 	slowScore     = 30
@@ -23,10 +23,11 @@ const (
 
 // causes measures why a server is slow or stalled. It reads nothing while the server is healthy.
 type causes struct {
-	process process
-	score   int
-	fast    int    // intervals since a request last waited
-	slow    string // keeps the first lasting cause of an episode, because each change is a write to the API server
+	process   process
+	score     int
+	fast      int    // intervals since a request last waited
+	recovered bool   // the first report of this episode has ended
+	slow      string // keeps the first lasting cause of an episode, because each change is a write to the API server
 
 	text string // a suffix for a message
 	disk bool
@@ -64,13 +65,16 @@ func (c *causes) sample(delayed, requestWaits, serving bool) string {
 		return ""
 	}
 	c.measure()
+	if c.slow != "" && c.fast >= fastIntervals && !c.recovered {
+		c.slow, c.score, c.recovered = "", min(c.score, slowScore/2), true
+	}
 	c.slow = c.describe()
 	return c.slow
 }
 
 func (c *causes) describe() string {
 	switch {
-	case c.score == 0, c.fast >= fastIntervals:
+	case c.score == 0:
 		return ""
 	case c.slow == "" && c.score >= slowScore, c.slow == slowMessage, strings.HasSuffix(c.slow, isStopped):
 		return slowMessage + c.text

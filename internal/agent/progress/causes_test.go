@@ -10,12 +10,14 @@ func TestCauses_ReportsSlowRequestsOnlyWhileTheyLast(t *testing.T) {
 	pause := strings.Repeat("w", 15)
 	// Each character is an interval. The request waits in those marked w.
 	for intervals, want := range map[string]bool{
-		"wwwww":                     false,
-		pause:                       true,
-		pause + "...":               true,
-		pause + "....":              false,
-		pause + "......w":           true,
-		strings.Repeat("ww...", 20): true,
+		"wwwww":                         false,
+		pause:                           true,
+		pause + "...":                   true,
+		pause + "....":                  false,
+		pause + "......w":               false,
+		strings.Repeat("wwww.....", 20): true,
+		pause + strings.Repeat(".", 20) + pause + "....": false,
+		strings.Repeat("ww...", 20):                      true,
 	} {
 		var c causes
 		var message string
