@@ -11,13 +11,13 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
 const (
@@ -32,18 +32,9 @@ const (
 // members' image, which unlike the source's is known to be available.
 func (f *facts) copyPod(v voter, member *corev1.PodSpec, image string) *corev1.Pod {
 	u := f.record.User
-	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
-	container := corev1.Container{
-		Name: copyContainer, Image: image, ImagePullPolicy: corev1.PullIfNotPresent,
-		Command: []string{"sleep", strconv.Itoa(copyPodSeconds)},
-		Resources: corev1.ResourceRequirements{
-			Requests: resources,
-			Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("128Mi")},
-		},
-		SecurityContext: &corev1.SecurityContext{AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true)},
-	}
-	if u.UID != 0 { // root needs its capabilities to read the files of other users
-		container.SecurityContext.Capabilities = &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}
+	container := kube.IdleContainer(copyContainer, image, copyPodSeconds)
+	if u.UID == 0 { // root needs its capabilities to read the files of other users
+		container.SecurityContext.Capabilities = nil
 	}
 	volumes := make([]corev1.Volume, 0, 2)
 	for i, claim := range slices.Compact([]string{v.Data.Claim, v.Log.Claim}) {
@@ -109,50 +100,11 @@ func (c copier) startCopyPods(ctx context.Context) ([]remote, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, fmt.Errorf("--timeout of %s exceeded", c.timeout))
 	defer cancel()
 	for i := range remotes {
-		if err := c.waitForPod(ctx, remotes[i].pod); err != nil {
+		if err := c.cluster.WaitForPod(ctx, c.streams.Out, client.ObjectKey{Namespace: c.namespace, Name: remotes[i].pod}); err != nil {
 			return nil, fmt.Errorf("the Pod %s for the PVCs of %s did not start: %w. kubectl events shows the details", remotes[i].pod, c.record.Voters[i].Pod, err)
 		}
 	}
 	return remotes, nil
-}
-
-func (c copier) waitForPod(ctx context.Context, name string) error {
-	for reported := ""; ; {
-		pod := &corev1.Pod{}
-		if err := c.cluster.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, pod); err != nil {
-			return err
-		}
-		obstacle := podObstacle(pod)
-		switch {
-		case pod.Status.Phase == corev1.PodRunning:
-			return nil
-		case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
-			return fmt.Errorf("it has terminated: %s", obstacle)
-		case obstacle != "" && obstacle != reported:
-			reported = obstacle
-			fmt.Fprintf(c.streams.Out, "%s: %s\n", name, obstacle)
-		}
-		if err := cli.Sleep(ctx, time.Second/2); err != nil {
-			return err
-		}
-	}
-}
-
-// podObstacle returns the message that says why a Pod does not run, if there is one.
-func podObstacle(pod *corev1.Pod) string {
-	for _, status := range pod.Status.ContainerStatuses {
-		if state := status.State; state.Waiting != nil {
-			return state.Waiting.Message
-		} else if state.Terminated != nil {
-			return state.Terminated.Reason + " " + state.Terminated.Message
-		}
-	}
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodScheduled && condition.Message != "" {
-			return condition.Message
-		}
-	}
-	return pod.Status.Message
 }
 
 // deleteCopyPods releases the source's volumes, also after an interrupt.
