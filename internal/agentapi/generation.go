@@ -11,6 +11,9 @@ import (
 // epochs of a generation are above its number.
 type Life uint32
 
+// GenerationFile records a disk's data generation on the data volume. It is absent in the first generation.
+const GenerationFile = "zookeeper-life"
+
 // ParseLife parses a decimal data generation. An empty text is the first generation.
 func ParseLife(text string) (Life, error) {
 	if text = strings.TrimSpace(text); text == "" {

@@ -92,6 +92,7 @@ func deleteTestObjects(ctx context.Context, c client.Client) error {
 		&corev1.EventList{},
 		&corev1.NodeList{},
 		&corev1.PersistentVolumeClaimList{},
+		&corev1.PersistentVolumeList{},
 		&corev1.PodList{},
 		&corev1.SecretList{},
 		&corev1.ServiceList{},

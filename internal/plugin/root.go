@@ -5,7 +5,8 @@
 // that migrate uses config and data.
 //
 // The plugin reaches members by port-forwarding through the API server. Only cleanup runs a command in a member.
-// migrate runs commands in the Pods of its source and in temporary Pods, and export --from-archive in the archiver.
+// migrate runs commands in the Pods of its source and in temporary Pods, recover in temporary Pods, and
+// export --from-archive in the archiver.
 package plugin
 
 import (

@@ -4,17 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/backupfile"
+	"github.com/zkensemble/zookeeper-operator/internal/convert"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
@@ -22,7 +25,8 @@ import (
 // recoverOptions are the flags of recover.
 type recoverOptions struct {
 	restoreOptions
-	from string
+	from, image string
+	volumes     []string
 }
 
 // NewRecoverCommand returns the recover command.
@@ -30,17 +34,21 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o recoverOptions
 	command := &cobra.Command{
 		Use:   "recover NAME",
-		Short: "Recover after a majority of the volumes is lost",
+		Short: "Recover from a lost majority or a deleted namespace",
 		Long: "Recover an ensemble that reports MajorityLost. The command compares the remaining disks and the continuous backups, " +
 			"shows what would be lost, and asks for confirmation. It then restarts all members from the newest data. All sessions " +
-			"expire. The data on the disks is moved aside, not deleted.",
+			"expire. The data on the disks is moved aside, not deleted.\n\n" +
+			"If the ensemble and its PVCs were deleted, the command instead recreates the voters' PVCs from their retained " +
+			"PersistentVolumes. Run it before you create the ensemble again.",
 		Example: "  kubectl zk recover zk --dry-run\n  kubectl zk recover zk",
 		Args:    cobra.ExactArgs(1),
 	}
 	flags := command.Flags()
 	flags.StringVar(&o.from, "from", "", "disk or archive; required if a copy is suspect or cannot be compared (default: the newest)")
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "Secret with the age private key of the archive (default: the one in spec.backup.encryption)")
-	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery to start")
+	flags.StringSliceVar(&o.volumes, "volumes", nil, "PersistentVolumes of a deleted ensemble; required if some of them may be outdated (default: all)")
+	flags.StringVar(&o.image, "image", "docker.io/library/zookeeper:"+convert.NewestVersion, "image with sh and grep that reads those volumes")
+	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery or a temporary Pod to start")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
@@ -50,7 +58,16 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 		ctx, stop := withInterrupt(ctx)
 		defer stop()
-		return o.run(ctx, s, c, arguments[0])
+		switch e, err := c.GetEnsemble(ctx, arguments[0]); {
+		case apierrors.IsNotFound(err):
+			return o.recreatePVCs(ctx, s, c, path.Base(arguments[0]))
+		case err != nil:
+			return err
+		case len(o.volumes) > 0:
+			return fmt.Errorf("--volumes is only for a deleted ensemble, and %s/%s exists", e.Namespace, e.Name)
+		default:
+			return o.run(ctx, s, c, e.Name)
+		}
 	})
 }
 

@@ -1,0 +1,211 @@
+package data
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
+)
+
+// releaseWindow is how far apart the volumes of one deleted namespace may be released.
+const releaseWindow = 10 * time.Minute
+
+// retainedVolume is the PersistentVolume of a voter of a deleted ensemble.
+type retainedVolume struct {
+	workload.ClaimName
+	pv  *corev1.PersistentVolume
+	pvc *corev1.PersistentVolumeClaim // nil until it exists
+}
+
+func (v *retainedVolume) claimName() string { return v.pv.Spec.ClaimRef.Name }
+
+func (v *retainedVolume) isLabeled() bool {
+	return v.pvc != nil && v.pvc.Labels[v1alpha1.LabelEnsemble] != ""
+}
+
+// releasedAt is nil if the volume is not released, or Kubernetes did not record the time.
+func (v *retainedVolume) releasedAt() *metav1.Time {
+	if v.pv.Status.Phase != corev1.VolumeReleased {
+		return nil
+	}
+	return v.pv.Status.LastPhaseTransitionTime
+}
+
+// recreatePVCs binds a deleted ensemble's volumes to new PVCs. The labels are added last: the operator starts
+// no ensemble while one of its PVCs lacks them, so the command can be interrupted and repeated.
+func (o recoverOptions) recreatePVCs(ctx context.Context, s cli.Streams, c *kube.Cluster, name string) error {
+	volumes, err := findRetainedVolumes(ctx, c, name, o.volumes)
+	if err != nil {
+		return err
+	}
+	if err := writeVolumes(s, volumes); err != nil {
+		return err
+	}
+	for _, v := range volumes {
+		if err := v.checkClaim(ctx, c); err != nil {
+			return fmt.Errorf("nothing was changed: %w", err)
+		}
+	}
+	if err := checkUnambiguous(volumes, len(o.volumes) > 0); err != nil || o.dryRun {
+		return err
+	}
+	if slices.ContainsFunc(volumes, func(v *retainedVolume) bool { return !v.isLabeled() }) {
+		if err := o.ask(ctx, s, fmt.Sprintf("This recreates the PVCs of %s/%s, and reads the volumes in temporary Pods.", c.Namespace, name)); err != nil {
+			return err
+		}
+		if err := o.bindAndLabel(ctx, s, c, name, volumes); err != nil {
+			return fmt.Errorf("%w\nThe data is unchanged; run the command again before you create the ensemble", err)
+		}
+	}
+	fmt.Fprintf(s.Out, "The PVCs of %s/%s exist. Recreate its Secrets, then apply its manifest.\n", c.Namespace, name)
+	return nil
+}
+
+// findRetainedVolumes returns the volumes that were bound to the voters' PVCs, or the selected ones among them.
+func findRetainedVolumes(ctx context.Context, c *kube.Cluster, name string, selected []string) ([]*retainedVolume, error) {
+	var list corev1.PersistentVolumeList
+	if err := c.List(ctx, &list); err != nil {
+		return nil, fmt.Errorf("the ensemble %s/%s does not exist, and its PersistentVolumes cannot be listed: %w", c.Namespace, name, err)
+	}
+	var volumes []*retainedVolume
+	for i := range list.Items {
+		pv := &list.Items[i]
+		ref := cmp.Or(pv.Spec.ClaimRef, &corev1.ObjectReference{})
+		claim, matches := workload.ParseClaimName(name, ref.Name)
+		if matches && !claim.Observer && ref.Namespace == c.Namespace && (len(selected) == 0 || slices.Contains(selected, pv.Name)) {
+			volumes = append(volumes, &retainedVolume{ClaimName: claim, pv: pv})
+		}
+	}
+	for _, pv := range selected {
+		if !slices.ContainsFunc(volumes, func(v *retainedVolume) bool { return v.pv.Name == pv }) {
+			return nil, fmt.Errorf("--volumes: %q is not a PersistentVolume of a voter of %s/%s; omit the flag to list them", pv, c.Namespace, name)
+		}
+	}
+	if len(volumes) == 0 {
+		return nil, fmt.Errorf("neither the ensemble %s/%s nor a PersistentVolume of it exists; check the name and namespace, or restore a backup with kubectl zk restore %[2]s",
+			c.Namespace, name)
+	}
+	slices.SortStableFunc(volumes, func(a, b *retainedVolume) int {
+		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Volume, b.Volume))
+	})
+	return volumes, nil
+}
+
+func writeVolumes(s cli.Streams, volumes []*retainedVolume) error {
+	table := tabwriter.NewWriter(s.Out, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(table, "PVC\tVOLUME\tAGE\tSTATUS\tSINCE")
+	for _, v := range volumes {
+		status := &v.pv.Status
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", v.claimName(), v.pv.Name, s.Age(v.pv.CreationTimestamp), status.Phase, timeAndAge(s, status.LastPhaseTransitionTime))
+	}
+	return table.Flush()
+}
+
+// checkClaim reads the PVC, and fails unless the volume is bound to it or can be.
+func (v *retainedVolume) checkClaim(ctx context.Context, c *kube.Cluster) error {
+	pvc := &corev1.PersistentVolumeClaim{}
+	switch exists, err := c.GetIfExists(ctx, c.Namespace, v.claimName(), pvc); {
+	case err != nil:
+		return err
+	case !exists && (v.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain || v.pv.DeletionTimestamp != nil):
+		return fmt.Errorf("the volume %s is being deleted, or its reclaim policy is not Retain. Change the policy, or select the other volumes with --volumes", v.pv.Name)
+	case !exists:
+		return nil
+	case pvc.DeletionTimestamp != nil:
+		return fmt.Errorf("the PVC %s is being deleted. Make sure that the reclaim policy of %s is Retain, and run the command again when the PVC is gone", pvc.Name, v.pv.Name)
+	case pvc.Spec.VolumeName != v.pv.Name:
+		return fmt.Errorf("the PVC %s exists, and does not use the volume %s. Delete the PVC if it has no data, or select the other volumes with --volumes", pvc.Name, v.pv.Name)
+	default:
+		v.pvc = pvc
+		return nil
+	}
+}
+
+// checkUnambiguous does not guess, because a server on an outdated volume votes as if it had every write.
+func checkUnambiguous(volumes []*retainedVolume, selected bool) error {
+	const fix = "List the volumes that were in use last with --volumes"
+	for _, a := range volumes {
+		for _, b := range volumes {
+			switch early, late := a.releasedAt(), b.releasedAt(); {
+			case a != b && a.ClaimName == b.ClaimName:
+				return fmt.Errorf("nothing was changed: both %s and %s were bound to %s. %s", a.pv.Name, b.pv.Name, a.claimName(), fix)
+			case selected:
+			case a.pvc == nil && b.pvc != nil:
+				return fmt.Errorf("nothing was changed: %s is released although %s exists, and may lack writes. %s", a.pv.Name, b.claimName(), fix)
+			case early != nil && late != nil && late.Sub(early.Time) > releaseWindow:
+				return fmt.Errorf("nothing was changed: %s was released long before %s, and may lack writes. %s", a.pv.Name, b.pv.Name, fix)
+			}
+		}
+	}
+	return nil
+}
+
+func (o recoverOptions) bindAndLabel(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) error {
+	for _, v := range volumes {
+		if err := v.bind(ctx, c); err != nil {
+			return err
+		}
+	}
+	members, err := o.readMembership(ctx, s, c, name, volumes)
+	if err != nil {
+		return err
+	}
+	for _, v := range volumes {
+		if v.isLabeled() {
+			continue
+		}
+		labeled := v.pvc.DeepCopy()
+		labeled.Labels = workload.ManagedLabels()
+		maps.Copy(labeled.Labels, v.pvc.Labels)
+		maps.Copy(labeled.Labels, workload.Selector(name))
+		workload.SetLifeOfClaim(&labeled.ObjectMeta, members.generation)
+		if pod := workload.PodName(name, v.Ordinal); !slices.Contains(members.pods, pod) {
+			labeled.Labels[v1alpha1.LabelDeparted] = "true"
+			fmt.Fprintf(s.Out, "%s had left the ensemble, so no server starts on %s.\n", pod, v.claimName())
+		}
+		if err := c.Patch(ctx, labeled, client.MergeFrom(v.pvc)); err != nil {
+			return fmt.Errorf("label the PVC %s: %w", labeled.Name, err)
+		}
+	}
+	fmt.Fprintf(s.Out, "The members were %s, in data generation %s.\n", strings.Join(members.pods, ", "), members.generation)
+	return nil
+}
+
+// bind creates the PVC if needed, and points the volume to it. No other PVC can take the volume meanwhile.
+func (v *retainedVolume) bind(ctx context.Context, c *kube.Cluster) error {
+	spec := &v.pv.Spec
+	if v.pvc == nil {
+		v.pvc = &corev1.PersistentVolumeClaim{
+			ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: v.claimName()},
+			Spec: corev1.PersistentVolumeClaimSpec{
+				VolumeName: v.pv.Name, StorageClassName: &spec.StorageClassName, VolumeAttributesClassName: spec.VolumeAttributesClassName,
+				AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode, Resources: corev1.VolumeResourceRequirements{Requests: spec.Capacity},
+			},
+		}
+		if err := c.Create(ctx, v.pvc); err != nil {
+			return fmt.Errorf("create the PVC %s: %w", v.claimName(), err)
+		}
+	}
+	if spec.ClaimRef.UID == v.pvc.UID {
+		return nil
+	}
+	bound := v.pv.DeepCopy()
+	bound.Spec.ClaimRef.UID, bound.Spec.ClaimRef.ResourceVersion = v.pvc.UID, ""
+	if err := c.Patch(ctx, bound, client.MergeFrom(v.pv)); err != nil {
+		return fmt.Errorf("bind the volume %s: %w", v.pv.Name, err)
+	}
+	return nil
+}
