@@ -21,7 +21,7 @@ const deletedNamespace = "The namespace was deleted"
 var _ = Describe("The disaster recovery page", Label("documents", "disaster", "retained"), func() {
 	testedSections = append(testedSections, deletedNamespace)
 	It(deletedNamespace, func(ctx SpecContext) {
-		folder, zk := buildPlugin(ctx), Unwatched(NewNamespace(ctx, "retained"), "zk")
+		folder, zk := buildPlugin(ctx), Unwatched(NewNamespace(ctx, "retained"), "zk", LogVolume())
 		must(zk.Create(ctx))
 		zk.AwaitReady(ctx)
 
@@ -51,6 +51,18 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster", "r
 		manifest := zk.object()
 		manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 		must(os.WriteFile(filepath.Join(folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
+
+		By("applying the manifest after a failed attempt")
+		_, attempt := newPageRunner(sectionOnDisaster(deletedNamespace)[:1], zk.Namespace, folder).take(ctx, "recover", "recover zk", "recover zk --yes --user=1234")
+		output, err := attempt.CombinedOutput()
+		Expect(err).To(HaveOccurred(), "%s", output)
+		Expect(string(output)).To(ContainSubstring("set --user"))
+		must(zk.Create(ctx))
+		Await(ctx, time.Minute, "the operator waits", func(ctx context.Context) error {
+			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonNameConflict)
+		})
+		Expect(got(zk.Get(ctx)).Status.Activity).To(ContainSubstring("kubectl zk recover zk"))
+
 		r := newPageRunner(sectionOnDisaster(deletedNamespace), zk.Namespace, folder)
 		r.runCommand(ctx, "recover", "recover zk", "recover zk --yes")
 		claims := got(zk.claims(ctx))

@@ -11,8 +11,13 @@ import (
 // epochs of a generation are above its number.
 type Life uint32
 
-// GenerationFile records a disk's data generation on the data volume. It is absent in the first generation.
-const GenerationFile = "zookeeper-life"
+// Files on a member's volumes that the plugin also reads.
+const (
+	// GenerationFile records a disk's data generation on the data volume. It is absent in the first generation.
+	GenerationFile = "zookeeper-life"
+	// PairingIDFile has the same content on a data volume and its log volume. It is absent without a log volume.
+	PairingIDFile = "zookeeper-pairing-id"
+)
 
 // ParseLife parses a decimal data generation. An empty text is the first generation.
 func ParseLife(text string) (Life, error) {

@@ -124,15 +124,15 @@ func TestRecover_RecreatesThePVCsOfTheLastMembership(t *testing.T) {
 	r.expect("n\n", "", exitFailed, "nothing was changed")
 	want := []string{"data-zk-0 a zk 7", "data-zk-1 b zk 7", "data-zk-2 c zk 7", "data-zk-3 d zk 7 true", "data-zk-4 e zk 7 true", "log-zk-4 f zk 7 true"}
 	r.expect("y\n", "", exitOK, "The members were zk-0, zk-1, zk-2, in data generation 7", want...)
-	r.expect("", "", exitOK, "then apply its manifest", want...)
+	r.expect("", "", exitOK, "apply its manifest", want...)
 }
 
 func TestRecover_UsesNoVolumeThatMayBeOutdated(t *testing.T) {
 	r := newRetainedVolumes(t)
-	r.expect("", "--yes", exitFailed, "neither the ensemble default/zk nor a PersistentVolume")
+	r.expect("", "--yes", exitFailed, "default/zk is not running, and has no PersistentVolume")
 	r.release("a", "data-zk-0", 0, "conf/zoo.cfg.dynamic.100000000", serverListOf(3))
 	r.release("old", "data-zk-1", time.Hour)
-	r.expect("", "--yes", exitFailed, "old was released long before a")
+	r.expect("", "--yes", exitFailed, "old is not known to have been released with the others")
 	r.release("replaced", "data-zk-0", 0)
 	r.expect("", "--yes --volumes=a,replaced", exitFailed, "both a and replaced were bound to data-zk-0")
 	r.expect("", "--yes --volumes=a,typo", exitFailed, `"typo" is not a PersistentVolume`)
@@ -141,7 +141,7 @@ func TestRecover_UsesNoVolumeThatMayBeOutdated(t *testing.T) {
 	r.d.must(r.d.Update(r.d.Context(), deleted))
 	r.expect("", "--yes --volumes=a,deleted", exitFailed, "reclaim policy is not Retain")
 	r.expect("", "--yes --volumes=a", exitOK, "in data generation 0", "data-zk-0 a zk")
-	r.expect("", "--yes --volumes=replaced", exitFailed, "does not use the volume replaced", "data-zk-0 a zk")
+	r.expect("", "--yes --volumes=replaced", exitFailed, `its volume "a" is not selected`, "data-zk-0 a zk")
 }
 
 func TestRecover_LabelsNoPVCUntilAllVolumesAreRead(t *testing.T) {
@@ -150,10 +150,23 @@ func TestRecover_LabelsNoPVCUntilAllVolumesAreRead(t *testing.T) {
 	r.release("a", "data-zk-0", 0, list, strings.ReplaceAll(serverListOf(3), ".default.", ".other."))
 	r.release("b", "data-zk-1", 0, "zookeeper-life", "corrupt")
 	r.expect("", "--yes", exitFailed, "not a data generation number", "data-zk-0 a", "data-zk-1 b")
+	r.expect("", "--yes", exitFailed, "repeat the command with --volumes=a,b", "data-zk-0 a", "data-zk-1 b")
+	r.expect("", "--yes --volumes=a", exitFailed, `its volume "b" is not selected`, "data-zk-0 a", "data-zk-1 b")
 	r.d.must(os.Remove(filepath.Join(r.root, "b", "zookeeper-life")))
 	r.expect("", "--yes", exitFailed, "no volume has a current server list", "data-zk-0 a", "data-zk-1 b")
 	r.d.must(os.WriteFile(filepath.Join(r.root, "a", list), []byte(serverListOf(3)), 0o600))
 	r.release("old", "data-zk-2", time.Hour)
-	r.expect("", "--yes", exitFailed, "old is released although data-zk-0 exists", "data-zk-0 a", "data-zk-1 b")
+	r.expect("", "--yes", exitFailed, "old is not known to have been released", "data-zk-0 a", "data-zk-1 b")
 	r.expect("", "--yes --volumes=a,b", exitOK, "The members were", "data-zk-0 a zk", "data-zk-1 b zk")
+}
+
+func TestRecover_NeedsEachMembersLogVolume(t *testing.T) {
+	r := newRetainedVolumes(t)
+	const id = "zookeeper-pairing-id"
+	r.release("data", "data-zk-0", 0, id, "first\n", "conf/zoo.cfg.dynamic.100000000", serverListOf(1))
+	r.release("log", "log-zk-0", 0, id, "second\n")
+	r.expect("", "--yes --volumes=data", exitFailed, "log volume of zk-0 is missing", "data-zk-0 data")
+	r.expect("", "--yes --volumes=data,log", exitFailed, "does not belong to the other", "data-zk-0 data", "log-zk-0 log")
+	r.d.must(os.WriteFile(filepath.Join(r.root, "log", id), []byte("first\n"), 0o600))
+	r.expect("", "--yes --volumes=data,log", exitOK, "The members were zk-0,", "data-zk-0 data zk", "log-zk-0 log zk")
 }

@@ -20,6 +20,8 @@ import (
 	"github.com/zkensemble/zookeeper-operator/zkfiles"
 )
 
+const generationFile = agentapi.GenerationFile
+
 // enterLife returns nil once the records and the disk match the Pod's data generation. A record from an earlier
 // generation is a stale mount, and counts as missing.
 func (m *preparation) enterLife(ctx context.Context) error {
@@ -61,14 +63,14 @@ func (o Options) isEarlier() (bool, error) {
 	if o.Life == 0 {
 		return false, nil
 	}
-	text, _, err := readOptional(filepath.Join(o.DataDir, agentapi.GenerationFile))
+	text, _, err := readOptional(filepath.Join(o.DataDir, generationFile))
 	if err != nil {
 		return false, err
 	}
 	life, err := agentapi.ParseLife(text)
 	switch {
 	case err != nil:
-		return false, &WaitError{fmt.Sprintf("%s on the data volume cannot be read: %v", agentapi.GenerationFile, err)}
+		return false, &WaitError{fmt.Sprintf("%s on the data volume cannot be read: %v", generationFile, err)}
 	case life > o.Life:
 		return false, &WaitError{fmt.Sprintf("its disk is from data generation %s, but the ensemble is in generation %s: its server is not started", life, o.Life)}
 	case life < o.Life:
@@ -128,7 +130,7 @@ func (o Options) leaveEarlierGeneration(d disk) error {
 			return err
 		}
 	}
-	return d.write(filepath.Join(o.DataDir, agentapi.GenerationFile), []byte(o.Life.String()+"\n"), 0o644)
+	return d.write(filepath.Join(o.DataDir, generationFile), []byte(o.Life.String()+"\n"), 0o644)
 }
 
 // isLeaving reports whether [Options.leaveEarlierGeneration] was interrupted after it moved the snapshots.

@@ -91,7 +91,7 @@ func (l *living) volumes(t *testing.T) map[string]string {
 		files[l.logVolume()+"/version-2/"+zkfiles.Name{Kind: zkfiles.Log, Zxid: zkfiles.Zxid(thisLife+1)<<32 | 1}.String()] = ""
 	}
 	if life, has := map[string]agentapi.Life{"copied": thisLife, "earlier": thisLife - 1, "this": thisLife, "later": thisLife + 1}[l.generationCase.disk]; has {
-		files["data/"+agentapi.GenerationFile] = life.String()
+		files["data/"+generationFile] = life.String()
 	}
 	for name, content := range look(t, realFiles) {
 		if parsed, ours := zkfiles.ParseName(name); ours && parsed.Kind == zkfiles.Log {
@@ -186,7 +186,7 @@ func (l *living) expectCurrentGeneration(t *testing.T, at zkfiles.Zxid) {
 	}
 	disk := l.options().Survey()
 	last, _ := zkfiles.ParseZxid(disk.Last)
-	if files["data/"+agentapi.GenerationFile] != thisLife.String()+"\n" || disk.Earlier || disk.Problem != "" || (last.Epoch() > uint32(thisLife)) != (at > 0) {
+	if files["data/"+generationFile] != thisLife.String()+"\n" || disk.Earlier || disk.Problem != "" || (last.Epoch() > uint32(thisLife)) != (at > 0) {
 		t.Fatalf("%+v: the disk is from another generation: %+v", l.generationCase, disk)
 	}
 	if data, logs := l.options().Files(); at > 0 {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
@@ -16,7 +17,7 @@ const (
 	dataVersion   = datadir.Version2
 	asidePrefix   = dataVersion + ".unpaired-"
 	beforeSuffix  = ".before-" // and the number of a life
-	pairingIDFile = "zookeeper-pairing-id"
+	pairingIDFile = agentapi.PairingIDFile
 )
 
 // volumes lists the directories that hold data, once if there is one volume.

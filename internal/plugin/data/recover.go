@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,6 +28,7 @@ type recoverOptions struct {
 	restoreOptions
 	from, image string
 	volumes     []string
+	user        int64
 }
 
 // NewRecoverCommand returns the recover command.
@@ -48,6 +50,7 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "Secret with the age private key of the archive (default: the one in spec.backup.encryption)")
 	flags.StringSliceVar(&o.volumes, "volumes", nil, "PersistentVolumes of a deleted ensemble; required if some of them may be outdated (default: all)")
 	flags.StringVar(&o.image, "image", "docker.io/library/zookeeper:"+convert.NewestVersion, "image with sh and grep that reads those volumes")
+	flags.Int64Var(&o.user, "user", 0, "user ID that reads those volumes; that of the members (default: 1000, or assigned by OpenShift)")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery or a temporary Pod to start")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")
@@ -58,17 +61,30 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		}
 		ctx, stop := withInterrupt(ctx)
 		defer stop()
-		switch e, err := c.GetEnsemble(ctx, arguments[0]); {
-		case apierrors.IsNotFound(err):
-			return o.recreatePVCs(ctx, s, c, path.Base(arguments[0]))
+		name := path.Base(arguments[0])
+		switch deleted, err := lacksPVCs(ctx, c, arguments[0]); {
 		case err != nil:
 			return err
+		case deleted && o.from+o.identitySecret != "":
+			return fmt.Errorf("--from and --identity-secret need a running ensemble; omit them to recover the PVCs of %s/%s, or use kubectl zk restore %[2]s", c.Namespace, name)
+		case deleted:
+			return o.recreatePVCs(ctx, s, c, name)
 		case len(o.volumes) > 0:
-			return fmt.Errorf("--volumes is only for a deleted ensemble, and %s/%s exists", e.Namespace, e.Name)
+			return fmt.Errorf("--volumes is only for a deleted ensemble, and %s/%s exists", c.Namespace, name)
 		default:
-			return o.run(ctx, s, c, e.Name)
+			return o.run(ctx, s, c, name)
 		}
 	})
+}
+
+// lacksPVCs reports whether an ensemble does not exist, or has not started because of objects with its names.
+func lacksPVCs(ctx context.Context, c *kube.Cluster, argument string) (bool, error) {
+	e, err := c.GetEnsemble(ctx, argument)
+	if err != nil || kube.ConditionOf(e, v1alpha1.ConditionStalled).Reason != v1alpha1.ReasonNameConflict {
+		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
+	}
+	started, err := c.GetIfExists(ctx, e.Namespace, e.Name, &appsv1.StatefulSet{})
+	return !started, err
 }
 
 func (o recoverOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster, name string) error {

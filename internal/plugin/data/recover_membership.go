@@ -29,49 +29,56 @@ const (
 	readerUser = 1000
 )
 
-// readScript prints the data generation and the server lists of a data volume as FILE:LINE. It fails if a folder
-// cannot be read, which would otherwise look like an empty volume.
-const readScript = `set -e; cd "$0"; ls >/dev/null
-[ ! -s ` + agentapi.GenerationFile + ` ] || grep -H '' ` + agentapi.GenerationFile + `
+// readScript prints the metadata files of a volume as FILE:LINE. It fails if a folder cannot be read, which would
+// otherwise look like an empty volume.
+const readScript = `set -e
+show() { ls >/dev/null; for file; do [ ! -s "$file" ] || grep -aH '' "$file"; done; }
+cd "$0"; show ` + agentapi.GenerationFile + " " + agentapi.PairingIDFile + `
 [ -e conf ] || exit 0
-cd conf; ls >/dev/null
-for file in zoo.cfg.dynamic.*; do [ ! -s "$file" ] || grep -aH '' "$file"; done`
+cd conf; show zoo.cfg.dynamic.*`
 
-// diskMembership is the newest server list on a volume.
-type diskMembership struct {
+// diskState is the metadata on a volume.
+type diskState struct {
+	pairingID  string
 	generation agentapi.Life
-	version    uint64
-	pods       []string // the ensemble's servers in the list
+	version    uint64   // of the newest server list
+	pods       []string // the ensemble's servers in that list
 }
 
-// readMembership returns the newest server list of the newest data generation on any volume.
-func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) (diskMembership, error) {
-	var newest diskMembership
+// readMembership returns the state with the newest server list of the newest data generation.
+func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) (newest diskState, _ error) {
+	const omit = "To continue without that member, delete its PVCs and omit its volumes from --volumes"
+	pairingIDs := map[workload.ClaimName]string{}
 	for _, v := range volumes {
-		if v.Volume != workload.DataVolume {
-			continue
-		}
 		output, err := o.readVolume(ctx, s, c, v.claimName())
-		if err != nil {
-			return newest, fmt.Errorf("read the PVC %s: %w", v.claimName(), err)
+		var disk diskState
+		if err == nil {
+			disk, err = parseDisk(output, c.Namespace, name)
 		}
-		disk, err := parseDisk(output, c.Namespace, name)
 		if err != nil {
-			return newest, fmt.Errorf("read the PVC %s: %w. To continue without it, delete it and select the other volumes with --volumes", v.claimName(), err)
+			return newest, fmt.Errorf("read the PVC %s: %w\n%s", v.claimName(), err, omit)
 		}
+		pairingIDs[v.ClaimName] = disk.pairingID
 		// Of two copies of one list, the shorter is truncated.
 		if cmp.Or(cmp.Compare(disk.generation, newest.generation), cmp.Compare(disk.version, newest.version), cmp.Compare(len(disk.pods), len(newest.pods))) > 0 {
 			newest = disk
 		}
 	}
 	if len(newest.pods) == 0 {
-		return newest, fmt.Errorf("no volume has a current server list of %s/%s, so the PVCs were not labeled", c.Namespace, name)
+		return newest, fmt.Errorf("no volume has a current server list of %s/%s: they are empty or from another ensemble, or a restore was in progress. "+
+			"Delete the PVCs, and restore a backup with kubectl zk restore %[2]s", c.Namespace, name)
+	}
+	for _, pod := range newest.pods {
+		ordinal, _ := workload.Ordinal(pod, name)
+		if pairingIDs[workload.ClaimName{Volume: workload.DataVolume, Ordinal: ordinal}] != pairingIDs[workload.ClaimName{Volume: workload.LogVolume, Ordinal: ordinal}] {
+			return newest, fmt.Errorf("the data or log volume of %s is missing or does not belong to the other, so it would start empty\n%s", pod, omit)
+		}
 	}
 	return newest, nil
 }
 
 // parseDisk reads the output of readScript.
-func parseDisk(output, namespace, name string) (disk diskMembership, err error) {
+func parseDisk(output, namespace, name string) (disk diskState, err error) {
 	files := map[string]string{}
 	for line := range strings.Lines(output) {
 		file, text, _ := strings.Cut(line, ":")
@@ -85,7 +92,7 @@ func parseDisk(output, namespace, name string) (disk diskMembership, err error) 
 	if err != nil {
 		return disk, fmt.Errorf("conf/%s: %w", file, err)
 	}
-	disk.version = version
+	disk.version, disk.pairingID = version, files[agentapi.PairingIDFile]
 	for _, server := range list.Servers {
 		pod, domain, _ := strings.Cut(server.Addresses[0].Host, ".")
 		if _, isVoter := workload.Ordinal(pod, name); isVoter && strings.HasPrefix(domain, workload.ServersServiceName(name)+"."+namespace+".") {
@@ -112,11 +119,13 @@ func (o recoverOptions) readVolume(ctx context.Context, s cli.Streams, c *kube.C
 	defer cancel()
 	key := client.ObjectKeyFromObject(pod)
 	if err := c.WaitForPod(ctx, s.Err, key); err != nil {
-		return "", fmt.Errorf("the Pod %s did not start: %w. If it cannot pull %s, set --image", pod.Name, err, o.image)
+		return "", fmt.Errorf("the Pod %s did not start: %w. kubectl events shows the details; --image selects another image", pod.Name, err)
 	}
 	var output strings.Builder
-	err := c.Commands.Exec(ctx, key, readerContainer, []string{"sh", "-c", readScript, readerMount}, &output)
-	return output.String(), err
+	if err := c.Commands.Exec(ctx, key, readerContainer, []string{"sh", "-c", readScript, readerMount}, &output); err != nil {
+		return "", fmt.Errorf("%w. If the members ran as another user, set --user", err)
+	}
+	return output.String(), nil
 }
 
 // readerPod returns a Pod that mounts a PVC read-only. It has no fsGroup, which would change the owner of the files.
@@ -124,15 +133,18 @@ func (o recoverOptions) readerPod(c *kube.Cluster, claim string) *corev1.Pod {
 	container := kube.IdleContainer(readerContainer, o.image, int(o.timeout.Seconds())+1)
 	container.VolumeMounts = []corev1.VolumeMount{{Name: workload.DataVolume, MountPath: readerMount, ReadOnly: true}}
 	security := &corev1.PodSecurityContext{RunAsNonRoot: new(true), SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}}
-	if !assignsUsers(c) {
-		security.RunAsUser, security.RunAsGroup = new(int64(readerUser)), new(int64(readerUser))
+	assigned := o.user == 0 && assignsUsers(c)
+	if !assigned {
+		user := cmp.Or(o.user, readerUser)
+		security.RunAsUser, security.RunAsGroup = &user, &user
 	}
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "read-" + claim + "-", Labels: map[string]string{"sidecar.istio.io/inject": "false"}},
 		Spec: corev1.PodSpec{
 			Containers: []corev1.Container{container}, SecurityContext: security,
 			Volumes: []corev1.Volume{{Name: workload.DataVolume, VolumeSource: corev1.VolumeSource{
-				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim, ReadOnly: true},
+				// A new OpenShift namespace has other IDs, which the kubelet applies only to a writable volume.
+				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim, ReadOnly: !assigned},
 			}}},
 			// A local volume can be on a dedicated node.
 			Tolerations:   []corev1.Toleration{{Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule}},

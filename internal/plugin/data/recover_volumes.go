@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -12,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -32,8 +32,8 @@ type retainedVolume struct {
 
 func (v *retainedVolume) claimName() string { return v.pv.Spec.ClaimRef.Name }
 
-func (v *retainedVolume) isLabeled() bool {
-	return v.pvc != nil && v.pvc.Labels[v1alpha1.LabelEnsemble] != ""
+func (v *retainedVolume) isUnlabeled() bool {
+	return v.pvc == nil || v.pvc.Labels[v1alpha1.LabelEnsemble] == ""
 }
 
 // releasedAt is nil if the volume is not released, or Kubernetes did not record the time.
@@ -54,23 +54,24 @@ func (o recoverOptions) recreatePVCs(ctx context.Context, s cli.Streams, c *kube
 	if err := writeVolumes(s, volumes); err != nil {
 		return err
 	}
-	for _, v := range volumes {
-		if err := v.checkClaim(ctx, c); err != nil {
-			return fmt.Errorf("nothing was changed: %w", err)
-		}
+	if err = findClaims(ctx, c, name, volumes); err == nil {
+		err = checkVolumes(volumes, len(o.volumes) > 0)
 	}
-	if err := checkUnambiguous(volumes, len(o.volumes) > 0); err != nil || o.dryRun {
-		return err
+	if err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
 	}
-	if slices.ContainsFunc(volumes, func(v *retainedVolume) bool { return !v.isLabeled() }) {
+	if o.dryRun {
+		return nil
+	}
+	if slices.ContainsFunc(volumes, (*retainedVolume).isUnlabeled) {
 		if err := o.ask(ctx, s, fmt.Sprintf("This recreates the PVCs of %s/%s, and reads the volumes in temporary Pods.", c.Namespace, name)); err != nil {
 			return err
 		}
 		if err := o.bindAndLabel(ctx, s, c, name, volumes); err != nil {
-			return fmt.Errorf("%w\nThe data is unchanged; run the command again before you create the ensemble", err)
+			return fmt.Errorf("%w\nThe data is unchanged. To continue with the same volumes, repeat the command with --volumes=%s", err, volumeNames(volumes))
 		}
 	}
-	fmt.Fprintf(s.Out, "The PVCs of %s/%s exist. Recreate its Secrets, then apply its manifest.\n", c.Namespace, name)
+	fmt.Fprintf(s.Out, "The PVCs of %s/%s exist. Recreate its Secrets, and apply its manifest with the same storage and firstServerID.\n", c.Namespace, name)
 	return nil
 }
 
@@ -78,7 +79,7 @@ func (o recoverOptions) recreatePVCs(ctx context.Context, s cli.Streams, c *kube
 func findRetainedVolumes(ctx context.Context, c *kube.Cluster, name string, selected []string) ([]*retainedVolume, error) {
 	var list corev1.PersistentVolumeList
 	if err := c.List(ctx, &list); err != nil {
-		return nil, fmt.Errorf("the ensemble %s/%s does not exist, and its PersistentVolumes cannot be listed: %w", c.Namespace, name, err)
+		return nil, fmt.Errorf("%s/%s is not running, and its PersistentVolumes cannot be listed: %w", c.Namespace, name, err)
 	}
 	var volumes []*retainedVolume
 	for i := range list.Items {
@@ -95,13 +96,21 @@ func findRetainedVolumes(ctx context.Context, c *kube.Cluster, name string, sele
 		}
 	}
 	if len(volumes) == 0 {
-		return nil, fmt.Errorf("neither the ensemble %s/%s nor a PersistentVolume of it exists; check the name and namespace, or restore a backup with kubectl zk restore %[2]s",
+		return nil, fmt.Errorf("%s/%s is not running, and has no PersistentVolume; check the name and namespace, or restore a backup with kubectl zk restore %[2]s",
 			c.Namespace, name)
 	}
 	slices.SortStableFunc(volumes, func(a, b *retainedVolume) int {
 		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Volume, b.Volume))
 	})
 	return volumes, nil
+}
+
+func volumeNames(volumes []*retainedVolume) string {
+	names := make([]string, len(volumes))
+	for i, v := range volumes {
+		names[i] = v.pv.Name
+	}
+	return strings.Join(names, ",")
 }
 
 func writeVolumes(s cli.Streams, volumes []*retainedVolume) error {
@@ -114,43 +123,53 @@ func writeVolumes(s cli.Streams, volumes []*retainedVolume) error {
 	return table.Flush()
 }
 
-// checkClaim reads the PVC, and fails unless the volume is bound to it or can be.
-func (v *retainedVolume) checkClaim(ctx context.Context, c *kube.Cluster) error {
-	pvc := &corev1.PersistentVolumeClaim{}
-	switch exists, err := c.GetIfExists(ctx, c.Namespace, v.claimName(), pvc); {
-	case err != nil:
-		return err
-	case !exists && (v.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain || v.pv.DeletionTimestamp != nil):
-		return fmt.Errorf("the volume %s is being deleted, or its reclaim policy is not Retain. Change the policy, or select the other volumes with --volumes", v.pv.Name)
-	case !exists:
-		return nil
-	case pvc.DeletionTimestamp != nil:
-		return fmt.Errorf("the PVC %s is being deleted. Make sure that the reclaim policy of %s is Retain, and run the command again when the PVC is gone", pvc.Name, v.pv.Name)
-	case pvc.Spec.VolumeName != v.pv.Name:
-		return fmt.Errorf("the PVC %s exists, and does not use the volume %s. Delete the PVC if it has no data, or select the other volumes with --volumes", pvc.Name, v.pv.Name)
-	default:
-		v.pvc = pvc
-		return nil
+// findClaims gives each volume its PVC, if that exists. It fails if a voter would use any other volume.
+func findClaims(ctx context.Context, c *kube.Cluster, name string, volumes []*retainedVolume) error {
+	var list corev1.PersistentVolumeClaimList
+	if err := c.List(ctx, &list, client.InNamespace(c.Namespace)); err != nil {
+		return fmt.Errorf("list the PVCs: %w", err)
 	}
-}
-
-// checkUnambiguous does not guess, because a server on an outdated volume votes as if it had every write.
-func checkUnambiguous(volumes []*retainedVolume, selected bool) error {
-	const fix = "List the volumes that were in use last with --volumes"
-	for _, a := range volumes {
-		for _, b := range volumes {
-			switch early, late := a.releasedAt(), b.releasedAt(); {
-			case a != b && a.ClaimName == b.ClaimName:
-				return fmt.Errorf("nothing was changed: both %s and %s were bound to %s. %s", a.pv.Name, b.pv.Name, a.claimName(), fix)
-			case selected:
-			case a.pvc == nil && b.pvc != nil:
-				return fmt.Errorf("nothing was changed: %s is released although %s exists, and may lack writes. %s", a.pv.Name, b.claimName(), fix)
-			case early != nil && late != nil && late.Sub(early.Time) > releaseWindow:
-				return fmt.Errorf("nothing was changed: %s was released long before %s, and may lack writes. %s", a.pv.Name, b.pv.Name, fix)
-			}
+	for i := range list.Items {
+		pvc := &list.Items[i]
+		at := slices.IndexFunc(volumes, func(v *retainedVolume) bool { return v.claimName() == pvc.Name && v.pv.Name == pvc.Spec.VolumeName })
+		switch claim, matches := workload.ParseClaimName(name, pvc.Name); {
+		case !matches || claim.Observer:
+		case pvc.DeletionTimestamp != nil:
+			return fmt.Errorf("the PVC %s is being deleted. Run the command again when it is gone", pvc.Name)
+		case at < 0:
+			return fmt.Errorf("the PVC %s exists, and its volume %q is not selected. Add the volume to --volumes, "+
+				"or make sure that its reclaim policy is Retain and delete the PVC", pvc.Name, pvc.Spec.VolumeName)
+		default:
+			volumes[at].pvc = pvc
 		}
 	}
 	return nil
+}
+
+// checkVolumes does not guess, because a server on an outdated volume votes as if it had every write.
+func checkVolumes(volumes []*retainedVolume, selected bool) error {
+	const fix = "List the volumes that were in use last with --volumes"
+	for _, v := range volumes {
+		twin := slices.IndexFunc(volumes, func(other *retainedVolume) bool { return other != v && other.ClaimName == v.ClaimName })
+		switch {
+		case twin >= 0:
+			return fmt.Errorf("both %s and %s were bound to %s. %s", v.pv.Name, volumes[twin].pv.Name, v.claimName(), fix)
+		case v.pvc != nil:
+		case v.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain || v.pv.DeletionTimestamp != nil:
+			return fmt.Errorf("the volume %s is being deleted, or its reclaim policy is not Retain. Change the policy, or select the other volumes with --volumes", v.pv.Name)
+		case !selected && !v.wasReleasedLast(volumes):
+			return fmt.Errorf("%s is not known to have been released with the others, so it may lack writes. %s", v.pv.Name, fix)
+		}
+	}
+	return nil
+}
+
+func (v *retainedVolume) wasReleasedLast(volumes []*retainedVolume) bool {
+	own := v.releasedAt()
+	return own != nil && !slices.ContainsFunc(volumes, func(other *retainedVolume) bool {
+		at := other.releasedAt()
+		return at == nil || at.Sub(own.Time) > releaseWindow
+	})
 }
 
 func (o recoverOptions) bindAndLabel(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) error {
@@ -163,24 +182,29 @@ func (o recoverOptions) bindAndLabel(ctx context.Context, s cli.Streams, c *kube
 	if err != nil {
 		return err
 	}
-	for _, v := range volumes {
-		if v.isLabeled() {
-			continue
-		}
-		labeled := v.pvc.DeepCopy()
-		labeled.Labels = workload.ManagedLabels()
-		maps.Copy(labeled.Labels, v.pvc.Labels)
-		maps.Copy(labeled.Labels, workload.Selector(name))
-		workload.SetLifeOfClaim(&labeled.ObjectMeta, members.generation)
-		if pod := workload.PodName(name, v.Ordinal); !slices.Contains(members.pods, pod) {
-			labeled.Labels[v1alpha1.LabelDeparted] = "true"
-			fmt.Fprintf(s.Out, "%s had left the ensemble, so no server starts on %s.\n", pod, v.claimName())
-		}
-		if err := c.Patch(ctx, labeled, client.MergeFrom(v.pvc)); err != nil {
-			return fmt.Errorf("label the PVC %s: %w", labeled.Name, err)
+	fmt.Fprintf(s.Out, "The members were %s, in data generation %s.\n", strings.Join(members.pods, ", "), members.generation)
+	last := slices.IndexFunc(volumes, (*retainedVolume).isUnlabeled) // holds the operator back until the others are correct
+	for _, v := range slices.Concat(volumes[:last], volumes[last+1:], volumes[last:last+1]) {
+		if err := v.label(ctx, s, c, name, members); err != nil {
+			return err
 		}
 	}
-	fmt.Fprintf(s.Out, "The members were %s, in data generation %s.\n", strings.Join(members.pods, ", "), members.generation)
+	return nil
+}
+
+// label gives the PVC the metadata that the operator had recorded on it.
+func (v *retainedVolume) label(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, members diskState) error {
+	labeled := v.pvc.DeepCopy()
+	labeled.Labels = labels.Merge(labeled.Labels, labels.Merge(workload.ManagedLabels(), workload.Selector(name)))
+	workload.SetLifeOfClaim(&labeled.ObjectMeta, max(members.generation, workload.LifeOfClaim(&labeled.ObjectMeta)))
+	delete(labeled.Labels, v1alpha1.LabelDeparted)
+	if pod := workload.PodName(name, v.Ordinal); !slices.Contains(members.pods, pod) {
+		labeled.Labels[v1alpha1.LabelDeparted] = "true"
+		fmt.Fprintf(s.Out, "%s had left the ensemble, so no server starts on %s.\n", pod, labeled.Name)
+	}
+	if err := c.Patch(ctx, labeled, client.MergeFrom(v.pvc)); err != nil {
+		return fmt.Errorf("label the PVC %s: %w", labeled.Name, err)
+	}
 	return nil
 }
 
@@ -189,7 +213,7 @@ func (v *retainedVolume) bind(ctx context.Context, c *kube.Cluster) error {
 	spec := &v.pv.Spec
 	if v.pvc == nil {
 		v.pvc = &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: v.claimName()},
+			ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: v.claimName(), Labels: workload.ManagedLabels()},
 			Spec: corev1.PersistentVolumeClaimSpec{
 				VolumeName: v.pv.Name, StorageClassName: &spec.StorageClassName, VolumeAttributesClassName: spec.VolumeAttributesClassName,
 				AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode, Resources: corev1.VolumeResourceRequirements{Requests: spec.Capacity},

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
@@ -56,6 +57,8 @@ func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble) error {
 		v1alpha1.LabelEnsemble, e.Name, v1alpha1.LabelComponent, workload.ComponentOf(c.Group == plan.Observers), ManagedByLabel())
 	if c.HasLabelsOf(e) {
 		fix = fmt.Sprintf(`kubectl patch pvc %s --type=json -p '[{"op":"remove","path":"/metadata/ownerReferences"}]'`, c.Name)
+	} else if c.Labels[v1alpha1.LabelEnsemble] == "" && labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(c.Labels)) {
+		fix = "kubectl zk recover " + e.Name // it created the PVC, and was interrupted
 	}
 	return fmt.Errorf("PVC %s exists and does not belong to this ensemble%s: remove it, or give the ensemble another name; "+
 		"if it holds the data of this ensemble: %s", c.Name, c.otherOwners(e), fix)
