@@ -150,6 +150,30 @@ func TestCleanupOfTheRepairHistory(t *testing.T) {
 	}
 }
 
+func TestRealServersAreComparedBeforeAnACLMarkerIsDeleted(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	d := newFixture(t)
+	servers := d.startRealMembers()
+	m := d.moveFiles()
+	for _, pod := range []string{"zk-0", "zk-1"} {
+		zkserver.WriteFiles(t, filepath.Join(m.root, pod), map[string]string{"data/version-2/diverged": ""})
+	}
+	expect := func(answer string, defect agentapi.Consistency, code int, text string, markers int) {
+		t.Helper()
+		m.change = func(_ int64, s *agentapi.State) { s.Consistency = &defect }
+		if m.expect(answer, "cleanup zk --acl-markers", code, text, 0); m.count("/data/version-2/diverged") != markers {
+			t.Errorf("after %q, there are not %d markers", text, markers)
+		}
+	}
+	lost := agentapi.Consistency{Defect: "a lost ACL", LostACL: "/app"}
+	expect("y", agentapi.Consistency{Defect: "lost children"}, exitFailed, "no selected member reports a lost ACL", 2)
+	expect("n", lost, exitFailed, "zk-1: lost the ACL of /app", 2)
+	servers.Shutdown()
+	expect("y", lost, exitFailed, "verify failed", 2)
+	servers.Start()
+	expect("y", lost, exitOK, "zk-1: deleted the marker", 1)
+}
+
 func TestRealServersAreComparedBeforeACleanup(t *testing.T) {
 	zkserver.SkipUnlessEnabled(t)
 	d := newFixture(t)

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/datadir"
 	"github.com/zkensemble/zookeeper-operator/internal/datadir/snappystream"
 	"github.com/zkensemble/zookeeper-operator/internal/durable"
@@ -23,7 +24,7 @@ const (
 	dataVersion = datadir.Version2
 	// defectFile describes a defect that could not be repaired exactly. The next snapshot hides the
 	// defect, so the file must outlive restarts. It is in version-2, so it is moved aside with the data.
-	defectFile = dataVersion + "/diverged"
+	defectFile = agentapi.DefectMarker
 	// temporaryFile is outside version-2, where the server would take it for a snapshot.
 	temporaryFile = "repaired-snapshot.tmp"
 )

@@ -35,7 +35,8 @@ func NewCleanupCommand(s cli.Streams, connect kube.Connector, newVerify func(cli
 	flags.BoolVar(&o.list, "list", false, "only list the directories")
 	flags.BoolVar(&o.allowUnprotected, "allow-unprotected", false, "continue although a member has no replay protection")
 	flags.BoolVar(&o.history, "repair-history", false, "delete no data, only the record that blocks a member's second repair within 24 hours")
-	command.MarkFlagsMutuallyExclusive("list", "repair-history")
+	flags.BoolVar(&o.aclMarkers, "acl-markers", false, "delete no data, only the markers of an ACL that all members lacked, after you have set it")
+	command.MarkFlagsMutuallyExclusive("list", "repair-history", "acl-markers")
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		o.c = c
 		seen, err := o.observe(ctx, arguments[0])
@@ -47,6 +48,8 @@ func NewCleanupCommand(s cli.Streams, connect kube.Connector, newVerify func(cli
 			return err
 		case o.history:
 			return o.deleteHistory(ctx, seen)
+		case o.aclMarkers:
+			return o.deleteACLMarkers(ctx, seen)
 		default:
 			return o.run(ctx, seen)
 		}
@@ -60,7 +63,7 @@ type cleanup struct {
 	newVerify func(cli.Streams, kube.Connector) *cobra.Command
 	pod       string // empty for all members
 
-	yes, list, allowUnprotected, history bool
+	yes, list, allowUnprotected, history, aclMarkers bool
 }
 
 type agentReply = kube.Reply[*agentapi.State]
@@ -84,7 +87,7 @@ func (o *cleanup) run(ctx context.Context, seen observation) error {
 	if err != nil || o.list || !found {
 		return err
 	}
-	if err := o.authorize(ctx, seen); err != nil {
+	if err := o.authorize(ctx, seen, "These directories will be deleted. If an application misses a znode, they may hold its only copy."); err != nil {
 		return fmt.Errorf("nothing was deleted: %w", err)
 	}
 	for _, agent := range seen.agents {
@@ -137,15 +140,15 @@ func withServerLists(paths []string) (all []string) {
 }
 
 // authorize runs all checks and prompts. The comparison and the prompt can take long, so it observes again after them.
-func (o *cleanup) authorize(ctx context.Context, seen observation) error {
-	if err := seen.check(o.allowUnprotected); err != nil {
+func (o *cleanup) authorize(ctx context.Context, seen observation, warning string) error {
+	if err := o.check(seen); err != nil {
 		return err
 	}
 	if err := o.verify(ctx, seen.e.Name); err != nil {
 		return err
 	}
 	if !o.yes {
-		if err := o.s.Confirm("These directories will be deleted. If an application misses a znode, they may hold its only copy."); err != nil {
+		if err := o.s.Confirm(warning); err != nil {
 			return err
 		}
 	}
@@ -153,7 +156,7 @@ func (o *cleanup) authorize(ctx context.Context, seen observation) error {
 	if err != nil {
 		return err
 	}
-	if err := now.check(o.allowUnprotected); err != nil {
+	if err := o.check(now); err != nil {
 		return err
 	}
 	if !slices.EqualFunc(seen.agents, now.agents, isUnchanged) {
@@ -167,7 +170,7 @@ func (o *cleanup) verify(ctx context.Context, name string) error {
 	verify.SetContext(ctx)
 	switch err := verify.RunE(verify, []string{name}); {
 	case errors.Is(err, cli.ErrFindings):
-		return errors.New("the members' data differs, and these directories may have what a member lacks")
+		return errors.New("the members' data differs, and these files may have what a member lacks")
 	case err != nil:
 		return fmt.Errorf("kubectl zk verify failed: %w", err)
 	default:
@@ -191,6 +194,27 @@ func (o *cleanup) deleteHistory(ctx context.Context, seen observation) error {
 		return err
 	}
 	fmt.Fprintf(o.s.Out, "%s: deleted the repair history\n", o.pod)
+	return nil
+}
+
+// deleteACLMarkers deletes the markers that keep naming a lost ACL after it was set again.
+func (o *cleanup) deleteACLMarkers(ctx context.Context, seen observation) error {
+	marked := slices.DeleteFunc(slices.Clone(seen.agents), func(agent agentReply) bool { return !o.selects(agent) || lostACL(agent) == "" })
+	if len(marked) == 0 {
+		return fmt.Errorf("no selected member reports a lost ACL; see kubectl zk why %s", seen.e.Name)
+	}
+	for _, agent := range marked {
+		fmt.Fprintf(o.s.Out, "%s: lost the ACL of %s\n", agent.Pod, cli.Printable(lostACL(agent)))
+	}
+	if err := o.authorize(ctx, seen, "The status will no longer name these znodes, so set their ACLs first."); err != nil {
+		return fmt.Errorf("nothing was deleted: %w", err)
+	}
+	for _, agent := range marked {
+		if err := o.remove(ctx, agent.Pod, agentapi.DataDir+"/"+agentapi.DefectMarker); err != nil {
+			return err
+		}
+		fmt.Fprintf(o.s.Out, "%s: deleted the marker\n", agent.Pod)
+	}
 	return nil
 }
 

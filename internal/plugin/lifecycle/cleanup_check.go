@@ -12,21 +12,21 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/kube"
 )
 
-// check returns why the data that was moved aside may still be needed.
-func (o observation) check(allowUnprotected bool) error {
-	problem := statusProblem(o.e)
-	for _, agent := range o.agents {
+// check returns why the files may still be needed.
+func (o *cleanup) check(seen observation) error {
+	problem := statusProblem(seen.e)
+	for _, agent := range seen.agents {
 		if problem == "" {
-			problem = agentProblem(agent)
+			problem = agentProblem(agent, o.aclMarkers)
 		}
 	}
 	if problem != "" {
-		return fmt.Errorf("%s, so these directories may still be needed; see kubectl zk why %s", problem, o.e.Name)
+		return fmt.Errorf("%s, so these files may still be needed; see kubectl zk why %s", problem, seen.e.Name)
 	}
-	for _, agent := range o.agents {
-		if replay := agent.Value.Replay; !allowUnprotected && (replay == nil || !replay.Protected) {
+	for _, agent := range seen.agents {
+		if replay := agent.Value.Replay; !o.allowUnprotected && (replay == nil || !replay.Protected) {
 			return fmt.Errorf("%s has no replay protection, so its copy of the data can be incomplete; "+
-				"follow the warning in kubectl zk status %s, or add --allow-unprotected", agent.Pod, o.e.Name)
+				"follow the warning in kubectl zk status %s, or add --allow-unprotected", agent.Pod, seen.e.Name)
 		}
 	}
 	return nil
@@ -56,7 +56,7 @@ func statusProblem(e *v1alpha1.ZooKeeperEnsemble) string {
 }
 
 // agentProblem checks a live report, because the status is stale while the operator is down.
-func agentProblem(agent agentReply) string {
+func agentProblem(agent agentReply, allowLostACL bool) string {
 	switch state := agent.Value; {
 	case agent.Err != nil:
 		return fmt.Sprintf("%s cannot be reached (%v)", agent.Pod, agent.Err)
@@ -64,11 +64,19 @@ func agentProblem(agent agentReply) string {
 		return agent.Pod + " does not serve"
 	case state.Repair != nil && state.Repair.Phase != "":
 		return "the repair of " + agent.Pod + " is not finished"
-	case state.Consistency != nil && state.Consistency.Defect != "":
+	case state.Consistency != nil && state.Consistency.Defect != "" && (!allowLostACL || lostACL(agent) == ""):
 		return agent.Pod + " has loaded a defective snapshot"
 	default:
 		return ""
 	}
+}
+
+// lostACL returns the path in a member's marker, or "".
+func lostACL(agent agentReply) string {
+	if agent.Err != nil || agent.Value.Consistency == nil {
+		return ""
+	}
+	return agent.Value.Consistency.LostACL
 }
 
 // isUnchanged reports whether a member has neither restarted, nor changed its leader, nor moved files between two reports.
