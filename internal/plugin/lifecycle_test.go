@@ -71,3 +71,11 @@ func testLifecycleCommands(t *testing.T, d *fixture) {
 		t.Errorf("before the operator looks: %+v", got)
 	}
 }
+
+func TestResumeExplainsAPausedMode(t *testing.T) {
+	d := newFixture(t)
+	e := d.createEnsemble("zk")
+	e.Spec.Mode = v1alpha1.ModePause
+	d.must(d.Update(t.Context(), e))
+	d.run("", "resume zk").expect(t, exitOK, "but spec.mode is Pause", `{"spec":{"mode":"Run"}}`)
+}

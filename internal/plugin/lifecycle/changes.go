@@ -52,6 +52,8 @@ func setField[T comparable](field string, from, to T, mutate func(*v1alpha1.ZooK
 func setPaused(e *v1alpha1.ZooKeeperEnsemble, paused bool) change {
 	c := setField("spec.update.paused", e.Spec.Update.Paused, paused, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = paused })
 	switch {
+	case c.unchanged && !paused && modeOf(e) == v1alpha1.ModePause:
+		c.summary += ", but spec.mode is Pause. " + resumeReconciliation(e)
 	case c.unchanged:
 	case paused:
 		c.undo = "resume " + e.Name
@@ -85,14 +87,17 @@ func stop(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 
 func start(e *v1alpha1.ZooKeeperEnsemble) (change, error) {
 	if modeOf(e) == v1alpha1.ModePause {
-		return change{}, fmt.Errorf("%s/%s is paused, not stopped, and may be under manual maintenance. To resume reconciliation: "+
-			`kubectl patch zke %s --type merge -p '{"spec":{"mode":"Run"}}'`, e.Namespace, e.Name, e.Name)
+		return change{}, fmt.Errorf("%s/%s is paused, not stopped, and may be under manual maintenance. %s", e.Namespace, e.Name, resumeReconciliation(e))
 	}
 	c := setMode(e, v1alpha1.ModeRun)
 	if !c.unchanged {
 		c.undo = "stop " + e.Name
 	}
 	return c, nil
+}
+
+func resumeReconciliation(e *v1alpha1.ZooKeeperEnsemble) string {
+	return "To resume reconciliation: kubectl patch zke " + e.Name + ` --type merge -p '{"spec":{"mode":"Run"}}'`
 }
 
 func modeOf(e *v1alpha1.ZooKeeperEnsemble) v1alpha1.Mode {
