@@ -36,7 +36,7 @@ func (o options) copyCut(sources []dataargs.Source, s cli.Streams) error {
 		}
 	}
 	if err := os.Mkdir(o.to, 0o700); err != nil {
-		return fmt.Errorf("--to must be a new directory: %w", err)
+		return fmt.Errorf("--output-dir must be a new directory: %w", err)
 	}
 	finished := filepath.Join(o.to, "version-2")
 	if err := writeCut(cut, filepath.Join(o.to, "unfinished"), finished); err != nil {

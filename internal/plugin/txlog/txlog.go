@@ -2,6 +2,7 @@
 package txlog
 
 import (
+	"errors"
 	"math"
 
 	"github.com/spf13/cobra"
@@ -30,7 +31,7 @@ func NewCommand(s cli.Streams) *cobra.Command {
 			"be found, read or written.",
 		Example: "  kubectl zk txlog version-2 --path /kafka/topics --after 0x500000000\n" +
 			"  kubectl zk txlog version-2 --check\n" +
-			"  kubectl zk txlog /data /datalog --cut 0x500000007 --to /restored",
+			"  kubectl zk txlog /data /datalog --cut 0x500000007 --output-dir /restored",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, arguments []string) error { return o.run(arguments, s) },
 	}
@@ -39,18 +40,22 @@ func NewCommand(s cli.Streams) *cobra.Command {
 	flags.StringVar(&o.upto, "upto", zkfiles.Zxid(math.MaxInt64).String(), "list only transactions up to this zxid")
 	flags.StringVar(&o.path, "path", "", "list only changes to this znode and its descendants")
 	flags.BoolVar(&o.check, "check", false, "check and list the files instead of listing transactions")
-	flags.StringVar(&o.cut, "cut", "", "copy the snapshot and logs up to this zxid into --to")
-	flags.StringVar(&o.to, "to", "", "new directory for the output of --cut")
+	flags.StringVar(&o.cut, "cut", "", "copy the snapshot and logs up to this zxid into --output-dir")
+	flags.StringVar(&o.to, "output-dir", "", "new directory for the output of --cut")
+	flags.StringVar(&o.to, "to", "", "earlier name of --output-dir")
 	flags.StringVarP(&o.output, "output", "o", "text", "output format: text, or json for one object per line")
 	dataargs.AddReleaseFlag(flags, &o.writtenBy34)
 	command.MarkFlagsMutuallyExclusive("check", "cut")
-	command.MarkFlagsRequiredTogether("cut", "to")
+	command.MarkFlagsMutuallyExclusive("output-dir", "to")
 	return command
 }
 
 func (o options) run(arguments []string, s cli.Streams) error {
 	if err := cli.CheckOutput(o.output); err != nil {
 		return err
+	}
+	if (o.cut == "") != (o.to == "") {
+		return errors.New("--cut and --output-dir must be used together")
 	}
 	var sources []dataargs.Source
 	for _, argument := range arguments {

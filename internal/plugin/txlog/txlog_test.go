@@ -185,7 +185,7 @@ func TestTxlogExitStatus(t *testing.T) {
 		{"a zxid that is not there", nil, []string{"FOLDER", "--cut", "0x900000000", "--to", "TO"}, 2, "error: no snapshot and logs can restore 0x900000000: "},
 		{"a cut without a place", nil, []string{"FOLDER", "--cut", "0x100000003"}, 2, "[cut to]"},
 		{"a cut of one file", nil, []string{"FOLDER/" + first, "--cut", "0x100000003", "--to", "TO"}, 2, "error: --cut takes one directory, or the snapshot directory and the log directory\n"},
-		{"a cut that exists", nil, []string{"FOLDER", "--cut", "0x100000003", "--to", "FOLDER"}, 2, "error: --to must be a new directory: "},
+		{"a cut that exists", nil, []string{"FOLDER", "--cut", "0x100000003", "--output-dir", "FOLDER"}, 2, "error: --output-dir must be a new directory: "},
 		{"an unknown format", nil, []string{"FOLDER", "-o", "xml"}, 2, `error: unknown output format "xml": use text or json`},
 		{"nothing", nil, nil, 2, "error: requires at least 1 arg(s), only received 0\n"},
 	} {
