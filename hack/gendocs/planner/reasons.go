@@ -131,7 +131,7 @@ var plannerSections = []section{
 		row("RevisionUnknown", "The StatefulSet controller has not observed the newest template or updated `currentRevision`.",
 			advice+"after a minute, look for an unready Pod, then check kube-controller-manager."),
 		row("EncryptionChanging", "[Quorum TLS](tls.md) or its key is changing, or the operator awaits each member's TLS handshake before it rejects plaintext or anonymous clients.",
-			advice+"if `status.warnings` names members that have not loaded the staged key, restart them one at a time."),
+			advice+"if `status.warnings` names members that have not loaded the staged key, restart them one at a time, each only while all members serve."),
 		row("ClosingPlaintext", "A reconfiguration removes the client ports from the server lines, so that the next rolling update can close port 2181. No client is disconnected."),
 		row("ChangingServerLines", "A reconfiguration applies [`spec.serverLines`](clients.md#server-lines-and-curator). Restart Curator clients afterwards."),
 		row("RestartNeeded", "A member started with port 2181 open although TLS is required, or with outdated SASL credentials. An [automatic restart](repair.md#recreated-pods) is not safe or did not help.",

@@ -171,6 +171,6 @@ func warnSlowKeys(snap *state.Snapshot) {
 		return
 	}
 	snap.Warnings = append(snap.Warnings, fmt.Sprintf("Some members have not loaded the staged quorum TLS key: %s. "+
-		"%s Fix: Restart these servers in their Pods, one at a time: kubectl exec POD -c %s -- sh -c 'kill 1'.",
+		"%s Fix: Restart these servers in their Pods, each only while all members serve: kubectl exec POD -c %s -- sh -c 'kill 1'.",
 		quorum.LaggingMembers, impact, workload.ServerContainer))
 }
