@@ -16,7 +16,7 @@ spec:
     topologySpreadConstraints:
       - topologyKey: topology.kubernetes.io/zone
         whenUnsatisfiable: DoNotSchedule
-        maxSkew: 2               # the most voters in one zone; set 3 before you scale to seven
+        maxSkew: 2               # the most voters in one zone: 1 for three voters, 3 for seven; change it before you scale
         minDomains: 5            # the number of voters, which makes maxSkew a fixed limit
   update:
     settleSeconds: 30            # healthy time before the next member restarts
