@@ -83,6 +83,7 @@ func useAPIServer(t *testing.T) client.Client {
 // deleteTestObjects deletes all objects of the kinds that tests create.
 func deleteTestObjects(ctx context.Context, c client.Client) error {
 	for _, list := range []client.ObjectList{
+		&v1alpha1.ZooKeeperBackupList{},
 		&v1alpha1.ZooKeeperEnsembleList{},
 		&v1alpha1.ZooKeeperRestoreList{},
 		&appsv1.DeploymentList{},

@@ -36,6 +36,8 @@ type backupOptions struct {
 	history        bool
 	keep           int
 	recipients     []string
+	toArchive      string
+	timeout        time.Duration
 }
 
 // NewBackupCommand returns the backup command.
@@ -43,7 +45,7 @@ func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	var o backupOptions
 	command := &cobra.Command{
 		Use:   "backup NAME",
-		Short: "Back up a running ensemble to a file",
+		Short: "Back up a running ensemble to a file or its archive",
 		Long: "Back up a running ensemble to a file. The backup contains every write that was acknowledged before the command started, " +
 			"with all ACLs and the ensemble's spec. It is a compressed tar archive of a snapshot and transaction logs.\n\n" +
 			"Anyone who can read an unencrypted backup can read every znode. You need permission to read the ensemble's superuser " +
@@ -52,6 +54,7 @@ func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 			"  kubectl zk backup zk --history -o zk.tar.gz     # for point-in-time recovery\n" +
 			"  kubectl zk backup zk -o /backups --keep=14\n" +
 			"  kubectl zk backup zk -r \"$(age-keygen -y key.txt)\"   # encrypted\n" +
+			"  kubectl zk backup zk --to-archive before-upgrade\n" +
 			"  kubectl zk backup zk --member zk-0              # without a quorum",
 		Args: cobra.ExactArgs(1),
 	}
@@ -61,10 +64,18 @@ func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.StringVar(&o.member, "member", "", "back up this member's disk, even without a quorum; it may lack acknowledged writes and contain unacknowledged ones")
 	flags.IntVar(&o.keep, "keep", 0, "after a successful backup, keep only this many backups of the ensemble in the directory")
 	flags.StringArrayVarP(&o.recipients, "recipient", "r", nil, "encrypt to this age public key (age1...); can be repeated")
+	flags.StringVar(&o.toArchive, "to-archive", "", "instead of a file, store a base backup with this name in the store of spec.backup")
+	flags.DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for --to-archive")
+	for _, forFiles := range []string{"output", "history", "member", "keep", "recipient"} {
+		command.MarkFlagsMutuallyExclusive("to-archive", forFiles)
+	}
 	return kube.WithCluster(command, connect, func(ctx context.Context, c *kube.Cluster, arguments []string) error {
 		e, err := c.GetEnsemble(ctx, arguments[0])
 		if err != nil {
 			return err
+		}
+		if flags.Changed("to-archive") {
+			return o.saveToArchive(ctx, s.For(c.Target), c, e)
 		}
 		return o.save(ctx, s, c, e)
 	})
