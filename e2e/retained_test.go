@@ -53,10 +53,10 @@ var _ = Describe("The disaster recovery page", Label("documents", "disaster", "r
 		must(os.WriteFile(filepath.Join(folder, "zk.yaml"), got(yaml.Marshal(manifest)), 0o600))
 
 		By("applying the manifest after a failed attempt")
-		_, attempt := newPageRunner(sectionOnDisaster(deletedNamespace)[:1], zk.Namespace, folder).take(ctx, "recover", "recover zk", "recover zk --yes --user=1234")
+		_, attempt := newPageRunner(sectionOnDisaster(deletedNamespace)[:1], zk.Namespace, folder).take(ctx, "recover", "recover zk", "recover zk --yes --run-as-user=1234")
 		output, err := attempt.CombinedOutput()
 		Expect(err).To(HaveOccurred(), "%s", output)
-		Expect(string(output)).To(ContainSubstring("set --user"))
+		Expect(string(output)).To(ContainSubstring("set --run-as-user"))
 		must(zk.Create(ctx))
 		Await(ctx, time.Minute, "the operator waits", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, v1alpha1.ConditionStalled, "True", v1alpha1.ReasonNameConflict)

@@ -140,7 +140,7 @@ func TestRecover_UsesNoVolumeThatMayBeOutdated(t *testing.T) {
 	deleted.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
 	r.d.must(r.d.Update(r.d.Context(), deleted))
 	r.expect("", "--yes --volumes=a,deleted", exitFailed, "reclaim policy is not Retain")
-	r.expect("", "--yes --volumes=a", exitOK, "in data generation 0", "data-zk-0 a zk")
+	r.expect("", "--yes --volumes=a", exitOK, "No volume is selected for zk-1, zk-2", "data-zk-0 a zk")
 	r.expect("", "--yes --volumes=replaced", exitFailed, `its volume "a" is not selected`, "data-zk-0 a zk")
 }
 
@@ -169,4 +169,13 @@ func TestRecover_NeedsEachMembersLogVolume(t *testing.T) {
 	r.expect("", "--yes --volumes=data,log", exitFailed, "does not belong to the other", "data-zk-0 data", "log-zk-0 log")
 	r.d.must(os.WriteFile(filepath.Join(r.root, "log", id), []byte("first\n"), 0o600))
 	r.expect("", "--yes --volumes=data,log", exitOK, "The members were zk-0,", "data-zk-0 data zk", "log-zk-0 log zk")
+}
+
+func TestRecover_RejectsVolumesOfFormerMembersOnly(t *testing.T) {
+	r := newRetainedVolumes(t)
+	r.release("b", "data-zk-1", 0, "conf/zoo.cfg.dynamic.100000005", serverListOf(1))
+	r.expect("", "--yes --user=admin", exitFailed, "none of them has a volume", "data-zk-1 b")
+	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "b"}}
+	r.d.must(r.d.Patch(t.Context(), pv, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`))))
+	r.expect("", "--yes", exitFailed, "reclaim policy is not Retain", "data-zk-1 b")
 }

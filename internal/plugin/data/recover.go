@@ -50,7 +50,7 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	flags.StringVar(&o.identitySecret, "identity-secret", "", "Secret with the age private key of the archive (default: the one in spec.backup.encryption)")
 	flags.StringSliceVar(&o.volumes, "volumes", nil, "PersistentVolumes of a deleted ensemble; required if some of them may be outdated (default: all)")
 	flags.StringVar(&o.image, "image", "docker.io/library/zookeeper:"+convert.NewestVersion, "image with sh and grep that reads those volumes")
-	flags.Int64Var(&o.user, "user", 0, "user ID that reads those volumes; that of the members (default: 1000, or assigned by OpenShift)")
+	flags.Int64Var(&o.user, "run-as-user", 0, "user ID that reads those volumes; that of the members (default: 1000, or assigned by OpenShift)")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for the recovery or a temporary Pod to start")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the comparison")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not prompt")

@@ -47,14 +47,14 @@ type diskState struct {
 
 // readMembership returns the state with the newest server list of the newest data generation.
 func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *kube.Cluster, name string, volumes []*retainedVolume) (newest diskState, _ error) {
-	const omit = "To continue without that member, delete its PVCs and omit its volumes from --volumes"
+	const omit = "That member may have the newest data. To continue without it, delete its PVCs and omit its volumes from --volumes"
 	pairingIDs := map[workload.ClaimName]string{}
 	for _, v := range volumes {
 		output, err := o.readVolume(ctx, s, c, v.claimName())
-		var disk diskState
-		if err == nil {
-			disk, err = parseDisk(output, c.Namespace, name)
+		if err != nil {
+			return newest, fmt.Errorf("read the PVC %s: %w", v.claimName(), err)
 		}
+		disk, err := parseDisk(output, c.Namespace, name)
 		if err != nil {
 			return newest, fmt.Errorf("read the PVC %s: %w\n%s", v.claimName(), err, omit)
 		}
@@ -65,8 +65,8 @@ func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *ku
 		}
 	}
 	if len(newest.pods) == 0 {
-		return newest, fmt.Errorf("no volume has a current server list of %s/%s: they are empty or from another ensemble, or a restore was in progress. "+
-			"Delete the PVCs, and restore a backup with kubectl zk restore %[2]s", c.Namespace, name)
+		return newest, fmt.Errorf("no volume has a current server list of %s/%s: they are empty or from another ensemble, or a restore was in progress. %s",
+			c.Namespace, name, restoreInstead(name))
 	}
 	for _, pod := range newest.pods {
 		ordinal, _ := workload.Ordinal(pod, name)
@@ -75,6 +75,11 @@ func (o recoverOptions) readMembership(ctx context.Context, s cli.Streams, c *ku
 		}
 	}
 	return newest, nil
+}
+
+// restoreInstead is the advice for unusable volumes. Without the PVCs, an existing ensemble would start empty.
+func restoreInstead(name string) string {
+	return "To use a backup instead, delete the ensemble if it exists, then the PVCs, and run kubectl zk restore " + name
 }
 
 // parseDisk reads the output of readScript.
@@ -123,7 +128,7 @@ func (o recoverOptions) readVolume(ctx context.Context, s cli.Streams, c *kube.C
 	}
 	var output strings.Builder
 	if err := c.Commands.Exec(ctx, key, readerContainer, []string{"sh", "-c", readScript, readerMount}, &output); err != nil {
-		return "", fmt.Errorf("%w. If the members ran as another user, set --user", err)
+		return "", fmt.Errorf("%w. If the members ran as another user, set --run-as-user", err)
 	}
 	return output.String(), nil
 }

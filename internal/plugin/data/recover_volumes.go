@@ -68,7 +68,7 @@ func (o recoverOptions) recreatePVCs(ctx context.Context, s cli.Streams, c *kube
 			return err
 		}
 		if err := o.bindAndLabel(ctx, s, c, name, volumes); err != nil {
-			return fmt.Errorf("%w\nThe data is unchanged. To continue with the same volumes, repeat the command with --volumes=%s", err, volumeNames(volumes))
+			return fmt.Errorf("%w\nThe data is unchanged. To try the same volumes again, repeat the command with --volumes=%s", err, volumeNames(volumes))
 		}
 	}
 	fmt.Fprintf(s.Out, "The PVCs of %s/%s exist. Recreate its Secrets, and apply its manifest with the same storage and firstServerID.\n", c.Namespace, name)
@@ -148,16 +148,16 @@ func findClaims(ctx context.Context, c *kube.Cluster, name string, volumes []*re
 
 // checkVolumes does not guess, because a server on an outdated volume votes as if it had every write.
 func checkVolumes(volumes []*retainedVolume, selected bool) error {
-	const fix = "List the volumes that were in use last with --volumes"
+	const fix = "List the volumes that last held your data with --volumes. Those of an ensemble that has since started empty have a lower AGE"
 	for _, v := range volumes {
 		twin := slices.IndexFunc(volumes, func(other *retainedVolume) bool { return other != v && other.ClaimName == v.ClaimName })
 		switch {
 		case twin >= 0:
 			return fmt.Errorf("both %s and %s were bound to %s. %s", v.pv.Name, volumes[twin].pv.Name, v.claimName(), fix)
-		case v.pvc != nil:
+		case !v.isUnlabeled():
 		case v.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain || v.pv.DeletionTimestamp != nil:
 			return fmt.Errorf("the volume %s is being deleted, or its reclaim policy is not Retain. Change the policy, or select the other volumes with --volumes", v.pv.Name)
-		case !selected && !v.wasReleasedLast(volumes):
+		case !selected && v.pvc == nil && !v.wasReleasedLast(volumes):
 			return fmt.Errorf("%s is not known to have been released with the others, so it may lack writes. %s", v.pv.Name, fix)
 		}
 	}
@@ -183,6 +183,14 @@ func (o recoverOptions) bindAndLabel(ctx context.Context, s cli.Streams, c *kube
 		return err
 	}
 	fmt.Fprintf(s.Out, "The members were %s, in data generation %s.\n", strings.Join(members.pods, ", "), members.generation)
+	missing := slices.DeleteFunc(slices.Clone(members.pods), func(pod string) bool {
+		return slices.ContainsFunc(volumes, func(v *retainedVolume) bool { return workload.PodName(name, v.Ordinal) == pod })
+	})
+	if len(missing) == len(members.pods) {
+		return fmt.Errorf("none of them has a volume, so the selected volumes are outdated. %s", restoreInstead(name))
+	} else if len(missing) > 0 {
+		fmt.Fprintf(s.Out, "No volume is selected for %s. If the membership changed or a backup was restored later, the selected ones lack writes.\n", strings.Join(missing, ", "))
+	}
 	last := slices.IndexFunc(volumes, (*retainedVolume).isUnlabeled) // holds the operator back until the others are correct
 	for _, v := range slices.Concat(volumes[:last], volumes[last+1:], volumes[last:last+1]) {
 		if err := v.label(ctx, s, c, name, members); err != nil {

@@ -40,7 +40,7 @@ func recordForeignPVC(snap *state.Snapshot, c *state.PVC) {
 	if c.Group == plan.Observers && c.Ordinal >= f.Groups[plan.Observers].Desired {
 		return // it may belong to another ensemble with a matching name
 	}
-	conflict := c.ForeignError(snap.Ensemble)
+	conflict := c.ForeignError(snap.Ensemble, mayBootstrap(snap))
 	if mayBootstrap(snap) {
 		if !mounted || !c.HasLabelsOf(snap.Ensemble) {
 			snap.NameConflict = errors.Join(snap.NameConflict, conflict)

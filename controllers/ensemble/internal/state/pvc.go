@@ -52,12 +52,12 @@ func (pvcs PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning stri
 }
 
 // ForeignError explains why a PVC does not belong to the ensemble and how to fix that.
-func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble) error {
+func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble, isNew bool) error {
 	fix := fmt.Sprintf("kubectl label pvc %s %s=%s %s=%s %s", c.Name,
 		v1alpha1.LabelEnsemble, e.Name, v1alpha1.LabelComponent, workload.ComponentOf(c.Group == plan.Observers), ManagedByLabel())
 	if c.HasLabelsOf(e) {
 		fix = fmt.Sprintf(`kubectl patch pvc %s --type=json -p '[{"op":"remove","path":"/metadata/ownerReferences"}]'`, c.Name)
-	} else if c.Labels[v1alpha1.LabelEnsemble] == "" && labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(c.Labels)) {
+	} else if isNew && c.Group == plan.Voters && c.Labels[v1alpha1.LabelEnsemble] == "" && labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(c.Labels)) {
 		fix = "kubectl zk recover " + e.Name // it created the PVC, and was interrupted
 	}
 	return fmt.Errorf("PVC %s exists and does not belong to this ensemble%s: remove it, or give the ensemble another name; "+
