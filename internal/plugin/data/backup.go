@@ -77,6 +77,9 @@ func NewBackupCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if flags.Changed("to-archive") {
 			return o.saveToArchive(ctx, s.For(c.Target), c, e)
 		}
+		if flags.Changed("timeout") {
+			return errors.New("--timeout needs --to-archive")
+		}
 		return o.save(ctx, s, c, e)
 	})
 }

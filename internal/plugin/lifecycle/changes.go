@@ -51,9 +51,10 @@ func setField[T comparable](field string, from, to T, mutate func(*v1alpha1.ZooK
 
 func setPaused(e *v1alpha1.ZooKeeperEnsemble, paused bool) change {
 	c := setField("spec.update.paused", e.Spec.Update.Paused, paused, func(e *v1alpha1.ZooKeeperEnsemble) { e.Spec.Update.Paused = paused })
-	switch {
-	case c.unchanged && !paused && modeOf(e) == v1alpha1.ModePause:
+	if !paused && modeOf(e) == v1alpha1.ModePause {
 		c.summary += ", but spec.mode is Pause. " + resumeReconciliation(e)
+	}
+	switch {
 	case c.unchanged:
 	case paused:
 		c.undo = "resume " + e.Name

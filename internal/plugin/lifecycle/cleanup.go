@@ -169,6 +169,8 @@ func (o *cleanup) verify(ctx context.Context, name string) error {
 	verify := o.newVerify(o.s.Stderr(), func(*genericclioptions.ConfigFlags) (*kube.Cluster, error) { return o.c, nil })
 	verify.SetContext(ctx)
 	switch err := verify.RunE(verify, []string{name}); {
+	case errors.Is(err, cli.ErrFindings) && o.aclMarkers:
+		return errors.New("an ACL is still missing, or the members' data differs; set the ACLs that are listed above")
 	case errors.Is(err, cli.ErrFindings):
 		return errors.New("the members' data differs, and these files may have what a member lacks")
 	case err != nil:
@@ -206,7 +208,7 @@ func (o *cleanup) deleteACLMarkers(ctx context.Context, seen observation) error 
 	for _, agent := range marked {
 		fmt.Fprintf(o.s.Out, "%s: lost the ACL of %s\n", agent.Pod, cli.Printable(lostACL(agent)))
 	}
-	if err := o.authorize(ctx, seen, "The status will no longer name these znodes, so set their ACLs first."); err != nil {
+	if err := o.authorize(ctx, seen, "The status will no longer name these znodes, even if their ACLs still deny all clients."); err != nil {
 		return fmt.Errorf("nothing was deleted: %w", err)
 	}
 	for _, agent := range marked {

@@ -183,7 +183,7 @@ func TestTxlogExitStatus(t *testing.T) {
 		{"no zxid", nil, []string{"FOLDER", "--after", "5"}, 2, `error: the zxid "5" does not have the form 0x500000007: write it in hexadecimal with 0x, as srvr does`},
 		{"no zxid to cut at", nil, []string{"FOLDER", "--cut", "5", "--to", "TO"}, 2, `error: the zxid "5" does not have the form 0x500000007`},
 		{"a zxid that is not there", nil, []string{"FOLDER", "--cut", "0x900000000", "--to", "TO"}, 2, "error: no snapshot and logs can restore 0x900000000: "},
-		{"a cut without a place", nil, []string{"FOLDER", "--cut", "0x100000003"}, 2, "[cut to]"},
+		{"a cut without a place", nil, []string{"FOLDER", "--cut", "0x100000003"}, 2, "--cut and --output-dir"},
 		{"a cut of one file", nil, []string{"FOLDER/" + first, "--cut", "0x100000003", "--to", "TO"}, 2, "error: --cut takes one directory, or the snapshot directory and the log directory\n"},
 		{"a cut that exists", nil, []string{"FOLDER", "--cut", "0x100000003", "--output-dir", "FOLDER"}, 2, "error: --output-dir must be a new directory: "},
 		{"an unknown format", nil, []string{"FOLDER", "-o", "xml"}, 2, `error: unknown output format "xml": use text or json`},
