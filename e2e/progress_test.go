@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -123,7 +124,10 @@ var _ = Describe("A server with a stuck TLS port", Label("progress", "tls"), fun
 		awaitSince(ctx, from, recoveryLimit, "it is restarted", func(ctx context.Context) error { return zk.compare(ctx, member.pod, restartedOnce) })
 		zk.AwaitReady(ctx)
 		must(zk.allUntouched(before, member.pod.Name)(ctx))
-		Expect(strings.TrimPrefix(got(zk.serverLog(ctx, leader)), logged)).NotTo(MatchRegexp(`(WARN|ERROR).*Netty`))
+		// The operator may open a session at any time. ZooKeeper warns about its Go client on a Netty thread.
+		ownSession := regexp.MustCompile(`.*Connection request from old client /127\.0\.0\.1:.*`)
+		since := strings.TrimPrefix(got(zk.serverLog(ctx, leader)), logged)
+		Expect(ownSession.ReplaceAllString(since, "")).NotTo(MatchRegexp(`(WARN|ERROR).*Netty`))
 	}, NodeTimeout(6*time.Minute))
 })
 
