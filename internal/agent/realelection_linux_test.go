@@ -63,6 +63,7 @@ func TestRealServersCrashDuringElections(t *testing.T) { //nolint:tparallel // I
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			e := startCrashingEnsemble(t, release, "")
+			defer e.saveFailure()
 			for _, crash := range allElectionCrashes()[:count] {
 				t.Logf("%s %+v", time.Now().Format(time.TimeOnly), crash)
 				e.inject(crash)
@@ -237,7 +238,25 @@ func (e *crashingEnsemble) restartAndCompare() (err error) {
 	if err != nil {
 		return err
 	}
-	return errors.Join(e.all[0].compare(e.load), e.all[1].compare(e.load), e.all[2].compare(e.load))
+	for _, m := range e.all {
+		if differences := m.compare(e.load); differences != nil {
+			err = errors.Join(err, fmt.Errorf("zk-%d: %w", m.ordinal, differences))
+		}
+	}
+	return err
+}
+
+// saveFailure copies each member's output and volume if the test has failed. go test -artifacts keeps them.
+func (e *crashingEnsemble) saveFailure() {
+	if !e.t.Failed() {
+		return
+	}
+	signalAll(syscall.SIGSTOP, e.all...)
+	for _, m := range e.all {
+		target := filepath.Join(e.t.ArtifactDir(), fmt.Sprintf("zk-%d", m.ordinal))
+		require.NoError(e.t, os.WriteFile(target+".log", []byte(m.OutputFrom(0)), 0o600))
+		zkserver.Run(e.t, "cp", "--archive", "--sparse=always", m.path("data"), target)
+	}
 }
 
 // signalAll signals the running servers and their agents.
