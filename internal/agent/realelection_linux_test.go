@@ -252,6 +252,7 @@ func (e *crashingEnsemble) saveFailure() {
 		return
 	}
 	signalAll(syscall.SIGSTOP, e.all...)
+	defer signalAll(syscall.SIGKILL, e.all...)
 	for _, m := range e.all {
 		target := filepath.Join(e.t.ArtifactDir(), fmt.Sprintf("zk-%d", m.ordinal))
 		require.NoError(e.t, os.WriteFile(target+".log", []byte(m.OutputFrom(0)), 0o600))
