@@ -15,7 +15,7 @@ func TestElectionSnapshotIsWrittenIfTheFilesDifferFromTheTree(t *testing.T) {
 	needsSnapshot := map[string]bool{
 		"write":                         false,
 		"write epoch write":             false,
-		"write unapplied":               false,
+		"write unapplied interrupted":   false,
 		"write unlogged snapshot write": false,
 		"write unlogged":                true,
 		"write unlogged write":          true,
@@ -38,6 +38,7 @@ func TestPeriodicSnapshotWaitsForACommit(t *testing.T) {
 func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) {
 	expectElections(t, "vote is current=%t", map[string]bool{
 		"write unapplied": false, "write unapplied interrupted": true, "unlogged SNAP unapplied interrupted": true,
+		"write unapplied truncate unlogged interrupted": false, // TRUNC ended before its snapshot
 	})
 }
 

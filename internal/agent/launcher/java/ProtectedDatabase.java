@@ -21,6 +21,11 @@ class ProtectedDatabase extends ZKDatabase {
     private static final boolean CACHES_LOG_POSITION =
             Arrays.stream(FileTxnLog.class.getDeclaredFields()).anyMatch(field -> field.getName().equals("filePosition"));
 
+    /** The last zxid that was appended to the log since the tree was loaded, or 0. */
+    private volatile long logged;
+    /** The last zxid that was applied to the tree since it was loaded or {@link #snapshotWritten}, or 0. */
+    private volatile long applied;
+
     ProtectedDatabase(FileTxnSnapLog files) {
         super(files);
     }
@@ -31,8 +36,21 @@ class ProtectedDatabase extends ZKDatabase {
     }
 
     @Override
+    public void clear() {
+        logged = 0;
+        applied = 0;
+        super.clear();
+    }
+
+    /** Is called when SNAP, TRUNC or an election has ended with a snapshot. */
+    void snapshotWritten() {
+        applied = 0;
+    }
+
+    @Override
     public DataTree.ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
         WriteRecorder.record(getDataTree(), header, txn);
+        applied = header.getZxid();
         return super.processTxn(header, txn, digest);
     }
 
@@ -42,25 +60,37 @@ class ProtectedDatabase extends ZKDatabase {
      */
     @Override
     public boolean append(Request request) throws IOException {
-        if (!CACHES_LOG_POSITION) {
-            return super.append(request);
-        }
-        long size = snapLog.getTotalLogSize();
+        long size = CACHES_LOG_POSITION ? snapLog.getTotalLogSize() : 0;
         boolean appended = super.append(request);
-        if (snapLog.getTotalLogSize() > size) {
+        if (appended) {
+            logged = request.getHdr().getZxid();
+        }
+        if (CACHES_LOG_POSITION && snapLog.getTotalLogSize() > size) {
             commit();
         }
         return appended;
     }
 
+    /** Does nothing, because ZooKeeper calls it while {@link WriteThreads} may still run. {@link #matchLog} replaces it. */
+    @Override
+    public long fastForwardDataBase() {
+        return getDataTreeLastProcessedZxid();
+    }
+
     /**
-     * Is called when a follower loses its leader at the end of a synchronization. Before 3.9.3, it has only logged the leader's
-     * history by then. It would vote with the new epoch but its old tree, and could win without committed transactions.
+     * Makes the tree end where the log ends, because a server votes and synchronizes with the tree's zxid. With a lower zxid, an
+     * election could discard committed transactions. With a higher one, the log would keep a gap. ZooKeeper loads a cleared database again.
      */
-    void applyLog() {
+    void matchLog() {
         try {
-            commit();
-            fastForwardDataBase();
+            if (applied > logged) {
+                System.err.println("The transaction log lacks 0x" + Long.toHexString(applied) + ", so the server loads its files again");
+                commit();
+                clear();
+            } else if (logged > getDataTreeLastProcessedZxid()) {
+                commit();
+                super.fastForwardDataBase();
+            }
         } catch (IOException e) {
             System.err.println("Cannot apply the transaction log, so the server loads its files again: " + e);
             clear();

@@ -4,8 +4,12 @@ import java.io.IOException;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.common.X509Exception;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.quorum.Follower;
 import org.apache.zookeeper.server.quorum.Leader;
+import org.apache.zookeeper.server.quorum.Observer;
+import org.apache.zookeeper.server.quorum.ObserverZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** A peer that uses {@link ProtectedDatabase} and {@link ElectionConnections}, and reports its state to the agent. */
@@ -15,8 +19,6 @@ final class ProtectedPeer extends QuorumPeer {
     private volatile TrackedDatabase tracked;
     private volatile boolean hasServed;
     private volatile boolean syncWritesSnapshot;
-    /** This follower has saved a new epoch, but does not serve in it yet. */
-    private volatile boolean entersEpoch;
 
     ProtectedPeer() throws SaslException {}
 
@@ -37,10 +39,6 @@ final class ProtectedPeer extends QuorumPeer {
 
     @Override
     public void setZabState(ZabState state) {
-        if (entersEpoch && state != ZabState.BROADCAST && database != null && database.isInitialized()) {
-            database.applyLog();
-        }
-        entersEpoch = false;
         if (state == ZabState.BROADCAST && database != null) {
             database.tree().lostAcl().ifPresent(Report.LOST_ACL::write);
             hasServed = true;
@@ -53,6 +51,39 @@ final class ProtectedPeer extends QuorumPeer {
     @Override
     protected Leader makeLeader(FileTxnSnapLog files) throws IOException, X509Exception {
         return tracked != null ? new Leader(this, new FastLeaderServer(files, this, tracked, hasServed)) : super.makeLeader(files);
+    }
+
+    @Override
+    protected void setLeader(Leader next) {
+        changeRole(() -> super.setLeader(next));
+    }
+
+    @Override
+    protected void setFollower(Follower next) {
+        changeRole(() -> super.setFollower(next));
+    }
+
+    @Override
+    protected void setObserver(Observer next) {
+        changeRole(() -> super.setObserver(next));
+    }
+
+    /** ZooKeeper sets a role to null after it has shut that role's server down, and before the next election. */
+    private void changeRole(Runnable change) {
+        ZooKeeperServer ended = getActiveServer();
+        change.run();
+        if (ended == null) {
+            return;
+        }
+        try {
+            new WriteThreads().stop(ended);
+        } catch (ReflectiveOperationException | InterruptedException e) {
+            throw new IllegalStateException("Cannot stop the threads that log and apply transactions", e);
+        }
+        syncWritesSnapshot = false;
+        if (getSyncEnabled() || !(ended instanceof ObserverZooKeeperServer)) {
+            database.matchLog();
+        }
     }
 
     /** ZooKeeper 3.8 resets the mode, logs the outstanding proposals, and then calls {@link #setCurrentEpoch}. */
@@ -68,9 +99,9 @@ final class ProtectedPeer extends QuorumPeer {
 
     /** Must run before the next transaction is logged, or the database would take its log to end at the snapshot. */
     private void trackSyncSnapshot() {
-        if (tracked != null && syncWritesSnapshot) {
+        if (syncWritesSnapshot) {
             syncWritesSnapshot = false;
-            tracked.snapshotWritten();
+            database.snapshotWritten();
         }
     }
 
@@ -82,7 +113,6 @@ final class ProtectedPeer extends QuorumPeer {
         } else {
             trackSyncSnapshot();
         }
-        entersEpoch = getPeerState() == ServerState.FOLLOWING;
         super.setCurrentEpoch(epoch);
     }
 }

@@ -14,6 +14,10 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.quorum.Follower;
+import org.apache.zookeeper.server.quorum.Leader;
+import org.apache.zookeeper.server.quorum.Observer;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.txn.CreateTxn;
 import org.apache.zookeeper.txn.DeleteTxn;
 import org.apache.zookeeper.txn.SetACLTxn;
@@ -26,7 +30,8 @@ final class SelfTest {
 
     private SelfTest() {}
 
-    static void run() throws IOException, KeeperException {
+    static void run() throws IOException, KeeperException, ReflectiveOperationException {
+        checkRoleChanges();
         ProtectedDatabase database = new ProtectedDatabase(null);
         DataTree source = database.tree();
         create(source, 1, "/a", OLD_ACL);
@@ -46,6 +51,14 @@ final class SelfTest {
         require(copy.getChildren("/p", null, null).contains("c"), "a child was lost");
         require(copy.getACL("/a", null).equals(NEW_ACL) && !copy.lostAcl().isPresent(), "an ACL was lost");
         copy.shutdownWatcher();
+    }
+
+    /** Fails if this version lacks what {@link ProtectedPeer} needs to end a role. */
+    private static void checkRoleChanges() throws ReflectiveOperationException {
+        new WriteThreads();
+        QuorumPeer.class.getDeclaredMethod("setLeader", Leader.class);
+        QuorumPeer.class.getDeclaredMethod("setFollower", Follower.class);
+        QuorumPeer.class.getDeclaredMethod("setObserver", Observer.class);
     }
 
     private static void change(DataTree tree) {

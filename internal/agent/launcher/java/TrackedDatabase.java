@@ -47,8 +47,10 @@ final class TrackedDatabase extends ProtectedDatabase {
         return zxid;
     }
 
-    /** Is called when SNAP, TRUNC or an election has ended with a snapshot. ZooKeeper does not sync the one after TRUNC. */
+    /** ZooKeeper does not sync the snapshot after TRUNC. */
+    @Override
     void snapshotWritten() {
+        super.snapshotWritten();
         long zxid = getDataTreeLastProcessedZxid();
         stored.set(sync(new File(snapLog.getSnapDir(), Util.makeSnapshotName(zxid))) ? zxid : UNKNOWN);
         base = zxid;
@@ -97,12 +99,6 @@ final class TrackedDatabase extends ProtectedDatabase {
     /** Reports whether a restart would load the current tree, provided that {@link #commit} is called first. */
     boolean isStored() {
         return isInitialized() && stored.get() == getDataTreeLastProcessedZxid();
-    }
-
-    /** Before each election, ZooKeeper reads its whole newest log to find transactions that the tree lacks. */
-    @Override
-    public long fastForwardDataBase() throws IOException {
-        return isStored() ? getDataTreeLastProcessedZxid() : super.fastForwardDataBase();
     }
 
     private static boolean sync(File... files) {

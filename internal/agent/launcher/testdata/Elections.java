@@ -2,6 +2,7 @@ package dev.zkensemble.launcher;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.jute.OutputArchive;
@@ -14,6 +15,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.Util;
+import org.apache.zookeeper.server.quorum.Follower;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.txn.CreateTxn;
 import org.apache.zookeeper.txn.TxnHeader;
@@ -57,9 +59,12 @@ final class Elections {
             database.epochEnded();
             zxid = (zxid | 0xffffffffL) + 1;
         } else if (step.equals("interrupted")) {
-            peer.setPeerState(QuorumPeer.ServerState.FOLLOWING);
+            Method makeFollower = QuorumPeer.class.getDeclaredMethod("makeFollower", FileTxnSnapLog.class);
+            makeFollower.setAccessible(true);
+            peer.setFollower((Follower) makeFollower.invoke(peer, files));
             peer.setCurrentEpoch(2);
-            peer.setPeerState(QuorumPeer.ServerState.LOOKING);
+            peer.setAcceptedEpoch(2);
+            peer.setFollower(null);
         } else if (step.equals("SNAP")) {
             peer.setSyncMode(QuorumPeer.SyncMode.SNAP);
             run("snapshot");
@@ -130,7 +135,6 @@ final class Elections {
     }
 
     private String elect() throws IOException {
-        database.fastForwardDataBase();
         database.epochEnded();
         new FastLeaderServer(files, peer, database, true).loadData();
         ZKDatabase restarted = new ZKDatabase(new FileTxnSnapLog(folder, folder));

@@ -19,7 +19,7 @@ import org.apache.zookeeper.server.DataTree;
 final class SeededReplay {
     private SeededReplay() {}
 
-    public static void main(String[] args) throws IOException, KeeperException {
+    public static void main(String[] args) throws IOException, KeeperException, ReflectiveOperationException {
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
         SelfTest.run();
         checkDivergedZnodeIsKept();

@@ -1,0 +1,39 @@
+package dev.zkensemble.launcher;
+
+import java.lang.reflect.Field;
+import org.apache.zookeeper.server.SyncRequestProcessor;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.quorum.CommitProcessor;
+import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
+import org.apache.zookeeper.server.quorum.LearnerZooKeeperServer;
+
+/**
+ * Stops the threads that change the tree and the log. When a server leaves the quorum, ZooKeeper does not wait for
+ * the commit thread. Before 3.9.3, it does not stop a learner's log thread at all.
+ */
+final class WriteThreads {
+    private final Field leaderCommit = Internals.field(LeaderZooKeeperServer.class, "commitProcessor");
+    private final Field learnerCommit = Internals.field(LearnerZooKeeperServer.class, "commitProcessor");
+    private final Field learnerLog = Internals.field(LearnerZooKeeperServer.class, "syncProcessor");
+
+    WriteThreads() throws NoSuchFieldException {}
+
+    /** Returns when both threads have exited. The caller must hold no lock. */
+    void stop(ZooKeeperServer server) throws IllegalAccessException, InterruptedException {
+        boolean leads = server instanceof LeaderZooKeeperServer;
+        CommitProcessor commit = (CommitProcessor) (leads ? leaderCommit : learnerCommit).get(server);
+        if (commit != null && commit.isAlive()) {
+            commit.shutdown();
+            commit.join();
+        }
+        SyncRequestProcessor log = leads ? null : (SyncRequestProcessor) learnerLog.get(server);
+        if (log != null && log.isAlive()) {
+            try {
+                log.shutdown();
+            } catch (NullPointerException e) {
+                // Before 3.9, acknowledging on the closed connection fails in this way, after the log was synced.
+            }
+            log.join();
+        }
+    }
+}
