@@ -117,7 +117,6 @@ func TestRealLeaderStartsNoSnapshotBeforeItsFirstCommit(t *testing.T) {
 // crashingEnsemble is three members under load, each on its own ext4 volume.
 type crashingEnsemble struct {
 	t       *testing.T
-	release string
 	all     []*realPod
 	load    *treemodel.Workload
 	omitted int
@@ -133,7 +132,7 @@ func startCrashingEnsemble(t *testing.T, release, properties string) *crashingEn
 	spec.shell = fmt.Sprintf(`option=SharedArchiveFile=%[1]s/archive
 [ -e %[1]s/archive ] || option=DumpLoadedClassList=%[1]s/$POD_NAME
 export JVMFLAGS="-XX:$option -cp %[2]s:$CLASSPATH:%[3]s/../conf $JVMFLAGS"`, classes, jars, filepath.Dir(zkserver.StartScript(t, release)))
-	e := &crashingEnsemble{t: t, release: release, all: spec.configure(t, 3)}
+	e := &crashingEnsemble{t: t, all: spec.configure(t, 3)}
 	for _, m := range e.all {
 		m.flags = []string{"--" + agentapi.FlagElectionSnapshot + "=false"}
 		zkserver.Run(t, "mkfs.ext4", "-q", m.path("volume"), "512M")
@@ -193,12 +192,12 @@ func (e *crashingEnsemble) inject(crash electionCrash) {
 			others[(index+i)%2].crash(crash.powerLoss)
 		}
 	}
-	others[index].checkOmission(e.release, offsets[others[index]])
+	others[index].checkOmission(offsets[others[index]])
 	signalAll(syscall.SIGCONT, e.all...)
 }
 
 // checkOmission reads the files of a leader that omitted its snapshot, before a copy from another member can replace them.
-func (m *realPod) checkOmission(release string, offset int) {
+func (m *realPod) checkOmission(offset int) {
 	_, text, omitted := strings.Cut(m.OutputFrom(offset), snapshotOmitted+", because the files reach ")
 	if !omitted || strings.Contains(m.Config, "forceSync=no") {
 		return
@@ -208,9 +207,6 @@ func (m *realPod) checkOmission(release string, offset int) {
 	files := os.DirFS(m.Files())
 	if last, err := zkfiles.CheckStart(files, files, []zkfiles.Zxid{elected}, nil); err != nil {
 		m.t.Errorf("zk-%d was elected at %s, but its files end at %s: %v", m.ordinal, elected, last, err)
-	}
-	if strings.HasPrefix(release, "3.7.") {
-		return // it can log a transaction twice, which a server accepts
 	}
 	if last, err := zkfiles.FindLast(files, files, elected); err != nil || last.Zxid != elected {
 		m.t.Errorf("zk-%d was elected at %s, but its log is in order only up to %+v: %v", m.ordinal, elected, last, err)
@@ -239,9 +235,7 @@ func (e *crashingEnsemble) restartAndCompare() (err error) {
 		return err
 	}
 	for _, m := range e.all {
-		if differences := m.compare(e.load); differences != nil {
-			err = errors.Join(err, fmt.Errorf("zk-%d: %w", m.ordinal, differences))
-		}
+		err = errors.Join(err, m.compare(e.load))
 	}
 	return err
 }

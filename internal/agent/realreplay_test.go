@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"os"
 	"slices"
@@ -80,8 +81,7 @@ func (s replayScenario) repeat(t *testing.T, spec realSpec, rounds int, sameACLs
 			return errMissingACL
 		}
 		if err := m.compare(load); err != nil {
-			t.Logf("zk-%d differs after round %d", m.ordinal, round+1)
-			return err
+			return fmt.Errorf("after round %d: %w", round+1, err)
 		}
 		if state, _ := m.state(); !spec.unprotected && state.Consistency.Defect != "" {
 			t.Errorf("zk-%d has the right tree, but reports: %s", m.ordinal, state.Consistency.Defect)
@@ -171,7 +171,10 @@ func (m *realPod) awaitWrites(load *treemodel.Workload, count int64) {
 func (m *realPod) compare(load *treemodel.Workload) error {
 	ctx, cancel := context.WithTimeout(m.t.Context(), 2*time.Minute)
 	defer cancel()
-	return load.Check(ctx, m.client)
+	if err := load.Check(ctx, m.client); err != nil {
+		return fmt.Errorf("zk-%d: %w", m.ordinal, err)
+	}
+	return nil
 }
 
 // startWorkload writes through all members. SEED repeats the requests of an earlier run.
