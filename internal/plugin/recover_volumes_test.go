@@ -144,6 +144,18 @@ func TestRecover_UsesNoVolumeThatMayBeOutdated(t *testing.T) {
 	r.expect("", "--yes --volumes=replaced", exitFailed, `its volume "a" is not selected`, "data-zk-0 a zk")
 }
 
+func TestRecover_RejectsAnotherEnsemblesPVC(t *testing.T) {
+	r := newRetainedVolumes(t)
+	pv := r.release("a", "data-zk-0", 0, "conf/zoo.cfg.dynamic.100000000", serverListOf(1))
+	r.d.must(r.d.Create(r.d.Context(), &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: r.d.Namespace, Name: "data-zk-0", Labels: map[string]string{v1alpha1.LabelEnsemble: "other"}},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			VolumeName: pv.Name, AccessModes: pv.Spec.AccessModes, Resources: corev1.VolumeResourceRequirements{Requests: pv.Spec.Capacity},
+		},
+	}))
+	r.expect("", "--yes", exitFailed, "belongs to the ensemble other", "data-zk-0 a other")
+}
+
 func TestRecover_LabelsNoPVCUntilAllVolumesAreRead(t *testing.T) {
 	r := newRetainedVolumes(t)
 	const list = "conf/zoo.cfg.dynamic.100000000"

@@ -134,6 +134,8 @@ func findClaims(ctx context.Context, c *kube.Cluster, name string, volumes []*re
 		at := slices.IndexFunc(volumes, func(v *retainedVolume) bool { return v.claimName() == pvc.Name && v.pv.Name == pvc.Spec.VolumeName })
 		switch claim, matches := workload.ParseClaimName(name, pvc.Name); {
 		case !matches || claim.Observer:
+		case cmp.Or(pvc.Labels[v1alpha1.LabelEnsemble], name) != name:
+			return fmt.Errorf("the PVC %s belongs to the ensemble %s. Check the name", pvc.Name, pvc.Labels[v1alpha1.LabelEnsemble])
 		case pvc.DeletionTimestamp != nil:
 			return fmt.Errorf("the PVC %s is being deleted. Run the command again when it is gone", pvc.Name)
 		case at < 0:
