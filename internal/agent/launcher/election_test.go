@@ -15,7 +15,8 @@ func TestElectionSnapshotIsWrittenIfTheFilesDifferFromTheTree(t *testing.T) {
 	needsSnapshot := map[string]bool{
 		"write":                         false,
 		"write epoch write":             false,
-		"write unapplied interrupted":   false,
+		"follow write unapplied leave":  false,
+		"write unlogged follow write":   false, // an observer without a log was promoted
 		"write unlogged snapshot write": false,
 		"write unlogged":                true,
 		"write unlogged write":          true,
@@ -37,8 +38,16 @@ func TestPeriodicSnapshotWaitsForACommit(t *testing.T) {
 
 func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) {
 	expectElections(t, "vote is current=%t", map[string]bool{
-		"write unapplied": false, "write unapplied interrupted": true, "unlogged SNAP unapplied interrupted": true,
-		"write unapplied truncate unlogged interrupted": false, // TRUNC ended before its snapshot
+		"write unapplied": false, "follow write unapplied leave": true, "follow unlogged SNAP unapplied leave": true,
+	})
+}
+
+func TestServerExitsIfItsLogLacksAChange(t *testing.T) {
+	expectElections(t, "exited=%t", map[string]bool{
+		"follow write leave":                             false,
+		"follow unlogged SNAP leave":                     false,
+		"follow write failed leave":                      true,
+		"write unapplied follow truncate unlogged leave": true, // TRUNC ended before its snapshot
 	})
 }
 

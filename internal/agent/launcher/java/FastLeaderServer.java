@@ -1,7 +1,6 @@
 package dev.zkensemble.launcher;
 
 import java.io.IOException;
-import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
@@ -24,7 +23,7 @@ final class FastLeaderServer extends LeaderZooKeeperServer {
         database.commit();
         if (deleteEphemeralsWithoutSession() || !hasServed || !database.isStored()) {
             LOG.info("Writing the election snapshot");
-            writeSnapshot();
+            database.writeSnapshot(this);
         } else {
             LOG.info("Omitting the election snapshot, because the files reach 0x{}", Long.toHexString(getZxid()));
         }
@@ -39,18 +38,5 @@ final class FastLeaderServer extends LeaderZooKeeperServer {
             }
         }
         return database.getNodeCount() != before;
-    }
-
-    /**
-     * Writes atomically and with fsync. ZooKeeper would overwrite a snapshot of the same zxid in place, so a power
-     * loss could destroy the only one. The method's return type differs between versions.
-     */
-    private void writeSnapshot() throws IOException {
-        try {
-            ZooKeeperServer.class.getMethod("takeSnapshot", boolean.class).invoke(this, true);
-        } catch (ReflectiveOperationException e) {
-            throw new IOException("Cannot write the election snapshot", e);
-        }
-        database.snapshotWritten();
     }
 }

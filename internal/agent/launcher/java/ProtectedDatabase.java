@@ -4,10 +4,12 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
@@ -25,6 +27,8 @@ class ProtectedDatabase extends ZKDatabase {
     private volatile long logged;
     /** The last zxid that was applied to the tree since it was loaded or {@link #snapshotWritten}, or 0. */
     private volatile long applied;
+    /** Why a write to the log has failed, or null. Its file or buffer may then hold part of a record. */
+    private volatile Throwable logFailure;
 
     ProtectedDatabase(FileTxnSnapLog files) {
         super(files);
@@ -47,6 +51,19 @@ class ProtectedDatabase extends ZKDatabase {
         applied = 0;
     }
 
+    /**
+     * Writes atomically and with fsync. ZooKeeper would overwrite a snapshot of the same zxid in place, so a power
+     * loss could destroy the only one. The method's return type differs between versions.
+     */
+    void writeSnapshot(ZooKeeperServer server) throws IOException {
+        try {
+            ZooKeeperServer.class.getMethod("takeSnapshot", boolean.class).invoke(server, true);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("Cannot write the election snapshot", e);
+        }
+        snapshotWritten();
+    }
+
     @Override
     public DataTree.ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
         WriteRecorder.record(getDataTree(), header, txn);
@@ -60,15 +77,50 @@ class ProtectedDatabase extends ZKDatabase {
      */
     @Override
     public boolean append(Request request) throws IOException {
-        long size = CACHES_LOG_POSITION ? snapLog.getTotalLogSize() : 0;
-        boolean appended = super.append(request);
-        if (appended) {
-            logged = request.getHdr().getZxid();
+        if (request.getHdr() == null) {
+            return false;
         }
+        long size = CACHES_LOG_POSITION ? snapLog.getTotalLogSize() : 0;
+        writeLog(() -> super.append(request));
+        logged = request.getHdr().getZxid();
         if (CACHES_LOG_POSITION && snapLog.getTotalLogSize() > size) {
             commit();
         }
-        return appended;
+        return true;
+    }
+
+    @Override
+    public void commit() throws IOException {
+        writeLog(super::commit);
+    }
+
+    @Override
+    public void rollLog() throws IOException {
+        writeLog(super::rollLog);
+    }
+
+    private interface LogWrite {
+        void run() throws IOException;
+    }
+
+    private void writeLog(LogWrite write) throws IOException {
+        requireIntactLog();
+        try {
+            write.run();
+        } catch (IOException | RuntimeException | Error e) {
+            logFailure = e;
+            throw e;
+        }
+    }
+
+    private void requireIntactLog() throws IOException {
+        if (logFailure != null) {
+            throw new IOException("An earlier write to the transaction log failed", logFailure);
+        }
+    }
+
+    boolean hasUnloggedChanges() {
+        return applied > logged;
     }
 
     /** Does nothing, because ZooKeeper calls it while {@link WriteThreads} may still run. {@link #matchLog} replaces it. */
@@ -78,22 +130,20 @@ class ProtectedDatabase extends ZKDatabase {
     }
 
     /**
-     * Makes the tree end where the log ends, because a server votes and synchronizes with the tree's zxid. With a lower zxid, an
-     * election could discard committed transactions. With a higher one, the log would keep a gap. ZooKeeper loads a cleared database again.
+     * Logs the given requests, and makes the tree end where the log ends. A server votes and synchronizes with the tree's zxid.
+     * With a lower one, an election could discard committed transactions. With a higher one, the log would keep a gap.
      */
-    void matchLog() {
-        try {
-            if (applied > logged) {
-                System.err.println("The transaction log lacks 0x" + Long.toHexString(applied) + ", so the server loads its files again");
-                commit();
-                clear();
-            } else if (logged > getDataTreeLastProcessedZxid()) {
-                commit();
-                super.fastForwardDataBase();
-            }
-        } catch (IOException e) {
-            System.err.println("Cannot apply the transaction log, so the server loads its files again: " + e);
-            clear();
+    void matchLog(List<Request> queued) throws IOException {
+        requireIntactLog();
+        for (Request request : queued) {
+            append(request);
+        }
+        if (!queued.isEmpty() || logged > getDataTreeLastProcessedZxid()) {
+            commit();
+            super.fastForwardDataBase();
+        }
+        if (hasUnloggedChanges()) {
+            throw new IOException("The transaction log lacks 0x" + Long.toHexString(applied));
         }
     }
 

@@ -1,8 +1,11 @@
 package dev.zkensemble.launcher;
 
 import java.io.IOException;
+import java.util.List;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.common.X509Exception;
+import org.apache.zookeeper.server.ExitCode;
+import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
@@ -11,9 +14,14 @@ import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.Observer;
 import org.apache.zookeeper.server.quorum.ObserverZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.util.ServiceUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A peer that uses {@link ProtectedDatabase} and {@link ElectionConnections}, and reports its state to the agent. */
 final class ProtectedPeer extends QuorumPeer {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtectedPeer.class);
+
     private volatile ProtectedDatabase database;
     /** The same database, or null if every new leader writes a snapshot. */
     private volatile TrackedDatabase tracked;
@@ -68,22 +76,31 @@ final class ProtectedPeer extends QuorumPeer {
         changeRole(() -> super.setObserver(next));
     }
 
-    /** ZooKeeper sets a role to null after it has shut that role's server down, and before the next election. */
+    /**
+     * ZooKeeper sets a role to null after it has shut that role's server down, and before the next election.
+     * After a failure the server exits, because the agent checks the files only before a start.
+     */
     private void changeRole(Runnable change) {
         ZooKeeperServer ended = getActiveServer();
         change.run();
-        if (ended == null) {
-            return;
-        }
         try {
-            new WriteThreads().stop(ended);
-        } catch (ReflectiveOperationException | InterruptedException e) {
-            throw new IllegalStateException("Cannot stop the threads that log and apply transactions", e);
+            if (ended != null) {
+                List<Request> queued = new WriteThreads().stop(ended);
+                syncWritesSnapshot = false;
+                if (keepsLog(ended)) {
+                    database.matchLog(queued);
+                }
+            } else if (keepsLog(getActiveServer()) && database.hasUnloggedChanges()) {
+                database.writeSnapshot(getActiveServer()); // an observer without a log was promoted
+            }
+        } catch (IOException | ReflectiveOperationException | InterruptedException e) {
+            LOG.error("The files may not match the tree, so the server exits to load them again", e);
+            ServiceUtils.requestSystemExit(ExitCode.UNEXPECTED_ERROR.getValue());
         }
-        syncWritesSnapshot = false;
-        if (getSyncEnabled() || !(ended instanceof ObserverZooKeeperServer)) {
-            database.matchLog();
-        }
+    }
+
+    private boolean keepsLog(ZooKeeperServer server) {
+        return getSyncEnabled() || !(server instanceof ObserverZooKeeperServer);
     }
 
     /** ZooKeeper 3.8 resets the mode, logs the outstanding proposals, and then calls {@link #setCurrentEpoch}. */

@@ -1,6 +1,10 @@
 package dev.zkensemble.launcher;
 
 import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.SyncRequestProcessor;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.CommitProcessor;
@@ -15,11 +19,12 @@ final class WriteThreads {
     private final Field leaderCommit = Internals.field(LeaderZooKeeperServer.class, "commitProcessor");
     private final Field learnerCommit = Internals.field(LearnerZooKeeperServer.class, "commitProcessor");
     private final Field learnerLog = Internals.field(LearnerZooKeeperServer.class, "syncProcessor");
+    private final Field logQueue = Internals.field(SyncRequestProcessor.class, "queuedRequests");
 
     WriteThreads() throws NoSuchFieldException {}
 
-    /** Returns when both threads have exited. The caller must hold no lock. */
-    void stop(ZooKeeperServer server) throws IllegalAccessException, InterruptedException {
+    /** Waits until both threads have exited, and returns what a failed log thread left in its queue. The caller must hold no lock. */
+    List<Request> stop(ZooKeeperServer server) throws IllegalAccessException, InterruptedException {
         boolean leads = server instanceof LeaderZooKeeperServer;
         CommitProcessor commit = (CommitProcessor) (leads ? leaderCommit : learnerCommit).get(server);
         if (commit != null && commit.isAlive()) {
@@ -35,5 +40,10 @@ final class WriteThreads {
             }
             log.join();
         }
+        List<Request> queued = new ArrayList<>();
+        if (log != null) {
+            ((Collection<?>) logQueue.get(log)).forEach(request -> queued.add((Request) request));
+        }
+        return queued;
     }
 }

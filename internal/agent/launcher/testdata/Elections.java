@@ -19,6 +19,7 @@ import org.apache.zookeeper.server.quorum.Follower;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.txn.CreateTxn;
 import org.apache.zookeeper.txn.TxnHeader;
+import org.apache.zookeeper.util.ServiceUtils;
 
 /** Elects a server after each history in the arguments, and prints what it wrote and what a restart loads. */
 final class Elections {
@@ -28,12 +29,14 @@ final class Elections {
     private final ProtectedPeer peer = new ProtectedPeer();
     private long zxid = 1L << 32;
     private boolean atomic;
+    private boolean exited;
 
     private Elections(Path parent) throws IOException, ReflectiveOperationException {
         folder = Files.createTempDirectory(parent, "data").toFile();
         files = new FileTxnSnapLog(folder, folder);
         System.setProperty("zkensemble.launcher.omitElectionSnapshot", "true");
         System.setProperty("zkensemble.launcher.reports", parent.toString());
+        ServiceUtils.setSystemExitProcedure(code -> exited = true);
         peer.setTxnFactory(files);
         peer.setZKDatabase(null);
         database = (TrackedDatabase) Internals.field(QuorumPeer.class, "zkDb").get(peer);
@@ -45,6 +48,10 @@ final class Elections {
             Elections server = new Elections(Path.of(args[0]));
             for (String step : args[i].split(" ")) {
                 server.run(step);
+            }
+            System.out.println("[" + args[i] + "] exited=" + server.exited);
+            if (server.exited) {
+                continue;
             }
             System.out.println("[" + args[i] + "] vote is current=" + (server.peer.getLastLoggedZxid() == server.zxid));
             System.out.println("[" + args[i] + "] periodic=" + (server.database.getTxnCount() + server.database.getTxnSize() > 0));
@@ -58,13 +65,14 @@ final class Elections {
         if (step.equals("epoch")) {
             database.epochEnded();
             zxid = (zxid | 0xffffffffL) + 1;
-        } else if (step.equals("interrupted")) {
+        } else if (step.equals("follow")) {
             Method makeFollower = QuorumPeer.class.getDeclaredMethod("makeFollower", FileTxnSnapLog.class);
             makeFollower.setAccessible(true);
             peer.setFollower((Follower) makeFollower.invoke(peer, files));
-            peer.setCurrentEpoch(2);
-            peer.setAcceptedEpoch(2);
+        } else if (step.equals("leave")) {
             peer.setFollower(null);
+        } else if (step.equals("failed")) {
+            failCommit();
         } else if (step.equals("SNAP")) {
             peer.setSyncMode(QuorumPeer.SyncMode.SNAP);
             run("snapshot");
@@ -110,6 +118,16 @@ final class Elections {
         takeSnapshot();
         if (Files.isSameFile(file, earlier)) {
             throw new IOException("The snapshot was overwritten in place");
+        }
+    }
+
+    /** An interrupt makes fsync fail. */
+    private void failCommit() {
+        Thread.currentThread().interrupt();
+        try {
+            database.commit();
+        } catch (IOException expected) {
+            Thread.interrupted();
         }
     }
 

@@ -157,9 +157,9 @@ final class SlowThreads {
         await(() -> peer.getActiveServer() != server);
         awaitServing();
         ZooKeeperServer current = inState(ServerState.LEADING).get(0).getActiveServer();
+        long next = current.getZxid() + 1;
         current.closeSession(client.getSessionId());
-        await(() -> !current.getZKDatabase().getSessionWithTimeOuts().containsKey(client.getSessionId()));
-        awaitAll(current.getLastProcessedZxid());
+        awaitAll(next);
         int version = peer.getActiveServer().getZKDatabase().statNode(path, null).getVersion();
         long records = logged(peer).stream().filter(zxid -> zxid == first + 1 || zxid == first + 2).count();
         System.out.println(path + ": version " + version + ", " + records + " logged");
@@ -177,12 +177,14 @@ final class SlowThreads {
         return (SyncRequestProcessor) Internals.field(LearnerZooKeeperServer.class, "syncProcessor").get(server);
     }
 
-    private static List<Long> logged(QuorumPeer owner) throws IOException {
+    private static List<Long> logged(QuorumPeer owner) {
         List<Long> zxids = new ArrayList<>();
         try (TxnLog.TxnIterator log = owner.getTxnFactory().readTxnLog(0)) {
             for (boolean more = log.getHeader() != null; more; more = log.next()) {
                 zxids.add(log.getHeader().getZxid());
             }
+        } catch (IOException e) {
+            return List.of(); // the server is writing a header or a record
         }
         return zxids;
     }
