@@ -39,15 +39,16 @@ func TestPeriodicSnapshotWaitsForACommit(t *testing.T) {
 func TestFollowerVotesWithItsLogAfterAnInterruptedSynchronization(t *testing.T) {
 	expectElections(t, "vote is current=%t", map[string]bool{
 		"write unapplied": false, "follow write unapplied leave": true, "follow unlogged SNAP unapplied leave": true,
+		"write unapplied follow TRUNC unlogged leave": false,
 	})
 }
 
 func TestServerExitsIfItsLogLacksAChange(t *testing.T) {
 	expectElections(t, "exited=%t", map[string]bool{
-		"follow write leave":                             false,
-		"follow unlogged SNAP leave":                     false,
-		"follow write failed leave":                      true,
-		"write unapplied follow truncate unlogged leave": true, // TRUNC ended before its snapshot
+		"follow write leave":          false,
+		"follow unlogged SNAP leave":  false,
+		"follow write failed leave":   true,
+		"follow write unlogged leave": true,
 	})
 }
 

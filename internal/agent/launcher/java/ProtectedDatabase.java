@@ -140,7 +140,12 @@ class ProtectedDatabase extends ZKDatabase {
         }
         if (!queued.isEmpty() || logged > getDataTreeLastProcessedZxid()) {
             commit();
-            super.fastForwardDataBase();
+            try {
+                super.fastForwardDataBase();
+            } catch (IOException e) {
+                System.err.println("Cannot apply the transaction log, so the server loads its files again: " + e);
+                clear();
+            }
         }
         if (hasUnloggedChanges()) {
             throw new IOException("The transaction log lacks 0x" + Long.toHexString(applied));

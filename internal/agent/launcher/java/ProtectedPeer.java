@@ -86,6 +86,9 @@ final class ProtectedPeer extends QuorumPeer {
         try {
             if (ended != null) {
                 List<Request> queued = new WriteThreads().stop(ended);
+                if (syncWritesSnapshot && database.hasUnloggedChanges()) {
+                    database.clear(); // TRUNC was interrupted. ZooKeeper loads the files again, as after an interrupted SNAP.
+                }
                 syncWritesSnapshot = false;
                 if (keepsLog(ended)) {
                     database.matchLog(queued);
@@ -93,7 +96,7 @@ final class ProtectedPeer extends QuorumPeer {
             } else if (keepsLog(getActiveServer()) && database.hasUnloggedChanges()) {
                 database.writeSnapshot(getActiveServer()); // an observer without a log was promoted
             }
-        } catch (IOException | ReflectiveOperationException | InterruptedException e) {
+        } catch (Exception | Error e) {
             LOG.error("The files may not match the tree, so the server exits to load them again", e);
             ServiceUtils.requestSystemExit(ExitCode.UNEXPECTED_ERROR.getValue());
         }

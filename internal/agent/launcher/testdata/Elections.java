@@ -77,6 +77,9 @@ final class Elections {
             peer.setSyncMode(QuorumPeer.SyncMode.SNAP);
             run("snapshot");
             peer.setSyncMode(QuorumPeer.SyncMode.NONE);
+        } else if (step.equals("TRUNC")) {
+            peer.setSyncMode(QuorumPeer.SyncMode.TRUNC);
+            run("truncate");
         } else if (step.equals("overwrite")) {
             overwriteSnapshot();
         } else if (step.equals("periodic")) {
