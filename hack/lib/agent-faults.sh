@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Runs the selected fault tests of the agent at full length, with real servers on loopback.
+#
+#   [E2E_ARTIFACTS=FOLDER] hack/lib/agent-faults.sh GO-TEST-FLAG...
+# shellcheck source=hack/lib/lib.sh
+source "$(dirname "$0")/lib.sh"
+cd "$ROOT"
+
+"$LIB/test-tools.sh" zookeeper
+artifacts=${E2E_ARTIFACTS:-$ROOT/artifacts}
+mkdir -p "$artifacts"
+ZK_REAL_STARTS=1 ZK_TEST_STRICT=1 ZK_TEST_EXHAUSTIVE=1 \
+  go test -count 1 -timeout 60m -artifacts -outputdir "$artifacts" -v "$@" ./internal/agent
