@@ -30,8 +30,8 @@ REAL_PACKAGES=(./internal/agent ./zkfiles)
 REAL_TESTS="^TestRealServersBeginWithBackups$/^$newest$|^TestRealCuts$/^$newest$"
 
 # run GO-TEST-ARGUMENT... leaves vet to make lint. Many tests wait for a server, so one more
-# package than there are cores keeps them busy.
-run() { go test -vet=off -timeout 60m -shuffle="$ZK_TEST_SEED" -p "$(($(nproc) + 1))" "$@"; }
+# package than there are cores keeps them busy. Scripts under test must not set the progress line.
+run() { env -u LAST_STEP go test -vet=off -timeout 60m -shuffle="$ZK_TEST_SEED" -p "$(($(nproc) + 1))" "$@"; }
 
 # run_selected PATTERN GO-TEST-ARGUMENT... fails if PATTERN selects no test in some package.
 run_selected() {
