@@ -50,7 +50,13 @@ jobs:
       - if: startsWith(matrix.shard, 'real-servers')
         run: sudo apt-get update && sudo DEBIAN_FRONTEND=noninteractive apt-get install -y krb5-kdc krb5-admin-server
       - run: echo "$CONDA/condabin" >>"$GITHUB_PATH" # for SeaweedFS and PostgreSQL
-      - run: make e2e
+      - run: |
+          case $SHARD in
+            election-crashes*) # mounts loop devices
+              trap 'sudo chown -R "$USER" artifacts' EXIT
+              sudo env "PATH=$PATH" "SHARD=$SHARD" make e2e ;;
+            *) make e2e ;;
+          esac
         env:
           SHARD: ${{ matrix.shard }}
           CLUSTER_WAY: published # kind's node image and the official ZooKeeper images
