@@ -175,11 +175,19 @@ var _ = Describe("A concurrent drain and rolling update", Ordered, gate, func() 
 	zk := Running("torn")
 
 	It("never disrupt two members at once", Label("drain"), func(ctx SpecContext) {
-		from := time.Now()
+		before, leader, from := zk.pods(ctx), got(zk.podNamed(ctx, zk.Member(zk.Leader()))), time.Now()
 		must(zk.Change(ctx, CPU("60m")))
+		// The update must start first, because the evictions below nearly always reach the PDB before the operator does.
+		Await(ctx, healTimeout, "the update restarts a follower", func(ctx context.Context) error {
+			if !slices.ContainsFunc(zk.pods(ctx), func(pod corev1.Pod) bool { return pod.DeletionTimestamp != nil }) && len(zk.Replaced(from)) == 0 {
+				return errors.New("no Pod was deleted")
+			}
+			return nil
+		})
+		Expect(zk.evict(ctx, leader)).To(MatchError(apierrors.IsTooManyRequests, "IsTooManyRequests"), "evicting the leader during that restart")
+
 		// Evict each member as soon as the PDB allows it, unless the update replaces it first.
-		before := zk.pods(ctx)
-		Await(ctx, 4*time.Minute, "all members were replaced, by a drain or by the roll", func(ctx context.Context) error {
+		Await(ctx, rollTimeout, "all members were replaced, by a drain or by the roll", func(ctx context.Context) error {
 			for i := range before {
 				// Evicting an already deleted Pod consumes the PDB for two minutes.
 				if live, err := zk.podNamed(ctx, before[i].Name); err != nil || live.UID != before[i].UID {
@@ -198,10 +206,11 @@ var _ = Describe("A concurrent drain and rolling update", Ordered, gate, func() 
 			}
 			return nil
 		})
-		zk.AwaitHealthy(ctx, 2*time.Minute)
+		// An evicted member can return at the old revision, so the update may still have to restart it.
+		zk.AwaitHealthy(ctx, rollTimeout)
 		for _, pod := range zk.pods(ctx) {
 			Expect(pod.Spec.Containers[0].Resources.Requests.Cpu().String()).To(Equal("60m"), "what %s requests", pod.Name)
 		}
 		zk.expectWritesWentOn(from)
-	}, NodeTimeout(8*time.Minute))
+	}, NodeTimeout(healTimeout+2*rollTimeout))
 })
