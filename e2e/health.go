@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/onsi/ginkgo/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 
@@ -18,6 +19,7 @@ import (
 // sync, by what the watcher sees from now on, no other member is left, and the
 // resource, the Pods and the committed configuration say so.
 func (e *Ensemble) AwaitHealthy(ctx context.Context, within time.Duration) {
+	ginkgo.GinkgoHelper()
 	Await(ctx, within, e.Name+" is whole and Ready", e.healthySince(time.Now()))
 }
 

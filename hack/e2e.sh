@@ -54,8 +54,14 @@ prepare() {
   fi
 }
 
+# list_failures REPORT prints one line for each failure. Ginkgo's summary omits the messages, and CI may keep only the end of a log.
+list_failures() {
+  jq -r '.[].SpecReports[]? | select(.Failure and .State != "skipped") |
+    "\(.LeafNodeText): \(.Failure.Message[:600] | gsub("\\s+"; " "))"' "$1"
+}
+
 run_specs() {
-  local output ginkgo procs
+  local output ginkgo procs report=e2e${shard:+-$shard}
   suite=e2e/e2e.test # Ginkgo runs a suite in the folder of its binary.
   trap 'rm -f "$suite"' EXIT
   log "building the specs"
@@ -67,6 +73,7 @@ $output"
     return
   fi
 
+  need_packages jq=jq
   "$HACK/cluster.sh" up
   "$LIB/operator.sh"
   use_engine
@@ -77,11 +84,14 @@ $output"
   export PATH
   export E2E_ARTIFACTS=${E2E_ARTIFACTS:-$ROOT/artifacts}
   mkdir -p "$E2E_ARTIFACTS"
+  rm -f "$E2E_ARTIFACTS/$report.json"
   # On two processors a third spec at the side makes elections last for seconds.
   procs=${E2E_PROCS:-$(($(nproc) > 2 ? 3 : 2))}
   log "running the specs${shard:+ of shard $shard}${labels:+ with the labels $labels}; artifacts in $E2E_ARTIFACTS"
   "$ginkgo" --procs="$procs" --label-filter="$labels" "${files[@]}" --timeout="${E2E_TIMEOUT:-3h}" \
-    --junit-report="e2e${shard:+-$shard}.xml" --output-dir="$E2E_ARTIFACTS" "$suite"
+    --junit-report="$report.xml" --json-report="$report.json" --output-dir="$E2E_ARTIFACTS" "$suite" ||
+    die "the specs failed:
+$(list_failures "$E2E_ARTIFACTS/$report.json")"
 }
 
 dry_run=()
