@@ -82,17 +82,40 @@ fill() {
   (($(stat --file-system --format %a "$folder") == 0)) || fail "the volume is not full"
 }
 
-# stop_threads NAME LINES holds threads with PTRACE_SEIZE and PTRACE_INTERRUPT, until the server is killed.
-# LINES is a sed address in the list of matching threads, oldest first. Linux keeps 15 characters of a name.
-stop_threads() {
-  local tids tid ptrace=101
+# stop_thread TID holds a thread with ptrace, until the server is killed. The thread must wait in a system call,
+# because one that stops in Java code freezes the whole JVM at its next safepoint.
+stop_thread() {
+  local ptrace=101
   [[ $(uname -m) != aarch64 ]] || ptrace=117
+  # shellcheck disable=SC2016 # expanded by Perl
+  read -r < <(setsid --fork perl -e '
+    my ($ptrace, $tid) = map { int } @ARGV;
+    my ($seize, $interrupt, $detach, $all) = (0x4206, 0x4207, 17, 0x40000000);
+    sub call { open my $file, "<", "/proc/$tid/syscall" or die; split " ", <$file> }
+    alarm 10;
+    while (1) {
+      select undef, undef, undef, 0.001;
+      my @before = call();
+      next if $before[0] !~ /^\d/;
+      syscall($ptrace, $_, $tid, 0, 0) == 0 or die for $seize, $interrupt;
+      waitpid $tid, $all;
+      last if (call())[-2] eq $before[-2]; # the stack pointer
+      syscall $ptrace, $detach, $tid, 0, 0;
+    }
+    alarm 0;
+    syswrite STDOUT, "\n";
+    1 while waitpid($tid, $all) > 0' "$ptrace" "$1" </dev/null 2>/dev/null) || fail "the thread did not stop"
+}
+
+# stop_threads NAME LINES stops some threads of a name, of which Linux keeps 15 characters.
+# LINES is a sed address in the list of matching threads, oldest first.
+stop_threads() {
+  local tids tid
   find_server
   mapfile -t tids < <(ps -L -o tid=,comm= -p "${server[0]}" | awk -v name="${1:0:15}" 'index($2, name) == 1 { print $1 }' | sed -n "$2p")
   ((${#tids[@]})) || fail "there is no such thread"
   for tid in "${tids[@]}"; do
-    setsid --fork perl -e "syscall($ptrace, \$_, $tid, 0, 0) for 0x4206, 0x4207; 1 while waitpid($tid, 0x40000000) > 0" </dev/null &>/dev/null
-    timeout 5 sh -c "until grep -q 'tracing stop' /proc/$tid/status; do sleep 0.05; done" || fail "the thread did not stop"
+    stop_thread "$tid"
   done
 }
 

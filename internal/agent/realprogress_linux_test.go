@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
@@ -134,17 +136,10 @@ func (m *realPod) stopThreads(prefix string) {
 
 // stopThread stops a thread with ptrace, until the server is killed.
 func (m *realPod) stopThread(tid int) {
-	const seize, interrupt = 0x4206, 0x4207
 	stopped := make(chan error)
 	go func() {
 		runtime.LockOSThread() // the tracer is this thread
-		for _, request := range []uintptr{seize, interrupt} {
-			if _, _, errno := syscall.Syscall6(syscall.SYS_PTRACE, request, uintptr(tid), 0, 0, 0, 0); errno != 0 {
-				stopped <- errno
-				return
-			}
-		}
-		close(stopped)
+		stopped <- stopInSystemCall(tid)
 		for {
 			if _, err := syscall.Wait4(tid, nil, syscall.WALL, nil); errors.Is(err, syscall.ECHILD) {
 				return
@@ -152,4 +147,38 @@ func (m *realPod) stopThread(tid int) {
 		}
 	}()
 	require.NoError(m.t, <-stopped)
+}
+
+// stopInSystemCall stops a thread while it waits. One that stops in Java code freezes the whole JVM at its next safepoint.
+func stopInSystemCall(tid int) error {
+	for began := time.Now(); time.Since(began) < 10*time.Second; time.Sleep(time.Millisecond) {
+		call, before := systemCall(tid)
+		if call == noSystemCall {
+			continue
+		}
+		if err := errors.Join(unix.PtraceSeize(tid), unix.PtraceInterrupt(tid)); err != nil {
+			return err
+		}
+		if _, err := syscall.Wait4(tid, nil, syscall.WALL, nil); err != nil {
+			return err
+		}
+		if _, after := systemCall(tid); after == before {
+			return nil
+		}
+		if err := unix.PtraceDetach(tid); err != nil {
+			return err
+		}
+	}
+	return errors.New("the thread never waited in a system call")
+}
+
+const noSystemCall = "-1"
+
+func systemCall(tid int) (number, stackPointer string) {
+	content, _ := os.ReadFile("/proc/" + strconv.Itoa(tid) + "/syscall")
+	fields := strings.Fields(string(content))
+	if len(fields) < 3 { // the thread runs or has ended
+		return noSystemCall, ""
+	}
+	return fields[0], fields[len(fields)-2]
 }
