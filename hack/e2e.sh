@@ -57,7 +57,7 @@ prepare() {
 # list_failures REPORT prints one line for each failure. Ginkgo's summary omits the messages, and CI may keep only the end of a log.
 list_failures() {
   jq -r '.[].SpecReports[]? | select(.Failure and .State != "skipped") |
-    "\(.LeafNodeText): \(.Failure.Message[:600] | gsub("\\s+"; " "))"' "$1"
+    "[\(.LeafNodeType)] \(.LeafNodeText): \((., .AdditionalFailures[]?).Failure.Message[:600] | gsub("\\s+"; " "))"' "$1"
 }
 
 run_specs() {
