@@ -151,7 +151,8 @@ func (m *realPod) stopThread(tid int) {
 
 // stopInSystemCall stops a thread while it waits. One that stops in Java code freezes the whole JVM at its next safepoint.
 func stopInSystemCall(tid int) error {
-	for began := time.Now(); time.Since(began) < 10*time.Second; time.Sleep(time.Millisecond) {
+	tick := time.Tick(time.Millisecond)
+	for began := time.Now(); time.Since(began) < 10*time.Second; <-tick {
 		call, before := systemCall(tid)
 		if call == noSystemCall {
 			continue
