@@ -24,6 +24,7 @@ func TestWithARealServer(t *testing.T) {
 	addr := zkserver.NewStandalone(t, zkserver.Newest, config).Start("-Dznode.container.checkIntervalMs=200").Addr
 	t.Run("unknown outcomes and expired sessions cause no difference", func(t *testing.T) { testUnknownOutcomes(t, addr) })
 	t.Run("each kind of difference is named", func(t *testing.T) { testDifferences(t, addr) })
+	t.Run("Stop waits for the requests in progress", func(t *testing.T) { testStop(t, addr) })
 }
 
 // network drops some requests and responses while it is lossy, and all while it is down.
@@ -135,5 +136,18 @@ func testDifferences(t *testing.T, addr string) {
 	found, _ := errors.AsType[Differences](w.Check(t.Context(), addr))
 	if !strings.Contains(fmt.Sprint([]Difference(found)), "setData /m/0/queue failed") {
 		t.Errorf("got %v, want a refused write", found)
+	}
+}
+
+func testStop(t *testing.T, addr string) {
+	t.Helper()
+	// Without a rate limit, nearly every client has a request in progress.
+	w, err := Start(t.Context(), Options{Servers: []string{addr}, Root: "/stop", Clients: 32, TTL: true})
+	require.NoError(t, err)
+	defer w.Stop()
+	awaitWrites(t, w, 500)
+	w.Stop()
+	if len(w.model.unexpected) > 0 {
+		t.Errorf("Stop interrupted requests: %v", w.model.unexpected)
 	}
 }

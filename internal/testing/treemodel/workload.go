@@ -53,8 +53,13 @@ func Start(ctx context.Context, options Options) (*Workload, error) {
 }
 
 func (w *Workload) addClient(ctx context.Context, id int) error {
-	conn, done, err := w.options.Connect(ctx, w.options.Servers...)
+	// Connect may close the session when its context ends, so ctx cancels only the call itself.
+	session, endSession := context.WithCancel(context.WithoutCancel(ctx))
+	detach := context.AfterFunc(ctx, endSession)
+	conn, done, err := w.options.Connect(session, w.options.Servers...)
+	detach()
 	if err != nil {
+		endSession()
 		return err
 	}
 	c := &client{
@@ -70,6 +75,7 @@ func (w *Workload) addClient(ctx context.Context, id int) error {
 		case <-time.After(5 * time.Second): // only Close ends a request that gets no response
 		}
 		done()
+		endSession()
 	})
 	w.clients = append(w.clients, c)
 	for _, r := range c.fill() {
