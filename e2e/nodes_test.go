@@ -175,7 +175,7 @@ var _ = Describe("A concurrent drain and rolling update", Ordered, gate, func() 
 	zk := Running("torn")
 
 	It("never disrupt two members at once", Label("drain"), func(ctx SpecContext) {
-		before, leader, from := zk.pods(ctx), got(zk.podNamed(ctx, zk.Member(zk.Leader()))), time.Now()
+		before, leader, from := zk.pods(ctx), got(zk.Pod(ctx, zk.Leader())), time.Now()
 		must(zk.Change(ctx, CPU("60m")))
 		// The update must start first, because the evictions below nearly always reach the PDB before the operator does.
 		Await(ctx, healTimeout, "the update restarts a follower", func(ctx context.Context) error {
