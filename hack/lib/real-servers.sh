@@ -10,7 +10,7 @@
 source "$(dirname "$0")/lib.sh"
 cd "$ROOT"
 
-agent=^./internal/agent controllers=^./controllers
+agent='^./internal/agent$' controllers=^./controllers
 case ${PART:-} in
   "") filter=(-e .) ;;
   agent) filter=(-e "$agent") ;;
