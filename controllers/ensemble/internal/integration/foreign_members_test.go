@@ -3,6 +3,7 @@ package integration
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -106,11 +107,12 @@ func TestForeignLeaderBlocksEveryStep(t *testing.T) {
 		foreign []int64 // running foreign voters
 		silent  bool    // a member cannot be reached
 		leads   string
+		serving string // a lower bound, because only the leader can count the voters
 	}{
-		"the only one":                   {[]int64{77}, false, "server 77 leads"},
-		"one of two":                     {[]int64{77, 78}, false, "one of the servers 77,78 leads"},
-		"beside a member that is silent": {[]int64{77}, true, "one of the servers 3,77 leads"},
-		"with the id of a member":        {[]int64{3}, false, "server 3 leads"},
+		"the only one":                   {[]int64{77}, false, "server 77 leads", "4 of 4"},
+		"one of two":                     {[]int64{77, 78}, false, "one of the servers 77,78 leads", "4 or more of 5"},
+		"beside a member that is silent": {[]int64{77}, true, "one of the servers 3,77 leads", "3 or more of 4"},
+		"with the id of a member":        {[]int64{3}, false, "server 3 leads", "3 of 3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -138,6 +140,9 @@ func TestForeignLeaderBlocksEveryStep(t *testing.T) {
 			}
 			if got := h.Reason(e, v1alpha1.ConditionAvailable, metav1.ConditionTrue); got != v1alpha1.ReasonQuorumServes {
 				t.Errorf("a majority serves and commits; Available is true for the reason %q", got)
+			}
+			if got := meta.FindStatusCondition(e.Status.Conditions, v1alpha1.ConditionAvailable).Message; !strings.HasPrefix(got, c.serving) {
+				t.Errorf("Available says %q, want %s voters", got, c.serving)
 			}
 			if e.Status.Leader != "" {
 				t.Errorf("%s does not lead", e.Status.Leader)

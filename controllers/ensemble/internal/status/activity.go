@@ -75,8 +75,11 @@ func outdatedMembers(snap *state.Snapshot) string {
 
 // quorumMessage formats the number of serving voters and the number required for a quorum.
 func quorumMessage(snap *state.Snapshot) string {
-	voters := snap.Facts.Electorate()
-	return fmt.Sprintf("%d of %d voters serve, %d needed", snap.Facts.ServingVoters(), voters, zkconfig.Majority(voters))
+	serving, voters := snap.Facts.ServingVoters(), snap.Facts.Electorate()
+	if serving < voters && snap.Facts.ForeignLeads() { // only the leader has the exact count
+		return fmt.Sprintf("%d or more of %d voters serve, %d needed", serving, voters, zkconfig.Majority(voters))
+	}
+	return fmt.Sprintf("%d of %d voters serve, %d needed", serving, voters, zkconfig.Majority(voters))
 }
 
 // nonServingMembers lists the members that are not serving, with their health and what their agents are waiting for.
