@@ -11,7 +11,7 @@ spec:
   storage:
     data: {size: 20Gi, storageClassName: standard}
     log: {size: 20Gi, storageClassName: fast}    # prefer classes that allow volume expansion
-  placement:
+  placement:                     # also limits the observers in one zone, unless you set observers.placement
     antiAffinity: Required       # never two servers on one node
     topologySpreadConstraints:
       - topologyKey: topology.kubernetes.io/zone

@@ -11,10 +11,12 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/archiver"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 )
 
@@ -72,6 +74,7 @@ func TestVeleroRunsOfTheManualRestoreTheVolumesFirst(t *testing.T) {
 	volumes := h.save(&corev1.PersistentVolumeClaimList{})
 	foreign := []client.Object{&corev1.Secret{}, &appsv1.StatefulSet{}, &corev1.PersistentVolumeClaim{}}
 	backup := slices.Concat(volumes, h.save(append(ownedKinds(), &corev1.PodList{})...), foreign, []client.Object{e, &v1alpha1.ZooKeeperRestore{}, &v1alpha1.ZooKeeperBackup{}})
+	backup = append(backup, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "archiver", Labels: archiver.Labels(e.Name, v1alpha1.ComponentArchiver)}})
 	want, runs := [][]client.Object{volumes, foreign, {e}}, veleroRuns(t)
 	if len(runs) != len(want) {
 		t.Fatalf("the page has %d runs", len(runs))
