@@ -34,6 +34,8 @@ type migration struct {
 	folder   string // has the plugin, and the files that commands write
 	layout   string
 	replicas int
+	// cutoverFlags are added to the printed cutover command.
+	cutoverFlags string
 	// afterCommand is called after each printed command that the spec has run.
 	afterCommand func(ctx context.Context, command string)
 }
@@ -134,7 +136,7 @@ func (m *migration) follow(ctx context.Context, output, title string) {
 	section, _, _ = strings.Cut(section, "\n\n")
 	for line := range strings.Lines(section) {
 		if command := strings.TrimSpace(line); strings.HasPrefix(line, "  kubectl ") && command != m.command() {
-			got(m.shell(ctx, command))
+			got(m.shell(ctx, strings.Replace(command, "--step cutover", "--step cutover "+m.cutoverFlags, 1)))
 			if m.afterCommand != nil {
 				m.afterCommand(ctx, command)
 			}
