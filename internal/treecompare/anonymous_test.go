@@ -1,6 +1,7 @@
 package treecompare
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
+	"github.com/zkensemble/zookeeper-operator/internal/zkclient/fourletter"
 )
 
 func TestRealServersAreComparedWithoutALogin(t *testing.T) {
@@ -37,4 +39,37 @@ func TestRealServersAreComparedWithoutALogin(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The number of requests decides the duration of a comparison. Only the ACL needs one for each znode.
+func TestRealServersAreReadInBatchesWithoutALogin(t *testing.T) {
+	zkserver.SkipUnlessEnabled(t)
+	const znodes = 300
+	for _, release := range []string{"3.6.4", zkserver.Newest} {
+		t.Run(release, func(t *testing.T) {
+			server := zkserver.NewStandalone(t, release, "preAllocSize=64\nforceSync=no\n4lw.commands.whitelist=*\n").Start()
+			client := server.Connect()
+			acls := [][]zk.ACL{open, zk.DigestACL(zk.PermAll, "a", "b"), zk.WorldACL(zk.PermAdmin)}
+			for i := range znodes {
+				require.NoError(t, require.Err(client.Create(fmt.Sprint("/", i), []byte{byte(i)}, 0, acls[i%len(acls)])))
+			}
+			batched, single := Member{Name: "batched", Addr: server.Addr, Anonymous: true}, Member{Name: "single", Addr: server.Addr, Anonymous: true, Before36: true}
+			before := requestsTo(t, server.Addr)
+			r := compare(t, Options{}, batched)
+			if requests := requestsTo(t, server.Addr) - before; requests < znodes || requests > znodes+30 || r.Denied != znodes*2/3 {
+				t.Fatalf("%v requests for %+v", requests, r)
+			}
+			if r := compare(t, Options{}, batched, single); len(r.Totals) > 0 {
+				t.Fatalf("batched and single reads differ: %+v", r)
+			}
+		})
+	}
+}
+
+func requestsTo(t *testing.T, addr string) float64 {
+	t.Helper()
+	const key = "zk_packets_received"
+	values, err := fourletter.Measure(t.Context(), addr, map[string]bool{key: true})
+	require.NoError(t, err)
+	return values[key]
 }

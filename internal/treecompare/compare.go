@@ -105,7 +105,7 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 	for _, m := range members {
 		reader := client.NewReader(ctx, m.Addr, o.Password)
 		if m.Anonymous {
-			reader = client.NewAnonymousReader(ctx, m.Addr)
+			reader = client.NewAnonymousReader(ctx, m.Addr, m.Before36)
 		}
 		reader.IgnorePasswords = slices.ContainsFunc(members, func(m Member) bool { return m.Anonymous })
 		c.members = append(c.members, &member{Member: m, reader: reader, hiddenMemory: c.memory / 16})

@@ -65,7 +65,7 @@ type Reader struct {
 	// IgnorePasswords omits the password hashes of digest ACLs, which a server shows only to a znode's administrators.
 	IgnorePasswords bool
 
-	anonymous, denied bool
+	anonymous, before36, denied bool
 
 	open       func() (*pipeline, error)
 	renewAfter time.Duration
@@ -141,8 +141,8 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 	if err := r.renew(); err != nil {
 		return err
 	}
-	if len(paths) > 1 && !r.anonymous && (op == opGetData || op == opNames) {
-		if done, err := r.session.multiRead(op, paths, decode); done || err != nil {
+	if len(paths) > 1 && !r.before36 && (op == opGetData || op == opNames) {
+		if done, err := r.multiRead(op, paths, decode); done || err != nil {
 			return err
 		}
 	}
@@ -171,7 +171,8 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 
 // multiRead reads all paths in one request, which costs a server much less. It is not done if the
 // request would be too long, or a znode is [Unreadable].
-func (p *pipeline) multiRead(op int32, paths []string, decode func(int, Presence, *decoder)) (done bool, err error) {
+func (r *Reader) multiRead(op int32, paths []string, decode func(int, Presence, *decoder)) (done bool, err error) {
+	p := r.session
 	var request []byte
 	for _, path := range paths { // each has a header: the operation, whether it is the end, and an error
 		request = append(appendText(appendInt(append(appendInt(request, op), 0), -1), path), 0)
@@ -187,8 +188,10 @@ func (p *pipeline) multiRead(op int32, paths []string, decode func(int, Presence
 			p.in.copyTo(io.Discard, 1+4)
 			if result == op {
 				decode(i, Present, &p.in)
+			} else if failure := p.in.int32(); result == opError && r.denies(failure) {
+				decode(i, Denied, nil)
 			} else {
-				p.in.require(result == opError && p.in.int32() == noNode)
+				p.in.require(result == opError && failure == noNode)
 				decode(i, Absent, nil)
 			}
 		}
