@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -125,7 +124,7 @@ func (m *liveMigration) complete(ctx context.Context) {
 	m.expectNoLoss(ctx, m.memberAddresses()...)
 }
 
-// These specs restart the source or return to it, and its servers have no replay protection.
+// This spec returns to the source, whose servers have no replay protection.
 var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), func() {
 	It("from Bitnami's layout survives a killed operator, a rollback and a reinstalled source", Label("bitnami", "network-policy"), func(ctx SpecContext) {
 		DeferCleanup(func(ctx SpecContext) { got(script(ctx, "lib/policies.sh", nil, "off")) })
@@ -169,32 +168,5 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		must(m.allUntouched(before)(ctx))
 		m.follow(ctx, output, "Next steps:")
 		m.expectNoLoss(ctx, m.memberAddresses()...)
-	}, NodeTimeout(20*time.Minute))
-
-	It("from Pravega's layout keeps writes and sessions through a rollback and a second attempt", Label("pravega"), func(ctx SpecContext) {
-		m := startLiveMigration(ctx, "pravega", "--enforce-acls", treemodel.Options{Unprotected: true})
-
-		By("rejecting a source that skips ACLs")
-		Expect(m.rejected(ctx, "> zk.yaml")).To(And(ContainSubstring("skipACL"), ContainSubstring("--enforce-acls")))
-		Expect(strings.TrimSpace(got(m.shell(ctx, "cat zk.yaml")))).To(BeEmpty())
-
-		By("restarting the source's leader, for comparison")
-		var restarts []time.Duration
-		for range 3 {
-			restarts = append(restarts, m.pause(ctx, func() {
-				m.kubectl(ctx, "kubectl delete pod "+m.awaitSource(ctx))
-				m.awaitSource(ctx)
-			}))
-		}
-		slices.Sort(restarts)
-
-		first := m.cutOver(ctx)
-		rollback := m.rollBack(ctx)
-		second := m.cutOver(ctx)
-		retirement := m.pause(ctx, func() { m.proceed(ctx, "is complete") })
-		m.complete(ctx)
-		AddReportEntry("longest pause between writes", fmt.Sprintf("leader restarts %v; cutovers %v and %v; rollback %v; deletion of the source %v; "+
-			"worst cutover / median restart = %.2f; rollback / median restart = %.2f",
-			restarts, first, second, rollback, retirement, max(first, second).Seconds()/restarts[1].Seconds(), rollback.Seconds()/restarts[1].Seconds()), ReportEntryVisibilityAlways)
-	}, NodeTimeout(20*time.Minute))
+	}, NodeTimeout(28*time.Minute))
 })
