@@ -170,3 +170,14 @@ var _ = Describe("A live migration", Serial, Label("migrate", "migrate-live"), f
 		m.expectNoLoss(ctx, m.memberAddresses()...)
 	}, NodeTimeout(28*time.Minute))
 })
+
+var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-run"), func() {
+	It("is killed after each step, and resumes", Label("migrate-resume"), func(ctx SpecContext) {
+		m := startMigrationWithHostNames(ctx, staticBitnami)
+		kills := m.killAfterEachStep(ctx, "--run")
+		m.AwaitReady(ctx)
+		Expect(got(m.migrate(ctx, "--check"))).To(ContainSubstring("is complete"))
+		m.expectNoLoss(ctx, append(m.memberAddresses(), m.sourceHosts()...)...)
+		AddReportEntry("kills", kills, ReportEntryVisibilityAlways)
+	}, NodeTimeout(15*time.Minute))
+})

@@ -19,19 +19,19 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/treemodel"
 )
 
-var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-run"), func() {
-	// Kafka knows only the source's host names, and the other clients only its Service.
-	start := func(ctx context.Context, layout string) *liveMigration {
-		DeferCleanup(func(ctx SpecContext) { upgradeOperator(ctx, "hostAliases.enabled=false") })
-		upgradeOperator(ctx, "hostAliases.enabled=true")
-		m := &liveMigration{migration: newMigration(ctx, layout, 3)}
-		m.startClients(ctx, treemodel.Options{Unprotected: true}, m.sourceHosts()...)
-		return m
-	}
+// startMigrationWithHostNames starts a source. Kafka knows only the source's host names, and the other clients only its Service.
+func startMigrationWithHostNames(ctx context.Context, layout string) *liveMigration {
+	DeferCleanup(func(ctx SpecContext) { upgradeOperator(ctx, "hostAliases.enabled=false") })
+	upgradeOperator(ctx, "hostAliases.enabled=true")
+	m := &liveMigration{migration: newMigration(ctx, layout, 3)}
+	m.startClients(ctx, treemodel.Options{Unprotected: true}, m.sourceHosts()...)
+	return m
+}
 
-	// The tree grows and each comparison takes longer, so the last step has its own source.
+var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-run"), func() {
+	// The tree grows and each comparison takes longer, so the later steps start with a new source.
 	DescribeTable("is killed, and rolls back", Label("migrate-rollback"), func(ctx SpecContext, first, last int, lastStep string) {
-		m := start(ctx, "bitnami")
+		m := startMigrationWithHostNames(ctx, "bitnami")
 		before, step, kills := m.sourceState(ctx), "", 0
 		for changes := first; changes <= last; changes++ {
 			step = m.killAfter(ctx, "--run", changes)
@@ -45,18 +45,11 @@ var _ = Describe("kubectl zk migrate --run", Serial, Label("migrate", "migrate-r
 		Expect(step).To(ContainSubstring(lastStep))
 		AddReportEntry("kills of the rollbacks", kills, ReportEntryVisibilityAlways)
 	},
-		Entry("after each step up to the cutover", 1, 9, "to Cutover", NodeTimeout(25*time.Minute)),
+		Entry("after each step before the clients move", 1, 6, "protected service/old-headless", NodeTimeout(15*time.Minute)),
+		Entry("after the clients move, and after the StatefulSet is deleted", 7, 8, "statefulset/old", NodeTimeout(15*time.Minute)),
+		Entry("after the cutover", 9, 9, "to Cutover", NodeTimeout(15*time.Minute)),
 		Entry("after the last reversible step", Label("migrate-rollback-names"), 10, 10, "host names", NodeTimeout(15*time.Minute)),
 	)
-
-	It("is killed after each step, and resumes", Label("migrate-resume"), func(ctx SpecContext) {
-		m := start(ctx, staticBitnami)
-		kills := m.killAfterEachStep(ctx, "--run")
-		m.AwaitReady(ctx)
-		Expect(got(m.migrate(ctx, "--check"))).To(ContainSubstring("is complete"))
-		m.expectNoLoss(ctx, append(m.memberAddresses(), m.sourceHosts()...)...)
-		AddReportEntry("kills", kills, ReportEntryVisibilityAlways)
-	}, NodeTimeout(15*time.Minute))
 })
 
 // sourceHosts returns the addresses of the source's Pods, as Solr's operator computes them.
