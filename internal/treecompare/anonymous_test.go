@@ -1,6 +1,7 @@
 package treecompare
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"testing"
@@ -72,4 +73,34 @@ func requestsTo(t *testing.T, addr string) float64 {
 	values, err := fourletter.Measure(t.Context(), addr, map[string]bool{key: true})
 	require.NoError(t, err)
 	return values[key]
+}
+
+// An error in one entry of a batch must not hide a difference in a later entry.
+func TestRealServersThatDifferAreFoundWithoutALogin(t *testing.T) {
+	servers, members := startEnsemble(t, "3.9.7")
+	client := servers[0].Connect()
+	zkserver.Create(t, client, "/a", "/a/c", "/b", "/b/c", "/open", "/open/c", "/other", "/other/kept", "/other/lost")
+	for _, path := range []string{"/a", "/b"} {
+		require.NoError(t, require.Err(client.SetACL(path, zk.DigestACL(zk.PermAll, "a", "b"), -1)))
+	}
+	require.NoError(t, require.Err(client.Create("/data", []byte("value-1"), 0, open)))
+	client.Close()
+	servers.Shutdown()
+	servers.Start()
+	servers.Shutdown()
+	content, zxid := servers.NewestSnapshot()
+	changed := unseal(bytes.Replace(content, []byte("value-1"), []byte("value-2"), 1))
+	servers[1].SetSnapshot(changed.without("/open/c").set("/other/lost", aclKeyAt, 999).seal(), zxid)
+	servers.Start()
+
+	members[1].Anonymous = true
+	for _, single := range []bool{false, true} {
+		members[1].Before36 = single
+		r := compare(t, Options{}, members...)
+		expect(t, r, "DataConflict /data [[zk-0 zk-2] [zk-1]] x1", "Missing /open/c [zk-1] x1", "ACLLost /other/lost [zk-1] x1",
+			"equal [[zk-0 zk-2] [zk-1]], complete [zk-0 zk-2]")
+		if r.Denied != 2 {
+			t.Errorf("with single reads %t, %d znodes were denied, want 2", single, r.Denied)
+		}
+	}
 }

@@ -24,7 +24,7 @@ type Member struct {
 	Name, Addr string
 	// Anonymous says that the server does not know the superuser. The password hashes in ACLs are then not compared.
 	Anonymous bool
-	// Before36 says that an anonymous server is ZooKeeper 3.5, whose [Orphans] cannot be counted.
+	// Before36 says that an anonymous server is ZooKeeper 3.5, which cannot batch reads or count [Orphans].
 	Before36 bool
 }
 
