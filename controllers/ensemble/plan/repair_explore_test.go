@@ -321,7 +321,7 @@ func (w *repairModel) injectFaults(fault func(string, func(*repairModel))) {
 func (e *repairs) checkConvergence(w repairModel) string {
 	intact := w.where(func(r replica) bool { return !r.blank && !r.corrupt && !r.scheduled && !r.permit })
 	diverged := w.where(func(r replica) bool { return r.diverged })
-	if !w.enough(intact) || diverged != 0 && w.where(func(r replica) bool { return r.corrupt || r.blank || !w.fit(r) || w.open })&^diverged != 0 {
+	if !w.enough(intact) || diverged != 0 && w.where(func(r replica) bool { return r.corrupt || r.blank })&^diverged != 0 {
 		return ""
 	}
 	w.faults = 0
@@ -339,8 +339,21 @@ func (e *repairs) checkConvergence(w repairModel) string {
 		if *w = w.normal(); broken != "" {
 			return false, broken
 		}
-		return e.reconcile(w, true)
+		done, broken := e.reconcile(w, true)
+		return done || w.stallsToKeepGoodData(), broken
 	})
+}
+
+// stallsToKeepGoodData reports whether the operator asks for a user, because a member with the right data
+// cannot serve with its setting, and would copy a diverged leader with the corrected one.
+func (w *repairModel) stallsToKeepGoodData() bool {
+	diverged := w.where(func(r replica) bool { return r.diverged })
+	unfit := w.where(func(r replica) bool { return r.stage > podGone && !w.fit(r) })
+	if diverged&w.at(serverLeading) == 0 || unfit&^diverged == 0 {
+		return false
+	}
+	d := Next(w.observe(true))
+	return d.Stalled && d.Reason == MembersDiffer
 }
 
 func healthyReplicas(size, faults int8, updates bool) repairModel {
