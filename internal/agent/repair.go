@@ -24,6 +24,7 @@ func (a *Agent) withCommands(others http.Handler) http.Handler {
 	mux.Handle("POST "+agentapi.RepairPath, &a.repairs)
 	mux.HandleFunc("POST "+agentapi.SkipShutdownDelayPath+"{signature}", a.skipShutdownDelay)
 	mux.Handle("POST "+agentapi.RestartPath+"{signature}", a.progress.RestartHandler(a.superuserDigest))
+	mux.Handle("POST "+agentapi.ChecksumsPath+"{signature}", a.launcher.ChecksumsHandler(a.superuserDigest))
 	return mux
 }
 

@@ -10,6 +10,8 @@ const FlagElectionSnapshot = "election-snapshot"
 type Replay struct {
 	// Protected means that the running server has the launcher, and that its self-test has passed.
 	Protected bool `json:"protected,omitempty"`
+	// Checksums means that the agent serves [ChecksumsPath].
+	Checksums bool `json:"checksums,omitempty"`
 	// Reason is why the server is not protected. It is empty while the server starts.
 	Reason string `json:"reason,omitempty"`
 }

@@ -132,7 +132,8 @@ func (l *Launcher) Status(answered bool) *agentapi.Replay {
 	if !protected && l.disabled == "" && answered {
 		return &agentapi.Replay{Reason: "the server started without the launcher; the image's zkServer.sh must use JVMFLAGS"}
 	}
-	return &agentapi.Replay{Protected: protected, Reason: l.disabled}
+	_, listens := l.report(queriesReport)
+	return &agentapi.Replay{Protected: protected, Checksums: protected && listens, Reason: l.disabled}
 }
 
 // CollectLostACL calls record if the server has reported a znode without an ACL. The report is

@@ -18,7 +18,7 @@ import (
 const (
 	// queriesReport has the loopback port of QueryListener.java, a space and its token.
 	queriesReport = "QUERIES"
-	// maxQueries is the number of that listener's threads.
+	// maxQueries is the number of that listener's threads that answer queries.
 	maxQueries = 3
 )
 
@@ -63,6 +63,16 @@ func (l *Launcher) forward(ctx context.Context, w http.ResponseWriter, query age
 
 // send starts a query. The connection is closed when ctx ends, which also ends the query.
 func (l *Launcher) send(ctx context.Context, query agentapi.Query) (*net.TCPConn, error) {
+	conn, err := l.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	_, err = fmt.Fprintln(conn, query.Kind, query.Interval.Milliseconds(), query.Depth)
+	return conn, err
+}
+
+// connect presents the token to the server's listener. The connection is closed when ctx ends.
+func (l *Launcher) connect(ctx context.Context) (*net.TCPConn, error) {
 	l.mu.Lock()
 	disabled := l.disabled
 	report, _ := l.report(queriesReport)
@@ -80,6 +90,6 @@ func (l *Launcher) send(ctx context.Context, query agentapi.Query) (*net.TCPConn
 		return nil, fmt.Errorf("connect to the server: %w", err)
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	_, err = fmt.Fprintln(conn, token, query.Kind, query.Interval.Milliseconds(), query.Depth)
+	_, err = io.WriteString(conn, token+" ")
 	return conn, err
 }

@@ -2,9 +2,11 @@ package dev.zkensemble.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
@@ -25,19 +27,22 @@ import org.slf4j.LoggerFactory;
  */
 final class QueryListener implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(QueryListener.class);
-    /** The same as maxQueries in query.go. */
-    private static final int THREADS = 3;
+    /** The sum of maxQueries in query.go and maxChecksumScans in checksums.go. */
+    private static final int THREADS = 5;
     private static final int REQUEST_TIMEOUT_MILLIS = 5000;
 
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
     private final String token = UUID.randomUUID().toString();
+    private final QuorumPeer peer;
 
-    private QueryListener() throws IOException {}
+    private QueryListener(QuorumPeer peer) throws IOException {
+        this.peer = peer;
+    }
 
     /** A failure does not stop the server. */
     static void start(QuorumPeer peer) {
         try {
-            QueryListener queries = new QueryListener();
+            QueryListener queries = new QueryListener(peer);
             for (int i = 0; i < THREADS; i++) {
                 Thread thread = new Thread(queries, "AgentQueries-" + i);
                 thread.setDaemon(true);
@@ -68,6 +73,10 @@ final class QueryListener implements Runnable {
         new DataInputStream(socket.getInputStream()).readFully(presented);
         if (MessageDigest.isEqual(presented, token.getBytes(UTF_8))) {
             String[] words = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine().trim().split(" ");
+            if (words[0].equals("checksums")) {
+                Checksums.answer(peer, words, new DataOutputStream(new BufferedOutputStream(socket.getOutputStream())));
+                return;
+            }
             new Queries(socket, new BufferedWriter(new OutputStreamWriter(socket.getOutputStream(), UTF_8)))
                     .answer(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]));
         }

@@ -31,6 +31,8 @@ type Purpose byte
 const (
 	Word    Purpose = 'w' // a four-letter word, which needs no credentials
 	Session Purpose = 's'
+	// Checksums is the purpose of a tunnel at [agentapi.ChecksumsPath]. It lasts while the server sends.
+	Checksums Purpose = 'c'
 )
 
 // The agent's one-byte responses.
@@ -61,8 +63,20 @@ func Dial(ctx context.Context, addr, password string, purpose Purpose) (net.Conn
 	if password == "" {
 		return nil, ErrNoPassword
 	}
+	raw, err := (&net.Dialer{KeepAlive: -1}).DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+	return Open(ctx, raw, password, purpose)
+}
+
+// Open is [Dial] on an existing connection to an agent, which it closes after an error.
+func Open(ctx context.Context, raw net.Conn, password string, purpose Purpose) (net.Conn, error) {
+	if password == "" {
+		return nil, errors.Join(ErrNoPassword, raw.Close())
+	}
 	known, _ := keyOf(agentapi.SuperuserDigest(password)).Public().(ed25519.PublicKey)
-	dialer := tls.Dialer{NetDialer: &net.Dialer{KeepAlive: -1}, Config: &tls.Config{
+	conn := tls.Client(raw, &tls.Config{
 		MinVersion:         tls.VersionTLS13,
 		InsecureSkipVerify: true, //nolint:gosec // The key has no CA, and is compared below.
 		VerifyConnection: func(state tls.ConnectionState) error {
@@ -71,18 +85,19 @@ func Dial(ctx context.Context, addr, password string, purpose Purpose) (net.Conn
 			}
 			return nil
 		},
-	}}
-	conn, err := dialer.DialContext(ctx, "tcp", addr)
-	if err != nil {
+	})
+	if err := conn.HandshakeContext(ctx); err != nil {
+		_ = raw.Close()
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	if err = request(conn, password, purpose); !stop() {
+	err := request(conn, password, purpose)
+	if !stop() {
 		err = context.Cause(ctx)
 	}
 	if err != nil {
 		_ = conn.Close()
-		return nil, fmt.Errorf("through the agent at %s: %w", addr, err)
+		return nil, fmt.Errorf("through the agent at %s: %w", raw.RemoteAddr(), err)
 	}
 	return conn, nil
 }
@@ -136,19 +151,34 @@ func Serve(ctx context.Context, raw net.Conn, digest string, dial Dialer) {
 	case err != nil:
 		_, _ = conn.Write([]byte{failed})
 	default:
-		relay(conn, in, server)
+		relay(conn, in, server, Purpose(header[0]))
 	}
 }
 
 // relay copies bytes in both directions until either side closes or fails.
-func relay(conn net.Conn, in io.Reader, server net.Conn) {
+func relay(conn net.Conn, in io.Reader, server net.Conn, purpose Purpose) {
 	defer server.Close()
-	_ = conn.SetDeadline(time.Now().Add(lifetime))
-	_ = server.SetDeadline(time.Now().Add(lifetime))
+	extend := func() {
+		_ = conn.SetDeadline(time.Now().Add(lifetime))
+		_ = server.SetDeadline(time.Now().Add(lifetime))
+	}
+	extend()
 	_, _ = conn.Write([]byte{connected})
 	go func() {
 		_, _ = io.Copy(server, in)
 		_ = server.Close()
 	}()
-	_, _ = io.Copy(conn, server)
+	if purpose == Checksums {
+		_, _ = io.Copy(conn, io.TeeReader(server, onWrite(extend)))
+	} else {
+		_, _ = io.Copy(conn, server)
+	}
+}
+
+// onWrite is a writer that discards the bytes and calls a function.
+type onWrite func()
+
+func (call onWrite) Write(p []byte) (int, error) {
+	call()
+	return len(p), nil
 }
