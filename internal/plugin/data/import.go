@@ -157,7 +157,12 @@ func dialSession(ctx context.Context, c *kube.Cluster, pod client.ObjectKey, pas
 			return conn, nil
 		}
 	}
-	addr, err := c.Pods.PortForward(ctx, pod, v1alpha1.ClientPort)
+	return dialPort(ctx, c, pod, v1alpha1.ClientPort)
+}
+
+// dialPort connects to a Pod through a port-forward that lasts until ctx ends.
+func dialPort(ctx context.Context, c *kube.Cluster, pod client.ObjectKey, port int32) (net.Conn, error) {
+	addr, err := c.Pods.PortForward(ctx, pod, port)
 	if err != nil {
 		return nil, err
 	}

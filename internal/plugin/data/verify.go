@@ -19,7 +19,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/tunnel"
 )
 
-// verifyMemory bounds the listings in memory. It fits about four million children of one znode.
+// verifyMemory bounds the listings in memory. A longer listing is compared in slices.
 const verifyMemory = 512 << 20
 
 // verifyOptions are the flags of verify.
@@ -35,7 +35,8 @@ func NewVerifyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "verify NAME",
 		Short: "Compare the data of all members",
-		Long: "Read every znode from every member, and list the paths whose existence, data, ACL or metadata differ. Clients can keep " +
+		Long: "List the paths whose existence, data, ACL or metadata differ between members. The servers compute checksums, so only " +
+			"those znodes are read. If a member has no checksums, every znode is read, which takes much longer. Clients can keep " +
 			"writing. The command changes no znode and prints no znode data. It cannot find a znode that all members have lost.\n\n" +
 			"The exit status is 0 if everything was compared and is equal, 1 if there are differences, and 2 if the comparison is incomplete.",
 		Example: "  kubectl zk verify zk\n" +
@@ -70,7 +71,7 @@ func (o *verifyOptions) selectMembers(e *v1alpha1.ZooKeeperEnsemble) (members []
 	pods := make([]string, len(e.Status.Members))
 	for i := range pods {
 		if pods[i] = e.Status.Members[i].Pod; len(o.members) == 0 || slices.Contains(o.members, pods[i]) {
-			members = append(members, treecompare.Member{Name: pods[i], Addr: pods[i]})
+			members = append(members, treecompare.Member{Name: pods[i], Addr: pods[i], AgentAddr: pods[i]})
 		}
 	}
 	if len(o.members) == 1 || len(members) < len(o.members) {
@@ -88,8 +89,12 @@ func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Clus
 	if err != nil {
 		return nil, err
 	}
-	servers := &zkclient.Client{Dial: func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
-		return dialSession(ctx, c, client.ObjectKey{Namespace: e.Namespace, Name: pod}, password)
+	servers := &zkclient.Client{Dial: func(ctx context.Context, pod string, purpose tunnel.Purpose) (net.Conn, error) {
+		key := client.ObjectKey{Namespace: e.Namespace, Name: pod}
+		if purpose == tunnel.Checksums {
+			return dialPort(ctx, c, key, v1alpha1.AgentPort)
+		}
+		return dialSession(ctx, c, key, password)
 	}}
 	result, err := treecompare.Compare(ctx, servers, members, treecompare.Options{
 		Password: password, MaxDifferences: o.limit, MaxMemory: verifyMemory, Progress: verifyProgress(s),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -36,6 +37,8 @@ type Member struct {
 	Addr, Dir string
 	// Config and ServerList follow dataDir in zoo.cfg. The last value of a property applies.
 	Config, ServerList string
+	// Flags are JVM flags for each start.
+	Flags []string
 
 	tb testing.TB
 }
@@ -57,7 +60,7 @@ func NewStandalone(tb testing.TB, release, properties string) *Member {
 // Launch starts the server with additional JVM flags, and does not wait for it.
 func (m *Member) Launch(flags ...string) {
 	m.tb.Helper()
-	m.Server = Launch(m.tb, Jars(m.tb, m.Release), m.Dir, "dataDir="+m.Dir+"/data\n"+m.Config+m.ServerList, m.ID, flags...)
+	m.Server = Launch(m.tb, Jars(m.tb, m.Release), m.Dir, "dataDir="+m.Dir+"/data\n"+m.Config+m.ServerList, m.ID, slices.Concat(m.Flags, flags)...)
 }
 
 // Start launches the server, and returns m once it grants a session.

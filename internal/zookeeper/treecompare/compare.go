@@ -1,7 +1,8 @@
 // Package treecompare compares the trees of an ensemble's members while they serve.
 //
-// It walks the union of the members' listings over the client protocol, and changes no znode. A znode
-// that looks different is read twice more, which distinguishes a difference from a concurrent write.
+// It compares checksums that the servers compute. If a server has none, it walks the union of the members' listings
+// over the client protocol. Either way, a znode that looks different is read three times, which distinguishes a
+// difference from a concurrent write. It changes no znode.
 //
 // It ignores what differs between healthy members: cversion, pzxid, quota statistics and the
 // content of /zookeeper/config. It cannot see a znode that every member has lost.
@@ -14,6 +15,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
@@ -22,6 +24,8 @@ import (
 type Member struct {
 	// Name identifies the member in the result, and Addr is its address for the client.
 	Name, Addr string
+	// AgentAddr is the address of its agent, which may provide checksums. It is empty if there is none.
+	AgentAddr string
 	// Anonymous says that the server does not know the superuser. The password hashes in ACLs are then not compared.
 	Anonymous bool
 	// Before36 says that an anonymous server is ZooKeeper 3.5, which cannot batch reads or count [Orphans].
@@ -37,24 +41,10 @@ type Options struct {
 	// MaxDifferences bounds each list of paths in the result. Default 100.
 	MaxDifferences int
 	// MaxMemory bounds the bytes of the listings that are held at once. A listing that does not fit
-	// is skipped. Default 32 MiB.
+	// is compared in slices. Default 32 MiB.
 	MaxMemory int
-}
-
-// Progress says how far a comparison is.
-type Progress struct {
-	// Compared counts the znodes so far. Total is their number at the start.
-	Compared, Total int64
-	// Recounting marks a second pass that finds [Orphans]. It counts from 0, and adds up all members.
-	Recounting bool
-}
-
-// String describes the progress for a user.
-func (p Progress) String() string {
-	if p.Recounting {
-		return fmt.Sprintf("checking for unlisted znodes: %d%%", 100*p.Compared/max(p.Total, 1))
-	}
-	return fmt.Sprintf("compared %d of about %d znodes", p.Compared, p.Total)
+	// ChecksumsOnly forbids a walk.
+	ChecksumsOnly bool
 }
 
 // memberSet has one bit for each member, by index.
@@ -83,15 +73,17 @@ type comparison struct {
 	memory     budget
 	unlistable string // a znode that no member can list
 
-	mu       sync.Mutex // guards progress
-	progress Progress
+	mu        sync.Mutex // guards the progress
+	progress  Progress
+	passBegan time.Time
+	passFrom  int64
 
 	result     Result
 	groups     []memberSet
 	incomplete memberSet
 }
 
-// Compare compares the whole trees of the members. It fails if a member stops serving.
+// Compare compares the whole trees of the members. It fails if a member restarts or stops serving.
 func Compare(ctx context.Context, client *zkclient.Client, members []Member, o Options) (*Result, error) {
 	if len(members) == 0 || len(members) > maxMembers {
 		return nil, fmt.Errorf("cannot compare %d members: the range is 1 to %d", len(members), maxMembers)
@@ -110,13 +102,14 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 		reader.IgnorePasswords = slices.ContainsFunc(members, func(m Member) bool { return m.Anonymous })
 		c.members = append(c.members, &member{Member: m, reader: reader, hiddenMemory: c.memory / 16})
 	}
-	if err := c.run(); err != nil {
+	if err := c.run(ctx, client); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	return c.finish(), nil
 }
 
-func (c *comparison) run() error {
+func (c *comparison) run(ctx context.Context, client *zkclient.Client) error {
+	defer c.closeSessions()
 	err := c.each(func(_ int, m *member) (err error) {
 		if m.Before36 {
 			return m.reader.CatchUp(0) // only connects
@@ -126,36 +119,36 @@ func (c *comparison) run() error {
 		}
 		return err
 	})
-	for _, m := range c.members {
-		c.total = max(c.total, m.unseen)
-	}
-	if c.progress.Total = c.total; err == nil {
-		err = c.walk([]entry{{path: "/", listed: c.all}})
-	}
-	for _, m := range c.members {
-		m.reader.Close()
-	}
 	if err != nil {
 		return err
 	}
+	for _, m := range c.members {
+		c.total = max(c.total, m.unseen)
+	}
+	if err := c.compareByChecksums(ctx, client); !errors.Is(err, ErrNoChecksums) || c.ChecksumsOnly {
+		return err
+	}
+	c.setProgress(Progress{Total: c.total})
+	if err := c.walk([]entry{{path: "/", listed: c.all}}); err != nil {
+		return err
+	}
+	c.closeSessions()
 	return c.findOrphans()
 }
 
-func (c *comparison) advance(znodes int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.progress.Compared += int64(znodes)
-	c.progress.Total = max(c.progress.Total, c.progress.Compared)
-	c.Progress(c.progress)
+func (c *comparison) closeSessions() {
+	for _, m := range c.members {
+		m.reader.Close()
+	}
 }
 
-// each calls do for all members concurrently.
+// each calls do for all members concurrently, and again after a broken connection. So do must be idempotent.
 func (c *comparison) each(do func(i int, m *member) error) error {
 	errs := make([]error, len(c.members))
 	var running sync.WaitGroup
 	for i, m := range c.members {
 		running.Go(func() {
-			if err := do(i, m); err != nil {
+			if err := m.reader.Resume(func() error { return do(i, m) }); err != nil {
 				errs[i] = fmt.Errorf("read the tree of %s: %w", m.Name, err)
 			}
 		})

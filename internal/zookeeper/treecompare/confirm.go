@@ -18,11 +18,29 @@ type candidate struct {
 	missing                memberSet
 }
 
+// kept reports whether a member had the same znode from before to after. Without its czxid, a denied znode may
+// have been deleted and recreated.
+func (n *candidate) kept(i int) bool {
+	return n.before.exists(i) && !n.before.denied(i) && n.before[i].Presence == n.after[i].Presence && n.before[i].Data.Czxid == n.after[i].Data.Czxid
+}
+
 // confirm records the differences that concurrent writes do not explain.
 func (c *comparison) confirm(candidates []*candidate) error {
 	if len(candidates) == 0 {
 		return nil
 	}
+	if err := c.reread(candidates); err != nil {
+		return err
+	}
+	for _, n := range candidates {
+		c.findLosses(n)
+		c.findConflicts(n)
+	}
+	return c.findMissedDeletions(slices.DeleteFunc(candidates, func(n *candidate) bool { return n.missing == 0 }))
+}
+
+// reread takes the second and the third view of the candidates.
+func (c *comparison) reread(candidates []*candidate) error {
 	paths := make([]string, len(candidates))
 	for i, n := range candidates {
 		paths[i], n.omitted = n.path, make([]bool, len(c.members))
@@ -44,10 +62,8 @@ func (c *comparison) confirm(candidates []*candidate) error {
 			normalize(n.path, &n.between[k])
 			normalize(n.path, &n.after[k])
 		}
-		c.findLosses(n)
-		c.findConflicts(n)
 	}
-	return c.findMissedDeletions(slices.DeleteFunc(candidates, func(n *candidate) bool { return n.missing == 0 }))
+	return nil
 }
 
 // findMissedDeletions reports a conflict if a member without the znode has applied a later change of
@@ -89,26 +105,24 @@ func listAgain(i int, reader *zkclient.Reader, candidates []*candidate) error {
 	var paths []string
 	wanted := map[string]*candidate{}
 	for _, n := range candidates {
-		if !n.listed.has(i) && n.before.exists(i) {
+		if n.unlisted.has(i) && n.before.exists(i) {
 			wanted[n.path], paths = n, append(paths, parentOf(n.path))
 		}
 	}
 	slices.Sort(paths)
 	paths = slices.Compact(paths)
-	return reader.List(paths, func(path string) { delete(wanted, path) }, func(k int, presence zkclient.Presence) {
-		for path, n := range wanted {
-			if parentOf(path) == paths[k] && presence != zkclient.Unreadable && presence != zkclient.Denied {
-				n.omitted[i] = true
-			}
-		}
+	unreadable := map[string]bool{}
+	err := reader.List(paths, func(path string) { delete(wanted, path) }, func(k int, presence zkclient.Presence) {
+		unreadable[paths[k]] = presence == zkclient.Unreadable || presence == zkclient.Denied
 	})
+	for path, n := range wanted {
+		n.omitted[i] = err == nil && !unreadable[parentOf(path)]
+	}
+	return err
 }
 
 func (c *comparison) findLosses(n *candidate) {
-	kept := c.where(func(i int) bool {
-		// Without its czxid, a denied znode may have been deleted and recreated.
-		return n.before.exists(i) && !n.before.denied(i) && n.before[i].Presence == n.after[i].Presence && n.before[i].Data.Czxid == n.after[i].Data.Czxid
-	})
+	kept := c.where(n.kept)
 	if kept == 0 {
 		return
 	}

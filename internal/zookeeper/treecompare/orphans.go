@@ -30,27 +30,22 @@ func (c *comparison) findOrphans() error {
 	}
 	orphans := make([]int64, len(c.members))
 	errs := make([]error, len(c.members))
-	c.progress = Progress{Recounting: true}
-	for _, m := range c.members {
-		if m.unseen != 0 {
-			c.progress.Total += c.total
-		}
-	}
-	_ = c.each(func(i int, m *member) error {
+	recounted := c.where(func(i int) bool { return c.members[i].unseen != 0 })
+	c.setProgress(Progress{Total: c.total * int64(bits.OnesCount64(uint64(recounted))), Recounting: true})
+	err := c.each(func(i int, m *member) error {
 		orphans[i], errs[i] = c.countOrphans(m, c.memory/budget(len(c.members)))
-		return nil
-	})
-	for i, m := range c.members {
-		err := errs[i]
-		if errors.Is(err, errMemory) {
-			orphans[i], err = c.countOrphans(m, c.memory)
-		}
-		if errors.Is(err, errMemory) || errors.Is(err, zkclient.ErrWatchRefused) {
-			c.skip("/", fmt.Sprintf("cannot count the unlisted znodes of %s: %v", m.Name, err))
+		if errors.Is(errs[i], errMemory) || errors.Is(errs[i], zkclient.ErrWatchRefused) {
 			return nil
 		}
-		if err != nil {
-			return fmt.Errorf("count the znodes of %s: %w", m.Name, err)
+		return errs[i]
+	})
+	if err != nil {
+		return err
+	}
+	for i, m := range c.members {
+		if errs[i] != nil {
+			c.skip("/", fmt.Sprintf("cannot count the unlisted znodes of %s: %v", m.Name, errs[i]))
+			return nil
 		}
 	}
 	c.addOrphans(orphans)
@@ -62,7 +57,7 @@ func (c *comparison) addOrphans(orphans []int64) {
 	if having == 0 {
 		return
 	}
-	if c.unlistable != "" {
+	if c.unlistable != "" && !c.result.Checksums {
 		c.skip(c.unlistable, "no member can list the children, because the ACL is lost")
 		return
 	}
@@ -80,7 +75,8 @@ type recount struct {
 	memory  budget
 	member  *member
 	listed  int64
-	pending map[string]bool // counted znodes whose children are not counted yet
+	// pending has the counted znodes whose children are not all counted, with the [position] at which the rest begins.
+	pending map[string]uint64
 }
 
 // countOrphans returns how many of a member's unseen znodes are orphans. Clients deleted the others
@@ -93,16 +89,16 @@ func (c *comparison) countOrphans(m *member, memory budget) (int64, error) {
 		return 0, errMemory
 	}
 	defer m.reader.Close()
-	r := &recount{advance: c.advance, memory: memory, member: m, pending: map[string]bool{}}
+	r := &recount{advance: c.advance, memory: memory, member: m, pending: map[string]uint64{}}
 	roots := append([]string{"/"}, m.hidden...)
 	for _, root := range roots {
-		r.pending[root] = true
+		r.pending[root] = 0
 	}
 	if err := m.reader.Watch(r.changed); err != nil {
 		return 0, err
 	}
 	for _, root := range roots {
-		if !r.pending[root] { // a client has recreated it, so it was listed
+		if _, pending := r.pending[root]; !pending { // a client has recreated it, so it was listed
 			continue
 		}
 		r.listed++
@@ -119,8 +115,8 @@ func (c *comparison) countOrphans(m *member, memory budget) (int64, error) {
 
 // changed counts a creation or a deletion, unless a later listing will show it.
 func (r *recount) changed(path string, delta int64) {
-	for len(path) > 1 {
-		if path = parentOf(path); r.pending[path] {
+	for ; len(path) > 1; path = parentOf(path) {
+		if from, pending := r.pending[parentOf(path)]; pending && position(path) >= from {
 			return
 		}
 	}
@@ -142,7 +138,7 @@ func (r *recount) visit(paths []string) error {
 		}
 		r.advance(len(batch))
 		for group := range parents(entries) {
-			if err := r.visitChildren(pathsOf(group)); err != nil {
+			if err := r.visitChildren(pathsOf(group), wholeListing); err != nil {
 				return err
 			}
 		}
@@ -150,19 +146,42 @@ func (r *recount) visit(paths []string) error {
 	return nil
 }
 
-func (r *recount) visitChildren(paths []string) error {
-	defer func(before budget) { r.memory = before }(r.memory)
-	var children []string
+// visitChildren counts a slice of each znode's children. A listing counts only if it fits as a whole.
+func (r *recount) visitChildren(paths []string, s slice) error {
+	before, room := r.memory, r.memory/2
+	var children, tooLong []string
+	counted, left, trial, worst := 0, room, room, room
 	err := r.member.reader.List(paths, func(path string) {
-		if r.listed++; r.memory.take(path) {
-			r.pending[path], children = true, append(children, path)
+		if s.has(path) && trial.take(path) {
+			children = append(children, path)
 		}
-	}, func(i int, _ zkclient.Presence) { delete(r.pending, paths[i]) })
-	switch {
-	case err != nil:
+	}, func(i int, _ zkclient.Presence) {
+		if trial < 0 {
+			children, tooLong, worst, trial = children[:counted], append(tooLong, paths[i]), min(worst, trial), left
+			return
+		}
+		for _, child := range children[counted:] {
+			r.pending[child] = 0
+		}
+		r.listed, counted, left = r.listed+int64(len(children)-counted), len(children), trial
+		if r.pending[paths[i]] = s.to; s.to == allPositions {
+			delete(r.pending, paths[i])
+		}
+	})
+	if r.memory -= room - left; err == nil {
+		err = r.visit(children)
+	}
+	if r.memory = before; err != nil || len(tooLong) == 0 {
 		return err
-	case r.memory < 0:
+	}
+	parts := s.split(room, worst)
+	if len(parts) == 0 {
 		return errMemory
 	}
-	return r.visit(children)
+	for _, part := range parts {
+		if err := r.visitChildren(tooLong, part); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/adler32"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -39,7 +40,7 @@ func startEnsemble(t *testing.T, release string) (servers zkserver.Ensemble, mem
 
 func compare(t *testing.T, o Options, members ...Member) *Result {
 	t.Helper()
-	o.Password = zkserver.Password
+	o.Password, o.ChecksumsOnly = zkserver.Password, members[0].AgentAddr != ""
 	result, err := Compare(t.Context(), &zkclient.Client{}, members, o)
 	require.NoError(t, err)
 	return result
@@ -64,17 +65,30 @@ func keepChanging(t *testing.T, client *zk.Conn, path string) {
 	}()
 }
 
+// addLocalDifferences creates /busy with a quota, and restarts one member, which replays its log.
+func addLocalDifferences(t *testing.T, servers zkserver.Ensemble) {
+	t.Helper()
+	client := servers[0].Connect()
+	zkserver.Create(t, client, "/busy", "/zookeeper/quota/busy")
+	require.NoError(t, require.Err(client.Create("/large", make([]byte, 1_000_000), 0, zk.DigestACL(zk.PermAll, "a", "b"))),
+		require.Err(client.Create("/zookeeper/quota/busy/zookeeper_limits", []byte("count=100,bytes=-1"), 0, open)),
+		require.Err(client.Create("/zookeeper/quota/busy/zookeeper_stats", []byte("count=0,bytes=0"), 0, open)))
+	servers[1:2].Shutdown()
+	servers[1].Start()
+}
+
+func readFile(t *testing.T, name string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(name)
+	require.NoError(t, err)
+	return content
+}
+
 func TestRealServersAreEqualUnderLoad(t *testing.T) {
 	for _, release := range zkserver.Sample(zkserver.Releases) {
 		t.Run(release, func(t *testing.T) {
 			servers, members := startEnsemble(t, release)
-			client := servers[0].Connect()
-			zkserver.Create(t, client, "/busy", "/zookeeper/quota/busy")
-			require.NoError(t, require.Err(client.Create("/large", make([]byte, 1_000_000), 0, zk.DigestACL(zk.PermAll, "a", "b"))),
-				require.Err(client.Create("/zookeeper/quota/busy/zookeeper_limits", []byte("count=100,bytes=-1"), 0, open)),
-				require.Err(client.Create("/zookeeper/quota/busy/zookeeper_stats", []byte("count=0,bytes=0"), 0, open)))
-			servers[1:2].Shutdown() // one member has replayed its log
-			servers[1].Start()
+			addLocalDifferences(t, servers)
 			keepChanging(t, servers[1].Connect(), "/busy")
 			load, err := treemodel.Start(t.Context(), treemodel.Options{
 				Servers: servers.Addrs(), Seed: 1, Clients: 4, Rate: 100, Fill: 500, FillBytes: 100, TTL: true, Reuse: true,
@@ -93,7 +107,7 @@ func TestRealServersAreEqualUnderLoad(t *testing.T) {
 			if !recounted {
 				t.Error("no znode was deleted during a comparison")
 			}
-			if r := compare(t, Options{MaxMemory: 4096}, members...); r.Equal() || r.SkippedTotal == 0 || len(r.Totals) > 0 {
+			if r := compare(t, Options{MaxMemory: 128}, members...); r.Equal() || r.SkippedTotal == 0 || len(r.Totals) > 0 {
 				t.Errorf("with too little memory: %+v", r)
 			}
 			if _, err := Compare(t.Context(), &zkclient.Client{}, members, Options{Password: "wrong"}); !errors.Is(err, zkclient.ErrNoAuth) {
@@ -149,8 +163,15 @@ func expect(t *testing.T, r *Result, want ...string) {
 	}
 }
 
+// expectBothWays checks that checksums and a walk have the same result.
+func expectBothWays(t *testing.T, members []Member, want ...string) {
+	t.Helper()
+	expect(t, compare(t, Options{}, members...), want...)
+	expect(t, compare(t, Options{}, byWalk(members)...), want...)
+}
+
 func TestRealServersThatDifferAreFound(t *testing.T) {
-	servers, members := startEnsemble(t, "3.9.7")
+	servers, members := startWithChecksums(t, "3.9.7", defectiveServer)
 	client := servers[0].Connect()
 	zkserver.Create(t, client, "/p", "/busy", "/busy/kept", "/lost", "/lost/c", "/stat", "/old", "/old/c")
 	require.NoError(t, require.Err(client.Create("/data", []byte("value-1"), 0, open)), require.Err(client.Create("/acl", nil, 0, zk.WorldACL(zk.PermRead))),
@@ -172,10 +193,10 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 		writer := servers[2].Connect()
 		keepChanging(t, writer, "/busy")
 		for range 3 {
-			expect(t, compare(t, Options{}, members...), "Missing /busy/kept [zk-1] x1", "Missing /p/c [zk-1] x1", "Unlisted /p/c [zk-0] x1",
+			expectBothWays(t, members, "Missing /busy/kept [zk-1] x1", "Missing /p/c [zk-1] x1", "Unlisted /p/c [zk-0] x1",
 				"Missing /p/c/d [zk-1] x1", "equal [[zk-0] [zk-1] [zk-2]], complete [zk-2]")
-			expect(t, compare(t, Options{}, members[:2]...), "Orphans / [zk-0] x2", "Missing /busy/kept [zk-1] x1", "equal [[zk-0] [zk-1]], complete [zk-0]")
-			expect(t, compare(t, Options{}, members[0]), "Orphans / [zk-0] x2", "equal [[zk-0]], complete [zk-0]")
+			expectBothWays(t, members[:2], "Orphans / [zk-0] x2", "Missing /busy/kept [zk-1] x1", "equal [[zk-0] [zk-1]], complete [zk-0]")
+			expectBothWays(t, members[:1], "Orphans / [zk-0] x2", "equal [[zk-0]], complete [zk-0]")
 		}
 		if r := compare(t, Options{MaxDifferences: 1}, members...); len(r.Differences) != 1 || r.Totals[Missing] != 3 || r.Conflicts() != 0 {
 			t.Errorf("with a limit: %+v", r)
@@ -193,7 +214,8 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 			if p.Recounting {
 				created.Do(func() { zkserver.Create(t, writer, "/p/c/new") })
 			}
-		}}, members[0], members[2]), "Unlisted /p/c [zk-0] x1", "equal [[zk-0] [zk-2]], complete [zk-2]")
+		}}, byWalk([]Member{members[0], members[2]})...), "Unlisted /p/c [zk-0] x1", "equal [[zk-0] [zk-2]], complete [zk-2]")
+		expectBothWays(t, []Member{members[0], members[2]}, "Unlisted /p/c [zk-0] x1", "equal [[zk-0] [zk-2]], complete [zk-2]")
 	})
 
 	servers.Shutdown()
@@ -205,10 +227,12 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 	t.Run("ACLs and conflicts", func(t *testing.T) {
 		keepChanging(t, servers[2].Connect(), "/p")
 		const groups = " [[zk-0 zk-2] [zk-1]] x1"
-		expect(t, compare(t, Options{}, members...), "ACLConflict /acl"+groups, "ACLLost /closed [zk-0] x1", "DataConflict /data"+groups,
+		expectBothWays(t, members, "ACLConflict /acl"+groups, "ACLLost /closed [zk-0] x1", "DataConflict /data"+groups,
 			"ACLLost /lost [zk-0] x1", "Missing /old/c [zk-1] x1", "StatConflict /old/c"+groups, "StatConflict /stat"+groups,
 			"equal [[zk-0] [zk-1] [zk-2]], complete [zk-2]")
-		expect(t, compare(t, Options{}, members[0]), "ACLLost /closed [zk-0] x1", "ACLLost /lost [zk-0] x1", "skipped /lost", "equal [[zk-0]], complete [zk-0]")
+		// Checksums also cover the children that no member can list.
+		expect(t, compare(t, Options{}, members[0]), "ACLLost /closed [zk-0] x1", "ACLLost /lost [zk-0] x1", "equal [[zk-0]], complete [zk-0]")
+		expect(t, compare(t, Options{}, byWalk(members)[0]), "ACLLost /closed [zk-0] x1", "ACLLost /lost [zk-0] x1", "skipped /lost", "equal [[zk-0]], complete [zk-0]")
 	})
 }
 

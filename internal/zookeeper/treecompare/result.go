@@ -51,7 +51,9 @@ type Skipped struct {
 type Result struct {
 	// Znodes counts the compared paths.
 	Znodes int64 `json:"znodes"`
-	// Differences has the first differences and all [Orphans], sorted by path. Totals counts them all.
+	// Checksums says that the servers computed checksums, so that only the znodes that differ were read.
+	Checksums bool `json:"checksums"`
+	// Differences has the differences with the first paths and all [Orphans], sorted by path. Totals counts them all.
 	Differences []Difference   `json:"differences"`
 	Totals      map[Kind]int64 `json:"totals"`
 	// Skipped has the first parts that could not be compared. SkippedTotal counts them all.
@@ -87,15 +89,31 @@ func (c *comparison) addLoss(path string, kind Kind, lacking, having memberSet) 
 
 func (c *comparison) add(d Difference) {
 	c.result.Totals[d.Kind] += max(d.Count, 1)
-	if len(c.result.Differences) < c.MaxDifferences || d.Kind == Orphans {
-		d.Path = shorten(d.Path)
-		c.result.Differences = append(c.result.Differences, d)
+	d.Path = shorten(d.Path)
+	if c.result.Differences = append(c.result.Differences, d); len(c.result.Differences)/2 > c.MaxDifferences {
+		c.keepFirstDifferences()
 	}
 }
 
+// keepFirstDifferences sorts by path, so that a znode's difference is listed only with those of its ancestors.
+func (c *comparison) keepFirstDifferences() {
+	slices.SortStableFunc(c.result.Differences, func(a, b Difference) int { return cmp.Compare(a.Path, b.Path) })
+	kept := 0
+	c.result.Differences = slices.DeleteFunc(c.result.Differences, func(d Difference) bool {
+		if d.Kind != Orphans {
+			kept++
+		}
+		return d.Kind != Orphans && kept > c.MaxDifferences
+	})
+}
+
 func (c *comparison) skip(path, reason string) {
+	skipped := Skipped{Path: shorten(path), Reason: reason}
+	if slices.Contains(c.result.Skipped, skipped) { // in another slice
+		return
+	}
 	if c.result.SkippedTotal++; len(c.result.Skipped) < c.MaxDifferences {
-		c.result.Skipped = append(c.result.Skipped, Skipped{Path: shorten(path), Reason: reason})
+		c.result.Skipped = append(c.result.Skipped, skipped)
 	}
 }
 
@@ -138,8 +156,8 @@ func (c *comparison) groupNames(groups []memberSet) [][]string {
 }
 
 func (c *comparison) finish() *Result {
+	c.keepFirstDifferences()
 	r := c.result
 	r.Groups, r.Complete = c.groupNames(c.groups), c.names(c.all&^c.incomplete)
-	slices.SortStableFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.Path, b.Path) })
 	return &r
 }

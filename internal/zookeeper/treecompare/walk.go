@@ -11,9 +11,8 @@ import (
 )
 
 const (
-	// batchSize is the number of requests in flight. A server throttles all clients at 1,000 divided
-	// by the number of followers.
-	batchSize = 128
+	// batchSize is the number of znodes that are read together.
+	batchSize = 1024
 	// namesInFlight bounds the children of the znodes that are listed together.
 	namesInFlight = 4096
 	// entryOverhead estimates the bytes that a listed znode takes in addition to its path.
@@ -33,6 +32,7 @@ func (b *budget) take(path string) bool {
 type entry struct {
 	path     string
 	listed   memberSet // by its parent
+	unlisted memberSet // that may have it, although its parent does not list it
 	hidden   memberSet // on which its parent does not list it
 	children int       // the most on any member
 }
@@ -79,12 +79,7 @@ func (c *comparison) walk(entries []entry) error {
 		c.result.Znodes += int64(len(batch))
 		c.advance(len(batch))
 		for group := range parents(batch) {
-			before := c.memory
-			children, err := c.list(group)
-			if err == nil {
-				err = c.walk(children)
-			}
-			if c.memory = before; err != nil {
+			if err := c.walkChildren(group, wholeListing); err != nil {
 				return err
 			}
 		}
@@ -92,34 +87,64 @@ func (c *comparison) walk(entries []entry) error {
 	return nil
 }
 
-// list returns the children that any member lists, and takes their memory from the budget.
-func (c *comparison) list(group []entry) ([]entry, error) {
+// walkChildren compares a slice of the children that any member lists. They get at most half of the memory, which
+// leaves room for their descendants.
+func (c *comparison) walkChildren(group []entry, s slice) error {
+	before, room := c.memory, c.memory/2
+	children, left, err := c.list(group, s, room)
+	if err != nil {
+		return err
+	}
+	if left >= 0 {
+		c.memory -= room - left
+		defer func() { c.memory = before }()
+		return c.walk(children)
+	}
+	parts := s.split(room, left)
+	for _, part := range parts {
+		if err := c.walkChildren(group, part); err != nil {
+			return err
+		}
+	}
+	if len(parts) == 0 {
+		for _, parent := range group {
+			c.skip(parent.path, errMemory.Error())
+		}
+	}
+	return nil
+}
+
+// list returns the children in a slice, and what is left of a budget. If that is negative, it returns no children.
+func (c *comparison) list(group []entry, s slice, room budget) (children []entry, left budget, err error) {
 	var mu sync.Mutex
-	paths, listed := pathsOf(group), map[string]memberSet{}
-	err := c.each(func(i int, m *member) error {
+	paths, listed, left := pathsOf(group), map[string]memberSet{}, room
+	lefts := make([]budget, len(c.members)) // each member's own listing shows how many slices are needed
+	err = c.each(func(i int, m *member) error {
+		lefts[i] = room
 		return m.reader.List(paths, func(path string) {
+			if !s.has(path) || !lefts[i].take(path) {
+				return
+			}
 			mu.Lock()
 			defer mu.Unlock()
-			if listed[path] != 0 || c.memory.take(path) {
+			if listed[path] != 0 || (left >= 0 && left.take(path)) {
 				listed[path] |= 1 << i
 			}
 		}, func(int, zkclient.Presence) {})
 	})
+	if left = min(left, slices.Min(lefts)); err != nil || left < 0 {
+		return nil, left, err
+	}
 	hidden := map[string]memberSet{}
 	for _, parent := range group {
-		if hidden[parent.path] = parent.hidden; c.memory < 0 {
-			c.skip(parent.path, errMemory.Error())
-		}
+		hidden[parent.path] = parent.hidden
 	}
-	if err != nil || c.memory < 0 {
-		return nil, err
-	}
-	children := make([]entry, 0, len(listed))
+	children = make([]entry, 0, len(listed))
 	for path, by := range listed {
-		children = append(children, entry{path: path, listed: by, hidden: hidden[parentOf(path)]})
+		children = append(children, entry{path: path, listed: by, unlisted: c.all &^ by, hidden: hidden[parentOf(path)]})
 	}
 	slices.SortFunc(children, func(a, b entry) int { return cmp.Compare(a.path, b.path) })
-	return children, nil
+	return children, left, nil
 }
 
 // compareBatch compares the entries themselves, and sets their number of children.
@@ -142,7 +167,7 @@ func (c *comparison) compareBatch(batch []entry) error {
 			normalize(e.path, &v[k])
 		}
 		differs := slices.ContainsFunc(v, func(f zkclient.Fingerprint) bool { return f != v[0] })
-		if differs || e.listed != c.all || v.lostACL(0) {
+		if differs || e.unlisted != 0 || v.lostACL(0) {
 			candidates = append(candidates, &candidate{entry: e, before: v})
 		}
 	}
@@ -175,13 +200,16 @@ func (v view) present(i int) bool { return v[i].Presence == zkclient.Present }
 func (v view) denied(i int) bool  { return v[i].Presence == zkclient.Denied }
 func (v view) lostACL(i int) bool { return v[i].Presence == zkclient.Unreadable || v[i].DeniesAll() }
 
-// read returns a view of each path. No member's state is older than any earlier response of any member.
-func (c *comparison) read(paths []string) ([]view, error) {
-	var newest int64
+func (c *comparison) newestZxid() (newest int64) {
 	for _, m := range c.members {
 		newest = max(newest, m.reader.Zxid())
 	}
-	views := make([]view, len(paths))
+	return newest
+}
+
+// read returns a view of each path. No member's state is older than any earlier response of any member.
+func (c *comparison) read(paths []string) ([]view, error) {
+	newest, views := c.newestZxid(), make([]view, len(paths))
 	for i := range views {
 		views[i] = make(view, len(c.members))
 	}

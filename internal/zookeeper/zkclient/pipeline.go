@@ -31,6 +31,9 @@ const (
 	responseTimeout = 30 * time.Second
 	// textLimit bounds a name or a path in a response.
 	textLimit = 1 << 20
+	// Requests are sent in bursts, of which maxBursts are in flight. A server throttles all clients at 1,000 requests
+	// divided by the number of followers.
+	burstSize, maxBursts = 32, 4
 )
 
 // pipeline is a session that sends many reads at once. Unlike the client library,
@@ -39,6 +42,7 @@ type pipeline struct {
 	conn         net.Conn
 	release      func() // closes conn, and ends what the dialer has started for it
 	in           decoder
+	id           int64 // of the session
 	xid          int32
 	zxid         int64 // the last transaction that the server had applied at its last response
 	opened, used time.Time
@@ -83,6 +87,7 @@ func (p *pipeline) connect() error {
 	p.in.begin()
 	p.in.int32()
 	p.timeout = time.Duration(p.in.int32()) * time.Millisecond
+	p.id = p.in.int64()
 	p.in.require(p.timeout >= minTimeoutMs*time.Millisecond && p.in.left <= connectLength+passwordLength)
 	if err := p.in.end(); err != nil {
 		return fmt.Errorf("%w: %w", ErrNoSession, err)
@@ -139,12 +144,21 @@ func (e codeError) Error() string { return fmt.Sprintf("the server responded wit
 // exchange sends count requests, and calls decode at the body of each response. An error ends the session.
 func (p *pipeline) exchange(op int32, count int, body func(i int) []byte, decode func(i int, code int32) error) error {
 	first, sent := p.xid+1, make(chan struct{})
+	bursts, ended := make(chan struct{}, maxBursts), make(chan struct{})
 	p.xid += int32(count)
 	_ = p.conn.SetDeadline(time.Now().Add(responseTimeout))
 	go func() {
 		defer close(sent)
 		out := bufio.NewWriter(p.conn)
 		for i := range count {
+			if i%burstSize == 0 {
+				_ = out.Flush()
+				select {
+				case bursts <- struct{}{}:
+				case <-ended:
+					return
+				}
+			}
 			b := body(i)
 			_, _ = out.Write(append(appendInt(appendInt(appendInt(nil, int32(8+len(b))), first+int32(i)), op), b...))
 		}
@@ -160,7 +174,14 @@ func (p *pipeline) exchange(op int32, count int, body func(i int) []byte, decode
 			p.used = time.Now()
 			_ = p.conn.SetDeadline(p.used.Add(responseTimeout))
 		}
+		if (i+1)%burstSize == 0 {
+			select {
+			case <-bursts:
+			default: // the server has responded to requests that were not sent
+			}
+		}
 	}
+	close(ended)
 	if p.in.err != nil {
 		_ = p.conn.Close()
 	}
@@ -215,7 +236,7 @@ func (d *decoder) each(n int, take func([]byte)) {
 	for n > 0 && d.err == nil {
 		piece, err := d.from.Peek(min(n, d.from.Size()))
 		if err != nil {
-			d.err = fmt.Errorf("the connection was lost: %w", err)
+			d.err = fmt.Errorf("%w: %w", errConnectionLost, err)
 			return
 		}
 		take(piece)

@@ -60,7 +60,7 @@ var denyAll = sha256.Sum256(appendText(appendText(appendInt(appendInt(nil, 1), 0
 func (f *Fingerprint) DeniesAll() bool { return f.ACL.Sum == denyAll }
 
 // Reader reads many znodes from one server, for any length of time. It is not safe
-// for concurrent use, nor usable after an error.
+// for concurrent use. After an error, it needs [Reader.Reconnect].
 type Reader struct {
 	// IgnorePasswords omits the password hashes of digest ACLs, which a server shows only to a znode's administrators.
 	IgnorePasswords bool
@@ -68,6 +68,8 @@ type Reader struct {
 	anonymous, before36, denied bool
 
 	open       func() (*pipeline, error)
+	canceled   <-chan struct{}
+	lastID     int64 // of the previous session, or 0
 	renewAfter time.Duration
 	session    *pipeline
 	successor  *pipeline // has the watch too, and has not taken over yet
@@ -75,7 +77,7 @@ type Reader struct {
 
 // NewReader returns a reader for the superuser that connects at its first request, and fails once ctx has ended.
 func (c *Client) NewReader(ctx context.Context, addr, password string) *Reader {
-	return &Reader{renewAfter: renewAfter, open: func() (*pipeline, error) { return c.openPipeline(ctx, addr, password) }}
+	return &Reader{renewAfter: renewAfter, canceled: ctx.Done(), open: func() (*pipeline, error) { return c.openPipeline(ctx, addr, password) }}
 }
 
 // Close ends the session and its watch. A later request opens a new session.
@@ -87,10 +89,15 @@ func (r *Reader) Close() {
 
 // Zxid returns the last transaction that the server had applied at its last response. A server
 // applies no transaction during a read.
-func (r *Reader) Zxid() int64 { return r.session.zxid }
+func (r *Reader) Zxid() int64 {
+	if r.session == nil {
+		return 0
+	}
+	return r.session.zxid
+}
 
 // renew provides a session that is not about to end.
-func (r *Reader) renew() (err error) {
+func (r *Reader) renew() error {
 	if s := r.session; s != nil {
 		old, watching := time.Since(s.opened) > r.renewAfter, s.onEvent != nil
 		if watching && old {
@@ -101,9 +108,7 @@ func (r *Reader) renew() (err error) {
 			return nil
 		}
 	}
-	r.Close()
-	r.session, err = r.open()
-	return err
+	return r.Reconnect()
 }
 
 // CatchUp returns when the server has applied a transaction.
@@ -142,11 +147,27 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 	if err := r.renew(); err != nil {
 		return err
 	}
-	if len(paths) > 1 && !r.before36 && (op == opGetData || op == opNames) {
-		if done, err := r.multiRead(op, paths, decode); done || err != nil {
+	if batchable := op == opGetData || op == opNames; !batchable || r.before36 {
+		return r.readSingly(op, paths, decode)
+	}
+	for from, to := 0, 0; from < len(paths); from = to {
+		const header = 4 + 1 + 4 + 4 + 1
+		for size := 0; to < len(paths) && (to == from || size+header+len(paths[to]) <= multiReadLimit); to++ {
+			size += header + len(paths[to])
+		}
+		shifted := func(i int, presence Presence, d *decoder) { decode(from+i, presence, d) }
+		done, err := r.multiRead(op, paths[from:to], shifted)
+		if err == nil && !done {
+			err = r.readSingly(op, paths[from:to], shifted)
+		}
+		if err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+func (r *Reader) readSingly(op int32, paths []string, decode func(int, Presence, *decoder)) error {
 	return r.session.exchange(op, len(paths), func(i int) []byte {
 		if op == opGetACL {
 			return appendText(nil, paths[i])
@@ -170,16 +191,16 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 	})
 }
 
-// multiRead reads all paths in one request, which costs a server much less. It is not done if the
-// request would be too long, or a znode is [Unreadable].
+// multiRead reads all paths in one request, which costs a server much less. It is not done for a
+// single path, or if a znode is [Unreadable].
 func (r *Reader) multiRead(op int32, paths []string, decode func(int, Presence, *decoder)) (done bool, err error) {
+	if len(paths) == 1 {
+		return false, nil
+	}
 	p := r.session
 	var request []byte
 	for _, path := range paths { // each has a header: the operation, whether it is the end, and an error
 		request = append(appendText(appendInt(append(appendInt(request, op), 0), -1), path), 0)
-		if len(request) > multiReadLimit {
-			return false, nil
-		}
 	}
 	request = appendInt(append(appendInt(request, -1), 1), -1)
 	err = p.exchange(opMultiRead, 1, func(int) []byte { return request }, func(_ int, code int32) error {

@@ -9,7 +9,10 @@ import (
 // NewAnonymousReader returns a reader that does not log in, for ZooKeeper 3.5 and later. Count and Watch need 3.6.
 // With before36, it sends one request for each read.
 func (c *Client) NewAnonymousReader(ctx context.Context, addr string, before36 bool) *Reader {
-	return &Reader{renewAfter: renewAfter, anonymous: true, before36: before36, open: func() (*pipeline, error) { return c.openAnonymous(ctx, addr) }}
+	return &Reader{
+		renewAfter: renewAfter, canceled: ctx.Done(), anonymous: true, before36: before36,
+		open: func() (*pipeline, error) { return c.openAnonymous(ctx, addr) },
+	}
 }
 
 // WasDenied reports whether an ACL has denied any read.

@@ -1,0 +1,69 @@
+package zkclient
+
+import (
+	"errors"
+	"time"
+)
+
+const (
+	// reconnectAttempts are made after a broken connection, a second apart.
+	reconnectAttempts = 10
+	// maxResumes bounds the repetitions of one operation.
+	maxResumes = 3
+	// maxSessionGap separates the session IDs of one period of serving from those of the next. A server counts them
+	// up from the millisecond at which it began to serve, times 65,536. No election is as short as these 64 ms.
+	maxSessionGap = 1 << 22
+)
+
+var errConnectionLost = errors.New("the connection was lost")
+
+// ErrRejoined means that a server may have loaded another tree since the reader's first request.
+var ErrRejoined = errors.New("the server has restarted or joined another leader")
+
+// Reconnect replaces the session. It returns [ErrRejoined] unless the server has served without interruption.
+func (r *Reader) Reconnect() error {
+	r.Close()
+	session, err := r.open()
+	if err != nil {
+		return err
+	}
+	if gap := session.id - r.lastID; r.lastID != 0 && (gap < 0 || gap > maxSessionGap) {
+		session.close()
+		return ErrRejoined
+	}
+	r.session, r.lastID = session, session.id
+	return nil
+}
+
+// Resume runs an operation, and repeats it in a new session if an established connection breaks. That ends a watch.
+func (r *Reader) Resume(operation func() error) error {
+	err := operation()
+	for range maxResumes {
+		if !r.interrupted(err) {
+			break
+		}
+		if err = r.reconnectPatiently(); err != nil {
+			break
+		}
+		err = operation()
+	}
+	return err
+}
+
+func (r *Reader) interrupted(err error) bool {
+	return r.lastID != 0 && (errors.Is(err, errConnectionLost) || errors.Is(err, ErrNoSession))
+}
+
+func (r *Reader) reconnectPatiently() error {
+	for attempt := 1; ; attempt++ {
+		err := r.Reconnect()
+		if !r.interrupted(err) || attempt == reconnectAttempts {
+			return err
+		}
+		select {
+		case <-r.canceled:
+			return err
+		case <-time.After(time.Second):
+		}
+	}
+}
