@@ -57,7 +57,7 @@ var _ = Describe("Applications", Ordered, ContinueOnFailure, Serial, Label("apps
 
 		BeforeAll(func(ctx SpecContext) {
 			solr = zk.StartApplication(ctx, "solr", solrNode, "$(ZOOKEEPER_MEMBERS_FQDN)/solr")
-			kafka = zk.StartApplication(ctx, "kafka", kafkaBroker, "$(ZOOKEEPER)/kafka")
+			kafka = zk.StartApplication(ctx, "kafka", kafkaBroker, "$(ZOOKEEPER_MEMBERS)/kafka")
 			elections = []*Application{
 				startCurator(ctx, "old-curator", oldCurator),
 				startCurator(ctx, "new-curator", newCurator),
