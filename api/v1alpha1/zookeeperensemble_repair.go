@@ -10,6 +10,12 @@ type Repair struct {
 	// a write. With Manual, it only reports the cause. Defaults to Automatic.
 	// +optional
 	Policy RepairPolicy `json:"policy,omitempty"`
+
+	// dailyComparison is Enabled or Disabled. With Enabled, the operator compares the members'
+	// trees once a day, which finds lost children and ACLs that ZooKeeper's digests miss. It
+	// needs replay protection on all members. A change restarts no member. Defaults to Enabled.
+	// +optional
+	DailyComparison DailyComparison `json:"dailyComparison,omitempty"`
 }
 
 // RepairPolicy specifies whether the operator repairs members.

@@ -57,6 +57,10 @@ type ZooKeeperEnsembleStatus struct {
 	// +optional
 	Recovery RecoveryStatus `json:"recovery,omitzero"`
 
+	// comparison describes the operator's comparisons of the members' trees.
+	// +optional
+	Comparison ComparisonStatus `json:"comparison,omitzero"`
+
 	// beforePause is Ready if a paused ensemble was Ready when the pause began. It is then
 	// Ready whenever all members serve.
 	// +optional

@@ -4368,6 +4368,15 @@ spec:
                 description: repair configures the repair of members with corrupt
                   or diverged data.
                 properties:
+                  dailyComparison:
+                    description: |-
+                      dailyComparison is Enabled or Disabled. With Enabled, the operator compares the members'
+                      trees once a day, which finds lost children and ACLs that ZooKeeper's digests miss. It
+                      needs replay protection on all members. A change restarts no member. Defaults to Enabled.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
                   policy:
                     description: |-
                       policy is Automatic or Manual. With Automatic, a member whose files are corrupt or whose
@@ -5305,6 +5314,42 @@ spec:
                   Ready whenever all members serve.
                 maxLength: 64
                 type: string
+              comparison:
+                description: comparison describes the operator's comparisons of the
+                  members' trees.
+                properties:
+                  lastEqualTime:
+                    description: |-
+                      lastEqualTime is when a comparison last found the same tree on all members. It is updated
+                      at most once an hour.
+                    format: date-time
+                    type: string
+                  unconfirmedReports:
+                    description: |-
+                      unconfirmedReports lists the servers that have reported a difference, until a comparison
+                      confirms or refutes it.
+                    items:
+                      description: DifferenceReport identifies a server process that
+                        has reported a digest mismatch or a defect.
+                      properties:
+                        pod:
+                          description: pod is the name of the member's Pod.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        startTime:
+                          description: startTime is when the server's container started.
+                          format: date-time
+                          type: string
+                      required:
+                      - pod
+                      type: object
+                    maxItems: 256
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - pod
+                    x-kubernetes-list-type: map
+                type: object
               conditions:
                 description: |-
                   conditions summarize the state of the ensemble: Available, Ready, Reconciling, Stalled,

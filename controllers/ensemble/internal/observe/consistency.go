@@ -21,14 +21,40 @@ import (
 func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) error {
 	e := snap.Ensemble
 	snap.Facts.DataAccepted = snap.AcceptedMember() != nil
-	c, _ := ob.Trees.checks.Get(e.UID)
-	c.disputed = c.disputed || meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionConsistent)
-	if unprotected := markUnprotected(snap); !c.disputed && !unprotected && !snap.AnyMember(snap.Differs) && !snap.Facts.DataAccepted {
-		if !c.last.recentlyEqual() && !snap.AnyMember(func(m *state.Member) bool { return !m.Health.Serves() }) {
-			ob.Trees.forget(e.UID)
-		}
-		return nil
+	c, known := ob.Trees.checks.Get(e.UID)
+	if !known {
+		c.unconfirmed = e.Status.Comparison.UnconfirmedReports
 	}
+	if recorded := e.Status.Comparison.LastEqualTime.Time; recorded.After(c.lastEqual) {
+		c.lastEqual = recorded
+	}
+	c.disputed = c.disputed || meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionConsistent)
+	c.collectDaily(snap)
+	required := markUnprotected(snap) || snap.Facts.DataAccepted
+	if required || c.disputed || len(c.unconfirmed) > 0 || snap.AnyMember(snap.Differs) {
+		c.observe(snap, required)
+	} else if !c.last.recentlyEqual() && !snap.AnyMember(func(m *state.Member) bool { return !m.Health.Serves() }) {
+		c.rest()
+	}
+	snap.Data.LastEqual, snap.Data.Unconfirmed, snap.Data.DailyFailure = c.lastEqual, c.unconfirmed, c.daily.failure
+	ob.Trees.checks.Set(e.UID, c)
+	return nil
+}
+
+// collectDaily opens a dispute if the daily comparison has confirmed a difference.
+func (c *treeCheck) collectDaily(snap *state.Snapshot) {
+	var scope treeScope
+	if c.daily.running != nil {
+		scope = c.scopeOf(snap)
+	}
+	run := c.daily.collect(snap, scope)
+	if c.noteEqual(snap, run); run != nil && run.differs() {
+		c.last, c.disputed, c.unconfirmed = run, true, nil
+	}
+}
+
+// observe derives the facts from the comparisons. Steps wait for one during a dispute, and if it is required.
+func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 	if c.diverged == nil {
 		c.diverged, c.harmless = map[string]bool{}, map[string]string{}
 	}
@@ -36,17 +62,32 @@ func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) 
 	if scope.term != "" { // otherwise the leader may only have missed a query
 		c.update(scope)
 	}
-	if reported := c.disputed || len(scope.reports) > 0; scope.term == "" || c.last == nil {
-		snap.Facts.Trees, snap.Facts.LeaderSuspect = plan.TreesUncompared, reported
-	} else {
+	wasDisputed := c.disputed
+	confirmed := wasDisputed && len(c.unconfirmed) == 0
+	switch reported := len(scope.reports) > 0 || (wasDisputed && !c.reportsWithdrawn(snap)); {
+	case scope.term != "" && c.last != nil:
 		c.evaluate(snap, reported)
+	case scope.term != "" && c.overrideApplies(snap, confirmed):
+		snap.Data.Failure, snap.Data.Awaited = "the comparison has not finished", true
+		c.keepOnly(scope, equalTo(snap, snap.AcceptedMember()))
+	default:
+		snap.Facts.Trees, snap.Facts.LeaderSuspect = plan.TreesUncompared, reported
 	}
 	c.markDiverged(snap)
 	if c.disputed = snap.Disputed(); !c.disputed {
 		c.noteAgreement(snap)
 	}
-	ob.Trees.checks.Set(e.UID, c)
-	return nil
+	c.noteEqual(snap, c.last)
+	c.trackReports(snap, scope, wasDisputed)
+	if withdrawn := !c.disputed && len(c.unconfirmed) > 0; withdrawn && !required {
+		snap.Facts.Trees, snap.Data.Awaited = plan.TreesKnown, true
+	}
+}
+
+// overrideApplies reports whether the user's choice of the data takes effect without a comparison. After a confirmed
+// difference, it waits for as long as comparisons succeed, because only they show which members still need a repair.
+func (c *treeCheck) overrideApplies(snap *state.Snapshot, confirmed bool) bool {
+	return snap.Facts.DataAccepted && (c.failed || (c.slow && !confirmed))
 }
 
 // noteAgreement expires an old result, and remembers the defects that made no difference.
@@ -54,7 +95,7 @@ func (c *treeCheck) noteAgreement(snap *state.Snapshot) {
 	switch f := &snap.Facts; {
 	case len(snap.Members) < 2:
 		f.Trees = plan.TreesKnown // a single member has nothing to be compared with
-	case f.Trees != plan.TreesKnown:
+	case f.Trees != plan.TreesKnown, c.last == nil:
 	case snap.Clock.Since(c.last.ended) > treeValidity:
 		f.Trees, snap.Data.Expired = plan.TreesUncompared, true
 	case c.last.recentlyEqual():
@@ -80,7 +121,7 @@ func (c *treeCheck) evaluate(snap *state.Snapshot, reported bool) {
 	data.Result, data.Failure = c.last.result, kube.Relayed(c.last.failure())
 	switch accepted := snap.AcceptedMember(); {
 	case accepted != nil:
-		c.keepOnly(equalTo(snap, accepted))
+		c.keepOnly(c.last.treeScope, equalTo(snap, accepted))
 	case data.Failure != "":
 		treesDiffer := data.Result != nil && len(data.Result.Groups) > 1
 		f.Trees, f.LeaderSuspect = plan.TreesIncomparable, reported || treesDiffer
@@ -92,13 +133,13 @@ func (c *treeCheck) evaluate(snap *state.Snapshot, reported bool) {
 		if data.Undecided, f.LeaderSuspect = undecided, undecided != ""; f.LeaderSuspect {
 			right = slices.Concat(data.Result.Groups...)
 		}
-		c.keepOnly(right)
+		c.keepOnly(c.last.treeScope, right)
 	}
 }
 
 // keepOnly marks all other compared members as diverged.
-func (c *treeCheck) keepOnly(right []string) {
-	for name := range c.last.processes {
+func (c *treeCheck) keepOnly(compared treeScope, right []string) {
+	for name := range compared.processes {
 		c.diverged[name] = !slices.Contains(right, name)
 	}
 }
@@ -131,7 +172,7 @@ func (c *treeCheck) markDiverged(snap *state.Snapshot) {
 // needsComparison reports whether the trees are to be compared now. A settled ensemble is compared once.
 func needsComparison(snap *state.Snapshot, d plan.Decision) bool {
 	first := d.Action == plan.Done && snap.Facts.Trees == plan.TreesUncompared && !snap.Data.Expired
-	return first || snap.Disputed() || d.Reason == plan.ComparingMembers || d.Reason == plan.ComparisonFailed
+	return first || snap.Data.Awaited || snap.Disputed() || d.Reason == plan.ComparingMembers || d.Reason == plan.ComparisonFailed
 }
 
 // evictionsUnsafe reports whether members differ, or an eviction could delete one of the last copies of the data. An evicted

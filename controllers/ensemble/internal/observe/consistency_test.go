@@ -150,11 +150,6 @@ func TestTrees_WhoHasDiverged(t *testing.T) {
 		{Path: "/a", Kind: treecompare.Missing, Members: []string{"zk-1"}},
 		{Path: "/a/b", Kind: treecompare.Missing, Members: []string{"zk-1"}},
 	}
-	accept := func(uid string) snapshotChange {
-		return func(snap *state.Snapshot) {
-			snap.Ensemble.Annotations = map[string]string{v1alpha1.AnnotationAcceptDataOf: uid}
-		}
-	}
 	for name, c := range map[string]struct {
 		result  *treecompare.Result // nil for an error
 		changes changes
@@ -177,16 +172,16 @@ func TestTrees_WhoHasDiverged(t *testing.T) {
 		"witness started in a dispute": {conflict, changes{reportedBeforeElection, startedAfterElection(1, -time.Minute)}, "known suspect"},
 		"voter stopped in a dispute":   {treeResult("01", "01", ""), changes{reportedBeforeElection, stoppedMember(2)}, "known suspect"},
 		"voter stopped":                {treeResult("01", "01", ""), changes{stoppedMember(2)}, "known"},
-		"unlisted znode, accepted":     {unlisted, changes{accept("zk-0")}, "known 2"},
-		"orphans, accepted":            {treeResult("0 12", "0", treecompare.Orphans), changes{accept("zk-0")}, "known"},
-		"accepted until later":         {nil, changes{accept("zk-0,until=1999-06-01T00:00:00Z")}, "known"},
-		"accepted until earlier":       {nil, changes{accept("zk-0,until=1998-06-01T00:00:00Z")}, "incomparable"},
+		"unlisted znode, accepted":     {unlisted, changes{accepting("zk-0")}, "known 2"},
+		"orphans, accepted":            {treeResult("0 12", "0", treecompare.Orphans), changes{accepting("zk-0")}, "known"},
+		"accepted until later":         {nil, changes{accepting("zk-0,until=1999-06-01T00:00:00Z")}, "known"},
+		"accepted until earlier":       {nil, changes{accepting("zk-0,until=1998-06-01T00:00:00Z")}, "incomparable"},
 		"partial result":               {skipped, nil, "incomparable suspect"},
-		"partial result, accepted":     {skipped, changes{accept("zk-0")}, "known 2"},
+		"partial result, accepted":     {skipped, changes{accepting("zk-0")}, "known 2"},
 		"error":                        {nil, changes{mismatching(2)}, "incomparable suspect"},
-		"error, accepted":              {nil, changes{mismatching(2), accept("zk-0")}, "known 2"},
-		"error, minority accepted":     {nil, changes{mismatching(2), accept("zk-2")}, "known 0 1"},
-		"error, earlier Pod accepted":  {nil, changes{accept("gone")}, "incomparable"},
+		"error, accepted":              {nil, changes{mismatching(2), accepting("zk-0")}, "known 2"},
+		"error, minority accepted":     {nil, changes{mismatching(2), accepting("zk-2")}, "known 0 1"},
+		"error, earlier Pod accepted":  {nil, changes{accepting("gone")}, "incomparable"},
 		"leader mismatches too":        {nil, changes{mismatching(0), mismatching(2)}, "incomparable"},
 		"mismatch with an old leader":  {nil, changes{mismatching(2), func(snap *state.Snapshot) { snap.Members[2].Report.Agent.Consistency.Zxid-- }}, "incomparable"},
 	} {

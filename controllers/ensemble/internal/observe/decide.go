@@ -32,6 +32,8 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 		if decision.Action != plan.Prove {
 			if needsComparison(snap, decision) {
 				ob.compareTrees(ctx, snap)
+			} else if dailyComparisonDue(snap, decision) {
+				ob.compareDaily(ctx, snap)
 			}
 			ob.serverRestarts.record(snap, decision)
 			blockEvictions(snap, decision)

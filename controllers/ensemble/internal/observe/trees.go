@@ -2,23 +2,19 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
 
 const (
-	// maxTreeRuns is the number of comparisons that run at once, over all ensembles.
-	maxTreeRuns = 2
-	// treeTimeout ends a comparison, so that one ensemble cannot keep the others waiting.
-	treeTimeout = 30 * time.Minute
 	// treeAttempts is the number of consecutive errors after which a comparison counts as failed.
 	treeAttempts = 3
 	// treeValidity is how long equal trees permit steps. A server can copy the tree without restarting.
@@ -27,16 +23,20 @@ const (
 	// treeRepeatFactor times its duration if that is longer.
 	treeRepeat       = time.Minute
 	treeRepeatFactor = 10
+	// overrideGrace is how long a comparison can delay the user's choice of the data to keep. A comparison by
+	// checksums usually takes less, and shows which members must be repaired first.
+	overrideGrace = 30 * time.Second
+	// lastEqualPrecision keeps frequent comparisons from causing status updates.
+	lastEqualPrecision = time.Hour
 )
 
 // treeChecks runs the comparisons of whole trees in the background. A restarted operator repeats them.
 type treeChecks struct {
 	// Compare replaces [treecompare.Compare] in tests.
-	Compare func(context.Context, *zkclient.Client, []treecompare.Member, treecompare.Options) (*treecompare.Result, error)
+	Compare compareFunc
 
 	checks state.Cache[treeCheck]
-	once   sync.Once
-	slots  chan struct{}
+	queue  treeQueue
 }
 
 // treeCheck is the state of one ensemble's comparisons.
@@ -46,18 +46,12 @@ type treeCheck struct {
 	disputed      bool              // in the previous reconcile
 	diverged      map[string]bool   // by Pod name, as last compared
 	harmless      map[string]string // by Pod name, the defects with which the trees were equal
-}
+	failed, slow  bool              // the latest comparison has failed, or exceeded overrideGrace
 
-// treeRun is one comparison.
-type treeRun struct {
-	treeScope
-	clock  state.Clock
-	cancel context.CancelFunc
-	done   chan struct{} // closed when the following fields are set
-
-	result       *treecompare.Result
-	err          error
-	began, ended time.Time
+	daily dailyCheck
+	// The status has copies of these, from which a restarted operator continues.
+	unconfirmed []v1alpha1.DifferenceReport
+	lastEqual   time.Time
 }
 
 // treeScope identifies what a comparison applies to.
@@ -133,16 +127,16 @@ func (c *treeCheck) update(now treeScope) {
 }
 
 func (c *treeCheck) collect() {
-	select {
-	case <-c.running.done:
-	default:
+	if !c.running.finished() {
+		c.slow = c.slow || c.running.clock.Since(c.running.requested) > overrideGrace
 		return
 	}
 	if c.errors++; c.running.err == nil {
 		c.errors = 0
 	}
-	if c.errors == 0 || c.errors >= treeAttempts || c.running.ended.Sub(c.running.began) >= treeTimeout {
+	if c.errors == 0 || c.errors >= treeAttempts || errors.Is(c.running.err, errNoProgress) {
 		c.last = c.running
+		c.failed, c.slow = c.last.failure() != "", c.last.ended.Sub(c.last.requested) > overrideGrace
 	}
 	c.running = nil
 }
@@ -150,6 +144,22 @@ func (c *treeCheck) collect() {
 // recentlyEqual reports whether there was a comparison that found equal trees, and has not expired.
 func (r *treeRun) recentlyEqual() bool {
 	return r != nil && r.failure() == "" && len(r.result.Groups) == 1 && r.clock.Since(r.ended) <= treeValidity
+}
+
+// differs reports whether a comparison found members that differ, or that would differ from a copy of themselves.
+func (r *treeRun) differs() bool {
+	return r.err == nil && (len(r.result.Groups) > 1 || r.result.Totals[treecompare.Orphans] > 0)
+}
+
+// equal reports whether a comparison covered the whole tree, and found no such members.
+func (r *treeRun) equal() bool { return r.failure() == "" && !r.differs() }
+
+// noteEqual records the time of a comparison that found all members equal.
+func (c *treeCheck) noteEqual(snap *state.Snapshot, r *treeRun) {
+	all := r != nil && len(r.processes) == len(snap.Members) && len(r.processes) > 1
+	if all && r.equal() && r.began.Sub(c.lastEqual) > lastEqualPrecision {
+		c.lastEqual = r.began.Truncate(time.Second)
+	}
 }
 
 // failure returns why the comparison does not cover the whole tree, or "".
@@ -179,42 +189,22 @@ func (ob *Observer) compareTrees(ctx context.Context, snap *state.Snapshot) {
 	if c.running != nil || scope.term == "" || hasRecentResult {
 		return
 	}
-	members := make([]treecompare.Member, 0, len(scope.processes))
-	for _, m := range comparedMembers(snap) {
-		members = append(members, treecompare.Member{Name: m.LivePod.Name, Addr: m.Target().ClientAddr})
-	}
-	c.running = &treeRun{treeScope: scope, clock: snap.Clock, done: make(chan struct{})}
-	ctx, c.running.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	c.running = ob.startComparison(ctx, snap, scope, false)
 	t.checks.Set(snap.Ensemble.UID, c)
-	go t.run(ctx, c.running, ob.zooKeeper(snap), members, snap.SuperuserPassword())
 }
 
-func (t *treeChecks) run(ctx context.Context, run *treeRun, client *zkclient.Client, members []treecompare.Member, password string) {
-	defer close(run.done)
-	defer run.cancel()
-	t.once.Do(func() {
-		if t.slots = make(chan struct{}, maxTreeRuns); t.Compare == nil {
-			t.Compare = treecompare.Compare
-		}
-	})
-	select {
-	case t.slots <- struct{}{}:
-		defer func() { <-t.slots }()
-	case <-ctx.Done():
-		run.err = ctx.Err()
-		return
-	}
-	run.began = run.clock.Now()
-	ctx, cancel := context.WithTimeout(ctx, treeTimeout)
-	defer cancel()
-	run.result, run.err = t.Compare(ctx, client, members, treecompare.Options{Password: password})
-	run.ended = run.clock.Now()
-}
-
-// forget cancels the comparison of an ensemble and drops its result.
-func (t *treeChecks) forget(ensemble types.UID) {
-	if c, _ := t.checks.Get(ensemble); c.running != nil {
+// rest cancels the comparison and drops its result, except for the daily one.
+func (c *treeCheck) rest() {
+	if c.running != nil {
 		c.running.cancel()
 	}
+	*c = treeCheck{daily: c.daily, lastEqual: c.lastEqual}
+}
+
+// forget cancels the comparisons of an ensemble and drops their results.
+func (t *treeChecks) forget(ensemble types.UID) {
+	c, _ := t.checks.Get(ensemble)
+	c.rest()
+	c.daily.stop()
 	t.checks.Delete(ensemble)
 }

@@ -20,6 +20,7 @@ const UnprotectedFlag = "-XX:+NoLauncher"
 // copies the leader's losses and heals none, and a repair without protection loses a znode.
 type Trees struct {
 	Lacks       map[string]string // the path that a member lacks, by Pod name; nil disables restarts and repairs
+	LacksOnce   string            // a Pod that only the next comparison finds incomplete
 	scheduled   map[string]bool   // a repair, at the next start
 	Shared      []treecompare.Difference
 	Err         error
@@ -30,7 +31,7 @@ func replayOf(pod *corev1.Pod) *agentapi.Replay {
 	if HasFlag(pod, UnprotectedFlag) {
 		return &agentapi.Replay{Reason: "the self-test failed"}
 	}
-	return &agentapi.Replay{Protected: true}
+	return &agentapi.Replay{Protected: true, Checksums: true}
 }
 
 // WithTrees reads or changes the trees.
@@ -109,7 +110,11 @@ func (s *Servers) compareTrees(_ context.Context, _ *zkclient.Client, members []
 	}
 	byPath := map[string][]string{}
 	for _, m := range members {
-		byPath[s.trees.Lacks[m.Name]] = append(byPath[s.trees.Lacks[m.Name]], m.Name)
+		path := s.trees.Lacks[m.Name]
+		if m.Name == s.trees.LacksOnce {
+			path, s.trees.LacksOnce = "/once", ""
+		}
+		byPath[path] = append(byPath[path], m.Name)
 	}
 	result := &treecompare.Result{Differences: slices.Clone(s.trees.Shared)}
 	for path, group := range byPath {

@@ -18,6 +18,11 @@ type DataCheck struct {
 	Failure   string              // why the trees were not compared in full
 	Undecided string              // why the result does not show whose data is right
 	Expired   bool                // the result is too old to permit a step
+	Awaited   bool                // a result is still wanted, although no step waits for it
+
+	LastEqual    time.Time                   // when all members were last found equal, or zero
+	Unconfirmed  []v1alpha1.DifferenceReport // reports that no comparison has confirmed or refuted
+	DailyFailure string                      // why the last daily comparison had no verdict
 }
 
 // Comparable reports whether a member serves and its agent compares its data.

@@ -188,6 +188,10 @@ func dataWarnings(snap *state.Snapshot) []string {
 		warnings = append(warnings, fmt.Sprintf("The data of %s replaces that of any member that differs. Fix: When the ensemble is Ready, run: kubectl annotate zke %s -n %s %s-",
 			m.LivePod.Name, e.Name, e.Namespace, v1alpha1.AnnotationAcceptDataOf))
 	}
+	if failure := snap.Data.DailyFailure; failure != "" {
+		warnings = append(warnings, fmt.Sprintf("The daily comparison of the members' trees has no result, and is repeated hourly: %s. Fix: Run kubectl zk verify %s -n %s",
+			kube.Truncated(failure, kube.MaxLine/3), e.Name, e.Namespace))
+	}
 	if snap.Data.Result == nil || snap.Disputed() {
 		return warnings
 	}

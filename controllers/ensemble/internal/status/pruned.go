@@ -13,11 +13,12 @@ import (
 type newerFields struct {
 	Members                 []v1alpha1.MemberStatus
 	Recovery                v1alpha1.RecoveryStatus
+	Comparison              v1alpha1.ComparisonStatus
 	RestoreJob, BeforePause string
 }
 
 func newerFieldsOf(s *v1alpha1.ZooKeeperEnsembleStatus) newerFields {
-	return newerFields{slices.Clone(s.Members), s.Recovery, s.RestoreJob, s.BeforePause}
+	return newerFields{slices.Clone(s.Members), s.Recovery, *s.Comparison.DeepCopy(), s.RestoreJob, s.BeforePause}
 }
 
 // prunedFields are those fields as they were written, and as the API server stored them. The two differ if the
@@ -27,7 +28,8 @@ type prunedFields struct{ written, stored newerFields }
 // recordPruned remembers a status write if the API server dropped some of its fields.
 func (c *Caches) recordPruned(ensemble types.UID, written, stored newerFields) {
 	// A CRD has all of these fields or none, so after its upgrade the first stored one causes a full write.
-	noneStored := stored.Recovery == v1alpha1.RecoveryStatus{} && stored.RestoreJob == "" && stored.BeforePause == ""
+	noneStored := stored.Recovery == v1alpha1.RecoveryStatus{} && stored.RestoreJob == "" && stored.BeforePause == "" &&
+		stored.Comparison.LastEqualTime.IsZero() && len(stored.Comparison.UnconfirmedReports) == 0
 	onlyPruned := noneStored && slices.EqualFunc(written.Members, stored.Members, sameInEveryCRD)
 	if !onlyPruned || equality.Semantic.DeepEqual(written, stored) {
 		c.pruned.Delete(ensemble)
@@ -48,7 +50,7 @@ func sameInEveryCRD(a, b v1alpha1.MemberStatus) bool {
 // every reconcile would write the status and report each failure again.
 func (c *Caches) RestorePruned(e *v1alpha1.ZooKeeperEnsemble) {
 	if p, found := c.pruned.Get(e.UID); found && equality.Semantic.DeepEqual(newerFieldsOf(&e.Status), p.stored) {
-		e.Status.Members = slices.Clone(p.written.Members)
+		e.Status.Members, e.Status.Comparison = slices.Clone(p.written.Members), *p.written.Comparison.DeepCopy()
 		e.Status.Recovery, e.Status.RestoreJob, e.Status.BeforePause = p.written.Recovery, p.written.RestoreJob, p.written.BeforePause
 	}
 }

@@ -68,6 +68,7 @@ func observedStatus(snap *state.Snapshot, statefulSetWritten bool) v1alpha1.ZooK
 	if quorum := &snap.QuorumTLS; quorum.Enabled {
 		s.TLS.Quorum = quorum.Least().String()
 	}
+	s.Comparison.LastEqualTime.Time, s.Comparison.UnconfirmedReports = snap.Data.LastEqual, snap.Data.Unconfirmed
 	setCertificateStatus(snap, &s.TLS)
 	var followers int32 // of a migration's source; they are ready before they vote
 	for i := range snap.Members {

@@ -1,0 +1,101 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
+)
+
+func failing(context.Context) (*treecompare.Result, error) { return nil, errors.New("refused") }
+
+func endless(ctx context.Context) (*treecompare.Result, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func accepting(pod string) snapshotChange {
+	return func(snap *state.Snapshot) {
+		snap.Ensemble.Annotations = map[string]string{v1alpha1.AnnotationAcceptDataOf: pod}
+	}
+}
+
+func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
+	t.Parallel()
+	partial := treeResult("01 2", "01", treecompare.Missing)
+	partial.Skipped = []treecompare.Skipped{{Path: "/large"}}
+	untested := func(snap *state.Snapshot) { snap.Members[2].Report.Agent.Consistency = &agentapi.Consistency{} }
+	for name, c := range map[string]struct {
+		compare func(context.Context) (*treecompare.Result, error)
+		then    snapshotChange
+		want    string
+	}{
+		"withdrawn":             {failing, protected(), "known"},
+		"repeated":              {failing, mismatching(2), "incomparable suspect"},
+		"not tested again":      {failing, untested, "incomparable suspect"},
+		"server restarted":      {failing, startedAfterElection(2, time.Hour), "incomparable suspect"},
+		"server stopped":        {failing, stoppedMember(2), "incomparable suspect"},
+		"another one restarted": {failing, startedAfterElection(1, time.Hour), "known"},
+		"difference was seen":   {func(context.Context) (*treecompare.Result, error) { return partial, nil }, protected(), "incomparable suspect"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				ob, all := comparingWith(c.compare), protected(0, 1, 2)
+				for range treeAttempts + 1 {
+					verdict(t, ob, all, mismatching(2))
+				}
+				check, _ := ob.Trees.checks.Get("")
+				stored := func(snap *state.Snapshot) {
+					reportedBeforeElection(snap)
+					snap.Ensemble.Status.Comparison.UnconfirmedReports = check.unconfirmed
+				}
+				// A restarted operator has only the status, and its comparisons fail.
+				for _, ob := range []*Observer{ob, comparingWith(failing)} {
+					for range treeAttempts {
+						verdict(t, ob, all, stored, c.then)
+					}
+					expectVerdict(t, ob, c.want, all, stored, c.then)
+				}
+			})
+		})
+	}
+}
+
+func TestTrees_AnOverrideEndsTheWaitForAComparison(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ob := comparingWith(endless)
+		defer ob.Forget("")
+		expectVerdict(t, ob, "uncompared suspect", mismatching(2))
+		expectVerdict(t, ob, "uncompared suspect", mismatching(2), accepting("zk-0"))
+		<-time.After(2 * overrideGrace)
+		expectVerdict(t, ob, "uncompared suspect", mismatching(2))
+		expectVerdict(t, ob, "known 2", mismatching(2), accepting("zk-0"))
+		expectVerdict(t, ob, "known", accepting("zk-0"), startedAfterElection(2, time.Hour))
+		expectVerdict(t, ob, "uncompared", startedAfterElection(2, time.Hour))
+	})
+}
+
+// Digests do not show which members still lack the accepted member's znodes.
+func TestTrees_AnOverrideKeepsComparingAfterAConfirmedDifference(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ob := comparingWith(func(context.Context) (*treecompare.Result, error) {
+			<-time.After(2 * overrideGrace)
+			return treeResult("01 2", "2", treecompare.Missing), nil
+		})
+		all, elected := protected(0, 1, 2), func(snap *state.Snapshot) { snap.Members[0].Report.Agent.Epoch = 3 }
+		verdict(t, ob, all, mismatching(2))
+		<-time.After(3 * overrideGrace)
+		expectVerdict(t, ob, "known 0 1", all, accepting("zk-2"))
+		expectVerdict(t, ob, "uncompared suspect 0 1", all, accepting("zk-2"), elected)
+		<-time.After(3 * overrideGrace)
+	})
+}
