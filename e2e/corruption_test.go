@@ -119,29 +119,64 @@ var _ = Describe("A member with unusable files", Ordered, ContinueOnFailure, Lab
 	}, NodeTimeout(5*time.Minute))
 })
 
+// Both endings have the same Adler-32 checksum, so a file stays valid if one replaces the other.
+const rightEnding, wrongEnding = "-ccc", "-dad"
+
+// restartWithWrongText replaces the ending of a word in a member's files, and deletes its Pod.
+func (e *Ensemble) restartWithWrongText(ctx context.Context, ordinal int, word string) {
+	GinkgoHelper()
+	old, rightText, wrongText := got(e.Pod(ctx, ordinal)), word+rightEnding, word+wrongEnding
+	Await(ctx, reportTimeout, "its log has the text", func(ctx context.Context) error {
+		_, err := e.Run(ctx, ordinal, "grep -aq "+rightText+" /data/version-2/log.*")
+		return err
+	})
+	got(e.Run(ctx, ordinal, `for f in /data/version-2/snapshot.* /data/version-2/log.*; do for at in $(grep -abo `+rightText+` "$f" | cut -d: -f1); do
+		printf `+wrongText+` | dd of="$f" bs=1 seek="$at" conv=notrunc status=none; done; done`))
+	must(e.DeletePod(ctx, ordinal))
+	e.AwaitNewPod(ctx, old, time.Minute)
+}
+
 var _ = Describe("A member that serves", Ordered, ContinueOnFailure, Label("failures"), func() {
 	var folder string
 	BeforeAll(func() { folder = pluginFolder() })
 	zk := Running("replaced", StorageClass("standard"), RepairPolicy(v1alpha1.RepairManual))
 
-	It("is reported and repaired if its data has diverged", Label("diverged"), func(ctx SpecContext) {
-		// Both values have the same Adler-32 checksum, so the changed files are valid.
-		const right, wrong = "DIVERGE-ccc", "DIVERGE-dad"
-		victim, from := zk.Follower(), time.Now()
-		got(zk.CreateZnode(ctx, victim, "/diverge", right))
-		old, over := got(zk.Pod(ctx, victim)), zk.Disturb("change its data", victim)
-		Await(ctx, reportTimeout, "its log has the znode", func(ctx context.Context) error {
-			_, err := zk.Run(ctx, victim, "grep -aq "+right+" /data/version-2/log.*")
-			return err
+	It("is repaired after the daily comparison if only an ACL differs", Label("daily-comparison"), func(ctx SpecContext) {
+		victim, verify := zk.Followers()[1], []string{"verify", zk.Name, "-o", "json"}
+		zk.plugin(ctx, folder, "", "shell", zk.Name, "--", "create", "/acl", "data", "world:anyone:r,digest:READER"+rightEnding+":x:r")
+		over := zk.Disturb("change an ACL", victim)
+		zk.restartWithWrongText(ctx, victim, "READER")
+		zk.AwaitHealthy(ctx, healTimeout)
+		Await(ctx, time.Minute, "the digests show nothing", func(ctx context.Context) error { return zk.says(ctx, "Consistent", "True") })
+
+		dayAgo := time.Now().Add(-25 * time.Hour).UTC().Format(time.RFC3339)
+		zk.kubectlWith(ctx, folder, "", "patch", "zke", zk.Name, "--subresource=status", "--type=merge",
+			"--patch", `{"status":{"comparison":{"lastEqualTime":"`+dayAgo+`"}}}`)
+		Await(ctx, 2*time.Minute, "the difference is reported", func(ctx context.Context) error {
+			return zk.saysWhy(ctx, "Consistent", "False", "MemberDiverged")
 		})
-		got(zk.Run(ctx, victim, `for f in /data/version-2/snapshot.* /data/version-2/log.*; do for at in $(grep -abo `+right+` "$f" | cut -d: -f1); do
-			printf `+wrong+` | dd of="$f" bs=1 seek="$at" conv=notrunc status=none; done; done`))
-		must(zk.DeletePod(ctx, victim))
-		zk.AwaitNewPod(ctx, old, time.Minute)
+		Expect(got(zk.Get(ctx)).Status.Activity).To(ContainSubstring(`ACLConflict at "/acl"`))
+
+		diverged, from := got(zk.Pod(ctx, victim)), time.Now()
+		must(zk.Change(ctx, RepairPolicy(v1alpha1.RepairAutomatic)))
+		zk.AwaitNewPod(ctx, diverged, 2*time.Minute)
+		zk.AwaitHealthy(ctx, 2*time.Minute)
+		Expect(got(zk.Get(ctx)).Status.Comparison.LastEqualTime.Time).To(BeTemporally(">", from))
+		Expect(zk.plugin(ctx, folder, "", verify...)).To(And(ContainSubstring(`"equal": true`), ContainSubstring(`"checksums": true`)))
+		must(zk.Change(ctx, RepairPolicy(v1alpha1.RepairManual)))
+		zk.AwaitHealthy(ctx, time.Minute)
+		over()
+	}, NodeTimeout(10*time.Minute))
+
+	It("is reported and repaired if its data has diverged", Label("diverged"), func(ctx SpecContext) {
+		victim, from := zk.Followers()[0], time.Now()
+		got(zk.CreateZnode(ctx, victim, "/diverge", "DIVERGE"+rightEnding))
+		old, over := got(zk.Pod(ctx, victim)), zk.Disturb("change its data", victim)
+		zk.restartWithWrongText(ctx, victim, "DIVERGE")
 		Await(ctx, 90*time.Second, "the difference is reported", func(ctx context.Context) error {
 			return zk.saysWhy(ctx, "Consistent", "False", "MemberDiverged")
 		})
-		Expect(got(zk.GetZnode(ctx, victim, "/diverge")).Data).To(Equal(wrong))
+		Expect(got(zk.GetZnode(ctx, victim, "/diverge")).Data).To(Equal("DIVERGE" + wrongEnding))
 		Expect(zk.plugin(ctx, folder, "", "why", zk.Name)).To(And(ContainSubstring("MemberDiverged"), ContainSubstring(old.Name)))
 
 		diverged := got(zk.Pod(ctx, victim))
@@ -150,7 +185,7 @@ var _ = Describe("A member that serves", Ordered, ContinueOnFailure, Label("fail
 		zk.AwaitHealthy(ctx, 2*time.Minute)
 		Await(ctx, time.Minute, "the members agree", func(ctx context.Context) error { return zk.says(ctx, "Consistent", "True") })
 		over()
-		must(zk.holds(map[string]string{"/diverge": right})(ctx))
+		must(zk.holds(map[string]string{"/diverge": "DIVERGE" + rightEnding})(ctx))
 		Expect(got(zk.hosted(ctx, victim)).run(ctx, "moved-files")).To(ContainSubstring("/log."), "the files that were moved aside")
 		zk.expectWritesWentOn(from)
 	}, NodeTimeout(8*time.Minute))
