@@ -98,6 +98,10 @@ func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Clus
 	}}
 	result, err := treecompare.Compare(ctx, servers, members, treecompare.Options{
 		Password: password, MaxDifferences: o.limit, MaxMemory: verifyMemory, Progress: verifyProgress(s),
+		Walking: func(cause error) {
+			first, _, _ := strings.Cut(cause.Error(), "\n")
+			fmt.Fprintf(s.Err, "Reading every znode, because %s\n", cli.Printable(first))
+		},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%w\nRun the command again when all members serve, or select those that do with --members", err)

@@ -1,23 +1,20 @@
 package treecompare
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
 
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
 
 const (
-	// scanMemory bounds the znodes of one scan for paths. More would save no time, because another scan of sums is cheaper.
-	scanMemory = 16 << 20
-	// nomineeBytes estimates the memory of a znode in that scan.
-	nomineeBytes = 4 * entryOverhead
+	// fewZnodes are fetched at once. For more, another scan of sums is cheaper.
+	fewZnodes = 40_000
+	// nomineeBytes estimates the memory of a fetched znode.
+	nomineeBytes = 2 * entryOverhead
 )
 
 // ErrNoChecksums means that [Options.ChecksumsOnly] is set, and that a member has provided none.
@@ -31,6 +28,7 @@ type checksums struct {
 	*comparison
 	scan    func(m *member, scan *zkclient.Scan) (int64, error)
 	zxid    int64   // every member has applied it
+	portion int     // the number of buckets whose znodes should fit in memory
 	orphans []int64 // by member
 }
 
@@ -55,26 +53,62 @@ func (c *comparison) compareByChecksums(ctx context.Context, client *zkclient.Cl
 		return fmt.Errorf("%w: %w", ErrNoChecksums, err)
 	}
 	c.result.Znodes, c.result.Checksums = znodes, true
-	perScan := max(int(int64(min(c.memory, scanMemory))/nomineeBytes*agentapi.ChecksumBuckets/max(znodes, 1)), 1)
-	for len(unequal) > perScan && len(unequal) <= len(buckets)*9/10 { // while scans of sums still narrow it down
+	bucketsOf := func(count int64) int { return max(int(count*agentapi.ChecksumBuckets/max(znodes, 1)), 1) }
+	for len(unequal) > bucketsOf(fewZnodes) && len(unequal) <= len(buckets)*9/10 { // while scans of sums still narrow it down
 		buckets = unequal
 		if unequal, _, err = s.unequalBuckets(buckets); err != nil {
 			return err
 		}
 	}
-	return s.compareBuckets(unequal, perScan)
+	s.portion = min(bucketsOf(int64(c.memory/2/nomineeBytes)), agentapi.ChecksumBuckets)
+	return s.compareUnequal(unequal)
 }
 
-func (s *checksums) compareBuckets(buckets []uint16, perScan int) error {
-	for done := 0; done < len(buckets); done += perScan {
-		s.setProgress(Progress{Compared: s.total * int64(agentapi.ChecksumBuckets-len(buckets)+done) / agentapi.ChecksumBuckets, Total: s.total})
-		if err := s.compareZnodes(buckets[done:min(done+perScan, len(buckets))]); err != nil {
+// compareUnequal reads the znodes that differ in the unequal buckets.
+//
+// Below a znode that no member lists, a walk finds nothing, and the znodes only count as [Orphans]. That is
+// not known for a single path, so all paths that no member can reach are compared if any listing is in question.
+func (s *checksums) compareUnequal(buckets []uint16) error {
+	var unreachable []uint16
+	err := s.eachPortion(buckets, func(portion []uint16, nominees nomineeSet) error {
+		if len(nominees.where(s.belowUnlisted)) > 0 {
+			unreachable = append(unreachable, portion...)
+		}
+		if err := s.compareEntries(nominees.where(func(n *nominee) bool { return s.differs(n) && !s.belowUnlisted(n) })); err != nil {
 			return err
 		}
+		return s.confirmOrphans(nominees.where(func(n *nominee) bool { return n.unlisted == n.having }), nominees)
+	})
+	if err == nil && s.result.Totals[Unlisted]+s.result.Totals[ACLLost] > 0 {
+		err = s.eachPortion(unreachable, func(_ []uint16, nominees nomineeSet) error { return s.compareEntries(nominees.where(s.belowUnlisted)) })
+	}
+	if err != nil {
+		return err
 	}
 	s.addOrphans(s.orphans)
 	// A member that has restarted since its scan has another tree.
 	return s.each(func(_ int, m *member) error { return m.reader.Reconnect() })
+}
+
+// differs reports whether a znode looks different, and some member's parent lists it.
+func (s *checksums) differs(n *nominee) bool {
+	listed := n.having &^ n.unlisted
+	return listed != 0 && (n.suspect || listed != s.all)
+}
+
+// belowUnlisted reports whether a znode looks different, and has an unlisted ancestor on each member that has it.
+func (s *checksums) belowUnlisted(n *nominee) bool {
+	return s.differs(n) && n.unreachable == n.having && n.unlisted == 0
+}
+
+func (s *checksums) compareEntries(entries []entry) error {
+	for batch := range slices.Chunk(entries, batchSize) {
+		if err := s.compareBatch(batch); err != nil {
+			return err
+		}
+		s.advance(0)
+	}
+	return nil
 }
 
 // unequalBuckets returns the buckets whose sums differ or that have a defect, and the most znodes that a member has in all.
@@ -107,93 +141,9 @@ func (s *checksums) unequalBuckets(buckets []uint16) (unequal []uint16, znodes i
 	return unequal, slices.Max(counts), nil
 }
 
-// nominee is a znode in an unequal bucket, as the members that have it describe it.
-type nominee struct {
-	hash                          int64
-	having, unlisted, unreachable memberSet
-	suspect                       bool    // the hashes differ, or an ACL is lost
-	subtree                       []int64 // by member, if any does not list it
-}
-
-func (n *nominee) add(member, members int, znode zkclient.ZnodeChecksum) {
-	if n.having == 0 {
-		n.hash = znode.Hash
-	}
-	n.having |= 1 << member
-	n.suspect = n.suspect || znode.Hash != n.hash || znode.Flags&agentapi.ZnodeLostACL != 0
-	if znode.Flags&agentapi.ZnodeUnreachable != 0 {
-		n.unreachable |= 1 << member
-	}
-	if znode.Flags&agentapi.ZnodeUnlisted != 0 {
-		if n.unlisted == 0 {
-			n.subtree = make([]int64, members)
-		}
-		n.unlisted, n.subtree[member] = n.unlisted|1<<member, znode.Subtree
-	}
-}
-
-// compareZnodes fetches the hash of each znode in some buckets, and reads those that differ.
-func (s *checksums) compareZnodes(buckets []uint16) error {
-	nominees, fit, err := s.nominees(buckets)
-	switch half := len(buckets) / 2; {
-	case err != nil:
-		return err
-	case !fit && half == 0:
-		s.skip("/", "the paths that share a checksum exceed the memory limit")
-		return nil
-	case !fit:
-		if err := s.compareZnodes(buckets[:half]); err != nil {
-			return err
-		}
-		return s.compareZnodes(buckets[half:])
-	}
-	var differing, orphans []entry
-	for _, path := range slices.Sorted(maps.Keys(nominees)) {
-		n := nominees[path]
-		e := entry{path: path, listed: n.having &^ n.unlisted, unlisted: n.unlisted}
-		switch {
-		case e.listed == 0:
-			orphans = append(orphans, e)
-		case n.unreachable == n.having && n.unlisted == 0: // it counts for the subtree of an orphan
-		case n.suspect || e.listed != s.all:
-			differing = append(differing, e)
-		}
-	}
-	for batch := range slices.Chunk(differing, batchSize) {
-		if err := s.compareBatch(batch); err != nil {
-			return err
-		}
-		s.advance(0)
-	}
-	return s.confirmOrphans(orphans, nominees)
-}
-
-func (s *checksums) nominees(buckets []uint16) (nominees map[string]*nominee, fit bool, err error) {
-	var mu sync.Mutex
-	nominees, memory := map[string]*nominee{}, s.memory/2
-	err = s.each(func(i int, m *member) error {
-		_, err := s.scan(m, &zkclient.Scan{
-			Zxid: s.zxid, Buckets: buckets, Progress: func(int64) { s.advance(0) },
-			Znode: func(znode zkclient.ZnodeChecksum) bool {
-				mu.Lock()
-				defer mu.Unlock()
-				n := cmp.Or(nominees[znode.Path], &nominee{})
-				if n.having == 0 && !memory.take(znode.Path) {
-					return false
-				}
-				n.add(i, len(s.members), znode)
-				nominees[znode.Path] = n
-				return true
-			},
-		})
-		return err
-	})
-	return nominees, memory >= 0, err
-}
-
 // confirmOrphans counts the subtrees of the znodes that no member lists. A scan also sees a znode unlisted
 // while a client deletes it.
-func (s *checksums) confirmOrphans(orphans []entry, nominees map[string]*nominee) error {
+func (s *checksums) confirmOrphans(orphans []entry, nominees nomineeSet) error {
 	for batch := range slices.Chunk(orphans, batchSize) {
 		views, err := s.read(pathsOf(batch))
 		if err != nil {

@@ -45,6 +45,8 @@ type Options struct {
 	MaxMemory int
 	// ChecksumsOnly forbids a walk.
 	ChecksumsOnly bool
+	// Walking, if set, is called with the cause before a walk.
+	Walking func(cause error)
 }
 
 // memberSet has one bit for each member, by index.
@@ -99,6 +101,7 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 		if m.Anonymous {
 			reader = client.NewAnonymousReader(ctx, m.Addr, m.Before36)
 		}
+		reader.RejectRejoin = true
 		reader.IgnorePasswords = slices.ContainsFunc(members, func(m Member) bool { return m.Anonymous })
 		c.members = append(c.members, &member{Member: m, reader: reader, hiddenMemory: c.memory / 16})
 	}
@@ -125,8 +128,12 @@ func (c *comparison) run(ctx context.Context, client *zkclient.Client) error {
 	for _, m := range c.members {
 		c.total = max(c.total, m.unseen)
 	}
-	if err := c.compareByChecksums(ctx, client); !errors.Is(err, ErrNoChecksums) || c.ChecksumsOnly {
+	err = c.compareByChecksums(ctx, client)
+	if !errors.Is(err, ErrNoChecksums) || c.ChecksumsOnly {
 		return err
+	}
+	if c.Walking != nil {
+		c.Walking(err)
 	}
 	c.setProgress(Progress{Total: c.total})
 	if err := c.walk([]entry{{path: "/", listed: c.all}}); err != nil {

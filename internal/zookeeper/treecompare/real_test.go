@@ -219,6 +219,19 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 	})
 
 	servers.Shutdown()
+	servers[0].SetSnapshot(late, early.Czxid)
+	servers[1].SetSnapshot(unseal(late).without("/p/c/d").set("/p/c", pzxidAt, early.Czxid).seal(), zxid)
+	servers.Start()
+	t.Run("the only copy is below an unlisted znode", func(t *testing.T) {
+		for _, compared := range [][]Member{members[:2], byWalk(members[:2])} {
+			r := compare(t, Options{}, compared...)
+			if !slices.ContainsFunc(r.Differences, func(d Difference) bool { return d.Path == "/p/c/d" && d.Kind == Missing }) || len(r.Complete) > 0 {
+				t.Errorf("got %+v", r)
+			}
+		}
+	})
+
+	servers.Shutdown()
 	world := func(perms byte) []byte { return text([]byte{0, 0, 0, perms}, "world") }
 	servers[0].SetSnapshot(unseal(bytes.Replace(late, world(zk.PermWrite), world(0), 1)).set("/lost", aclKeyAt, 999).seal(), zxid)
 	servers[1].SetSnapshot(unseal(bytes.Replace(late, []byte("value-1"), []byte("value-2"), 1)).

@@ -66,9 +66,12 @@ func (c *Client) scan(ctx context.Context, addr, password string, scan *Scan) (i
 	if silence.Stop(); err == nil {
 		_, err = io.WriteString(conn, scan.request())
 	}
-	if _, rejected := errors.AsType[statusError](err); rejected {
+	switch status, rejected := errors.AsType[statusError](err); {
+	case status == http.StatusNotFound:
+		return 0, errors.New("checksums need replay protection and an agent newer than 0.2.0")
+	case rejected:
 		return 0, err
-	} else if err != nil {
+	case err != nil:
 		return 0, fmt.Errorf("%w: %w", errConnectionLost, err)
 	}
 	return scan.read(&decoder{from: bufio.NewReaderSize(patientReader{conn}, 32<<10)})
@@ -117,11 +120,14 @@ func (s *Scan) request() string {
 }
 
 func (s *Scan) read(d *decoder) (int64, error) {
-	for d.err == nil {
+	for scanned := int64(-1); d.err == nil; {
 		d.left = math.MaxInt // records have no length
 		switch record := d.byte(); {
 		case record == agentapi.RecordProgress:
-			s.Progress(d.int64())
+			if now := d.int64(); now > scanned {
+				scanned = now
+				s.Progress(now)
+			}
 		case record == agentapi.RecordSum && s.Sum != nil:
 			s.Sum(uint16(d.byte())<<8|uint16(d.byte()), d.int64(), d.byte() != 0)
 		case record == agentapi.RecordZnode && s.Znode != nil:

@@ -64,15 +64,17 @@ func (f *Fingerprint) DeniesAll() bool { return f.ACL.Sum == denyAll }
 type Reader struct {
 	// IgnorePasswords omits the password hashes of digest ACLs, which a server shows only to a znode's administrators.
 	IgnorePasswords bool
+	// RejectRejoin makes a new session fail with [ErrRejoined] unless the server has served without interruption.
+	RejectRejoin bool
 
 	anonymous, before36, denied bool
 
-	open       func() (*pipeline, error)
-	canceled   <-chan struct{}
-	lastID     int64 // of the previous session, or 0
-	renewAfter time.Duration
-	session    *pipeline
-	successor  *pipeline // has the watch too, and has not taken over yet
+	open             func() (*pipeline, error)
+	canceled         <-chan struct{}
+	lastID, lastZxid int64 // of the previous sessions, or 0
+	renewAfter       time.Duration
+	session          *pipeline
+	successor        *pipeline // has the watch too, and has not taken over yet
 }
 
 // NewReader returns a reader for the superuser that connects at its first request, and fails once ctx has ended.
@@ -82,6 +84,7 @@ func (c *Client) NewReader(ctx context.Context, addr, password string) *Reader {
 
 // Close ends the session and its watch. A later request opens a new session.
 func (r *Reader) Close() {
+	r.lastZxid = r.Zxid()
 	r.session.close()
 	r.successor.close()
 	r.session, r.successor = nil, nil
@@ -91,9 +94,9 @@ func (r *Reader) Close() {
 // applies no transaction during a read.
 func (r *Reader) Zxid() int64 {
 	if r.session == nil {
-		return 0
+		return r.lastZxid
 	}
-	return r.session.zxid
+	return max(r.lastZxid, r.session.zxid)
 }
 
 // renew provides a session that is not about to end.

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// reconnectAttempts are made after a broken connection, a second apart.
-	reconnectAttempts = 10
+	// reconnectPatience is how long new attempts begin after a broken connection.
+	reconnectPatience = 10 * time.Second
 	// maxResumes bounds the repetitions of one operation.
 	maxResumes = 3
 	// maxSessionGap separates the session IDs of one period of serving from those of the next. A server counts them
@@ -20,14 +20,15 @@ var errConnectionLost = errors.New("the connection was lost")
 // ErrRejoined means that a server may have loaded another tree since the reader's first request.
 var ErrRejoined = errors.New("the server has restarted or joined another leader")
 
-// Reconnect replaces the session. It returns [ErrRejoined] unless the server has served without interruption.
+// Reconnect replaces the session.
 func (r *Reader) Reconnect() error {
 	r.Close()
 	session, err := r.open()
 	if err != nil {
 		return err
 	}
-	if gap := session.id - r.lastID; r.lastID != 0 && (gap < 0 || gap > maxSessionGap) {
+	gap := session.id - r.lastID
+	if rejoined := r.lastID != 0 && (gap < 0 || gap > maxSessionGap); rejoined && r.RejectRejoin {
 		session.close()
 		return ErrRejoined
 	}
@@ -55,9 +56,9 @@ func (r *Reader) interrupted(err error) bool {
 }
 
 func (r *Reader) reconnectPatiently() error {
-	for attempt := 1; ; attempt++ {
+	for start := time.Now(); ; {
 		err := r.Reconnect()
-		if !r.interrupted(err) || attempt == reconnectAttempts {
+		if !r.interrupted(err) || time.Since(start) > reconnectPatience {
 			return err
 		}
 		select {

@@ -166,6 +166,7 @@ final class Checksums {
         Deque<String> pending = new ArrayDeque<>();
         for (String path = root; path != null; path = pending.pollLast()) {
             reportProgress();
+            scanned++;
             DataNode node = tree.getNode(path);
             if (node == null) {
                 continue;
