@@ -21,6 +21,11 @@ type ComparisonStatus struct {
 	// +optional
 	LastEqualTime metav1.Time `json:"lastEqualTime,omitzero"`
 
+	// differenceTime is when a comparison confirmed that members differ. It is absent once they
+	// no longer do.
+	// +optional
+	DifferenceTime metav1.Time `json:"differenceTime,omitzero"`
+
 	// unconfirmedReports lists the servers that have reported a difference, until a comparison
 	// confirms or refutes it.
 	// +optional

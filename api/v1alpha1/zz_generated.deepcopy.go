@@ -381,6 +381,7 @@ func (in *ClientTLS) DeepCopy() *ClientTLS {
 func (in *ComparisonStatus) DeepCopyInto(out *ComparisonStatus) {
 	*out = *in
 	in.LastEqualTime.DeepCopyInto(&out.LastEqualTime)
+	in.DifferenceTime.DeepCopyInto(&out.DifferenceTime)
 	if in.UnconfirmedReports != nil {
 		in, out := &in.UnconfirmedReports, &out.UnconfirmedReports
 		*out = make([]DifferenceReport, len(*in))

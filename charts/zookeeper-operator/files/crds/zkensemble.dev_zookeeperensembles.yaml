@@ -5318,6 +5318,12 @@ spec:
                 description: comparison describes the operator's comparisons of the
                   members' trees.
                 properties:
+                  differenceTime:
+                    description: |-
+                      differenceTime is when a comparison confirmed that members differ. It is absent once they
+                      no longer do.
+                    format: date-time
+                    type: string
                   lastEqualTime:
                     description: |-
                       lastEqualTime is when a comparison last found the same tree on all members. It is updated

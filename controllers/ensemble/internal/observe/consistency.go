@@ -4,10 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
@@ -22,13 +20,7 @@ func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) 
 	e := snap.Ensemble
 	snap.Facts.DataAccepted = snap.AcceptedMember() != nil
 	c, known := ob.Trees.checks.Get(e.UID)
-	if !known {
-		c.unconfirmed = e.Status.Comparison.UnconfirmedReports
-	}
-	if recorded := e.Status.Comparison.LastEqualTime.Time; recorded.After(c.lastEqual) {
-		c.lastEqual = recorded
-	}
-	c.disputed = c.disputed || meta.IsStatusConditionFalse(e.Status.Conditions, v1alpha1.ConditionConsistent)
+	c.resume(&e.Status, known)
 	c.collectDaily(snap)
 	required := markUnprotected(snap) || snap.Facts.DataAccepted
 	if required || c.disputed || len(c.unconfirmed) > 0 || snap.AnyMember(snap.Differs) {
@@ -36,7 +28,7 @@ func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) 
 	} else if !c.last.recentlyEqual() && !snap.AnyMember(func(m *state.Member) bool { return !m.Health.Serves() }) {
 		c.rest()
 	}
-	snap.Data.LastEqual, snap.Data.Unconfirmed, snap.Data.DailyFailure = c.lastEqual, c.unconfirmed, c.daily.failure
+	snap.Data.Record, snap.Data.DailyFailure = c.record(), c.daily.recentFailure(snap.Clock.Now())
 	ob.Trees.checks.Set(e.UID, c)
 	return nil
 }
@@ -56,20 +48,19 @@ func (c *treeCheck) collectDaily(snap *state.Snapshot) {
 // observe derives the facts from the comparisons. Steps wait for one during a dispute, and if it is required.
 func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 	if c.diverged == nil {
-		c.diverged, c.harmless = map[string]bool{}, map[string]string{}
+		c.diverged, c.marked, c.harmless = map[string]bool{}, map[string]string{}, map[string]string{}
 	}
 	scope := c.scopeOf(snap)
 	if scope.term != "" { // otherwise the leader may only have missed a query
 		c.update(scope)
 	}
 	wasDisputed := c.disputed
-	confirmed := wasDisputed && len(c.unconfirmed) == 0
 	switch reported := len(scope.reports) > 0 || (wasDisputed && !c.reportsWithdrawn(snap)); {
 	case scope.term != "" && c.last != nil:
 		c.evaluate(snap, reported)
-	case scope.term != "" && c.overrideApplies(snap, confirmed):
+	case scope.term != "" && c.overrideApplies(snap):
 		snap.Data.Failure, snap.Data.Awaited = "the comparison has not finished", true
-		c.keepOnly(scope, equalTo(snap, snap.AcceptedMember()))
+		c.keepAccepted(snap, scope)
 	default:
 		snap.Facts.Trees, snap.Facts.LeaderSuspect = plan.TreesUncompared, reported
 	}
@@ -78,7 +69,7 @@ func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 		c.noteAgreement(snap)
 	}
 	c.noteEqual(snap, c.last)
-	c.trackReports(snap, scope, wasDisputed)
+	c.trackEvidence(snap, scope, wasDisputed)
 	if withdrawn := !c.disputed && len(c.unconfirmed) > 0; withdrawn && !required {
 		snap.Facts.Trees, snap.Data.Awaited = plan.TreesKnown, true
 	}
@@ -86,8 +77,8 @@ func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 
 // overrideApplies reports whether the user's choice of the data takes effect without a comparison. After a confirmed
 // difference, it waits for as long as comparisons succeed, because only they show which members still need a repair.
-func (c *treeCheck) overrideApplies(snap *state.Snapshot, confirmed bool) bool {
-	return snap.Facts.DataAccepted && (c.failed || (c.slow && !confirmed))
+func (c *treeCheck) overrideApplies(snap *state.Snapshot) bool {
+	return snap.Facts.DataAccepted && (c.failed || (c.slow && c.confirmed.IsZero()))
 }
 
 // noteAgreement expires an old result, and remembers the defects that made no difference.
@@ -119,9 +110,9 @@ func markUnprotected(snap *state.Snapshot) (found bool) {
 func (c *treeCheck) evaluate(snap *state.Snapshot, reported bool) {
 	f, data := &snap.Facts, &snap.Data
 	data.Result, data.Failure = c.last.result, kube.Relayed(c.last.failure())
-	switch accepted := snap.AcceptedMember(); {
-	case accepted != nil:
-		c.keepOnly(c.last.treeScope, equalTo(snap, accepted))
+	switch {
+	case f.DataAccepted:
+		c.keepAccepted(snap, c.last.treeScope)
 	case data.Failure != "":
 		treesDiffer := data.Result != nil && len(data.Result.Groups) > 1
 		f.Trees, f.LeaderSuspect = plan.TreesIncomparable, reported || treesDiffer
@@ -139,9 +130,19 @@ func (c *treeCheck) evaluate(snap *state.Snapshot, reported bool) {
 
 // keepOnly marks all other compared members as diverged.
 func (c *treeCheck) keepOnly(compared treeScope, right []string) {
-	for name := range compared.processes {
-		c.diverged[name] = !slices.Contains(right, name)
+	for name, process := range compared.processes {
+		c.diverged[name], c.marked[name] = !slices.Contains(right, name), process
 	}
+}
+
+// keepAccepted marks the members that differ from the one that the user has chosen. Without a result, a
+// mark lasts until its repair restarts the server, because digests cannot refute it.
+func (c *treeCheck) keepAccepted(snap *state.Snapshot, compared treeScope) {
+	accepted := snap.AcceptedMember()
+	c.keepOnly(compared, slices.DeleteFunc(slices.Clone(equalTo(snap, accepted)), func(name string) bool {
+		unrepaired := c.diverged[name] && c.marked[name] == compared.processes[name]
+		return snap.Data.Result == nil && unrepaired && name != accepted.LivePod.Name
+	}))
 }
 
 // absentVoter names a voter that was not compared and whose data may be right, or returns "".

@@ -45,13 +45,14 @@ type treeCheck struct {
 	errors        int               // consecutive runs with an error
 	disputed      bool              // in the previous reconcile
 	diverged      map[string]bool   // by Pod name, as last compared
+	marked        map[string]string // by Pod name, the server process to which diverged refers
 	harmless      map[string]string // by Pod name, the defects with which the trees were equal
-	failed, slow  bool              // the latest comparison has failed, or exceeded overrideGrace
+	failed, slow  bool              // the latest comparison has had no verdict, or exceeded overrideGrace
 
 	daily dailyCheck
 	// The status has copies of these, from which a restarted operator continues.
-	unconfirmed []v1alpha1.DifferenceReport
-	lastEqual   time.Time
+	unconfirmed          []v1alpha1.DifferenceReport
+	lastEqual, confirmed time.Time
 }
 
 // treeScope identifies what a comparison applies to.
@@ -136,7 +137,7 @@ func (c *treeCheck) collect() {
 	}
 	if c.errors == 0 || c.errors >= treeAttempts || errors.Is(c.running.err, errNoProgress) {
 		c.last = c.running
-		c.failed, c.slow = c.last.failure() != "", c.last.ended.Sub(c.last.requested) > overrideGrace
+		c.failed, c.slow = !c.last.equal() && !c.last.differs(), c.last.ended.Sub(c.last.requested) > overrideGrace
 	}
 	c.running = nil
 }

@@ -67,6 +67,14 @@ func (d *dailyCheck) collect(snap *state.Snapshot, now treeScope) *treeRun {
 	return nil
 }
 
+// recentFailure omits a failure that was not retried, because the members were found equal or no longer qualify.
+func (d *dailyCheck) recentFailure(now time.Time) string {
+	if now.Sub(d.notBefore) > dailyRetry {
+		return ""
+	}
+	return d.failure
+}
+
 func shareDifference(a, b *treecompare.Result) bool {
 	return slices.ContainsFunc(a.Differences, func(first treecompare.Difference) bool {
 		return slices.ContainsFunc(b.Differences, func(second treecompare.Difference) bool {
@@ -79,8 +87,8 @@ func shareDifference(a, b *treecompare.Result) bool {
 func dailyComparisonDue(snap *state.Snapshot, d plan.Decision) bool {
 	e, now := snap.Ensemble, snap.Clock.Now()
 	due := e.CreationTimestamp.Add(dailyRetry)
-	if !snap.Data.LastEqual.IsZero() {
-		due = snap.Data.LastEqual.Add(dailyInterval)
+	if lastEqual := snap.Data.Record.LastEqualTime; !lastEqual.IsZero() {
+		due = lastEqual.Add(dailyInterval)
 	}
 	idle := d.Action == plan.Done || d.Reason == plan.UpdatePaused || d.Reason == plan.ApprovalNeeded
 	if !idle || now.Before(due) || len(snap.Members) < 2 || e.Spec.Repair.DailyComparison == v1alpha1.DailyComparisonDisabled {

@@ -2,34 +2,74 @@ package observe
 
 import (
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
-// reportsWithdrawn reports whether a dispute rests only on reports, and the same server processes now match the
-// leader. A process that has ended withdraws nothing, because a restart hides a mismatch.
-func (c *treeCheck) reportsWithdrawn(snap *state.Snapshot) bool {
-	epoch, known := snap.DigestEpoch()
-	stands := func(report v1alpha1.DifferenceReport) bool {
-		return !snap.AnyMember(func(m *state.Member) bool {
-			now := m.Consistency()
-			matches := now.Digests == agentapi.DigestsMatch && now.Epoch() == epoch && now.Defect == ""
-			return matches && m.LivePod.Name == report.Pod && containerStartedAt(m).Equal(report.StartTime.Time)
-		})
+// resume takes over what the status records. Another reason may have replaced that of a dispute in the condition.
+func (c *treeCheck) resume(status *v1alpha1.ZooKeeperEnsembleStatus, known bool) {
+	record, consistent := &status.Comparison, kube.ConditionIn(status.Conditions, v1alpha1.ConditionConsistent)
+	if !known {
+		c.unconfirmed, c.confirmed = record.UnconfirmedReports, record.DifferenceTime.Time
+		standing := len(c.unconfirmed) > 0 && consistent.Reason != v1alpha1.ReasonNotCompared
+		c.disputed = standing || !c.confirmed.IsZero()
 	}
-	return known && len(c.unconfirmed) > 0 && !slices.ContainsFunc(c.unconfirmed, stands)
+	if record.LastEqualTime.After(c.lastEqual) {
+		c.lastEqual = record.LastEqualTime.Time
+	}
+	c.disputed = c.disputed || consistent.Status == metav1.ConditionFalse
 }
 
-// trackReports keeps the reports for as long as they are the only evidence of a difference.
-func (c *treeCheck) trackReports(snap *state.Snapshot, scope treeScope, wasDisputed bool) {
-	settled := c.last != nil && (c.last.equal() || c.last.differs())
-	overridden := snap.Facts.DataAccepted && !snap.Disputed()
+func (c *treeCheck) record() v1alpha1.ComparisonStatus {
+	return v1alpha1.ComparisonStatus{LastEqualTime: metav1.NewTime(c.lastEqual), DifferenceTime: metav1.NewTime(c.confirmed), UnconfirmedReports: c.unconfirmed}
+}
+
+// reportsWithdrawn reports whether a dispute rests only on reports, whose server processes still serve, and
+// all serving members match the leader. A restart hides a mismatch, and so does becoming the leader.
+func (c *treeCheck) reportsWithdrawn(snap *state.Snapshot) bool {
+	epoch, known := snap.DigestEpoch()
+	doubtful := func(m *state.Member) bool {
+		now := m.Consistency()
+		return now.Digests != agentapi.DigestsMatch || now.Epoch() != epoch
+	}
+	stands := func(report v1alpha1.DifferenceReport) bool {
+		return !snap.AnyMember(func(m *state.Member) bool {
+			sameProcess := m.Health.Serves() && m.LivePod.Name == report.Pod && containerStartedAt(m).Equal(report.StartTime.Time)
+			return sameProcess && m.Consistency().Defect == ""
+		})
+	}
+	onlyReported := len(c.unconfirmed) > 0 && c.confirmed.IsZero()
+	return known && onlyReported && !slices.ContainsFunc(comparedMembers(snap), doubtful) && !slices.ContainsFunc(c.unconfirmed, stands)
+}
+
+// refutesReports reports whether the last comparison found equal trees, and included each reporter that is still a member.
+func (c *treeCheck) refutesReports(snap *state.Snapshot) bool {
+	return c.last != nil && c.last.equal() && !snap.AnyMember(func(m *state.Member) bool {
+		name := state.PodName(snap.Ensemble, m.Group, m.Ordinal)
+		return snap.Facts.Wanted(&m.Member) && c.hasReported(name) && c.last.processes[name] == ""
+	})
+}
+
+func (c *treeCheck) hasReported(pod string) bool {
+	return slices.ContainsFunc(c.unconfirmed, func(r v1alpha1.DifferenceReport) bool { return r.Pod == pod })
+}
+
+// trackEvidence records whether a comparison has confirmed the dispute, or else the reports that it rests on.
+func (c *treeCheck) trackEvidence(snap *state.Snapshot, scope treeScope, wasDisputed bool) {
+	if !c.disputed {
+		c.confirmed = time.Time{}
+	} else if c.confirmed.IsZero() && c.last != nil && c.last.differs() {
+		c.confirmed = c.last.ended.Truncate(time.Second)
+	}
+	overridden := snap.Facts.DataAccepted && !c.disputed
 	switch {
-	case settled, overridden:
+	case !c.confirmed.IsZero(), overridden, c.refutesReports(snap):
 		c.unconfirmed = nil
 		return
 	case len(scope.reports) == 0:
@@ -37,11 +77,10 @@ func (c *treeCheck) trackReports(snap *state.Snapshot, scope treeScope, wasDispu
 	case !wasDisputed:
 		c.unconfirmed = nil // any earlier reports were withdrawn
 	case len(c.unconfirmed) == 0:
-		return // a comparison has confirmed the difference, or an earlier operator may have
+		return // an earlier operator may have confirmed the difference
 	}
 	for _, m := range comparedMembers(snap) {
-		known := slices.ContainsFunc(c.unconfirmed, func(r v1alpha1.DifferenceReport) bool { return r.Pod == m.LivePod.Name })
-		if scope.reports[m.LivePod.Name] != "" && !known {
+		if scope.reports[m.LivePod.Name] != "" && !c.hasReported(m.LivePod.Name) {
 			report := v1alpha1.DifferenceReport{Pod: m.LivePod.Name, StartTime: metav1.NewTime(containerStartedAt(m))}
 			c.unconfirmed = append(slices.Clip(c.unconfirmed), report)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
 )
@@ -31,6 +32,10 @@ func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 	partial := treeResult("01 2", "01", treecompare.Missing)
 	partial.Skipped = []treecompare.Skipped{{Path: "/large"}}
 	untested := func(snap *state.Snapshot) { snap.Members[2].Report.Agent.Consistency = &agentapi.Consistency{} }
+	promoted := func(snap *state.Snapshot) {
+		snap.Members[0].Health, snap.Members[0].Report.Agent.Consistency = plan.Following, &agentapi.Consistency{}
+		snap.Members[2].Health, snap.Members[2].Report.Agent.Consistency.Leader = plan.Leading, true
+	}
 	for name, c := range map[string]struct {
 		compare func(context.Context) (*treecompare.Result, error)
 		then    snapshotChange
@@ -40,6 +45,7 @@ func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 		"repeated":              {failing, mismatching(2), "incomparable suspect"},
 		"not tested again":      {failing, untested, "incomparable suspect"},
 		"server restarted":      {failing, startedAfterElection(2, time.Hour), "incomparable suspect"},
+		"became the leader":     {failing, promoted, "incomparable suspect"},
 		"server stopped":        {failing, stoppedMember(2), "incomparable suspect"},
 		"another one restarted": {failing, startedAfterElection(1, time.Hour), "known"},
 		"difference was seen":   {func(context.Context) (*treecompare.Result, error) { return partial, nil }, protected(), "incomparable suspect"},
@@ -52,10 +58,8 @@ func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 					verdict(t, ob, all, mismatching(2))
 				}
 				check, _ := ob.Trees.checks.Get("")
-				stored := func(snap *state.Snapshot) {
-					reportedBeforeElection(snap)
-					snap.Ensemble.Status.Comparison.UnconfirmedReports = check.unconfirmed
-				}
+				// A failed observation has replaced the condition.
+				stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison = check.record() }
 				// A restarted operator has only the status, and its comparisons fail.
 				for _, ob := range []*Observer{ob, comparingWith(failing)} {
 					for range treeAttempts {
@@ -78,6 +82,7 @@ func TestTrees_AnOverrideEndsTheWaitForAComparison(t *testing.T) {
 		<-time.After(2 * overrideGrace)
 		expectVerdict(t, ob, "uncompared suspect", mismatching(2))
 		expectVerdict(t, ob, "known 2", mismatching(2), accepting("zk-0"))
+		expectVerdict(t, ob, "known 2", accepting("zk-0")) // after an election, the digests show nothing at first
 		expectVerdict(t, ob, "known", accepting("zk-0"), startedAfterElection(2, time.Hour))
 		expectVerdict(t, ob, "uncompared", startedAfterElection(2, time.Hour))
 	})
@@ -97,5 +102,22 @@ func TestTrees_AnOverrideKeepsComparingAfterAConfirmedDifference(t *testing.T) {
 		expectVerdict(t, ob, "known 0 1", all, accepting("zk-2"))
 		expectVerdict(t, ob, "uncompared suspect 0 1", all, accepting("zk-2"), elected)
 		<-time.After(3 * overrideGrace)
+	})
+}
+
+func TestTrees_AComparisonWithoutTheReporterRefutesNothing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		compare := failing
+		ob, all := comparingWith(func(ctx context.Context) (*treecompare.Result, error) { return compare(ctx) }), protected(0, 1, 2)
+		verdict(t, ob, all, mismatching(2))
+		compare = func(context.Context) (*treecompare.Result, error) { return treeResult("01", "01", ""), nil }
+		wanted := func(snap *state.Snapshot) { snap.Facts.Groups[plan.Voters].Desired = 3 }
+		for range 3 {
+			verdict(t, ob, all, wanted, stoppedMember(2))
+		}
+		if c, _ := ob.Trees.checks.Get(""); c.last == nil || !c.hasReported("zk-2") || !c.lastEqual.IsZero() {
+			t.Errorf("got %+v", c)
+		}
 	})
 }

@@ -20,9 +20,8 @@ type DataCheck struct {
 	Expired   bool                // the result is too old to permit a step
 	Awaited   bool                // a result is still wanted, although no step waits for it
 
-	LastEqual    time.Time                   // when all members were last found equal, or zero
-	Unconfirmed  []v1alpha1.DifferenceReport // reports that no comparison has confirmed or refuted
-	DailyFailure string                      // why the last daily comparison had no verdict
+	Record       v1alpha1.ComparisonStatus // what a restarted operator needs
+	DailyFailure string                    // why the last daily comparison had no verdict
 }
 
 // Comparable reports whether a member serves and its agent compares its data.

@@ -50,11 +50,28 @@ func Bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatu
 	s.Life, s.RestoreUID = max(s.Life, 0), kube.Truncated(kube.Printable(s.RestoreUID), maxUID)
 	s.RestoreJob, s.BeforePause = boundedWord(s.RestoreJob), boundedWord(s.BeforePause)
 	s.Recovery.From, s.Recovery.UncomparedObservers = boundedName(s.Recovery.From), max(s.Recovery.UncomparedObservers, 0)
+	s.Comparison = boundedComparison(s.Comparison)
 	s.Warnings = boundedWarnings(s.Warnings)
 	s.Conditions = kube.BoundedConditions(s.Conditions, maxConditions, v1alpha1.Conditions)
 	s.Members = boundedMembers(s.Members)
 	s.Services = boundedServices(s.Services)
 	return s
+}
+
+// boundedComparison sorts the reports by Pod, and drops unnamed and duplicate entries.
+func boundedComparison(c v1alpha1.ComparisonStatus) v1alpha1.ComparisonStatus {
+	bounded := func(t metav1.Time) metav1.Time { return *cmp.Or(boundedTime(&t), &metav1.Time{}) }
+	var kept []v1alpha1.DifferenceReport
+	for _, r := range c.UnconfirmedReports {
+		if r.Pod, r.StartTime = boundedName(r.Pod), bounded(r.StartTime); r.Pod != "" {
+			kept = append(kept, r)
+		}
+	}
+	slices.SortStableFunc(kept, func(a, b v1alpha1.DifferenceReport) int { return cmp.Compare(a.Pod, b.Pod) })
+	kept = slices.CompactFunc(kept, func(a, b v1alpha1.DifferenceReport) bool { return a.Pod == b.Pod })
+	return v1alpha1.ComparisonStatus{
+		LastEqualTime: bounded(c.LastEqualTime), DifferenceTime: bounded(c.DifferenceTime), UnconfirmedReports: kept[:min(len(kept), maxMembers)],
+	}
 }
 
 // boundedServices sorts Services by name and drops invalid and duplicate entries.

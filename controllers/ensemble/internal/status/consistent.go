@@ -29,8 +29,8 @@ func whyTreesUnknown(snap *state.Snapshot) string {
 	switch {
 	case snap.Data.Failure != "":
 		return "The members' trees cannot be compared: " + snap.Data.Failure
-	case len(snap.Data.Unconfirmed) > 0:
-		return snap.Data.Unconfirmed[0].Pod + " no longer reports a difference, but the members' trees have not been compared since"
+	case len(snap.Data.Record.UnconfirmedReports) > 0:
+		return snap.Data.Record.UnconfirmedReports[0].Pod + " no longer reports a difference, but the members' trees have not been compared since"
 	case snap.Facts.Trees == plan.TreesUncompared && !snap.Data.Expired:
 		return "The members' trees have not been compared since the last start or election"
 	default:

@@ -29,7 +29,7 @@ type prunedFields struct{ written, stored newerFields }
 func (c *Caches) recordPruned(ensemble types.UID, written, stored newerFields) {
 	// A CRD has all of these fields or none, so after its upgrade the first stored one causes a full write.
 	noneStored := stored.Recovery == v1alpha1.RecoveryStatus{} && stored.RestoreJob == "" && stored.BeforePause == "" &&
-		stored.Comparison.LastEqualTime.IsZero() && len(stored.Comparison.UnconfirmedReports) == 0
+		equality.Semantic.DeepEqual(stored.Comparison, v1alpha1.ComparisonStatus{})
 	onlyPruned := noneStored && slices.EqualFunc(written.Members, stored.Members, sameInEveryCRD)
 	if !onlyPruned || equality.Semantic.DeepEqual(written, stored) {
 		c.pruned.Delete(ensemble)

@@ -58,6 +58,7 @@ func observedStatus(snap *state.Snapshot, statefulSetWritten bool) v1alpha1.ZooK
 		Version:            commonVersion(snap),
 		ConnectString:      workload.ConnectString(snap.Ensemble, snap.Input.ClientPort()),
 		Services:           snap.ServiceStatuses,
+		Comparison:         snap.Data.Record,
 		Life:               int32(snap.DataGeneration),
 		RestoreUID:         snap.RestoreUID(),
 		Backup:             *snap.Ensemble.Status.Backup.DeepCopy(), // the backup controller writes it
@@ -68,7 +69,6 @@ func observedStatus(snap *state.Snapshot, statefulSetWritten bool) v1alpha1.ZooK
 	if quorum := &snap.QuorumTLS; quorum.Enabled {
 		s.TLS.Quorum = quorum.Least().String()
 	}
-	s.Comparison.LastEqualTime.Time, s.Comparison.UnconfirmedReports = snap.Data.LastEqual, snap.Data.Unconfirmed
 	setCertificateStatus(snap, &s.TLS)
 	var followers int32 // of a migration's source; they are ready before they vote
 	for i := range snap.Members {
