@@ -29,22 +29,22 @@ func (c *comparison) findOrphans() error {
 		return nil
 	}
 	orphans := make([]int64, len(c.members))
-	errs := make([]error, len(c.members))
+	obstacles := make([]string, len(c.members))
 	recounted := c.where(func(i int) bool { return c.members[i].unseen != 0 })
 	c.setProgress(Progress{Total: c.total * int64(bits.OnesCount64(uint64(recounted))), Recounting: true})
-	err := c.each(func(i int, m *member) error {
-		orphans[i], errs[i] = c.countOrphans(m, c.memory/budget(len(c.members)))
-		if errors.Is(errs[i], errMemory) || errors.Is(errs[i], zkclient.ErrWatchRefused) {
-			return nil
+	err := c.each(func(i int, m *member) (err error) {
+		orphans[i], err = c.countOrphans(m, c.memory/budget(len(c.members)))
+		if errors.Is(err, errMemory) || errors.Is(err, zkclient.ErrWatchRefused) {
+			obstacles[i], err = err.Error(), nil
 		}
-		return errs[i]
+		return err
 	})
 	if err != nil {
 		return err
 	}
 	for i, m := range c.members {
-		if errs[i] != nil {
-			c.skip("/", fmt.Sprintf("cannot count the unlisted znodes of %s: %v", m.Name, errs[i]))
+		if obstacles[i] != "" {
+			c.skip("/", fmt.Sprintf("cannot count the unlisted znodes of %s: %s", m.Name, obstacles[i]))
 			return nil
 		}
 	}
