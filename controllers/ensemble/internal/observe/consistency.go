@@ -87,7 +87,7 @@ func (c *treeCheck) noteAgreement(snap *state.Snapshot) {
 	case len(snap.Members) < 2:
 		f.Trees = plan.TreesKnown // a single member has nothing to be compared with
 	case f.Trees != plan.TreesKnown, c.last == nil:
-	case snap.Clock.Since(c.last.ended) > treeValidity:
+	case snap.Clock.Since(c.last.ended) > treeValidity && !c.overrideApplies(snap):
 		f.Trees, snap.Data.Expired = plan.TreesUncompared, true
 	case c.last.recentlyEqual():
 		for _, m := range comparedMembers(snap) {

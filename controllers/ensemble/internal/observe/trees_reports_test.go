@@ -88,6 +88,22 @@ func TestTrees_AnOverrideEndsTheWaitForAComparison(t *testing.T) {
 	})
 }
 
+func TestTrees_AnOverrideEndsTheWaitAfterAnExpiredResult(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		compare := func(context.Context) (*treecompare.Result, error) { return treeResult("012", "012", ""), nil }
+		ob := comparingWith(func(ctx context.Context) (*treecompare.Result, error) { return compare(ctx) })
+		defer ob.Forget("")
+		expectVerdict(t, ob, "uncompared")
+		compare = endless
+		<-time.After(2 * treeValidity)
+		expectVerdict(t, ob, "uncompared")
+		<-time.After(2 * overrideGrace)
+		expectVerdict(t, ob, "uncompared")
+		expectVerdict(t, ob, "known", accepting("zk-0"))
+	})
+}
+
 // Digests do not show which members still lack the accepted member's znodes.
 func TestTrees_AnOverrideKeepsComparingAfterAConfirmedDifference(t *testing.T) {
 	t.Parallel()
