@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.NodeHashMap;
@@ -25,6 +26,8 @@ final class Checksums {
     private static final int UNREACHABLE = 2;
     private static final int LOST_ACL = 4;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The scan works for this long, and then rests as long, so that requests get a CPU and a CPU limit is reached later. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Internals server;
     private final DataOutputStream out;
@@ -36,6 +39,7 @@ final class Checksums {
     private final BitSet defective = new BitSet(BUCKETS);
     private long scanned;
     private long nextProgress = System.nanoTime();
+    private long nextRest = System.nanoTime();
 
     private Checksums(Internals server, DataOutputStream out, long zxid, BitSet selected) throws IllegalAccessException {
         this.server = server;
@@ -66,8 +70,7 @@ final class Checksums {
             if (path.isEmpty()) { // an alias of the root
                 continue;
             }
-            reportProgress();
-            scanned++;
+            advance();
             int bucket = bucketOf(path);
             if (!selected.get(bucket) || !hash.read(path, entry.getValue())) {
                 continue;
@@ -105,15 +108,21 @@ final class Checksums {
         }
     }
 
-    /** The write fails if the caller has disconnected, which ends the scan. */
-    private void reportProgress() throws IOException, IllegalAccessException {
-        if (System.nanoTime() - nextProgress >= 0) {
+    /** Is called before each znode. The write fails if the caller has disconnected, which ends the scan. */
+    private void advance() throws IOException, IllegalAccessException {
+        long now = System.nanoTime();
+        if (now - nextRest >= 0) {
+            LockSupport.parkNanos(TURN_NANOS);
+            nextRest = System.nanoTime() + TURN_NANOS;
+        }
+        if (now - nextProgress >= 0) {
             requireSameTree();
             out.writeByte('p');
             out.writeLong(scanned);
             out.flush();
             nextProgress = System.nanoTime() + PROGRESS_NANOS;
         }
+        scanned++;
     }
 
     private void writeSums() throws IOException {
@@ -165,8 +174,7 @@ final class Checksums {
         long count = 0;
         Deque<String> pending = new ArrayDeque<>();
         for (String path = root; path != null; path = pending.pollLast()) {
-            reportProgress();
-            scanned++;
+            advance();
             DataNode node = tree.getNode(path);
             if (node == null) {
                 continue;
