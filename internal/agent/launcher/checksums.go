@@ -45,11 +45,6 @@ func (l *Launcher) tunnelChecksums(ctx context.Context, w http.ResponseWriter, d
 	}
 	_, _ = io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: TLS/1.3\r\n\r\n") // the tunnel notices a failure
 	tunnel.Serve(ctx, conn, digest, func(context.Context, tunnel.Purpose) (net.Conn, error) {
-		server, err := l.connect(ctx)
-		if err != nil {
-			return nil, err
-		}
-		_, err = io.WriteString(server, "checksums ")
-		return server, err
+		return l.connect(ctx, "checksums ")
 	})
 }

@@ -63,16 +63,11 @@ func (l *Launcher) forward(ctx context.Context, w http.ResponseWriter, query age
 
 // send starts a query. The connection is closed when ctx ends, which also ends the query.
 func (l *Launcher) send(ctx context.Context, query agentapi.Query) (*net.TCPConn, error) {
-	conn, err := l.connect(ctx)
-	if err != nil {
-		return nil, err
-	}
-	_, err = fmt.Fprintln(conn, query.Kind, query.Interval.Milliseconds(), query.Depth)
-	return conn, err
+	return l.connect(ctx, fmt.Sprintln(query.Kind, query.Interval.Milliseconds(), query.Depth))
 }
 
-// connect presents the token to the server's listener. The connection is closed when ctx ends.
-func (l *Launcher) connect(ctx context.Context) (*net.TCPConn, error) {
+// connect sends the token and the start of a request to the server's listener. The connection is closed when ctx ends.
+func (l *Launcher) connect(ctx context.Context, request string) (*net.TCPConn, error) {
 	l.mu.Lock()
 	disabled := l.disabled
 	report, _ := l.report(queriesReport)
@@ -90,6 +85,6 @@ func (l *Launcher) connect(ctx context.Context) (*net.TCPConn, error) {
 		return nil, fmt.Errorf("connect to the server: %w", err)
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	_, err = io.WriteString(conn, token+" ")
+	_, err = io.WriteString(conn, token+" "+request)
 	return conn, err
 }
