@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -12,6 +13,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/planner/action"
 )
@@ -28,6 +30,11 @@ func (ex *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.De
 	if err := ex.Owner.CheckOwner(ctx, snap.Ensemble); err != nil {
 		return err
 	}
+	if action.Has(d.Action, action.RecreatesPod) && d.Open[d.Group] {
+		if err := ex.checkStillUnpinned(ctx, snap.StatefulSets()[d.Group].Live); err != nil {
+			return err
+		}
+	}
 	switch {
 	case action.Has(d.Action, action.DeletesPods):
 		return ex.checkPVCsUnchanged(ctx, snap)
@@ -36,6 +43,22 @@ func (ex *Executor) recheck(ctx context.Context, snap *state.Snapshot, d plan.De
 	default:
 		return nil
 	}
+}
+
+// checkStillUnpinned verifies with an uncached read that a StatefulSet has not been pinned since the cache saw it.
+// It would recreate a Pod at the old revision, and the member would have to restart again.
+func (ex *Executor) checkStillUnpinned(ctx context.Context, cached *appsv1.StatefulSet) error {
+	if cached == nil || !workload.IsOpen(cached) {
+		return nil
+	}
+	live := &appsv1.StatefulSet{}
+	if err := ex.Live.Get(ctx, client.ObjectKeyFromObject(cached), live); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	if !workload.IsOpen(live) {
+		return fmt.Errorf("the StatefulSet %s: %w", live.Name, state.ErrChanged)
+	}
+	return nil
 }
 
 // checkPodsRunning verifies with an uncached read that no Pod is terminating or was replaced since it was queried.
