@@ -124,7 +124,7 @@ func TestRealServersWithAWideParentAreComparedInSlices(t *testing.T) {
 	for _, compared := range [][]Member{members, byWalk(members)} {
 		// In a walk, a deletion causes a recount.
 		zkserver.Create(t, writer, "/wide/deleted")
-		r := compare(t, Options{MaxMemory: 512 << 10, MaxDifferences: 3, Progress: func(Progress) {
+		r := compare(t, Options{MaxMemory: 512 << 10, MaxDifferences: 3, secondPass: true, Progress: func(Progress) {
 			if err := writer.Delete("/wide/deleted", -1); !errors.Is(err, zk.ErrNoNode) {
 				require.NoError(t, err)
 			}

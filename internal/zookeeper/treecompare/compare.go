@@ -23,13 +23,14 @@ import (
 // Member is a server to compare.
 type Member struct {
 	// Name identifies the member in the result, and Addr is its address for the client.
-	Name, Addr string
+	Name string `json:"name"`
+	Addr string `json:"addr"`
 	// AgentAddr is the address of its agent, which may provide checksums. It is empty if there is none.
-	AgentAddr string
+	AgentAddr string `json:"-"`
 	// Anonymous says that the server does not know the superuser. The password hashes in ACLs are then not compared.
-	Anonymous bool
+	Anonymous bool `json:"anonymous,omitempty"`
 	// Before36 says that an anonymous server is ZooKeeper 3.5, which cannot batch reads or count [Orphans].
-	Before36 bool
+	Before36 bool `json:"before36,omitempty"`
 }
 
 // Options configure a comparison.
@@ -41,12 +42,15 @@ type Options struct {
 	// MaxDifferences bounds each list of paths in the result. Default 100.
 	MaxDifferences int
 	// MaxMemory bounds the bytes of the listings that are held at once. A listing that does not fit
-	// is compared in slices. Default 32 MiB.
+	// is compared in slices. A walk uses up to three quarters as much again to avoid a second pass. Default 32 MiB.
 	MaxMemory int
 	// ChecksumsOnly forbids a walk.
 	ChecksumsOnly bool
 	// Walking, if set, is called with the cause before a walk.
 	Walking func(cause error)
+
+	// secondPass lets tests discard the count of [deletions], as a lack of memory does.
+	secondPass bool
 }
 
 // memberSet has one bit for each member, by index.
@@ -65,6 +69,15 @@ type member struct {
 
 	hidden       []string // znodes that it has, and that only other members' parents list; ancestors come first
 	hiddenMemory budget
+	deletions    memberDeletions
+}
+
+// countZnodes sets the start of the comparison.
+func (m *member) countZnodes() (err error) {
+	if m.unseen, err = m.reader.Count(); err == nil {
+		m.start = m.reader.Zxid()
+	}
+	return err
 }
 
 type comparison struct {
@@ -73,6 +86,7 @@ type comparison struct {
 	all        memberSet
 	total      int64
 	memory     budget
+	deletions  deletions
 	unlistable string // a znode that no member can list
 
 	mu        sync.Mutex // guards the progress
@@ -113,14 +127,11 @@ func Compare(ctx context.Context, client *zkclient.Client, members []Member, o O
 
 func (c *comparison) run(ctx context.Context, client *zkclient.Client) error {
 	defer c.closeSessions()
-	err := c.each(func(_ int, m *member) (err error) {
+	err := c.each(func(_ int, m *member) error {
 		if m.Before36 {
 			return m.reader.CatchUp(0) // only connects
 		}
-		if m.unseen, err = m.reader.Count(); err == nil {
-			m.start = m.reader.Zxid()
-		}
-		return err
+		return m.countZnodes()
 	})
 	if err != nil {
 		return err
@@ -135,11 +146,15 @@ func (c *comparison) run(ctx context.Context, client *zkclient.Client) error {
 	if c.Walking != nil {
 		c.Walking(err)
 	}
+	if err := c.watchDeletions(); err != nil {
+		return err
+	}
 	c.setProgress(Progress{Total: c.total})
 	if err := c.walk([]entry{{path: "/", listed: c.all}}); err != nil {
 		return err
 	}
 	c.closeSessions()
+	c.discountDeletions()
 	return c.findOrphans()
 }
 

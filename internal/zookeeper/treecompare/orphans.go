@@ -13,8 +13,10 @@ var errMemory = errors.New("the list of children exceeds the memory limit")
 
 // countFound accounts for a znode that the walk has found.
 func (c *comparison) countFound(e *entry, v view) {
+	old := c.where(func(i int) bool { return v.exists(i) && v[i].Data.Czxid <= c.members[i].start })
+	c.noteFound(e.path, old)
 	for i, m := range c.members {
-		if v.exists(i) && v[i].Data.Czxid <= m.start {
+		if old.has(i) {
 			m.unseen--
 		}
 		if v.exists(i) && e.hidden.has(i) && m.hiddenMemory.take(e.path) {
@@ -48,19 +50,16 @@ func (c *comparison) findOrphans() error {
 			return nil
 		}
 	}
+	if c.unlistable != "" && slices.Max(orphans) > 0 {
+		c.skip(c.unlistable, "no member can list the children, because the ACL is lost")
+		return nil
+	}
 	c.addOrphans(orphans)
 	return nil
 }
 
 func (c *comparison) addOrphans(orphans []int64) {
 	having := c.where(func(i int) bool { return orphans[i] > 0 })
-	if having == 0 {
-		return
-	}
-	if c.unlistable != "" && !c.result.Checksums {
-		c.skip(c.unlistable, "no member can list the children, because the ACL is lost")
-		return
-	}
 	groups := partition(having, func(i int) int64 { return orphans[i] })
 	for _, group := range groups {
 		c.split(group)

@@ -8,13 +8,14 @@ import (
 // Progress says how far a comparison is. Each pass counts from 0.
 type Progress struct {
 	// Compared counts the znodes so far. Total is their number at the start.
-	Compared, Total int64
+	Compared int64 `json:"compared"`
+	Total    int64 `json:"total"`
 	// Summing marks a pass in which the servers compute checksums.
-	Summing bool
+	Summing bool `json:"summing,omitempty"`
 	// Recounting marks a second pass that finds [Orphans]. It adds up all members.
-	Recounting bool
+	Recounting bool `json:"recounting,omitempty"`
 	// Left estimates the rest of the pass, or is 0.
-	Left time.Duration
+	Left time.Duration `json:"left,omitempty"`
 }
 
 // String describes the progress for a user.

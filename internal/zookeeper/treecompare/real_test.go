@@ -104,8 +104,14 @@ func TestRealServersAreEqualUnderLoad(t *testing.T) {
 				}
 				t.Logf("%d znodes in %s, after %d writes", r.Znodes, time.Since(start), load.Acknowledged()-before)
 			}
-			if !recounted {
-				t.Error("no znode was deleted during a comparison")
+			if recounted {
+				t.Error("deletions during a comparison caused a second pass")
+			}
+			for run := 0; run < 5 || !recounted; run++ {
+				r := compare(t, Options{secondPass: true, Progress: func(p Progress) { recounted = recounted || p.Recounting }}, members...)
+				if !r.Equal() || run > 50 {
+					t.Fatalf("run %d, with a second pass %t: %+v", run, recounted, r)
+				}
 			}
 			if r := compare(t, Options{MaxMemory: 128}, members...); r.Equal() || r.SkippedTotal == 0 || len(r.Totals) > 0 {
 				t.Errorf("with too little memory: %+v", r)
@@ -209,7 +215,7 @@ func TestRealServersThatDifferAreFound(t *testing.T) {
 		// A deletion during the walk causes a recount, before which an unlisted znode gets another child.
 		zkserver.Create(t, writer, "/busy/deleted")
 		var deleted, created sync.Once
-		expect(t, compare(t, Options{Progress: func(p Progress) {
+		expect(t, compare(t, Options{secondPass: true, Progress: func(p Progress) {
 			deleted.Do(func() { require.NoError(t, writer.Delete("/busy/deleted", -1)) })
 			if p.Recounting {
 				created.Do(func() { zkserver.Create(t, writer, "/p/c/new") })
@@ -278,7 +284,7 @@ func TestRealServersAreComparedLongerThanATunnelLasts(t *testing.T) {
 		return tunnel.Dial(ctx, addr, zkserver.Password, purpose)
 	}}
 	delays := map[bool]int{}
-	r, err := Compare(t.Context(), client, members, Options{Password: zkserver.Password, Progress: func(p Progress) {
+	r, err := Compare(t.Context(), client, members, Options{Password: zkserver.Password, secondPass: true, Progress: func(p Progress) {
 		if delays[p.Recounting]++; delays[p.Recounting] <= depth {
 			<-time.After(65 * time.Second / depth)
 		}

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 )
@@ -15,8 +14,6 @@ const (
 	renewAfter = 25 * time.Second
 	// dataInFlight bounds the data that is requested at once, because the server buffers its responses.
 	dataInFlight = 2 << 20
-	// multiReadLimit bounds a request with many reads, far below any useful jute.maxbuffer.
-	multiReadLimit = 32 << 10
 )
 
 // The error codes that are outcomes of a read.
@@ -153,21 +150,12 @@ func (r *Reader) read(op int32, paths []string, decode func(int, Presence, *deco
 	if batchable := op == opGetData || op == opNames; !batchable || r.before36 {
 		return r.readSingly(op, paths, decode)
 	}
-	for from, to := 0, 0; from < len(paths); from = to {
-		const header = 4 + 1 + 4 + 4 + 1
-		for size := 0; to < len(paths) && (to == from || size+header+len(paths[to]) <= multiReadLimit); to++ {
-			size += header + len(paths[to])
-		}
-		shifted := func(i int, presence Presence, d *decoder) { decode(from+i, presence, d) }
-		done, err := r.multiRead(op, paths[from:to], shifted)
-		if err == nil && !done {
-			err = r.readSingly(op, paths[from:to], shifted)
-		}
-		if err != nil {
-			return err
-		}
+	rest, err := r.multiRead(op, paths, decode)
+	for i := 0; err == nil && i < len(rest); i++ {
+		b := rest[i]
+		err = r.readSingly(op, paths[b.from:b.to], func(i int, presence Presence, d *decoder) { decode(b.from+i, presence, d) })
 	}
-	return nil
+	return err
 }
 
 func (r *Reader) readSingly(op int32, paths []string, decode func(int, Presence, *decoder)) error {
@@ -192,37 +180,6 @@ func (r *Reader) readSingly(op int32, paths []string, decode func(int, Presence,
 		}
 		return nil
 	})
-}
-
-// multiRead reads all paths in one request, which costs a server much less. It is not done for a
-// single path, or if a znode is [Unreadable].
-func (r *Reader) multiRead(op int32, paths []string, decode func(int, Presence, *decoder)) (done bool, err error) {
-	if len(paths) == 1 {
-		return false, nil
-	}
-	p := r.session
-	var request []byte
-	for _, path := range paths { // each has a header: the operation, whether it is the end, and an error
-		request = append(appendText(appendInt(append(appendInt(request, op), 0), -1), path), 0)
-	}
-	request = appendInt(append(appendInt(request, -1), 1), -1)
-	err = p.exchange(opMultiRead, 1, func(int) []byte { return request }, func(_ int, code int32) error {
-		done = code == 0
-		for i := 0; done && i < len(paths) && p.in.err == nil; i++ {
-			result := p.in.int32()
-			p.in.copyTo(io.Discard, 1+4)
-			if result == op {
-				decode(i, Present, &p.in)
-			} else if failure := p.in.int32(); result == opError && r.denies(failure) {
-				decode(i, Denied, nil)
-			} else {
-				p.in.require(result == opError && failure == noNode)
-				decode(i, Absent, nil)
-			}
-		}
-		return nil
-	})
-	return done, err
 }
 
 // Fingerprints reads the ACL and then the data of each znode.
