@@ -2,68 +2,104 @@ package subtree
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
-	"unicode/utf8"
+	"strings"
 )
 
+// document is the export file. It is one JSON object, so a truncated file is not mistaken for a smaller tree.
+type document struct {
+	Export
+	format int
+	// invalid is the first error in the values of a znode.
+	invalid error
+}
+
+// decoder holds the text of only one znode at a time, because an export can have gigabytes.
+type decoder struct {
+	json  *json.Decoder
+	value int64 // the offset of the value that is being decoded
+	document
+}
+
 // decode parses the JSON of an export.
-func decode(r io.Reader) (d document, err error) {
-	text := bufio.NewReader(r)
+func decode(r io.Reader) (document, error) {
+	text := bufio.NewReaderSize(r, 64<<10)
 	switch start, _ := text.Peek(3); { // the decoder reports the error
 	case string(start) == "\ufeff":
 		_, _ = text.Discard(len(start))
 	case slices.Contains([]string{"\xff\xfe", "\xfe\xff", "{\x00", "\x00{"}, string(start[:min(len(start), 2)])):
-		return d, errors.New("the file is in UTF-16, which Windows PowerShell's > writes and which can change non-ASCII data: " +
+		return document{}, errors.New("the file is in UTF-16, which Windows PowerShell's > writes and which can change non-ASCII data: " +
 			"export again with --output FILE")
 	}
-	var read bytes.Buffer
-	decoder := json.NewDecoder(io.TeeReader(text, &read))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&d); err != nil {
-		return d, fmt.Errorf("this is not a complete file from kubectl zk export: %w", withLine(err, read.Bytes()))
+	lines := &lineReader{from: text}
+	d := &decoder{json: json.NewDecoder(lines)}
+	d.json.DisallowUnknownFields()
+	if err := d.each('{', d.field); err != nil {
+		end := lines.size
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+			end = d.value + wrong.Offset
+		} else if errors.Is(err, io.EOF) {
+			err = io.ErrUnexpectedEOF
+		}
+		return document{}, fmt.Errorf("this is not a complete file from kubectl zk export: line %d: %w", lines.lineBefore(end), err)
 	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return d, errors.New("unexpected data follows the export: put each export in a separate file")
+	if _, err := d.json.Token(); !errors.Is(err, io.EOF) {
+		return document{}, errors.New("unexpected data follows the export: put each export in a separate file")
 	}
-	return d, checkCharacters(read.Bytes())
+	return d.document, lines.invalid
 }
 
-// withLine adds the line to an error of the decoder, if it has a position.
-func withLine(err error, text []byte) error {
-	var end int64
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		end = wrong.Offset
-	} else if wrong, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, &struct{}{})); ok { // a Decoder's offset is not exact
-		end, err = wrong.Offset, wrong
+// each calls element until the end of an object or an array.
+func (d *decoder) each(open json.Delim, element func() error) error {
+	token, err := d.json.Token()
+	if err == nil && token != open {
+		err = fmt.Errorf("expected %s", open)
 	}
-	if end == 0 {
+	for err == nil && d.json.More() {
+		err = element()
+	}
+	if err == nil {
+		_, err = d.json.Token()
+	}
+	return err
+}
+
+func (d *decoder) field() error {
+	key, err := d.json.Token()
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("line %d: %w", 1+bytes.Count(text[:min(int(end)-1, len(text))], []byte("\n")), err)
+	switch d.value = d.json.InputOffset(); strings.ToLower(fmt.Sprint(key)) {
+	case "format":
+		return d.json.Decode(&d.format)
+	case "path":
+		return d.json.Decode(&d.Root)
+	case "zxid":
+		return d.json.Decode(&d.Zxid)
+	case "znodes":
+		return d.each('[', d.znode)
+	default:
+		return fmt.Errorf("unknown field %q", key)
+	}
 }
 
-// surrogate matches an escaped backslash, a surrogate pair, or in its group half of a pair.
-var surrogate = regexp.MustCompile(`\\(?i:\\|ud[89ab]..\\ud[c-f]..|(ud[89a-f]..))`)
-
-// checkCharacters rejects what the decoder silently replaces with U+FFFD.
-func checkCharacters(text []byte) error {
-	number := 0
-	for line := range bytes.Lines(text) {
-		number++
-		if !utf8.Valid(line) {
-			return fmt.Errorf("line %d is not valid UTF-8: save the file as UTF-8, and use the field base64 for other data", number)
-		}
-		for _, match := range surrogate.FindAllSubmatch(line, -1) {
-			if match[1] != nil {
-				return fmt.Errorf("line %d: %s is half of a surrogate pair: write the whole character, or use the field base64", number, match[0])
-			}
-		}
+func (d *decoder) znode() error {
+	var e entry
+	d.value = d.json.InputOffset()
+	if err := d.json.Decode(&e); err != nil {
+		return err
 	}
+	z, err := e.znode()
+	if err != nil && d.invalid == nil {
+		d.invalid = fmt.Errorf("%q: %w", z.Path, err)
+	}
+	if last := len(d.Znodes) - 1; last >= 0 && slices.Equal(z.ACL, d.Znodes[last].ACL) {
+		z.ACL = d.Znodes[last].ACL
+	}
+	d.Znodes = append(d.Znodes, z)
 	return nil
 }

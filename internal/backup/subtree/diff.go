@@ -38,7 +38,7 @@ func (d Difference) Fields() (fields []string) {
 	if !bytes.Equal(d.Is.Data, d.Wanted.Data) {
 		fields = append(fields, Data)
 	}
-	if !slices.Equal(aclText(d.Is.ACL), aclText(d.Wanted.ACL)) {
+	if !slices.Equal(d.Is.ACL, d.Wanted.ACL) && !slices.Equal(aclText(d.Is.ACL), aclText(d.Wanted.ACL)) {
 		fields = append(fields, ACL)
 	}
 	if d.Is.Owner != d.Wanted.Owner || d.Is.Container != d.Wanted.Container || d.Is.TTL != d.Wanted.TTL {
@@ -77,6 +77,7 @@ type Options struct {
 // It fails if an ephemeral znode or its parent would have to be replaced or deleted.
 func Writes(is, wanted []zkfiles.Znode, o Options) (writes []zkclient.Write, left int, err error) {
 	var deletions []zkclient.Write
+	writes = slices.Grow(writes, max(len(wanted)-len(is), 0))
 	for _, d := range Diff(is, wanted) {
 		switch {
 		case d.Is == nil:

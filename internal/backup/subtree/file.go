@@ -33,14 +33,6 @@ const format = 1
 // maxTTLMillis is the longest TTL that ZooKeeper accepts.
 const maxTTLMillis = 1<<40 - 1
 
-// document is the export file. It is one JSON object, so a truncated file is not mistaken for a smaller tree.
-type document struct {
-	Format int          `json:"format"`
-	Path   string       `json:"path"`
-	Zxid   zkfiles.Zxid `json:"zxid"`
-	Znodes []entry      `json:"znodes"`
-}
-
 // entry is a node in the file. Its data is text if it can be, and else Base64.
 type entry struct {
 	Path      string   `json:"path"`
@@ -65,7 +57,7 @@ func CheckRoot(root string) error {
 // Write writes the file, with a line for each node, and returns how many there are. Ephemeral nodes
 // are left out: they belong to sessions.
 func (e Export) Write(w io.Writer) (written int, err error) {
-	out := bufio.NewWriter(w) // which keeps its first error
+	out := bufio.NewWriterSize(w, 64<<10) // which keeps its first error
 	root, err := json.Marshal(e.Root)
 	if err != nil {
 		return 0, err
@@ -105,35 +97,34 @@ func Read(r io.Reader) (Export, error) {
 	if err != nil {
 		return Export{}, err
 	}
-	if d.Format != format {
-		return Export{}, fmt.Errorf("the export has format %d, but this kubectl zk supports format %d", d.Format, format)
+	if d.format != format {
+		return Export{}, fmt.Errorf("the export has format %d, but this kubectl zk supports format %d", d.format, format)
 	}
-	if err := CheckRoot(d.Path); err != nil {
+	if err := cmp.Or(CheckRoot(d.Root), d.invalid); err != nil {
 		return Export{}, err
 	}
-	slices.SortFunc(d.Znodes, func(a, b entry) int { return cmp.Compare(a.Path, b.Path) })
+	slices.SortFunc(d.Znodes, func(a, b zkfiles.Znode) int { return cmp.Compare(a.Path, b.Path) })
 	if len(d.Znodes) == 0 {
-		return Export{}, fmt.Errorf("the export lacks %s itself", d.Path)
+		return Export{}, fmt.Errorf("the export lacks %s itself", d.Root)
 	}
-	e, seen := Export{Root: d.Path, Zxid: d.Zxid}, map[string]bool{}
 	for i := range d.Znodes {
-		z, err := d.Znodes[i].znode()
-		if err = cmp.Or(e.checkPlace(z.Path, seen), err); err != nil {
-			return Export{}, fmt.Errorf("%q: %w", z.Path, err)
+		if err := d.checkPlace(i); err != nil {
+			return Export{}, fmt.Errorf("%q: %w", d.Znodes[i].Path, err)
 		}
-		e.Znodes, seen[z.Path] = append(e.Znodes, z), true
 	}
-	return e, nil
+	return d.Export, nil
 }
 
-// checkPlace refuses a path that cannot follow those that were seen.
-func (e Export) checkPlace(node string, seen map[string]bool) error {
+// checkPlace refuses a znode whose path cannot follow the earlier ones.
+func (e Export) checkPlace(i int) error {
+	node := e.Znodes[i].Path
+	_, hasParent := slices.BinarySearchFunc(e.Znodes[:i], path.Dir(node), func(z zkfiles.Znode, parent string) int { return cmp.Compare(z.Path, parent) })
 	switch {
 	case CheckRoot(node) != nil || !zkfiles.Within(node, e.Root):
 		return fmt.Errorf("is not a valid path of an application's znode in %s", e.Root)
-	case seen[node]:
+	case i > 0 && e.Znodes[i-1].Path == node:
 		return errors.New("is in the file twice")
-	case node != e.Root && !seen[path.Dir(node)]:
+	case node != e.Root && !hasParent:
 		return errors.New("its parent is not in the file")
 	}
 	return nil

@@ -57,7 +57,7 @@ func (c *Client) Write(ctx context.Context, addr, password string, writes []Writ
 	writer.SessionTimeout = writeTimeout
 	for i := range writes {
 		writer.largestRequest = max(writer.largestRequest, batchBytes+frameBytes+writes[i].Size())
-		writer.largestAnswer = max(writer.largestAnswer, headerLength+2*frameBytes+len(writes[i].Path))
+		writer.largestAnswer = max(writer.largestAnswer, batchBytes+headerLength+2*frameBytes+len(writes[i].Path))
 	}
 	for done < len(writes) && err == nil {
 		err = writer.withSession(ctx, addr, func(s *session) error {
@@ -93,12 +93,12 @@ func (w *Write) needsOwnRequest() bool {
 	return w.Op == SetACL || createsExpiring
 }
 
-// nextBatch returns the leading writes that fit in one request and response, at least one.
+// nextBatch returns the leading writes that fit in one request, at least one. Their response is no larger.
 func nextBatch(writes []Write) []Write {
-	request, response := 0, headerLength+frameBytes
+	request := 0
 	for i := range writes {
-		request, response = request+writes[i].Size(), response+frameBytes+len(writes[i].Path)
-		if i > 0 && (writes[0].needsOwnRequest() || writes[i].needsOwnRequest() || request > batchBytes || response > answerLimit) {
+		request += writes[i].Size()
+		if i > 0 && (writes[0].needsOwnRequest() || writes[i].needsOwnRequest() || request > batchBytes) {
 			return writes[:i]
 		}
 	}
