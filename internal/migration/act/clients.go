@@ -2,11 +2,13 @@ package act
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/zkensemble/zookeeper-operator/internal/migration/plan/traffic"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient/fourletter"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 )
 
@@ -26,11 +28,27 @@ func (x *Executor) checkClients(ctx context.Context, snap *state.Snapshot) error
 	if snap.DisconnectClients {
 		return nil
 	}
+	if err := x.awaitIdle(ctx, snap); err != nil {
+		return fmt.Errorf("%w. Clients that know only the source's addresses would reach no server. Keep its host names with the operator's "+
+			"chart value hostAliases.enabled=true, change the clients to %s, or add --disconnect-clients", err, snap.NewAddress())
+	}
+	return nil
+}
+
+// awaitIdle fails unless the source's servers have no clients. Without replay protection, a server can fail every
+// synchronization after the cutover. Its clients then use another server, so it is ignored if one serves.
+func (x *Executor) awaitIdle(ctx context.Context, snap *state.Snapshot) error {
+	var notServing []error
 	for i := range snap.Source.Pods {
-		if err := x.await(ctx, probeDuration, func() error { return x.Cluster.CheckIdle(ctx, snap, &snap.Source.Pods[i]) }); err != nil {
-			return fmt.Errorf("%w. Clients that know only the source's addresses would reach no server. Keep its host names with the operator's "+
-				"chart value hostAliases.enabled=true, change the clients to %s, or add --disconnect-clients", err, snap.NewAddress())
+		idle := func() error { return x.Cluster.CheckIdle(ctx, snap, &snap.Source.Pods[i]) }
+		if err := x.await(ctx, probeDuration, idle); errors.Is(err, fourletter.ErrNotServing) {
+			notServing = append(notServing, err)
+		} else if err != nil {
+			return err
 		}
+	}
+	if len(notServing) > 0 && len(notServing) >= len(snap.UsablePods()) {
+		return notServing[0]
 	}
 	return nil
 }
