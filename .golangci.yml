@@ -382,6 +382,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/backup/archive/link
             - github.com/zkensemble/zookeeper-operator/internal/backup/backupfile
             - github.com/zkensemble/zookeeper-operator/internal/zookeeper/datadir
+            - github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare
             - github.com/zkensemble/zookeeper-operator/internal/zookeeper/treesize
             - github.com/zkensemble/zookeeper-operator/internal/files/durable
             - github.com/zkensemble/zookeeper-operator/internal/files/mount

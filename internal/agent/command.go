@@ -18,6 +18,7 @@ const usage = `usage:
   zookeeper-agent run [flags]    prepare and run the server of this Pod
   zookeeper-agent client [flags] -- PROGRAM...
                                  run ZooKeeper's own client with the credentials of this Pod
+  zookeeper-agent compare JSON   compare the data of servers for kubectl zk
 `
 
 // exitUsage is the exit code for an invalid command line, as in package flag.
@@ -35,6 +36,8 @@ func Command(ctx context.Context, args []string) int {
 		return runMember(ctx, args[1:])
 	case len(args) > 0 && args[0] == agentapi.Client:
 		return fail(runClient(args[1:]))
+	case len(args) == 2 && args[0] == agentapi.Compare:
+		return runComparison(ctx, args[1])
 	default:
 		fmt.Fprint(os.Stderr, usage)
 		return exitUsage

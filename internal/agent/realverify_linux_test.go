@@ -18,7 +18,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/testtree"
 	"github.com/zkensemble/zookeeper-operator/internal/testing/zkserver"
-	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare" //nolint:depguard // The agent itself does not import it.
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
 
@@ -55,13 +55,7 @@ func BenchmarkVerify(b *testing.B) {
 	const zxid = 0x100000100
 	znodes, err := strconv.Atoi(cmp.Or(os.Getenv("ZK_ZNODES"), "1000000"))
 	require.NoError(b, err)
-	wide, data := min(znodes*3/10, 300_000), testtree.Random(100)
-	tree := testtree.Tree{Count: znodes, Znode: func(i int) (string, []byte) {
-		if i < wide {
-			return fmt.Sprintf("/queue/item-%010d", i), data
-		}
-		return fmt.Sprintf("/tables/%d/blocks/%016x", i/1000, i), data
-	}}
+	tree := testtree.Large(znodes)
 	all := realSpec{
 		release: zkserver.Newest, properties: "initLimit=600\nsyncLimit=120\nsnapCount=10000000\n",
 		shell: fmt.Sprintf(`export SERVER_JVMFLAGS="-Xms%[1]dm -Xmx%[1]dm -XX:-UseSerialGC -XX:+UseG1GC -XX:TieredStopAtLevel=4"`, 400+znodes/1200),

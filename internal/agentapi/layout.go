@@ -65,6 +65,7 @@ const (
 	Install = "install" // followed by the directory to copy the agent to
 	Run     = "run"     // followed by flags
 	Client  = "client"  // followed by flags, and by the command of a client
+	Compare = "compare" // followed by the servers to compare, as JSON
 )
 
 // Flags that kubectl zk shell passes to the command [Client].

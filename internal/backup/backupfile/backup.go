@@ -36,6 +36,8 @@ type Manifest struct {
 	Damage string `json:"damage,omitempty"`
 	// Files lists the files in version-2.
 	Files []string `json:"files"`
+	// Bytes is their total size, which is only for estimates. It is 0 in backups from before 0.3.0.
+	Bytes int64 `json:"bytes,omitempty"`
 	// Ensemble is the record of the ensemble's spec, if the backup has one.
 	Ensemble json.RawMessage `json:"ensemble,omitempty"`
 }
@@ -48,13 +50,14 @@ const (
 	manifestLimit = 1 << 20
 )
 
-// Write writes a cut as a backup, and sets the manifest's Format, Zxid and Files. Readers reject the partial output
+// Write writes a cut as a backup, and sets the manifest's Format, Zxid, Files and Bytes. Readers reject the partial output
 // after an error.
 func Write(w io.Writer, m Manifest, cut *zkfiles.Cut) error {
-	m.Format, m.Zxid, m.Files = format, cut.At, nil
+	m.Format, m.Zxid, m.Files, m.Bytes = format, cut.At, nil, 0
 	sizes := map[string]int64{}
 	for _, file := range append([]zkfiles.File{cut.Base}, cut.Logs...) {
 		m.Files, sizes[file.String()] = append(m.Files, file.String()), file.Size
+		m.Bytes += file.Size
 	}
 	text, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {

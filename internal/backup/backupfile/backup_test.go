@@ -70,6 +70,9 @@ func TestABackupIsReadAsItWasWritten(t *testing.T) {
 		Format: 1, Zxid: lastOf(t), Time: time.Unix(1e9, 0).UTC(), Member: "zk-0", Version: "3.9.5",
 		Files: []string{"snapshot.0", "log.100000001", "log.200000001"},
 	}
+	for _, content := range files {
+		want.Bytes += int64(len(content))
+	}
 	if diff := cmp.Diff(want, m); diff != "" {
 		t.Errorf("the manifest (- want, + got)\n%s", diff)
 	}

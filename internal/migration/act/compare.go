@@ -12,7 +12,9 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/internal/format"
+	"github.com/zkensemble/zookeeper-operator/internal/migration/observe"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
 	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
@@ -58,9 +60,7 @@ func (x *Executor) compareSource(ctx context.Context, snap *state.Snapshot) erro
 	}
 	x.Say("Comparing the data of the source's servers.")
 	return x.requireEqual(ctx, func() (*treecompare.Result, error) {
-		return x.readTrees(ctx, servers, "", func(ctx context.Context, pod string) (string, error) {
-			return x.Cluster.Pods.PortForward(ctx, client.ObjectKey{Namespace: snap.Namespace, Name: pod}, ports[pod])
-		})
+		return x.readTrees(ctx, servers, "", ports)
 	})
 }
 
@@ -77,14 +77,26 @@ func (x *Executor) ifReadable(ctx context.Context, result error) error {
 	return ctx.Err()
 }
 
+// compareWithRetries counts its patience from the first failure, so that a long comparison is repeated too.
+// A cutover that was just requested ends all connections.
+func (x *Executor) compareWithRetries(ctx context.Context, compare func() (*treecompare.Result, error)) (result *treecompare.Result, err error) {
+	attempt := func() (bool, error) {
+		result, err = compare()
+		return err == nil || errors.Is(err, context.Canceled), nil
+	}
+	if done, _ := attempt(); done {
+		return result, err
+	}
+	interrupted := x.Poll(ctx, Patience, attempt)
+	return result, cmp.Or(interrupted, err)
+}
+
 // requireEqual runs a comparison and reports its result.
 func (x *Executor) requireEqual(ctx context.Context, compare func() (*treecompare.Result, error)) error {
-	var result *treecompare.Result
-	err := x.await(ctx, Patience, func() (err error) { // a cutover that was just requested ends all connections
-		result, err = compare()
-		return err
-	})
+	result, err := x.compareWithRetries(ctx, compare)
 	switch {
+	case errors.Is(err, context.Canceled):
+		return err
 	case err != nil:
 		return fmt.Errorf("%w: %w. Try again when that server serves, or add --skip-comparison", errNotCompared, err)
 	case len(result.Totals) > 0:
@@ -108,12 +120,13 @@ func (x *Executor) compare(ctx context.Context, snap *state.Snapshot) (*treecomp
 		return nil, err
 	}
 	var servers []treecompare.Member
+	ports := map[string]int32{}
 	for _, pod := range snap.UsablePods() {
 		status, err := x.Cluster.ServerStatus(ctx, snap, pod.Name)
 		if err != nil {
 			return nil, fmt.Errorf("srvr on %s: %w", pod.Name, err)
 		}
-		servers = append(servers, sourceMember(pod.Name, status.Version))
+		servers, ports[pod.Name] = append(servers, sourceMember(pod.Name, status.Version)), observe.ClientPort(snap, pod.Name)
 	}
 	members := snap.Target.Pods
 	if ready := snap.Target.ReadyMembers(); snap.Rollback && len(ready) > 0 { // a failed member may be the reason for the rollback
@@ -122,24 +135,19 @@ func (x *Executor) compare(ctx context.Context, snap *state.Snapshot) (*treecomp
 	for i := range members {
 		servers = append(servers, treecompare.Member{Name: members[i].Name, Addr: members[i].Name})
 	}
-	return x.readTrees(ctx, servers, password, func(ctx context.Context, pod string) (string, error) {
-		return x.Cluster.Forward(ctx, snap, pod)
-	})
+	return x.readTrees(ctx, servers, password, ports)
 }
 
-// forwarder returns a local address for the client port of a Pod.
-type forwarder func(ctx context.Context, pod string) (string, error)
-
-func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, password string, forward forwarder) (*treecompare.Result, error) {
+func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, password string, sourcePorts map[string]int32) (*treecompare.Result, error) {
 	dial := func(ctx context.Context, pod string, _ tunnel.Purpose) (net.Conn, error) {
-		addr, err := forward(ctx, pod)
+		addr, err := x.Cluster.Pods.PortForward(ctx, client.ObjectKey{Namespace: x.Namespace, Name: pod}, cmp.Or(sourcePorts[pod], v1alpha1.ClientPort))
 		if err != nil {
 			return nil, err
 		}
 		return new(net.Dialer).DialContext(ctx, "tcp", addr)
 	}
 	reported := x.Now()
-	return treecompare.Compare(ctx, &zkclient.Client{Dial: dial}, servers, treecompare.Options{
+	return x.Cluster.CompareTrees(ctx, &zkclient.Client{Dial: dial}, servers, sourcePorts, treecompare.Options{
 		Password: password, MaxDifferences: listedDifferences, MaxMemory: comparisonMemory,
 		Progress: func(p treecompare.Progress) {
 			if now := x.Now(); now.Sub(reported) >= 5*time.Second {
@@ -147,7 +155,7 @@ func (x *Executor) readTrees(ctx context.Context, servers []treecompare.Member, 
 				x.Say(p.String())
 			}
 		},
-	})
+	}, x.Say)
 }
 
 func describeDifferences(result *treecompare.Result) string {

@@ -8,6 +8,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/zkclient"
 )
 
 // queryTimeout limits one query of a server.
@@ -27,6 +29,9 @@ type API interface {
 	GetIfExists(ctx context.Context, namespace, name string, into client.Object) (exists bool, err error)
 	SuperuserPassword(ctx context.Context, e *v1alpha1.ZooKeeperEnsemble) (string, error)
 	WaitForPod(ctx context.Context, out io.Writer, key client.ObjectKey) error
+	CompareTrees(
+		ctx context.Context, forwarded *zkclient.Client, servers []treecompare.Member, sourcePorts map[string]int32, o treecompare.Options, note func(string),
+	) (*treecompare.Result, error)
 }
 
 // PortForwarder returns a local address for a port of a Pod.

@@ -22,16 +22,21 @@ import (
 
 var connectionsLine = regexp.MustCompile(`(?m)^Connections: (\d+)`)
 
-// Forward returns a local address for the client port of a member or, in a live migration, of a source Pod.
+// ClientPort returns the client port of a member or, in a live migration, of a source Pod.
 // After the cutover, the source's own configuration no longer has that port.
-func (c *Cluster) Forward(ctx context.Context, snap *state.Snapshot, pod string) (string, error) {
+func ClientPort(snap *state.Snapshot, pod string) int32 {
 	port := v1alpha1.ClientPort
 	for _, listed := range state.ListedServers(snap.Target.Ensemble).Servers {
 		if strings.HasPrefix(listed.Addresses[0].Host, pod+".") {
 			port = cmp.Or(int32(listed.ClientPort), cmp.Or(slices.Sorted(maps.Keys(snap.Saved.Ports))...), port)
 		}
 	}
-	return c.Pods.PortForward(ctx, client.ObjectKey{Namespace: snap.Namespace, Name: pod}, port)
+	return port
+}
+
+// Forward returns a local address for the [ClientPort] of a Pod.
+func (c *Cluster) Forward(ctx context.Context, snap *state.Snapshot, pod string) (string, error) {
+	return c.Pods.PortForward(ctx, client.ObjectKey{Namespace: snap.Namespace, Name: pod}, ClientPort(snap, pod))
 }
 
 // ServerStatus returns the response of a Pod's server to srvr.

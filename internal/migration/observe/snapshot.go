@@ -21,6 +21,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/state"
+	"github.com/zkensemble/zookeeper-operator/internal/zookeeper/treecompare"
 )
 
 // Snapshot reads everything but the servers.
@@ -42,6 +43,7 @@ func (c *Cluster) Snapshot(ctx context.Context, r state.Request) (*state.Snapsho
 			return nil, fmt.Errorf("read the %s of the namespace %s: %w", reflect.TypeOf(list).Elem().Name(), r.Namespace, err)
 		}
 	}
+	policies.Items = slices.DeleteFunc(policies.Items, func(p networkingv1.NetworkPolicy) bool { return p.Labels[treecompare.JobLabel] != "" })
 	snap := &state.Snapshot{
 		Request:   r,
 		Ensembles: ensembles.Items, Sets: sets.Items, Services: services.Items, Policies: policies.Items, Budgets: budgets.Items, Claims: claims.Items,
@@ -75,6 +77,7 @@ func sortPods(snap *state.Snapshot, pods []corev1.Pod) {
 		_, ofSource := workload.Ordinal(pod.Name, snap.SourceName)
 		_, ofEnsemble := workload.Ordinal(pod.Name, snap.Name)
 		switch {
+		case pod.Labels[treecompare.JobLabel] != "": // temporary, like its policies
 		case ofSource:
 			snap.Source.Pods = append(snap.Source.Pods, pod)
 		case ofEnsemble:

@@ -295,7 +295,7 @@ func compress(s cli.Streams, body io.Reader, to io.Writer, recipients backupcryp
 		return m, err
 	}
 	compressed := gzip.NewWriter(encrypted)
-	from := io.TeeReader(&progressReader{Reader: body, Streams: s, verb: "received", lastReport: s.Now()}, compressed)
+	from := io.TeeReader(newProgressReader(s, "received", body), compressed)
 	if m, err = backupfile.Read(from, func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }); err != nil {
 		return m, err
 	}

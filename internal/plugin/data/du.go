@@ -113,7 +113,7 @@ func (o *duOptions) fromEnsemble(ctx context.Context, s cli.Streams, c *kube.Clu
 	if len(members) == 0 {
 		return duReport{}, fmt.Errorf("%s/%s has no such member; see %s", e.Namespace, e.Name, c.Target.ZK("status", e.Name))
 	}
-	ctx, stop := withInterrupt(ctx)
+	ctx, stop := cli.WithInterrupt(ctx)
 	defer stop()
 	errs := []error{errors.New("no member could list its znodes")}
 	for _, m := range members {
@@ -202,7 +202,7 @@ func (o *duOptions) fromDirectories(s cli.Streams) (duReport, error) {
 
 // fromBackup unpacks a backup, because its logs come last and are needed first.
 func (o *duOptions) fromBackup(ctx context.Context, s cli.Streams, name string, archive io.Reader) (_ duReport, err error) {
-	ctx, stop := withInterrupt(ctx)
+	ctx, stop := cli.WithInterrupt(ctx)
 	defer stop()
 	folder := &tempDir{}
 	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {
@@ -211,7 +211,7 @@ func (o *duOptions) fromBackup(ctx context.Context, s cli.Streams, name string, 
 	defer func() { err = errors.Join(err, folder.remove()) }()
 	var report duReport
 	err = interruptible(ctx, func() error {
-		m, err := backupfile.Read(&progressReader{Reader: archive, Streams: s, verb: "read", lastReport: s.Now()}, folder.create)
+		m, err := backupfile.Read(newProgressReader(s, "read", archive), folder.create)
 		if err != nil {
 			return err
 		}

@@ -150,7 +150,7 @@ func (o *exportOptions) write(s cli.Streams, export subtree.Export) error {
 	}
 	written := 0
 	err := saveAs(s, o.output, func(w io.Writer) (err error) {
-		written, err = export.Write(w)
+		written, err = export.Write(&lineCounter{to: w, report: countProgress(s, len(export.Znodes), "znodes written")})
 		return err
 	})
 	if err != nil {
@@ -247,7 +247,7 @@ func (f *tempDir) remove() error {
 
 // unpackUntil unpacks a backup, and selects and verifies the files that hold the state at a point.
 func unpackUntil(s cli.Streams, archive io.Reader, folder *tempDir, point backupfile.Point) (backupfile.Manifest, *zkfiles.Cut, error) {
-	m, err := backupfile.Read(&progressReader{Reader: archive, Streams: s, verb: "read", lastReport: s.Now()}, folder.create)
+	m, err := backupfile.Read(newProgressReader(s, "read", archive), folder.create)
 	if err != nil {
 		return m, nil, err
 	}

@@ -65,7 +65,7 @@ func (o *exportOptions) fromArchiver(ctx context.Context, s cli.Streams, c *kube
 		go func() {
 			w.CloseWithError(c.Commands.Exec(ctx, client.ObjectKeyFromObject(pod), contract.Run, command, w))
 		}()
-		copied, err := archive.ReadCopy(ctx, &progressReader{Reader: r, Streams: s, verb: "received", lastReport: s.Now()}, folder.path)
+		copied, err := archive.ReadCopy(ctx, newProgressReader(s, "received", r), folder.path)
 		if err != nil {
 			return fmt.Errorf("read the archive through %s: %w", pod.Name, err)
 		}

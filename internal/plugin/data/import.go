@@ -1,13 +1,14 @@
 package data
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -67,7 +68,11 @@ func withExport(
 			return err
 		}
 		defer file.Close()
-		desired, err := subtree.Read(file)
+		reading := newProgressReader(s, "read", file)
+		if info, err := os.Stat(name); err == nil {
+			reading.total = info.Size()
+		}
+		desired, err := subtree.Read(reading)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -127,8 +132,12 @@ func NewImportCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 }
 
 func (o *importOptions) write(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha1.ZooKeeperEnsemble, writes []zkclient.Write) error {
+	list := bufio.NewWriter(s.Out)
 	for i := range writes {
-		fmt.Fprintf(s.Out, "%-7s %s\n", writes[i].Op, cli.Printable(writes[i].Path))
+		fmt.Fprintf(list, "%-7s %s\n", writes[i].Op, cli.Printable(writes[i].Path))
+	}
+	if err := list.Flush(); err != nil {
+		return err
 	}
 	note := ""
 	switch {
@@ -179,13 +188,7 @@ func applyWrites(ctx context.Context, s cli.Streams, c *kube.Cluster, e *v1alpha
 	servers := &zkclient.Client{Dial: func(ctx context.Context, _ string, _ tunnel.Purpose) (net.Conn, error) {
 		return dialSession(ctx, c, leader, password)
 	}}
-	lastReport := s.Now()
-	done, err := servers.Write(ctx, leader.Name, password, writes, func(done int) {
-		if now := s.Now(); now.Sub(lastReport) >= 5*time.Second {
-			lastReport = now
-			fmt.Fprintf(s.Err, "%d of %d writes applied\n", done, len(writes))
-		}
-	})
+	done, err := servers.Write(ctx, leader.Name, password, writes, countProgress(s, len(writes), "writes applied"))
 	switch {
 	case err == nil:
 		return nil

@@ -34,7 +34,7 @@ type localBackup struct {
 
 // inTempDir provides a temporary directory. It holds every znode unencrypted, so it is removed on an interrupt too.
 func inTempDir(ctx context.Context, do func(context.Context, *tempDir) error) (err error) {
-	ctx, stop := withInterrupt(ctx)
+	ctx, stop := cli.WithInterrupt(ctx)
 	defer stop()
 	folder := &tempDir{}
 	if folder.path, err = os.MkdirTemp("", "kubectl-zk-"); err != nil {

@@ -1,29 +1,103 @@
 package data
 
 import (
+	"bufio"
+	"bytes"
 	"fmt"
 	"io"
 	"time"
 
+	"github.com/zkensemble/zookeeper-operator/internal/backup/backupfile"
 	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 )
 
-// progressReader reports the number of bytes read every few seconds.
+const (
+	progressInterval = 5 * time.Second
+	// headBytes hold the manifest of any usual backup.
+	headBytes = 64 << 10
+)
+
+// progress reports a long operation every few seconds.
+type progress struct {
+	streams           cli.Streams
+	began, lastReport time.Time
+}
+
+func newProgress(s cli.Streams) *progress {
+	now := s.Now()
+	return &progress{streams: s, began: now, lastReport: now}
+}
+
+// due reports whether it is time for the next line.
+func (p *progress) due() bool {
+	now := p.streams.Now()
+	if now.Sub(p.lastReport) < progressInterval {
+		return false
+	}
+	p.lastReport = now
+	return true
+}
+
+// print adds an estimate to a line, if the total is known.
+func (p *progress) print(line string, done, total int64) {
+	left := time.Duration(float64(p.lastReport.Sub(p.began)) * float64(total-done) / float64(max(done, 1))).Round(time.Second)
+	if done > 0 && left > 0 {
+		line += fmt.Sprintf(", about %s left", left)
+	}
+	fmt.Fprintln(p.streams.Err, line)
+}
+
+// countProgress returns a function that reports lines such as "3 of 8 writes applied".
+func countProgress(s cli.Streams, total int, what string) func(done int) {
+	p := newProgress(s)
+	return func(done int) {
+		if p.due() {
+			p.print(fmt.Sprintf("%d of %d %s", done, total, what), int64(done), int64(total))
+		}
+	}
+}
+
+// progressReader reports the number of bytes read. It takes their total from the manifest if they are a backup.
 type progressReader struct {
-	io.Reader
-	cli.Streams
-	verb       string
-	bytes      int64
-	lastReport time.Time
+	*progress
+	from         io.Reader
+	verb         string
+	head         []byte
+	bytes, total int64
+}
+
+func newProgressReader(s cli.Streams, verb string, from io.Reader) *progressReader {
+	return &progressReader{progress: newProgress(s), from: from, verb: verb}
 }
 
 // Read implements [io.Reader].
 func (p *progressReader) Read(buffer []byte) (int, error) {
-	n, err := p.Reader.Read(buffer)
-	p.bytes += int64(n)
-	if now := p.Now(); now.Sub(p.lastReport) >= 5*time.Second {
-		p.lastReport = now
-		fmt.Fprintf(p.Err, "%s %s\n", p.verb, cli.ByteSize(p.bytes))
+	n, err := p.from.Read(buffer)
+	p.bytes, p.head = p.bytes+int64(n), append(p.head, buffer[:min(n, headBytes-len(p.head))]...)
+	if !p.due() {
+		return n, err
 	}
+	if m, err := backupfile.Peek(bufio.NewReaderSize(bytes.NewReader(p.head), headBytes)); err == nil {
+		p.total = m.Bytes
+	}
+	line := p.verb + " " + cli.ByteSize(p.bytes)
+	if p.total > p.bytes {
+		line += " of " + cli.ByteSize(p.total)
+	}
+	p.print(line, p.bytes, p.total)
 	return n, err
+}
+
+// lineCounter reports the number of lines written.
+type lineCounter struct {
+	to     io.Writer
+	report func(lines int)
+	lines  int
+}
+
+// Write implements [io.Writer].
+func (c *lineCounter) Write(p []byte) (int, error) {
+	c.report(c.lines)
+	c.lines += bytes.Count(p, []byte("\n"))
+	return c.to.Write(p)
 }

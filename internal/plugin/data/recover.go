@@ -60,7 +60,7 @@ func NewRecoverCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		if !slices.Contains([]string{"", "disk", archiveName}, o.from) {
 			return fmt.Errorf("unknown --from %q: use disk or archive", o.from)
 		}
-		ctx, stop := withInterrupt(ctx)
+		ctx, stop := cli.WithInterrupt(ctx)
 		defer stop()
 		name := path.Base(arguments[0])
 		switch deleted, err := lacksPVCs(ctx, c, arguments[0]); {

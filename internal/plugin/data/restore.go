@@ -122,7 +122,7 @@ func (o restoreOptions) run(ctx context.Context, s cli.Streams, c *kube.Cluster,
 	case err != nil && !create:
 		return err
 	case o.fromArchive:
-		ctx, stop := withInterrupt(ctx)
+		ctx, stop := cli.WithInterrupt(ctx)
 		defer stop()
 		return o.restoreArchiveInPlace(ctx, s, c, e, point)
 	case !create && !o.inPlace && o.store == "" && o.to == "":
@@ -239,7 +239,7 @@ func (o restoreOptions) upload(ctx context.Context, s cli.Streams, c *kube.Clust
 	}
 	warnIncomplete(s.Stderr(), m)
 	first := workload.PodName(e.Name, 0)
-	sent := &progressReader{Reader: archive, Streams: s, verb: "sent", lastReport: s.Now()}
+	sent := newProgressReader(s, "sent", archive)
 	query := url.Values{agentapi.BackupUntil: {o.to}, agentapi.BackupLife: {o.incarnation}, agentapi.BackupNow: {s.Now().UTC().Format(time.RFC3339)}}
 	response, err := backupRequest(ctx, c, e, first, http.MethodPut, query, sent)
 	switch {

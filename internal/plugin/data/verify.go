@@ -6,7 +6,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,7 +35,7 @@ func NewVerifyCommand(s cli.Streams, connect kube.Connector) *cobra.Command {
 		Use:   "verify NAME",
 		Short: "Compare the data of all members",
 		Long: "List the paths whose existence, data, ACL or metadata differ between members. The servers compute checksums, so only " +
-			"those znodes are read. If a member has no checksums, every znode is read, which takes much longer. Clients can keep " +
+			"those znodes are read. If a member has no checksums, every znode is read, which takes much longer, and a temporary Pod reads a large tree. Clients can keep " +
 			"writing. The command changes no znode and prints no znode data. It cannot find a znode that all members have lost.\n\n" +
 			"The exit status is 0 if everything was compared and is equal, 1 if there are differences, and 2 if the comparison is incomplete.",
 		Example: "  kubectl zk verify zk\n" +
@@ -96,13 +95,13 @@ func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Clus
 		}
 		return dialSession(ctx, c, key, password)
 	}}
-	result, err := treecompare.Compare(ctx, servers, members, treecompare.Options{
+	result, err := c.CompareTrees(ctx, servers, members, nil, treecompare.Options{
 		Password: password, MaxDifferences: o.limit, MaxMemory: verifyMemory, Progress: verifyProgress(s),
 		Walking: func(cause error) {
 			first, _, _ := strings.Cut(cause.Error(), "\n")
 			fmt.Fprintf(s.Err, "Reading every znode, because %s\n", cli.Printable(first))
 		},
-	})
+	}, func(note string) { fmt.Fprintln(s.Err, note) })
 	if err != nil {
 		return nil, fmt.Errorf("%w\nRun the command again when all members serve, or select those that do with --members", err)
 	}
@@ -110,13 +109,10 @@ func (o *verifyOptions) compare(ctx context.Context, s cli.Streams, c *kube.Clus
 }
 
 func verifyProgress(s cli.Streams) func(treecompare.Progress) {
-	lastReport := s.Now()
+	reports := newProgress(s)
 	return func(p treecompare.Progress) {
-		now := s.Now()
-		if now.Sub(lastReport) < 5*time.Second {
-			return
+		if reports.due() {
+			fmt.Fprintln(s.Err, p)
 		}
-		lastReport = now
-		fmt.Fprintln(s.Err, p)
 	}
 }

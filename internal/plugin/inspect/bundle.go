@@ -281,9 +281,9 @@ func (b *bundle) containerLogs(ctx context.Context, folder string, pod client.Ob
 
 // operator adds the operators of the cluster, and their logs.
 func (b *bundle) operator(ctx context.Context) {
-	b.list(ctx, "operators", &appsv1.DeploymentList{}, operatorLabels)
+	b.list(ctx, "operators", &appsv1.DeploymentList{}, kube.OperatorLabels)
 	var pods corev1.PodList
-	if err := b.List(ctx, &pods, operatorLabels); err != nil {
+	if err := b.List(ctx, &pods, kube.OperatorLabels); err != nil {
 		b.omit("logs of the operator", err)
 		return
 	}

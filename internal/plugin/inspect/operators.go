@@ -15,9 +15,6 @@ import (
 // operatorContainer is the name of the container in the operator's Pods.
 const operatorContainer = "operator"
 
-// operatorLabels are the labels that the chart puts on the operator's Deployment and Pods.
-var operatorLabels = client.MatchingLabels{"app.kubernetes.io/name": "zookeeper-operator"}
-
 // listAll lists objects in all namespaces, or in the current namespace if that is forbidden.
 func listAll(ctx context.Context, c *kube.Cluster, list client.ObjectList, options ...client.ListOption) (all bool, err error) {
 	err = c.List(ctx, list, options...)
@@ -31,7 +28,7 @@ func listAll(ctx context.Context, c *kube.Cluster, list client.ObjectList, optio
 // label, so it also checks the container name.
 func listOperators(ctx context.Context, c *kube.Cluster) (operators []appsv1.Deployment, all bool, err error) {
 	var list appsv1.DeploymentList
-	all, err = listAll(ctx, c, &list, operatorLabels)
+	all, err = listAll(ctx, c, &list, kube.OperatorLabels)
 	return slices.DeleteFunc(list.Items, func(o appsv1.Deployment) bool {
 		return !slices.ContainsFunc(o.Spec.Template.Spec.Containers, func(c corev1.Container) bool { return c.Name == operatorContainer })
 	}), all, err

@@ -220,6 +220,7 @@ func writeStatus(s cli.Streams, e *v1alpha1.ZooKeeperEnsemble, pods map[string]*
 	for _, note := range memberNotes(s, e) {
 		fmt.Fprintf(&b, "\n%s\n", wrapNote(s, note))
 	}
+	writeComparison(s, &b, e)
 	writeBackupStatus(s, &b, e)
 	for _, warning := range warningsOf(e) {
 		fmt.Fprintf(&b, "\n%s\n", s.Wrap("! "+warning, "  "))

@@ -16,9 +16,13 @@ import (
 
 // IdleContainer returns an unprivileged container in which to run commands. It exits after the given time.
 func IdleContainer(name, image string, seconds int) corev1.Container {
+	return unprivilegedContainer(name, image, "sleep", strconv.Itoa(seconds))
+}
+
+func unprivilegedContainer(name, image string, command ...string) corev1.Container {
 	return corev1.Container{
 		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent,
-		Command: []string{"sleep", strconv.Itoa(seconds)},
+		Command: command,
 		Resources: corev1.ResourceRequirements{
 			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi")},
 			Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("128Mi")},

@@ -38,17 +38,7 @@ func (t Tree) WriteSnapshot(name string, zxid uint64) (size int64, err error) {
 	for _, name := range []string{"", "/zookeeper", "/zookeeper/config", "/zookeeper/quota"} {
 		node(name, nil)
 	}
-	parents := map[string]bool{}
-	for i := range t.Count {
-		name, data := t.Znode(i)
-		for end := 1; end < len(name); end++ {
-			if parent := name[:end]; name[end] == '/' && !parents[parent] {
-				parents[parent] = true
-				node(parent, nil)
-			}
-		}
-		node(name, data)
-	}
+	t.withParents(node)
 	_, _ = out.Write(text(nil, "/"))
 	if err := out.Flush(); err != nil {
 		return 0, err
