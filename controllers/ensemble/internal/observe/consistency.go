@@ -23,7 +23,7 @@ func (ob *Observer) observeConsistency(_ context.Context, snap *state.Snapshot) 
 	c.resume(&e.Status, known)
 	c.collectDaily(snap)
 	required := markUnprotected(snap) || snap.Facts.DataAccepted
-	if required || c.disputed || len(c.unconfirmed) > 0 || snap.AnyMember(snap.Differs) {
+	if required || c.disputed || c.hasEvidence() || snap.AnyMember(snap.Differs) {
 		c.observe(snap, required)
 	} else if !c.last.recentlyEqual() && !snap.AnyMember(func(m *state.Member) bool { return !m.Health.Serves() }) {
 		c.rest()
@@ -70,7 +70,7 @@ func (c *treeCheck) observe(snap *state.Snapshot, required bool) {
 	}
 	c.noteEqual(snap, c.last)
 	c.trackEvidence(snap, scope, wasDisputed)
-	if withdrawn := !c.disputed && len(c.unconfirmed) > 0; withdrawn && !required {
+	if ended := !c.disputed && c.hasEvidence(); ended && !required {
 		snap.Facts.Trees, snap.Data.Awaited = plan.TreesKnown, true
 	}
 }

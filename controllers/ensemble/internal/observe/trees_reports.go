@@ -8,6 +8,7 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
@@ -17,14 +18,16 @@ func (c *treeCheck) resume(status *v1alpha1.ZooKeeperEnsembleStatus, known bool)
 	record, consistent := &status.Comparison, kube.ConditionIn(status.Conditions, v1alpha1.ConditionConsistent)
 	if !known {
 		c.unconfirmed, c.confirmed = record.UnconfirmedReports, record.DifferenceTime.Time
-		standing := len(c.unconfirmed) > 0 && consistent.Reason != v1alpha1.ReasonNotCompared
-		c.disputed = standing || !c.confirmed.IsZero()
+		c.disputed = c.hasEvidence() && consistent.Reason != v1alpha1.ReasonNotCompared
 	}
 	if record.LastEqualTime.After(c.lastEqual) {
 		c.lastEqual = record.LastEqualTime.Time
 	}
 	c.disputed = c.disputed || consistent.Status == metav1.ConditionFalse
 }
+
+// hasEvidence reports whether a report or a difference still needs a comparison, even if its dispute has ended.
+func (c *treeCheck) hasEvidence() bool { return len(c.unconfirmed) > 0 || !c.confirmed.IsZero() }
 
 func (c *treeCheck) record() v1alpha1.ComparisonStatus {
 	return v1alpha1.ComparisonStatus{LastEqualTime: metav1.NewTime(c.lastEqual), DifferenceTime: metav1.NewTime(c.confirmed), UnconfirmedReports: c.unconfirmed}
@@ -41,7 +44,7 @@ func (c *treeCheck) reportsWithdrawn(snap *state.Snapshot) bool {
 	stands := func(report v1alpha1.DifferenceReport) bool {
 		return !snap.AnyMember(func(m *state.Member) bool {
 			sameProcess := m.Health.Serves() && m.LivePod.Name == report.Pod && containerStartedAt(m).Equal(report.StartTime.Time)
-			return sameProcess && m.Consistency().Defect == ""
+			return sameProcess && m.Health != plan.Leading && m.Consistency().Defect == ""
 		})
 	}
 	onlyReported := len(c.unconfirmed) > 0 && c.confirmed.IsZero()
@@ -62,9 +65,9 @@ func (c *treeCheck) hasReported(pod string) bool {
 
 // trackEvidence records whether a comparison has confirmed the dispute, or else the reports that it rests on.
 func (c *treeCheck) trackEvidence(snap *state.Snapshot, scope treeScope, wasDisputed bool) {
-	if !c.disputed {
+	if compared := c.last != nil && c.last.failure() == ""; compared && !c.disputed { // an override alone repairs nothing
 		c.confirmed = time.Time{}
-	} else if c.confirmed.IsZero() && c.last != nil && c.last.differs() {
+	} else if c.disputed && c.confirmed.IsZero() && c.last != nil && c.last.differs() {
 		c.confirmed = c.last.ended.Truncate(time.Second)
 	}
 	overridden := snap.Facts.DataAccepted && !c.disputed

@@ -36,6 +36,11 @@ func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 		snap.Members[0].Health, snap.Members[0].Report.Agent.Consistency = plan.Following, &agentapi.Consistency{}
 		snap.Members[2].Health, snap.Members[2].Report.Agent.Consistency.Leader = plan.Leading, true
 	}
+	promotedWhileIdle := func(snap *state.Snapshot) {
+		first, last := &snap.Members[0], &snap.Members[2]
+		first.Health, first.Report.Agent.Consistency.Leader = plan.Following, false
+		last.Health, last.Report.Agent.Consistency.Leader = plan.Leading, true
+	}
 	for name, c := range map[string]struct {
 		compare func(context.Context) (*treecompare.Result, error)
 		then    snapshotChange
@@ -46,6 +51,7 @@ func TestTrees_OnlyTheSameProcessWithdrawsAReport(t *testing.T) {
 		"not tested again":      {failing, untested, "incomparable suspect"},
 		"server restarted":      {failing, startedAfterElection(2, time.Hour), "incomparable suspect"},
 		"became the leader":     {failing, promoted, "incomparable suspect"},
+		"leads without writes":  {failing, promotedWhileIdle, "incomparable suspect"},
 		"server stopped":        {failing, stoppedMember(2), "incomparable suspect"},
 		"another one restarted": {failing, startedAfterElection(1, time.Hour), "known"},
 		"difference was seen":   {func(context.Context) (*treecompare.Result, error) { return partial, nil }, protected(), "incomparable suspect"},
@@ -134,6 +140,32 @@ func TestTrees_AComparisonWithoutTheReporterRefutesNothing(t *testing.T) {
 		}
 		if c, _ := ob.Trees.checks.Get(""); c.last == nil || !c.hasReported("zk-2") || !c.lastEqual.IsZero() {
 			t.Errorf("got %+v", c)
+		}
+	})
+}
+
+func TestTrees_OnlyAComparisonClearsAConfirmedDifference(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		compare, all := failing, protected(0, 1, 2)
+		ob := comparingWith(func(ctx context.Context) (*treecompare.Result, error) { return compare(ctx) })
+		defer ob.Forget("")
+		remembered := func() bool {
+			check, _ := ob.Trees.checks.Get("")
+			return !check.confirmed.IsZero()
+		}
+		stored := func(snap *state.Snapshot) { snap.Ensemble.Status.Comparison.DifferenceTime.Time = time.Now() }
+		for range treeAttempts + 1 {
+			verdict(t, ob, all, stored, accepting("zk-0"))
+		}
+		if expectVerdict(t, ob, "known", all); !remembered() {
+			t.Fatal("an override without a comparison has cleared the difference")
+		}
+		compare = func(context.Context) (*treecompare.Result, error) { return treeResult("012", "012", ""), nil }
+		<-time.After(2 * treeRepeat)
+		verdict(t, ob, all)
+		if expectVerdict(t, ob, "known", all); remembered() {
+			t.Error("equal trees have not cleared the difference")
 		}
 	})
 }

@@ -31,6 +31,8 @@ func whyTreesUnknown(snap *state.Snapshot) string {
 		return "The members' trees cannot be compared: " + snap.Data.Failure
 	case len(snap.Data.Record.UnconfirmedReports) > 0:
 		return snap.Data.Record.UnconfirmedReports[0].Pod + " no longer reports a difference, but the members' trees have not been compared since"
+	case !snap.Data.Record.DifferenceTime.IsZero():
+		return "The members' trees differed, and have not been compared since the data to keep was chosen"
 	case snap.Facts.Trees == plan.TreesUncompared && !snap.Data.Expired:
 		return "The members' trees have not been compared since the last start or election"
 	default:
