@@ -4,31 +4,36 @@ package e2e
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 )
 
-var _ = Describe("Clients that recreate parents in a source ensemble", Serial, Label("replay", "replay-migrate"), func() {
-	It("lose nothing in a live migration", func(ctx SpecContext) {
+var _ = Describe("Clients that load a source ensemble", Serial, Label("replay", "replay-migrate"), func() {
+	It("lose nothing in a live migration, although they recreate parents", Label("loaded-migration"), func(ctx SpecContext) {
 		m := startLiveMigration(ctx, "bitnami", "", replayWorkload)
 		m.awaitFilled(ctx)
-		// This workload on six servers saturates two cores, so the plugin compares them once, during a pause.
-		// The members join, the clients move and the votes move under full load.
-		m.cutoverFlags = "--skip-comparison"
-		m.afterCommand = func(ctx context.Context, command string) {
-			if strings.Contains(command, "--step move-clients") {
-				got(m.commandWorkload(ctx, "pause"))
-			} else if strings.Contains(command, "--step orphan-source") {
-				got(m.commandWorkload(ctx, "resume"))
-			}
-		}
 		m.cutOver(ctx)
 		Expect(m.receivedSnapshot(ctx)).To(Equal(m.Ordinals()), "members that received a snapshot")
-		// A lost ACL can keep a source server from serving again, so its clients cannot be counted. Ours use the Service.
-		got(m.migrate(ctx, "--step delete-source --disconnect-clients"))
 		m.complete(ctx)
+		m.expectComparedInCluster(ctx)
+	}, NodeTimeout(20*time.Minute))
+
+	It("lose nothing in a rollback", Label("loaded-rollback"), func(ctx SpecContext) {
+		workload := replayWorkload
+		workload.Unprotected = true // the source's servers keep the data, and have no replay protection
+		m := startLiveMigration(ctx, "bitnami", "", workload)
+		m.awaitFilled(ctx)
+		m.cutOver(ctx)
+		m.rollBack(ctx)
+		m.expectComparedInCluster(ctx)
 	}, NodeTimeout(20*time.Minute))
 })
+
+// expectComparedInCluster checks that temporary Pods have read the trees, and have left nothing behind.
+func (m *migration) expectComparedInCluster(ctx context.Context) {
+	GinkgoHelper()
+	Expect(m.printed).To(And(ContainSubstring("No difference in"), Not(ContainSubstring("through the API server"))))
+	m.expectComparisonPodsGone(ctx)
+}

@@ -34,8 +34,7 @@ type migration struct {
 	folder   string // has the plugin, and the files that commands write
 	layout   string
 	replicas int
-	// cutoverFlags are added to the printed cutover command.
-	cutoverFlags string
+	printed  string // by all commands
 	// afterCommand is called after each printed command that the spec has run.
 	afterCommand func(ctx context.Context, command string)
 }
@@ -105,6 +104,7 @@ func (m *migration) shell(ctx context.Context, line string) (string, error) {
 	command.WaitDelay = time.Second
 	out, err := command.CombinedOutput()
 	logf("%s\n%s", line, out)
+	m.printed += string(out)
 	if err != nil {
 		err = fmt.Errorf("%s: %w: %s", line, err, out)
 	}
@@ -136,7 +136,7 @@ func (m *migration) follow(ctx context.Context, output, title string) {
 	section, _, _ = strings.Cut(section, "\n\n")
 	for line := range strings.Lines(section) {
 		if command := strings.TrimSpace(line); strings.HasPrefix(line, "  kubectl ") && command != m.command() {
-			got(m.shell(ctx, strings.Replace(command, "--step cutover", "--step cutover "+m.cutoverFlags, 1)))
+			got(m.shell(ctx, command))
 			if m.afterCommand != nil {
 				m.afterCommand(ctx, command)
 			}

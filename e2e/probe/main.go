@@ -18,6 +18,7 @@ import (
 const usage = `usage:
   probe run NAME=HOST:PORT...             write, read and watch until stopped
   probe one-session HOST:PORT             write with an ephemeral znode, and fail if the session expires
+  probe sessions HOST:PORT N              hold N sessions until the input ends, and fail if one expires
   probe audit UP-TO NAME=HOST:PORT...     read every record through each member
   probe workload check NAME=HOST:PORT...  compare each member with the model of the running workload
   probe workload pause|resume             pause or resume that workload
@@ -102,6 +103,8 @@ func dispatch(ctx context.Context, args []string) error {
 		return children(ctx, os.Stdout, args[0], args[1])
 	case command == "one-session" && len(args) == 1:
 		return runOneSession(ctx, out, args[0])
+	case command == "sessions" && len(args) == 2:
+		return holdSessions(ctx, os.Stdin, os.Stdout, args[0], args[1])
 	case command == "sample" && len(args) == 1:
 		return sample(ctx, args[0])
 	case command == "tree" && len(args) == 2:
