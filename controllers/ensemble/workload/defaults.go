@@ -42,6 +42,8 @@ const (
 	DefaultFastElections
 	// defaultSafeSync replaces the agent with one whose leader sends no log with a gap, and that bounds the heap.
 	defaultSafeSync
+	// defaultG1 selects the G1 garbage collector.
+	defaultG1
 )
 
 // laterDefaults lists every default of a [DefaultSet]. Append to it; never rename or reorder.
@@ -70,6 +72,7 @@ var laterDefaults = []struct {
 	{DefaultProgressChecks, "progress-checks", "an agent that detects stuck servers"},
 	{DefaultFastElections, "fast-elections", ""},
 	{defaultSafeSync, "safe-sync", "fixes for lost writes after overlapping faults"},
+	{defaultG1, "g1", ""},
 }
 
 // DefaultsAnnotation names the defaults of an ensemble on its StatefulSets, Pods, PVCs and

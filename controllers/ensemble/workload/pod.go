@@ -161,7 +161,7 @@ func agentContainer(in Input, resources *corev1ac.ResourceRequirementsApplyConfi
 
 func serverContainer(in Input, g group, resources *corev1ac.ResourceRequirementsApplyConfiguration) (*corev1ac.ContainerApplyConfiguration, error) {
 	e := in.Ensemble
-	env, err := environment(e)
+	env, err := environment(in)
 	if err != nil {
 		return nil, err
 	}
@@ -202,11 +202,12 @@ const jmxDisable = "JMXDISABLE"
 
 // environment is what the agent and zkServer.sh read, and after it what the
 // spec adds.
-func environment(e *v1alpha1.ZooKeeperEnsemble) ([]*corev1ac.EnvVarApplyConfiguration, error) {
+func environment(in Input) ([]*corev1ac.EnvVarApplyConfiguration, error) {
+	e := in.Ensemble
 	flags := slices.Concat([]string{
 		"-XX:+ExitOnOutOfMemoryError",
 		"-Djava.security.properties=" + agentapi.ConfigDir + "/" + agentapi.JavaSecurity,
-	}, bufferFlags(e), loggingFlags(e), saslFlags(e), maxBufferFlags(e), e.Spec.JVM.Flags)
+	}, collectorFlags(in), bufferFlags(e), loggingFlags(e), saslFlags(e), maxBufferFlags(e), e.Spec.JVM.Flags)
 	addresses := "status.podIP"
 	if e.Spec.Network.IPFamily != "" {
 		addresses = "status.podIPs"

@@ -144,7 +144,7 @@ func (e *Ensemble) prepare(s *Server) error {
 }
 
 // Start starts the server's JVM with the flags that the operator sets, and the
-// garbage collector that a JVM selects by default in a container of such a size.
+// garbage collector that a new member has in a container of such a size.
 func (e *Ensemble) Start(ctx context.Context, s *Server) error {
 	jvm, err := zkserver.BenchmarkJVM(e.options.Jars, e.options.Logging, e.options.HeapMiB)
 	if err != nil {
@@ -155,7 +155,7 @@ func (e *Ensemble) Start(ctx context.Context, s *Server) error {
 	return err
 }
 
-// Collector is what a JVM selects in a container of which the heap is 60 %.
+// Collector is what a new member has in a container of which the heap is 60 %.
 func (e *Ensemble) Collector() string { return Collector(e.options.HeapMiB) }
 
 // Collector is [Ensemble.Collector] for any heap.

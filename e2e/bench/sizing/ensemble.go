@@ -33,6 +33,7 @@ func newEnsemble(o *options, folder string, heapMiB int, agentFlag string) (*ens
 	if err := errors.Join(errPrefix, errAgent, errJVM); err != nil {
 		return nil, err
 	}
+	jvm.Flags = append(jvm.Flags, o.jvmFlags...)
 	e, servers := &ensemble{mounts: filepath.Join(folder, "mounts")}, ""
 	for i := range 3 {
 		m := &member{ordinal: i, host: fmt.Sprintf("%s.%d", prefix, i+1), folder: filepath.Join(folder, fmt.Sprint("zk-", i)), mounts: e.mounts, program: agent}

@@ -24,7 +24,8 @@ type options struct {
 	agent, jars, logging string
 	sizes                string
 	dataBytes, writes    int
-	rolls                int
+	rolls, collectors    int
+	jvmFlags             []string
 }
 
 func main() {
@@ -36,6 +37,7 @@ func main() {
 	flag.IntVar(&o.dataBytes, "data", 100, "`bytes` of data in each znode")
 	flag.IntVar(&o.writes, "writes", 20_000, "`number` of transactions in the log that a restarted server replays")
 	flag.IntVar(&o.rolls, "rolls", 0, "measure only leader changes, in this `number` of updates with and without the launcher")
+	flag.IntVar(&o.collectors, "collectors", 0, "compare only garbage collectors and initial heaps, in this `number` of rounds")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM) //nolint:forbidigo // The root of all contexts.
 	err := run(ctx, os.Stdout, &o)
@@ -46,6 +48,9 @@ func main() {
 }
 
 func run(ctx context.Context, out io.Writer, o *options) error {
+	if o.collectors > 0 {
+		return compareCollectors(ctx, out, o)
+	}
 	var sizes []int
 	for text := range strings.SplitSeq(o.sizes, ",") {
 		znodes, err := strconv.Atoi(text)

@@ -162,13 +162,19 @@ func (m *member) notePeak(ctx context.Context) error {
 			return err
 		}
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", m.agent.Command.Process.Pid))
+	peak, err := peakOf(strconv.Itoa(m.agent.Command.Process.Pid))
+	m.agentPeak = max(m.agentPeak, peak)
+	return err
+}
+
+// peakOf returns the peak resident memory of a process in bytes.
+func peakOf(pid string) (int64, error) {
+	status, err := os.ReadFile("/proc/" + pid + "/status")
 	if err != nil {
-		return err
+		return 0, err
 	}
 	kib, err := find(peakLine, status)
-	m.agentPeak = max(m.agentPeak, kib<<10)
-	return err
+	return kib << 10, err
 }
 
 // liveHeap returns the size of all objects that survive a full garbage collection.

@@ -40,9 +40,9 @@ func BenchmarkJVM(jars, logback string, heapMiB int) (JVM, error) {
 	}}, err
 }
 
-// Collector returns the flag for the garbage collector that a JVM selects in a container of which the heap is 60%.
+// Collector returns the flag for the garbage collector of a new member whose heap is 60% of its memory.
 func Collector(heapMiB int) string {
-	const smallContainerMiB = 1792
+	const smallContainerMiB = 750
 	if heapMiB*100/60 < smallContainerMiB {
 		return "-XX:+UseSerialGC"
 	}

@@ -131,8 +131,8 @@ kind: StatefulSet
 metadata:
   annotations:
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
-    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync
-    zkensemble.dev/template-hash: 2d576cd58d
+    zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync,g1
+    zkensemble.dev/template-hash: 05623597b6
     zkensemble.dev/version: 3.9.5
   labels:
     app.kubernetes.io/managed-by: zookeeper-operator
@@ -166,7 +166,7 @@ spec:
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: agent,agent-state,tmp,logs
         linkerd.io/inject: disabled
-        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync,g1
         zkensemble.dev/superuser-hash: 078a823807
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
@@ -214,6 +214,7 @@ spec:
               fieldPath: status.podIP
         - name: SERVER_JVMFLAGS
           value: -XX:+ExitOnOutOfMemoryError -Djava.security.properties=/etc/zookeeper/config/java.security
+            -XX:+UseG1GC
         - name: ZK_SERVER_HEAP
           value: "614"
         - name: ZOO_LOG_DIR
@@ -373,7 +374,7 @@ spec:
   volumeClaimTemplates:
   - metadata:
       annotations:
-        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync
+        zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync,g1
       labels:
         app.kubernetes.io/managed-by: zookeeper-operator
         zkensemble.dev/component: server
