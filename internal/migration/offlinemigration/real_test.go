@@ -96,6 +96,11 @@ func (s source) run(t *testing.T) (h history) {
 	s.createFixedZnodes(t, client)
 	s.write(t, client, "/first")
 	if !s.snapshotless() {
+		// A follower of 3.4.10 logs a transaction twice if it has not applied it at an election, and such a copy is refused.
+		servers.Await(patience, "all servers have applied the writes", func() bool {
+			last := servers[leader].Status().Zxid
+			return !slices.ContainsFunc(servers, func(m *zkserver.Member) bool { return m.Status().Zxid != last })
+		})
 		servers[leader].Kill()
 		if s.voters == 1 {
 			servers.Launch()

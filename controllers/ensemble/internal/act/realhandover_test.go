@@ -23,9 +23,10 @@ func TestRealSuspendingTheOtherVotesChoosesTheLeader(t *testing.T) {
 	var epoch uint64
 	awaitLeader := func() (leader int64) {
 		var next uint64
+		loaded := epoch > 0 // the clients write, so each server's zxid shows its epoch
 		servers.Await(2*time.Minute, "all servers serve under a new leader", func() bool {
 			for _, server := range servers {
-				if status := server.Status(); !status.Serving() {
+				if status := server.Status(); !status.Serving() || (loaded && status.Zxid>>32 <= epoch) {
 					return false
 				} else if status.Mode == "leader" {
 					leader, next = int64(server.ID), status.Zxid>>32
