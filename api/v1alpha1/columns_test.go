@@ -21,7 +21,7 @@ func TestPrintColumns(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.Status = v1alpha1.ZooKeeperEnsembleStatus{
-		ReadyVoters: "2/3", UpdatedReplicas: 3, Leader: "columns-1", Version: "3.9.5", Activity: "Waiting",
+		ReadyVoters: "2/3", UpdatedReplicas: 3, Leader: "columns-1", Version: "3.9.5", Activity: "Waiting", Progress: "Scaling",
 		Conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonMemberDown, LastTransitionTime: metav1.Now()},
 			{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonQuorumServes, LastTransitionTime: metav1.Now()},
@@ -29,7 +29,7 @@ func TestPrintColumns(t *testing.T) {
 	}
 	expectRefusal(t, server.Client(t).Status().Update(t.Context(), e), "")
 	normal, wide := columns(t, e.Name)
-	if want := "Name=columns Ready=2/3 Status=MemberDown Up-to-date=3 Available=True"; normal != want {
+	if want := "Name=columns Ready=2/3 Status=MemberDown Up-to-date=3 Available=True Progress=Scaling"; normal != want {
 		t.Errorf("kubectl get shows\n%s\nwant\n%s", normal, want)
 	}
 	if want := "Version=3.9.5 Leader=columns-1 Activity=Waiting"; wide != want {

@@ -37,6 +37,10 @@ const AnnotationApprove = "zkensemble.dev/approve"
 // voters do not resolve one another, as when the update corrects their DNS settings.
 const AnnotationSkipDNSCheck = "zkensemble.dev/skip-dns-check"
 
+// AnnotationSkipPodCheck set to "true" on an ensemble lets a rolling update continue although a dry run of the next
+// Pod is refused, as when a policy admits Pods only from the StatefulSet controller.
+const AnnotationSkipPodCheck = "zkensemble.dev/skip-pod-check"
+
 // AnnotationDiscardUnsavedData with the value "true" on an ensemble lets the operator stop servers whose files were
 // deleted and that cannot write them again. Data that no other member has on disk is then lost.
 const AnnotationDiscardUnsavedData = "zkensemble.dev/discard-unsaved-data"

@@ -34,6 +34,7 @@ type ZooKeeperBackup struct {
 
 	// status is the observed state of the backup.
 	// +optional
+	// +kubebuilder:default={conditions: {{type: "Reconciling", status: "True", reason: "Pending", message: "Waiting for the operator", lastTransitionTime: "1970-01-01T00:00:00Z"}}}
 	Status ZooKeeperBackupStatus `json:"status,omitzero"`
 }
 
@@ -50,8 +51,8 @@ type ZooKeeperBackupSpec struct {
 
 // ZooKeeperBackupStatus is the observed state of the backup.
 type ZooKeeperBackupStatus struct {
-	// conditions are Complete, Reconciling while the backup is pending, and Verified once it
-	// has been tested.
+	// conditions are Complete, Reconciling while the backup is pending, Stalled if it is lost,
+	// and Verified once it has been tested.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -116,6 +116,8 @@ const (
 	ReasonVersionDiffers = "VersionDiffers"
 	// ReasonReplayProtectionLost: A member with the newest revision runs without replay protection, which other members have, so no other member gets that revision.
 	ReasonReplayProtectionLost = "ReplayProtectionLost"
+	// ReasonPodRefused: A dry run or a ResourceQuota shows that the API server would refuse a member's new Pod, so the rolling update restarts no further member.
+	ReasonPodRefused = "PodRefused"
 	// ReasonUpdatePaused: spec.update.paused delays a rolling update. Repairs and scaling use the current template, unless it crashes at every start and the quorum is lost.
 	ReasonUpdatePaused = "UpdatePaused"
 	// ReasonApprovalNeeded: The canaries run the newest revision, and the other members wait.
@@ -182,6 +184,8 @@ const (
 	ReasonObjectsTerminating = "ObjectsTerminating"
 	// ReasonReconfigRefused: The servers rejected a reconfiguration, and the operator retries.
 	ReasonReconfigRefused = "ReconfigRefused"
+	// ReasonScalingReverted: Another tool scaled a StatefulSet down, and the operator reverted that. The event names the tool. To stop the members, set spec.mode: Stop.
+	ReasonScalingReverted = "ScalingReverted"
 	// ReasonSpecWarning: status.warnings lists a risk and its fix, such as an even number of voters.
 	ReasonSpecWarning = "SpecWarning"
 	// ReasonQuorumSpread: FaultTolerant is true: the quorum survives the loss of any node, or of any zone with zone spread.

@@ -34,7 +34,7 @@ type ZooKeeperEnsembleSpec struct {
 
 	// image is the ZooKeeper container image. It must have the layout of the official image,
 	// be able to run as the Pod's user (1000 by default) and contain the version in
-	// spec.version. Defaults to docker.io/library/zookeeper, with that version as the tag.
+	// spec.version. Defaults to the operator's serverRepository, or docker.io/library/zookeeper, with that version as the tag.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512

@@ -27,6 +27,12 @@ type ZooKeeperEnsembleStatus struct {
 	// +kubebuilder:validation:MaxLength=1024
 	Activity string `json:"activity,omitempty"`
 
+	// progress describes a rolling update or a scaling that goes as planned, such as "Rolling update, member 2 of 3".
+	// It is absent if there is none, if a step is late, or if another member fails.
+	// +optional
+	// +kubebuilder:validation:MaxLength=64
+	Progress string `json:"progress,omitempty"`
+
 	// warnings lists problems that do not block the ensemble, one per item, such as risky
 	// settings, changes made by admission policies, PVCs that are being deleted, resized Pods,
 	// or a cluster domain that differs from the operator's.

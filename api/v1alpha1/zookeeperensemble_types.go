@@ -22,6 +22,7 @@ import (
 // +kubebuilder:printcolumn:name="Version",type=string,priority=1,JSONPath=`.status.version`
 // +kubebuilder:printcolumn:name="Leader",type=string,priority=1,JSONPath=`.status.leader`
 // +kubebuilder:printcolumn:name="Activity",type=string,priority=1,JSONPath=`.status.activity`
+// +kubebuilder:printcolumn:name="Progress",type=string,JSONPath=`.status.progress`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="metadata.name is longer than 40 characters: it becomes part of the servers' host names; use a shorter name"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name is not usable as a Service name; use lowercase letters, digits and '-', start with a letter and end with a letter or digit"
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !(self.metadata.name.endsWith('-observers') || self.metadata.name.endsWith('-servers'))",optionalOldSelf=true,message="metadata.name ends with -observers or -servers: these suffixes are reserved for the objects of other ensembles; use another name"
@@ -39,6 +40,7 @@ type ZooKeeperEnsemble struct {
 
 	// status is the most recently observed state of the ensemble.
 	// +optional
+	// +kubebuilder:default={observedGeneration: 0}
 	Status ZooKeeperEnsembleStatus `json:"status,omitzero"`
 }
 

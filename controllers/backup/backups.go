@@ -156,7 +156,7 @@ func (r *Reconciler) syncBackup(ctx context.Context, seen *observed, was *v1alph
 		return r.discard(ctx, seen, was)
 	}
 	is.Status.Conditions = kube.BoundedConditions(is.Status.Conditions, maxConditions,
-		[]string{v1alpha1.ConditionComplete, v1alpha1.ConditionReconciling, v1alpha1.ConditionVerified})
+		[]string{v1alpha1.ConditionComplete, v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled, v1alpha1.ConditionVerified})
 	if equality.Semantic.DeepEqual(was.Status, is.Status) {
 		return nil
 	}
@@ -187,10 +187,15 @@ func (r *Reconciler) ensureRequested(ctx context.Context, seen *observed, name, 
 	return v1alpha1.ReasonRequested, asked
 }
 
-// setComplete sets the Complete condition, and Reconciling for tools that wait on it.
+// setComplete sets the Complete condition, and Reconciling and Stalled for tools that wait on it.
 func setComplete(b *v1alpha1.ZooKeeperBackup, reason, message string) {
 	is := reason == v1alpha1.ReasonStored
 	kube.SetCondition(&b.Status.Conditions, b.Generation, kube.Condition(v1alpha1.ConditionComplete, is, reason, message))
+	if reason == v1alpha1.ReasonBackupLost {
+		kube.SetCondition(&b.Status.Conditions, b.Generation, kube.Condition(v1alpha1.ConditionStalled, true, reason, message))
+	} else {
+		meta.RemoveStatusCondition(&b.Status.Conditions, v1alpha1.ConditionStalled)
+	}
 	if is || reason == v1alpha1.ReasonBackupLost {
 		meta.RemoveStatusCondition(&b.Status.Conditions, v1alpha1.ConditionReconciling)
 	} else {

@@ -87,6 +87,13 @@ spec:
             - ensemble
             type: object
           status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: Waiting for the operator
+                reason: Pending
+                status: "True"
+                type: Reconciling
             description: status is the observed state of the backup.
             properties:
               bytes:
@@ -96,8 +103,8 @@ spec:
                 type: integer
               conditions:
                 description: |-
-                  conditions are Complete, Reconciling while the backup is pending, and Verified once it
-                  has been tested.
+                  conditions are Complete, Reconciling while the backup is pending, Stalled if it is lost,
+                  and Verified once it has been tested.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

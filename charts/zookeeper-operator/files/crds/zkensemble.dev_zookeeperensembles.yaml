@@ -44,6 +44,9 @@ spec:
       name: Activity
       priority: 1
       type: string
+    - jsonPath: .status.progress
+      name: Progress
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -1586,7 +1589,7 @@ spec:
                 description: |-
                   image is the ZooKeeper container image. It must have the layout of the official image,
                   be able to run as the Pod's user (1000 by default) and contain the version in
-                  spec.version. Defaults to docker.io/library/zookeeper, with that version as the tag.
+                  spec.version. Defaults to the operator's serverRepository, or docker.io/library/zookeeper, with that version as the tag.
                 maxLength: 512
                 minLength: 1
                 type: string
@@ -5249,6 +5252,8 @@ spec:
                 || !has(self.tls) || !has(self.tls.client) || self.tls.client.mode
                 != ''Required'''
           status:
+            default:
+              observedGeneration: 0
             description: status is the most recently observed state of the ensemble.
             properties:
               activity:
@@ -5564,6 +5569,12 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              progress:
+                description: |-
+                  progress describes a rolling update or a scaling that goes as planned, such as "Rolling update, member 2 of 3".
+                  It is absent if there is none, if a step is late, or if another member fails.
+                maxLength: 64
+                type: string
               readyReplicas:
                 description: readyReplicas is the number of voters that are serving
                   and in sync.

@@ -394,6 +394,13 @@ spec:
             - message: 'from: Nothing is not valid for a restore; use Archive or Backup'
               rule: self.from != 'Nothing'
           status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: Waiting for the operator
+                reason: Pending
+                status: "True"
+                type: Reconciling
             description: status is the observed progress of the restore.
             properties:
               candidates:

@@ -207,6 +207,8 @@ spec:
             - message: ZooKeeper does not support a quota on /; remove quota
               rule: '!has(self.quota) || self.path != ''/'''
           status:
+            default:
+              observedGeneration: 0
             description: status is the most recently observed state of the znode.
             properties:
               conditions:
