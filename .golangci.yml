@@ -433,6 +433,7 @@ linters:
             - github.com/zkensemble/zookeeper-operator/internal/files
             - github.com/zkensemble/zookeeper-operator/internal/kubernetes/manifest
             - github.com/zkensemble/zookeeper-operator/internal/kubernetes/mesh
+            - github.com/zkensemble/zookeeper-operator/internal/kubernetes/policylabels
             - github.com/zkensemble/zookeeper-operator/internal/migration
             - github.com/zkensemble/zookeeper-operator/internal/planner
             - github.com/zkensemble/zookeeper-operator/internal/plugin

@@ -65,44 +65,23 @@ var _ = Describe("A namespace with a ResourceQuota and a LimitRange", func() {
 var _ = Describe("A namespace that enforces the restricted Pod security standard", Ordered, func() {
 	zk := Running("modest")
 
-	It("is reported when a change violates it, which affects at most one follower", Label("admission"), func(ctx SpecContext) {
-		before, leader, from := zk.pods(ctx), zk.Member(zk.Leader()), time.Now()
+	It("is reported when a change violates it, which restarts no member", Label("admission"), func(ctx SpecContext) {
+		before, from := zk.pods(ctx), time.Now()
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) {
 			s.Pod.SecurityContext = &corev1.PodSecurityContext{RunAsNonRoot: new(false), RunAsUser: new(int64(0))}
 		}))
 		Await(ctx, time.Minute, "the status quotes the standard", func(ctx context.Context) error {
-			return zk.mentions(ctx, "violates PodSecurity")
+			return errors.Join(zk.mentions(ctx, "violates PodSecurity"), zk.says(ctx, v1alpha1.ConditionStalled, "True"))
 		})
-		victims := zk.Replaced(from)
-		Expect(len(victims)).To(BeNumerically("<=", 1), "replaced members: %v", victims)
-		Expect(victims).NotTo(ContainElement(leader))
-		missing := zk.missing(ctx, before)
-		Hold(ctx, 20*time.Second, "the others are left alone and serve", func(ctx context.Context) error {
-			return errors.Join(zk.allUntouched(before, missing...)(ctx), zk.says(ctx, v1alpha1.ConditionAvailable, "True"), zk.writesLately(ctx))
+		Hold(ctx, 10*time.Second, "the members are left alone and serve", func(ctx context.Context) error {
+			return errors.Join(zk.allUntouched(before)(ctx), zk.says(ctx, v1alpha1.ConditionAvailable, "True"), zk.writesLately(ctx))
 		})
 		must(zk.Change(ctx, func(s *v1alpha1.ZooKeeperEnsembleSpec) { s.Pod.SecurityContext = nil }))
 		zk.AwaitHealthy(ctx, 2*time.Minute)
-		must(zk.allUntouched(before, missing...)(ctx))
+		must(zk.allUntouched(before)(ctx))
 		Expect(zk.Since(from).LeaderChanges).To(BeZero(), "leader changes")
 	}, NodeTimeout(6*time.Minute))
 })
-
-// missing returns the names of the Pods that no longer exist, and expects at most one.
-func (e *Ensemble) missing(ctx context.Context, before []corev1.Pod) []string {
-	GinkgoHelper()
-	now := map[string]bool{}
-	for _, pod := range e.pods(ctx) {
-		now[string(pod.UID)] = true
-	}
-	var names []string
-	for i := range before {
-		if !now[string(before[i].UID)] {
-			names = append(names, before[i].Name)
-		}
-	}
-	Expect(len(names)).To(BeNumerically("<=", 1), "Pods that are missing: %v", names)
-	return names
-}
 
 var _ = Describe("A mutating admission policy", Ordered, func() {
 	zk := Watched("mutated")

@@ -63,6 +63,8 @@ type Settings struct {
 	Kubernetes kube.Version // API server version at operator startup
 
 	DomainDetected bool // ClusterDomain was not configured by a user
+
+	ServerRepository string // mirror of ZooKeeper's official image, or empty
 }
 
 // Operator returns the name that this operator writes into the ensembles it owns. All Pods of one

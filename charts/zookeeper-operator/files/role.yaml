@@ -21,6 +21,7 @@ rules:
   - ""
   resources:
   - events
+  - resourcequotas
   verbs:
   - list
 - apiGroups:
@@ -28,6 +29,7 @@ rules:
   resources:
   - pods
   verbs:
+  - create
   - delete
   - get
   - list

@@ -56,7 +56,7 @@ func (o *Observation) mayUpdateAny(g Group) bool {
 
 // updateBlocked reports whether a user, or a known problem of the newest revision, blocks the rolling update.
 func (o *Observation) updateBlocked() bool {
-	return o.withheld() || o.Update.WrongVersion || o.Update.Uncertified || o.Update.SecretInvalid
+	return o.withheld() || o.Update.WrongVersion || o.Update.Uncertified || o.Update.SecretInvalid || o.Update.PodRefused
 }
 
 // lacksProvenRevision reports whether a missing Pod cannot return with a proven revision: none was ever proven, or it is the

@@ -166,7 +166,14 @@ func (o *Observation) late(reason Reason) Decision {
 	if o.Update.Overdue {
 		return o.stalled(ProgressDeadlineExceeded)
 	}
-	return o.decide(Wait, reason)
+	return o.unlessRefused(reason)
+}
+
+// unlessRefused is a wait that stalls once the API server keeps refusing a Pod.
+func (o *Observation) unlessRefused(reason Reason) Decision {
+	d := o.decide(Wait, reason)
+	d.Stalled = o.Update.RefusalLasts
+	return d
 }
 
 // replicas is never less than what the StatefulSet has, what is on record, or
@@ -269,7 +276,7 @@ func quorumMissing(o *Observation) (Decision, bool) {
 	case RecordUnreadable:
 		return o.stalled(RecordUnreadable), true
 	default:
-		return o.decide(Wait, missing), missing != ""
+		return o.unlessRefused(missing), missing != ""
 	}
 }
 

@@ -203,8 +203,12 @@ type Update struct {
 	// Uncertified says that a server of the newest revision has no certificate that clients
 	// accept, and that one of an older revision has.
 	Uncertified bool
-	// SecretInvalid says that a new Pod would get no valid client TLS files, while a member still has them.
+	// SecretInvalid says that a new Pod would get no valid client TLS files, while a member still has them or serves without TLS.
 	SecretInvalid bool
+	// PodRefused says that the API server would refuse a Pod of the newest revision.
+	PodRefused bool
+	// RefusalLasts says that it keeps refusing that Pod, or the Pod of a member that has none.
+	RefusalLasts bool
 	// BudgetExhausted says of a group that a budget over it allows no disruption.
 	BudgetExhausted [2]bool
 	// SecondBudget says of a group that two budgets select a Pod of it, which the API

@@ -164,8 +164,14 @@ func (o *Observation) update(next *Member) Decision {
 	if o.Update.Uncertified || o.Update.SecretInvalid {
 		return o.decide(Wait, CertificateInvalid)
 	}
+	if o.Update.PodRefused {
+		return o.unlessRefused(PodRefused)
+	}
 	if wait, ok := o.holdsBack(next); ok {
 		return wait
+	}
+	if o.Groups[next.Group].Hold.Changes { // the member may be up to date with the template that is being written
+		return o.decide(Wait, RevisionUnknown)
 	}
 	var taken Set
 	if next.Group == Voters {

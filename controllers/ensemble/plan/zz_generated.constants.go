@@ -90,6 +90,7 @@ const (
 	LoadingCredentials       Reason = "LoadingCredentials"
 	VersionDiffers           Reason = "VersionDiffers"
 	ReplayProtectionLost     Reason = "ReplayProtectionLost"
+	PodRefused               Reason = "PodRefused"
 	UpdatePaused             Reason = "UpdatePaused"
 	ApprovalNeeded           Reason = "ApprovalNeeded"
 	Settling                 Reason = "Settling"
@@ -127,7 +128,7 @@ func Reasons() []Reason {
 		MembershipChanged, MembershipUnread, RecordAhead, ForeignMember, RecordUnreadable,
 		MembersUnreachable, QuorumLost, MajorityLost, NoSingleLeader, NotCommitting,
 		ScalingDown, DepartedVolumesLabelled, DepartedPodsRemoved, DeletingDepartedVolumes, ScalingUp, JoinersNotReady, PromotingMembers, SuperuserUnknown,
-		RevisionUnknown, EncryptionChanging, ClosingPlaintext, ChangingServerLines, RestartNeeded, CertificateInvalid, LoadingCredentials, VersionDiffers, ReplayProtectionLost, UpdatePaused, ApprovalNeeded, Settling, SecondBudget, WaitingForDNS, PeerUnreachable, BudgetExhausted, RestartingMember, RestartingLeader, LeaderHandover,
+		RevisionUnknown, EncryptionChanging, ClosingPlaintext, ChangingServerLines, RestartNeeded, CertificateInvalid, LoadingCredentials, VersionDiffers, ReplayProtectionLost, PodRefused, UpdatePaused, ApprovalNeeded, Settling, SecondBudget, WaitingForDNS, PeerUnreachable, BudgetExhausted, RestartingMember, RestartingLeader, LeaderHandover,
 		VolumeTooSmall, VolumeExpanding, VolumeNotExpandable, ReplacingMember,
 		Joining, ReconfigDisabled, FollowingSource, SourceCanRestart, CutoverBlocked, CuttingOver, SourceRunning, RollingBack, RolledBack, MigrationCompleted,
 		AsSpecified,

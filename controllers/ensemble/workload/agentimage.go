@@ -55,6 +55,9 @@ func heldAnnotations(live *appsv1.StatefulSet) map[string]string {
 	if access := AccessOf(&live.Spec.Template.Spec); access.TLS {
 		last[heldAccessAnnotation] = fmt.Sprintf(accessFormat, access.TLSOnly, access.Unadvertised, access.Authenticated)
 	}
+	if repository := was[repositoryAnnotation]; repository != "" {
+		last[heldRepositoryAnnotation] = repository
+	}
 	if defaults := was[DefaultsAnnotation]; defaults != "" {
 		last[heldDefaultsAnnotation] = defaults
 	}
@@ -80,7 +83,7 @@ func held(in Input, live *appsv1.StatefulSet, hash string) map[string]string {
 		return nil
 	}
 	kept := map[string]string{}
-	for _, key := range []string{heldHashAnnotation, heldImageAnnotation, heldConfigAnnotation, heldVersionAnnotation, heldAccessAnnotation, heldDefaultsAnnotation} {
+	for _, key := range []string{heldHashAnnotation, heldImageAnnotation, heldConfigAnnotation, heldVersionAnnotation, heldAccessAnnotation, heldDefaultsAnnotation, heldRepositoryAnnotation} {
 		if value, ok := was[key]; ok {
 			kept[key] = value
 		}

@@ -11,6 +11,10 @@ import (
 // votersBudget lets one voter go at a time, whoever asks. A member that is not
 // ready may be evicted only while all the others are: it might come back first.
 func votersBudget(in Input) *policyv1ac.PodDisruptionBudgetApplyConfiguration {
+	// Under that policy Kubernetes never evicts a sole voter that is not ready, although it would evict one that serves.
+	if sole := in.Ensemble.Spec.Replicas == 1 && in.Live != nil && *in.Live.Spec.Replicas == 1; sole {
+		return budget(in, voters(in.Ensemble.Name), policyv1.AlwaysAllow)
+	}
 	return budget(in, voters(in.Ensemble.Name), policyv1.IfHealthyBudget)
 }
 

@@ -41,7 +41,7 @@ func (o *Objects) addEgress(in Input) {
 	toMembers := networkingv1ac.NetworkPolicyEgressRule().WithTo(networkingv1ac.NetworkPolicyPeer().WithPodSelector(members(e.Name)))
 	o.MemberEgress = egressPolicy(e, MemberEgressName(e.Name), members(e.Name), dns, toMembers)
 	spec := o.MemberEgress.Spec
-	if in.Source != nil {
+	if in.Source.isSelectable() {
 		spec.WithEgress(&egressRule{To: sourceIngress(in.Source).From})
 	}
 	if sasl := e.Spec.Authentication.SASL; sasl != nil && sasl.Kerberos != nil {

@@ -17,7 +17,7 @@ func TestEgressCoversTheSourceTheKDCAndTheStore(t *testing.T) {
 	require.NoError(t, yaml.UnmarshalStrict([]byte(`{metadata: {name: zk}, spec: {
   network: {policy: IngressAndEgress}, authentication: {sasl: {kerberos: {}}}, bootstrap: {archive: {}}}}`), e))
 	var o Objects
-	o.addEgress(Input{Ensemble: e, Source: &Source{Pods: []string{"old-0"}}})
+	o.addEgress(Input{Ensemble: e, Source: &Source{Labels: map[string]string{"app": "old"}}})
 	text, err := yaml.Marshal(map[string]*networkingv1ac.NetworkPolicySpecApplyConfiguration{
 		"members": o.MemberEgress.Spec, *o.ShellEgress.Name: o.ShellEgress.Spec, *o.ArchiveEgress.Name: o.ArchiveEgress.Spec,
 	})

@@ -87,10 +87,11 @@ func IsHeld(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.Statef
 	return hash != "" && live != nil && live.Annotations[heldHashAnnotation] == hash
 }
 
-// Written reports whether the desired Pod template and agent image were the last ones applied. It ignores later edits.
+// Written reports whether the desired Pod template and its images were the last ones applied. It ignores later edits.
 func Written(desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) bool {
 	_, isNew := NewTemplate(desired, live)
-	return !isNew && live.Annotations[agentImageAnnotation] == desired.Annotations[agentImageAnnotation]
+	same := func(key string) bool { return live.Annotations[key] == desired.Annotations[key] }
+	return !isNew && same(agentImageAnnotation) && same(repositoryAnnotation)
 }
 
 // Withhold returns what to apply while updates are paused, and whether a new template is withheld. In that case the result

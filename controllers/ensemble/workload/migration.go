@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
@@ -31,6 +29,8 @@ type Source struct {
 	Domain string
 	// Membership has the server lines, without a version.
 	Membership zkconfig.Membership
+	// Labels are those of all existing Pods that a NetworkPolicy can select. The caller sets them.
+	Labels map[string]string
 }
 
 // SpecifiedSource parses spec.bootstrap.ensemble, which must be set.
@@ -121,12 +121,10 @@ func MigrationRecord(e *v1alpha1.ZooKeeperEnsemble, source *Source) *corev1.Conf
 	return record
 }
 
-// sourceIngress admits the source's Pods to the quorum and election ports. They keep this label
-// when their StatefulSet is deleted.
+// sourceIngress admits the source's Pods to the quorum and election ports.
 func sourceIngress(source *Source) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
-	return ingress(quorumPort, electionPort).WithFrom(networkingv1ac.NetworkPolicyPeer().
-		WithPodSelector(metav1ac.LabelSelector().WithMatchExpressions(metav1ac.LabelSelectorRequirement().
-			WithKey(appsv1.StatefulSetPodNameLabel).
-			WithOperator(metav1.LabelSelectorOpIn).
-			WithValues(source.Pods...))))
+	return ingress(quorumPort, electionPort).WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(source.Labels)))
 }
+
+// isSelectable reports whether a policy can name the source's Pods. An empty selector would admit the whole namespace.
+func (s *Source) isSelectable() bool { return s != nil && len(s.Labels) > 0 }

@@ -80,6 +80,7 @@ func TestSourceChangesOnlyTheNetworkPolicy(t *testing.T) {
 	t.Parallel()
 	in := Input{Ensemble: migratingEnsemble(firstSourceServer), Replicas: 3}
 	in.Source, _ = SpecifiedSource(in.Ensemble)
+	in.Source.Labels = map[string]string{"app": "old"}
 	during, err := Build(in)
 	if err != nil {
 		t.Fatal(err)

@@ -50,7 +50,7 @@ func networkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, e
 			WithPodSelector(metav1ac.LabelSelector().
 				WithMatchLabels(map[string]string{OperatorLabel: OperatorName}))))
 	}
-	if in.Source != nil {
+	if in.Source.isSelectable() {
 		rules = append(rules, sourceIngress(in.Source))
 	}
 	if hasStore(e) {

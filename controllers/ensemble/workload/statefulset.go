@@ -1,8 +1,10 @@
 package workload
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 
 	appsv1 "k8s.io/api/apps/v1"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
@@ -24,6 +26,8 @@ func statefulSet(in Input, g group, template hashedTemplate) (*appsv1ac.Stateful
 			versionAnnotation:      e.Spec.Version,
 		}).
 		WithAnnotations(in.Defaults.Annotations()).
+		WithAnnotations(repositoryAnnotations(in)).
+		WithAnnotations(optOuts(g.live(in))).
 		WithAnnotations(held(in, g.live(in), template.hash)).
 		WithOwnerReferences(ownerReference(e)).
 		WithSpec(appsv1ac.StatefulSetSpec().
@@ -36,8 +40,18 @@ func statefulSet(in Input, g group, template hashedTemplate) (*appsv1ac.Stateful
 				WithWhenDeleted(appsv1.RetainPersistentVolumeClaimRetentionPolicyType).
 				WithWhenScaled(appsv1.RetainPersistentVolumeClaimRetentionPolicyType)).
 			WithSelector(g.selector()).
-			WithTemplate(template.withAgent(in.AgentImage)).
+			WithTemplate(withMirror(in, template.withAgent(in.AgentImage))).
 			WithVolumeClaimTemplates(claims...)), nil
+}
+
+// optOuts keeps kube-downscaler from stopping the members, and Reloader's --auto-reload-all from restarting them for
+// the operator's own ConfigMaps. It leaves the values that a user has chosen.
+func optOuts(live *appsv1.StatefulSet) map[string]string {
+	annotations := map[string]string{"downscaler/exclude": "true", "reloader.stakater.com/auto": "false"}
+	if live != nil {
+		maps.DeleteFunc(annotations, func(key, value string) bool { return cmp.Or(live.Annotations[key], value) != value })
+	}
+	return annotations
 }
 
 // applyConfiguration brings a value of the API into the form of an apply

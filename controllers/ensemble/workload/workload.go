@@ -26,6 +26,9 @@ type Input struct {
 	// AgentImage is the image that holds the operator's own agent. The members keep the one
 	// that they have for as long as their template stays, see [agentImage].
 	AgentImage string
+	// ServerRepository replaces the repository of the official image unless it is empty. Like AgentImage, it
+	// applies with the next change of the template.
+	ServerRepository string
 	// Replicas and ObserverReplicas of the StatefulSets. They are the caller's
 	// decision: the spec alone never shrinks a StatefulSet.
 	Replicas, ObserverReplicas int32
@@ -37,6 +40,8 @@ type Input struct {
 	Complete bool
 	// Served says that the ensemble has had a quorum.
 	Served bool
+	// Unstarted says that no Pod has started with the newest template yet.
+	Unstarted bool
 	// SuperuserHash tells one super-user Secret from the next, see
 	// [SuperuserHash].
 	SuperuserHash string
@@ -110,7 +115,7 @@ func Build(in Input) (Objects, error) {
 	if err != nil {
 		return Objects{}, err
 	}
-	in.AgentImage = agentImage(in.Live, servers.hash, in.AgentImage)
+	in.AgentImage, in.ServerRepository = agentImage(in.Live, servers.hash, in.AgentImage), serverRepository(in, in.Live, servers.hash)
 	objects := Objects{
 		ConfigMap:      config,
 		ServersService: serversService(in),
@@ -135,7 +140,7 @@ func Build(in Input) (Objects, error) {
 	if err != nil {
 		return Objects{}, err
 	}
-	in.AgentImage = agentImage(in.LiveObservers, others.hash, in.AgentImage)
+	in.AgentImage, in.ServerRepository = agentImage(in.LiveObservers, others.hash, in.AgentImage), serverRepository(in, in.LiveObservers, others.hash)
 	if objects.Observers, err = statefulSet(in, observers(in.Ensemble.Name), others); err != nil {
 		return Objects{}, err
 	}

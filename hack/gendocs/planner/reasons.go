@@ -21,7 +21,8 @@ var plannerSections = []section{
 			"* If an earlier ensemble owns it, wait for its deletion.\n"+
 				"* If it came from a backup, restore it without `metadata.ownerReferences`.\n"+
 				"* If it is a PVC with this ensemble's data, run the command in the status.\n"+
-				"* Otherwise remove it, or use another ensemble name."),
+				"* If a PVC has the data of another ZooKeeper, keep it, and [migrate](migrate.md).\n"+
+				"* Otherwise use another ensemble name."),
 		row("InvalidSpec", "The spec cannot be applied. The servers keep running, and [repairs, volume expansion and `mode: Stop` continue](repair.md#while-the-spec-is-invalid).",
 			advice+"correct the field that the status names."),
 		row("Stopping", "`spec.mode` is `Stop`, so the members [are being stopped](upgrades.md#stop-and-start)."),
@@ -146,6 +147,9 @@ var plannerSections = []section{
 			advice+"make `spec.version` and `spec.image` match."),
 		row("ReplayProtectionLost", "A member with the newest revision runs without [replay protection](../design/replay.md), which other members have, so no other member gets that revision.",
 			advice+"revert the spec, or see the [other options](upgrades.md#an-update-that-loses-replay-protection)."),
+		row("PodRefused", "A dry run or a ResourceQuota shows that the API server would refuse a member's new Pod, so the rolling update restarts no further member.",
+			advice+"raise the quota, satisfy the policy that the status names, or revert the spec. "+
+				"If a policy refuses only the operator's dry run, set the annotation `zkensemble.dev/skip-pod-check=true`."),
 		row("UpdatePaused", "`spec.update.paused` delays a rolling update. Repairs and scaling use the current template, unless it crashes at every start and the quorum is lost.",
 			advice+"set `spec.update.paused: false`."),
 		row("ApprovalNeeded", "The [canaries](upgrades.md#canary-updates-and-pausing) run the newest revision, and the other members wait.",
@@ -217,6 +221,7 @@ var otherSection = section{"Other conditions and events", `<a id="reasons-of-sin
 		advice+"if it lasts, check the finalizers in the message."),
 	row("ReconfigRefused", "The servers rejected a reconfiguration, and the operator retries.",
 		advice+"for a permission error, restore or delete the edited superuser Secret. Otherwise check that the new members are in sync."),
+	row("ScalingReverted", "Another tool scaled a StatefulSet down, and the operator reverted that. The event names the tool. To stop the members, set `spec.mode: Stop`."),
 	row("SpecWarning", "`status.warnings` lists a risk and its fix, such as an even number of voters."),
 	row("QuorumSpread", "`FaultTolerant` is true: the quorum survives the loss of any node, or of any zone with [zone spread](../platforms.md#zones)."),
 	row("QuorumInOnePlace", "`FaultTolerant` is false: losing one node or zone would lose the quorum, as always with one or two voters.",

@@ -17,6 +17,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/policylabels"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/hostalias"
 )
 
@@ -31,6 +32,8 @@ type SourceObjects struct {
 	// BrokenService names the source's headless Service if it does not publish a usable Pod. The servers
 	// could then not find one another in an election.
 	BrokenService string
+	// Labels are those of all Pods that a NetworkPolicy can select.
+	Labels map[string]string
 }
 
 // ReadSource reads the source's objects from the API server. They are not in the cache. membersRecord may be nil.
@@ -97,7 +100,10 @@ func lastSwitch(headless *corev1.Service, cutover metav1.Time) time.Time {
 
 // add counts a Pod that exists. cutover is zero before the cutover.
 func (o *SourceObjects) add(pod *corev1.Pod, cutover metav1.Time, service string, inDNS bool) {
-	o.Pods = append(o.Pods, pod.Name)
+	if len(o.Pods) == 0 {
+		o.Labels = pod.Labels
+	}
+	o.Pods, o.Labels = append(o.Pods, pod.Name), policylabels.Shared(o.Labels, pod.Labels)
 	if !cutover.IsZero() && cutover.Before(&pod.CreationTimestamp) {
 		o.Recreated = append(o.Recreated, pod.Name)
 	}

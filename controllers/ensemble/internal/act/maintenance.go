@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 
 	policyv1 "k8s.io/api/policy/v1"
@@ -35,7 +36,7 @@ func (ex *Executor) maintain(ctx context.Context, snap *state.Snapshot, outcome 
 	outcome.RecordOptional(ex.patchBudgetLimit(ctx, snap))
 }
 
-// patchBudgetLimit sets only maxUnavailable of the voters' PDB, which blocks evictions while members differ.
+// patchBudgetLimit sets only the fields of the voters' PDB that block evictions while members differ.
 func (ex *Executor) patchBudgetLimit(ctx context.Context, snap *state.Snapshot) error {
 	desired, live := snap.Desired.Budget, &policyv1.PodDisruptionBudget{}
 	if err := ex.Get(ctx, client.ObjectKeyFromObject(snap.Ensemble), live); err != nil {
@@ -49,6 +50,7 @@ func (ex *Executor) patchBudgetLimit(ctx context.Context, snap *state.Snapshot) 
 	}
 	changed := live.DeepCopy()
 	changed.Spec.MaxUnavailable = desired.Spec.MaxUnavailable
+	changed.Spec.UnhealthyPodEvictionPolicy = cmp.Or(desired.Spec.UnhealthyPodEvictionPolicy, live.Spec.UnhealthyPodEvictionPolicy)
 	delete(changed.Annotations, kube.AppliedAnnotation) // it no longer describes the object
 	return ex.Change(ctx, live, changed)
 }

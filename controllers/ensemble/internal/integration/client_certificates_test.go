@@ -57,14 +57,13 @@ func (h *harness) setCertificate(certificate string) {
 func TestMembersServeDespiteInvalidCertificate(t *testing.T) {
 	t.Parallel()
 	h := newSteppedHarness(t)
-	e := h.settled(3)
+	e := h.createEnsemble(3, offersTLS)
 	says := func(problem string) func() bool {
 		return func() bool {
 			return h.Reason(e, v1alpha1.ConditionReady, metav1.ConditionFalse) == v1alpha1.ReasonCertificateInvalid &&
 				strings.Contains(e.Status.Activity, problem+" (zk-0, zk-1, zk-2)")
 		}
 	}
-	h.change(e, offersTLS)
 	h.Eventually("all run without a certificate, and say so", says("tls.crt is missing"))
 	before := h.Pods()
 	for _, pod := range before {

@@ -11,17 +11,19 @@ import (
 
 	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
 )
 
 // validateClientTLS checks the objects of spec.tls.client before a member with working client TLS is
-// restarted, because its Pod may hold the last valid copy.
+// restarted, because its Pod may hold the last valid copy, and before members are restarted to enable client TLS.
 func (ob *Observer) validateClientTLS(ctx context.Context, snap *state.Snapshot) error {
 	e, now := snap.Ensemble, snap.Clock.Now()
 	atRisk := func(m *state.Member) bool {
 		restartsWithCertificate := state.NeedsRestart(m) && m.ServingCertificate().Works(now)
-		return isOutdatedWithCertificate(m) || restartsWithCertificate
+		enablesTLS := m.Revision == plan.Outdated && m.Health.Serves() && !workload.AccessOf(&m.LivePod.Spec).TLS
+		return isOutdatedWithCertificate(m) || restartsWithCertificate || enablesTLS
 	}
 	if !workload.WantsClientTLS(e) || !snap.AnyMember(atRisk) || snap.Config.Check() != nil { // a referenced name may be invalid
 		return nil //nolint:nilerr // The check is reported where the objects are built.

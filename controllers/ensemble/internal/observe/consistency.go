@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
@@ -186,6 +187,6 @@ func evictionsUnsafe(snap *state.Snapshot) bool {
 func blockEvictions(snap *state.Snapshot, d plan.Decision) {
 	evicts := d.Reason == plan.BudgetExhausted || d.Action == plan.ScheduleRepair || action.Has(d.Action, action.Evicts)
 	if budget := snap.Desired.Budget; budget != nil && evictionsUnsafe(snap) && (!evicts || d.Group == plan.Observers) {
-		budget.Spec.WithMaxUnavailable(intstr.FromInt32(0))
+		budget.Spec.WithMaxUnavailable(intstr.FromInt32(0)).WithUnhealthyPodEvictionPolicy(policyv1.IfHealthyBudget)
 	}
 }

@@ -26,7 +26,7 @@ func (ob *Observer) Decide(ctx context.Context, snap *state.Snapshot) plan.Decis
 	for {
 		decision := plan.Next(f)
 		countsRefreshed := decision.Action != plan.Done && ob.refreshLeaderCounts(ctx, snap)
-		if countsRefreshed || ob.checkPeerPorts(ctx, snap, decision) {
+		if countsRefreshed || ob.checkPeerPorts(ctx, snap, decision) || ob.checkAdmission(ctx, snap, decision) {
 			continue
 		}
 		if decision.Action != plan.Prove {

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
 	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
 	"github.com/zkensemble/zookeeper-operator/controllers/kube"
 	"github.com/zkensemble/zookeeper-operator/internal/agentapi"
@@ -52,6 +53,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 		ClusterDomain:     ob.clusterDomain(snap),
 		OperatorNamespace: ob.Settings.Namespace,
 		AgentImage:        ob.Settings.AgentImage,
+		ServerRepository:  ob.Settings.ServerRepository,
 		Replicas:          snap.Ensemble.Spec.Replicas,
 		ObserverReplicas:  snap.Ensemble.Spec.Observers.Replicas,
 		QuorumTLS:         snap.QuorumTLS.Next(),
@@ -67,6 +69,7 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 	}
 	in.PreferClose = ob.kubernetesVersion().Before(hasPreferSameZone)
 	in.Complete, in.Served = snap.AllUpdatedAndServing() && !snap.AnyMember(state.IsUnusable), snap.HasServed()
+	in.Unstarted = newestIsUnstarted(snap)
 	if snap.Superuser != nil {
 		in.SuperuserHash = workload.SuperuserHash(string(snap.Superuser.Data[agentapi.Digest]))
 	}
@@ -74,6 +77,17 @@ func (ob *Observer) input(snap *state.Snapshot) workload.Input {
 	in.Defaults = snap.NextDefaults(in)
 	in.Config, in.OmitClientPorts = in.Config.With(in.Defaults), omitsClientPorts(snap, in.Defaults)
 	return in
+}
+
+// newestIsUnstarted reports whether the newest revision is still being introduced, and its image may be the reason why no Pod runs with it.
+func newestIsUnstarted(snap *state.Snapshot) bool {
+	runs := func(m *state.Member) bool { return m.LivePod != nil && m.LivePod.Status.Phase == corev1.PodRunning }
+	if !snap.HasServed() {
+		return !snap.AnyMember(runs)
+	}
+	isNewest := func(m *state.Member) bool { return m.LivePod != nil && m.Revision == plan.Current }
+	return snap.AnyMember(func(m *state.Member) bool { return m.Revision == plan.Outdated }) && snap.AnyMember(isNewest) &&
+		!snap.AnyMember(func(m *state.Member) bool { return isNewest(m) && runs(m) })
 }
 
 // clusterDomain returns the DNS domain of the members' addresses. Once committed, it is part of every server

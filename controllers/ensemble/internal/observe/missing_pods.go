@@ -32,6 +32,7 @@ func (ob *Observer) explainMissingPods(ctx context.Context, snap *state.Snapshot
 		}
 	}
 	snap.Facts.Unbound = noPVCEverBound(snap)
+	ob.refusals.observe(snap)
 	return nil
 }
 

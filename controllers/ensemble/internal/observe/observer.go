@@ -33,6 +33,8 @@ type Settings struct {
 	Kubernetes    kube.Version
 
 	DomainDetected bool // ClusterDomain was not configured by a user
+
+	ServerRepository string
 }
 
 // kubernetesVersion returns the API server's latest known version.
@@ -45,6 +47,8 @@ type Caches struct {
 	WriteChecks    writeChecks
 	followerChecks followerChecks
 	dryRuns        dryRuns
+	refusals       refusals
+	steps          steps
 	history        healthHistory
 	outages        outageTracker
 	idleness       idleTracker
@@ -70,6 +74,8 @@ func (c *Caches) Forget(ensemble types.UID) {
 	c.WriteChecks.Delete(ensemble)
 	c.followerChecks.Delete(ensemble)
 	c.dryRuns.Delete(ensemble)
+	c.refusals.Delete(ensemble)
+	c.steps.Delete(ensemble)
 	c.history.Delete(ensemble)
 	c.outages.Delete(ensemble)
 	c.idleness.Delete(ensemble)

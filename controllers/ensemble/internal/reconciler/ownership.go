@@ -118,7 +118,7 @@ func (r *Reconciler) otherOwnerMessage(e *v1alpha1.ZooKeeperEnsemble, ownership 
 // SetUnmanaged updates a status to say that no operator is managing the ensemble. The last known member states are
 // kept, but availability and fault tolerance become Unknown.
 func SetUnmanaged(s *v1alpha1.ZooKeeperEnsembleStatus, generation int64, message string) {
-	s.ObservedGeneration, s.Activity = generation, message
+	s.ObservedGeneration, s.Activity, s.Progress = generation, message, ""
 	for _, c := range append([]metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown},
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionUnknown},

@@ -66,6 +66,7 @@ type Settings struct {
 	TakeOver                                      bool
 	Kubernetes                                    kube.Version
 	DomainDetected                                bool
+	ServerRepository                              string
 }
 
 // reconcileRequest reconciles the ensemble of a request, or releases its PVCs if it no longer exists. The watch

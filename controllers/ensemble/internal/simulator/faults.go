@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -99,7 +98,7 @@ func (inv *Invariants) intercept(by *Operator, c client.WithWatch) client.Client
 	}
 	return interceptor.NewClient(c, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			if _, validates := o.(*corev1.PodTemplate); validates && len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0 {
+			if kind := kube.KindOf(o); (kind == "PodTemplate" || kind == "Pod") && len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0 {
 				return dryRun(Request{"create", kube.KindOf(o), o.GetName()}, func() error { return c.Create(ctx, o, opts...) })
 			}
 			return write("create", o, func() error { return inv.checkCreate(o, c.Create(ctx, o, opts...)) })

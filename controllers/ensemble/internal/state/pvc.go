@@ -53,6 +53,10 @@ func (pvcs PVCs) NextToModify(e *v1alpha1.ZooKeeperEnsemble) (name, warning stri
 
 // ForeignError explains why a PVC does not belong to the ensemble and how to fix that.
 func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble, isNew bool) error {
+	if c.isOfOtherZooKeeper() {
+		return fmt.Errorf("PVC %s exists and does not belong to this ensemble: it has the data of another ZooKeeper installation, so keep it. "+
+			"If this ensemble has replaced that installation, revert the change, and use kubectl zk migrate with another name for the ensemble", c.Name)
+	}
 	fix := fmt.Sprintf("kubectl label pvc %s %s=%s %s=%s %s", c.Name,
 		v1alpha1.LabelEnsemble, e.Name, v1alpha1.LabelComponent, workload.ComponentOf(c.Group == plan.Observers), ManagedByLabel())
 	if c.HasLabelsOf(e) {
@@ -60,8 +64,16 @@ func (c *PVC) ForeignError(e *v1alpha1.ZooKeeperEnsemble, isNew bool) error {
 	} else if isNew && c.Group == plan.Voters && c.Labels[v1alpha1.LabelEnsemble] == "" && labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(c.Labels)) {
 		fix = "kubectl zk recover " + e.Name // it created the PVC, and was interrupted
 	}
-	return fmt.Errorf("PVC %s exists and does not belong to this ensemble%s: remove it, or give the ensemble another name; "+
+	return fmt.Errorf("PVC %s exists and does not belong to this ensemble%s: give the ensemble another name; "+
 		"if it holds the data of this ensemble: %s", c.Name, c.otherOwners(e), fix)
+}
+
+// isOfOtherZooKeeper reports whether a label names ZooKeeper, as charts and operators set one, and none is this operator's.
+func (c *PVC) isOfOtherZooKeeper() bool {
+	ours := c.Labels[v1alpha1.LabelEnsemble] != "" || labels.SelectorFromSet(workload.ManagedLabels()).Matches(labels.Set(c.Labels))
+	return !ours && slices.ContainsFunc([]string{"app", "component", "app.kubernetes.io/name", "app.kubernetes.io/component"}, func(key string) bool {
+		return strings.Contains(strings.ToLower(c.Labels[key]), "zookeeper")
+	})
 }
 
 // otherOwners formats the owners of a PVC other than the ensemble, or returns "" if there are none.

@@ -49,6 +49,7 @@ type Snapshot struct {
 	ReplacedPVCs          []string                                // UIDs of the PVCs of Facts.Replacement
 	Members               []Member                                // voters by ordinal, then observers
 	QueriedAt             time.Time                               // when the members were queried
+	StepAge               time.Duration                           // since the spec or a Pod last changed
 
 	PlatformDefaults   workload.DefaultSet      // defaults for new ensembles on this platform only
 	Input              workload.Input           // input for building the objects
@@ -77,6 +78,7 @@ type Snapshot struct {
 	SessionCommitted    bool                // a write check succeeded although no leader can be queried
 
 	Migration Migration
+	Admission Admission
 	DNS       DNSCheck
 	Data      DataCheck
 	Facts     plan.Observation
@@ -94,6 +96,12 @@ func (snap *Snapshot) SuperuserPassword() string {
 type credentials struct {
 	Hash    string // hash of the content
 	Invalid error  // why members must not be restarted with these credentials
+}
+
+// Admission is the result of trying the next Pod of a rolling update.
+type Admission struct {
+	Checked bool
+	Refusal error
 }
 
 // DNSCheck holds the DNS results that the agents reported in one reconcile.

@@ -12,7 +12,7 @@ import (
 
 // activity returns a one-line description of what the operator is doing or waiting for.
 func activity(snap *state.Snapshot, d plan.Decision) string {
-	parts := []string{activityMessage(snap, d)}
+	parts := []string{withProgress(snap, d, withRefusalAdvice(snap, d, activityMessage(snap, d)))}
 	if d.Blocked != "" { // both problems must fit
 		parts[0] = joinSentences(kube.Truncated(Reasons[d.Blocked].Message(snap, d), kube.MaxLine/2), parts[0])
 	}

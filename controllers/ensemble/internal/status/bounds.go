@@ -37,6 +37,7 @@ const (
 // Bounded truncates a status to the limits of its schema. Values within the limits are unchanged.
 func Bounded(s v1alpha1.ZooKeeperEnsembleStatus) v1alpha1.ZooKeeperEnsembleStatus {
 	s.Activity = kube.Message(s.Activity)
+	s.Progress = boundedWord(s.Progress)
 	s.Selector = kube.Message(s.Selector)
 	s.UpdateRevision = boundedName(s.UpdateRevision)
 	s.Leader = boundedName(s.Leader)

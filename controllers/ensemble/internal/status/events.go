@@ -30,6 +30,7 @@ func (r *Reporter) recordEvents(snap *state.Snapshot, d plan.Decision, outcome *
 	if len(outcome.Adopted) > 0 {
 		r.Recorder.Eventf(e, nil, corev1.EventTypeNormal, v1alpha1.ReasonObjectsAdopted, "Adopt", "%s", kube.Message(outcome.AdoptedMessage()))
 	}
+	r.recordRescaling(snap, d, outcome)
 	r.recordFailureEvents(snap)
 	r.recordPressureEvents(snap, before, after)
 	r.recordConditionEvents(e, before, after)

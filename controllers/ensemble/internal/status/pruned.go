@@ -11,14 +11,14 @@ import (
 
 // newerFields are the parts of the status that an earlier CRD lacks in whole or in part.
 type newerFields struct {
-	Members                 []v1alpha1.MemberStatus
-	Recovery                v1alpha1.RecoveryStatus
-	Comparison              v1alpha1.ComparisonStatus
-	RestoreJob, BeforePause string
+	Members                           []v1alpha1.MemberStatus
+	Recovery                          v1alpha1.RecoveryStatus
+	Comparison                        v1alpha1.ComparisonStatus
+	RestoreJob, BeforePause, Progress string
 }
 
 func newerFieldsOf(s *v1alpha1.ZooKeeperEnsembleStatus) newerFields {
-	return newerFields{slices.Clone(s.Members), s.Recovery, *s.Comparison.DeepCopy(), s.RestoreJob, s.BeforePause}
+	return newerFields{slices.Clone(s.Members), s.Recovery, *s.Comparison.DeepCopy(), s.RestoreJob, s.BeforePause, s.Progress}
 }
 
 // prunedFields are those fields as they were written, and as the API server stored them. The two differ if the
@@ -28,7 +28,7 @@ type prunedFields struct{ written, stored newerFields }
 // recordPruned remembers a status write if the API server dropped some of its fields.
 func (c *Caches) recordPruned(ensemble types.UID, written, stored newerFields) {
 	// A CRD has all of these fields or none, so after its upgrade the first stored one causes a full write.
-	noneStored := stored.Recovery == v1alpha1.RecoveryStatus{} && stored.RestoreJob == "" && stored.BeforePause == "" &&
+	noneStored := stored.Recovery == v1alpha1.RecoveryStatus{} && stored.RestoreJob == "" && stored.BeforePause == "" && stored.Progress == "" &&
 		equality.Semantic.DeepEqual(stored.Comparison, v1alpha1.ComparisonStatus{})
 	onlyPruned := noneStored && slices.EqualFunc(written.Members, stored.Members, sameInEveryCRD)
 	if !onlyPruned || equality.Semantic.DeepEqual(written, stored) {
@@ -52,5 +52,6 @@ func (c *Caches) RestorePruned(e *v1alpha1.ZooKeeperEnsemble) {
 	if p, found := c.pruned.Get(e.UID); found && equality.Semantic.DeepEqual(newerFieldsOf(&e.Status), p.stored) {
 		e.Status.Members, e.Status.Comparison = slices.Clone(p.written.Members), *p.written.Comparison.DeepCopy()
 		e.Status.Recovery, e.Status.RestoreJob, e.Status.BeforePause = p.written.Recovery, p.written.RestoreJob, p.written.BeforePause
+		e.Status.Progress = p.written.Progress
 	}
 }

@@ -185,6 +185,7 @@ var Reasons = map[plan.Reason]reasonInfo{
 		return "The newest revision does not run ZooKeeper " + snap.Ensemble.Spec.Version +
 			"; correct spec.version or spec.image: " + snap.DescribeMembers(snap.WrongVersion)
 	}},
+	plan.PodRefused:           {Requeue: state.RequeueSteadyState, Message: podRefusedMessage},
 	plan.ReplayProtectionLost: {Requeue: state.RequeueSteadyState, Message: protectionLostMessage},
 	plan.UpdatePaused: {Requeue: state.RequeueSteadyState, Message: func(snap *state.Snapshot, _ plan.Decision) string {
 		if snap.Facts.Update.Withheld || snap.Facts.UnlistsPorts {

@@ -79,7 +79,7 @@ func (r *Reporter) ReportUnknown(ctx context.Context, e *v1alpha1.ZooKeeperEnsem
 	after := *e.Status.DeepCopy()
 	after.ObservedGeneration = e.Generation
 	after.Activity = activity + message
-	after.Recovery.From, after.RestoreJob = "", "" // they may no longer apply
+	after.Recovery.From, after.RestoreJob, after.Progress = "", "", "" // they may no longer apply
 	for _, c := range UnknownConditions(&after, e.Generation, reason, message) {
 		c.LastTransitionTime.Time = r.Clock.Now()
 		kube.SetCondition(&after.Conditions, e.Generation, c)

@@ -33,6 +33,8 @@ func Compute(snap *state.Snapshot, d plan.Decision, outcome *state.Outcome) v1al
 	}
 	if rejection != nil {
 		s.Activity = withRejection(s.Activity, d, rejection)
+	} else {
+		s.Progress = plannedChange(snap, d)
 	}
 	s.Warnings = slices.Concat(deletedFileWarnings(snap), refusedClientWarnings(snap),
 		generationWarnings(snap, d, outcome.Err()), replacementWarnings(snap, d), snap.SafeWarnings(), credentialWarnings(snap, d),

@@ -140,6 +140,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    downscaler/exclude: "true"
+    reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/template-hash: 027337f500
     zkensemble.dev/version: 3.9.5
@@ -515,6 +517,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    downscaler/exclude: "true"
+    reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/template-hash: 86b5a1d2f2
     zkensemble.dev/version: 3.9.5

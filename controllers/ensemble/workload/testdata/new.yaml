@@ -130,6 +130,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    downscaler/exclude: "true"
+    reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/defaults: large-transactions,agent-checks,conf-command,no-client-ports,zone-spread,min-zones,mesh-opt-out,evictable-volumes,replay-protection,log-redaction,quota-protection,progress-checks,fast-elections,safe-sync,g1
     zkensemble.dev/template-hash: 05623597b6

@@ -149,6 +149,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    downscaler/exclude: "true"
+    reloader.stakater.com/auto: "false"
     zkensemble.dev/agent-image: ghcr.io/zkensemble/zookeeper-operator:0.1.0
     zkensemble.dev/template-hash: a4f4a1b5b5
     zkensemble.dev/version: 3.9.5

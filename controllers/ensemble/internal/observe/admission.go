@@ -1,0 +1,102 @@
+package observe
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/zkensemble/zookeeper-operator/api/v1alpha1"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/internal/state"
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/plan"
+	"github.com/zkensemble/zookeeper-operator/internal/planner/admission"
+)
+
+// +kubebuilder:rbac:groups="",resources=pods,verbs=create
+// +kubebuilder:rbac:groups="",resources=resourcequotas,verbs=list
+
+const (
+	// admissionTimeout keeps a slow webhook from using up a reconcile.
+	admissionTimeout = 3 * time.Second
+	// refusalGrace covers a webhook that restarts, and a ResourceQuota that still counts a deleted Pod.
+	refusalGrace = 20 * time.Second
+)
+
+// refusals caches what is known about refused Pods under one generation of each ensemble.
+type refusals struct{ state.Cache[refusalRecord] }
+
+type refusalRecord struct {
+	generation int64
+	// predicted lasts until a check passes. It also keeps a lost Pod from returning with the refused revision.
+	predicted error
+	since     time.Time
+}
+
+// observe sets the facts about refused Pods.
+func (r *refusals) observe(snap *state.Snapshot) {
+	e, u := snap.Ensemble, &snap.Facts.Update
+	record, _ := r.Get(e.UID)
+	if record.generation != e.Generation || skipsPodCheck(e) {
+		record = refusalRecord{generation: e.Generation}
+	}
+	if snap.Admission.Checked {
+		record.predicted = snap.Admission.Refusal
+	} else if !snap.AnyMember(func(m *state.Member) bool { return m.Revision != plan.Current }) {
+		record.predicted = nil
+	}
+	// A refused observer must not make each step of the voters look stalled.
+	votersServe := !snap.AnyMember(func(m *state.Member) bool { return snap.Facts.Voter(&m.Member) && !m.Health.Serves() })
+	refused := snap.AnyMember(func(m *state.Member) bool { return m.Refused && (m.Group == plan.Voters || votersServe) })
+	if record.predicted == nil && !refused {
+		record.since = time.Time{}
+	} else if record.since.IsZero() {
+		record.since = snap.Clock.Now()
+	}
+	r.Set(e.UID, record)
+	snap.Admission.Refusal, u.PodRefused = record.predicted, record.predicted != nil
+	u.RefusalLasts = !record.since.IsZero() && snap.Clock.Since(record.since) > refusalGrace
+}
+
+func skipsPodCheck(e *v1alpha1.ZooKeeperEnsemble) bool {
+	return e.Annotations[v1alpha1.AnnotationSkipPodCheck] == "true"
+}
+
+// checkAdmission tries the new Pod of a rolling update before the old one is disrupted. It reports whether that changes the decision.
+func (ob *Observer) checkAdmission(ctx context.Context, snap *state.Snapshot, d plan.Decision) bool {
+	updates := slices.Contains([]plan.Reason{plan.RestartingMember, plan.RestartingLeader, plan.LeaderHandover, plan.PodRefused}, d.Reason)
+	if !updates || snap.Admission.Checked || skipsPodCheck(snap.Ensemble) {
+		return false
+	}
+	replacements := pendingReplacements(snap, d)
+	if len(replacements) == 0 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
+	defer cancel()
+	before := snap.Facts.Update.PodRefused
+	if answered, refusal := admission.Check(ctx, ob.Client.Client, ob.Live, replacements); answered {
+		snap.Admission.Refusal = refusal
+	}
+	snap.Admission.Checked = true
+	ob.refusals.observe(snap)
+	return snap.Facts.Update.PodRefused != before
+}
+
+// pendingReplacements returns the outdated Pods, beginning with that of a step.
+func pendingReplacements(snap *state.Snapshot, d plan.Decision) (replacements []admission.Replacement) {
+	for i := range snap.Members {
+		m := &snap.Members[i]
+		set := snap.StatefulSets()[m.Group]
+		if m.Pod != plan.Present || m.Revision != plan.Outdated || set.Desired == nil || set.Live == nil {
+			continue
+		}
+		switch r, err := admission.Replace(m.LivePod, set.Desired, set.Live); {
+		case err != nil:
+			return nil
+		case m.Group == d.Group && m.Ordinal == d.Ordinal:
+			replacements = slices.Insert(replacements, 0, r)
+		default:
+			replacements = append(replacements, r)
+		}
+	}
+	return replacements
+}

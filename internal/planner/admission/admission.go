@@ -1,0 +1,94 @@
+// Package admission predicts whether the API server would accept the Pods of a rolling update.
+// A check that is not permitted or gets no answer predicts no refusal.
+package admission
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/zkensemble/zookeeper-operator/controllers/ensemble/workload"
+)
+
+// Replacement is a running Pod, and the one that its StatefulSet will create instead. New is nil for a member that leaves.
+type Replacement struct{ Old, New *corev1.Pod }
+
+// Replace returns the replacement of a Pod by the desired template of its live StatefulSet.
+func Replace(old *corev1.Pod, desired *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) (Replacement, error) {
+	template, err := workload.PodTemplateOf(desired)
+	if err != nil {
+		return Replacement{}, err
+	}
+	pod := &corev1.Pod{ObjectMeta: template.Template.ObjectMeta, Spec: template.Template.Spec}
+	pod.Namespace, pod.Name, pod.Spec.Hostname, pod.Spec.Subdomain = old.Namespace, old.Name, old.Name, live.Spec.ServiceName
+	ordinal, _ := workload.Ordinal(old.Name, live.Name)
+	pod.Labels = labels.Merge(pod.Labels, labels.Set{
+		appsv1.StatefulSetPodNameLabel: old.Name, appsv1.PodIndexLabel: strconv.Itoa(int(ordinal)), appsv1.StatefulSetRevisionLabel: live.Status.UpdateRevision,
+	})
+	// blockOwnerDeletion would need a further permission.
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: live.Name, UID: live.UID, Controller: new(true)}}
+	for _, volume := range pod.Spec.Volumes {
+		if volume.PersistentVolumeClaim != nil {
+			volume.PersistentVolumeClaim.ClaimName += "-" + old.Name
+		}
+	}
+	return Replacement{old, pod}, nil
+}
+
+// Check returns why the API server would refuse the first new Pod, or why a ResourceQuota has no room for all.
+// answered is false if a request has failed for a temporary reason.
+func Check(ctx context.Context, writer client.Writer, live client.Reader, replacements []Replacement) (answered bool, refusal error) {
+	i := slices.IndexFunc(replacements, func(r Replacement) bool { return r.New != nil })
+	if i < 0 {
+		return true, nil
+	}
+	first := replacements[i].New
+	var quotas corev1.ResourceQuotaList
+	listErr := live.List(ctx, &quotas, client.InNamespace(first.Namespace))
+	for i := range quotas.Items {
+		if err := checkQuota(&quotas.Items[i], replacements); err != nil {
+			return true, fmt.Errorf("ResourceQuota %s: %w", quotas.Items[i].Name, err)
+		}
+	}
+	err := writer.Create(ctx, first.DeepCopy(), client.DryRunAll)
+	if isRefusal(err) {
+		return true, err
+	}
+	return isAnswer(err) && isAnswer(listErr), nil
+}
+
+func isAnswer(err error) bool {
+	return err == nil || apierrors.IsAlreadyExists(err) || apierrors.IsForbidden(err) || apierrors.IsBadRequest(err)
+}
+
+// isRefusal reports whether the StatefulSet controller would get the same error. The API server gives the cases no
+// reasons of their own, so its messages decide.
+func isRefusal(err error) bool {
+	status, responded := errors.AsType[*apierrors.StatusError](err)
+	if !responded {
+		return false
+	}
+	says := func(text string) bool { return strings.Contains(status.ErrStatus.Message, text) }
+	switch code := status.ErrStatus.Code; {
+	case says("cannot create resource"), says("does not support dry run"): // only the check is refused
+		return false
+	case says("exceeded quota"), says("status unknown for quota"): // that counts the old Pod too
+		return false
+	case says("failed calling webhook"), says("denied the request"):
+		return true
+	default: // AlreadyExists means that admission has passed
+		return code == http.StatusBadRequest || code == http.StatusForbidden || code == http.StatusUnprocessableEntity
+	}
+}

@@ -1,0 +1,66 @@
+package admission
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/yaml"
+
+	"github.com/zkensemble/zookeeper-operator/internal/testing/require"
+)
+
+// The controller's integration tests run the dry run against an API server.
+func TestOnlyAnErrorThatTheRealPodWouldGetIsARefusal(t *testing.T) {
+	t.Parallel()
+	pods := corev1.Resource("pods")
+	forbidden := func(text string) error { return apierrors.NewForbidden(pods, "zk-0", errors.New(text)) }
+	for err, want := range map[error]bool{
+		forbidden("violates PodSecurity"):                                    true,
+		forbidden("failed quota: q: must specify limits.cpu"):                true,
+		apierrors.NewInternalError(errors.New(`failed calling webhook "a"`)): true,
+		forbidden(`User "a" cannot create resource "pods"`):                  false,
+		forbidden("exceeded quota: q"):                                       false,
+		apierrors.NewBadRequest(`webhook "a" does not support dry run`):      false,
+		apierrors.NewAlreadyExists(pods, "zk-0"):                             false,
+		apierrors.NewInternalError(errors.New("etcd")):                       false,
+		context.DeadlineExceeded:                                             false,
+	} {
+		if isRefusal(err) != want {
+			t.Errorf("%v: want %t", err, want)
+		}
+	}
+}
+
+func TestAQuotaCreditsTheReplacedPods(t *testing.T) {
+	t.Parallel()
+	pod := func(class, memory string) *corev1.Pod {
+		limits := corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)}
+		return &corev1.Pod{Spec: corev1.PodSpec{PriorityClassName: class, Containers: []corev1.Container{
+			{Name: "zookeeper", Resources: corev1.ResourceRequirements{Limits: limits, Requests: limits}},
+		}}}
+	}
+	const high = "spec: {scopeSelector: {matchExpressions: [{scopeName: PriorityClass, operator: In, values: [high]}]}}, "
+	for name, c := range map[string]struct {
+		quota, class, memory string
+		fits                 bool
+	}{
+		"full, same size":        {"status: {hard: {pods: 3, memory: 3Gi}, used: {pods: 3, memory: 3Gi}}", "", "1Gi", true},
+		"room for all":           {"status: {hard: {limits.memory: 6Gi}, used: {limits.memory: 3Gi}}", "", "2Gi", true},
+		"room for two":           {"status: {hard: {requests.memory: 5Gi}, used: {requests.memory: 3Gi}}", "", "2Gi", false},
+		"lowered below its use":  {"status: {hard: {count/pods: 2}, used: {count/pods: 3}}", "", "1Gi", false},
+		"exceeded by others":     {"status: {hard: {services: 1}, used: {services: 2}}", "", "1Gi", true},
+		"another scope":          {"spec: {scopes: [BestEffort]}, status: {hard: {pods: 0}}", "", "1Gi", true},
+		"another priority class": {high + "status: {hard: {pods: 0}}", "", "1Gi", true},
+		"a new priority class":   {high + "status: {hard: {pods: 2}}", "high", "1Gi", false},
+	} {
+		quota, r := &corev1.ResourceQuota{}, Replacement{pod("", "1Gi"), pod(c.class, c.memory)}
+		require.NoError(t, yaml.UnmarshalStrict([]byte("{"+c.quota+"}"), quota))
+		if err := checkQuota(quota, []Replacement{r, r, r}); (err == nil) != c.fits {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
