@@ -59,6 +59,9 @@ const overflow = ", which overflows 32 bits and becomes a different or negative 
 // syncFix names a syncLimit, and an initLimit that is no smaller.
 func (c checker) syncFix() string {
 	good := c.goodLimit(goodSync, shortSync, longSync)
+	if hang, fits := c.ticks(good); !fits || hang > longSync { // no limit is good with this tick
+		return c.tickFix()
+	}
 	if c.settings.InitLimit > 0 && c.settings.InitLimit < good {
 		return fmt.Sprintf("Write syncLimit=%d and initLimit=%d.", good, c.goodLimit(max(goodInit, good), shortInit, longInit))
 	}
@@ -66,7 +69,11 @@ func (c checker) syncFix() string {
 }
 
 func (c checker) initFix() string {
-	return fmt.Sprintf("Write initLimit=%d.", c.goodLimit(max(goodInit, c.settings.SyncLimit), shortInit, longInit))
+	good := c.goodLimit(max(goodInit, c.settings.SyncLimit), shortInit, longInit)
+	if good == c.settings.InitLimit {
+		return c.tickFix()
+	}
+	return fmt.Sprintf("Write initLimit=%d.", good)
 }
 
 // goodLimit returns a limit that is good with the tick that the file has.

@@ -86,6 +86,9 @@ func (o Options) start() (*translation, error) {
 // translate passes a file to the reader for its kind.
 func (o Options) translate(t *translation, file input.File) error {
 	dynamic := o.Dynamic
+	if section := computedValues.FindStringSubmatch(file.Text); section != nil {
+		file.Kind, file.Text = input.Values, section[1]
+	}
 	switch file.Kind {
 	case input.ZooCfg:
 		o.remindOfFlags(t)

@@ -48,6 +48,7 @@ func (b bitnami) translate() {
 			b.drop(feature)
 		}
 	}
+	b.dropDefaults()
 }
 
 // zooCfg takes the properties. A custom zoo.cfg replaces the one that the image would generate.
@@ -59,6 +60,7 @@ func (b bitnami) zooCfg() {
 	} {
 		paths[key] = key
 	}
+	b.dropIf("autopurge.purgeInterval", "0") // the default of older charts, which keeps every file
 	custom := b.first("configuration", "config")
 	text := strings.TrimSpace(b.raw(custom))
 	for _, key := range slices.Sorted(maps.Keys(paths)) {

@@ -58,16 +58,16 @@ func (b bitnami) environment(variables []variable, custom bool) {
 	b.heap(custom || strings.Count(flags, "-Xmx")+strings.Count(flags, "-Xms") > 1 || strings.HasPrefix(b.t.heapOrigin, "_JAVA_OPTIONS"))
 }
 
-// heap takes the heap size, which the image appends to JVMFLAGS unless they have both -Xmx and -Xms. The chart's
-// default applies unless it exceeds the memory limit.
+// heap takes the heap size, which the image appends to JVMFLAGS unless they have both -Xmx and -Xms.
 func (b bitnami) heap(flagsWin bool) {
 	const defaultMiB = 1024
-	switch limit := b.t.ensemble.Spec.Pod.Resources.Limits.Memory(); {
+	switch {
 	case flagsWin && b.t.heapOrigin != "":
-		if size := b.text("heapSize"); size != "" && size != fmt.Sprint(b.t.heapMiB) {
+		if size := b.text("heapSize"); size != "" && size != fmt.Sprint(b.t.heap.MiB) {
 			b.t.omit(b.name("heapSize"), b.t.heapOrigin+" overrides it.")
 		}
-	case b.has("heapSize") || limit.IsZero() || limit.Value()>>20 > defaultMiB:
-		b.t.setHeap(b.name("heapSize"), b.number("heapSize", defaultMiB))
+	default:
+		isDefault := !b.has("heapSize")
+		b.t.setHeap(b.name("heapSize"), Heap{MiB: b.number("heapSize", defaultMiB), Default: isDefault})
 	}
 }

@@ -24,7 +24,7 @@ func (t *translation) readCluster(object manifest.Object) error {
 	}
 	t.note("metadata.name", "The ensemble is named "+t.ensemble.Name+". In the source's namespace, it needs a name other than "+object.Name+": set it with --name.")
 	if object.Group() == pravegaGroup {
-		if pravegaTag.MatchString(v.look("spec.image.tag")) && !t.fixedVersion {
+		if _, isRelease := ParsePravegaTag(v.look("spec.image.tag")); isRelease && !t.fixedVersion {
 			t.note("spec.image.tag", "It is Pravega's version, not ZooKeeper's, so spec.version is "+t.ensemble.Spec.Version+". Change it with --version.")
 		}
 		if !v.has("spec.image.tag") {

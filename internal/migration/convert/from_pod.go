@@ -9,7 +9,7 @@ import (
 )
 
 // Placement adds the affinity and the topology spread constraints of a StatefulSet's Pods to a valid ensemble.
-// podLabels are all labels of one of these Pods.
+// podLabels are all labels of one of these Pods. It removes the ensemble's labels that would make these Pods repel members.
 func Placement(e *v1alpha1.ZooKeeperEnsemble, statefulSet string, podLabels map[string]string, pod *corev1.PodSpec) []Note {
 	t := newTranslation(e.Name, e.Spec.Version)
 	t.ensemble, t.literal = e, true
@@ -19,6 +19,7 @@ func Placement(e *v1alpha1.ZooKeeperEnsemble, statefulSet string, podLabels map[
 	pods := sourcePods{labels: podLabels, name: statefulSet, exact: true}
 	v.spreadConstraints(pods)
 	v.child("affinity").affinity(pods)
-	e.Spec.Placement = t.ensemble.Spec.Placement
+	t.avoidRepulsion()
+	e.Spec.Placement, e.Spec.Pod.Labels = t.ensemble.Spec.Placement, t.ensemble.Spec.Pod.Labels
 	return t.notes
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -15,7 +14,7 @@ import (
 
 // Pravega converts the JSON of one ZookeeperCluster of Pravega's operator. Fields that have Pravega's default
 // get no note. The ensemble has the resource's namespace and name, even if that is too long for an ensemble.
-// spec.version is [NewestVersion] unless the image's tag begins with a version of ZooKeeper.
+// spec.version is [NewestVersion] unless the image's tag has a version of ZooKeeper. The caller applies [PravegaHeapMiB].
 func Pravega(resource []byte) (*v1alpha1.ZooKeeperEnsemble, []Note, error) {
 	t := newTranslation("zk", NewestVersion)
 	t.literal = true
@@ -29,6 +28,10 @@ func Pravega(resource []byte) (*v1alpha1.ZooKeeperEnsemble, []Note, error) {
 	name := v.text("metadata.name")
 	t.secretPrefix, t.ensemble.Namespace = name, v.text("metadata.namespace")
 	readPravega(v.child("spec"), name)
+	t.repelling = nil // the ensemble is the resource's servers, and does not run beside them
+	if t.heap.Default {
+		t.heapOrigin = ""
+	}
 	if err := t.finish(); err != nil {
 		return nil, nil, err
 	}
@@ -62,22 +65,12 @@ func dropPravegaDefaults(v values, name string) {
 	}
 }
 
-// pravegaVersion takes the version from the tags of forks, such as 3.8.4-0.2.15 and 0.2.15-3.8.4.
 func pravegaVersion(v values) {
 	key, tag := v.name("image.tag"), v.text("image.tag")
-	switch version := versionInPravegaTag.FindStringSubmatch(tag); {
-	case version != nil:
-		v.t.setVersion(key, version[1])
-	case pravegaTag.MatchString(tag): // it does not name a version of ZooKeeper
-	default:
-		v.t.setVersion(key, tag)
+	if version, isRelease := ParsePravegaTag(tag); !isRelease {
+		v.t.setVersion(key, cmp.Or(version, tag))
 	}
 }
-
-var (
-	versionInPravegaTag = regexp.MustCompile(`(?:^|[^\d.])(3\.\d+\.\d+)`)
-	pravegaTag          = regexp.MustCompile(`^0\.2\.\d+$`)
-)
 
 // readPravega reads the spec of Pravega's ZookeeperCluster, with the defaults of that operator.
 func readPravega(v values, name string) {
@@ -174,12 +167,15 @@ func pravegaPod(v values, name string) {
 			}
 		}
 	}
-	carryMap(v, "labels", podLabels)
-	carryMap(pod, "labels", podLabels)
+	carryLabels(v, "labels")
+	carryLabels(pod, "labels")
 	carryMap(pod, "annotations", podAnnotations)
 	pod.podSettings(pods)
 	pod.podIdentity()
 	v.t.addVariables(pod.variables("env"))
+	if v.t.heapOrigin == "" {
+		v.t.setHeap(pod.name("resources"), Heap{MiB: PravegaHeapMiB, Default: true})
+	}
 	v.volumes("volumes", "volumeMounts")
 }
 

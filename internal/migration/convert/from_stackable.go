@@ -135,7 +135,7 @@ func (s stackable) resources() {
 	memory := v.quantity(path, "512Mi")
 	r.Requests[corev1.ResourceMemory], r.Limits[corev1.ResourceMemory] = memory, memory
 	if t.set(v.name("config.resources"), func(s *spec) { s.Pod.Resources = r }) {
-		t.heapMiB, t.heapOrigin = int32(memory.Value()>>20*80/100), v.name(path)
+		t.setHeap(v.name(path), Heap{MiB: int32(memory.Value() >> 20 * 80 / 100)})
 	}
 	v, path = s.pick("config.resources.storage.data.capacity")
 	size := v.quantity(path, "1Gi")

@@ -108,7 +108,7 @@ func (s stackable) pod() {
 		v.at("config.affinity").affinity(pods)
 	}
 	carryMap(s.group, "selector.matchLabels", nodeSelector)
-	carryMap(pod, "metadata.labels", podLabels)
+	carryLabels(pod, "metadata.labels")
 	carryMap(pod, "metadata.annotations", podAnnotations)
 	pod.child("spec").podSettings(pods)
 	pod.child("spec").podIdentity()

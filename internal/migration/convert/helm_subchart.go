@@ -57,6 +57,12 @@ func (s *subcharts) search(c chart, off string, inSection bool) {
 	}
 }
 
+// serverValues are further settings of a ZooKeeper chart that no client has. Some charts also have them in a section such as zookeeperConfig.
+var serverValues = []string{
+	"enabled", "resourcesPreset", "autopurge", "tickTime", "initLimit", "syncLimit", "snapCount", "maxClientCnxns", "listenOnAllIPs", "dataLogDir",
+	"podAntiAffinityPreset", "nodeSelector", "tolerations", "affinity", "pdb",
+}
+
 // describesServers tells the values of a subchart, which can have an alias, from the settings of a client.
 func describesServers(key string, v values) bool {
 	switch {
@@ -67,7 +73,7 @@ func describesServers(key string, v values) bool {
 	case slices.ContainsFunc([]string{"replicaCount", "replicas", "persistence", "resources", "heapSize", "jvmFlags", "provided"}, v.has):
 		return true
 	default:
-		return (v.prefix == "zookeeper." && v.fields != nil) || (strings.HasSuffix(key, "zookeeper") && v.has("enabled"))
+		return (v.prefix == "zookeeper." && v.fields != nil) || (strings.HasSuffix(key, "zookeeper") && slices.ContainsFunc(serverValues, v.has))
 	}
 }
 
@@ -82,6 +88,8 @@ func (r *release) locateChart() (chart, error) {
 	found.search(root, "", false)
 	switch {
 	case len(found.enabled) > 0:
+	case r.installsOperator():
+		return root, fmt.Errorf("%s installs an operator, whose servers are in a ZookeeperCluster: %s", r.label, getCluster("", ""))
 	case len(found.switches) > 0:
 		return root, fmt.Errorf("%s sets %s to false, so the release runs no ZooKeeper servers there: convert the release that runs them, or %s",
 			r.label, strings.Join(slices.Compact(found.switches), " and "), r.allValues())

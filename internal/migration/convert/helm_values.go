@@ -35,7 +35,7 @@ type release struct {
 // allValues tells how to get the values together with the defaults of all charts.
 func (r *release) allValues() string {
 	if r.rendered {
-		return "pass the COMPUTED VALUES that helm install --dry-run --debug prints for the chart with all your values"
+		return "pass the output of helm install --dry-run --debug for the chart with all your values, which has the COMPUTED VALUES"
 	}
 	return "pass the output of helm get values --all " + objectArguments(r.releaseName, cmp.Or(r.storage, r.namespace), "RELEASE")
 }
@@ -45,6 +45,18 @@ func (r *release) namesZooKeeper() bool {
 	name := path.Base(r.chart)
 	return zooKeeperName.MatchString(name) && !otherComponent.MatchString(name)
 }
+
+var operatorChart = regexp.MustCompile(`(zookeeper|solr)-operator`)
+
+// installsOperator reports whether the release is that of Pravega's operator, or has it as a dependency.
+func (r *release) installsOperator() bool {
+	hasOperatorValues := r.has("crd.create") || r.has("watchNamespace") || r.has("hooks.delete")
+	unnamed := r.chart == "" && !r.has("replicaCount")
+	return operatorChart.MatchString(r.chart+" "+r.look("image.repository")) || r.has("zookeeper-operator") || (unnamed && hasOperatorValues)
+}
+
+// computedValues matches that section in the output of helm install --debug and helm get all.
+var computedValues = regexp.MustCompile(`(?ms)^COMPUTED VALUES:\r?\n(.*?)^(?:HOOKS|MANIFEST):\r?$`)
 
 func (r *release) isFrom(vendor string) bool {
 	return r.namesZooKeeper() && strings.Contains(r.repository+r.chart, vendor)
@@ -87,6 +99,10 @@ func (r *release) read() error {
 	}
 	if r.isFrom("pravega") || isPravegaChart(c.values) {
 		return fmt.Errorf("%s has values of a chart that creates a ZookeeperCluster: %s", r.label, getCluster("", r.namespace))
+	}
+	if c.has("zookeeperConfig") || r.isFrom("cloudpirates") {
+		return fmt.Errorf("%s has values of CloudPirates' chart: pass the output of helm template, and add spec.storage and spec.pod.resources to the result. "+
+			"Or use kubectl zk migrate, which reads the running StatefulSet", r.label)
 	}
 	certain, foreign := r.identify(c)
 	missing := r.checkComplete(c.values, certain)

@@ -46,10 +46,11 @@ type translation struct {
 	plaintext bool
 	// jaas is the setting that names a JAAS file.
 	jaas       string
-	heapMiB    int32
+	heap       Heap
 	heapOrigin string
 	// flagOrigins are the origins of all JVM flags.
 	flagOrigins []string
+	repelling   []repellingTerm
 }
 
 // setting is the value of a property, and its name in the source.
@@ -195,6 +196,7 @@ func (t *translation) finish() error {
 	t.translateQuorumSecurity()
 	t.translateClientSecurity()
 	t.translateHeap()
+	t.avoidRepulsion()
 	t.translateProperties()
 	return errors.Join(t.failures...)
 }

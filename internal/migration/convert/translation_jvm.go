@@ -1,13 +1,9 @@
 package convert
 
 import (
-	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
-
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/zkensemble/zookeeper-operator/zkconfig/catalogue"
 )
@@ -52,7 +48,7 @@ func (t *translation) addFlags(origin string, flags []string) {
 		case heap != nil:
 			size, _ := strconv.ParseInt(heap[1], 10, 64) // the pattern limits its length
 			shift := map[string]int{"": 0, "k": 10, "m": 20, "g": 30}[strings.ToLower(heap[2])]
-			t.setHeap(key, int32(min(size, 1<<50>>shift)<<shift>>20))
+			t.setHeap(key, Heap{MiB: int32(min(size, 1<<50>>shift) << shift >> 20)})
 		case name == "-D"+maxBufferKey:
 			t.replaceProperty(maxBufferKey, setting{value, key})
 		case isProperty:
@@ -78,39 +74,5 @@ func (t *translation) addSystemProperty(key string, s setting) {
 		t.omit(s.origin, "The source's zoo.cfg overrides it with "+t.implied[key]+".")
 	default:
 		t.replaceProperty(key, s)
-	}
-}
-
-// setHeap sets the heap size, and notes an earlier JVM flag that this overrides.
-func (t *translation) setHeap(origin string, mib int32) {
-	if t.isFlag(t.heapOrigin) && t.heapMiB != mib {
-		t.omit(t.heapOrigin, origin+" overrides it.")
-	}
-	t.heapMiB, t.heapOrigin = mib, origin
-}
-
-// translateHeap sets the heap. Other installations often have a heap that exceeds the container's memory,
-// which the operator rejects, so the memory is raised.
-func (t *translation) translateHeap() {
-	if t.heapOrigin == "" {
-		return
-	}
-	const defaultMiB, leastHeadroomMiB = 1024, 128
-	resources := t.ensemble.Spec.Pod.Resources.DeepCopy()
-	heap := int64(t.heapMiB)
-	needed := heap + max(heap/2, leastHeadroomMiB)
-	list, field, available := &resources.Requests, "requests", resources.Requests.Memory().Value()>>20
-	if limit := resources.Limits.Memory(); !limit.IsZero() {
-		list, field, available = &resources.Limits, "limits", limit.Value()>>20
-	}
-	raise := available <= heap && (available > 0 || needed > defaultMiB)
-	if raise {
-		if *list == nil {
-			*list = corev1.ResourceList{}
-		}
-		(*list)[corev1.ResourceMemory] = *resource.NewQuantity(needed<<20, resource.BinarySI)
-	}
-	if t.set(t.heapOrigin, func(s *spec) { s.JVM.HeapMiB, s.Pod.Resources = t.heapMiB, *resources }) && raise {
-		t.note(t.heapOrigin, fmt.Sprintf("spec.pod.resources.%s.memory is raised to %s, so that the heap of %d MiB fits.", field, list.Memory(), heap))
 	}
 }

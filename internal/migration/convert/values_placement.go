@@ -91,6 +91,9 @@ func (t *translation) spansNamespaces(term *corev1.PodAffinityTerm) bool {
 func (t *translation) addTerm(name string, a affinityTerm, pods sourcePods) {
 	term := &a.PodAffinityTerm
 	selected := t.selectionOf(term, pods)
+	if a.anti && a.required && selected.servers {
+		t.repelling = append(t.repelling, repellingTerm{name, term.LabelSelector})
+	}
 	switch {
 	case term.LabelSelector == nil:
 		t.omit(name, "It has no labelSelector, so it selects no Pods.")

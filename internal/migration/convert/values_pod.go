@@ -17,7 +17,7 @@ import (
 const (
 	containersNote = "Members run no other containers, commands or hooks."
 	probesNote     = "The operator's agent answers the probes."
-	imageNote      = "The ensemble runs the official image. For a mirror of it, set spec.image."
+	imageNote      = "The ensemble runs the official image. For a mirror of it, set the operator's chart value serverRepository, or the ensemble's spec.image."
 	budgetNote     = "The operator maintains a PodDisruptionBudget that allows one eviction at a time."
 	lifecycleNote  = "The operator controls how members start, stop and update."
 	domainNote     = "The cluster domain is a setting of the operator."

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -21,6 +22,7 @@ import (
 	"github.com/zkensemble/zookeeper-operator/internal/files/input"
 	"github.com/zkensemble/zookeeper-operator/internal/kubernetes/manifest"
 	"github.com/zkensemble/zookeeper-operator/internal/migration/convert"
+	"github.com/zkensemble/zookeeper-operator/internal/plugin/cli"
 	"github.com/zkensemble/zookeeper-operator/zkconfig"
 	"github.com/zkensemble/zookeeper-operator/zkconfig/lint"
 )
@@ -56,6 +58,13 @@ func (o lintOptions) lintManifest(file input.File, version zkconfig.Version) (re
 	slices.SortStableFunc(findings, func(a, b lint.Finding) int { return a.Line - b.Line })
 	sources := map[lint.File]source{manifestFile: newSource(file)}
 	return newReport(sources, strings.Join(slices.Sorted(maps.Keys(versions)), ", "), findings), nil
+}
+
+// PrintManifestErrors prints the findings of a manifest to standard error if there are errors, and reports whether it did.
+func PrintManifestErrors(s cli.Streams, file input.File) bool {
+	r, err := lintOptions{}.lintManifest(file, zkconfig.Version{})
+	s.Out = s.Err
+	return err == nil && r.Errors > 0 && r.writeText(s) == nil
 }
 
 // manifestEnsemble is one ensemble of a manifest, and what is wrong with it.
@@ -142,9 +151,22 @@ func (m *manifestEnsemble) decode() bool {
 			path = cause.Field
 			err = fmt.Errorf("%s where %s is expected", cause.Value, cause.Type)
 		}
-		m.report(lint.Error, path, "The resource does not match the schema: "+strings.TrimPrefix(err.Error(), "json: ")+".", "Compare it with kubectl explain zookeeperensemble.spec.")
+		m.report(lint.Error, path, "The resource does not match the schema: "+strings.TrimPrefix(err.Error(), "json: ")+".", schemaFix(path))
 	}
 	return len(unknown) == 0
+}
+
+// schemaFix names the section that has a field which other resources have directly below spec.
+func schemaFix(path string) string {
+	name, isTopLevel := strings.CutPrefix(path, "spec.")
+	for section, fields := range map[string]reflect.Type{"pod": reflect.TypeFor[v1alpha1.PodTemplate](), "placement": reflect.TypeFor[v1alpha1.Placement]()} {
+		for i := range fields.NumField() {
+			if tag, _, _ := strings.Cut(fields.Field(i).Tag.Get("json"), ","); isTopLevel && tag == name {
+				return "Move it to spec." + section + "." + name + "."
+			}
+		}
+	}
+	return "Compare it with kubectl explain zookeeperensemble.spec."
 }
 
 // checkVersion applies the CRD's rule for spec.version, on which all other checks depend.
